@@ -11,10 +11,12 @@ public sealed class TestPipeline : ITestPipelineStartup
 {
     private TestRun? _run;
 
-    public async ValueTask StartAsync(IMessageSink diagnosticMessageSink) => _run = await TestRun.BeginAsync(CancellationToken.None);
+    public async ValueTask StartAsync(IMessageSink diagnosticMessageSink) =>
+        _run = await TestRun.BeginAsync(CancellationToken.None);
 
     public async ValueTask StopAsync()
     {
-        if (_run is not null) await _run.DisposeAsync();
+        if (_run is not null)
+            await _run.DisposeAsync();
     }
 }

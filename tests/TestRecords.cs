@@ -15,18 +15,24 @@ public sealed class TestRecords : INotifyTestLifecycle, IDisposable
     private readonly ConcurrentDictionary<string, TestRecord> _records = new(StringComparer.Ordinal);
     private readonly TestResults _results = new();
 
-    public TestRecords() => TestRecord.Find = () => TestContext.Current.Test is { } test ? _records.GetValueOrDefault(test.UniqueID) : null;
+    public TestRecords() =>
+        TestRecord.Find = () => TestContext.Current.Test is { } test ? _records.GetValueOrDefault(test.UniqueID) : null;
 
     public void OnTestStarting(IXunitTest test)
     {
         var tiers = test.Traits.GetValueOrDefault(TierAttribute.Trait, []);
-        _records[test.UniqueID] = new TestRecord(isQuick: tiers.Count == 0, isTimed: tiers.Contains(TierAttribute.Timed, StringComparer.Ordinal));
+        _records[test.UniqueID] = new TestRecord(
+            isQuick: tiers.Count == 0,
+            isTimed: tiers.Contains(TierAttribute.Timed, StringComparer.Ordinal)
+        );
     }
 
     public void OnTestFinished(IXunitTest test)
     {
-        if (!_records.TryRemove(test.UniqueID, out var record)) return;
-        using (record) _results.Add(test.TestDisplayName, TestContext.Current.TestState!, record);
+        if (!_records.TryRemove(test.UniqueID, out var record))
+            return;
+        using (record)
+            _results.Add(test.TestDisplayName, TestContext.Current.TestState!, record);
     }
 
     public void Dispose() => _results.Dispose();

@@ -15,14 +15,18 @@ internal sealed class TestResults : IDisposable
 
     /// <summary>Programs are in tests/NAME/bin/CONFIGURATION/FRAMEWORK of their clone.</summary>
     private static readonly string Folder = Path.GetFullPath(
-        Environment.GetEnvironmentVariable("DRCM_RESULTS") is { Length: > 0 } named ? named : Path.Combine(AppContext.BaseDirectory, "../../../../../artifacts/tests"));
+        Environment.GetEnvironmentVariable("DRCM_RESULTS") is { Length: > 0 } named
+            ? named
+            : Path.Combine(AppContext.BaseDirectory, "../../../../../artifacts/tests")
+    );
 
     private readonly Lock _lock = new();
     private readonly StreamWriter? _table = Open();
 
     public void Add(string test, TestResultState state, TestRecord record)
     {
-        if (_table is null || state.Result == TestResult.NotRun) return;
+        if (_table is null || state.Result == TestResult.NotRun)
+            return;
         var reason = state.ExceptionMessages is [var first, ..] ? first : "";
         var result = state.Result switch
         {
@@ -32,12 +36,17 @@ internal sealed class TestResults : IDisposable
             TestResult.Skipped => "skipped",
             _ => "failed",
         };
-        reason = reason.Replace(TestRecord.NotJudgedPrefix, "", StringComparison.Ordinal).Replace(Xunit.v3.DynamicSkipToken.Value, "", StringComparison.Ordinal);
+        reason = reason
+            .Replace(TestRecord.NotJudgedPrefix, "", StringComparison.Ordinal)
+            .Replace(Xunit.v3.DynamicSkipToken.Value, "", StringComparison.Ordinal);
         var line = string.Create(
             CultureInfo.InvariantCulture,
-            $"{result}\t{state.ExecutionTime / 1000:0.000}\t{record.LongestPause.TotalMilliseconds:0}\t{OneLine(test, int.MaxValue)}\t{OneLine(reason, ReasonLengthMax)}");
-        lock (_lock) _table.WriteLine(line);
-        if (result is "failed" or "not judged") KeepLogs(test, record);
+            $"{result}\t{state.ExecutionTime / 1000:0.000}\t{record.LongestPause.TotalMilliseconds:0}\t{OneLine(test, int.MaxValue)}\t{OneLine(reason, ReasonLengthMax)}"
+        );
+        lock (_lock)
+            _table.WriteLine(line);
+        if (result is "failed" or "not judged")
+            KeepLogs(test, record);
     }
 
     public void Dispose() => _table?.Dispose();
@@ -48,7 +57,10 @@ internal sealed class TestResults : IDisposable
         try
         {
             Directory.CreateDirectory(Folder);
-            return new StreamWriter(Path.Combine(Folder, $"{Assembly.GetExecutingAssembly().GetName().Name}.tsv")) { AutoFlush = true };
+            return new StreamWriter(Path.Combine(Folder, $"{Assembly.GetExecutingAssembly().GetName().Name}.tsv"))
+            {
+                AutoFlush = true,
+            };
         }
         catch (UnauthorizedAccessException)
         {
@@ -58,10 +70,16 @@ internal sealed class TestResults : IDisposable
 
     private static void KeepLogs(string test, TestRecord record)
     {
-        var folder = Path.Combine(Folder, string.Concat(test.Take(NameLengthMax).Select(c => char.IsAsciiLetterOrDigit(c) || c == '.' ? c : '_')));
-        if (Directory.Exists(folder)) Directory.Delete(folder, recursive: true);
-        foreach (var (name, text) in record.Logs) File.WriteAllText(Path.Combine(Directory.CreateDirectory(folder).FullName, name), text);
+        var folder = Path.Combine(
+            Folder,
+            string.Concat(test.Take(NameLengthMax).Select(c => char.IsAsciiLetterOrDigit(c) || c == '.' ? c : '_'))
+        );
+        if (Directory.Exists(folder))
+            Directory.Delete(folder, recursive: true);
+        foreach (var (name, text) in record.Logs)
+            File.WriteAllText(Path.Combine(Directory.CreateDirectory(folder).FullName, name), text);
     }
 
-    private static string OneLine(string text, int lengthMax) => string.Concat(text.Take(lengthMax).Select(c => char.IsControl(c) || char.IsSurrogate(c) ? ' ' : c));
+    private static string OneLine(string text, int lengthMax) =>
+        string.Concat(text.Take(lengthMax).Select(c => char.IsControl(c) || char.IsSurrogate(c) ? ' ' : c));
 }

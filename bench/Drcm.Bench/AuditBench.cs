@@ -23,15 +23,24 @@ internal static class AuditBench
         try
         {
             // Warm-up, as in a daemon that has been running for a while.
-            IntoFile(Path.Combine(directory, "warm.db"), new RealisticLog(SlotsPerNode, 2).Grow(events / 20, Pace(events)).Entries);
+            IntoFile(
+                Path.Combine(directory, "warm.db"),
+                new RealisticLog(SlotsPerNode, 2).Grow(events / 20, Pace(events)).Entries
+            );
             var (entries, count, until) = Made(events);
-            Console.WriteLine($"{count} events in {entries.Length} entries, {entries.Sum(e => (long)e.Payload.Length) / count} bytes of log for each");
+            Console.WriteLine(
+                $"{count} events in {entries.Length} entries, {entries.Sum(e => (long)e.Payload.Length) / count} bytes of log for each"
+            );
             Time("into state (decode and apply), s", () => IntoState(entries));
             var path = Path.Combine(directory, AuditDatabase.FileName);
             Time("into audit.db, s", () => IntoFile(path, entries));
             Row("audit.db for each event, bytes", new FileInfo(path).Length / (double)count);
-            Ask("audit --since 24h of the newest day, ms", path, book => Report(book, until - TimeSpan.FromHours(24), until));
-            Ask("audit --since 24h of a day in the middle, ms", path, book => Report(book, until - TimeSpan.FromDays(180), until - TimeSpan.FromDays(179)));
+            Ask("audit --since 24h of the newest day, ms", path, book =>
+                Report(book, until - TimeSpan.FromHours(24), until)
+            );
+            Ask("audit --since 24h of a day in the middle, ms", path, book =>
+                Report(book, until - TimeSpan.FromDays(180), until - TimeSpan.FromDays(179))
+            );
             Ask("audit --at the newest moment, ms", path, book => At(book, until));
             Ask("audit --at half a year ago, ms", path, book => At(book, until - TimeSpan.FromDays(180)));
         }
@@ -62,7 +71,8 @@ internal static class AuditBench
     private static void IntoState(IReadOnlyList<CommittedEntry> entries)
     {
         var state = ClusterState.Empty;
-        foreach (var entry in entries) state = Transition.Apply(state, new LogIndex(entry.Index), EventCodec.Decode(entry.Payload)).State;
+        foreach (var entry in entries)
+            state = Transition.Apply(state, new LogIndex(entry.Index), EventCodec.Decode(entry.Payload)).State;
     }
 
     private static void IntoFile(string path, IReadOnlyList<CommittedEntry> entries)
@@ -72,14 +82,18 @@ internal static class AuditBench
         foreach (var entry in entries)
         {
             projector.Take(entry);
-            if (projector.RowsWaiting >= AuditOptions.RowsPerTransactionDefault) projector.Commit();
+            if (projector.RowsWaiting >= AuditOptions.RowsPerTransactionDefault)
+                projector.Commit();
         }
         projector.Commit();
     }
 
     private static void Report(AuditQueries book, DateTimeOffset since, DateTimeOffset until)
     {
-        var arguments = AuditArguments.Parse([$"--since={since:yyyy-MM-ddTHH:mm:ssK}", $"--until={until:yyyy-MM-ddTHH:mm:ssK}"], until);
+        var arguments = AuditArguments.Parse(
+            [$"--since={since:yyyy-MM-ddTHH:mm:ssK}", $"--until={until:yyyy-MM-ddTHH:mm:ssK}"],
+            until
+        );
         TimelineReport.Print(book, AuditQuestion.Of(arguments, book), arguments, [], TextWriter.Null);
     }
 
@@ -96,7 +110,8 @@ internal static class AuditBench
         for (var i = 0; i < Questions; i++)
         {
             var started = Stopwatch.GetTimestamp();
-            using (var book = AuditQueries.Open(path)) ask(book);
+            using (var book = AuditQueries.Open(path))
+                ask(book);
             times.Add(Stopwatch.GetElapsedTime(started).TotalMilliseconds);
         }
         Row($"{what}: first", times[0]);
@@ -112,5 +127,6 @@ internal static class AuditBench
         Row("  of it processor time", (Environment.CpuUsage.TotalTime - busy).TotalSeconds);
     }
 
-    private static void Row(string what, double value) => Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{what,-62}{value,9:0.00}"));
+    private static void Row(string what, double value) =>
+        Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{what, -62}{value, 9:0.00}"));
 }

@@ -28,7 +28,8 @@ internal static class BusyBench
         {
             foreach (var process in busy)
             {
-                using (process) process.Kill();
+                using (process)
+                    process.Kill();
             }
         }
     }
@@ -36,13 +37,20 @@ internal static class BusyBench
     private static async Task RestAsync()
     {
         var none = CancellationToken.None;
-        await using var cluster = await ClusterOfHosts.StartAsync(Fastest, ClusterConfiguration.Text(Fastest), _ => { }, none);
+        await using var cluster = await ClusterOfHosts.StartAsync(
+            Fastest,
+            ClusterConfiguration.Text(Fastest),
+            _ => { },
+            none
+        );
         await TakeoverBench.BeHealthyAsync(cluster);
         var before = (await ClusterOfHosts.EventsAsync(cluster.Daemons[0], none)).Count;
         await Task.Delay(Rest);
         await TakeoverBench.BeHealthyAsync(cluster);
         var events = (await ClusterOfHosts.EventsAsync(cluster.Daemons[0], none)).Skip(before).ToArray();
-        Console.WriteLine($"in {Rest.TotalSeconds} s without a fault: {events.Count(e => e.Event == "node.down")} nodes declared dead, "
-            + $"{events.Count(e => e.Event == "resource.stopped")} resources stopped");
+        Console.WriteLine(
+            $"in {Rest.TotalSeconds} s without a fault: {events.Count(e => e.Event == "node.down")} nodes declared dead, "
+                + $"{events.Count(e => e.Event == "resource.stopped")} resources stopped"
+        );
     }
 }

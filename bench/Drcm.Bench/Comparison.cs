@@ -15,9 +15,14 @@ internal static class Comparison
         {
             Console.WriteLine($"== round {round} of {Rounds}: {folder}");
             using var run = Process.Start(
-                new ProcessStartInfo(Environment.ProcessPath!, benchmark) { Environment = { ["DRCM_PROGRAMS"] = folder } })!;
+                new ProcessStartInfo(Environment.ProcessPath!, benchmark)
+                {
+                    Environment = { ["DRCM_PROGRAMS"] = folder },
+                }
+            )!;
             await run.WaitForExitAsync();
-            if (run.ExitCode != 0) return run.ExitCode;
+            if (run.ExitCode != 0)
+                return run.ExitCode;
         }
         return 0;
     }

@@ -8,9 +8,11 @@ namespace Drcm.Bench;
 /// resources on other nodes. The entries are those of one address that an operator stops and starts.</summary>
 internal static class EventCostBench
 {
-    public const int Nodes = 10, Addresses = 10;
+    public const int Nodes = 10,
+        Addresses = 10;
 
-    private const int Voters = 5, Rounds = 150;
+    private const int Voters = 5,
+        Rounds = 150;
 
     /// <summary>All daemons have made their first checks of each other by then.</summary>
     private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(30);
@@ -45,8 +47,10 @@ internal static class EventCostBench
         var used = others.Average(p => ProcessCost.Of(p).Seconds) - before;
         used -= atRest * Stopwatch.GetElapsedTime(began).TotalSeconds;
         var entries = (await ring.SettleAsync()).Cluster.Applied - first;
-        Console.WriteLine($"{resources,6} resources: {used / entries * 1e6,5:0} µs for each of {entries} entries; "
-            + $"at rest {atRest * 100:0.00} % of a core");
+        Console.WriteLine(
+            $"{resources, 6} resources: {used / entries * 1e6, 5:0} µs for each of {entries} entries; "
+                + $"at rest {atRest * 100:0.00} % of a core"
+        );
         return used / entries;
     }
 

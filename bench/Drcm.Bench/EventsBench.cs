@@ -27,10 +27,16 @@ internal static class EventsBench
 
     public static async Task RunAsync(int events)
     {
-        await using var ring = await RingCluster.CreateAsync(ClusterConfiguration.Nodes, Addresses, ClusterTiming.Default);
+        await using var ring = await RingCluster.CreateAsync(
+            ClusterConfiguration.Nodes,
+            Addresses,
+            ClusterTiming.Default
+        );
         await ring.SettleAsync();
         var (asked, away) = (ring.Daemons[0], ring.Daemons[^1].Name);
-        Console.WriteLine($"{"events",9}  anonymous memory of the daemons, MiB; least time left of a lease and longest collection, ms");
+        Console.WriteLine(
+            $"{"events", 9}  anonymous memory of the daemons, MiB; least time left of a lease and longest collection, ms"
+        );
         var (done, least, longest) = (0, double.MaxValue, 0.0);
         foreach (var look in Enumerable.Range(1, Looks).Select(l => events / Looks * l).Prepend(FirstLook))
         {
@@ -40,10 +46,12 @@ internal static class EventsBench
                 await ring.UntilAsync(asked, s => ClusterOfHosts.IsWithout(s, away));
                 await TellAsync(new NodeActivateRequest(away));
                 await ring.SettleAsync();
-                if (done / EventsPerRound % RoundsPerScrape == 0) await ScrapeAsync();
+                if (done / EventsPerRound % RoundsPerScrape == 0)
+                    await ScrapeAsync();
             }
             Show($"{done}");
-            if (look != FirstLook && done < events) continue;
+            if (look != FirstLook && done < events)
+                continue;
             await Task.Delay(Rest);
             await ScrapeAsync();
             Show("at rest");
@@ -53,8 +61,8 @@ internal static class EventsBench
 
         void Show(string when)
         {
-            var memory = ring.Daemons.Select(d => $"{ProcessCost.MiB(d.ProcessId, "Anonymous"),5:0.0}");
-            Console.WriteLine($"{when,9}  {string.Join("  ", memory)}  {least * 1000,5:0}  {longest * 1000,5:0}");
+            var memory = ring.Daemons.Select(d => $"{ProcessCost.MiB(d.ProcessId, "Anonymous"), 5:0.0}");
+            Console.WriteLine($"{when, 9}  {string.Join("  ", memory)}  {least * 1000, 5:0}  {longest * 1000, 5:0}");
         }
 
         async Task ScrapeAsync()
@@ -64,14 +72,19 @@ internal static class EventsBench
             longest = Values(lines, "drcm_gc_pause_max_seconds").Append(longest).Max();
         }
 
-        Task TellAsync(ControlRequest request) =>
-            asked.Control.CommandAsync(request, CancellationToken.None);
+        Task TellAsync(ControlRequest request) => asked.Control.CommandAsync(request, CancellationToken.None);
     }
 
     private static async Task<string[]> MetricsAsync(RingCluster ring)
     {
-        var scrapes = await Task.WhenAll(ring.Daemons.Select(d =>
-            d.Host.RunAsync(["curl", "--silent", $"http://{d.Host.Address}:{HttpPort}/metrics"], CancellationToken.None)));
+        var scrapes = await Task.WhenAll(
+            ring.Daemons.Select(d =>
+                d.Host.RunAsync(
+                    ["curl", "--silent", $"http://{d.Host.Address}:{HttpPort}/metrics"],
+                    CancellationToken.None
+                )
+            )
+        );
         return [.. scrapes.SelectMany(s => s.Output.Split('\n'))];
     }
 

@@ -19,7 +19,8 @@ internal sealed class HeldAudits : IDisposable
         foreach (var daemon in cluster.Daemons)
         {
             var path = Path.Combine(daemon.Host.SpoolDirectory, AuditDatabase.FileName);
-            while (!IsMade(path)) await Task.Delay(Pace);
+            while (!IsMade(path))
+                await Task.Delay(Pace);
             var connection = new SqliteConnection($"Data Source={path};Pooling=False");
             await connection.OpenAsync();
             using var command = connection.CreateCommand();
@@ -32,7 +33,8 @@ internal sealed class HeldAudits : IDisposable
 
     public void Dispose()
     {
-        foreach (var connection in _held) connection.Dispose();
+        foreach (var connection in _held)
+            connection.Dispose();
     }
 
     /// <summary>A daemon creates the database a moment after its start.</summary>

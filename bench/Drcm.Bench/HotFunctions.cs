@@ -23,8 +23,10 @@ internal static class HotFunctions
         var (timing, few, none) = (ClusterTiming.Default, ClusterConfiguration.Nodes, CancellationToken.None);
         (string Text, int Nodes)[] clusters =
         [
-            (RingConfiguration.Text(few, addresses: 1, timing), few), (WitnessBench.Text(timing), few),
-            (ClusterConfiguration.Text(timing), few), (RingConfiguration.Text(ManyNodes, addresses: 1, timing), ManyNodes),
+            (RingConfiguration.Text(few, addresses: 1, timing), few),
+            (WitnessBench.Text(timing), few),
+            (ClusterConfiguration.Text(timing), few),
+            (RingConfiguration.Text(ManyNodes, addresses: 1, timing), ManyNodes),
         ];
         var traces = new List<Task<string>>();
         foreach (var (text, nodes) in clusters)
@@ -38,16 +40,23 @@ internal static class HotFunctions
             await Task.WhenAll(traced.Select(d => d.KillAsync(none)));
         }
         var names = (await Task.WhenAll(traces)).SelectMany(t => t.Split('\n', StringSplitOptions.RemoveEmptyEntries));
-        foreach (var name in names.Distinct(StringComparer.Ordinal)) Console.WriteLine(name);
+        foreach (var name in names.Distinct(StringComparer.Ordinal))
+            Console.WriteLine(name);
     }
 
     private static async Task<string> TraceAsync(int daemon)
     {
         using var trace = Process.Start(
             new ProcessStartInfo(Environment.ProcessPath!, [FunctionTrace.Verb, $"{daemon}", TestPrograms.Daemon])
-            { UseShellExecute = false, RedirectStandardOutput = true })!;
+            {
+                UseShellExecute = false,
+                RedirectStandardOutput = true,
+            }
+        )!;
         var names = await trace.StandardOutput.ReadToEndAsync();
         await trace.WaitForExitAsync();
-        return trace.ExitCode == 0 ? names : throw new InvalidOperationException($"process {daemon} could not be traced");
+        return trace.ExitCode == 0
+            ? names
+            : throw new InvalidOperationException($"process {daemon} could not be traced");
     }
 }

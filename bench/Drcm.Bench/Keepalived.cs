@@ -13,28 +13,38 @@ internal static class Keepalived
     public static bool IsInstalled => File.Exists(Program);
 
     /// <param name="measure">Called with name, network, addresses, number of runs, time until all addresses were set, and a function that restarts the first host.</param>
-    public static async Task RunAsync(IPAddress[] addresses, int runs, Func<string, TestNetwork, IPAddress[], int, TimeSpan, Func<Task>, Task> measure)
+    public static async Task RunAsync(
+        IPAddress[] addresses,
+        int runs,
+        Func<string, TestNetwork, IPAddress[], int, TimeSpan, Func<Task>, Task> measure
+    )
     {
         await using var network = await TestNetwork.CreateAsync(2, CancellationToken.None);
         var begun = network.Now;
-        foreach (var host in network.Hosts) await StartAsync(host, addresses);
+        foreach (var host in network.Hosts)
+            await StartAsync(host, addresses);
         await BeHomeAsync(network, addresses);
-        await measure(
-            "keepalived", network, addresses, runs, network.Now - begun,
-            async () =>
-            {
-                await network.Hosts[0].PowerOnAsync(CancellationToken.None);
-                await StartAsync(network.Hosts[0], addresses);
-                await BeHomeAsync(network, addresses);
-            });
+        await measure("keepalived", network, addresses, runs, network.Now - begun, async () =>
+        {
+            await network.Hosts[0].PowerOnAsync(CancellationToken.None);
+            await StartAsync(network.Hosts[0], addresses);
+            await BeHomeAsync(network, addresses);
+        });
     }
 
     /// <param name="before">What the file has before the virtual router.</param>
     /// <param name="tracked">What the virtual router depends on.</param>
-    public static async Task<HostProcess> StartAsync(TestHost host, IPAddress[] addresses, string before = "", string tracked = "")
+    public static async Task<HostProcess> StartAsync(
+        TestHost host,
+        IPAddress[] addresses,
+        string before = "",
+        string tracked = ""
+    )
     {
         var file = Path.Combine(host.SharedDirectory, "keepalived.conf");
-        await File.WriteAllTextAsync(file, $$"""
+        await File.WriteAllTextAsync(
+            file,
+            $$"""
             {{before}}
             vrrp_instance many {
                 interface eth0
@@ -50,8 +60,12 @@ internal static class Keepalived
                 }
             }
 
-            """);
-        return await host.StartAsync([Program, "--dont-fork", "--vrrp", "--log-console", "--use-file", file], CancellationToken.None);
+            """
+        );
+        return await host.StartAsync(
+            [Program, "--dont-fork", "--vrrp", "--log-console", "--use-file", file],
+            CancellationToken.None
+        );
     }
 
     private static async Task BeHomeAsync(TestNetwork network, IPAddress[] addresses)

@@ -19,24 +19,33 @@ internal static class ManyAddresses
     public static async Task RunAsync(ClusterTiming timing, int addresses, int runs)
     {
         IPAddress[] all = [.. Enumerable.Range(0, addresses).Select(TestNetwork.ManyAddress)];
-        Console.WriteLine($"{addresses} addresses on one host, whose power is cut; {runs} runs; times in ms, median (longest)");
+        Console.WriteLine(
+            $"{addresses} addresses on one host, whose power is cut; {runs} runs; times in ms, median (longest)"
+        );
         await DrcmAsync(timing, all, runs);
-        if (Keepalived.IsInstalled) await Keepalived.RunAsync(all, runs, MeasureAsync);
-        else Console.WriteLine("keepalived is not installed: no comparison");
+        if (Keepalived.IsInstalled)
+            await Keepalived.RunAsync(all, runs, MeasureAsync);
+        else
+            Console.WriteLine("keepalived is not installed: no comparison");
     }
 
     private static async Task DrcmAsync(ClusterTiming timing, IPAddress[] addresses, int runs)
     {
         var none = CancellationToken.None;
-        await using var cluster = await ClusterOfHosts.StartAsync(timing, ManyConfiguration.Text(timing, addresses), _ => { }, none);
+        await using var cluster = await ClusterOfHosts.StartAsync(
+            timing,
+            ManyConfiguration.Text(timing, addresses),
+            _ => { },
+            none
+        );
         var begun = cluster.Network.Now;
         await cluster.UntilAllAsync("everything runs at home", ClusterOfHosts.IsAtHome, none);
         var ready = cluster.Network.Now - begun;
         try
         {
-            await MeasureAsync(
-                "drcm", cluster.Network, addresses, runs, ready,
-                () => TakeoverBench.BeHealthyAsync(cluster));
+            await MeasureAsync("drcm", cluster.Network, addresses, runs, ready, () =>
+                TakeoverBench.BeHealthyAsync(cluster)
+            );
         }
         catch (TimeoutException e)
         {
@@ -45,7 +54,14 @@ internal static class ManyAddresses
     }
 
     /// <param name="again">Restarts a host that was switched off, with all its addresses.</param>
-    private static async Task MeasureAsync(string name, TestNetwork network, IPAddress[] addresses, int runs, TimeSpan ready, Func<Task> again)
+    private static async Task MeasureAsync(
+        string name,
+        TestNetwork network,
+        IPAddress[] addresses,
+        int runs,
+        TimeSpan ready,
+        Func<Task> again
+    )
     {
         var none = CancellationToken.None;
         var (owner, backup) = (network.Hosts[0], network.Hosts[1]);
@@ -53,7 +69,8 @@ internal static class ManyAddresses
         var (first, last) = (new List<double>(), new List<double>());
         for (var run = 1; run <= runs; run++)
         {
-            if (run > 1) await again();
+            if (run > 1)
+                await again();
             using var asker = await network.Client.AskAllAsync(addresses, none);
             await WithinTimeoutAsync(asker, owner.Name);
             var gone = network.Now;
@@ -63,8 +80,15 @@ internal static class ManyAddresses
             last.Add((answers[^1] - answers[0]).TotalMilliseconds);
             Console.WriteLine($"{name}, run {run}: first answer after {first[^1]:0} ms, last {last[^1]:0} ms later");
         }
-        Console.WriteLine($"{"",-12}{"first answer",16}{"last after that",18}{"all at home",14}{"% of a core at rest",22}");
-        Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{name,-12}{Middle(first),16}{Middle(last),18}{ready.TotalMilliseconds,14:0}{share,22:0.00}"));
+        Console.WriteLine(
+            $"{"", -12}{"first answer", 16}{"last after that", 18}{"all at home", 14}{"% of a core at rest", 22}"
+        );
+        Console.WriteLine(
+            string.Create(
+                CultureInfo.InvariantCulture,
+                $"{name, -12}{Middle(first), 16}{Middle(last), 18}{ready.TotalMilliseconds, 14:0}{share, 22:0.00}"
+            )
+        );
     }
 
     private static async Task<TimeSpan[]> WithinTimeoutAsync(AddressesAsker asker, string host)
@@ -92,18 +116,23 @@ internal static class ManyAddresses
     private static double SecondsOf(TestHost host)
     {
         var space = new FileInfo($"{host.FirstProcess}/ns/pid").LinkTarget;
-        return Directory.EnumerateDirectories("/proc").Where(d => char.IsAsciiDigit(Path.GetFileName(d)[0])).Sum(process =>
-        {
-            try
+        return Directory
+            .EnumerateDirectories("/proc")
+            .Where(d => char.IsAsciiDigit(Path.GetFileName(d)[0]))
+            .Sum(process =>
             {
-                return new FileInfo($"{process}/ns/pid").LinkTarget == space ? ProcessCost.Of(int.Parse(Path.GetFileName(process), CultureInfo.InvariantCulture)).Seconds : 0;
-            }
-            catch (IOException)
-            {
-                // The process has just ended.
-                return 0;
-            }
-        });
+                try
+                {
+                    return new FileInfo($"{process}/ns/pid").LinkTarget == space
+                        ? ProcessCost.Of(int.Parse(Path.GetFileName(process), CultureInfo.InvariantCulture)).Seconds
+                        : 0;
+                }
+                catch (IOException)
+                {
+                    // The process has just ended.
+                    return 0;
+                }
+            });
     }
 
     private static string Middle(List<double> values)

@@ -12,11 +12,14 @@ internal sealed record NativeCode(long Address, IReadOnlyDictionary<int, string>
     /// <summary>The program has no names; the object file that it was linked from has them.</summary>
     private const string ObjectFile = "../build/obj/Drcm.Node/release_linux-x64/native/drcmd.o";
 
-    public static NativeCode Of(string program) => new(
-        Hex(Dump("--section-headers", program).First(row => row is [_, Section, ..])[3]),
-        Dump("--syms", Path.Combine(Path.GetDirectoryName(program)!, ObjectFile))
-            .Where(row => row is [_, _, "F", Section, ..]).DistinctBy(row => row[0])
-            .ToDictionary(row => (int)Hex(row[0]), row => row[^1]));
+    public static NativeCode Of(string program) =>
+        new(
+            Hex(Dump("--section-headers", program).First(row => row is [_, Section, ..])[3]),
+            Dump("--syms", Path.Combine(Path.GetDirectoryName(program)!, ObjectFile))
+                .Where(row => row is [_, _, "F", Section, ..])
+                .DistinctBy(row => row[0])
+                .ToDictionary(row => (int)Hex(row[0]), row => row[^1])
+        );
 
     private static long Hex(string digits) => long.Parse(digits, NumberStyles.AllowHexSpecifier);
 
@@ -24,7 +27,12 @@ internal sealed record NativeCode(long Address, IReadOnlyDictionary<int, string>
     {
         using var objdump = Process.Start(
             new ProcessStartInfo("objdump", [what, "--section", Section, file])
-            { UseShellExecute = false, RedirectStandardOutput = true })!;
-        while (objdump.StandardOutput.ReadLine() is { } line) yield return line.Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries);
+            {
+                UseShellExecute = false,
+                RedirectStandardOutput = true,
+            }
+        )!;
+        while (objdump.StandardOutput.ReadLine() is { } line)
+            yield return line.Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries);
     }
 }

@@ -32,8 +32,12 @@ internal static class PlanBench
         var view = PredictedView.Of(state, DateTimeOffset.UnixEpoch);
         Rows("  one decision of the leader, ms", () => Decider.Decide(state, new Observe(view)));
         var (few, many) = (MedianOfEachLoss(1_000), MedianOfEachLoss(10_000));
-        Console.WriteLine(string.Create(CultureInfo.InvariantCulture,
-            $"simulate --each with 3 nodes, s of processor time: {few:0.00} for 1,000 resources, {many:0.00} for 10,000; ratio {many / few:0}"));
+        Console.WriteLine(
+            string.Create(
+                CultureInfo.InvariantCulture,
+                $"simulate --each with 3 nodes, s of processor time: {few:0.00} for 1,000 resources, {many:0.00} for 10,000; ratio {many / few:0}"
+            )
+        );
     }
 
     /// <summary>The first run is for the compiler, as in <see cref="Rows"/>.</summary>
@@ -44,28 +48,50 @@ internal static class PlanBench
     private static double EachLoss(int resources)
     {
         var all = Enumerable.Range(0, resources).ToLookup(i => i % 5 == 0);
-        string Lists(string key, int node, IEnumerable<int> these) => $"""
-            node_{key} = {string.Join(',', these.Where(i => i / 5 % 3 == node).Select(i => $"r{i}"))}
-            node_backup_{key} = {string.Join(',', these.Where(i => i / 5 % 3 != node).Select(i => $"n{i / 5 % 3}:r{i}"))}
-            """;
-        var text = string.Join('\n', [
-            "[CM_SERVER]\n[CM_IPADDRS]", .. all[true].Select(i => $"r{i}, 10.1.{i / 250}.{(i % 250) + 1}, 16, eth0, /etc/ip.sh"),
-            "[CM_SERVICES]", .. all[false].Select(i => $"r{i}, r{i}, /etc/service.sh"),
-            .. Enumerable.Range(0, 3).Select(n => $"[CM_NODE]\nnodename = n{n}\nhostname = h{n}\nkeep_alive_ip = 192.0.2.{n + 1}\n"
-                + $"{Lists("floating_ip_addrs", n, all[true])}\n{Lists("services", n, all[false])}"),
-        ]);
+        string Lists(string key, int node, IEnumerable<int> these) =>
+            $"""
+                node_{key} = {string.Join(',', these.Where(i => i / 5 % 3 == node).Select(i => $"r{i}"))}
+                node_backup_{key} = {string.Join(
+                    ',',
+                    these.Where(i => i / 5 % 3 != node).Select(i => $"n{i / 5 % 3}:r{i}")
+                )}
+                """;
+        var text = string.Join(
+            '\n',
+            [
+                "[CM_SERVER]\n[CM_IPADDRS]",
+                .. all[true].Select(i => $"r{i}, 10.1.{i / 250}.{(i % 250) + 1}, 16, eth0, /etc/ip.sh"),
+                "[CM_SERVICES]",
+                .. all[false].Select(i => $"r{i}, r{i}, /etc/service.sh"),
+                .. Enumerable
+                    .Range(0, 3)
+                    .Select(n =>
+                        $"[CM_NODE]\nnodename = n{n}\nhostname = h{n}\nkeep_alive_ip = 192.0.2.{n + 1}\n"
+                        + $"{Lists("floating_ip_addrs", n, all[true])}\n{Lists("services", n, all[false])}"
+                    ),
+            ]
+        );
         var before = Environment.CpuUsage.TotalTime;
-        _ = Losses.Of(new Imagined(PredictedView.AfterStart(CmConfigReader.Read(text).Definition!), RunTimes.None, DateTimeOffset.UnixEpoch));
+        _ = Losses.Of(
+            new Imagined(
+                PredictedView.AfterStart(CmConfigReader.Read(text).Definition!),
+                RunTimes.None,
+                DateTimeOffset.UnixEpoch
+            )
+        );
         return (Environment.CpuUsage.TotalTime - before).TotalSeconds;
     }
 
     private static void Measure(string name, ClusterState state, WhatIf happens) =>
-        Rows(name, () => new Forecast(state, PredictedView.Of(state, DateTimeOffset.UnixEpoch), RunTimes.None).After(happens));
+        Rows(name, () =>
+            new Forecast(state, PredictedView.Of(state, DateTimeOffset.UnixEpoch), RunTimes.None).After(happens)
+        );
 
     private static void Rows(string name, Action run)
     {
         // Packages are compiled before they run, so the compiler's time does not count here.
-        for (var i = 0; i < Rounds; i++) run();
+        for (var i = 0; i < Rounds; i++)
+            run();
         var (times, busy) = (new double[Rounds], new double[Rounds]);
         for (var i = 0; i < Rounds; i++)
         {
@@ -76,31 +102,47 @@ internal static class PlanBench
         }
         Array.Sort(times);
         Array.Sort(busy);
-        Console.WriteLine(string.Create(CultureInfo.InvariantCulture,
-            $"{name,-34} median {times[Rounds / 2]:0.0}, {times[0]:0.0} to {times[^1]:0.0}; processor time {busy[Rounds / 2]:0.0}"));
+        Console.WriteLine(
+            string.Create(
+                CultureInfo.InvariantCulture,
+                $"{name, -34} median {times[Rounds / 2]:0.0}, {times[0]:0.0} to {times[^1]:0.0}; processor time {busy[Rounds / 2]:0.0}"
+            )
+        );
     }
 
     private static string Text(int nodes)
     {
-        var (disks, addresses, applications, groups, homes) =
-            (new StringBuilder(), new StringBuilder(), new StringBuilder(), new StringBuilder(), new StringBuilder());
+        var (disks, addresses, applications, groups, homes) = (
+            new StringBuilder(),
+            new StringBuilder(),
+            new StringBuilder(),
+            new StringBuilder(),
+            new StringBuilder()
+        );
         for (var node = 1; node <= nodes; node++)
         {
             for (var i = 1; i <= Groups; i++)
             {
                 var name = $"g{node}x{i}";
-                disks.Append(CultureInfo.InvariantCulture, $"{name}, /dev/{name}, /srv/{name}, /etc/fs.sh --type ext4\n");
+                disks.Append(
+                    CultureInfo.InvariantCulture,
+                    $"{name}, /dev/{name}, /srv/{name}, /etc/fs.sh --type ext4\n"
+                );
                 addresses.Append(CultureInfo.InvariantCulture, $"{name}, 10.{node}.0.{i}, 24, eth0, /etc/ip.sh\n");
                 applications.Append(CultureInfo.InvariantCulture, $"{name}, root:root, true, true, true\n");
                 applications.Append(CultureInfo.InvariantCulture, $"{name}b, root:root, true, true, true\n");
-                groups.Append(CultureInfo.InvariantCulture,
-                    $"{name}, filesystem:{name}, ip:{name}, application:{name}, application:{name}b\n");
+                groups.Append(
+                    CultureInfo.InvariantCulture,
+                    $"{name}, filesystem:{name}, ip:{name}, application:{name}, application:{name}b\n"
+                );
             }
             for (var i = 1; i <= Singles; i++)
                 applications.Append(CultureInfo.InvariantCulture, $"a{node}x{i}, root:root, true, true, true\n");
             var next = node % nodes + 1;
             var (own, single) = (Names("g", node, Groups), Names("a", node, Singles));
-            homes.Append(CultureInfo.InvariantCulture, $"""
+            homes.Append(
+                CultureInfo.InvariantCulture,
+                $"""
                 [CM_NODE]
                 nodename = n{node}
                 hostname = h{node}
@@ -110,7 +152,8 @@ internal static class PlanBench
                 node_backup_groups = {string.Join(',', Names("g", next, Groups).Select(g => $"n{next}:{g}"))}
                 node_backup_applications = {string.Join(',', Names("a", next, Singles).Select(a => $"n{next}:{a}"))}
 
-                """);
+                """
+            );
         }
         return $"[CM_SERVER]\n[CM_FILESYSTEMS]\n{disks}[CM_IPADDRS]\n{addresses}[CM_APPLICATIONS]\n{applications}"
             + $"[CM_GROUPS]\n{groups}{homes}";

@@ -11,7 +11,10 @@ internal sealed record ProcessCost(double Seconds, double WakeUps)
     public static ProcessCost Of(int process)
     {
         var threads = Directory.GetDirectories($"/proc/{process}/task");
-        return new ProcessCost(threads.Sum(t => OrZero(() => SecondsOf(t))), threads.Sum(t => OrZero(() => WaitsOf(t))));
+        return new ProcessCost(
+            threads.Sum(t => OrZero(() => SecondsOf(t))),
+            threads.Sum(t => OrZero(() => WaitsOf(t)))
+        );
     }
 
     /// <summary>What the processes cost in each second of the next <paramref name="time"/>.</summary>
@@ -19,8 +22,17 @@ internal sealed record ProcessCost(double Seconds, double WakeUps)
     {
         var before = processes.Select(Of).ToArray();
         await Task.Delay(time);
-        return [.. processes.Select(Of).Zip(before, (now, then) => new ProcessCost(
-            (now.Seconds - then.Seconds) / time.TotalSeconds, (now.WakeUps - then.WakeUps) / time.TotalSeconds))];
+        return
+        [
+            .. processes
+                .Select(Of)
+                .Zip(before, (now, then) =>
+                    new ProcessCost(
+                        (now.Seconds - then.Seconds) / time.TotalSeconds,
+                        (now.WakeUps - then.WakeUps) / time.TotalSeconds
+                    )
+                ),
+        ];
     }
 
     /// <param name="field">A field of /proc/PID/smaps_rollup: <c>Rss</c>, <c>Pss</c>, <c>Anonymous</c>.</param>
@@ -31,8 +43,12 @@ internal sealed record ProcessCost(double Seconds, double WakeUps)
 
     private static double WaitsOf(string thread) => Field($"{thread}/status", "voluntary_ctxt_switches");
 
-    private static double Field(string file, string name) => double.Parse(File.ReadLines(file)
-        .First(l => l.StartsWith($"{name}:")).Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries)[1]);
+    private static double Field(string file, string name) =>
+        double.Parse(
+            File.ReadLines(file)
+                .First(l => l.StartsWith($"{name}:"))
+                .Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries)[1]
+        );
 
     private static double OrZero(Func<double> ofThread)
     {

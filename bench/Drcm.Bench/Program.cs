@@ -47,23 +47,51 @@ if (args is [FunctionTrace.Verb, var traced, var program])
     return 0;
 }
 
-if (args is ["compare", var old, var changed, _, ..]) return await Comparison.RunAsync([old, changed], args[3..]);
+if (args is ["compare", var old, var changed, _, ..])
+    return await Comparison.RunAsync([old, changed], args[3..]);
 
 await using var ownRun = await TestRun.BeginAsync(CancellationToken.None, isMeasured: true);
 if (args is ["takeover", "--addresses", var many, ..])
 {
-    var runs = args is [_, _, _] ? ManyAddresses.RunsDefault : args is [_, _, _, "--runs", var wanted] && int.TryParse(wanted, out var given) ? given : 0;
-    if (!int.TryParse(many, out var addresses) || addresses is < 1 or > ManyAddresses.AddressesMax || runs < 1) return Usage();
+    var runs =
+        args is [_, _, _] ? ManyAddresses.RunsDefault
+        : args is [_, _, _, "--runs", var wanted] && int.TryParse(wanted, out var given) ? given
+        : 0;
+    if (!int.TryParse(many, out var addresses) || addresses is < 1 or > ManyAddresses.AddressesMax || runs < 1)
+        return Usage();
     await ManyAddresses.RunAsync(ClusterTiming.Default, addresses, runs);
     return 0;
 }
 
 var withEtcd = args is ["log" or "log-kill", "--etcd", ..];
-var isFast = args is ["takeover" or "takeover-leader" or "takeover-frozen" or "takeover-audit" or "takeover-solo" or "move" or "shutdown", "--fast", ..];
+var isFast =
+    args
+    is [
+        "takeover"
+        or "takeover-leader"
+        or "takeover-frozen"
+        or "takeover-audit"
+        or "takeover-solo"
+        or "move"
+        or "shutdown",
+        "--fast",
+        ..,
+    ];
 var isSlow = args is ["scale", "--slow", ..];
-string[] words = [.. args.Where(a => (!withEtcd || a != "--etcd") && (!isFast || a != "--fast") && (!isSlow || a != "--slow"))];
-var timing = isFast ? ClusterTiming.Fast : isSlow ? ScaleBench.Slow : ClusterTiming.Default;
-int? count = words is [_, "--runs" or "--seconds" or "--rounds" or "--entries" or "--events" or "--resources" or "--nodes", var number] ? int.TryParse(number, out var n) && n > 0 ? n : 0 : null;
+string[] words =
+[
+    .. args.Where(a => (!withEtcd || a != "--etcd") && (!isFast || a != "--fast") && (!isSlow || a != "--slow")),
+];
+var timing =
+    isFast ? ClusterTiming.Fast
+    : isSlow ? ScaleBench.Slow
+    : ClusterTiming.Default;
+int? count = words
+    is [_, "--runs" or "--seconds" or "--rounds" or "--entries" or "--events" or "--resources" or "--nodes", var number]
+    ? int.TryParse(number, out var n) && n > 0
+        ? n
+        : 0
+    : null;
 if (words.Length is 0 or > 3 || words.Length == 2 || count == 0)
 {
     return Usage();
@@ -105,7 +133,8 @@ switch (words[0])
         await IdleBench.RunAsync(TimeSpan.FromSeconds(count ?? IdleBench.SecondsDefault));
         return 0;
     case "scale" when words is [_, "--resources", _]:
-        if (count < EventCostBench.Nodes * EventCostBench.Addresses) return Usage();
+        if (count < EventCostBench.Nodes * EventCostBench.Addresses)
+            return Usage();
         await EventCostBench.RunAsync(count!.Value, timing);
         return 0;
     case "scale" when count is null or (>= ClusterConfiguration.Nodes and <= TestNetwork.HostsMax):

@@ -29,10 +29,15 @@ internal sealed class RingCluster(ClusterOfHosts hosts) : IAsyncDisposable
     public static async Task<RingCluster> CreateAsync(int nodes, int addresses, ClusterTiming timing, int further = 0)
     {
         var hosts = await ClusterOfHosts.CreateAsync(
-            timing, RingConfiguration.Text(nodes, addresses, timing, further), nodes, CancellationToken.None);
+            timing,
+            RingConfiguration.Text(nodes, addresses, timing, further),
+            nodes,
+            CancellationToken.None
+        );
         await hosts.Network.IntroduceAsync(CancellationToken.None);
         // On real hosts, the voters do not share their processors with the other nodes.
-        foreach (var other in hosts.Daemons.Skip(Voters)) other.Niceness = 0;
+        foreach (var other in hosts.Daemons.Skip(Voters))
+            other.Niceness = 0;
         return new RingCluster(hosts);
     }
 
@@ -50,19 +55,30 @@ internal sealed class RingCluster(ClusterOfHosts hosts) : IAsyncDisposable
     /// <summary>Meanwhile it starts daemons that do not run, as their systemd unit would.</summary>
     /// <param name="spared">A daemon that is not started.</param>
     /// <exception cref="TimeoutException">The condition is not reached.</exception>
-    public async Task<ClusterStatus> UntilAsync(HostDaemon by, Func<ClusterStatus, bool> condition, HostDaemon? spared = null)
+    public async Task<ClusterStatus> UntilAsync(
+        HostDaemon by,
+        Func<ClusterStatus, bool> condition,
+        HostDaemon? spared = null
+    )
     {
         var (began, none) = (Stopwatch.GetTimestamp(), CancellationToken.None);
         while (true)
         {
-            foreach (var daemon in Daemons.Take(_enabled).Where(d => d != spared && d is { Host.IsOn: true, IsRunning: false }))
+            foreach (
+                var daemon in Daemons
+                    .Take(_enabled)
+                    .Where(d => d != spared && d is { Host.IsOn: true, IsRunning: false })
+            )
             {
-                if (!_started.Add(daemon)) TellEnd(daemon);
+                if (!_started.Add(daemon))
+                    TellEnd(daemon);
                 await daemon.StartAsync(none);
             }
             var status = await Operator.AttendAsync(by, none);
-            if (status is not null && condition(status)) return status;
-            if (Stopwatch.GetElapsedTime(began) > Timeout) throw new TimeoutException(Tell(by, status));
+            if (status is not null && condition(status))
+                return status;
+            if (Stopwatch.GetElapsedTime(began) > Timeout)
+                throw new TimeoutException(Tell(by, status));
             await Task.Delay(TimeSpan.FromMilliseconds(3 * Daemons.Length), none);
         }
     }
@@ -72,14 +88,18 @@ internal sealed class RingCluster(ClusterOfHosts hosts) : IAsyncDisposable
     private static void TellEnd(HostDaemon daemon)
     {
         Console.WriteLine($"{daemon.Name} {daemon.Standing}");
-        foreach (var line in daemon.LastPrinted(LinesShown).Where(l => l.Length > 0 && !l.Contains(" info: "))) Console.WriteLine(line);
+        foreach (var line in daemon.LastPrinted(LinesShown).Where(l => l.Length > 0 && !l.Contains(" info: ")))
+            Console.WriteLine(line);
     }
 
-    private static string Tell(HostDaemon by, ClusterStatus? status) => string.Join('\n',
-    [
-        $"not within {Timeout.TotalSeconds} s; {by.Name} {by.Standing}, leader {status?.Cluster.Leader}",
-        .. status?.Nodes.CountBy(n => n.Status).Select(c => $"{c.Value} nodes {c.Key}") ?? [],
-        .. status?.Slots.CountBy(s => s.Phase).Select(c => $"{c.Value} resources {c.Key}") ?? [],
-        .. by.LastLines(30),
-    ]);
+    private static string Tell(HostDaemon by, ClusterStatus? status) =>
+        string.Join(
+            '\n',
+            [
+                $"not within {Timeout.TotalSeconds} s; {by.Name} {by.Standing}, leader {status?.Cluster.Leader}",
+                .. status?.Nodes.CountBy(n => n.Status).Select(c => $"{c.Value} nodes {c.Key}") ?? [],
+                .. status?.Slots.CountBy(s => s.Phase).Select(c => $"{c.Value} resources {c.Key}") ?? [],
+                .. by.LastLines(30),
+            ]
+        );
 }

@@ -14,7 +14,8 @@ internal static class RingConfiguration
     /// <param name="further">Further addresses, for the first nodes in turn.</param>
     public static string Text(int nodes, int addresses, ClusterTiming timing, int further = 0)
     {
-        var rows = Enumerable.Range(0, (nodes * addresses) + further)
+        var rows = Enumerable
+            .Range(0, (nodes * addresses) + further)
             .Select(a => $"v{a}, {TestNetwork.ManyAddress(a)}, 32, eth0, /etc/drcm/resources/ipv4addr.sh");
         return $"""
             [CM_SERVER]
@@ -27,18 +28,25 @@ internal static class RingConfiguration
             {string.Join('\n', Enumerable.Range(1, nodes).Select(n => Node(n, n == 1 ? nodes : n - 1)))}
             """;
 
-        string Node(int node, int before) => $"""
-            [CM_NODE]
-            nodename = node{node}
-            hostname = node{node}
-            keep_alive_ip = 10.88.0.{10 + node}
-            node_floating_ip_addrs = {string.Join(", ", AtHomeOn(node))}
-            node_backup_floating_ip_addrs = {string.Join(", ", AtHomeOn(before).Select(a => $"node{before}:{a}"))}
-            """;
+        string Node(int node, int before) =>
+            $"""
+                [CM_NODE]
+                nodename = node{node}
+                hostname = node{node}
+                keep_alive_ip = 10.88.0.{10 + node}
+                node_floating_ip_addrs = {string.Join(", ", AtHomeOn(node))}
+                node_backup_floating_ip_addrs = {string.Join(", ", AtHomeOn(before).Select(a => $"node{before}:{a}"))}
+                """;
 
-        IEnumerable<string> AtHomeOn(int node) => Enumerable.Range((node - 1) * addresses, addresses)
-            .Concat(Enumerable.Range(0, further).Where(a => a % FurtherNodes == node - 1)
-                .Select(a => (nodes * addresses) + a))
-            .Select(a => $"v{a}");
+        IEnumerable<string> AtHomeOn(int node) =>
+            Enumerable
+                .Range((node - 1) * addresses, addresses)
+                .Concat(
+                    Enumerable
+                        .Range(0, further)
+                        .Where(a => a % FurtherNodes == node - 1)
+                        .Select(a => (nodes * addresses) + a)
+                )
+                .Select(a => $"v{a}");
     }
 }

@@ -27,7 +27,9 @@ internal static class ScaleBench
     {
         await using var ring = await RingCluster.CreateAsync(nodes, Addresses, timing);
         Console.WriteLine($"{nodes} nodes, {nodes * Addresses} addresses");
-        await MeasureAsync($"first start, {StartsAtOnce} at a time, until everything runs at home", () => ring.BeginAsync(StartsAtOnce));
+        await MeasureAsync($"first start, {StartsAtOnce} at a time, until everything runs at home", () =>
+            ring.BeginAsync(StartsAtOnce)
+        );
         await Task.Delay(WarmUp);
         await RestAsync(ring, await ring.SettleAsync());
         await MeasureAsync("another address in cm.cfg, until it runs", () => ApplyAsync(ring, timing));
@@ -36,25 +38,34 @@ internal static class ScaleBench
         HostDaemon[] lost = [.. ring.Daemons.Where(d => d.Host.Number % 3 == 0)];
         await MeasureAsync($"{lost.Length} hosts lose their power, until everything runs", () => LoseAsync(ring, lost));
         var others = await DeathsAsync(ring) - lost.Length;
-        Console.WriteLine($"living nodes that were declared dead: {deaths} before that loss, {others - deaths} during it");
+        Console.WriteLine(
+            $"living nodes that were declared dead: {deaths} before that loss, {others - deaths} during it"
+        );
     }
 
     private static async Task MeasureAsync(string what, Func<Task> work)
     {
         var began = Stopwatch.GetTimestamp();
         await work();
-        Console.WriteLine($"{what,-54}{Stopwatch.GetElapsedTime(began).TotalSeconds,7:0.00} s");
+        Console.WriteLine($"{what, -54}{Stopwatch.GetElapsedTime(began).TotalSeconds, 7:0.00} s");
     }
 
     private static async Task RestAsync(RingCluster ring, ClusterStatus status)
     {
         var costs = await ProcessCost.EachSecondAsync([.. ring.Daemons.Select(d => d.ProcessId)], Rest);
-        var roles = ring.Daemons.Zip(costs).GroupBy(d => d.First.Name == status.Cluster.Leader ? "leader"
-            : status.Nodes.First(n => n.Name == d.First.Name).IsVoter ? "voter" : "other node");
+        var roles = ring
+            .Daemons.Zip(costs)
+            .GroupBy(d =>
+                d.First.Name == status.Cluster.Leader ? "leader"
+                : status.Nodes.First(n => n.Name == d.First.Name).IsVoter ? "voter"
+                : "other node"
+            );
         foreach (var role in roles)
         {
-            Console.WriteLine($"at rest, {role.Key,-45}{role.Average(d => d.Second.Seconds) * 100,7:0.00} % of a core, "
-                + $"{role.Average(d => ProcessCost.MiB(d.First.ProcessId, "Rss")):0} MiB resident");
+            Console.WriteLine(
+                $"at rest, {role.Key, -45}{role.Average(d => d.Second.Seconds) * 100, 7:0.00} % of a core, "
+                    + $"{role.Average(d => ProcessCost.MiB(d.First.ProcessId, "Rss")):0} MiB resident"
+            );
         }
     }
 
@@ -62,8 +73,7 @@ internal static class ScaleBench
     {
         var (nodes, first) = (ring.Daemons.Length, ring.Daemons[0]);
         var text = RingConfiguration.Text(nodes, Addresses, timing, further: 1);
-        await first.Control.CommandAsync(
-            new ConfigApplyRequest(text), CancellationToken.None);
+        await first.Control.CommandAsync(new ConfigApplyRequest(text), CancellationToken.None);
         await ring.UntilAsync(first, s => s.Slots.Length > nodes * Addresses && ClusterOfHosts.IsAtHome(s));
     }
 
@@ -75,7 +85,10 @@ internal static class ScaleBench
         {
             await leader.KillAsync(CancellationToken.None);
             await ring.UntilAsync(
-                ring.Daemons.First(d => d != leader), s => s.Cluster.Leader is { } next && next != leader.Name, leader);
+                ring.Daemons.First(d => d != leader),
+                s => s.Cluster.Leader is { } next && next != leader.Name,
+                leader
+            );
         });
         await ring.SettleAsync();
         await Task.Delay(Rest);
@@ -85,8 +98,9 @@ internal static class ScaleBench
     private static async Task LoseAsync(RingCluster ring, HostDaemon[] lost)
     {
         await Task.WhenAll(lost.Select(d => d.PowerOffAsync(CancellationToken.None)));
-        await ring.UntilAsync(
-            ring.Daemons[0], s => s.Slots.All(r => r.Phase == SlotPhase.Started && !lost.Any(d => d.Name == r.Owner)));
+        await ring.UntilAsync(ring.Daemons[0], s =>
+            s.Slots.All(r => r.Phase == SlotPhase.Started && !lost.Any(d => d.Name == r.Owner))
+        );
     }
 
     private static async Task<int> DeathsAsync(RingCluster ring) =>

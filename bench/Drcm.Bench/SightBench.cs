@@ -21,7 +21,8 @@ internal static class SightBench
     {
         using var cluster = new LoopbackCluster { HttpPort = HttpPort, Timing = new ClusterTiming(200, 50, 5000) };
         var text = cluster.Text([1, 2, 3], witness: 3);
-        foreach (var node in (int[])[1, 2, 3]) cluster.Start(node, text);
+        foreach (var node in (int[])[1, 2, 3])
+            cluster.Start(node, text);
         await cluster.UntilAtHomeAsync(1, [1, 2, 3], CancellationToken.None);
         await FollowAsync(cluster);
         // Under maintenance, the resources exist but need not run. Only monitoring is measured here.
@@ -36,8 +37,10 @@ internal static class SightBench
     {
         var names = Enumerable.Range(1, resources - 2).Select(i => $"x{i}").ToArray();
         var halves = names.Chunk((names.Length + 1) / 2).Select(h => string.Join(", ", h)).ToArray();
-        return text
-            .Replace("[CM_APPLICATIONS]\n", $"[CM_APPLICATIONS]\n{string.Concat(names.Select(n => $"{n}, root:root, true, true, true\n"))}")
+        return text.Replace(
+                "[CM_APPLICATIONS]\n",
+                $"[CM_APPLICATIONS]\n{string.Concat(names.Select(n => $"{n}, root:root, true, true, true\n"))}"
+            )
             .Replace("node_applications = app1\n", $"node_applications = app1, {halves[0]}\n")
             .Replace("node_applications = app2\n", $"node_applications = app2, {halves[1]}\n");
     }
@@ -66,7 +69,10 @@ internal static class SightBench
         {
             ("control socket of n1", new Follower(SocketAsync(cluster.Control(1), ended.Token))),
             ("control socket of n2", new Follower(SocketAsync(cluster.Control(2), ended.Token))),
-            ("server-sent events of n2", new Follower(StreamAsync(new Uri($"http://{cluster.Address(2)}:{HttpPort}/api/v1/events"), ended.Token))),
+            (
+                "server-sent events of n2",
+                new Follower(StreamAsync(new Uri($"http://{cluster.Address(2)}:{HttpPort}/api/v1/events"), ended.Token))
+            ),
         };
         await Task.Delay(Pause * 10);
         var answered = new List<double>();
@@ -75,43 +81,60 @@ internal static class SightBench
         {
             var waits = followers.Select(f => f.Seen.NextAsync()).ToArray();
             var started = Stopwatch.GetTimestamp();
-            await cluster.Control(1).CommandAsync(
-                i % 2 == 0 ? new MaintenanceOnRequest() : new MaintenanceOffRequest(), CancellationToken.None);
+            await cluster
+                .Control(1)
+                .CommandAsync(
+                    i % 2 == 0 ? new MaintenanceOnRequest() : new MaintenanceOffRequest(),
+                    CancellationToken.None
+                );
             answered.Add(Stopwatch.GetElapsedTime(started).TotalMilliseconds);
-            for (var f = 0; f < waits.Length; f++) seen[f].Add(Stopwatch.GetElapsedTime(started, await waits[f]).TotalMilliseconds);
+            for (var f = 0; f < waits.Length; f++)
+                seen[f].Add(Stopwatch.GetElapsedTime(started, await waits[f]).TotalMilliseconds);
             await Task.Delay(Pause);
         }
         Rows("a command, from its sending to the answer that it is committed, ms", answered);
-        for (var f = 0; f < followers.Length; f++) Rows($"  from its sending to the event on the {followers[f].Name}, ms", seen[f]);
+        for (var f = 0; f < followers.Length; f++)
+            Rows($"  from its sending to the event on the {followers[f].Name}, ms", seen[f]);
         await ended.CancelAsync();
     }
 
     private static async IAsyncEnumerable<string> SocketAsync(
-        ControlClient client, [System.Runtime.CompilerServices.EnumeratorCancellation] CancellationToken cancellationToken)
+        ControlClient client,
+        [System.Runtime.CompilerServices.EnumeratorCancellation] CancellationToken cancellationToken
+    )
     {
         await foreach (var line in client.EventsAsync(new EventsRequest(Follow: true, Last: 0), cancellationToken))
             yield return line.Event;
     }
 
-    private static async IAsyncEnumerable<string> StreamAsync(Uri place, [System.Runtime.CompilerServices.EnumeratorCancellation] CancellationToken cancellationToken)
+    private static async IAsyncEnumerable<string> StreamAsync(
+        Uri place,
+        [System.Runtime.CompilerServices.EnumeratorCancellation] CancellationToken cancellationToken
+    )
     {
         using var client = new HttpClient();
         await using var stream = await client.GetStreamAsync(place, cancellationToken);
         using var reader = new StreamReader(stream, Encoding.UTF8);
         while (await reader.ReadLineAsync(cancellationToken) is { } line)
         {
-            if (line.StartsWith("data: ", StringComparison.Ordinal)) yield return line;
+            if (line.StartsWith("data: ", StringComparison.Ordinal))
+                yield return line;
         }
     }
 
     private static void Rows(string what, List<double> values)
     {
         values.Sort();
-        Console.WriteLine(string.Create(CultureInfo.InvariantCulture,
-            $"{what,-82}median {values[values.Count / 2],7:0.0}, 95 % {values[values.Count * 95 / 100],7:0.0}, most {values[^1],7:0.0}"));
+        Console.WriteLine(
+            string.Create(
+                CultureInfo.InvariantCulture,
+                $"{what, -82}median {values[values.Count / 2], 7:0.0}, 95 % {values[values.Count * 95 / 100], 7:0.0}, most {values[^1], 7:0.0}"
+            )
+        );
     }
 
-    private static void Row(string what, double value) => Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{what,-82}{value,7:0.0}"));
+    private static void Row(string what, double value) =>
+        Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{what, -82}{value, 7:0.0}"));
 
     /// <summary>Records when the next line about maintenance arrives.</summary>
     private sealed class Follower
@@ -132,7 +155,8 @@ internal static class SightBench
             {
                 await foreach (var line in lines)
                 {
-                    if (line.Contains("maintenance.", StringComparison.Ordinal)) _next.TrySetResult(Stopwatch.GetTimestamp());
+                    if (line.Contains("maintenance.", StringComparison.Ordinal))
+                        _next.TrySetResult(Stopwatch.GetTimestamp());
                 }
             }
             catch (OperationCanceledException)

@@ -17,13 +17,33 @@ internal static class SlowMemberBench
     public static async Task RunAsync()
     {
         var none = CancellationToken.None;
-        await using var ring = await RingCluster.CreateAsync(ClusterConfiguration.Nodes, addresses: 10, ClusterTiming.Default);
+        await using var ring = await RingCluster.CreateAsync(
+            ClusterConfiguration.Nodes,
+            addresses: 10,
+            ClusterTiming.Default
+        );
         var leader = ring.Hosts.DaemonOf((await ring.SettleAsync()).Cluster.Leader!);
         var slow = ring.Daemons.Last(d => d != leader);
-        Console.WriteLine($"{"time for a command, ms",-36}{"median",8}{"longest",9}{"new leader",12}{"others moved",14}");
+        Console.WriteLine(
+            $"{"time for a command, ms", -36}{"median", 8}{"longest", 9}{"new leader", 12}{"others moved", 14}"
+        );
         await MeasureAsync("no member is slow");
-        using (var delay = Process.Start("strace", ["-fqq", "-o", "/dev/null", "-e", "trace=fsync,fdatasync",
-            "-e", "inject=fsync,fdatasync:delay_exit=200ms", "-p", $"{slow.ProcessId}"]))
+        using (
+            var delay = Process.Start(
+                "strace",
+                [
+                    "-fqq",
+                    "-o",
+                    "/dev/null",
+                    "-e",
+                    "trace=fsync,fdatasync",
+                    "-e",
+                    "inject=fsync,fdatasync:delay_exit=200ms",
+                    "-p",
+                    $"{slow.ProcessId}",
+                ]
+            )
+        )
         {
             await MeasureAsync("200 ms for each flush");
             delay.Kill();
@@ -50,10 +70,14 @@ internal static class SlowMemberBench
                 times.Add(Stopwatch.GetElapsedTime(began).TotalMilliseconds);
             }
             var after = await leader.Control.StatusAsync(none);
-            var moved = before.Slots.Zip(after.Slots).Count(s => s.First.Home != slow.Name && s.First.Token != s.Second.Token);
+            var moved = before
+                .Slots.Zip(after.Slots)
+                .Count(s => s.First.Home != slow.Name && s.First.Token != s.Second.Token);
             times.Sort();
-            Console.WriteLine($"{fault,-36}{times[Commands / 2],8:0.0}{times[^1],9:0.0}"
-                + $"{(after.Cluster.Leader == leader.Name ? "no" : "yes"),12}{moved,14}");
+            Console.WriteLine(
+                $"{fault, -36}{times[Commands / 2], 8:0.0}{times[^1], 9:0.0}"
+                    + $"{(after.Cluster.Leader == leader.Name ? "no" : "yes"), 12}{moved, 14}"
+            );
         }
     }
 }

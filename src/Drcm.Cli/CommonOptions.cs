@@ -5,12 +5,13 @@ internal static class CommonOptions
 {
     public const string DefaultConfig = "/etc/drcm/cm.cfg";
 
-    public static Option<string> Config() => new("--config")
-    {
-        Description = "the configuration file",
-        HelpName = "FILE",
-        DefaultValueFactory = _ => DefaultConfig,
-    };
+    public static Option<string> Config() =>
+        new("--config")
+        {
+            Description = "the configuration file",
+            HelpName = "FILE",
+            DefaultValueFactory = _ => DefaultConfig,
+        };
 
     public static Option<bool> Verbose(string shows) => new("--verbose") { Description = $"also show {shows}" };
 

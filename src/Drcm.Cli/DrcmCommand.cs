@@ -27,23 +27,28 @@ internal static class DrcmCommand
     /// <summary>Time that a command has after Ctrl-C or SIGTERM to remove what it created. A busy machine needs some of it.</summary>
     private static readonly TimeSpan CleanUpTimeout = TimeSpan.FromSeconds(30);
 
-    internal static GroupedHelp Help { get; } = new(
-        ("See what runs, and why", "status why events audit ping"),
-        ("Run the cluster", "resource node maintenance cluster alerts"),
-        ("Replicated data", "postgres drbd sync aside"),
-        ("Set up and change", "config auth agents import"),
-        ("Try things out", "simulate drill demo"),
-        ("Support", "report log version"));
+    internal static GroupedHelp Help { get; } =
+        new(
+            ("See what runs, and why", "status why events audit ping"),
+            ("Run the cluster", "resource node maintenance cluster alerts"),
+            ("Replicated data", "postgres drbd sync aside"),
+            ("Set up and change", "config auth agents import"),
+            ("Try things out", "simulate drill demo"),
+            ("Support", "report log version")
+        );
 
     public static async Task<int> RunAsync(string[] args)
     {
         Terminal.KeepKeypad();
-        if (args is ["help", .. var asked]) args = [.. asked, "--help"];
+        if (args is ["help", .. var asked])
+            args = [.. asked, "--help"];
         if (args is [LogCommand.AuditName, .. var words and ([] or [['-', ..], ..])] && Screen.Width > 0)
             args = [LogCommand.AuditName, $"--width={Screen.Width}", .. words];
-        if (args is [LogCommand.Name or LogCommand.AuditName or LogCommand.CronExecName, ..]) return LogCommand.Become(args);
+        if (args is [LogCommand.Name or LogCommand.AuditName or LogCommand.CronExecName, ..])
+            return LogCommand.Become(args);
         var parsed = Create().Parse(args);
-        if (parsed.Errors.Count == 0) return await InvokeAsync(parsed);
+        if (parsed.Errors.Count == 0)
+            return await InvokeAsync(parsed);
         Screen.Complain($"drcm: {UsageText.Of(parsed)}");
         return ExitCodes.Usage;
     }
@@ -54,7 +59,13 @@ internal static class DrcmCommand
         {
             // A drill handles signals itself, because its way back may take minutes.
             TimeSpan? cleanUp = parsed.CommandResult.Command.Name == DrillCommand.Name ? null : CleanUpTimeout;
-            return await parsed.InvokeAsync(new InvocationConfiguration { ProcessTerminationTimeout = cleanUp, EnableDefaultExceptionHandler = false });
+            return await parsed.InvokeAsync(
+                new InvocationConfiguration
+                {
+                    ProcessTerminationTimeout = cleanUp,
+                    EnableDefaultExceptionHandler = false,
+                }
+            );
         }
         catch (IOException e)
         {
@@ -78,8 +89,13 @@ internal static class DrcmCommand
             ReportCommand.Create(),
             NodeCommand.Create(),
             CommandAction.Family(
-                "cluster", "begin a cluster; stop or start everything; continue when most hosts are lost for good",
-                InitCommand.Create(), ClusterStopCommands.Stop(), ClusterStopCommands.Start(), RecoverCommand.Create()),
+                "cluster",
+                "begin a cluster; stop or start everything; continue when most hosts are lost for good",
+                InitCommand.Create(),
+                ClusterStopCommands.Stop(),
+                ClusterStopCommands.Start(),
+                RecoverCommand.Create()
+            ),
             ResourceCommand.Create(),
             MaintenanceCommand.Create(),
             PostgresCommand.Create(),
@@ -87,9 +103,18 @@ internal static class DrcmCommand
             AsideCommand.Create(),
             AlertsCommand.Create(),
             CommandAction.Family(
-                "config", "check, show, edit and apply configuration files, and return to earlier ones",
-                CheckCommand.Create(), ApplyCommand.Create(), HistoryCommand.Create(), DiffCommand.Create(), RollbackCommand.Create(),
-                EditCommand.Create(), RestoreCommand.Create(), ShowCommand.Create(), TemplateCommand.Create()),
+                "config",
+                "check, show, edit and apply configuration files, and return to earlier ones",
+                CheckCommand.Create(),
+                ApplyCommand.Create(),
+                HistoryCommand.Create(),
+                DiffCommand.Create(),
+                RollbackCommand.Create(),
+                EditCommand.Create(),
+                RestoreCommand.Create(),
+                ShowCommand.Create(),
+                TemplateCommand.Create()
+            ),
             DrbdCommand.Create(),
             AgentsCommand.Create(),
             AuthCommand.Create(),

@@ -8,6 +8,9 @@ public static class CommonPause
     public static Task EndAsync(TimeSpan interval, CancellationToken cancellationToken)
     {
         var milliseconds = (long)interval.TotalMilliseconds;
-        return Task.Delay(TimeSpan.FromMilliseconds(milliseconds - (Environment.TickCount64 % milliseconds)), cancellationToken);
+        return Task.Delay(
+            TimeSpan.FromMilliseconds(milliseconds - (Environment.TickCount64 % milliseconds)),
+            cancellationToken
+        );
     }
 }

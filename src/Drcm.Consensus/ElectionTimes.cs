@@ -7,7 +7,13 @@ namespace Drcm.Consensus;
 /// <param name="Heartbeat">Interval between the leader's heartbeats.</param>
 /// <param name="Request">Longest wait for a member's answer, including its flush. An election waits this long for a frozen member.</param>
 /// <param name="Connect">Longest wait for a connection. An election waits this long for a member whose host is gone.</param>
-public sealed record ElectionTimes(TimeSpan Lower, TimeSpan Upper, TimeSpan Heartbeat, TimeSpan Request, TimeSpan Connect)
+public sealed record ElectionTimes(
+    TimeSpan Lower,
+    TimeSpan Upper,
+    TimeSpan Heartbeat,
+    TimeSpan Request,
+    TimeSpan Connect
+)
 {
     /// <summary>Used if the configuration has no <c>election_timeout_ms</c>.</summary>
     public static ElectionTimes Default => Within(TimeSpan.FromMilliseconds(1200));

@@ -23,7 +23,11 @@ public interface IReplicatedLog : IAsyncDisposable
     /// <remarks>Cancelling only stops the wait: the entry may still commit.</remarks>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     /// <exception cref="LogDamagedException">The log has stopped: an entry could not be decoded, or the disk failed.</exception>
-    ValueTask<AppendOutcome> AppendAsync(long expectedVersion, ReadOnlyMemory<byte> payload, CancellationToken cancellationToken);
+    ValueTask<AppendOutcome> AppendAsync(
+        long expectedVersion,
+        ReadOnlyMemory<byte> payload,
+        CancellationToken cancellationToken
+    );
 
     /// <summary>Committed, effective entries with index &gt; <paramref name="afterIndex"/>, in order, each once; waits for more at the end. If older
     /// entries have been compacted, the newest snapshot comes first (<see cref="CommittedEntry.IsSnapshot"/>), then the entries after it. A
@@ -86,13 +90,19 @@ public sealed record LogMember(string Name, IPEndPoint EndPoint);
 public readonly record struct Leadership(long Term, string? Leader, bool IsSelf)
 {
     /// <summary>Why a member that does not lead rejects a command.</summary>
-    internal string WhyNotHere => Leader is null ? "not the leader; no leader is known" : $"not the leader; {Leader} leads";
+    internal string WhyNotHere =>
+        Leader is null ? "not the leader; no leader is known" : $"not the leader; {Leader} leads";
 }
 
 /// <param name="Index">Position in the log, from 1. Later entries have greater indexes, but some indexes are skipped.</param>
 /// <param name="Term">Term in which the entry was appended.</param>
 /// <param name="IsSnapshot">Whether the payload is the state that results from all entries up to the index, instead of an entry.</param>
-public readonly record struct CommittedEntry(long Index, long Term, ReadOnlyMemory<byte> Payload, bool IsSnapshot = false);
+public readonly record struct CommittedEntry(
+    long Index,
+    long Term,
+    ReadOnlyMemory<byte> Payload,
+    bool IsSnapshot = false
+);
 
 public enum AppendStatus
 {

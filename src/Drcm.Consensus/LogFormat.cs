@@ -16,15 +16,25 @@ public static class LogFormat
 
     /// <summary>Content of the file.</summary>
     /// <param name="level">The feature level; 1 for a log that needs no features beyond the first release.</param>
-    public static string Of(int level) => level <= 1 ? Plain : string.Create(CultureInfo.InvariantCulture, $"{WithFeatures}{level}\n");
+    public static string Of(int level) =>
+        level <= 1 ? Plain : string.Create(CultureInfo.InvariantCulture, $"{WithFeatures}{level}\n");
 
     /// <summary>Returns the feature level; null if the log has another format.</summary>
     public static int? LevelOf(string text)
     {
-        if (text == Plain) return 1;
-        return text.StartsWith(WithFeatures, StringComparison.Ordinal) && text.EndsWith('\n')
-            && int.TryParse(text.AsSpan()[WithFeatures.Length..^1], NumberStyles.None, CultureInfo.InvariantCulture, out var level) && level > 1
-                ? level
-                : null;
+        if (text == Plain)
+            return 1;
+        return
+            text.StartsWith(WithFeatures, StringComparison.Ordinal)
+            && text.EndsWith('\n')
+            && int.TryParse(
+                text.AsSpan()[WithFeatures.Length..^1],
+                NumberStyles.None,
+                CultureInfo.InvariantCulture,
+                out var level
+            )
+            && level > 1
+            ? level
+            : null;
     }
 }

@@ -23,7 +23,12 @@ public sealed record LogGeneration(string Name, string Directory)
 /// among them replaces all entries before it.</param>
 /// <param name="Keep">Stores durably that the new generation counts. Called after its log is on stable storage. If this throws an <see cref="IOException"/>, the
 /// former log stays valid.</param>
-public sealed record GenerationBeginning(LogGeneration Generation, long After, Func<IReadOnlyList<CommittedEntry>, FirstState> First, Action Keep);
+public sealed record GenerationBeginning(
+    LogGeneration Generation,
+    long After,
+    Func<IReadOnlyList<CommittedEntry>, FirstState> First,
+    Action Keep
+);
 
 /// <param name="Index">Greater than the index of every effective entry of the former log.</param>
 /// <param name="State">The state with which the new log starts, as a snapshot at that index.</param>

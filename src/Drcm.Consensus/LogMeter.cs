@@ -14,11 +14,18 @@ public static class LogMeter
     private static readonly Meter Meter = new(Name);
 
     private static readonly Histogram<double> Flushes = Meter.CreateHistogram(
-        "drcm_log_flush_duration", "s", "Time for one flush of the log to disk.", advice: new InstrumentAdvice<double> { HistogramBucketBoundaries = Buckets });
+        "drcm_log_flush_duration",
+        "s",
+        "Time for one flush of the log to disk.",
+        advice: new InstrumentAdvice<double> { HistogramBucketBoundaries = Buckets }
+    );
 
     private static readonly Histogram<double> Appends = Meter.CreateHistogram(
-        "drcm_log_append_duration", "s", "Time from a proposal of this node to its commit by a majority.",
-        advice: new InstrumentAdvice<double> { HistogramBucketBoundaries = Buckets });
+        "drcm_log_append_duration",
+        "s",
+        "Time from a proposal of this node to its commit by a majority.",
+        advice: new InstrumentAdvice<double> { HistogramBucketBoundaries = Buckets }
+    );
 
     internal static void Flushed(long began) => Flushes.Record(Stopwatch.GetElapsedTime(began).TotalSeconds);
 

@@ -23,7 +23,11 @@ internal sealed partial class Daemon
     [LoggerMessage(2104, LogLevel.Warning, "the handover took more than {Seconds} s and was cut off")]
     private partial void LogHandoverCut(double seconds);
 
-    [LoggerMessage(2108, LogLevel.Warning, "ports or addresses of the nodes have changed: drcmd restarts with the new ones; resources keep running")]
+    [LoggerMessage(
+        2108,
+        LogLevel.Warning,
+        "ports or addresses of the nodes have changed: drcmd restarts with the new ones; resources keep running"
+    )]
     private partial void LogMoves();
 
     [LoggerMessage(2106, LogLevel.Error, "{Why}: start drcmd again")]
@@ -35,7 +39,10 @@ internal sealed partial class Daemon
     [LoggerMessage(2109, LogLevel.Information, "this node was removed from the cluster, so drcmd ends")]
     private partial void LogDismissed();
 
-    [LoggerMessage(2190, LogLevel.Information,
-        "a former spool of this node had the greater incarnation {Former}, so drcmd restarts with a later one")]
+    [LoggerMessage(
+        2190,
+        LogLevel.Information,
+        "a former spool of this node had the greater incarnation {Former}, so drcmd restarts with a later one"
+    )]
     private partial void LogFormerSpool(long former);
 }

@@ -27,7 +27,9 @@ using Microsoft.Extensions.Logging;
 namespace Drcm.Node;
 
 /// <summary>Starts the parts of a node in order, watches them, and ends them in order. If any part ends, the daemon ends.</summary>
-internal sealed partial class Daemon(DaemonParts parts, IHostApplicationLifetime lifetime, ILogger<Daemon> logger) : IHostedService, IAsyncDisposable
+internal sealed partial class Daemon(DaemonParts parts, IHostApplicationLifetime lifetime, ILogger<Daemon> logger)
+    : IHostedService,
+        IAsyncDisposable
 {
     /// <summary>Longest handover; after this, the process ends without completing it. A caller that waits for the process must not wait
     /// indefinitely.</summary>
@@ -110,7 +112,8 @@ internal sealed partial class Daemon(DaemonParts parts, IHostApplicationLifetime
     /// <summary>Ends the parts once, even if it is called several times.</summary>
     private Task EndAsync(CancellationToken cancellationToken)
     {
-        lock (_ending) return _ended ??= EndPartsAsync(cancellationToken);
+        lock (_ending)
+            return _ended ??= EndPartsAsync(cancellationToken);
     }
 
     /// <summary>Hands over the resources, then the leadership. Then ends the loop, and closes sockets and files.</summary>
@@ -121,7 +124,8 @@ internal sealed partial class Daemon(DaemonParts parts, IHostApplicationLifetime
         {
             parts.Loop.Shutdown(isOfHost);
             await Task.WhenAny(parts.Loop.Left, parts.Loop.Ended, Task.Delay(HandoverMax, cancellationToken));
-            if (!parts.Loop.Left.IsCompleted) LogHandoverCut(HandoverMax.TotalSeconds);
+            if (!parts.Loop.Left.IsCompleted)
+                LogHandoverCut(HandoverMax.TotalSeconds);
             parts.FloatingAddresses.RemoveGate();
             await ResignAsync();
         }
@@ -129,7 +133,8 @@ internal sealed partial class Daemon(DaemonParts parts, IHostApplicationLifetime
         await _stopping.CancelAsync();
         await parts.Http.DisposeAsync();
         parts.Loop.Dispose();
-        if (parts.Loop.Left.IsCompleted) parts.Guard.Acknowledge();
+        if (parts.Loop.Left.IsCompleted)
+            parts.Guard.Acknowledge();
         parts.FloatingAddresses.Dispose();
         parts.Udp.Dispose();
         await Task.WhenAll(_pumps);
@@ -137,16 +142,19 @@ internal sealed partial class Daemon(DaemonParts parts, IHostApplicationLifetime
         parts.Links.Dispose();
         parts.Checks.Dispose();
         // A removed node keeps its copy until it reads of the next primary, and may be dismissed before that.
-        if (isOfHost || IsDismissed) await parts.Databases.ShutDownAsync();
+        if (isOfHost || IsDismissed)
+            await parts.Databases.ShutDownAsync();
         await parts.Databases.DisposeAsync();
         parts.Exits.Dispose();
         parts.Audit.Dispose();
-        if (parts.Loop.LostHistory is { } lost) parts.Audit.SetAsideAs(lost);
+        if (parts.Loop.LostHistory is { } lost)
+            parts.Audit.SetAsideAs(lost);
         parts.Replicator.Dispose();
         await parts.Log.DisposeAsync();
         // Disposed before the guard gets its order to end, because the supervisor would replace the guard.
         parts.Watch.Dispose();
-        if (ExitCode == 0) parts.Guard.Leave();
+        if (ExitCode == 0)
+            parts.Guard.Leave();
         LogStopped();
     }
 
@@ -170,7 +178,8 @@ internal sealed partial class Daemon(DaemonParts parts, IHostApplicationLifetime
         await Task.WhenAny(parts.Loop.Superseded, _mustRestart.Task);
         ExitCode = 1;
         await EndAsync(CancellationToken.None);
-        if (_isToldToEnd) return;
+        if (_isToldToEnd)
+            return;
         parts.Guard.Acknowledge();
         LogNotAnew(SameProcess.BeginAnew());
         lifetime.StopApplication();
@@ -193,11 +202,13 @@ internal sealed partial class Daemon(DaemonParts parts, IHostApplicationLifetime
     {
         try
         {
-            await foreach (var entry in parts.Log.ReadCommittedAsync(0, cancellationToken)) parts.Loop.Commit(entry);
+            await foreach (var entry in parts.Log.ReadCommittedAsync(0, cancellationToken))
+                parts.Loop.Commit(entry);
         }
         catch (Exception e) when (e is UnknownEventException or CorruptEventException or StateSnapshotException)
         {
-            if ((e as UnknownEventException ?? e.InnerException as UnknownEventException)?.Level is { } level) parts.Loop.MarkFeatures(level);
+            if ((e as UnknownEventException ?? e.InnerException as UnknownEventException)?.Level is { } level)
+                parts.Loop.MarkFeatures(level);
             Refusal = new StartupException(e);
             throw Refusal;
         }
@@ -218,8 +229,10 @@ internal sealed partial class Daemon(DaemonParts parts, IHostApplicationLifetime
     private async Task FollowFormerSpoolAsync(CancellationToken cancellationToken)
     {
         var found = await parts.Loop.AskAsync((core, _) => core.RunOfAnotherSpool).WaitAsync(cancellationToken);
-        if (found is not { } former) return;
-        if (!BestEffort.Do(() => IncarnationFile.ContinueAfter(parts.Identity.Local.SpoolDir, former))) return;
+        if (found is not { } former)
+            return;
+        if (!BestEffort.Do(() => IncarnationFile.ContinueAfter(parts.Identity.Local.SpoolDir, former)))
+            return;
         LogFormerSpool(former.Value);
         _mustRestart.TrySetResult();
     }
@@ -248,8 +261,21 @@ internal sealed partial class Daemon(DaemonParts parts, IHostApplicationLifetime
             await CommonPause.EndAsync(PlacesInterval, cancellationToken);
             var (used, inForce) = (parts.Addresses.Places, parts.Loop.State.Definition);
             var isAway = inForce is not null && !NodePlaces.AreSame(used, inForce);
-            if (!isAway && (parts.Log.Leadership.Leader is not null || NodePlaces.AreSame(used, parts.Identity.Definition))) continue;
-            if (NodePlaces.AreSame(used, await ChosenPlaces.FindAsync(parts.Identity, AppliedConfiguration.Read(parts.Identity.Local.SpoolDir)))) continue;
+            if (
+                !isAway
+                && (parts.Log.Leadership.Leader is not null || NodePlaces.AreSame(used, parts.Identity.Definition))
+            )
+                continue;
+            if (
+                NodePlaces.AreSame(
+                    used,
+                    await ChosenPlaces.FindAsync(
+                        parts.Identity,
+                        AppliedConfiguration.Read(parts.Identity.Local.SpoolDir)
+                    )
+                )
+            )
+                continue;
             LogMoves();
             _mustRestart.TrySetResult();
             await Task.Delay(Timeout.InfiniteTimeSpan, cancellationToken);
@@ -273,7 +299,8 @@ internal sealed partial class Daemon(DaemonParts parts, IHostApplicationLifetime
         try
         {
             await task;
-            if (!_stopping.IsCancellationRequested) LogEnded(part, "there was no error, and nothing stops the daemon");
+            if (!_stopping.IsCancellationRequested)
+                LogEnded(part, "there was no error, and nothing stops the daemon");
         }
         catch (OperationCanceledException) when (_stopping.IsCancellationRequested)
         {
@@ -289,7 +316,8 @@ internal sealed partial class Daemon(DaemonParts parts, IHostApplicationLifetime
         {
             LogFailed(part, e);
         }
-        if (_stopping.IsCancellationRequested) return;
+        if (_stopping.IsCancellationRequested)
+            return;
         ExitCode = 1;
         lifetime.StopApplication();
     }
@@ -322,4 +350,5 @@ internal sealed record DaemonParts(
     ResourceLogs Logs,
     OwnFileMonitor OwnFile,
     Task Dismissed,
-    Service.SetAside.SetAsideKeeper SetAside);
+    Service.SetAside.SetAsideKeeper SetAside
+);

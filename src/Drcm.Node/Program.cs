@@ -12,10 +12,12 @@ try
 {
     if (args is ["guard", ..])
     {
-        if (!SmallGuard.IsThisProgram) SmallGuard.Become();
+        if (!SmallGuard.IsThisProgram)
+            SmallGuard.Become();
         return GuardProcess.Run(args[1..], HostFence.OfThisHost);
     }
-    if (SmallGuard.IsThisProgram) throw new StartupException("this program is only the guard", "run drcmd");
+    if (SmallGuard.IsThisProgram)
+        throw new StartupException("this program is only the guard", "run drcmd");
     return await RunAsync(args);
 }
 catch (StartupException e)

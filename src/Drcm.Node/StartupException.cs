@@ -4,15 +4,11 @@ namespace Drcm.Node;
 internal sealed class StartupException : Exception
 {
     public StartupException(string what, string remedy, Exception? inner = null)
-        : base($"{what}; {remedy}", inner)
-    {
-    }
+        : base($"{what}; {remedy}", inner) { }
 
     /// <summary>For causes whose message already contains the remedy.</summary>
     public StartupException(Exception cause)
-        : base(cause.Message, cause)
-    {
-    }
+        : base(cause.Message, cause) { }
 
     /// <summary>Uses a file without which the daemon cannot start.</summary>
     /// <param name="what">What cannot be done if the file is missing, or the disk or the system refuses. The reason is added.</param>

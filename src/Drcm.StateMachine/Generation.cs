@@ -13,7 +13,8 @@ public readonly record struct Generation(long Number, NodeId Owner, Incarnation 
     public int CompareTo(Generation other)
     {
         var byNumber = Number.CompareTo(other.Number);
-        if (byNumber != 0) return byNumber;
+        if (byNumber != 0)
+            return byNumber;
         var byOwner = Owner.CompareTo(other.Owner);
         return byOwner != 0 ? byOwner : By.CompareTo(other.By);
     }

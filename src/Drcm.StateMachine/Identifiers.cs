@@ -21,7 +21,8 @@ public readonly record struct ResourceId(ResourceKind Kind, string Nickname) : I
     {
         id = default;
         var colon = text.IndexOf(':', StringComparison.Ordinal);
-        if (colon <= 0 || colon == text.Length - 1 || !ResourceKinds.TryParse(text[..colon], out var kind)) return false;
+        if (colon <= 0 || colon == text.Length - 1 || !ResourceKinds.TryParse(text[..colon], out var kind))
+            return false;
         id = new ResourceId(kind, text[(colon + 1)..]);
         return true;
     }
@@ -43,7 +44,8 @@ public readonly record struct SlotId(ResourceId Resource, NodeId Home) : ICompar
     {
         id = default;
         var at = text.LastIndexOf('@');
-        if (at <= 0 || at == text.Length - 1 || !ResourceId.TryParse(text[..at], out var resource)) return false;
+        if (at <= 0 || at == text.Length - 1 || !ResourceId.TryParse(text[..at], out var resource))
+            return false;
         id = new SlotId(resource, new NodeId(text[(at + 1)..]));
         return true;
     }

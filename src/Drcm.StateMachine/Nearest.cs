@@ -13,15 +13,18 @@ public static class Nearest
     /// <summary>The end of an error message: a question with the nearest name, or the known names, at most <paramref name="namesMax"/>.</summary>
     public static string Remedy(string name, IReadOnlyCollection<string> known, int namesMax = 10)
     {
-        if (To(name, known) is { } near) return $"did you mean {near}?";
-        if (known.Count == 0) return "there are none";
+        if (To(name, known) is { } near)
+            return $"did you mean {near}?";
+        if (known.Count == 0)
+            return "there are none";
         return $"known are {Words.List(known, namesMax)}";
     }
 
     /// <summary>Edit distance; not computed if the lengths alone show that it is too great.</summary>
     private static int Distance(string a, string b)
     {
-        if (Math.Abs(a.Length - b.Length) > SlipDistanceMax) return int.MaxValue;
+        if (Math.Abs(a.Length - b.Length) > SlipDistanceMax)
+            return int.MaxValue;
         var row = Enumerable.Range(0, b.Length + 1).ToArray();
         for (var i = 1; i <= a.Length; i++)
         {

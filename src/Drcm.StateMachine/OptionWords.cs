@@ -21,7 +21,8 @@ public sealed class OptionWords(IReadOnlyList<string> words, Func<string, Except
     /// <returns>False: there is none.</returns>
     public bool Next()
     {
-        if (_next == words.Count) return false;
+        if (_next == words.Count)
+            return false;
         var word = words[_next++];
         var equals = word.StartsWith("--", StringComparison.Ordinal) ? word.IndexOf('=', StringComparison.Ordinal) : -1;
         (Name, Inline) = equals < 0 ? (word, null) : (word[..equals], word[(equals + 1)..]);

@@ -7,7 +7,8 @@ internal static class TimeOrder
     {
         foreach (var other in others)
         {
-            if (other < first) first = other;
+            if (other < first)
+                first = other;
         }
         return first;
     }

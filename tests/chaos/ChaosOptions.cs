@@ -7,13 +7,23 @@ namespace Drcm.Chaos;
 /// <param name="IsFast">Keep-alives every 20 ms, D = 200 ms; else the defaults.</param>
 /// <param name="Broken">Name of a variant of <see cref="Broken.BrokenVariants"/> that must be caught; null: none.</param>
 /// <param name="Progress">Receives one line for each step.</param>
-public sealed record ChaosOptions(TimeSpan Time, int Hosts, int Seed, bool IsFast = false, string? Broken = null, Action<string>? Progress = null)
+public sealed record ChaosOptions(
+    TimeSpan Time,
+    int Hosts,
+    int Seed,
+    bool IsFast = false,
+    string? Broken = null,
+    Action<string>? Progress = null
+)
 {
     /// <summary>Status and outages are compared with a client. That depends on times, so tests leave it out.</summary>
     public bool ChecksStatements { get; init; }
 
     /// <summary>The command that repeats this run.</summary>
     public string Replay =>
-        FormattableString.Invariant($"dotnet run -c Release --project tests/chaos -- --minutes {Time.TotalMinutes:0.##} --hosts {Hosts} --seed {Seed}")
-        + (IsFast ? " --fast" : "") + (Broken is null ? "" : " --break " + Broken);
+        FormattableString.Invariant(
+            $"dotnet run -c Release --project tests/chaos -- --minutes {Time.TotalMinutes:0.##} --hosts {Hosts} --seed {Seed}"
+        )
+        + (IsFast ? " --fast" : "")
+        + (Broken is null ? "" : " --break " + Broken);
 }

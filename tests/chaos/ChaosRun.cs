@@ -47,7 +47,12 @@ public sealed class ChaosRun : IAsyncDisposable
         _file = file;
         _applier = new FileApplier(cluster, Tell);
         _injector = new FaultInjector(cluster);
-        _watch = new ResourceObserver(cluster.Network, _story, RowGroups.SightsOf(file.Groups), RowGroups.DatabaseNeedsDisk);
+        _watch = new ResourceObserver(
+            cluster.Network,
+            _story,
+            RowGroups.SightsOf(file.Groups),
+            RowGroups.DatabaseNeedsDisk
+        );
         _events = new EventFollower(cluster, _story);
         _times = new StepTimes(cluster.Timing.DeadAfter);
     }
@@ -57,15 +62,25 @@ public sealed class ChaosRun : IAsyncDisposable
     public static async Task<ChaosReport> RunAsync(ChaosOptions options, CancellationToken cancellationToken)
     {
         var variant = options.Broken is { } name ? BrokenVariants.All[name] : null;
-        var timing = variant is { IsForgetful: true } ? ClusterTiming.Calm : options.IsFast ? ClusterTiming.Fast : ClusterTiming.Default;
+        var timing =
+            variant is { IsForgetful: true } ? ClusterTiming.Calm
+            : options.IsFast ? ClusterTiming.Fast
+            : ClusterTiming.Default;
         var file = ClusterFile.First(timing, options.Hosts, RowGroups.All);
         var empty = Directory.CreateTempSubdirectory("drcm-chaos-");
         try
         {
             await File.WriteAllTextAsync(Path.Combine(empty.FullName, "libnftables.so.1"), "", cancellationToken);
             await using var cluster = await ClusterOfHosts.StartAsync(
-                timing, file.Text(), HostScripts.Prepare, cancellationToken, options.Hosts, SpoolMiB,
-                variant?.Environment(empty.FullName), mayEnd: true);
+                timing,
+                file.Text(),
+                HostScripts.Prepare,
+                cancellationToken,
+                options.Hosts,
+                SpoolMiB,
+                variant?.Environment(empty.FullName),
+                mayEnd: true
+            );
             await using var run = new ChaosRun(options, cluster, file);
             return variant switch
             {
@@ -101,15 +116,18 @@ public sealed class ChaosRun : IAsyncDisposable
         {
             var (since, step) = (_cluster.Network.Now, schedule.Next());
             await StepAsync(step, files.Next(), asker, cancellationToken);
-            if (statements is null) continue;
+            if (statements is null)
+                continue;
             var member = _cluster.Daemons.First(daemon => daemon.Host.Number != _file.Away);
             await statements.CompareOutagesAsync(member, since, cancellationToken);
             _problems.AddRange(statements.Untruths.Distinct().Select(untruth => $"{untruth}: {step}"));
         }
         await watch.CancelAsync();
         await Task.WhenAny(watching);
-        if (watching.IsFaulted) await watching;
-        if (statements is not null) Tell($"-- {statements.Summary}");
+        if (watching.IsFaulted)
+            await watching;
+        if (statements is not null)
+            Tell($"-- {statements.Summary}");
         if (_problems.Count == 0)
         {
             // The first file has all nodes again, and each of them must have all events.
@@ -120,12 +138,18 @@ public sealed class ChaosRun : IAsyncDisposable
         return await ReportAsync(_cluster.Network.Now - begun, cancellationToken);
     }
 
-    private async Task StepAsync(FaultStep step, FileChange? change, AddressAsker asker, CancellationToken cancellationToken)
+    private async Task StepAsync(
+        FaultStep step,
+        FileChange? change,
+        AddressAsker asker,
+        CancellationToken cancellationToken
+    )
     {
         var now = _cluster.Network.Now;
         _watch.BeginStep();
         Tell($"-- step {step.Number}: {step}");
-        foreach (var fault in step.Faults) await _injector.InjectAsync(fault, cancellationToken);
+        foreach (var fault in step.Faults)
+            await _injector.InjectAsync(fault, cancellationToken);
         await Task.Delay(step.Hold * (change?.At ?? 1), cancellationToken);
         var applying = change is null ? Task.CompletedTask : ApplyAsync(change.File, change.Through, cancellationToken);
         await Task.Delay(step.Hold * (1 - (change?.At ?? 1)), cancellationToken);
@@ -133,8 +157,10 @@ public sealed class ChaosRun : IAsyncDisposable
         await _injector.HealAsync(cancellationToken);
         await UntilInForceAsync(applying, cancellationToken);
         var isSettled = true;
-        if (change is null) isSettled = await TrySettleAsync(StepTimeout, cancellationToken);
-        else await SettleAsync($"another cm.cfg, {step}", cancellationToken);
+        if (change is null)
+            isSettled = await TrySettleAsync(StepTimeout, cancellationToken);
+        else
+            await SettleAsync($"another cm.cfg, {step}", cancellationToken);
         _times.Add(step, isSettled && change is null && _file.Away == 0, _watch, asker.LongestSilence(now));
         FindViolations(step.ToString());
     }
@@ -153,7 +179,10 @@ public sealed class ChaosRun : IAsyncDisposable
         var since = _cluster.Network.Now;
         while (!applying.IsCompleted)
         {
-            if (_cluster.Network.Now - since > SettleTimeout) throw new TimeoutException(await _cluster.TellAsync("cm.cfg does not come into force", cancellationToken));
+            if (_cluster.Network.Now - since > SettleTimeout)
+                throw new TimeoutException(
+                    await _cluster.TellAsync("cm.cfg does not come into force", cancellationToken)
+                );
             await _injector.KeepRunningAsync(cancellationToken);
             await Task.WhenAny(applying, Task.Delay(PollInterval, cancellationToken));
         }
@@ -169,24 +198,36 @@ public sealed class ChaosRun : IAsyncDisposable
             if (variant.HasIdleGuard)
             {
                 foreach (var host in _cluster.Network.Hosts)
-                    guards.Add(await host.StartAsync([Path.Combine(AppContext.BaseDirectory, "Drcm.Chaos"), IdleGuard.Verb, "/var/run/drcm"], cancellationToken));
+                    guards.Add(
+                        await host.StartAsync(
+                            [Path.Combine(AppContext.BaseDirectory, "Drcm.Chaos"), IdleGuard.Verb, "/var/run/drcm"],
+                            cancellationToken
+                        )
+                    );
             }
             await SettleAsync("the start", cancellationToken);
             var begun = _cluster.Network.Now;
-            var step = new FaultStep(1, [new Fault(variant.Fault, 2, [], IsRestarted: false, LinkDirection.Both)], 4 * _cluster.Timing.DeadAfter, HasMajority: true);
+            var step = new FaultStep(
+                1,
+                [new Fault(variant.Fault, 2, [], IsRestarted: false, LinkDirection.Both)],
+                4 * _cluster.Timing.DeadAfter,
+                HasMajority: true
+            );
             Tell($"-- {step}; {variant.What}");
             _watch.BeginStep();
             await _injector.InjectAsync(step.Faults[0], cancellationToken);
             await Task.Delay(step.Hold, cancellationToken);
             // On a busy machine, the other node takes over later.
-            while (_watch.Violations.Count == 0 && _cluster.Network.Now - begun < SettleTimeout) await Task.Delay(PollInterval, cancellationToken);
+            while (_watch.Violations.Count == 0 && _cluster.Network.Now - begun < SettleTimeout)
+                await Task.Delay(PollInterval, cancellationToken);
             _times.Add(step, isComparable: false, _watch, TimeSpan.Zero);
             FindViolations(step.ToString());
             return Report(_cluster.Network.Now - begun, []);
         }
         finally
         {
-            foreach (var guard in guards) await guard.DisposeAsync();
+            foreach (var guard in guards)
+                await guard.DisposeAsync();
         }
     }
 
@@ -200,9 +241,18 @@ public sealed class ChaosRun : IAsyncDisposable
         var owner = _cluster.Daemons[RowGroups.Disk.Home - 1];
         await owner.KillAsync(cancellationToken);
         var record = Path.Combine(owner.Host.RunDirectory, RunTableFile.Name);
-        var kept = (await File.ReadAllLinesAsync(record, cancellationToken)).Where(l => !l.Contains(" service:db@", StringComparison.Ordinal));
+        var kept = (await File.ReadAllLinesAsync(record, cancellationToken)).Where(l =>
+            !l.Contains(" service:db@", StringComparison.Ordinal)
+        );
         await File.WriteAllLinesAsync(record, kept, cancellationToken);
-        await ApplyAsync(_file with { Chosen = _file.Chosen.SetItem(disk, RowGroups.Disk.Choices.Length - 1) }, through: 1, cancellationToken);
+        await ApplyAsync(
+            _file with
+            {
+                Chosen = _file.Chosen.SetItem(disk, RowGroups.Disk.Choices.Length - 1),
+            },
+            through: 1,
+            cancellationToken
+        );
         await owner.StartAsync(cancellationToken);
         await SettleAsync("the restart", cancellationToken);
         _problems.AddRange(_watch.Violations);
@@ -213,7 +263,12 @@ public sealed class ChaosRun : IAsyncDisposable
     private async Task SettleAsync(string after, CancellationToken cancellationToken)
     {
         if (!await TrySettleAsync(SettleTimeout, cancellationToken) && _problems.Count == 0)
-            _problems.Add(await _cluster.TellAsync($"not at home {SettleTimeout.TotalSeconds:0} s after {after}", cancellationToken));
+            _problems.Add(
+                await _cluster.TellAsync(
+                    $"not at home {SettleTimeout.TotalSeconds:0} s after {after}",
+                    cancellationToken
+                )
+            );
     }
 
     /// <summary>Waits until exactly the resources of the file run. A resource that runs elsewhere while every daemon reports that all is at home is always a problem.</summary>
@@ -226,12 +281,18 @@ public sealed class ChaosRun : IAsyncDisposable
         {
             var isAtHome = await IsAtHomeAsync(cancellationToken);
             var strays = isAtHome ? _watch.Strays(homes) : [];
-            if (isAtHome && strays.Count == 0 && _watch.AreHeld(homes.Keys)) break;
+            if (isAtHome && strays.Count == 0 && _watch.AreHeld(homes.Keys))
+                break;
             var now = _cluster.Network.Now;
             strayingSince = strays.Count == 0 ? null : strayingSince ?? now;
             if (now - strayingSince > StrayTimeout)
             {
-                _problems.Add(await _cluster.TellAsync($"left running though no row says so: {string.Join(", ", strays)}", cancellationToken));
+                _problems.Add(
+                    await _cluster.TellAsync(
+                        $"left running though no row says so: {string.Join(", ", strays)}",
+                        cancellationToken
+                    )
+                );
                 return false;
             }
             if (strays.Count == 0 && now - since > timeout)
@@ -250,33 +311,63 @@ public sealed class ChaosRun : IAsyncDisposable
     {
         foreach (var daemon in _cluster.Daemons.Where(d => d.Host.Number != _file.Away))
         {
-            if (!daemon.IsRunning || await Operator.AttendAsync(daemon, cancellationToken) is not { } status || !ClusterOfHosts.IsAtHome(status)) return false;
+            if (
+                !daemon.IsRunning
+                || await Operator.AttendAsync(daemon, cancellationToken) is not { } status
+                || !ClusterOfHosts.IsAtHome(status)
+            )
+                return false;
         }
         return true;
     }
 
     private void FindViolations(string where)
     {
-        if (_problems.Count == 0) _problems.AddRange(_watch.Violations.Select(v => $"{v}: {where}"));
+        if (_problems.Count == 0)
+            _problems.AddRange(_watch.Violations.Select(v => $"{v}: {where}"));
     }
 
     private async Task<ChaosReport> ReportAsync(TimeSpan time, CancellationToken cancellationToken)
     {
-        if (_problems.Count > 0) return Report(time, []);
+        if (_problems.Count > 0)
+            return Report(time, []);
         var status = new List<ClusterStatus>();
-        foreach (var daemon in _cluster.Daemons) status.Add(await _cluster.StatusAsync(daemon, cancellationToken));
+        foreach (var daemon in _cluster.Daemons)
+            status.Add(await _cluster.StatusAsync(daemon, cancellationToken));
         return Report(time, await _events.CompareAsync(status.Min(s => s.Cluster.Applied), cancellationToken));
     }
 
-    private ChaosReport Report(TimeSpan time, IReadOnlyList<string> lost) => new(
-        _options.Seed, _options.Hosts, (int)_cluster.Timing.DeadAfter.TotalMilliseconds, time.TotalSeconds, _times.Faults,
-        _watch.Samples, _watch.LongestGap.TotalMilliseconds, _watch.LateSamples, _watch.IsRealTime,
-        [.. _watch.Sights.Select(s => new OverlapLine(s.Words, _watch[s].Longest.TotalMilliseconds, _watch[s].DoubleSamples, _watch[s].Moves, s.IsExclusive))],
-        _times.Lines, _events.Reported, lost.Count, [.. _problems, .. lost.Take(StoryLines)], _story.Tail(StoryLines), _options.Replay);
+    private ChaosReport Report(TimeSpan time, IReadOnlyList<string> lost) =>
+        new(
+            _options.Seed,
+            _options.Hosts,
+            (int)_cluster.Timing.DeadAfter.TotalMilliseconds,
+            time.TotalSeconds,
+            _times.Faults,
+            _watch.Samples,
+            _watch.LongestGap.TotalMilliseconds,
+            _watch.LateSamples,
+            _watch.IsRealTime,
+            [
+                .. _watch.Sights.Select(s => new OverlapLine(
+                    s.Words,
+                    _watch[s].Longest.TotalMilliseconds,
+                    _watch[s].DoubleSamples,
+                    _watch[s].Moves,
+                    s.IsExclusive
+                )),
+            ],
+            _times.Lines,
+            _events.Reported,
+            lost.Count,
+            [.. _problems, .. lost.Take(StoryLines)],
+            _story.Tail(StoryLines),
+            _options.Replay
+        );
 
     private void Tell(string what)
     {
         _story.Tell(_cluster.Network.Now, what);
-        _options.Progress?.Invoke(FormattableString.Invariant($"{_cluster.Network.Now.TotalSeconds,8:0.0}  {what}"));
+        _options.Progress?.Invoke(FormattableString.Invariant($"{_cluster.Network.Now.TotalSeconds, 8:0.0}  {what}"));
     }
 }

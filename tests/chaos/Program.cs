@@ -47,26 +47,35 @@ switch (args)
         return await CopiesProgram.RunAsync(rest, end.Token);
 }
 
-var options = new ChaosOptions(TimeSpan.FromMinutes(10), 3, Environment.TickCount & 0xffffff) { ChecksStatements = true };
+var options = new ChaosOptions(TimeSpan.FromMinutes(10), 3, Environment.TickCount & 0xffffff)
+{
+    ChecksStatements = true,
+};
 var json = false;
 for (var i = 0; i < args.Length; i++)
 {
     switch (args[i])
     {
-        case "--minutes" when ++i < args.Length && double.TryParse(args[i], NumberStyles.Float, CultureInfo.InvariantCulture, out var minutes) && minutes is > 0 and <= 24 * 60:
+        case "--minutes"
+            when ++i < args.Length
+                && double.TryParse(args[i], NumberStyles.Float, CultureInfo.InvariantCulture, out var minutes)
+                && minutes is > 0 and <= 24 * 60:
             options = options with { Time = TimeSpan.FromMinutes(minutes) };
             break;
         case "--hosts" when ++i < args.Length && args[i] is "3" or "5":
             options = options with { Hosts = args[i][0] - '0' };
             break;
-        case "--seed" when ++i < args.Length && int.TryParse(args[i], NumberStyles.None, CultureInfo.InvariantCulture, out var seed):
+        case "--seed"
+            when ++i < args.Length
+                && int.TryParse(args[i], NumberStyles.None, CultureInfo.InvariantCulture, out var seed):
             options = options with { Seed = seed };
             break;
         case "--break" when ++i < args.Length && BrokenVariants.All.ContainsKey(args[i]):
             options = options with { Broken = args[i] };
             break;
         case "--break" when i < args.Length && args[i] == "list":
-            foreach (var (name, variant) in BrokenVariants.All) Console.WriteLine($"{name,-12} {variant.What}");
+            foreach (var (name, variant) in BrokenVariants.All)
+                Console.WriteLine($"{name, -12} {variant.What}");
             return 0;
         case "--fast":
             options = options with { IsFast = true };

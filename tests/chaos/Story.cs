@@ -12,8 +12,9 @@ internal sealed class Story
 
     public void Tell(TimeSpan at, string what)
     {
-        _lines.Enqueue(string.Create(CultureInfo.InvariantCulture, $"{at.TotalSeconds,9:0.000}  {what}"));
-        while (_lines.Count > LinesMax) _lines.TryDequeue(out _);
+        _lines.Enqueue(string.Create(CultureInfo.InvariantCulture, $"{at.TotalSeconds, 9:0.000}  {what}"));
+        while (_lines.Count > LinesMax)
+            _lines.TryDequeue(out _);
     }
 
     public IReadOnlyList<string> Tail(int count) => [.. _lines.TakeLast(count)];

@@ -55,7 +55,8 @@ internal sealed class FuzzRun(FuzzTarget target, long seed, bool isBroken)
     private void WarmUp()
     {
         var random = new SplitMix64((ulong)seed);
-        for (var i = 0; i < WarmUps; i++) target.Feed(target.Sample(random));
+        for (var i = 0; i < WarmUps; i++)
+            target.Feed(target.Sample(random));
     }
 
     private Finding? Once(long number)
@@ -85,15 +86,27 @@ internal sealed class FuzzRun(FuzzTarget target, long seed, bool isBroken)
         allocated = GC.GetAllocatedBytesForCurrentThread() - allocated;
         cpu = ThreadCpu.Now - cpu;
         Volatile.Write(ref _current, 0);
-        return allocated > target.AllocationMax(kept.Length) ? new(target.Name, seed, number, $"{kept.Length} bytes of input cost {allocated} bytes of memory", kept)
-            : cpu > CpuMax ? new(target.Name, seed, number, $"{kept.Length} bytes of input cost {cpu.TotalSeconds:0.0} s of processor time", kept)
+        return allocated > target.AllocationMax(kept.Length)
+                ? new(target.Name, seed, number, $"{kept.Length} bytes of input cost {allocated} bytes of memory", kept)
+            : cpu > CpuMax
+                ? new(
+                    target.Name,
+                    seed,
+                    number,
+                    $"{kept.Length} bytes of input cost {cpu.TotalSeconds:0.0} s of processor time",
+                    kept
+                )
             : null;
     }
 
     private void EndIfHung()
     {
         var current = Volatile.Read(ref _current);
-        if (current != 0 && Stopwatch.GetElapsedTime(Volatile.Read(ref _currentSince)) > HungAfter && current == Volatile.Read(ref _current))
+        if (
+            current != 0
+            && Stopwatch.GetElapsedTime(Volatile.Read(ref _currentSince)) > HungAfter
+            && current == Volatile.Read(ref _current)
+        )
         {
             Environment.FailFast($"{target.Name}: input {current - 1} of seed {seed} does not end");
         }

@@ -9,7 +9,29 @@ internal static class Mutator
     private const int RandomBytesMax = 300;
     private const int GrowthMax = 64;
     private static readonly long[] Numbers =
-        [0, 1, -1, 2, 7, 8, 127, 128, 255, 256, 511, 512, 4095, 4096, 65_535, 65_536, int.MaxValue, int.MinValue, uint.MaxValue, long.MaxValue, long.MinValue];
+    [
+        0,
+        1,
+        -1,
+        2,
+        7,
+        8,
+        127,
+        128,
+        255,
+        256,
+        511,
+        512,
+        4095,
+        4096,
+        65_535,
+        65_536,
+        int.MaxValue,
+        int.MinValue,
+        uint.MaxValue,
+        long.MaxValue,
+        long.MinValue,
+    ];
 
     public static byte[] Make(FuzzTarget target, SplitMix64 random)
     {
@@ -69,7 +91,9 @@ internal static class Mutator
                 return [.. input[..at], .. other[Math.Min(at, other.Length)..]];
             default:
                 var splinter = Encoding.UTF8.GetBytes(target.Splinters[random.Below(target.Splinters.Count)]);
-                return random.Chance(0.5) ? [.. input[..at], .. splinter, .. input[at..]] : [.. input[..at], .. splinter, .. input[(at + some)..]];
+                return random.Chance(0.5)
+                    ? [.. input[..at], .. splinter, .. input[at..]]
+                    : [.. input[..at], .. splinter, .. input[(at + some)..]];
         }
     }
 

@@ -42,7 +42,9 @@ try
     var targets = FuzzTargets.Make(root.FullName).Where(t => only is null || t.Name == only).ToList();
     if (targets.Count == 0)
     {
-        Console.Error.WriteLine($"there is no target '{only}'; there are {string.Join(", ", FuzzTargets.Make(root.FullName).Select(t => t.Name))}");
+        Console.Error.WriteLine(
+            $"there is no target '{only}'; there are {string.Join(", ", FuzzTargets.Make(root.FullName).Select(t => t.Name))}"
+        );
         return 2;
     }
 
@@ -64,28 +66,55 @@ try
     var isGood = broken ? findings.Count == targets.Count : findings.Count == 0;
     if (json)
     {
-        Console.WriteLine(JsonSerializer.Serialize(new
-        {
-            proof = "fuzz", seed, broken, inputs = runs.Sum(r => r.Run.Done), targets = targets.Count, seconds = Math.Round(seconds, 1),
-            findings = findings.Values.Select(f => new { f.Target, f.Number, f.What, input = Convert.ToHexStringLower(f.Input) }),
-        }));
+        Console.WriteLine(
+            JsonSerializer.Serialize(
+                new
+                {
+                    proof = "fuzz",
+                    seed,
+                    broken,
+                    inputs = runs.Sum(r => r.Run.Done),
+                    targets = targets.Count,
+                    seconds = Math.Round(seconds, 1),
+                    findings = findings.Values.Select(f => new
+                    {
+                        f.Target,
+                        f.Number,
+                        f.What,
+                        input = Convert.ToHexStringLower(f.Input),
+                    }),
+                }
+            )
+        );
         return isGood ? 0 : 1;
     }
 
     foreach (var (target, run) in runs)
     {
-        Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{target.Name,-16} {run.Done,9} inputs {run.Elapsed.TotalSeconds,7:0.0} s  {(findings.TryGetValue(target.Name, out var f) ? $"FOUND at {f.Number}: {f.What.Split('\n')[0]}" : "nothing")}"));
+        Console.WriteLine(
+            string.Create(
+                CultureInfo.InvariantCulture,
+                $"{target.Name, -16} {run.Done, 9} inputs {run.Elapsed.TotalSeconds, 7:0.0} s  {(findings.TryGetValue(target.Name, out var f) ? $"FOUND at {f.Number}: {f.What.Split('\n')[0]}" : "nothing")}"
+            )
+        );
     }
 
     if (!broken)
     {
         foreach (var finding in findings.Values)
         {
-            Console.WriteLine($"\n{finding.Target}, again with --target {finding.Target} --seed {finding.Seed} --from {finding.Number} --inputs 1:\n{finding.What}\n{Convert.ToHexStringLower(finding.Input.AsSpan(0, Math.Min(finding.Input.Length, 2000)))}");
+            Console.WriteLine(
+                $"\n{finding.Target}, again with --target {finding.Target} --seed {finding.Seed} --from {finding.Number} --inputs 1:\n{finding.What}\n{Convert.ToHexStringLower(finding.Input.AsSpan(0, Math.Min(finding.Input.Length, 2000)))}"
+            );
         }
     }
 
-    Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"fuzz: {runs.Sum(r => r.Run.Done)} inputs to {targets.Count} decoders, seed {seed}, {findings.Count} findings, {seconds:0} s"));
+    Console.WriteLine(
+        string.Create(
+            CultureInfo.InvariantCulture,
+            $"fuzz: {runs.Sum(r => r.Run.Done)} inputs to {targets.Count} decoders, seed {seed}, {findings.Count} findings, {seconds:0} s"
+        )
+    );
     return isGood ? 0 : 1;
 }
 finally
@@ -93,4 +122,5 @@ finally
     root.Delete(recursive: true);
 }
 
-static bool TryRead(string text, out long number) => long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out number);
+static bool TryRead(string text, out long number) =>
+    long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out number);

@@ -25,7 +25,8 @@ internal sealed class ProcFolder
     private void Link(string process, (string Pid, string Net)? namespaces)
     {
         var folder = Directory.CreateDirectory(Path.Combine(_root, process, "ns")).FullName;
-        if (namespaces is not var (pid, net)) return;
+        if (namespaces is not var (pid, net))
+            return;
         File.CreateSymbolicLink(Path.Combine(folder, "pid"), pid);
         File.CreateSymbolicLink(Path.Combine(folder, "net"), net);
     }

@@ -43,7 +43,8 @@ public sealed class AddressAsker : IDisposable
     {
         while (true)
         {
-            if (_answers.FirstOrDefault(a => a.SentAt >= since && who(a.Host)) is { } answer) return answer;
+            if (_answers.FirstOrDefault(a => a.SentAt >= since && who(a.Host)) is { } answer)
+                return answer;
             await Task.Delay(1, cancellationToken);
         }
     }
@@ -55,7 +56,8 @@ public sealed class AddressAsker : IDisposable
         var last = since;
         foreach (var answer in _answers.Where(a => a.ReceivedAt >= since))
         {
-            if (answer.ReceivedAt - last > longest) longest = answer.ReceivedAt - last;
+            if (answer.ReceivedAt - last > longest)
+                longest = answer.ReceivedAt - last;
             last = answer.ReceivedAt;
         }
         return longest;
@@ -93,7 +95,8 @@ public sealed class AddressAsker : IDisposable
             try
             {
                 var count = _socket.Receive(buffer);
-                if (count <= Responder.RequestBytes) continue;
+                if (count <= Responder.RequestBytes)
+                    continue;
                 var host = Encoding.ASCII.GetString(buffer, Responder.RequestBytes, count - Responder.RequestBytes);
                 _answers.Enqueue(new Answer(TimeSpan.FromTicks(BitConverter.ToInt64(buffer)), _network.Now, host));
             }

@@ -55,11 +55,19 @@ public sealed class AddressObserver : IDisposable
         _changes.LastOrDefault(c => c.Address.Equals(address))?.Holders ?? [];
 
     /// <summary>Waits until exactly these hosts have the address, and returns the change that led to this.</summary>
-    public async Task<HolderChange> WaitForAsync(IPAddress address, CancellationToken cancellationToken, params string[] holders)
+    public async Task<HolderChange> WaitForAsync(
+        IPAddress address,
+        CancellationToken cancellationToken,
+        params string[] holders
+    )
     {
         while (true)
         {
-            if (_changes.LastOrDefault(c => c.Address.Equals(address)) is { } last && last.Holders.SequenceEqual(holders)) return last;
+            if (
+                _changes.LastOrDefault(c => c.Address.Equals(address)) is { } last
+                && last.Holders.SequenceEqual(holders)
+            )
+                return last;
             await Task.Delay(1, cancellationToken);
         }
     }
@@ -69,9 +77,14 @@ public sealed class AddressObserver : IDisposable
     {
         _isStopping = true;
         _thread.Join();
-        foreach (var reader in _readers) reader.Dispose();
-        if (DoubleSamples == 0) _record?.Doubt(Observation.Doubt(LongestGap));
-        else if (!ExpectsOverlap) _record?.Violate($"an address was on two hosts: {string.Join("; ", Changes.Select(c => $"{c.At} {c.Address} {string.Join('+', c.Holders)}"))}");
+        foreach (var reader in _readers)
+            reader.Dispose();
+        if (DoubleSamples == 0)
+            _record?.Doubt(Observation.Doubt(LongestGap));
+        else if (!ExpectsOverlap)
+            _record?.Violate(
+                $"an address was on two hosts: {string.Join("; ", Changes.Select(c => $"{c.At} {c.Address} {string.Join('+', c.Holders)}"))}"
+            );
     }
 
     /// <param name="last">When the observation was asked for: the time until the first sample is a gap too.</param>
@@ -83,17 +96,22 @@ public sealed class AddressObserver : IDisposable
         while (true)
         {
             var now = _network.Now;
-            if (now - last > LongestGap) LongestGap = now - last;
-            if (_isStopping) return;
+            if (now - last > LongestGap)
+                LongestGap = now - last;
+            if (_isStopping)
+                return;
             last = now;
-            var seen = _readers.Select((r, h) => _network.Hosts[h].IsLosingPower ? new bool[_addresses.Length] : r.Look(_addresses)).ToArray();
+            var seen = _readers
+                .Select((r, h) => _network.Hosts[h].IsLosingPower ? new bool[_addresses.Length] : r.Look(_addresses))
+                .ToArray();
             Samples++;
             for (var a = 0; a < _addresses.Length; a++)
             {
                 string[] holders = [.. _network.Hosts.Where((_, h) => seen[h][a]).Select(h => h.Name)];
                 Count(holders.Length > 1, now, ref doubleSince[a]);
                 var key = string.Join(' ', holders);
-                if (known[a] == key) continue;
+                if (known[a] == key)
+                    continue;
                 known[a] = key;
                 _changes.Enqueue(new HolderChange(now, _addresses[a], holders));
             }
@@ -108,7 +126,9 @@ public sealed class AddressObserver : IDisposable
             DoubleSamples++;
             since ??= now;
         }
-        if (since is { } start && now - start > LongestOverlap) LongestOverlap = now - start;
-        if (!isDouble) since = null;
+        if (since is { } start && now - start > LongestOverlap)
+            LongestOverlap = now - start;
+        if (!isDouble)
+            since = null;
     }
 }

@@ -19,7 +19,8 @@ public sealed unsafe partial class AddressReader : IDisposable
     public AddressReader(TestHost host)
     {
         _socket = Namespaces.Within(host.Netns, () => Socket(Netlink, RawCloseOnExec, 0));
-        if (_socket == -1) throw new IOException("netlink socket: " + Marshal.GetLastPInvokeErrorMessage());
+        if (_socket == -1)
+            throw new IOException("netlink socket: " + Marshal.GetLastPInvokeErrorMessage());
     }
 
     /// <summary>Whether each of <paramref name="wanted"/> is on any interface.</summary>
@@ -31,7 +32,8 @@ public sealed unsafe partial class AddressReader : IDisposable
         *(uint*)request = HeaderBytes + MessageBytes;
         *(ushort*)(request + 4) = 22; // RTM_GETADDR
         *(ushort*)(request + 6) = 0x301; // NLM_F_REQUEST | NLM_F_DUMP
-        if (Send(_socket, request, HeaderBytes + MessageBytes, 0) < 0) throw new IOException("netlink: " + Marshal.GetLastPInvokeErrorMessage());
+        if (Send(_socket, request, HeaderBytes + MessageBytes, 0) < 0)
+            throw new IOException("netlink: " + Marshal.GetLastPInvokeErrorMessage());
         while (ReadPart(wanted, found)) { }
         return found;
     }
@@ -41,12 +43,15 @@ public sealed unsafe partial class AddressReader : IDisposable
     private bool ReadPart(IReadOnlyList<IPAddress> wanted, bool[] found)
     {
         int count;
-        fixed (byte* bytes = _buffer) count = (int)Receive(_socket, bytes, (nuint)_buffer.Length, 0);
-        if (count < 0) throw new IOException("netlink: " + Marshal.GetLastPInvokeErrorMessage());
-        for (var at = 0; at + HeaderBytes <= count;)
+        fixed (byte* bytes = _buffer)
+            count = (int)Receive(_socket, bytes, (nuint)_buffer.Length, 0);
+        if (count < 0)
+            throw new IOException("netlink: " + Marshal.GetLastPInvokeErrorMessage());
+        for (var at = 0; at + HeaderBytes <= count; )
         {
             var length = BitConverter.ToInt32(_buffer, at);
-            if (BitConverter.ToUInt16(_buffer, at + 4) != 20) return false; // not RTM_NEWADDR: done
+            if (BitConverter.ToUInt16(_buffer, at + 4) != 20)
+                return false; // not RTM_NEWADDR: done
             ReadMessage(_buffer.AsSpan(at + HeaderBytes, length - HeaderBytes), wanted, found);
             at += (length + 3) & ~3;
         }
@@ -55,14 +60,16 @@ public sealed unsafe partial class AddressReader : IDisposable
 
     private static void ReadMessage(ReadOnlySpan<byte> message, IReadOnlyList<IPAddress> wanted, bool[] found)
     {
-        for (var at = MessageBytes; at + 4 <= message.Length;)
+        for (var at = MessageBytes; at + 4 <= message.Length; )
         {
             var length = BitConverter.ToUInt16(message[at..]);
-            if (length < 4) return;
+            if (length < 4)
+                return;
             if (BitConverter.ToUInt16(message[(at + 2)..]) is LocalAttribute or AddressAttribute)
             {
                 var address = new IPAddress(message[(at + 4)..(at + length)]);
-                for (var i = 0; i < wanted.Count; i++) found[i] |= wanted[i].Equals(address);
+                for (var i = 0; i < wanted.Count; i++)
+                    found[i] |= wanted[i].Equals(address);
             }
             at += (length + 3) & ~3;
         }

@@ -34,18 +34,23 @@ public sealed class AddressesAsker : IDisposable
     }
 
     /// <summary>Time until each address is asked again. The measured times can be late by this much.</summary>
-    public TimeSpan Round => TimeSpan.FromMilliseconds(Math.Max(AddressAsker.Interval.TotalMilliseconds, (double)_targets.Length / RequestsPerMillisecond));
+    public TimeSpan Round =>
+        TimeSpan.FromMilliseconds(
+            Math.Max(AddressAsker.Interval.TotalMilliseconds, (double)_targets.Length / RequestsPerMillisecond)
+        );
 
     /// <summary>Waits until a host has answered for every address.</summary>
     /// <returns>Times of its first answer for each address, sorted, on the clock of the network.</returns>
     public async Task<TimeSpan[]> AllAsync(string host, CancellationToken cancellationToken)
     {
-        while (!_firstAnswers.TryGetValue(host, out var answers) || answers.Contains(0)) await Task.Delay(AddressAsker.Interval, cancellationToken);
+        while (!_firstAnswers.TryGetValue(host, out var answers) || answers.Contains(0))
+            await Task.Delay(AddressAsker.Interval, cancellationToken);
         return [.. _firstAnswers[host].Order().Select(TimeSpan.FromTicks)];
     }
 
     /// <summary>Number of addresses for which a host has answered.</summary>
-    public int Answered(string host) => _firstAnswers.TryGetValue(host, out var answers) ? answers.Count(a => a != 0) : 0;
+    public int Answered(string host) =>
+        _firstAnswers.TryGetValue(host, out var answers) ? answers.Count(a => a != 0) : 0;
 
     public void Dispose()
     {
@@ -59,10 +64,11 @@ public sealed class AddressesAsker : IDisposable
     {
         var request = new byte[Responder.RequestBytes];
         var (begun, round) = (_network.Now, Round);
-        for (long asked = 0; !_isStopping;)
+        for (long asked = 0; !_isStopping; )
         {
             var due = (long)((_network.Now - begun) / round * _targets.Length);
-            if (asked >= due) Thread.Sleep(1);
+            if (asked >= due)
+                Thread.Sleep(1);
             // After a pause of this machine, at most one round of the missed requests is sent.
             for (asked = Math.Max(asked, due - _targets.Length); asked < due; asked++)
             {
@@ -88,10 +94,14 @@ public sealed class AddressesAsker : IDisposable
             try
             {
                 var count = _socket.Receive(buffer);
-                if (count <= Responder.RequestBytes) continue;
+                if (count <= Responder.RequestBytes)
+                    continue;
                 var host = Encoding.ASCII.GetString(buffer, Responder.RequestBytes, count - Responder.RequestBytes);
-                ref var first = ref _firstAnswers.GetOrAdd(host, _ => new long[_targets.Length])[BinaryPrimitives.ReadInt32LittleEndian(buffer)];
-                if (first == 0) Volatile.Write(ref first, _network.Now.Ticks);
+                ref var first = ref _firstAnswers.GetOrAdd(host, _ => new long[_targets.Length])[
+                    BinaryPrimitives.ReadInt32LittleEndian(buffer)
+                ];
+                if (first == 0)
+                    Volatile.Write(ref first, _network.Now.Ticks);
             }
             catch (SocketException)
             {

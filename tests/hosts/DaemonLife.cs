@@ -31,32 +31,38 @@ public sealed class DaemonLife
     {
         get
         {
-            lock (_lock) return _uncausedEnd ?? (_exitCode() is { } code && (!_isEndExpected || Crashes.Contains(code)) ? code : null);
+            lock (_lock)
+                return _uncausedEnd
+                    ?? (_exitCode() is { } code && (!_isEndExpected || Crashes.Contains(code)) ? code : null);
         }
     }
 
     public bool HasCrashed => UncausedEnd is { } code && Crashes.Contains(code);
 
     /// <summary>Its end in words, with the last lines that it printed: they have the message of a crash.</summary>
-    public string Ending => $"the daemon of {Name} ended by itself, with status {UncausedEnd}:\n{string.Join('\n', Printed.Split('\n').TakeLast(30))}";
+    public string Ending =>
+        $"the daemon of {Name} ended by itself, with status {UncausedEnd}:\n{string.Join('\n', Printed.Split('\n').TakeLast(30))}";
 
     internal string Printed => _printed();
 
     /// <summary>The story is about to do something that ends the daemon. That does not explain an end that has already happened, or a crash.</summary>
     public void ExpectEnd()
     {
-        lock (_lock) (_uncausedEnd, _isEndExpected) = (UncausedEnd, true);
+        lock (_lock)
+            (_uncausedEnd, _isEndExpected) = (UncausedEnd, true);
     }
 
     /// <summary>The story checks the exit status itself, as of a daemon that refuses to start. So the end may have happened already.</summary>
     public void ClaimEnd()
     {
-        lock (_lock) _isEndExpected = true;
+        lock (_lock)
+            _isEndExpected = true;
     }
 
     /// <summary>The story is done with the daemon: what happens to the process from now on does not count.</summary>
     public void Close()
     {
-        lock (_lock) (_uncausedEnd, _exitCode) = (UncausedEnd, () => null);
+        lock (_lock)
+            (_uncausedEnd, _exitCode) = (UncausedEnd, () => null);
     }
 }

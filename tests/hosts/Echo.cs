@@ -9,16 +9,16 @@ internal static class Echo
     /// <param name="timeout">How long to wait for the answer.</param>
     internal static Task<bool> IsAnsweredAsync(string netns, IPAddress address, TimeSpan timeout) =>
         Task.Run(() => Namespaces.Within(netns, () =>
-        {
-            using var ping = new Ping();
-            try
             {
-                return ping.Send(address, (int)timeout.TotalMilliseconds).Status == IPStatus.Success;
-            }
-            catch (PingException)
-            {
-                // There is no route, or the neighbour did not answer.
-                return false;
-            }
-        }));
+                using var ping = new Ping();
+                try
+                {
+                    return ping.Send(address, (int)timeout.TotalMilliseconds).Status == IPStatus.Success;
+                }
+                catch (PingException)
+                {
+                    // There is no route, or the neighbour did not answer.
+                    return false;
+                }
+            }));
 }

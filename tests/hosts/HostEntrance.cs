@@ -7,15 +7,28 @@ namespace Drcm.TestHosts;
 internal sealed class HostEntrance(int firstProcess) : IDisposable
 {
     private readonly (string Option, SafeFileHandle Handle)[] _namespaces =
-        [Open(firstProcess, "net", "net"), Open(firstProcess, "pid", "pid"), Open(firstProcess, "mount", "mnt"), Open(firstProcess, "uts", "uts"), Open(firstProcess, "ipc", "ipc")];
+    [
+        Open(firstProcess, "net", "net"),
+        Open(firstProcess, "pid", "pid"),
+        Open(firstProcess, "mount", "mnt"),
+        Open(firstProcess, "uts", "uts"),
+        Open(firstProcess, "ipc", "ipc"),
+    ];
 
     /// <summary>A command that runs the one after it in the host. If the host is dead, it fails.</summary>
     public string[] CommandLine =>
-        ["nsenter", .. _namespaces.Select(n => $"--{n.Option}=/proc/{Environment.ProcessId}/fd/{n.Handle.DangerousGetHandle()}"), "--"];
+        [
+            "nsenter",
+            .. _namespaces.Select(n =>
+                $"--{n.Option}=/proc/{Environment.ProcessId}/fd/{n.Handle.DangerousGetHandle()}"
+            ),
+            "--",
+        ];
 
     public void Dispose()
     {
-        foreach (var (_, handle) in _namespaces) handle.Dispose();
+        foreach (var (_, handle) in _namespaces)
+            handle.Dispose();
     }
 
     private static (string Option, SafeFileHandle Handle) Open(int process, string option, string name) =>

@@ -38,9 +38,24 @@ internal static class HostInit
 
     /// <summary>Arguments of nsenter.</summary>
     internal static string[] CommandLine(string netns, string name, string disk) =>
-    [
-        "--net=" + netns, "--",
-        "unshare", "--pid", "--fork", "--kill-child", "--mount", "--uts", "--ipc", "--mount-proc", "--propagation", "private",
-        "/bin/bash", "-c", Script, "init", name, disk,
-    ];
+        [
+            "--net=" + netns,
+            "--",
+            "unshare",
+            "--pid",
+            "--fork",
+            "--kill-child",
+            "--mount",
+            "--uts",
+            "--ipc",
+            "--mount-proc",
+            "--propagation",
+            "private",
+            "/bin/bash",
+            "-c",
+            Script,
+            "init",
+            name,
+            disk,
+        ];
 }

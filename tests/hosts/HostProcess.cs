@@ -36,17 +36,20 @@ public sealed class HostProcess : IAsyncDisposable
     {
         get
         {
-            lock (_lock) return _output.ToString();
+            lock (_lock)
+                return _output.ToString();
         }
     }
 
     /// <summary>Sends a signal to the program itself.</summary>
     public void Kill(int signal)
     {
-        if (HasExited) return;
+        if (HasExited)
+            return;
         _ = Processes.Kill(OuterId, signal);
         // nsenter stops itself when its child is stopped, and has to be continued as well.
-        if (signal is Processes.SigKill or Processes.SigContinue) _ = Processes.Kill(_entrance.Id, Processes.SigContinue);
+        if (signal is Processes.SigKill or Processes.SigContinue)
+            _ = Processes.Kill(_entrance.Id, Processes.SigContinue);
     }
 
     /// <summary>Stops the program, and waits until something else has killed it.</summary>
@@ -59,7 +62,8 @@ public sealed class HostProcess : IAsyncDisposable
     /// <summary>Continues the nsenter process, which stops when the program is stopped.</summary>
     internal void ContinueEntrance()
     {
-        if (!_isDisposed && !HasExited) _ = Processes.Kill(_entrance.Id, Processes.SigContinue);
+        if (!_isDisposed && !HasExited)
+            _ = Processes.Kill(_entrance.Id, Processes.SigContinue);
     }
 
     /// <summary>Waits for the end of the program, whoever ends it.</summary>
@@ -69,7 +73,8 @@ public sealed class HostProcess : IAsyncDisposable
         while (!ended.IsCompleted)
         {
             // If the program was stopped before it died, nsenter may stop itself only now, and has to be continued again.
-            if (Processes.StartTime(OuterId) == 0) ContinueEntrance();
+            if (Processes.StartTime(OuterId) == 0)
+                ContinueEntrance();
             await Task.WhenAny(ended, Task.Delay(PollInterval, cancellationToken));
         }
         await ended;
@@ -88,9 +93,13 @@ public sealed class HostProcess : IAsyncDisposable
     {
         var start = new ProcessStartInfo(argv[0])
         {
-            UseShellExecute = false, RedirectStandardInput = true, RedirectStandardOutput = true, RedirectStandardError = true,
+            UseShellExecute = false,
+            RedirectStandardInput = true,
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
         };
-        foreach (var word in argv.Skip(1)) start.ArgumentList.Add(word);
+        foreach (var word in argv.Skip(1))
+            start.ArgumentList.Add(word);
         var process = new HostProcess(Process.Start(start)!);
         process.Read();
         await process.FindAsync(cancellationToken);
@@ -108,10 +117,12 @@ public sealed class HostProcess : IAsyncDisposable
 
     private void Keep(string? line)
     {
-        if (line is null) return;
+        if (line is null)
+            return;
         lock (_lock)
         {
-            if (_output.Length + line.Length < OutputCharsMax) _output.Append(line).Append('\n');
+            if (_output.Length + line.Length < OutputCharsMax)
+                _output.Append(line).Append('\n');
         }
     }
 

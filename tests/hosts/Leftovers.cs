@@ -23,19 +23,28 @@ internal static partial class Leftovers
     /// <summary>Clears everything that ended runs have left behind.</summary>
     internal static async Task SweepAsync(CancellationToken cancellationToken)
     {
-        var names = Processes.All().Select(p => Processes.Environment(p.Id)).Concat(Entries(Namespaces)).Concat(Entries(Temporary)).Concat(Entries(Memory));
-        foreach (var run in names.SelectMany(RunName.In).Distinct().Where(r => r.IsOver).ToArray()) await ClearAsync(run, cancellationToken);
+        var names = Processes
+            .All()
+            .Select(p => Processes.Environment(p.Id))
+            .Concat(Entries(Namespaces))
+            .Concat(Entries(Temporary))
+            .Concat(Entries(Memory));
+        foreach (var run in names.SelectMany(RunName.In).Distinct().Where(r => r.IsOver).ToArray())
+            await ClearAsync(run, cancellationToken);
     }
 
     internal static async Task ClearAsync(RunName run, CancellationToken cancellationToken)
     {
         for (var round = 0; round < RoundsMax && ProcessesOf(run) is { Count: > 0 } left; round++)
         {
-            foreach (var id in left) _ = Processes.Kill(id, Processes.SigKill);
+            foreach (var id in left)
+                _ = Processes.Kill(id, Processes.SigKill);
             await Task.Delay(RoundPause, cancellationToken);
         }
-        foreach (var netns in Entries(Namespaces).Where(n => RunName.In(n).Contains(run))) await RemoveNamespaceAsync(Path.GetFileName(netns), cancellationToken);
-        foreach (var directory in Entries(Temporary).Concat(Entries(Memory)).Where(d => RunName.In(d).Contains(run))) RemoveDirectory(directory);
+        foreach (var netns in Entries(Namespaces).Where(n => RunName.In(n).Contains(run)))
+            await RemoveNamespaceAsync(Path.GetFileName(netns), cancellationToken);
+        foreach (var directory in Entries(Temporary).Concat(Entries(Memory)).Where(d => RunName.In(d).Contains(run)))
+            RemoveDirectory(directory);
     }
 
     /// <summary>Kills the processes that are left in a network namespace, then deletes the namespace.</summary>
@@ -44,7 +53,10 @@ internal static partial class Leftovers
         var pids = await Tool.RunAsync(["ip", "netns", "pids", netns], "", cancellationToken);
         foreach (var line in pids.Output.Split('\n'))
         {
-            if (int.TryParse(line, NumberStyles.None, CultureInfo.InvariantCulture, out var pid) && pid != Environment.ProcessId)
+            if (
+                int.TryParse(line, NumberStyles.None, CultureInfo.InvariantCulture, out var pid)
+                && pid != Environment.ProcessId
+            )
                 _ = Processes.Kill(pid, Processes.SigKill);
         }
         await Tool.RunAsync(["ip", "netns", "delete", netns], "", cancellationToken);
@@ -52,7 +64,11 @@ internal static partial class Leftovers
 
     internal static void RemoveDirectory(string path)
     {
-        foreach (var line in File.ReadLines("/proc/self/mountinfo").Where(l => l.Contains($" {path}/", StringComparison.Ordinal)).ToArray())
+        foreach (
+            var line in File.ReadLines("/proc/self/mountinfo")
+                .Where(l => l.Contains($" {path}/", StringComparison.Ordinal))
+                .ToArray()
+        )
             _ = Unmount(line.Split(' ')[4], DetachMount);
         try
         {
@@ -78,7 +94,8 @@ internal static partial class Leftovers
         return found;
     }
 
-    private static string[] Entries(string directory) => Directory.Exists(directory) ? Directory.GetFileSystemEntries(directory, "drcmt-*") : [];
+    private static string[] Entries(string directory) =>
+        Directory.Exists(directory) ? Directory.GetFileSystemEntries(directory, "drcmt-*") : [];
 
     [LibraryImport("libc", EntryPoint = "umount2", StringMarshalling = StringMarshalling.Utf8)]
     private static partial int Unmount(string path, int flags);

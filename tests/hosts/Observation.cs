@@ -20,9 +20,13 @@ public static partial class Observation
     }
 
     /// <summary>Why an observation with this gap proves nothing; null: it counts.</summary>
-    public static string? Doubt(TimeSpan longestGap) => longestGap > GapMax
-        ? string.Create(CultureInfo.InvariantCulture, $"the observer did not look for {longestGap.TotalMilliseconds:0} ms, so it may have missed a second owner")
-        : null;
+    public static string? Doubt(TimeSpan longestGap) =>
+        longestGap > GapMax
+            ? string.Create(
+                CultureInfo.InvariantCulture,
+                $"the observer did not look for {longestGap.TotalMilliseconds:0} ms, so it may have missed a second owner"
+            )
+            : null;
 
     [LibraryImport("libc", EntryPoint = "sched_setscheduler")]
     private static partial int SetScheduler(int thread, int policy, ref int priority);

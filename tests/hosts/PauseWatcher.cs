@@ -18,7 +18,14 @@ public sealed class PauseWatcher : IDisposable
     public PauseWatcher()
     {
         string[] words = [.. TestPrograms.Priority, Path.Combine(AppContext.BaseDirectory, "Drcm.TestHosts"), Verb];
-        _process = Process.Start(new ProcessStartInfo(words[0], words[1..]) { UseShellExecute = false, RedirectStandardInput = true, RedirectStandardOutput = true })!;
+        _process = Process.Start(
+            new ProcessStartInfo(words[0], words[1..])
+            {
+                UseShellExecute = false,
+                RedirectStandardInput = true,
+                RedirectStandardOutput = true,
+            }
+        )!;
         _ = Longest();
     }
 
@@ -30,7 +37,8 @@ public sealed class PauseWatcher : IDisposable
         lock (_lock)
         {
             _process.StandardInput.WriteLine();
-            var answer = _process.StandardOutput.ReadLine() ?? throw new InvalidOperationException("the watcher of pauses has ended");
+            var answer = _process.StandardOutput.ReadLine()
+                ?? throw new InvalidOperationException("the watcher of pauses has ended");
             return new TimeSpan(long.Parse(answer, CultureInfo.InvariantCulture));
         }
     }
@@ -50,16 +58,22 @@ public sealed class PauseWatcher : IDisposable
         new Thread(() =>
         {
             using var timer = new ManualResetEventSlim(initialState: false, spinCount: 0);
-            while (!timer.Wait(Beat)) _ = Measure();
-        }) { IsBackground = true }.Start();
-        while (Console.ReadLine() is not null) Console.WriteLine(Measure().Ticks);
+            while (!timer.Wait(Beat))
+                _ = Measure();
+        })
+        {
+            IsBackground = true,
+        }.Start();
+        while (Console.ReadLine() is not null)
+            Console.WriteLine(Measure().Ticks);
 
         TimeSpan Measure()
         {
             lock (turn)
             {
                 var now = Stopwatch.GetTimestamp();
-                if (Stopwatch.GetElapsedTime(beat, now) - Beat is var pause && pause > longest) longest = pause;
+                if (Stopwatch.GetElapsedTime(beat, now) - Beat is var pause && pause > longest)
+                    longest = pause;
                 beat = now;
                 return longest;
             }

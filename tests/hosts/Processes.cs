@@ -24,7 +24,14 @@ internal static partial class Processes
         var all = new List<(int, int)>();
         foreach (var path in Directory.EnumerateDirectories("/proc"))
         {
-            if (int.TryParse(Path.GetFileName(path.AsSpan()), NumberStyles.None, CultureInfo.InvariantCulture, out var id) && Fields(id) is [not ("Z" or "X"), var parent, ..])
+            if (
+                int.TryParse(
+                    Path.GetFileName(path.AsSpan()),
+                    NumberStyles.None,
+                    CultureInfo.InvariantCulture,
+                    out var id
+                ) && Fields(id) is [not ("Z" or "X"), var parent, ..]
+            )
                 all.Add((id, int.Parse(parent, CultureInfo.InvariantCulture)));
         }
         return all;
@@ -50,7 +57,8 @@ internal static partial class Processes
         {
             return
             [
-                .. File.ReadAllText($"/proc/{pid}/task/{pid}/children").Split(' ', StringSplitOptions.RemoveEmptyEntries)
+                .. File.ReadAllText($"/proc/{pid}/task/{pid}/children")
+                    .Split(' ', StringSplitOptions.RemoveEmptyEntries)
                     .Select(n => int.Parse(n, CultureInfo.InvariantCulture)),
             ];
         }
@@ -65,7 +73,9 @@ internal static partial class Processes
     {
         try
         {
-            var line = Array.Find(File.ReadAllLines($"/proc/{pid}/status"), l => l.StartsWith("NSpid:", StringComparison.Ordinal));
+            var line = Array.Find(File.ReadAllLines($"/proc/{pid}/status"), l =>
+                l.StartsWith("NSpid:", StringComparison.Ordinal)
+            );
             return line is null ? 0 : int.Parse(line.Split('\t')[^1], CultureInfo.InvariantCulture);
         }
         catch (IOException)

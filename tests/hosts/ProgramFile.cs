@@ -30,7 +30,8 @@ public static partial class ProgramFile
     {
         File.SetUnixFileMode(path, ForAll);
         using var file = File.OpenHandle(path);
-        if (!SpinWait.SpinUntil(() => Control(file, SetLease, ReadLease) == 0, Timeout)) throw new IOException($"{path} stays open for writing");
+        if (!SpinWait.SpinUntil(() => Control(file, SetLease, ReadLease) == 0, Timeout))
+            throw new IOException($"{path} stays open for writing");
     }
 
     [LibraryImport("libc", EntryPoint = "fcntl", SetLastError = true)]

@@ -36,7 +36,8 @@ internal sealed class Responder : IDisposable
         {
             while (true)
             {
-                if (_socket.ReceiveFrom(buffer, 0, RequestBytes, SocketFlags.None, ref from) == RequestBytes) _socket.SendTo(buffer, from);
+                if (_socket.ReceiveFrom(buffer, 0, RequestBytes, SocketFlags.None, ref from) == RequestBytes)
+                    _socket.SendTo(buffer, from);
             }
         }
         catch (Exception e) when (e is SocketException or ObjectDisposedException)

@@ -26,10 +26,14 @@ internal readonly partial record struct RunName(long Namespace, int Process, ulo
         string.Create(CultureInfo.InvariantCulture, $"drcmt-n{Namespace}-{Process}-{Start}");
 
     /// <summary>All runs that the text names.</summary>
-    internal static IEnumerable<RunName> In(string text) => Pattern().Matches(text).Select(m => new RunName(
-        long.Parse(m.Groups["namespace"].ValueSpan, CultureInfo.InvariantCulture),
-        int.Parse(m.Groups["process"].ValueSpan, CultureInfo.InvariantCulture),
-        ulong.Parse(m.Groups["start"].ValueSpan, CultureInfo.InvariantCulture)));
+    internal static IEnumerable<RunName> In(string text) =>
+        Pattern()
+            .Matches(text)
+            .Select(m => new RunName(
+                long.Parse(m.Groups["namespace"].ValueSpan, CultureInfo.InvariantCulture),
+                int.Parse(m.Groups["process"].ValueSpan, CultureInfo.InvariantCulture),
+                ulong.Parse(m.Groups["start"].ValueSpan, CultureInfo.InvariantCulture)
+            ));
 
     private static long NamespaceOfThisProcess()
     {
@@ -39,7 +43,9 @@ internal readonly partial record struct RunName(long Namespace, int Process, ulo
     }
 
     [GeneratedRegex(
-        "drcmt-n(?<namespace>[0-9]{1,10})-(?<process>[0-9]{1,9})-(?<start>[0-9]{1,18})", RegexOptions.None,
-        matchTimeoutMilliseconds: 1000)]
+        "drcmt-n(?<namespace>[0-9]{1,10})-(?<process>[0-9]{1,9})-(?<start>[0-9]{1,18})",
+        RegexOptions.None,
+        matchTimeoutMilliseconds: 1000
+    )]
     private static partial Regex Pattern();
 }

@@ -18,7 +18,8 @@ public sealed class TestClient
         Tool.RunAsync(["nsenter", "--net=" + Namespaces.PathOf(Netns), "--", .. argv], "", cancellationToken);
 
     /// <summary>Whether the address answers an ICMP echo request within this time.</summary>
-    public Task<bool> IsAnsweredByAsync(IPAddress address, TimeSpan timeout) => Echo.IsAnsweredAsync(Netns, address, timeout);
+    public Task<bool> IsAnsweredByAsync(IPAddress address, TimeSpan timeout) =>
+        Echo.IsAnsweredAsync(Netns, address, timeout);
 
     /// <summary>A socket of the client's network.</summary>
     public Socket OpenSocket(AddressFamily family, SocketType type, ProtocolType protocol) =>
@@ -31,7 +32,10 @@ public sealed class TestClient
     public AddressAsker Ask(IPAddress address) => new(_network, this, address);
 
     /// <summary>Sends requests to many addresses, which must be in <see cref="TestNetwork.ManyNetwork"/>.</summary>
-    public async Task<AddressesAsker> AskAllAsync(IReadOnlyList<IPAddress> addresses, CancellationToken cancellationToken)
+    public async Task<AddressesAsker> AskAllAsync(
+        IReadOnlyList<IPAddress> addresses,
+        CancellationToken cancellationToken
+    )
     {
         await Tool.IpAsync(Netns, cancellationToken, $"route replace {TestNetwork.ManyNetwork} dev eth0");
         return new AddressesAsker(_network, this, addresses);

@@ -79,11 +79,22 @@ public sealed class TestHost : IAsyncDisposable
     /// <summary>Boots the host: connects the cable, mounts private file systems, and starts a first process that only reaps others.</summary>
     public async Task PowerOnAsync(CancellationToken cancellationToken)
     {
-        if (IsOn) throw new InvalidOperationException($"{Name} is on");
-        foreach (var directory in new[] { ConfigurationDirectory, CronDirectory, LogDirectory, SpoolDirectory, SharedDirectory })
+        if (IsOn)
+            throw new InvalidOperationException($"{Name} is on");
+        foreach (
+            var directory in new[]
+            {
+                ConfigurationDirectory,
+                CronDirectory,
+                LogDirectory,
+                SpoolDirectory,
+                SharedDirectory,
+            }
+        )
             Directory.CreateDirectory(directory);
         await MountSpoolAsync(cancellationToken);
-        if (Directory.Exists(RunDirectory)) Directory.Delete(RunDirectory, recursive: true);
+        if (Directory.Exists(RunDirectory))
+            Directory.Delete(RunDirectory, recursive: true);
         Directory.CreateDirectory(RunDirectory);
         Directory.CreateDirectory(Path.Combine(Disk, "scratch"));
         BootId = Guid.NewGuid();
@@ -92,12 +103,18 @@ public sealed class TestHost : IAsyncDisposable
         await _network.PlugFurtherAsync(this, cancellationToken);
         var start = new ProcessStartInfo("nsenter")
         {
-            UseShellExecute = false, RedirectStandardInput = true, RedirectStandardOutput = true, RedirectStandardError = true,
+            UseShellExecute = false,
+            RedirectStandardInput = true,
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
         };
-        foreach (var word in HostInit.CommandLine(Namespaces.PathOf(Netns), Name, Disk)) start.ArgumentList.Add(word);
+        foreach (var word in HostInit.CommandLine(Namespaces.PathOf(Netns), Name, Disk))
+            start.ArgumentList.Add(word);
         _supply = Process.Start(start)!;
         if (await _supply.StandardOutput.ReadLineAsync(cancellationToken) != HostInit.Ready)
-            throw new InvalidOperationException($"{Name} did not boot: {await _supply.StandardError.ReadToEndAsync(cancellationToken)}");
+            throw new InvalidOperationException(
+                $"{Name} did not boot: {await _supply.StandardError.ReadToEndAsync(cancellationToken)}"
+            );
         _init = Processes.Children(_supply.Id).Single();
         _entrance = new HostEntrance(_init);
         _responder = new Responder(this);
@@ -106,7 +123,8 @@ public sealed class TestHost : IAsyncDisposable
     /// <summary>Cuts the power: first the network connection is lost, then every process dies at once. Other hosts see silence, and no RST.</summary>
     public async Task PowerOffAsync(CancellationToken cancellationToken)
     {
-        if (!IsOn) throw new InvalidOperationException($"{Name} is off");
+        if (!IsOn)
+            throw new InvalidOperationException($"{Name} is off");
         await _network.SetPortAsync(Port, isUp: false, cancellationToken);
         await _network.SetFurtherPortAsync(this, isUp: false, cancellationToken);
         IsLosingPower = true;
@@ -114,7 +132,11 @@ public sealed class TestHost : IAsyncDisposable
         await _network.UnplugAsync(Port, cancellationToken);
         await _network.UnplugFurtherAsync(this, cancellationToken);
         IsLosingPower = false;
-        await Tool.RunAsync(["nsenter", "--net=" + Namespaces.PathOf(Netns), "nft", "flush", "ruleset"], "", cancellationToken);
+        await Tool.RunAsync(
+            ["nsenter", "--net=" + Namespaces.PathOf(Netns), "nft", "flush", "ruleset"],
+            "",
+            cancellationToken
+        );
     }
 
     /// <summary>Starts a program in the host and does not wait for it. It sees the host's name, files and processes.</summary>
@@ -135,19 +157,25 @@ public sealed class TestHost : IAsyncDisposable
         _network.CutAsync(this, direction, cancellationToken);
 
     /// <summary>The switch drops this percentage of the host's frames in each given direction. 0 ends the loss.</summary>
-    public Task LoseFramesAsync(int percent, CancellationToken cancellationToken, LinkDirection direction = LinkDirection.Both) =>
-        _network.LoseAsync(this, percent, direction, cancellationToken);
+    public Task LoseFramesAsync(
+        int percent,
+        CancellationToken cancellationToken,
+        LinkDirection direction = LinkDirection.Both
+    ) => _network.LoseAsync(this, percent, direction, cancellationToken);
 
     /// <summary>Ends every cut, partition and loss that affects this host.</summary>
     public Task RestoreLinkAsync(CancellationToken cancellationToken) => _network.RestoreAsync(this, cancellationToken);
 
     /// <summary>Pulls the cable: the host sees no carrier, but keeps its addresses.</summary>
-    public Task UnplugAsync(CancellationToken cancellationToken) => _network.SetPortAsync(Port, isUp: false, cancellationToken);
+    public Task UnplugAsync(CancellationToken cancellationToken) =>
+        _network.SetPortAsync(Port, isUp: false, cancellationToken);
 
-    public Task PlugInAsync(CancellationToken cancellationToken) => _network.SetPortAsync(Port, isUp: true, cancellationToken);
+    public Task PlugInAsync(CancellationToken cancellationToken) =>
+        _network.SetPortAsync(Port, isUp: true, cancellationToken);
 
     /// <summary>Whether the address answers an ICMP echo request within this time.</summary>
-    public Task<bool> IsAnsweredByAsync(IPAddress address, TimeSpan timeout) => Echo.IsAnsweredAsync(Netns, address, timeout);
+    public Task<bool> IsAnsweredByAsync(IPAddress address, TimeSpan timeout) =>
+        Echo.IsAnsweredAsync(Netns, address, timeout);
 
     /// <summary>A socket of the host's network.</summary>
     public Socket OpenSocket(AddressFamily family, SocketType type, ProtocolType protocol) =>
@@ -157,10 +185,10 @@ public sealed class TestHost : IAsyncDisposable
     public T Within<T>(Func<T> work) => Namespaces.Within(Netns, work);
 
     public void Within(Action work) => Namespaces.Within(Netns, () =>
-    {
-        work();
-        return true;
-    });
+        {
+            work();
+            return true;
+        });
 
     /// <summary>Called by the network for all of its hosts.</summary>
     public async ValueTask DisposeAsync() => await KillAsync();
@@ -168,13 +196,16 @@ public sealed class TestHost : IAsyncDisposable
     /// <summary>Kills the first process, which ends all others of its namespace. The process that acts as the power supply ends last.</summary>
     private async Task KillAsync()
     {
-        if (_supply is null) return;
+        if (_supply is null)
+            return;
         Dying?.Invoke(this, EventArgs.Empty);
         _responder?.Dispose();
         _responder = null;
         // After the end of the supply, another process of the machine may have the number of the first one.
-        if (!_supply.HasExited && _init != 0) _ = Processes.Kill(_init, Processes.SigKill);
-        if (!_supply.HasExited && _init == 0) _supply.Kill();
+        if (!_supply.HasExited && _init != 0)
+            _ = Processes.Kill(_init, Processes.SigKill);
+        if (!_supply.HasExited && _init == 0)
+            _supply.Kill();
         await UntilOffAsync(_supply.WaitForExitAsync(CancellationToken.None));
         _entrance?.Dispose();
         _entrance = null;
@@ -186,8 +217,13 @@ public sealed class TestHost : IAsyncDisposable
     /// <summary>Mounts the spool in the machine's own mount namespace, so that it survives a loss of power. It is removed with the network.</summary>
     private async Task MountSpoolAsync(CancellationToken cancellationToken)
     {
-        if (_network.SpoolMiB == 0 || _hasSpool) return;
-        await Tool.MustAsync(["mount", "-t", "tmpfs", "-o", $"size={_network.SpoolMiB}m,mode=750", "spool", SpoolDirectory], "", cancellationToken);
+        if (_network.SpoolMiB == 0 || _hasSpool)
+            return;
+        await Tool.MustAsync(
+            ["mount", "-t", "tmpfs", "-o", $"size={_network.SpoolMiB}m,mode=750", "spool", SpoolDirectory],
+            "",
+            cancellationToken
+        );
         _hasSpool = true;
     }
 
@@ -196,7 +232,8 @@ public sealed class TestHost : IAsyncDisposable
     {
         while (!off.IsCompleted)
         {
-            foreach (var process in _started) process.ContinueEntrance();
+            foreach (var process in _started)
+                process.ContinueEntrance();
             await Task.WhenAny(off, Task.Delay(HostProcess.PollInterval));
         }
         _started.Clear();

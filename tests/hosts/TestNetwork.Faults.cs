@@ -18,7 +18,11 @@ public sealed partial class TestNetwork
     private readonly SortedSet<string> _rules = new(StringComparer.Ordinal);
 
     /// <summary>Drops all frames between two groups of hosts, both ways; the client reaches both.</summary>
-    public Task PartitionAsync(IEnumerable<TestHost> one, IEnumerable<TestHost> other, CancellationToken cancellationToken)
+    public Task PartitionAsync(
+        IEnumerable<TestHost> one,
+        IEnumerable<TestHost> other,
+        CancellationToken cancellationToken
+    )
     {
         var others = other.ToArray();
         foreach (var a in one)
@@ -55,8 +59,10 @@ public sealed partial class TestNetwork
 
     internal Task CutAsync(TestHost host, LinkDirection direction, CancellationToken cancellationToken)
     {
-        if (direction != LinkDirection.ToHost) _rules.Add($"iifname {host.Port} drop");
-        if (direction != LinkDirection.FromHost) _rules.Add($"oifname {host.Port} drop");
+        if (direction != LinkDirection.ToHost)
+            _rules.Add($"iifname {host.Port} drop");
+        if (direction != LinkDirection.FromHost)
+            _rules.Add($"oifname {host.Port} drop");
         return ApplyRulesAsync(cancellationToken);
     }
 
@@ -66,8 +72,10 @@ public sealed partial class TestNetwork
         ArgumentOutOfRangeException.ThrowIfNegative(percent);
         _rules.RemoveWhere(r => r.Contains($" {host.Port} numgen", StringComparison.Ordinal));
         var some = $"{host.Port} numgen random mod 100 <= {percent - 1} drop";
-        if (percent > 0 && direction != LinkDirection.ToHost) _rules.Add($"iifname {some}");
-        if (percent > 0 && direction != LinkDirection.FromHost) _rules.Add($"oifname {some}");
+        if (percent > 0 && direction != LinkDirection.ToHost)
+            _rules.Add($"iifname {some}");
+        if (percent > 0 && direction != LinkDirection.FromHost)
+            _rules.Add($"oifname {some}");
         return ApplyRulesAsync(cancellationToken);
     }
 
@@ -91,6 +99,10 @@ public sealed partial class TestNetwork
             }
 
             """;
-        return Tool.MustAsync(["nsenter", "--net=" + Namespaces.PathOf(_switch), "nft", "-f", "-"], text, cancellationToken);
+        return Tool.MustAsync(
+            ["nsenter", "--net=" + Namespaces.PathOf(_switch), "nft", "-f", "-"],
+            text,
+            cancellationToken
+        );
     }
 }

@@ -30,7 +30,8 @@ public sealed partial class TestNetwork
     /// <summary>Drops frames from one port to another.</summary>
     public Task DropAsync(IEnumerable<(PairEnd From, PairEnd To)> ways, CancellationToken cancellationToken)
     {
-        foreach (var (from, to) in ways) _rules.Add($"iifname {PortOf(from)} oifname {PortOf(to)} drop");
+        foreach (var (from, to) in ways)
+            _rules.Add($"iifname {PortOf(from)} oifname {PortOf(to)} drop");
         return ApplyRulesAsync(cancellationToken);
     }
 
@@ -42,19 +43,30 @@ public sealed partial class TestNetwork
     }
 
     /// <summary>The gateway loses its power, or gets it back.</summary>
-    public Task SetGatewayAsync(bool isOn, CancellationToken cancellationToken) => SetPortAsync("pg", isOn, cancellationToken);
+    public Task SetGatewayAsync(bool isOn, CancellationToken cancellationToken) =>
+        SetPortAsync("pg", isOn, cancellationToken);
 
     public static string KeepAliveAddress(int host) => $"10.89.0.{10 + host}";
 
     internal async Task PlugFurtherAsync(TestHost host, CancellationToken cancellationToken)
     {
-        if (!_isPair) return;
+        if (!_isPair)
+            return;
         var port = FurtherPort(host);
         await Tool.IpAsync(
-            _switch, cancellationToken,
-            $"link add {port} type veth peer name eth1 address 02:00:00:89:00:{10 + host.Number:x2} netns {host.Netns}", $"link set {port} master {PairBridge}", $"link set {port} up");
+            _switch,
+            cancellationToken,
+            $"link add {port} type veth peer name eth1 address 02:00:00:89:00:{10 + host.Number:x2} netns {host.Netns}",
+            $"link set {port} master {PairBridge}",
+            $"link set {port} up"
+        );
         await Tool.IpAsync(
-            host.Netns, cancellationToken, "link set eth1 up", $"address add {KeepAliveAddress(host.Number)}/24 brd + dev eth1", $"route add default via {GatewayAddress}");
+            host.Netns,
+            cancellationToken,
+            "link set eth1 up",
+            $"address add {KeepAliveAddress(host.Number)}/24 brd + dev eth1",
+            $"route add default via {GatewayAddress}"
+        );
     }
 
     internal Task UnplugFurtherAsync(TestHost host, CancellationToken cancellationToken) =>
@@ -65,22 +77,32 @@ public sealed partial class TestNetwork
 
     private async Task BuildPairAsync(CancellationToken cancellationToken)
     {
-        if (!_isPair) return;
+        if (!_isPair)
+            return;
         await Tool.IpAsync("", cancellationToken, $"netns add {GatewayNetns}");
         await Tool.IpAsync(
-            _switch, cancellationToken, $"link add {PairBridge} type bridge stp_state 0 forward_delay 0 mcast_snooping 0", $"link set {PairBridge} up");
+            _switch,
+            cancellationToken,
+            $"link add {PairBridge} type bridge stp_state 0 forward_delay 0 mcast_snooping 0",
+            $"link set {PairBridge} up"
+        );
         await PlugAsync(GatewayNetns, "pg", GatewayNumber, cancellationToken);
-        await Tool.MustAsync(["nsenter", "--net=" + Namespaces.PathOf(GatewayNetns), "sysctl", "-qw", "net.ipv4.ip_forward=1"], "", cancellationToken);
+        await Tool.MustAsync(
+            ["nsenter", "--net=" + Namespaces.PathOf(GatewayNetns), "sysctl", "-qw", "net.ipv4.ip_forward=1"],
+            "",
+            cancellationToken
+        );
     }
 
     private static string FurtherPort(TestHost host) => $"q{host.Number}";
 
-    private static string PortOf(PairEnd end) => end switch
-    {
-        PairEnd.Service1 => "p1",
-        PairEnd.Service2 => "p2",
-        PairEnd.KeepAlive1 => "q1",
-        PairEnd.KeepAlive2 => "q2",
-        PairEnd.Gateway => "pg",
-    };
+    private static string PortOf(PairEnd end) =>
+        end switch
+        {
+            PairEnd.Service1 => "p1",
+            PairEnd.Service2 => "p2",
+            PairEnd.KeepAlive1 => "q1",
+            PairEnd.KeepAlive2 => "q2",
+            PairEnd.Gateway => "pg",
+        };
 }

@@ -14,8 +14,12 @@ public sealed partial class TestNetwork : IAsyncDisposable
 
     private static readonly (string Program, string Package)[] Needed =
     [
-        ("ip", "iproute2"), ("nft", "nftables"), ("nsenter", "util-linux"), ("unshare", "util-linux"),
-        ("pkill", "procps"), ("sysctl", "procps"),
+        ("ip", "iproute2"),
+        ("nft", "nftables"),
+        ("nsenter", "util-linux"),
+        ("unshare", "util-linux"),
+        ("pkill", "procps"),
+        ("sysctl", "procps"),
     ];
 
     private static int _count;
@@ -56,14 +60,23 @@ public sealed partial class TestNetwork : IAsyncDisposable
     /// <param name="spoolMiB">Each host's spool is a file system of this size, which can be filled; 0: it lies on the machine's disk.</param>
     /// <param name="isPair">Adds a keep-alive link and a gateway, see <see cref="PairEnd"/>.</param>
     /// <exception cref="InvalidOperationException">A command failed; its output is in the message.</exception>
-    public static async Task<TestNetwork> CreateAsync(int hosts, CancellationToken cancellationToken, int spoolMiB = 0, bool isPair = false)
+    public static async Task<TestNetwork> CreateAsync(
+        int hosts,
+        CancellationToken cancellationToken,
+        int spoolMiB = 0,
+        bool isPair = false
+    )
     {
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(hosts);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(hosts, HostsMax);
         TestRecord.Current?.NeedsHosts();
-        if (!IsAvailable) throw new InvalidOperationException(WhyUnavailable);
+        if (!IsAvailable)
+            throw new InvalidOperationException(WhyUnavailable);
         await Leftovers.SweepAsync(cancellationToken);
-        var network = new TestNetwork($"{RunName.Own}-{Interlocked.Increment(ref _count)}", spoolMiB) { _isPair = isPair };
+        var network = new TestNetwork($"{RunName.Own}-{Interlocked.Increment(ref _count)}", spoolMiB)
+        {
+            _isPair = isPair,
+        };
         try
         {
             await network.BuildAsync(hosts, cancellationToken);
@@ -98,8 +111,15 @@ public sealed partial class TestNetwork : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        foreach (var host in Hosts) await host.DisposeAsync();
-        foreach (var netns in Hosts.Select(h => h.Netns).Append(Client.Netns).Append(_switch).Concat(_isPair ? [GatewayNetns] : []))
+        foreach (var host in Hosts)
+            await host.DisposeAsync();
+        foreach (
+            var netns in Hosts
+                .Select(h => h.Netns)
+                .Append(Client.Netns)
+                .Append(_switch)
+                .Concat(_isPair ? [GatewayNetns] : [])
+        )
             await Leftovers.RemoveNamespaceAsync(netns, CancellationToken.None);
         Leftovers.RemoveDirectory(Root);
     }
@@ -107,14 +127,27 @@ public sealed partial class TestNetwork : IAsyncDisposable
     /// <summary>Moves the processing of this host's packets, in the switch and in the receiving hosts, to the given processor. By default, the kernel does this work on
     /// the sender's processor.</summary>
     public Task ForwardOnAsync(TestHost sender, int processor, CancellationToken cancellationToken) =>
-        Tool.MustAsync(["ip", "netns", "exec", _switch, "sh", "-c", $"echo {1 << processor:x} > /sys/class/net/{sender.Port}/queues/rx-0/rps_cpus"], "", cancellationToken);
+        Tool.MustAsync(
+            [
+                "ip",
+                "netns",
+                "exec",
+                _switch,
+                "sh",
+                "-c",
+                $"echo {1 << processor:x} > /sys/class/net/{sender.Port}/queues/rx-0/rps_cpus",
+            ],
+            "",
+            cancellationToken
+        );
 
     /// <summary>Tells every host the hardware addresses of the others, until its next loss of power. All namespaces
     /// share one table of learnt neighbours, which holds 1,024 of them by default; real hosts have one each.</summary>
     public async Task IntroduceAsync(CancellationToken cancellationToken)
     {
         string[] all = [.. Hosts.Select(h => $"neigh replace {h.Address} lladdr {MacOf(10 + h.Number)} dev eth0")];
-        foreach (var host in Hosts) await Tool.IpAsync(host.Netns, cancellationToken, all);
+        foreach (var host in Hosts)
+            await Tool.IpAsync(host.Netns, cancellationToken, all);
     }
 
     private static string MacOf(int number) => $"02:00:00:88:00:{number:x2}";
@@ -123,13 +156,20 @@ public sealed partial class TestNetwork : IAsyncDisposable
     internal async Task PlugAsync(string netns, string port, int number, CancellationToken cancellationToken)
     {
         await Tool.IpAsync(
-            _switch, cancellationToken,
+            _switch,
+            cancellationToken,
             $"link add {port} type veth peer name eth0 address {MacOf(number)} netns {netns}",
-            $"link set {port} master {Bridge}", $"link set {port} up");
+            $"link set {port} master {Bridge}",
+            $"link set {port} up"
+        );
         await Tool.IpAsync(
-            netns, cancellationToken,
-            "link set lo up", "link set eth0 up", $"address add 10.88.0.{number}/24 brd + dev eth0",
-            $"address add fd88::{number}/64 dev eth0 nodad");
+            netns,
+            cancellationToken,
+            "link set lo up",
+            "link set eth0 up",
+            $"address add 10.88.0.{number}/24 brd + dev eth0",
+            $"address add fd88::{number}/64 dev eth0 nodad"
+        );
     }
 
     internal Task SetPortAsync(string port, bool isUp, CancellationToken cancellationToken) =>
@@ -146,19 +186,28 @@ public sealed partial class TestNetwork : IAsyncDisposable
         var names = Hosts.Select(h => h.Netns).Append(Client.Netns).Append(_switch);
         await Tool.IpAsync("", cancellationToken, [.. names.Select(n => $"netns add {n}")]);
         await Tool.IpAsync(
-            _switch, cancellationToken,
-            $"link add {Bridge} type bridge stp_state 0 forward_delay 0 mcast_snooping 0", $"link set {Bridge} up");
+            _switch,
+            cancellationToken,
+            $"link add {Bridge} type bridge stp_state 0 forward_delay 0 mcast_snooping 0",
+            $"link set {Bridge} up"
+        );
         await PlugAsync(Client.Netns, "pc", TestClient.Number, cancellationToken);
         await BuildPairAsync(cancellationToken);
-        foreach (var host in Hosts) await host.PowerOnAsync(cancellationToken);
+        foreach (var host in Hosts)
+            await host.PowerOnAsync(cancellationToken);
     }
 
     private static string FindObstacle()
     {
-        if (!Environment.IsPrivilegedProcess) return "needs root: hosts are network and process namespaces";
-        var missing = Needed.FirstOrDefault(
-            tool => !new[] { "/usr/sbin", "/usr/bin", "/sbin", "/bin" }.Any(d => File.Exists($"{d}/{tool.Program}")));
-        if (missing.Program is not null) return $"needs {missing.Program}: install {missing.Package}";
-        return Directory.Exists("/proc/self/ns") && File.Exists("/proc/self/ns/net") ? "" : "the kernel has no network namespaces";
+        if (!Environment.IsPrivilegedProcess)
+            return "needs root: hosts are network and process namespaces";
+        var missing = Needed.FirstOrDefault(tool =>
+            !new[] { "/usr/sbin", "/usr/bin", "/sbin", "/bin" }.Any(d => File.Exists($"{d}/{tool.Program}"))
+        );
+        if (missing.Program is not null)
+            return $"needs {missing.Program}: install {missing.Package}";
+        return Directory.Exists("/proc/self/ns") && File.Exists("/proc/self/ns/net")
+            ? ""
+            : "the kernel has no network namespaces";
     }
 }

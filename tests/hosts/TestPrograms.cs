@@ -4,8 +4,10 @@ namespace Drcm.TestHosts;
 /// Otherwise they are the ordinary build beside the tests.</summary>
 public static class TestPrograms
 {
-    private static readonly string Directory =
-        Environment.GetEnvironmentVariable("DRCM_PROGRAMS") is { Length: > 0 } named ? Path.GetFullPath(named) : AppContext.BaseDirectory;
+    private static readonly string Directory = Environment.GetEnvironmentVariable("DRCM_PROGRAMS")
+        is { Length: > 0 } named
+        ? Path.GetFullPath(named)
+        : AppContext.BaseDirectory;
 
     public static string Daemon { get; } = Path.Combine(Directory, "drcmd");
 
@@ -13,7 +15,8 @@ public static class TestPrograms
     public static bool ArePackaged => !File.Exists($"{Daemon}.dll");
 
     /// <summary>Words before a daemon's command that let it run before a build or a test beside it. That needs root.</summary>
-    public static IReadOnlyList<string> Priority { get; } = Environment.IsPrivilegedProcess ? ["nice", "-n", "-10"] : [];
+    public static IReadOnlyList<string> Priority { get; } =
+        Environment.IsPrivilegedProcess ? ["nice", "-n", "-10"] : [];
 
     /// <summary>drcm, with drcmd beside it.</summary>
     public static string Cli { get; } = Path.Combine(Directory, "drcm");

@@ -35,7 +35,8 @@ public sealed class TestRecord(bool isQuick, bool isTimed) : IDisposable
     public TimeSpan LongestPause => _watcher?.Longest() ?? TimeSpan.Zero;
 
     /// <summary>The output of all daemons, and the files that were kept.</summary>
-    public IEnumerable<(string Name, string Text)> Logs => _daemons.Select((d, i) => ($"{i + 1}-{d.Name}.out", d.Printed)).Concat(_logs);
+    public IEnumerable<(string Name, string Text)> Logs =>
+        _daemons.Select((d, i) => ($"{i + 1}-{d.Name}.out", d.Printed)).Concat(_logs);
 
     internal int? WatcherId => _watcher?.ProcessId;
 
@@ -46,10 +47,13 @@ public sealed class TestRecord(bool isQuick, bool isTimed) : IDisposable
     public void RunsAgainst(TimeSpan lease)
     {
         if (lease < ShortLease && !isTimed)
-            throw new InvalidOperationException($"a lease of {lease.TotalSeconds:0.#} s can end on a busy machine: use the calm timing, or mark a story about time as [Timed]");
+            throw new InvalidOperationException(
+                $"a lease of {lease.TotalSeconds:0.#} s can end on a busy machine: use the calm timing, or mark a story about time as [Timed]"
+            );
         lock (_lock)
         {
-            if (lease >= _lease) return;
+            if (lease >= _lease)
+                return;
             _lease = lease;
             _watcher ??= new PauseWatcher();
         }
@@ -68,7 +72,8 @@ public sealed class TestRecord(bool isQuick, bool isTimed) : IDisposable
     /// <exception cref="InvalidOperationException">It does not hold: the test has failed, or is not judged.</exception>
     public static void InTime(bool holds, string otherwise)
     {
-        if (holds) return;
+        if (holds)
+            return;
         if (Current is { } record && record.Excuse() is { } excuse)
         {
             record.Doubt($"{excuse}: {otherwise}");
@@ -83,10 +88,13 @@ public sealed class TestRecord(bool isQuick, bool isTimed) : IDisposable
         var ended = _daemons.Where(d => d.UncausedEnd is not null).ToArray();
         var excuse = ended.Length > 0 && ended.All(d => d.UncausedEnd == DaemonLife.Killed) ? Excuse() : null;
         string[] faults = [.. _violations, .. excuse is null ? ended.Select(d => d.Ending) : []];
-        if (faults.Length > 0) throw new InvalidOperationException(string.Join('\n', faults));
-        if (excuse is not null) Doubt($"{excuse}: the daemon of {ended[0].Name} was killed");
+        if (faults.Length > 0)
+            throw new InvalidOperationException(string.Join('\n', faults));
+        if (excuse is not null)
+            Doubt($"{excuse}: the daemon of {ended[0].Name} was killed");
         // Once only: xunit counts two such exceptions as a failure.
-        if (_doubt is not null && !Interlocked.Exchange(ref _isEndedUnjudged, true)) throw new InvalidOperationException(NotJudgedPrefix + _doubt);
+        if (_doubt is not null && !Interlocked.Exchange(ref _isEndedUnjudged, true))
+            throw new InvalidOperationException(NotJudgedPrefix + _doubt);
     }
 
     public void Dispose() => _watcher?.Dispose();
@@ -96,11 +104,18 @@ public sealed class TestRecord(bool isQuick, bool isTimed) : IDisposable
     /// <exception cref="InvalidOperationException">The test is part of <c>dotnet test</c>.</exception>
     internal void NeedsHosts()
     {
-        if (isQuick) throw new InvalidOperationException("hosts need root, and `dotnet test` does not have it: mark the test as [Calm] or [Timed]");
+        if (isQuick)
+            throw new InvalidOperationException(
+                "hosts need root, and `dotnet test` does not have it: mark the test as [Calm] or [Timed]"
+            );
     }
 
     /// <summary>Why the machine is to blame if something was late; null: it is not.</summary>
-    private string? Excuse() => LongestPause is var pause && pause > _lease / 4
-        ? string.Create(CultureInfo.InvariantCulture, $"the machine paused for {pause.TotalMilliseconds:0} ms, with a lease of {_lease.TotalMilliseconds:0} ms")
-        : null;
+    private string? Excuse() =>
+        LongestPause is var pause && pause > _lease / 4
+            ? string.Create(
+                CultureInfo.InvariantCulture,
+                $"the machine paused for {pause.TotalMilliseconds:0} ms, with a lease of {_lease.TotalMilliseconds:0} ms"
+            )
+            : null;
 }

@@ -13,12 +13,22 @@ public sealed class TestRun : IAsyncDisposable
     /// <summary>Tests that compute or block keep their threads. With one thread for each core, servers inside other tests would not answer meanwhile.</summary>
     private const int ThreadsMin = 32;
 
-    private const UnixFileMode OthersPass = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute;
+    private const UnixFileMode OthersPass =
+        UnixFileMode.UserRead
+        | UnixFileMode.UserWrite
+        | UnixFileMode.UserExecute
+        | UnixFileMode.GroupExecute
+        | UnixFileMode.OtherExecute;
 
     /// <summary>For hundreds of daemons that run for seconds: no write protection of code, no profile, no debugger, and no second compilation of frequent code in the
     /// first half minute.</summary>
     private static readonly (string Option, string Value)[] RuntimeOptions =
-        [("EnableWriteXorExecute", "0"), ("TieredPGO", "0"), ("EnableDiagnostics", "0"), ("TC_CallCountingDelayMs", "30000")];
+    [
+        ("EnableWriteXorExecute", "0"),
+        ("TieredPGO", "0"),
+        ("EnableDiagnostics", "0"),
+        ("TC_CallCountingDelayMs", "30000"),
+    ];
 
     private readonly Process _cleaner;
 
@@ -28,22 +38,27 @@ public sealed class TestRun : IAsyncDisposable
     public static string Home => Path.Combine(Path.GetTempPath(), "home");
 
     /// <summary>Creates a directory for files that are flushed thousands of times: in memory if possible.</summary>
-    public static DirectoryInfo CreateInMemory() => Directory.Exists(Leftovers.Memory)
-        ? Directory.CreateDirectory(Path.Combine(Leftovers.Memory, RunName.Own.ToString(), Guid.NewGuid().ToString("N")))
-        : Directory.CreateTempSubdirectory("drcm-");
+    public static DirectoryInfo CreateInMemory() =>
+        Directory.Exists(Leftovers.Memory)
+            ? Directory.CreateDirectory(
+                Path.Combine(Leftovers.Memory, RunName.Own.ToString(), Guid.NewGuid().ToString("N"))
+            )
+            : Directory.CreateTempSubdirectory("drcm-");
 
     /// <summary>Clears what dead runs have left, then sets the environment of everything that this process will start.</summary>
     /// <param name="isMeasured">Everything runs with the usual options of the runtime.</param>
     public static async Task<TestRun> BeginAsync(CancellationToken cancellationToken, bool isMeasured = false)
     {
         await Leftovers.SweepAsync(cancellationToken);
-        if (!isMeasured) ThreadPool.SetMinThreads(ThreadsMin, ThreadsMin);
+        if (!isMeasured)
+            ThreadPool.SetMinThreads(ThreadsMin, ThreadsMin);
         var cleaner = StartCleaner();
         var directory = Directory.CreateDirectory(Path.Combine(Path.GetTempPath(), RunName.Own.ToString())).FullName;
         File.SetUnixFileMode(directory, OthersPass);
         Environment.SetEnvironmentVariable("TMPDIR", directory);
         Environment.SetEnvironmentVariable("DRCM_HOME", Directory.CreateDirectory(Home).FullName);
-        foreach (var (option, value) in isMeasured ? [] : RuntimeOptions) Environment.SetEnvironmentVariable("DOTNET_" + option, value);
+        foreach (var (option, value) in isMeasured ? [] : RuntimeOptions)
+            Environment.SetEnvironmentVariable("DOTNET_" + option, value);
         return new TestRun(cleaner);
     }
 
@@ -58,7 +73,18 @@ public sealed class TestRun : IAsyncDisposable
     private static Process StartCleaner()
     {
         var start = new ProcessStartInfo("setsid") { UseShellExecute = false, RedirectStandardInput = true };
-        foreach (var word in (string[])["sh", "-c", Cleaner, "cleaner", Path.Combine(AppContext.BaseDirectory, "Drcm.TestHosts"), RunName.Own.ToString()]) start.ArgumentList.Add(word);
+        foreach (
+            var word in (string[])
+                [
+                    "sh",
+                    "-c",
+                    Cleaner,
+                    "cleaner",
+                    Path.Combine(AppContext.BaseDirectory, "Drcm.TestHosts"),
+                    RunName.Own.ToString(),
+                ]
+        )
+            start.ArgumentList.Add(word);
         var cleaner = Process.Start(start)!;
         cleaner.StandardInput.AutoFlush = true;
         return cleaner;

@@ -11,13 +11,20 @@ public sealed record ToolResult(int ExitCode, string Output);
 internal static class Tool
 {
     internal static async Task<ToolResult> RunAsync(
-        IReadOnlyList<string> argv, string input, CancellationToken cancellationToken)
+        IReadOnlyList<string> argv,
+        string input,
+        CancellationToken cancellationToken
+    )
     {
         var start = new ProcessStartInfo(argv[0])
         {
-            UseShellExecute = false, RedirectStandardInput = true, RedirectStandardOutput = true, RedirectStandardError = true,
+            UseShellExecute = false,
+            RedirectStandardInput = true,
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
         };
-        foreach (var word in argv.Skip(1)) start.ArgumentList.Add(word);
+        foreach (var word in argv.Skip(1))
+            start.ArgumentList.Add(word);
         using var process = Process.Start(start)!;
         try
         {
@@ -40,12 +47,16 @@ internal static class Tool
     {
         var result = await RunAsync(argv, input, cancellationToken);
         if (result.ExitCode != 0)
-            throw new InvalidOperationException($"{string.Join(' ', argv)}: exit {result.ExitCode}: {result.Output}\n{input}");
+            throw new InvalidOperationException(
+                $"{string.Join(' ', argv)}: exit {result.ExitCode}: {result.Output}\n{input}"
+            );
     }
 
     /// <summary>Lines for <c>ip -batch</c> in one namespace of the network; an empty name is the machine's own.</summary>
     internal static Task IpAsync(string netns, CancellationToken cancellationToken, params string[] lines) =>
         MustAsync(
             netns.Length == 0 ? ["ip", "-batch", "-"] : ["ip", "-n", netns, "-batch", "-"],
-            string.Join('\n', lines) + "\n", cancellationToken);
+            string.Join('\n', lines) + "\n",
+            cancellationToken
+        );
 }

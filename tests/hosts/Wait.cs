@@ -15,23 +15,37 @@ public static class Wait
     private static readonly TimeSpan PaceMax = TimeSpan.FromMilliseconds(50);
 
     /// <summary>For a condition whose code says what it is.</summary>
-    public static Task UntilAsync(Func<bool> holds, CancellationToken cancellationToken, [CallerArgumentExpression(nameof(holds))] string what = "") =>
-        UntilAsync(what, holds, cancellationToken);
+    public static Task UntilAsync(
+        Func<bool> holds,
+        CancellationToken cancellationToken,
+        [CallerArgumentExpression(nameof(holds))] string what = ""
+    ) => UntilAsync(what, holds, cancellationToken);
 
     /// <inheritdoc cref="UntilAsync(Func{bool}, CancellationToken, string)"/>
-    public static Task UntilAsync(Func<Task<bool>> holds, CancellationToken cancellationToken, [CallerArgumentExpression(nameof(holds))] string what = "") =>
-        UntilAsync(what, _ => holds(), cancellationToken);
+    public static Task UntilAsync(
+        Func<Task<bool>> holds,
+        CancellationToken cancellationToken,
+        [CallerArgumentExpression(nameof(holds))] string what = ""
+    ) => UntilAsync(what, _ => holds(), cancellationToken);
 
     /// <inheritdoc cref="UntilAsync(string, Func{CancellationToken, Task{bool}}, CancellationToken, Func{Task{string}}?)"/>
-    public static Task UntilAsync(string what, Func<bool> holds, CancellationToken cancellationToken, Func<Task<string>>? tell = null) =>
-        UntilAsync(what, _ => Task.FromResult(holds()), cancellationToken, tell);
+    public static Task UntilAsync(
+        string what,
+        Func<bool> holds,
+        CancellationToken cancellationToken,
+        Func<Task<string>>? tell = null
+    ) => UntilAsync(what, _ => Task.FromResult(holds()), cancellationToken, tell);
 
     /// <summary>Looks again and again until the condition holds.</summary>
     /// <param name="what">The condition in words, for the message of a failure.</param>
     /// <param name="tell">Describes the present state, for the same message.</param>
     /// <exception cref="TimeoutException">The condition did not hold within <see cref="Limit"/>.</exception>
     public static async Task UntilAsync(
-        string what, Func<CancellationToken, Task<bool>> holds, CancellationToken cancellationToken, Func<Task<string>>? tell = null)
+        string what,
+        Func<CancellationToken, Task<bool>> holds,
+        CancellationToken cancellationToken,
+        Func<Task<string>>? tell = null
+    )
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(Limit);
@@ -43,28 +57,43 @@ public static class Wait
             {
                 // In this order, because a story may wait for the last words of a daemon.
                 var hasLostADaemon = record?.HasLostADaemon == true;
-                if (await holds(limit.Token)) return;
-                if (hasLostADaemon) record!.Judge();
+                if (await holds(limit.Token))
+                    return;
+                if (hasLostADaemon)
+                    record!.Judge();
                 var pace = Math.Clamp(Stopwatch.GetElapsedTime(began).Ticks / 10, PaceMin.Ticks, PaceMax.Ticks);
                 await Task.Delay(new TimeSpan(pace), limit.Token);
             }
         }
-        catch (OperationCanceledException e) when (limit.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
+        catch (OperationCanceledException e)
+            when (limit.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
         {
-            throw new TimeoutException($"not within {Limit.TotalSeconds} s: {what}\n{(tell is null ? "" : await tell())}", e);
+            throw new TimeoutException(
+                $"not within {Limit.TotalSeconds} s: {what}\n{(tell is null ? "" : await tell())}",
+                e
+            );
         }
     }
 
     /// <summary>Waits for the result of work that blocks by itself, such as reading a stream.</summary>
     /// <inheritdoc cref="UntilAsync(string, Func{CancellationToken, Task{bool}}, CancellationToken, Func{Task{string}}?)"/>
     public static async Task<T> ForAsync<T>(
-        string what, Func<CancellationToken, Task<T>> work, CancellationToken cancellationToken, Func<Task<string>>? tell = null)
+        string what,
+        Func<CancellationToken, Task<T>> work,
+        CancellationToken cancellationToken,
+        Func<Task<string>>? tell = null
+    )
     {
         using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var working = work(end.Token);
         try
         {
-            await UntilAsync(what, async limit => await Task.WhenAny(working, Task.Delay(PaceMax, limit)) == working, cancellationToken, tell);
+            await UntilAsync(
+                what,
+                async limit => await Task.WhenAny(working, Task.Delay(PaceMax, limit)) == working,
+                cancellationToken,
+                tell
+            );
             return await working;
         }
         finally

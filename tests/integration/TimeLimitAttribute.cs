@@ -17,12 +17,18 @@ public sealed class TimeLimitAttribute : BeforeAfterTestAttribute
     public override void Before(MethodInfo methodUnderTest, IXunitTest test)
     {
         var context = TestContext.Current;
-        context.KeyValueStorage[KeyOf(test)] = new Timer(_ => context.CancelCurrentTest(), null, Limit, Timeout.InfiniteTimeSpan);
+        context.KeyValueStorage[KeyOf(test)] = new Timer(
+            _ => context.CancelCurrentTest(),
+            null,
+            Limit,
+            Timeout.InfiniteTimeSpan
+        );
     }
 
     public override void After(MethodInfo methodUnderTest, IXunitTest test)
     {
-        if (TestContext.Current.KeyValueStorage.TryRemove(KeyOf(test), out var timer)) (timer as Timer)?.Dispose();
+        if (TestContext.Current.KeyValueStorage.TryRemove(KeyOf(test), out var timer))
+            (timer as Timer)?.Dispose();
     }
 
     /// <summary>All tests share the storage, so the key has the id of the test.</summary>

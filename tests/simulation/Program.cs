@@ -35,7 +35,15 @@ const string usage = """
     --break all takes each in turn and wants it caught. Exit code 0: each was; 1: one was not.
     """;
 
-var (first, last, members, parallel, breakName, changesMembers, json) = (0, 0, 3, Environment.ProcessorCount * 2, (string?)null, false, false);
+var (first, last, members, parallel, breakName, changesMembers, json) = (
+    0,
+    0,
+    3,
+    Environment.ProcessorCount * 2,
+    (string?)null,
+    false,
+    false
+);
 if (args is not ["log", ..])
 {
     return Usage();
@@ -51,7 +59,12 @@ for (var i = 1; i < args.Length; i++)
         case "--change-members":
             changesMembers = true;
             break;
-        case "--seeds" when ++i < args.Length && args[i].Split("..") is [var a, var b] && TryRead(a, out first) && TryRead(b, out last) && first <= last:
+        case "--seeds"
+            when ++i < args.Length
+                && args[i].Split("..") is [var a, var b]
+                && TryRead(a, out first)
+                && TryRead(b, out last)
+                && first <= last:
         case "--members" when ++i < args.Length && TryRead(args[i], out members) && members is >= 1 and <= 7:
         case "--parallel" when ++i < args.Length && TryRead(args[i], out parallel) && parallel > 0:
             break;
@@ -75,9 +88,12 @@ if (breakName == "all" && last > 0)
     return await LogSimulation.CatchAllAsync(first, last, members, parallel);
 }
 
-return last == 0 ? Usage() : await LogSimulation.RunAsync(first, last, members, parallel, breakName, changesMembers, json);
+return last == 0
+    ? Usage()
+    : await LogSimulation.RunAsync(first, last, members, parallel, breakName, changesMembers, json);
 
-static bool TryRead(string text, out int number) => int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out number);
+static bool TryRead(string text, out int number) =>
+    int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out number);
 
 static int Usage()
 {

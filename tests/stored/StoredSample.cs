@@ -37,7 +37,7 @@ internal sealed class StoredSample(string directory)
     public const string FourthDatabase = "4/database";
 
     public static ImmutableArray<string> All { get; } =
-        [Three, Pair, SecondThree, SecondPair, ThirdThree, ThirdPair, FourthThree, FourthPair, FourthDatabase];
+    [Three, Pair, SecondThree, SecondPair, ThirdThree, ThirdPair, FourthThree, FourthPair, FourthDatabase];
 
     /// <summary>Boot ID of the host on which the daemons wrote the run directories.</summary>
     public const string BootId = "sample";
@@ -52,7 +52,13 @@ internal sealed class StoredSample(string directory)
     }
 
     /// <summary>Names of the nodes, in order.</summary>
-    public IReadOnlyList<string> Nodes => [.. Directory.GetDirectories(Path.Combine(directory, "nodes")).Select(d => Path.GetFileName(d)).Order(StringComparer.Ordinal)];
+    public IReadOnlyList<string> Nodes =>
+        [
+            .. Directory
+                .GetDirectories(Path.Combine(directory, "nodes"))
+                .Select(d => Path.GetFileName(d))
+                .Order(StringComparer.Ordinal),
+        ];
 
     /// <summary>Directory of a node, with <c>cm.cfg</c>, <c>.auth</c>, <c>spool</c> and <c>run</c>.</summary>
     public string DirectoryOf(string node) => Path.Combine(directory, "nodes", node);

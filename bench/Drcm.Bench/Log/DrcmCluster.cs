@@ -20,7 +20,9 @@ internal sealed class DrcmCluster(string directory) : ILogCluster
         _members.AddRange(Names.Select(Member));
 
         using var others = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        var first = await Task.WhenAny(_members.Select(async m => (Member: m, Line: await m.ExpectLineAsync(others.Token))));
+        var first = await Task.WhenAny(
+            _members.Select(async m => (Member: m, Line: await m.ExpectLineAsync(others.Token)))
+        );
         _leader = (await first).Member;
         await others.CancelAsync();
     }
@@ -81,13 +83,20 @@ internal sealed class DrcmCluster(string directory) : ILogCluster
         }
     }
 
-    private MemberProcess Member(string name) => new(Environment.ProcessPath!, [DrcmMember.Verb, name, Path.Combine(directory, name), .. _addresses]);
+    private MemberProcess Member(string name) =>
+        new(Environment.ProcessPath!, [DrcmMember.Verb, name, Path.Combine(directory, name), .. _addresses]);
 
     private static async Task<long> FirstAcknowledgedAsync(MemberProcess member, CancellationToken cancellationToken)
     {
         while (true)
         {
-            if (long.TryParse(await member.ExpectLineAsync(cancellationToken), CultureInfo.InvariantCulture, out var time))
+            if (
+                long.TryParse(
+                    await member.ExpectLineAsync(cancellationToken),
+                    CultureInfo.InvariantCulture,
+                    out var time
+                )
+            )
             {
                 return time;
             }

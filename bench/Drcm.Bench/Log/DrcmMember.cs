@@ -18,8 +18,19 @@ internal static class DrcmMember
 
     public static async Task<int> RunAsync(string[] args)
     {
-        var members = args[2..].Select(a => a.Split('=')).ToDictionary(m => m[0], m => IPEndPoint.Parse(m[1]), StringComparer.Ordinal);
-        await using var log = new DotNextLog(new() { Self = args[0], Directory = args[1], Members = members, Keys = new(new byte[TransportKeys.SeedBytes]) }, NullLogger.Instance);
+        var members = args[2..]
+            .Select(a => a.Split('='))
+            .ToDictionary(m => m[0], m => IPEndPoint.Parse(m[1]), StringComparer.Ordinal);
+        await using var log = new DotNextLog(
+            new()
+            {
+                Self = args[0],
+                Directory = args[1],
+                Members = members,
+                Keys = new(new byte[TransportKeys.SeedBytes]),
+            },
+            NullLogger.Instance
+        );
         await log.StartAsync(CancellationToken.None);
         var leading = AnnounceAsync(log);
         while (await Console.In.ReadLineAsync() is { } line)
@@ -27,7 +38,11 @@ internal static class DrcmMember
             switch (line.Split(' '))
             {
                 case ["load", var proposers, var seconds]:
-                    var figures = await LoadAsync(log, int.Parse(proposers, CultureInfo.InvariantCulture), int.Parse(seconds, CultureInfo.InvariantCulture));
+                    var figures = await LoadAsync(
+                        log,
+                        int.Parse(proposers, CultureInfo.InvariantCulture),
+                        int.Parse(seconds, CultureInfo.InvariantCulture)
+                    );
                     await Console.Out.WriteLineAsync(JsonSerializer.Serialize(figures));
                     break;
                 case ["stream"]:
@@ -37,7 +52,11 @@ internal static class DrcmMember
                     _ = Task.Run(() => FollowAsync(log));
                     break;
                 case ["fill", var proposers, var entries]:
-                    var (took, last) = await FillAsync(log, int.Parse(proposers, CultureInfo.InvariantCulture), int.Parse(entries, CultureInfo.InvariantCulture));
+                    var (took, last) = await FillAsync(
+                        log,
+                        int.Parse(proposers, CultureInfo.InvariantCulture),
+                        int.Parse(entries, CultureInfo.InvariantCulture)
+                    );
                     await Console.Out.WriteLineAsync(string.Create(CultureInfo.InvariantCulture, $"{took} {last}"));
                     break;
                 case ["reach", var index]:
@@ -67,7 +86,8 @@ internal static class DrcmMember
     {
         var payload = new byte[LogBench.EntryBytes];
         return LoadFigures.MeasureAsync(proposers, LogBench.WarmUp, TimeSpan.FromSeconds(seconds), async _ =>
-            (await log.AppendAsync(LogVersion.Any, payload, CancellationToken.None)).Status == AppendStatus.Committed);
+            (await log.AppendAsync(LogVersion.Any, payload, CancellationToken.None)).Status == AppendStatus.Committed
+        );
     }
 
     /// <summary>Number of entries between two snapshots, as in the daemon.</summary>
@@ -93,14 +113,20 @@ internal static class DrcmMember
         var payload = new byte[LogBench.EntryBytes];
         var (left, last) = (entries, 0L);
         var start = Stopwatch.GetTimestamp();
-        await Task.WhenAll(Enumerable.Range(0, proposers).Select(_ => Task.Run(async () =>
-        {
-            while (Interlocked.Decrement(ref left) >= 0)
-            {
-                var outcome = await log.AppendAsync(LogVersion.Any, payload, CancellationToken.None);
-                Volatile.Write(ref last, Math.Max(Volatile.Read(ref last), outcome.Index));
-            }
-        })));
+        await Task.WhenAll(
+            Enumerable
+                .Range(0, proposers)
+                .Select(_ =>
+                    Task.Run(async () =>
+                    {
+                        while (Interlocked.Decrement(ref left) >= 0)
+                        {
+                            var outcome = await log.AppendAsync(LogVersion.Any, payload, CancellationToken.None);
+                            Volatile.Write(ref last, Math.Max(Volatile.Read(ref last), outcome.Index));
+                        }
+                    })
+                )
+        );
         return (Stopwatch.GetElapsedTime(start).TotalSeconds, last);
     }
 
@@ -120,7 +146,11 @@ internal static class DrcmMember
         var payload = new byte[LogBench.EntryBytes];
         await foreach (var leadership in log.WatchLeadershipAsync(CancellationToken.None))
         {
-            while (leadership.IsSelf && (await log.AppendAsync(LogVersion.Any, payload, CancellationToken.None)).Status == AppendStatus.Committed)
+            while (
+                leadership.IsSelf
+                && (await log.AppendAsync(LogVersion.Any, payload, CancellationToken.None)).Status
+                    == AppendStatus.Committed
+            )
             {
                 await Console.Out.WriteLineAsync(Stopwatch.GetTimestamp().ToString(CultureInfo.InvariantCulture));
             }

@@ -32,12 +32,34 @@ internal sealed class EtcdCluster(string directory) : ILogCluster
         var all = string.Join(',', Names.Select((n, i) => $"{n}={Peer(i)}"));
         for (var i = 0; i < Names.Length; i++)
         {
-            _members.Add(new(Program,
-            [
-                "--name", Names[i], "--data-dir", Path.Combine(directory, Names[i]), "--initial-cluster", all, "--initial-cluster-state", "new", "--peer-auto-tls",
-                "--initial-advertise-peer-urls", Peer(i), "--listen-peer-urls", Peer(i), "--listen-client-urls", Client(i), "--advertise-client-urls", Client(i),
-                "--logger", "zap", "--log-level", "error",
-            ]));
+            _members.Add(
+                new(
+                    Program,
+                    [
+                        "--name",
+                        Names[i],
+                        "--data-dir",
+                        Path.Combine(directory, Names[i]),
+                        "--initial-cluster",
+                        all,
+                        "--initial-cluster-state",
+                        "new",
+                        "--peer-auto-tls",
+                        "--initial-advertise-peer-urls",
+                        Peer(i),
+                        "--listen-peer-urls",
+                        Peer(i),
+                        "--listen-client-urls",
+                        Client(i),
+                        "--advertise-client-urls",
+                        Client(i),
+                        "--logger",
+                        "zap",
+                        "--log-level",
+                        "error",
+                    ]
+                )
+            );
             _clients.Add(new EtcdClient(Client(i)));
         }
 
@@ -48,10 +70,16 @@ internal sealed class EtcdCluster(string directory) : ILogCluster
     {
         var client = _clients[_leader];
         var value = ByteString.CopyFrom(new byte[LogBench.EntryBytes]);
-        var keys = Enumerable.Range(0, proposers).Select(n => ByteString.CopyFromUtf8(n.ToString("D8", CultureInfo.InvariantCulture))).ToArray();
+        var keys = Enumerable
+            .Range(0, proposers)
+            .Select(n => ByteString.CopyFromUtf8(n.ToString("D8", CultureInfo.InvariantCulture)))
+            .ToArray();
         return LoadFigures.MeasureAsync(proposers, LogBench.WarmUp, time, async number =>
         {
-            await client.PutAsync(new PutRequest { Key = keys[number], Value = value }, cancellationToken: cancellationToken);
+            await client.PutAsync(
+                new PutRequest { Key = keys[number], Value = value },
+                cancellationToken: cancellationToken
+            );
             return true;
         });
     }
@@ -86,12 +114,20 @@ internal sealed class EtcdCluster(string directory) : ILogCluster
     {
         try
         {
-            await _clients[member].PutAsync(
-                new PutRequest { Key = ByteString.CopyFromUtf8("k"), Value = ByteString.CopyFrom(new byte[LogBench.EntryBytes]) },
-                deadline: DateTime.UtcNow + PutMax, cancellationToken: cancellationToken);
+            await _clients[member]
+                .PutAsync(
+                    new PutRequest
+                    {
+                        Key = ByteString.CopyFromUtf8("k"),
+                        Value = ByteString.CopyFrom(new byte[LogBench.EntryBytes]),
+                    },
+                    deadline: DateTime.UtcNow + PutMax,
+                    cancellationToken: cancellationToken
+                );
             return true;
         }
-        catch (Exception e) when (e is RpcException or OperationCanceledException && !cancellationToken.IsCancellationRequested)
+        catch (Exception e)
+            when (e is RpcException or OperationCanceledException && !cancellationToken.IsCancellationRequested)
         {
             return false;
         }
@@ -104,13 +140,19 @@ internal sealed class EtcdCluster(string directory) : ILogCluster
             var i = attempt % Names.Length;
             try
             {
-                var status = await _clients[i].StatusAsync(new StatusRequest(), deadline: DateTime.UtcNow + PutMax, cancellationToken: cancellationToken);
+                var status = await _clients[i]
+                    .StatusAsync(
+                        new StatusRequest(),
+                        deadline: DateTime.UtcNow + PutMax,
+                        cancellationToken: cancellationToken
+                    );
                 if (i != except && status.Leader != 0 && status.Leader == status.Header.MemberId)
                 {
                     return i;
                 }
             }
-            catch (Exception e) when (e is RpcException or OperationCanceledException && !cancellationToken.IsCancellationRequested)
+            catch (Exception e)
+                when (e is RpcException or OperationCanceledException && !cancellationToken.IsCancellationRequested)
             {
                 await Task.Delay(PutMax, cancellationToken);
             }

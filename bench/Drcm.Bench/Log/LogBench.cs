@@ -26,7 +26,8 @@ internal static class LogBench
                 var directory = Directory.CreateTempSubdirectory("drcm-bench-");
                 try
                 {
-                    await using ILogCluster cluster = name == "etcd" ? new EtcdCluster(directory.FullName) : new DrcmCluster(directory.FullName);
+                    await using ILogCluster cluster =
+                        name == "etcd" ? new EtcdCluster(directory.FullName) : new DrcmCluster(directory.FullName);
                     await cluster.StartAsync(limit.Token);
                     foreach (var count in proposers)
                     {
@@ -47,39 +48,56 @@ internal static class LogBench
         Print(names, proposers, loads, gaps, rounds);
     }
 
-    private static void Print(string[] names, int[] loaded, Dictionary<string, List<LoadFigures>> loads, Dictionary<string, List<double>> gaps, int rounds)
+    private static void Print(
+        string[] names,
+        int[] loaded,
+        Dictionary<string, List<LoadFigures>> loads,
+        Dictionary<string, List<double>> gaps,
+        int rounds
+    )
     {
-        Line($"medians of {rounds} rounds; {EntryBytes} byte entries, {LoadTime.TotalSeconds:0} s per row, {Environment.ProcessorCount} cores shared by all");
-        Line($"{"proposers",9} {"log",-6}{"writes/s",10}{"median ms",11}{"p99 ms",9}{"refused",9}");
+        Line(
+            $"medians of {rounds} rounds; {EntryBytes} byte entries, {LoadTime.TotalSeconds:0} s per row, {Environment.ProcessorCount} cores shared by all"
+        );
+        Line($"{"proposers", 9} {"log", -6}{"writes/s", 10}{"median ms", 11}{"p99 ms", 9}{"refused", 9}");
         foreach (var proposers in loaded)
         {
             var rows = names.Select(n => Median(loads[n].Where(f => f.Proposers == proposers).ToList())).ToArray();
             for (var i = 0; i < names.Length; i++)
             {
-                Line($"{proposers,9} {names[i],-6}{rows[i].PerSecond,10:0}{rows[i].MedianMs,11:0.00}{rows[i].P99Ms,9:0.0}{rows[i].Refused,9}");
+                Line(
+                    $"{proposers, 9} {names[i], -6}{rows[i].PerSecond, 10:0}{rows[i].MedianMs, 11:0.00}{rows[i].P99Ms, 9:0.0}{rows[i].Refused, 9}"
+                );
             }
 
             if (rows is [var ours, var theirs])
             {
-                Line($"{"",9} {"ratio",-6}{ours.PerSecond / theirs.PerSecond,10:0.00}{ours.MedianMs / theirs.MedianMs,11:0.00}{ours.P99Ms / theirs.P99Ms,9:0.00}");
+                Line(
+                    $"{"", 9} {"ratio", -6}{ours.PerSecond / theirs.PerSecond, 10:0.00}{ours.MedianMs / theirs.MedianMs, 11:0.00}{ours.P99Ms / theirs.P99Ms, 9:0.00}"
+                );
             }
         }
 
         foreach (var name in names)
         {
             var sorted = gaps[name].Order().ToArray();
-            Line($"leader killed, without a write, {name}: median {sorted[sorted.Length / 2]:0} ms, max {sorted[^1]:0} ms");
+            Line(
+                $"leader killed, without a write, {name}: median {sorted[sorted.Length / 2]:0} ms, max {sorted[^1]:0} ms"
+            );
         }
     }
 
-    private static LoadFigures Median(List<LoadFigures> runs) => new(
-        runs[0].Proposers,
-        Middle(runs, r => r.PerSecond),
-        Middle(runs, r => r.MedianMs),
-        Middle(runs, r => r.P99Ms),
-        runs.Sum(r => r.Refused));
+    private static LoadFigures Median(List<LoadFigures> runs) =>
+        new(
+            runs[0].Proposers,
+            Middle(runs, r => r.PerSecond),
+            Middle(runs, r => r.MedianMs),
+            Middle(runs, r => r.P99Ms),
+            runs.Sum(r => r.Refused)
+        );
 
-    private static double Middle(List<LoadFigures> runs, Func<LoadFigures, double> figure) => runs.Select(figure).Order().ElementAt(runs.Count / 2);
+    private static double Middle(List<LoadFigures> runs, Func<LoadFigures, double> figure) =>
+        runs.Select(figure).Order().ElementAt(runs.Count / 2);
 
     private static void Line(FormattableString text) => Console.WriteLine(text.ToString(CultureInfo.InvariantCulture));
 }

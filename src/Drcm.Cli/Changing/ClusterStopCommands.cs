@@ -5,9 +5,12 @@ namespace Drcm.Cli.Changing;
 /// <summary><c>drcm cluster stop</c> and <c>start</c>. The daemons keep running.</summary>
 internal static class ClusterStopCommands
 {
-    public static Command Stop() => Create(
-        "stop", "stop all resources in order, so that the hosts can be shut down; that lasts through reboots",
-        new ClusterStopRequest());
+    public static Command Stop() =>
+        Create(
+            "stop",
+            "stop all resources in order, so that the hosts can be shut down; that lasts through reboots",
+            new ClusterStopRequest()
+        );
 
     public static Command Start() =>
         Create("start", "start the resources that drcm cluster stop has stopped", new ClusterStartRequest());

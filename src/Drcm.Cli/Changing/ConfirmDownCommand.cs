@@ -18,12 +18,15 @@ internal static class ConfirmDownCommand
             HelpName = "TEXT",
         };
         var yes = new Option<bool>("--yes") { Description = "do not ask" };
-        return new Command("confirm-down", Explanation) { node, reason, yes }.Changing(async (parsed, client, cancellationToken) =>
-        {
-            var name = parsed.GetRequiredValue(node);
-            if (!parsed.GetValue(yes)) Ask(name, await client.StatusAsync(cancellationToken));
-            return new ConfirmDownRequest(name, parsed.GetValue(reason));
-        });
+        return new Command("confirm-down", Explanation) { node, reason, yes }.Changing(
+            async (parsed, client, cancellationToken) =>
+            {
+                var name = parsed.GetRequiredValue(node);
+                if (!parsed.GetValue(yes))
+                    Ask(name, await client.StatusAsync(cancellationToken));
+                return new ConfirmDownRequest(name, parsed.GetValue(reason));
+            }
+        );
     }
 
     /// <exception cref="ControlException">The user did not confirm, or there is no terminal.</exception>
@@ -35,12 +38,24 @@ internal static class ConfirmDownCommand
             Confirmation.Ask(
                 "confirm-down",
                 $"{node} ran the DataReel Cluster Manager. Other nodes will start its resources at once: {(left.Count == 0 ? "none now" : string.Join(", ", left))}.\n"
-                + $"If that program or one of its resources still runs on {node}, they run twice.",
-                node, "that both are stopped", "give --yes when you have seen that they are stopped");
+                    + $"If that program or one of its resources still runs on {node}, they run twice.",
+                node,
+                "that both are stopped",
+                "give --yes when you have seen that they are stopped"
+            );
             return;
         }
         var held = status.Slots.Where(slot => slot.Owner == node).Select(slot => slot.Slot).ToList();
-        var follows = held.Count == 0 ? $"{node} owns nothing according to the log." : $"Other nodes will start the resources of {node} at once: {string.Join(", ", held)}.";
-        Confirmation.Ask("confirm-down", $"{follows}\nIf that host still runs, its resources run twice.", node, "that it is switched off", "give --yes when you have seen that the host is off");
+        var follows =
+            held.Count == 0
+                ? $"{node} owns nothing according to the log."
+                : $"Other nodes will start the resources of {node} at once: {string.Join(", ", held)}.";
+        Confirmation.Ask(
+            "confirm-down",
+            $"{follows}\nIf that host still runs, its resources run twice.",
+            node,
+            "that it is switched off",
+            "give --yes when you have seen that the host is off"
+        );
     }
 }

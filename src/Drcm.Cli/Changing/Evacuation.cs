@@ -20,27 +20,37 @@ internal sealed class Evacuation
     /// <param name="text">The cm.cfg without the node.</param>
     /// <exception cref="ControlException">Something that runs on the node cannot move to another one now.</exception>
     public static async Task<Evacuation> PlanAsync(
-        string node, string text, ClusterStatus status, ControlClient client, CancellationToken cancellationToken)
+        string node,
+        string text,
+        ClusterStatus status,
+        ControlClient client,
+        CancellationToken cancellationToken
+    )
     {
         var moving = Moving(node, status);
-        if (moving is []) return new Evacuation(client, node, []);
+        if (moving is [])
+            return new Evacuation(client, node, []);
         var request = new ConfigApplyRequest(text);
         var forecast = await client.ForecastAsync(request, cancellationToken);
         foreach (var outage in forecast.Outages.Where(o => o.LastsMs is null))
         {
-            if (moving.FirstOrDefault(s => s.Resource == ResourceOf(outage.Slot)) is not { } lost) continue;
+            if (moving.FirstOrDefault(s => s.Resource == ResourceOf(outage.Slot)) is not { } lost)
+                continue;
             throw ControlException.Invalid(
                 $"{lost.Resource} would stay down, so nothing was changed: {outage.Why}",
-                "make another node ready for it first");
+                "make another node ready for it first"
+            );
         }
         var moves = MovesOf(moving, Goal.Of(request, forecast, status), status);
-        var staying = status.Databases.FirstOrDefault(
-            d => moving.Any(s => s.Resource == d.Database) && !moves.Any(m => m.Slot.Resource == d.Database));
+        var staying = status.Databases.FirstOrDefault(d =>
+            moving.Any(s => s.Resource == d.Database) && !moves.Any(m => m.Slot.Resource == d.Database)
+        );
         if (staying is not null && forecast.Refused.IsEmpty)
         {
             throw ControlException.Invalid(
                 $"no node can take {staying.Database} over now, so nothing was changed",
-                $"drcm why {ShellWords.Quoted(staying.Database)} says what the other nodes lack");
+                $"drcm why {ShellWords.Quoted(staying.Database)} says what the other nodes lack"
+            );
         }
         return new Evacuation(client, node, moves);
     }
@@ -49,14 +59,18 @@ internal sealed class Evacuation
     /// <exception cref="ControlException">Something does not.</exception>
     public async Task RunAsync(bool isJson, CancellationToken cancellationToken)
     {
-        if (_moves.IsEmpty) return;
-        if (!isJson) Screen.Say($"Moving the resources off {_node}; cm.cfg changes after that.");
+        if (_moves.IsEmpty)
+            return;
+        if (!isJson)
+            Screen.Say($"Moving the resources off {_node}; cm.cfg changes after that.");
         long index = 0;
         foreach (var move in _moves.DistinctBy(m => (m.Slot.Group ?? m.Slot.Slot, m.Slot.Home)))
         {
             var answer = await RequestAsync(move.Slot.Slot, move.Target, cancellationToken);
-            if (answer.Outcome == CommandOutcome.Committed) index = answer.Index;
-            else if (answer.Refusal != RefusalCode.Unchanged.Word()) throw Failure(string.Join("; ", answer.Lines));
+            if (answer.Outcome == CommandOutcome.Committed)
+                index = answer.Index;
+            else if (answer.Refusal != RefusalCode.Unchanged.Word())
+                throw Failure(string.Join("; ", answer.Lines));
         }
         var waiting = Waiting.For(_client, [.. _moves.Select(m => new Goal(m.Slot.Slot, m.Target, 0))]);
         if (await waiting.MissedAsync(index, cancellationToken) is [var missed, ..])
@@ -64,7 +78,8 @@ internal sealed class Evacuation
             var status = await _client.StatusAsync(cancellationToken);
             throw Failure(_moves.Select(m => CauseOf(m, status)).FirstOrDefault(why => why is not null) ?? missed);
         }
-        if (!isJson && waiting.Result() is { } result) Screen.Say(result);
+        if (!isJson && waiting.Result() is { } result)
+            Screen.Say(result);
     }
 
     /// <summary>After the removal: a requested move would keep a resource from failing back to its home node.</summary>
@@ -85,18 +100,23 @@ internal sealed class Evacuation
         {
             throw ControlException.Invalid(
                 $"{held.Resource} cannot leave {node} during a maintenance, so nothing was changed",
-                $"end it with drcm maintenance off {held.MaintainedWith}".TrimEnd());
+                $"end it with drcm maintenance off {held.MaintainedWith}".TrimEnd()
+            );
         }
         // A copy that has no other node ends with its node.
         SlotLine[] moving =
-            [.. own.Where(s => (s.IsRunning || s.IsUnconfirmed) && (s.Home != node || s.Backups is not []))];
+        [
+            .. own.Where(s => (s.IsRunning || s.IsUnconfirmed) && (s.Home != node || s.Backups is not [])),
+        ];
         // With a new home, a slot begins without its failures, and so the forecast does not know them.
         foreach (var slot in moving.Where(s => s.Home == node))
         {
-            if (slot.Failures.FirstOrDefault(f => f.IsBarred && f.Node != node) is not { } failed) continue;
+            if (slot.Failures.FirstOrDefault(f => f.IsBarred && f.Node != node) is not { } failed)
+                continue;
             throw ControlException.Invalid(
                 $"{slot.Resource} has failed on {failed.Node} and might move there, so nothing was changed",
-                $"correct that, then run drcm resource clear {ShellWords.Quoted(slot.Slot)}");
+                $"correct that, then run drcm resource clear {ShellWords.Quoted(slot.Slot)}"
+            );
         }
         return moving;
     }
@@ -109,9 +129,9 @@ internal sealed class Evacuation
         return
         [
             .. from slot in moving
-               let goal = starts[slot.Resource].FirstOrDefault(g => g.Slot == slot.Slot || !present.Contains(g.Slot))
-               where goal is not null && goal.Node != slot.Owner
-               select new Move(slot, goal.Node!, goal.Slot),
+            let goal = starts[slot.Resource].FirstOrDefault(g => g.Slot == slot.Slot || !present.Contains(g.Slot))
+            where goal is not null && goal.Node != slot.Owner
+            select new Move(slot, goal.Node!, goal.Slot),
         ];
     }
 
@@ -125,8 +145,10 @@ internal sealed class Evacuation
             return waits is null ? $"{target} went down" : $"{target} went down, and {waits}";
         }
         var now = status.Slots.FirstOrDefault(s => s.Slot == move.Slot.Slot);
-        if (now is null || (now.IsRunning && now.Owner == target)) return null;
-        if (now.Failures.Any(f => f.Node == target)) return $"{resource} has failed on {target}: {now.LastFailure}";
+        if (now is null || (now.IsRunning && now.Owner == target))
+            return null;
+        if (now.Failures.Any(f => f.Node == target))
+            return $"{resource} has failed on {target}: {now.LastFailure}";
         return status.Databases.FirstOrDefault(d => d.Database == resource) is { } database
             ? database.WhyNoPrimary ?? $"the replica of {resource} on {target} could not take over"
             : null;
@@ -136,15 +158,15 @@ internal sealed class Evacuation
 
     /// <param name="target">Null: cancels the move.</param>
     private Task<CommandAnswer> RequestAsync(string slot, string? target, CancellationToken cancellationToken) =>
-        _client.CommandAsync(
-            new ResourceMoveRequest(slot, target),
-            cancellationToken);
+        _client.CommandAsync(new ResourceMoveRequest(slot, target), cancellationToken);
 
-    private ControlException Failure(string why) => new(
-        $"{_node} stays in the cluster: {why}",
-        "drcm status shows what runs where now; correct the cause, run drcm resource clear for what has failed, and "
-        + "repeat the removal",
-        ExitCodes.Failed);
+    private ControlException Failure(string why) =>
+        new(
+            $"{_node} stays in the cluster: {why}",
+            "drcm status shows what runs where now; correct the cause, run drcm resource clear for what has failed, and "
+                + "repeat the removal",
+            ExitCodes.Failed
+        );
 
     /// <param name="Heir">The name of the slot after the removal.</param>
     private sealed record Move(SlotLine Slot, string Target, string Heir);

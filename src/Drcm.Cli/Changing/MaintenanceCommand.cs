@@ -13,13 +13,17 @@ internal static class MaintenanceCommand
     {
         var off = Names("the maintenance of the whole cluster");
         return CommandAction.Family(
-            "maintenance", "keep the cluster, or parts of it, from being started, moved and stopped; "
+            "maintenance",
+            "keep the cluster, or parts of it, from being started, moved and stopped; "
                 + "a node that is cut off from the others still stops its exclusive resources",
             On(),
-            new Command("off", "end maintenance: drcm adopts what runs, and starts what does not") { off }
-                .Moving(async (parsed, client, stop) => parsed.GetValue(off) is { Length: > 0 } names
-                    ? new PartMaintenanceOffRequest(await PartsAsync(client, names, stop))
-                    : new MaintenanceOffRequest()));
+            new Command("off", "end maintenance: drcm adopts what runs, and starts what does not") { off }.Moving(
+                async (parsed, client, stop) =>
+                    parsed.GetValue(off) is { Length: > 0 } names
+                        ? new PartMaintenanceOffRequest(await PartsAsync(client, names, stop))
+                        : new MaintenanceOffRequest()
+            )
+        );
     }
 
     private static Command On()
@@ -27,20 +31,27 @@ internal static class MaintenanceCommand
         var (on, end) = (Names("the whole cluster"), new EndOptions());
         var command = new Command("on", "begin maintenance. It includes what moves together with a named part") { on };
         end.AddTo(command);
-        return command.Moving(async (parsed, client, stop) => parsed.GetValue(on) is { Length: > 0 } names
-            ? end.Limit(parsed, new PartMaintenanceOnRequest(await PartsAsync(client, names, stop)))
-            : end.Limit(parsed, new MaintenanceOnRequest()));
+        return command.Moving(
+            async (parsed, client, stop) =>
+                parsed.GetValue(on) is { Length: > 0 } names
+                    ? end.Limit(parsed, new PartMaintenanceOnRequest(await PartsAsync(client, names, stop)))
+                    : end.Limit(parsed, new MaintenanceOnRequest())
+        );
     }
 
-    private static Argument<string[]> Names(string otherwise) => new("NAME")
-    {
-        Description = $"a node, a resource as in drcm resource, or group:nickname; default: {otherwise}",
-        Arity = ArgumentArity.ZeroOrMore,
-    };
+    private static Argument<string[]> Names(string otherwise) =>
+        new("NAME")
+        {
+            Description = $"a node, a resource as in drcm resource, or group:nickname; default: {otherwise}",
+            Arity = ArgumentArity.ZeroOrMore,
+        };
 
     /// <summary>The nodes, slots and groups that the operator's names mean.</summary>
     private static async Task<ImmutableArray<string>> PartsAsync(
-        ControlClient client, string[] names, CancellationToken cancellationToken)
+        ControlClient client,
+        string[] names,
+        CancellationToken cancellationToken
+    )
     {
         var status = await client.StatusAsync(cancellationToken);
         var words = ImmutableArray.CreateBuilder<string>();
@@ -50,7 +61,10 @@ internal static class MaintenanceCommand
             if (node == name && status.Slots.FirstOrDefault(s => s.Nickname == name) is { } slot)
             {
                 throw ControlException.Invalid(
-                    $"{name} is a node and a resource", $"write {Node}{name} or {slot.Kind}:{name}", ExitCodes.Usage);
+                    $"{name} is a node and a resource",
+                    $"write {Node}{name} or {slot.Kind}:{name}",
+                    ExitCodes.Usage
+                );
             }
             words.Add(node ?? await ResourceCommand.SlotOrGroupAsync(client, name, cancellationToken));
         }

@@ -6,43 +6,60 @@ namespace Drcm.Cli.Changing;
 /// <summary><c>drcm node</c>: commands of an operator for one node.</summary>
 internal static class NodeCommand
 {
-    public static Command Create() => CommandAction.Family(
-        "node", "add or remove a node, put it on standby or activate it; confirm that a dead one is switched off",
-        InviteCommand.Create(),
-        JoinCommand.Create(),
-        Standby(),
-        Activate(),
-        RemoveNodeCommand.Create(),
-        ConfirmDownCommand.Create());
+    public static Command Create() =>
+        CommandAction.Family(
+            "node",
+            "add or remove a node, put it on standby or activate it; confirm that a dead one is switched off",
+            InviteCommand.Create(),
+            JoinCommand.Create(),
+            Standby(),
+            Activate(),
+            RemoveNodeCommand.Create(),
+            ConfirmDownCommand.Create()
+        );
 
     public static Argument<string> Name() => new("NODE") { Description = "its nodename in cm.cfg" };
 
     private static Command Standby()
     {
         var (node, end, gap) = (Name(), new EndOptions(), OperatorAction.AcceptGap());
-        var command = new Command("standby", "move the node's resources to other nodes and start none there until it is activated; it still votes") { node, gap };
-        end.AddTo(command);
-        return command.Moving(async (parsed, client, cancellationToken) =>
+        var command = new Command(
+            "standby",
+            "move the node's resources to other nodes and start none there until it is activated; it still votes"
+        )
         {
-            var name = parsed.GetRequiredValue(node);
-            var request = end.Limit(parsed, new NodeStandbyRequest(name, parsed.GetValue(gap)));
-            return request with { Node = await NodenameAsync(client, name, cancellationToken) };
-        });
+            node,
+            gap,
+        };
+        end.AddTo(command);
+        return command.Moving(
+            async (parsed, client, cancellationToken) =>
+            {
+                var name = parsed.GetRequiredValue(node);
+                var request = end.Limit(parsed, new NodeStandbyRequest(name, parsed.GetValue(gap)));
+                return request with { Node = await NodenameAsync(client, name, cancellationToken) };
+            }
+        );
     }
 
     private static Command Activate()
     {
         var node = Name();
-        return new Command("activate", "end a standby, or the wait for failback after repeated deaths") { node }
-            .Moving(async (parsed, client, cancellationToken) =>
-                new NodeActivateRequest(await NodenameAsync(client, parsed.GetRequiredValue(node), cancellationToken)));
+        return new Command("activate", "end a standby, or the wait for failback after repeated deaths") { node }.Moving(
+            async (parsed, client, cancellationToken) =>
+                new NodeActivateRequest(await NodenameAsync(client, parsed.GetRequiredValue(node), cancellationToken))
+        );
     }
 
     /// <summary>The nodename for what the operator has typed. Users of pcs name a node by its full host name.</summary>
     internal static async Task<string> NodenameAsync(
-        ControlClient client, string name, CancellationToken cancellationToken)
+        ControlClient client,
+        string name,
+        CancellationToken cancellationToken
+    )
     {
-        if (!name.Contains('.')) return name;
+        if (!name.Contains('.'))
+            return name;
         var nodes = (await client.StatusAsync(cancellationToken)).Nodes;
         var meant = nodes.FirstOrDefault(node => node.Name == name)
             ?? nodes.FirstOrDefault(node => name.Equals(node.Hostname, StringComparison.OrdinalIgnoreCase));

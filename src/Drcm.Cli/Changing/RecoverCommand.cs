@@ -21,25 +21,38 @@ internal static class RecoverCommand
         var yes = new Option<bool>("--yes") { Description = "do not ask" };
         var reason = new Option<string?>("--reason")
         {
-            Description = $"what happened to the missing hosts, for the log; at most {ControlProtocol.ReasonCharsMax} characters",
+            Description =
+                $"what happened to the missing hosts, for the log; at most {ControlProtocol.ReasonCharsMax} characters",
             HelpName = "TEXT",
         };
-        return new Command("recover", Explanation) { dryRun, reason, yes, json }.Asking(async (parsed, client, cancellationToken) =>
-        {
-            var plan = await client.RecoveryAsync(cancellationToken);
-            if (parsed.GetValue(dryRun)) return Show(plan, parsed.GetValue(json));
-            if (plan.WhyNot.Length > 0 && !parsed.GetValue(json)) throw new ControlException($"refused: {plan.WhyNot}", plan.Remedy, ExitCodes.Failed);
-            if (plan.WhyNot.Length == 0 && !parsed.GetValue(yes)) Ask(plan);
-            var request = new ClusterRecoverRequest([.. plan.Missing.Select(m => m.Node)], parsed.GetValue(reason));
-            return OperatorAction.Report(await client.CommandAsync(request, cancellationToken), parsed.GetValue(json));
-        });
+        return new Command("recover", Explanation) { dryRun, reason, yes, json }.Asking(
+            async (parsed, client, cancellationToken) =>
+            {
+                var plan = await client.RecoveryAsync(cancellationToken);
+                if (parsed.GetValue(dryRun))
+                    return Show(plan, parsed.GetValue(json));
+                if (plan.WhyNot.Length > 0 && !parsed.GetValue(json))
+                    throw new ControlException($"refused: {plan.WhyNot}", plan.Remedy, ExitCodes.Failed);
+                if (plan.WhyNot.Length == 0 && !parsed.GetValue(yes))
+                    Ask(plan);
+                var request = new ClusterRecoverRequest([.. plan.Missing.Select(m => m.Node)], parsed.GetValue(reason));
+                return OperatorAction.Report(
+                    await client.CommandAsync(request, cancellationToken),
+                    parsed.GetValue(json)
+                );
+            }
+        );
     }
 
     private static int Show(RecoveryPlan plan, bool isJson)
     {
-        if (isJson) Console.Out.WriteLine(JsonSerializer.Serialize(plan, ControlJson.Default.RecoveryPlan));
-        else if (plan.WhyNot.Length > 0) Console.Error.WriteLine($"drcm: refused: {plan.WhyNot}; {plan.Remedy}");
-        else foreach (var line in RecoveryText.Before(plan, DateTimeOffset.UtcNow).Concat(RecoveryText.Afterwards(plan))) Console.Out.WriteLine(line);
+        if (isJson)
+            Console.Out.WriteLine(JsonSerializer.Serialize(plan, ControlJson.Default.RecoveryPlan));
+        else if (plan.WhyNot.Length > 0)
+            Console.Error.WriteLine($"drcm: refused: {plan.WhyNot}; {plan.Remedy}");
+        else
+            foreach (var line in RecoveryText.Before(plan, DateTimeOffset.UtcNow).Concat(RecoveryText.Afterwards(plan)))
+                Console.Out.WriteLine(line);
         return plan.WhyNot.Length == 0 ? ExitCodes.Success : ExitCodes.Failed;
     }
 
@@ -48,7 +61,17 @@ internal static class RecoverCommand
     {
         var gone = plan.Missing.Where(m => !m.HasNewSpool).Select(m => m.Node).ToArray();
         Confirmation.Ask(
-            "cluster recover", string.Join('\n', [.. RecoveryText.Before(plan, DateTimeOffset.UtcNow), "If a missing host still runs, its resources run twice."]), Word,
-            gone.Length > 0 ? $"that these hosts are switched off for good: {string.Join(", ", gone)}" : "it", "give --yes when you have seen that the missing hosts are off");
+            "cluster recover",
+            string.Join(
+                '\n',
+                [
+                    .. RecoveryText.Before(plan, DateTimeOffset.UtcNow),
+                    "If a missing host still runs, its resources run twice.",
+                ]
+            ),
+            Word,
+            gone.Length > 0 ? $"that these hosts are switched off for good: {string.Join(", ", gone)}" : "it",
+            "give --yes when you have seen that the missing hosts are off"
+        );
     }
 }

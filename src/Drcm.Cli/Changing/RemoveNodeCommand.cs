@@ -26,25 +26,42 @@ internal static class RemoveNodeCommand
     {
         var (node, options) = (NodeCommand.Name(), new ApplyOptions(alwaysAsks: true));
         var command = new Command(
-            "remove", "take a node out of cm.cfg: its resources get new home nodes and move there, and its daemon ends")
+            "remove",
+            "take a node out of cm.cfg: its resources get new home nodes and move there, and its daemon ends"
+        )
         {
             node,
         };
-        return options.AddTo(command).Asking(async (parsed, client, cancellationToken) =>
-        {
-            var file = await FileInForce.ReadAsync(parsed, client, cancellationToken);
-            return await RunAsync(parsed.GetRequiredValue(node), file, options.Of(parsed), client, cancellationToken);
-        });
+        return options
+            .AddTo(command)
+            .Asking(
+                async (parsed, client, cancellationToken) =>
+                {
+                    var file = await FileInForce.ReadAsync(parsed, client, cancellationToken);
+                    return await RunAsync(
+                        parsed.GetRequiredValue(node),
+                        file,
+                        options.Of(parsed),
+                        client,
+                        cancellationToken
+                    );
+                }
+            );
     }
 
     private static async Task<int> RunAsync(
-        string name, FileInForce file, ApplyOptions.Choices chosen, ControlClient client,
-        CancellationToken cancellationToken)
+        string name,
+        FileInForce file,
+        ApplyOptions.Choices chosen,
+        ControlClient client,
+        CancellationToken cancellationToken
+    )
     {
         var before = await client.StatusAsync(cancellationToken);
         var text = Without(name, file, before);
         var evacuation = await Evacuation.PlanAsync(name, text, before, client, cancellationToken);
-        if (chosen.Config is { } config) ClusterCheck.RequireRoom(config, before, name);
+        if (chosen.Config is { } config)
+            ClusterCheck.RequireRoom(config, before, name);
         ControlException? interruption = null;
         var choices = chosen with
         {
@@ -63,7 +80,8 @@ internal static class RemoveNodeCommand
         try
         {
             var exit = await ApplyCommand.RunAsync($"cm.cfg without {name}", text, choices, client, cancellationToken);
-            if (choices.IsDryRun) return exit;
+            if (choices.IsDryRun)
+                return exit;
             if (exit == ExitCodes.Success)
             {
                 await evacuation.EndAsync(cancellationToken);
@@ -73,7 +91,8 @@ internal static class RemoveNodeCommand
             {
                 await Console.Error.WriteLineAsync(
                     $"drcm: cm.cfg no longer has {name}, but its daemon still runs; undo that with drcm config "
-                    + $"rollback, or correct the error, and {EndByHand(name)}");
+                        + $"rollback, or correct the error, and {EndByHand(name)}"
+                );
             }
             return exit;
         }
@@ -83,13 +102,19 @@ internal static class RemoveNodeCommand
         }
     }
 
-    private static ControlException InterruptedMoves(string name) => new(
-        $"{name} stays in the cluster, but the moves that have begun continue",
-        "repeat the removal, or cancel each move with drcm resource move RESOURCE", ExitCodes.Interrupted);
+    private static ControlException InterruptedMoves(string name) =>
+        new(
+            $"{name} stays in the cluster, but the moves that have begun continue",
+            "repeat the removal, or cancel each move with drcm resource move RESOURCE",
+            ExitCodes.Interrupted
+        );
 
-    private static ControlException InterruptedChange(string name) => new(
-        $"the resources have left {name}, and its daemon may still run",
-        $"if cm.cfg still has {name}, repeat the removal. Otherwise {EndByHand(name)}", ExitCodes.Interrupted);
+    private static ControlException InterruptedChange(string name) =>
+        new(
+            $"the resources have left {name}, and its daemon may still run",
+            $"if cm.cfg still has {name}, repeat the removal. Otherwise {EndByHand(name)}",
+            ExitCodes.Interrupted
+        );
 
     /// <exception cref="ControlException">The node cannot be removed.</exception>
     private static string Without(string name, FileInForce file, ClusterStatus status)
@@ -104,55 +129,76 @@ internal static class RemoveNodeCommand
             // Its daemon stops reading the log before the removal is complete.
             throw ControlException.Invalid(
                 $"{name} cannot remove itself",
-                status.Nodes.Length > 1 ? "run this on a node that stays" : "end drcm with systemctl stop drcm");
+                status.Nodes.Length > 1 ? "run this on a node that stays" : "end drcm with systemctl stop drcm"
+            );
         }
         RequireOtherCopies(name, status);
-        if (status.Cluster.FeatureLevel < FeatureLevel.Fourth) RequireNoOlderHeir(name, status);
+        if (status.Cluster.FeatureLevel < FeatureLevel.Fourth)
+            RequireNoOlderHeir(name, status);
         var owners = new Dictionary<SlotId, NodeId>();
         foreach (var slot in status.Slots)
         {
-            if (slot.Owner is { } owner && SlotId.TryParse(slot.Slot, out var id)) owners[id] = new NodeId(owner);
+            if (slot.Owner is { } owner && SlotId.TryParse(slot.Slot, out var id))
+                owners[id] = new NodeId(owner);
         }
         var ready = status.Nodes.Where(n => n is { Status: NodeStatus.Up, Standby: StandbyKind.None });
         var removal = new NodeRemoval(
-            file.Text, new NodeId(name), owners, ready.Select(n => new NodeId(n.Name)).ToHashSet());
-        if (removal.Obstacles.IsEmpty) return removal.Text;
-        foreach (var obstacle in removal.Obstacles) Console.Error.WriteLine(obstacle.Render(file.Path));
+            file.Text,
+            new NodeId(name),
+            owners,
+            ready.Select(n => new NodeId(n.Name)).ToHashSet()
+        );
+        if (removal.Obstacles.IsEmpty)
+            return removal.Text;
+        foreach (var obstacle in removal.Obstacles)
+            Console.Error.WriteLine(obstacle.Render(file.Path));
         throw ControlException.Invalid(
-            $"{name} is still needed, nothing was changed", "change these lines first with drcm config edit");
+            $"{name} is still needed, nothing was changed",
+            "change these lines first with drcm config edit"
+        );
     }
 
     /// <summary>Earlier releases make mistakes when a resource gets a new home node.</summary>
     private static void RequireNoOlderHeir(string name, ClusterStatus status)
     {
-        var older = status.Nodes.Where(n => n.Status == NodeStatus.Up && n.Name != name).Select(n => n.Name)
-            .Intersect(status.UpgradeWaitsFor.Select(behind => behind.Node), StringComparer.Ordinal).ToArray();
+        var older = status
+            .Nodes.Where(n => n.Status == NodeStatus.Up && n.Name != name)
+            .Select(n => n.Name)
+            .Intersect(status.UpgradeWaitsFor.Select(behind => behind.Node), StringComparer.Ordinal)
+            .ToArray();
         foreach (var slot in status.Slots.Where(s => s.Home == name))
         {
             if (slot.StoppedWith is not null)
             {
                 throw ControlException.NeedsUpgrade(
                     $"{slot.Resource} is stopped, and nodes of the earlier release would start it when {name} is gone",
-                    "upgrade all nodes first, or start it");
+                    "upgrade all nodes first, or start it"
+                );
             }
             // Such a node never stops the former slot of a group that it runs.
-            if (older.FirstOrDefault(slot.Backups.Contains) is not { } heir) continue;
+            if (older.FirstOrDefault(slot.Backups.Contains) is not { } heir)
+                continue;
             throw ControlException.NeedsUpgrade(
                 $"{heir} has an earlier release, and cannot become the home of {slot.Resource}; nothing was changed",
-                $"upgrade {heir} first");
+                $"upgrade {heir} first"
+            );
         }
     }
 
     private static void RequireOtherCopies(string name, ClusterStatus status)
     {
-        if (OnlyCopies.On(name, status) is not { } data) return;
+        if (OnlyCopies.On(name, status) is not { } data)
+            return;
         throw ControlException.Invalid(
-            $"{name} may have data that no other node has, so nothing was changed: {data.Why}", data.Remedy);
+            $"{name} may have data that no other node has, so nothing was changed: {data.Why}",
+            data.Remedy
+        );
     }
 
     private static string WhatIsLeft(string text)
     {
-        if (CmConfigReader.Read(text).Definition is not { } next) return "";
+        if (CmConfigReader.Read(text).Definition is not { } next)
+            return "";
         var survival = Survival.On(new LinuxHost(), next);
         return survival.Survives is [var first, ..]
             ? $"The rest survives {first}."
@@ -174,7 +220,12 @@ internal static class RemoveNodeCommand
 
     /// <returns>The exit code.</returns>
     private static async Task<int> EndDaemonAsync(
-        string name, FileInForce former, bool asJson, ControlClient client, CancellationToken cancellationToken)
+        string name,
+        FileInForce former,
+        bool asJson,
+        ControlClient client,
+        CancellationToken cancellationToken
+    )
     {
         var request = new NodeDismissRequest(name, former.Text);
         var began = Stopwatch.GetTimestamp();
@@ -188,9 +239,12 @@ internal static class RemoveNodeCommand
         {
             throw new ControlException(
                 $"cm.cfg no longer has {name}, but {string.Join("; ", answer.Lines)}",
-                KeepRunning(name), ExitCodes.Failed);
+                KeepRunning(name),
+                ExitCodes.Failed
+            );
         }
-        foreach (var line in answer.Lines) await (asJson ? Console.Error : Console.Out).WriteLineAsync(line);
+        foreach (var line in answer.Lines)
+            await (asJson ? Console.Error : Console.Out).WriteLineAsync(line);
         return ExitCodes.Success;
     }
 }

@@ -5,29 +5,44 @@ namespace Drcm.Cli.Changing;
 /// <summary><c>drcm resource</c>: commands with which an operator decides whether and where a resource runs.</summary>
 internal static class ResourceCommand
 {
-    public static Command Create() => CommandAction.Family("resource", "move, stop, start or restart a resource; forget its failures", Move(),
-        Stop(),
-        Start(),
-        Restart(),
-        Clear());
+    public static Command Create() =>
+        CommandAction.Family(
+            "resource",
+            "move, stop, start or restart a resource; forget its failures",
+            Move(),
+            Stop(),
+            Start(),
+            Restart(),
+            Clear()
+        );
 
     private static Command Stop()
     {
         var (resource, end) = (Name(), new EndOptions());
-        var command = new Command("stop", "stop a resource; it stays stopped on every node until it is started here") { resource };
+        var command = new Command("stop", "stop a resource; it stays stopped on every node until it is started here")
+        {
+            resource,
+        };
         end.AddTo(command);
-        return command.Moving(async (parsed, client, cancellationToken) => end.Limit(
-            parsed,
-            new ResourceStopRequest(
-                await SlotOrGroupAsync(client, parsed.GetRequiredValue(resource), cancellationToken))));
+        return command.Moving(
+            async (parsed, client, cancellationToken) =>
+                end.Limit(
+                    parsed,
+                    new ResourceStopRequest(
+                        await SlotOrGroupAsync(client, parsed.GetRequiredValue(resource), cancellationToken)
+                    )
+                )
+        );
     }
 
     private static Command Start()
     {
         var resource = Name();
         var command = new Command("start", "start a resource that was stopped here") { resource };
-        return command.Moving(async (parsed, client, stop) =>
-            new ResourceStartRequest(await SlotOrGroupAsync(client, parsed.GetRequiredValue(resource), stop)));
+        return command.Moving(
+            async (parsed, client, stop) =>
+                new ResourceStartRequest(await SlotOrGroupAsync(client, parsed.GetRequiredValue(resource), stop))
+        );
     }
 
     private static Command Restart()
@@ -35,10 +50,15 @@ internal static class ResourceCommand
         var resource = Name();
         var command = new Command(
             "restart",
-            "stop a resource and start it again on the same node; if several nodes run it, one after the other");
+            "stop a resource and start it again on the same node; if several nodes run it, one after the other"
+        );
         command.Arguments.Add(resource);
-        return command.Moving(async (parsed, client, stop) => new ResourceRestartRequest(
-            await SlotOrGroupAsync(client, parsed.GetRequiredValue(resource), stop, mayBeOnSeveral: true)));
+        return command.Moving(
+            async (parsed, client, stop) =>
+                new ResourceRestartRequest(
+                    await SlotOrGroupAsync(client, parsed.GetRequiredValue(resource), stop, mayBeOnSeveral: true)
+                )
+        );
     }
 
     private static Command Move()
@@ -50,46 +70,106 @@ internal static class ResourceCommand
             Arity = ArgumentArity.ZeroOrOne,
         };
         var (end, gap) = (new EndOptions(), OperatorAction.AcceptGap());
-        var command = new Command("move", "move a resource: its owner stops it, then NODE starts it. It stays there until that node dies or the move is cancelled") { resource, node, gap };
+        var command = new Command(
+            "move",
+            "move a resource: its owner stops it, then NODE starts it. It stays there until that node dies or the move is cancelled"
+        )
+        {
+            resource,
+            node,
+            gap,
+        };
         end.AddTo(command);
-        return command.Moving(async (parsed, client, cancellationToken) => end.Limit(
-            parsed,
-            new ResourceMoveRequest(
-                await SlotAsync(client, parsed.GetRequiredValue(resource), cancellationToken),
-                parsed.GetValue(node),
-                parsed.GetValue(gap))));
+        return command.Moving(
+            async (parsed, client, cancellationToken) =>
+                end.Limit(
+                    parsed,
+                    new ResourceMoveRequest(
+                        await SlotAsync(client, parsed.GetRequiredValue(resource), cancellationToken),
+                        parsed.GetValue(node),
+                        parsed.GetValue(gap)
+                    )
+                )
+        );
     }
 
     private static Command Clear()
     {
         var resource = Name();
-        var isStopped = new Option<bool>("--stopped") { Description = "its stop failed, and you have checked that it is stopped there" };
-        var withNewRow = new Option<bool>("--with-new-row") { Description = "its stop failed: stop it with its present row in cm.cfg, not with the one it was started with" };
-        var on = new Option<string?>("--on") { Description = "node where the stop failed; default: the owner", HelpName = "NODE" };
+        var isStopped = new Option<bool>("--stopped")
+        {
+            Description = "its stop failed, and you have checked that it is stopped there",
+        };
+        var withNewRow = new Option<bool>("--with-new-row")
+        {
+            Description =
+                "its stop failed: stop it with its present row in cm.cfg, not with the one it was started with",
+        };
+        var on = new Option<string?>("--on")
+        {
+            Description = "node where the stop failed; default: the owner",
+            HelpName = "NODE",
+        };
         var yes = new Option<bool>("--yes") { Description = "do not ask" };
-        return new Command("clear", "forget the failures of a resource, so that nodes may try it again at once; or resolve a failed stop") { resource, isStopped, withNewRow, on, yes }
-            .Moving(async (parsed, client, cancellationToken) =>
+        return new Command(
+            "clear",
+            "forget the failures of a resource, so that nodes may try it again at once; or resolve a failed stop"
+        )
+        {
+            resource,
+            isStopped,
+            withNewRow,
+            on,
+            yes,
+        }.Moving(
+            async (parsed, client, cancellationToken) =>
             {
                 var name = parsed.GetRequiredValue(resource);
-                var (stopped, byRow, node) = (parsed.GetValue(isStopped), parsed.GetValue(withNewRow), parsed.GetValue(on));
-                if (stopped && byRow) throw new ControlException("--stopped and --with-new-row exclude each other", "a stopped resource needs no stop", ExitCodes.Usage);
+                var (stopped, byRow, node) = (
+                    parsed.GetValue(isStopped),
+                    parsed.GetValue(withNewRow),
+                    parsed.GetValue(on)
+                );
+                if (stopped && byRow)
+                    throw new ControlException(
+                        "--stopped and --with-new-row exclude each other",
+                        "a stopped resource needs no stop",
+                        ExitCodes.Usage
+                    );
                 if ((stopped || byRow) && Array.Find(["--dry-run", "--wait"], parsed.GetValue<bool>) is { } option)
                 {
                     throw new ControlException(
-                        "no forecast can tell whether a failed stop ends", $"leave out {option}", ExitCodes.Usage);
+                        "no forecast can tell whether a failed stop ends",
+                        $"leave out {option}",
+                        ExitCodes.Usage
+                    );
                 }
                 var isGroup = GroupDefinition.NicknameIn(name) is not null;
-                if (isGroup && (stopped || byRow)) throw new ControlException($"{name} is a group", "name the member whose stop failed; drcm status shows it", ExitCodes.Usage);
+                if (isGroup && (stopped || byRow))
+                    throw new ControlException(
+                        $"{name} is a group",
+                        "name the member whose stop failed; drcm status shows it",
+                        ExitCodes.Usage
+                    );
                 if (!stopped && !byRow)
                     return new ResourceClearRequest(await SlotOrGroupAsync(client, name, cancellationToken));
-                var slot = ResourceId.TryParse(name, out _) && node is not null ? name : await SlotAsync(client, name, cancellationToken, mayHaveLeft: true);
+                var slot =
+                    ResourceId.TryParse(name, out _) && node is not null
+                        ? name
+                        : await SlotAsync(client, name, cancellationToken, mayHaveLeft: true);
                 if (stopped && !parsed.GetValue(yes))
                 {
                     Confirmation.Ask(
-                        "clear --stopped", $"If {name} still runs there, it will run twice.", name, $"that it is stopped{(node is null ? " on its owner" : $" on {node}")}", "give --yes when you have looked");
+                        "clear --stopped",
+                        $"If {name} still runs there, it will run twice.",
+                        name,
+                        $"that it is stopped{(node is null ? " on its owner" : $" on {node}")}",
+                        "give --yes when you have looked"
+                    );
                 }
                 return stopped ? new ResourceStoppedRequest(slot, node) : new ResourceStopByNewRowRequest(slot, node);
-            });
+            }
+        );
     }
 
     private static Argument<string> Name() =>
@@ -100,7 +180,12 @@ internal static class ResourceCommand
 
     /// <exception cref="ControlException">The name matches no resource, or several.</exception>
     internal static async Task<string> SlotOrGroupAsync(
-        ControlClient client, string name, CancellationToken cancellationToken, bool mayBeOnSeveral = false) => GroupDefinition.NicknameIn(name) is null
+        ControlClient client,
+        string name,
+        CancellationToken cancellationToken,
+        bool mayBeOnSeveral = false
+    ) =>
+        GroupDefinition.NicknameIn(name) is null
             ? await SlotAsync(client, name, cancellationToken, mayBeOnSeveral: mayBeOnSeveral, mayBeGroup: true)
             : name;
 
@@ -109,32 +194,47 @@ internal static class ResourceCommand
     /// <param name="mayBeGroup">False: the first member stands for a group.</param>
     /// <exception cref="ControlException">The name matches no resource, or several.</exception>
     private static async Task<string> SlotAsync(
-        ControlClient client, string name, CancellationToken cancellationToken, bool mayHaveLeft = false,
-        bool mayBeOnSeveral = false, bool mayBeGroup = false)
+        ControlClient client,
+        string name,
+        CancellationToken cancellationToken,
+        bool mayHaveLeft = false,
+        bool mayBeOnSeveral = false,
+        bool mayBeGroup = false
+    )
     {
-        if (SlotId.TryParse(name, out _)) return name;
+        if (SlotId.TryParse(name, out _))
+            return name;
         var all = (await client.StatusAsync(cancellationToken)).Slots;
         if (GroupDefinition.NicknameIn(name) is not null)
         {
             return all.FirstOrDefault(slot => slot.Group == name)?.Slot
                 ?? throw ControlException.NotFound(
-                    $"there is no {name} in this cluster", "drcm status lists groups with their members");
+                    $"there is no {name} in this cluster",
+                    "drcm status lists groups with their members"
+                );
         }
-        var slots = all
-            .Where(slot => slot.Nickname == name || $"{slot.Kind}:{slot.Nickname}" == name).ToList();
+        var slots = all.Where(slot => slot.Nickname == name || $"{slot.Kind}:{slot.Nickname}" == name).ToList();
         return slots switch
         {
             [var one] => one.Slot,
             [var one, ..] when mayBeOnSeveral && slots.All(slot => slot.Kind == one.Kind) =>
                 $"{one.Kind}:{one.Nickname}",
-            _ when !mayHaveLeft && all.FirstOrDefault(slot => slot.Group == $"group:{name}") is { } member
-                && slots.All(slot => slot.Group == member.Group) => mayBeGroup ? member.Group! : member.Slot,
+            _ when !mayHaveLeft
+                    && all.FirstOrDefault(slot => slot.Group == $"group:{name}") is { } member
+                    && slots.All(slot => slot.Group == member.Group) => mayBeGroup ? member.Group! : member.Slot,
             [] when mayHaveLeft && ResourceId.TryParse(name, out _) => name,
-            [] => throw ControlException.NotFound($"there is no resource {name}", Nearest.Remedy(
-                name, [.. all.Select(slot => $"{slot.Kind}:{slot.Nickname}").Distinct(StringComparer.Ordinal)])),
+            [] => throw ControlException.NotFound(
+                $"there is no resource {name}",
+                Nearest.Remedy(
+                    name,
+                    [.. all.Select(slot => $"{slot.Kind}:{slot.Nickname}").Distinct(StringComparer.Ordinal)]
+                )
+            ),
             _ => throw ControlException.Invalid(
                 $"{name} is more than one resource",
-                $"name one: {string.Join(", ", slots.Select(slot => slot.Slot))}", ExitCodes.Usage),
+                $"name one: {string.Join(", ", slots.Select(slot => slot.Slot))}",
+                ExitCodes.Usage
+            ),
         };
     }
 }

@@ -20,16 +20,23 @@ internal static class ApplyCommand
         var file = new Argument<string>("FILE") { Description = "the new cm.cfg" };
         var options = new ApplyOptions();
         var command = options.AddTo(new Command("apply", Explanation) { file }, mayCopy: true);
-        return command.Asking(async (parsed, client, cancellationToken) =>
-        {
-            var path = parsed.GetRequiredValue(file);
-            return await RunAsync(path, ConfigFiles.Text(path), options.Of(parsed), client, cancellationToken);
-        });
+        return command.Asking(
+            async (parsed, client, cancellationToken) =>
+            {
+                var path = parsed.GetRequiredValue(file);
+                return await RunAsync(path, ConfigFiles.Text(path), options.Of(parsed), client, cancellationToken);
+            }
+        );
     }
 
     /// <param name="path">Name of the file, for people.</param>
     public static async Task<int> RunAsync(
-        string path, string file, ApplyOptions.Choices choices, ControlClient client, CancellationToken cancellationToken)
+        string path,
+        string file,
+        ApplyOptions.Choices choices,
+        ControlClient client,
+        CancellationToken cancellationToken
+    )
     {
         var (isDryRun, waits, asJson, isSure) = choices;
         var definition = await CheckAsync(path, CmConfigReader.Read(file));
@@ -41,91 +48,119 @@ internal static class ApplyCommand
         var cluster = status.Cluster;
         CheckDaemon(file, definition, preview, cluster);
         var basis = choices.Basis;
-        if (basis is not null) await basis.RequireAsync(client, cancellationToken);
+        if (basis is not null)
+            await basis.RequireAsync(client, cancellationToken);
         var onlyTells = isSure || isDryRun || basis is not null;
         Ask(preview.Dropped, onlyTells);
         var leftBehind = OnlyCopies.LeftBehind(definition, status);
         AskAboutData(leftBehind, onlyTells);
         // The forecast of a dry run has these sentences.
-        if (!isDryRun) AskAboutData(preview.Waits, onlyTells);
+        if (!isDryRun)
+            AskAboutData(preview.Waits, onlyTells);
         var files = choices.WithFiles ? await FileCopies.PlanAsync(client, file, cancellationToken) : FileCopies.None;
-        ImmutableArray<string> lacks = choices.Config is not { } config ? [] :
-        [
-            .. ClusterCheck.Lacks(config, file, status, files, Console.Error),
-            .. ClusterCheck.Unproven(definition, status.Nodes),
-        ];
+        ImmutableArray<string> lacks = choices.Config is not { } config
+            ? []
+            :
+            [
+                .. ClusterCheck.Lacks(config, file, status, files, Console.Error),
+                .. ClusterCheck.Unproven(definition, status.Nodes),
+            ];
         Ask([.. files.LeftOut, .. lacks], onlyTells);
         var uses = AssumedRows.Of(definition, host, preview.Uses);
         // Older releases do not know the option 'with', so nothing is added for them.
         var found = cluster.FeatureLevel >= FeatureLevel.Second ? FoundOptions.Of(definition, host, uses.Kept) : [];
         var text = FoundOptions.Add(file, found);
         var request = new ConfigApplyRequest(text, BasedOn: basis?.Index ?? 0);
-        if (!asJson) ShowLines(choices, path, text);
-        if (isDryRun && await files.CopyAsync(client, request, choices, cancellationToken) is { } code) return code;
+        if (!asJson)
+            ShowLines(choices, path, text);
+        if (isDryRun && await files.CopyAsync(client, request, choices, cancellationToken) is { } code)
+            return code;
         var others = await OtherDataWarnings.OfAsync(client, definition, file, cancellationToken);
         if (isDryRun)
         {
             var forecast = await client.ForecastAsync(request, cancellationToken);
             return OperatorAction.Foretell(forecast with { Notes = [.. forecast.Notes, .. others] }, asJson);
         }
-        foreach (var other in others) await Console.Error.WriteLineAsync($"drcm: warning: {other}");
+        foreach (var other in others)
+            await Console.Error.WriteLineAsync($"drcm: warning: {other}");
         var plan = asJson ? null : await ShowPlanAsync(client, request, cancellationToken);
         // drcm node remove is the command that prepares, and has a warning of its own.
         if (choices.Prepare is null && plan is not { Refused.IsEmpty: false })
             AskAboutNodes(definition, status, onlyTells);
         if (basis is not null && !isSure)
         {
-            if (plan is { Refused.IsEmpty: false }) return OperatorAction.Foretell(plan, isJson: false);
-            foreach (var line in files.Written(isPlan: true)) await Console.Error.WriteLineAsync(line);
+            if (plan is { Refused.IsEmpty: false })
+                return OperatorAction.Foretell(plan, isJson: false);
+            foreach (var line in files.Written(isPlan: true))
+                await Console.Error.WriteLineAsync(line);
             Confirmation.Ask("this command", choices.Warning, "yes", "this change", "add --yes");
             await basis.RequireAsync(client, cancellationToken);
         }
         var staysDown = plan is { Refused.IsEmpty: true } && plan.Outages.Any(o => o.LastsMs is null);
         if (staysDown && preview.Dropped.IsEmpty && !onlyTells && !Console.IsInputRedirected)
-            Confirmation.Ask("config apply", "With this file, not everything that stops starts again.", "yes", "that it is to stay down", "");
+            Confirmation.Ask(
+                "config apply",
+                "With this file, not everything that stops starts again.",
+                "yes",
+                "that it is to stay down",
+                ""
+            );
         if (choices.Prepare is not null || (!isSure && !Console.IsInputRedirected))
         {
             // A question may have been open for a long time.
             status = await client.StatusAsync(cancellationToken);
-            if (choices.Prepare is { } prepare) await prepare(status);
+            if (choices.Prepare is { } prepare)
+                await prepare(status);
             AskAboutData(OnlyCopies.LeftBehind(definition, status).RemoveRange(leftBehind), isSure);
         }
-        if (await files.CopyAsync(client, request, choices, cancellationToken) is { } exit) return exit;
+        if (await files.CopyAsync(client, request, choices, cancellationToken) is { } exit)
+            return exit;
         var waiting = waits ? await Waiting.BeginAsync(client, request, cancellationToken) : null;
         var answer = await client.CommandAsync(request, cancellationToken);
         return waiting is null ? Report(answer) : await waiting.EndAsync(answer, asJson, Report, cancellationToken);
 
-        int Report(CommandAnswer told) => OperatorAction.Report(
-            told, asJson, $"whether {path} is in force", "apply it again",
-            () => Print(basis?.Path ?? path, told, found, uses));
+        int Report(CommandAnswer told) =>
+            OperatorAction.Report(told, asJson, $"whether {path} is in force", "apply it again", () =>
+                Print(basis?.Path ?? path, told, found, uses)
+            );
     }
 
     /// <exception cref="ControlException">The daemon does not know something in the file. It would ignore that, and
     /// apply the rest.</exception>
     private static void CheckDaemon(
-        string file, ClusterDefinition definition, ConfigPreview preview, ClusterLine cluster)
+        string file,
+        ClusterDefinition definition,
+        ConfigPreview preview,
+        ClusterLine cluster
+    )
     {
         // Daemons without a preview know the second feature level if they report one.
-        var known = preview.Level > 0 ? preview.Level
+        var known =
+            preview.Level > 0 ? preview.Level
             : cluster.FeatureLevel > 0 ? FeatureLevel.Second
             : FeatureLevel.First;
-        var missing = FeatureTable.Missing(FeatureTable.All, definition, known)
+        var missing = FeatureTable
+            .Missing(FeatureTable.All, definition, known)
             .AddRange(CmConfigReader.Missing(file, known));
-        if (missing.IsEmpty) return;
+        if (missing.IsEmpty)
+            return;
         var names = string.Join(", ", missing.Select(f => f.Name));
         throw ControlException.NeedsUpgrade(
             $"the daemon of {cluster.Node} ({cluster.Version}) is too old for {names}, nothing was changed",
-            "upgrade drcm there; if it is upgraded, restart drcmd");
+            "upgrade drcm there; if it is upgraded, restart drcmd"
+        );
     }
 
     /// <summary>Prints the lines that differ from the configuration in force, if this user can read its text.</summary>
     private static void ShowLines(ApplyOptions.Choices choices, string path, string text)
     {
-        var former = choices.Basis is { } basis ? (basis.Text, basis.Index)
+        var former =
+            choices.Basis is { } basis ? (basis.Text, basis.Index)
             : choices.Config is { } config && VersionFiles.Newest(config) is { } kept
                 ? (kept.Text, Index: kept.Index.Value)
             : (Text: text, Index: 0);
-        if (former.Text == text) return;
+        if (former.Text == text)
+            return;
         DiffCommand.PrintLines(former.Text, $"configuration {former.Index}", text, path);
         Console.Out.WriteLine();
     }
@@ -133,12 +168,16 @@ internal static class ApplyCommand
     /// <summary>Prints what will stop, start and move. A daemon of an earlier release cannot tell; the file is applied all the same.</summary>
     /// <returns>Null: there is no forecast.</returns>
     private static async Task<ForecastAnswer?> ShowPlanAsync(
-        ControlClient client, ControlRequest request, CancellationToken cancellationToken)
+        ControlClient client,
+        ControlRequest request,
+        CancellationToken cancellationToken
+    )
     {
         try
         {
             var plan = await client.ForecastAsync(request, cancellationToken);
-            if (plan.Refused.IsEmpty && !plan.Steps.IsEmpty) ForecastPage.Print(plan with { Notes = [] }, Console.Out);
+            if (plan.Refused.IsEmpty && !plan.Steps.IsEmpty)
+                ForecastPage.Print(plan with { Notes = [] }, Console.Out);
             return plan;
         }
         catch (ControlException)
@@ -155,19 +194,25 @@ internal static class ApplyCommand
         foreach (var finding in read.Diagnostics)
         {
             await Console.Error.WriteLineAsync(finding.Render(path));
-            if (finding.Severity == Severity.Error) errors++;
+            if (finding.Severity == Severity.Error)
+                errors++;
         }
-        return errors == 0 ? read.Definition! : throw ControlException.Invalid(
-            $"{path} has {(errors == 1 ? "1 error" : $"{errors} errors")}, nothing was changed",
-            "correct the file and apply it again");
+        return errors == 0
+            ? read.Definition!
+            : throw ControlException.Invalid(
+                $"{path} has {(errors == 1 ? "1 error" : $"{errors} errors")}, nothing was changed",
+                "correct the file and apply it again"
+            );
     }
 
     /// <summary>Lists what will run nowhere. Asks for confirmation if there is a terminal.</summary>
     /// <exception cref="ControlException">The user did not confirm.</exception>
     private static void Ask(ImmutableArray<DroppedLine> dropped, bool isSure)
     {
-        if (dropped.IsEmpty) return;
-        var list = $"With this file, no node runs these any more:\n{string.Join('\n', dropped.Select(d => $"  {d.Name}{(d.RunsOn.IsEmpty ? "" : $", now on {string.Join(", ", d.RunsOn)}")}: {d.Why}"))}";
+        if (dropped.IsEmpty)
+            return;
+        var list =
+            $"With this file, no node runs these any more:\n{string.Join('\n', dropped.Select(d => $"  {d.Name}{(d.RunsOn.IsEmpty ? "" : $", now on {string.Join(", ", d.RunsOn)}")}: {d.Why}"))}";
         Ask(list, "that they are to stop", isSure);
     }
 
@@ -175,8 +220,10 @@ internal static class ApplyCommand
     /// <exception cref="ControlException">The user did not confirm.</exception>
     private static void Ask(ImmutableArray<string> lacks, bool isSure)
     {
-        if (lacks.IsEmpty) return;
-        var list = $"Not every node has what this file needs:\n{string.Join('\n', lacks.Select(l => $"  {l}"))}\nThe plan does not know that: a start that needs any of it will fail.";
+        if (lacks.IsEmpty)
+            return;
+        var list =
+            $"Not every node has what this file needs:\n{string.Join('\n', lacks.Select(l => $"  {l}"))}\nThe plan does not know that: a start that needs any of it will fail.";
         Ask(list, "that the file is to be applied all the same", isSure);
     }
 
@@ -185,33 +232,43 @@ internal static class ApplyCommand
     private static void AskAboutNodes(ClusterDefinition next, ClusterStatus status, bool isSure)
     {
         string[] leaving = [.. status.Nodes.Select(n => n.Name).Except(next.Nodes.Select(n => n.Id.Value))];
-        if (leaving is not [var first, .. var others]) return;
+        if (leaving is not [var first, .. var others])
+            return;
         var leave = $"{string.Join(", ", leaving)} {(others is [] ? "leaves" : "leave")} the cluster";
         Ask(
             $"With this file, {leave}: what runs there is stopped, and drcm keeps running there without a say.\n"
-            + $"To move the resources first and end the daemon, use drcm node remove {ShellWords.Quoted(first)}.",
-            $"that {leave}", isSure);
+                + $"To move the resources first and end the daemon, use drcm node remove {ShellWords.Quoted(first)}.",
+            $"that {leave}",
+            isSure
+        );
     }
 
     private static void AskAboutData(ImmutableArray<string> leftBehind, bool isSure)
     {
-        if (leftBehind.IsEmpty) return;
+        if (leftBehind.IsEmpty)
+            return;
         Ask(string.Join('\n', leftBehind), "that the file is to be applied all the same", isSure);
     }
 
     private static void Ask(string warning, string agreed, bool isSure)
     {
-        if (isSure || Console.IsInputRedirected) Console.Error.WriteLine(warning);
-        else Confirmation.Ask("config apply", warning, "yes", agreed, "");
+        if (isSure || Console.IsInputRedirected)
+            Console.Error.WriteLine(warning);
+        else
+            Confirmation.Ask("config apply", warning, "yes", agreed, "");
     }
 
     private static void Print(string path, CommandAnswer answer, ImmutableArray<FoundOption> found, AssumedRows uses)
     {
         Console.Out.WriteLine($"{path} is in force as number {answer.Index}.");
-        foreach (var line in answer.Lines) Screen.Say($"  {line}");
-        if (answer.Lines.IsEmpty) Screen.Say("  no setting has changed; every node has the new text now");
-        foreach (var use in found) Console.Out.WriteLine($"added to [CM_OPTIONS] on every node: {use.Row} ({use.Why})");
-        foreach (var line in uses.Advice()) Console.Out.WriteLine(line);
+        foreach (var line in answer.Lines)
+            Screen.Say($"  {line}");
+        if (answer.Lines.IsEmpty)
+            Screen.Say("  no setting has changed; every node has the new text now");
+        foreach (var use in found)
+            Console.Out.WriteLine($"added to [CM_OPTIONS] on every node: {use.Row} ({use.Why})");
+        foreach (var line in uses.Advice())
+            Console.Out.WriteLine(line);
         Console.Out.WriteLine("drcm status shows how the nodes follow.");
     }
 }

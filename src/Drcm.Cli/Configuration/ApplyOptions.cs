@@ -24,17 +24,24 @@ internal sealed class ApplyOptions(bool alwaysAsks = false)
     /// <param name="mayCopy">The command has <c>--with-files</c>.</param>
     public Command AddTo(Command command, bool mayCopy = false)
     {
-        if (mayCopy) command.Options.Add(_withFiles);
-        foreach (var option in new Option[] { _dryRun, _wait, _json, _yes }) command.Options.Add(option);
+        if (mayCopy)
+            command.Options.Add(_withFiles);
+        foreach (var option in new Option[] { _dryRun, _wait, _json, _yes })
+            command.Options.Add(option);
         return command;
     }
 
-    public Choices Of(ParseResult parsed) => new(parsed.GetValue(_dryRun), parsed.GetValue(_wait), parsed.GetValue(_json), parsed.GetValue(_yes))
-    {
-        WithFiles = parsed.GetValue(_withFiles),
-        Config = parsed.GetValue<string>("--config")
-            ?? ((parsed.GetValue<string>("--socket") ?? parsed.GetValue<string>("--run-dir")) is null ? CommonOptions.DefaultConfig : null),
-    };
+    public Choices Of(ParseResult parsed) =>
+        new(parsed.GetValue(_dryRun), parsed.GetValue(_wait), parsed.GetValue(_json), parsed.GetValue(_yes))
+        {
+            WithFiles = parsed.GetValue(_withFiles),
+            Config = parsed.GetValue<string>("--config")
+                ?? (
+                    (parsed.GetValue<string>("--socket") ?? parsed.GetValue<string>("--run-dir")) is null
+                        ? CommonOptions.DefaultConfig
+                        : null
+                ),
+        };
 
     /// <summary>What the user has chosen.</summary>
     public readonly record struct Choices(bool IsDryRun, bool Waits, bool AsJson, bool IsSure)

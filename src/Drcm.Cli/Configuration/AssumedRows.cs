@@ -6,12 +6,20 @@ namespace Drcm.Cli.Configuration;
 /// <summary>Uses of file systems that the running cluster assumes because of the nodes, and that no longer count without a row in cm.cfg.</summary>
 /// <param name="Kept">Those for which <c>drcm config apply</c> adds a row.</param>
 /// <param name="Open">Those that an operator has to decide about.</param>
-internal sealed record AssumedRows(ImmutableSortedDictionary<ResourceId, ImmutableArray<ResourceId>> Kept, ImmutableSortedDictionary<ResourceId, ImmutableArray<ResourceId>> Open)
+internal sealed record AssumedRows(
+    ImmutableSortedDictionary<ResourceId, ImmutableArray<ResourceId>> Kept,
+    ImmutableSortedDictionary<ResourceId, ImmutableArray<ResourceId>> Open
+)
 {
     public static AssumedRows Of(ClusterDefinition definition, IHostFacts host, ImmutableArray<UseLine> lines)
     {
-        var all = lines.ToImmutableSortedDictionary(l => Parse(l.Resource), l => l.Filesystems.Select(Parse).ToImmutableArray());
-        var kept = all.IsEmpty ? all : KeptUses.Safe(definition, FenceCheck.Means(definition, null, host).All(f => f.EndsHost), all);
+        var all = lines.ToImmutableSortedDictionary(
+            l => Parse(l.Resource),
+            l => l.Filesystems.Select(Parse).ToImmutableArray()
+        );
+        var kept = all.IsEmpty
+            ? all
+            : KeptUses.Safe(definition, FenceCheck.Means(definition, null, host).All(f => f.EndsHost), all);
         return new(kept, all.RemoveRange(kept.Keys));
     }
 
@@ -26,7 +34,15 @@ internal sealed record AssumedRows(ImmutableSortedDictionary<ResourceId, Immutab
         }
     }
 
-    private static ResourceId Parse(string text) => ResourceId.TryParse(text, out var id) ? id : throw new ControlException($"the daemon answered with {text}, which is no resource", "use drcm and drcmd of the same release", ExitCodes.Failed);
+    private static ResourceId Parse(string text) =>
+        ResourceId.TryParse(text, out var id)
+            ? id
+            : throw new ControlException(
+                $"the daemon answered with {text}, which is no resource",
+                "use drcm and drcmd of the same release",
+                ExitCodes.Failed
+            );
 
-    private static string Words(ImmutableSortedDictionary<ResourceId, ImmutableArray<ResourceId>> uses) => string.Join(", ", uses.Keys);
+    private static string Words(ImmutableSortedDictionary<ResourceId, ImmutableArray<ResourceId>> uses) =>
+        string.Join(", ", uses.Keys);
 }

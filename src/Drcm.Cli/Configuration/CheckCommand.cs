@@ -18,17 +18,26 @@ internal static class CheckCommand
     {
         var config = CommonOptions.Config();
         var json = CommonOptions.Json();
-        var node = new Option<string>("--node") { Description = "check as this node, whatever the hostname", HelpName = "NODENAME" };
+        var node = new Option<string>("--node")
+        {
+            Description = "check as this node, whatever the hostname",
+            HelpName = "NODENAME",
+        };
         var cluster = new Option<bool>("--cluster")
         {
-            Description = "also have every running node check its host, and the clocks, ports and packet sizes between the nodes",
+            Description =
+                "also have every running node check its host, and the clocks, ports and packet sizes between the nodes",
         };
         var command = new Command("check", "report every problem of a configuration file, and its time budget")
         {
-            config, node, cluster, json,
+            config,
+            node,
+            cluster,
+            json,
         };
-        command.SetBody(parsed => Run(
-            parsed.GetRequiredValue(config), parsed.GetValue(node), parsed.GetValue(cluster), parsed.GetValue(json)));
+        command.SetBody(parsed =>
+            Run(parsed.GetRequiredValue(config), parsed.GetValue(node), parsed.GetValue(cluster), parsed.GetValue(json))
+        );
         return command;
     }
 
@@ -41,18 +50,24 @@ internal static class CheckCommand
         var here = node is null ? null : (NodeId?)new NodeId(node);
         var host = HostCheck.Check(file, Path.GetFullPath(path), here, linux);
         ImmutableArray<Diagnostic> findings =
-            [.. Diagnostic.InOrder(file.Diagnostics.Concat(host).Concat(FoundOptions.Findings(file, linux)))];
+        [
+            .. Diagnostic.InOrder(file.Diagnostics.Concat(host).Concat(FoundOptions.Findings(file, linux))),
+        ];
         if (file.Definition is not null && RequestSize.WhyTooLarge(text) is { } why)
             findings = findings.Add(Diagnostic.Warning(default, why, RequestSize.Remedy));
         here ??= file.Definition?.NodeOf(linux.Hostname)?.Id;
-        if (asksNodes && file.Definition is not null) findings = findings.AddRange(ClusterCheck.Findings(path, here, findings));
-        ImmutableArray<FenceMeans> fencing = file.Definition is { } definition ? FenceCheck.Means(definition, here, linux) : [];
+        if (asksNodes && file.Definition is not null)
+            findings = findings.AddRange(ClusterCheck.Findings(path, here, findings));
+        ImmutableArray<FenceMeans> fencing = file.Definition is { } definition
+            ? FenceCheck.Means(definition, here, linux)
+            : [];
         if (asJson)
         {
             var report = CheckReport.Of(path, findings, file.Definition, fencing, linux);
             Console.WriteLine(JsonSerializer.Serialize(report, ConfigJson.Default.CheckReport));
         }
-        else Print(path, findings, file.Definition, fencing, linux);
+        else
+            Print(path, findings, file.Definition, fencing, linux);
         return ExitCodeOf(findings);
     }
 
@@ -61,12 +76,22 @@ internal static class CheckCommand
         : findings.IsEmpty ? ExitCodes.Success
         : ExitCodes.Warnings;
 
-    private static void Print(string path, ImmutableArray<Diagnostic> findings, ClusterDefinition? definition, ImmutableArray<FenceMeans> fencing, LinuxHost host)
+    private static void Print(
+        string path,
+        ImmutableArray<Diagnostic> findings,
+        ClusterDefinition? definition,
+        ImmutableArray<FenceMeans> fencing,
+        LinuxHost host
+    )
     {
-        foreach (var finding in findings) Console.WriteLine(Coloured(finding, path));
-        if (!findings.IsEmpty) Console.WriteLine();
+        foreach (var finding in findings)
+            Console.WriteLine(Coloured(finding, path));
+        if (!findings.IsEmpty)
+            Console.WriteLine();
         var errors = findings.Count(d => d.Severity == Severity.Error);
-        Console.WriteLine($"{Paint.Bold(path)}: {Count(errors, "error")}, {Count(findings.Length - errors, "warning")}");
+        Console.WriteLine(
+            $"{Paint.Bold(path)}: {Count(errors, "error")}, {Count(findings.Length - errors, "warning")}"
+        );
         if (definition is null)
         {
             Console.WriteLine("drcmd cannot start with this file.");
@@ -76,7 +101,8 @@ internal static class CheckCommand
         var lines = summary.Lines().Concat(fencing.Select(f => ("fencing", f.Words)));
         if (Losses.Worst(definition, host) is { Length: > 0 } loss)
             lines = lines.Append(("worst loss", $"{loss} (drcm simulate --config {path} --each)"));
-        if (Arbitrators.Words(definition, host) is { Length: > 0 } arbitrators) lines = lines.Append(("arbitrator", arbitrators));
+        if (Arbitrators.Words(definition, host) is { Length: > 0 } arbitrators)
+            lines = lines.Append(("arbitrator", arbitrators));
         foreach (var (label, text) in lines)
         {
             // Escape sequences have no width, so they are added after the wrapping.

@@ -8,16 +8,31 @@ namespace Drcm.Cli.Configuration;
 
 /// <summary>What <c>drcm config check --json</c> prints.</summary>
 internal sealed record CheckReport(
-    string File, bool Ok, int Errors, int Warnings, ImmutableArray<FindingReport> Findings, SummaryReport? Summary)
+    string File,
+    bool Ok,
+    int Errors,
+    int Warnings,
+    ImmutableArray<FindingReport> Findings,
+    SummaryReport? Summary
+)
 {
     public static CheckReport Of(
-        string path, ImmutableArray<Diagnostic> findings, ClusterDefinition? definition,
-        ImmutableArray<FenceMeans> fencing, IHostFacts host)
+        string path,
+        ImmutableArray<Diagnostic> findings,
+        ClusterDefinition? definition,
+        ImmutableArray<FenceMeans> fencing,
+        IHostFacts host
+    )
     {
         var errors = findings.Count(d => d.Severity == Severity.Error);
-        return new CheckReport(path, errors == 0, errors, findings.Length - errors,
+        return new CheckReport(
+            path,
+            errors == 0,
+            errors,
+            findings.Length - errors,
             [.. findings.Select(FindingReport.Of)],
-            definition is null ? null : SummaryReport.Of(definition, fencing, host));
+            definition is null ? null : SummaryReport.Of(definition, fencing, host)
+        );
     }
 }
 
@@ -31,18 +46,35 @@ internal sealed record FindingReport(string Severity, int Line, int Column, stri
     /// <summary>The daemon notices that by itself at once.</summary>
     public bool IsWatched { get; init; }
 
-    public static FindingReport Of(Diagnostic finding) => new(
-        finding.Severity == StateMachine.Configuration.Syntax.Severity.Error ? "error" : "warning",
-        finding.Line, finding.Column, finding.What, finding.Remedy, finding.Prevents?.ToString() ?? "")
-    {
-        Fault = finding.Fault?.ToString() ?? "", IsWatched = finding.IsWatched,
-    };
+    public static FindingReport Of(Diagnostic finding) =>
+        new(
+            finding.Severity == StateMachine.Configuration.Syntax.Severity.Error ? "error" : "warning",
+            finding.Line,
+            finding.Column,
+            finding.What,
+            finding.Remedy,
+            finding.Prevents?.ToString() ?? ""
+        )
+        {
+            Fault = finding.Fault?.ToString() ?? "",
+            IsWatched = finding.IsWatched,
+        };
 }
 
 internal sealed record SummaryReport(
-    string Digest, TimingReport Timing, ImmutableArray<string> Nodes, ImmutableArray<string> Voters, int VoterLossesSurvived,
-    ImmutableArray<string> Exclusive, ImmutableArray<string> NotExclusive, ImmutableArray<string> WithoutBackup,
-    ImmutableArray<string> Survives, ImmutableArray<string> StopsFor, string HelpsMost, ImmutableArray<string> Fencing)
+    string Digest,
+    TimingReport Timing,
+    ImmutableArray<string> Nodes,
+    ImmutableArray<string> Voters,
+    int VoterLossesSurvived,
+    ImmutableArray<string> Exclusive,
+    ImmutableArray<string> NotExclusive,
+    ImmutableArray<string> WithoutBackup,
+    ImmutableArray<string> Survives,
+    ImmutableArray<string> StopsFor,
+    string HelpsMost,
+    ImmutableArray<string> Fencing
+)
 {
     /// <summary>Conditions for a takeover of <see cref="Exclusive"/>.</summary>
     public ImmutableArray<string> Takeovers { get; init; } = [];
@@ -64,10 +96,19 @@ internal sealed record SummaryReport(
         var summary = ConfigSummary.On(host, definition, fencing.All(f => f.EndsHost));
         var survival = Survival.Of(summary);
         return new SummaryReport(
-            ConfigDigest.Of(definition), TimingReport.Of(definition.Timing), Words(summary.Nodes.Select(n => n.Id)),
-            Words(summary.Voters), summary.LossesSurvived, Words(summary.Exclusive), Words(summary.Shared),
-            Words(summary.WithoutBackup), survival.Survives, survival.StopsFor, survival.HelpsMost,
-            [.. fencing.Select(f => f.Words)])
+            ConfigDigest.Of(definition),
+            TimingReport.Of(definition.Timing),
+            Words(summary.Nodes.Select(n => n.Id)),
+            Words(summary.Voters),
+            summary.LossesSurvived,
+            Words(summary.Exclusive),
+            Words(summary.Shared),
+            Words(summary.WithoutBackup),
+            survival.Survives,
+            survival.StopsFor,
+            survival.HelpsMost,
+            [.. fencing.Select(f => f.Words)]
+        )
         {
             Takeovers = [.. summary.Takeovers()],
             WorstLoss = Losses.Worst(definition, host),
@@ -77,20 +118,31 @@ internal sealed record SummaryReport(
         };
     }
 
-    private static ImmutableArray<string> Words<T>(IEnumerable<T> items) where T : struct =>
-        [.. items.Select(i => i.ToString() ?? "")];
+    private static ImmutableArray<string> Words<T>(IEnumerable<T> items)
+        where T : struct => [.. items.Select(i => i.ToString() ?? "")];
 }
 
 internal sealed record TimingReport(
-    double KeepAliveIntervalMs, double DeadAfterMs, double LeaseMs, double StopBudgetMs, double ElectionTimeoutMs, double InitdeadMs)
+    double KeepAliveIntervalMs,
+    double DeadAfterMs,
+    double LeaseMs,
+    double StopBudgetMs,
+    double ElectionTimeoutMs,
+    double InitdeadMs
+)
 {
-    public static TimingReport Of(TimingDefinition timing) => new(
-        timing.KeepAliveInterval.TotalMilliseconds, timing.DeadAfter.TotalMilliseconds, timing.Lease.TotalMilliseconds,
-        timing.StopBudget.TotalMilliseconds, timing.ElectionTimeout.TotalMilliseconds, timing.InitDead.TotalMilliseconds);
+    public static TimingReport Of(TimingDefinition timing) =>
+        new(
+            timing.KeepAliveInterval.TotalMilliseconds,
+            timing.DeadAfter.TotalMilliseconds,
+            timing.Lease.TotalMilliseconds,
+            timing.StopBudget.TotalMilliseconds,
+            timing.ElectionTimeout.TotalMilliseconds,
+            timing.InitDead.TotalMilliseconds
+        );
 }
 
-[JsonSourceGenerationOptions(
-    PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower, WriteIndented = true)]
+[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower, WriteIndented = true)]
 [JsonSerializable(typeof(CheckReport))]
 [JsonSerializable(typeof(ShowReport))]
 [JsonSerializable(typeof(TemplateReport))]

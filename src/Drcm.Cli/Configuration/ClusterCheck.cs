@@ -18,16 +18,25 @@ internal static class ClusterCheck
     public static IEnumerable<Diagnostic> Findings(string config, NodeId? here, ImmutableArray<Diagnostic> known)
     {
         var answers = Ask(config, "", out var whyNot);
-        if (whyNot.Length > 0) yield return Diagnostic.Warning(default, $"the nodes were not checked: {whyNot}", "run this as root on a node");
+        if (whyNot.Length > 0)
+            yield return Diagnostic.Warning(
+                default,
+                $"the nodes were not checked: {whyNot}",
+                "run this as root on a node"
+            );
         foreach (var answer in answers)
         {
             if (answer.WhyNot is { } why)
                 yield return Diagnostic.Warning(default, $"{answer.Node} was not checked: {why}", "see drcm status");
             foreach (var (what, reason) in answer.Findings)
             {
-                if (answer.Node == here?.Value && known.Any(d => d.What == reason)) continue;
+                if (answer.Node == here?.Value && known.Any(d => d.What == reason))
+                    continue;
                 yield return Diagnostic.Warning(
-                    default, $"{UnfitNode.TitleOf(answer.Node, what)}: {reason}", UnfitNode.RemedyOf(answer.Node, what));
+                    default,
+                    $"{UnfitNode.TitleOf(answer.Node, what)}: {reason}",
+                    UnfitNode.RemedyOf(answer.Node, what)
+                );
             }
         }
     }
@@ -38,27 +47,42 @@ internal static class ClusterCheck
     /// <param name="errors">Receives a line for each node that is up and was not checked.</param>
     /// <exception cref="ControlException">A daemon would not start again with the file.</exception>
     public static ImmutableArray<string> Lacks(
-        string config, string file, ClusterStatus status, FileCopies files, TextWriter errors)
+        string config,
+        string file,
+        ClusterStatus status,
+        FileCopies files,
+        TextWriter errors
+    )
     {
         // Older releases do not answer the question.
-        if (status.Cluster.FeatureLevel < FeatureLevel.Third) return [];
+        if (status.Cluster.FeatureLevel < FeatureLevel.Third)
+            return [];
         var answers = Ask(config, file, out var whyNot)
             .RemoveAll(a => !status.Nodes.Any(n => n.Name == a.Node && n.Status == NodeStatus.Up));
-        if (whyNot.Length > 0) errors.WriteLine($"The nodes were not checked for this file: {whyNot}");
+        if (whyNot.Length > 0)
+            errors.WriteLine($"The nodes were not checked for this file: {whyNot}");
         foreach (var answer in answers.Where(a => a.WhyNot is not null))
             errors.WriteLine($"{answer.Node} was not checked for this file: {answer.WhyNot}");
         foreach (var answer in answers)
         {
             // No rollback reaches a daemon that does not start.
-            if (answer.Findings.FirstOrDefault(f => HostFault.Of(f.What) is { Kind: HostFaultKind.Hostname or HostFaultKind.Directory }) is { What: { } what, Why: var why })
-                throw ControlException.Invalid($"with this file, {UnfitNode.TitleOf(answer.Node, what)}: {why}; nothing was changed", UnfitNode.RemedyOf(answer.Node, what));
+            if (
+                answer.Findings.FirstOrDefault(f =>
+                    HostFault.Of(f.What) is { Kind: HostFaultKind.Hostname or HostFaultKind.Directory }
+                ) is
+                { What: { } what, Why: var why }
+            )
+                throw ControlException.Invalid(
+                    $"with this file, {UnfitNode.TitleOf(answer.Node, what)}: {why}; nothing was changed",
+                    UnfitNode.RemedyOf(answer.Node, what)
+                );
         }
         return
         [
             .. from answer in answers
-               from finding in answer.Findings
-               where !files.Mends(answer.Node, finding.Why)
-               select $"{UnfitNode.TitleOf(answer.Node, finding.What)}: {finding.Why}",
+            from finding in answer.Findings
+            where !files.Mends(answer.Node, finding.Why)
+            select $"{UnfitNode.TitleOf(answer.Node, finding.What)}: {finding.Why}",
         ];
     }
 
@@ -68,7 +92,8 @@ internal static class ClusterCheck
     /// <exception cref="ControlException">A disk of a voter is nearly full.</exception>
     public static void RequireRoom(string config, ClusterStatus status, string leaving)
     {
-        if (status.Cluster.FeatureLevel < FeatureLevel.Third) return;
+        if (status.Cluster.FeatureLevel < FeatureLevel.Third)
+            return;
         var voters = status.Nodes.Where(n => n.IsVoter && n.Name != leaving).Select(n => n.Name).ToHashSet();
         foreach (var answer in Ask(config, "", out _).Where(a => voters.Contains(a.Node)))
         {
@@ -76,7 +101,8 @@ internal static class ClusterCheck
             {
                 throw ControlException.Invalid(
                     $"{UnfitNode.TitleOf(answer.Node, what)}, so nothing was changed: {why}",
-                    UnfitNode.RemedyOf(answer.Node, what));
+                    UnfitNode.RemedyOf(answer.Node, what)
+                );
             }
         }
     }
@@ -85,7 +111,9 @@ internal static class ClusterCheck
     public static IEnumerable<string> Unproven(ClusterDefinition next, ImmutableArray<NodeLine> nodes) =>
         from line in nodes
         join node in next.Nodes on line.Name equals node.Id.Value
-        where line.Status != NodeStatus.Up && !string.Equals(line.Hostname, node.Hostname, StringComparison.OrdinalIgnoreCase)
+        where
+            line.Status != NodeStatus.Up
+            && !string.Equals(line.Hostname, node.Hostname, StringComparison.OrdinalIgnoreCase)
         select $"{line.Name} is down, and its hostname changes to {node.Hostname}: drcm will not start there unless uname -n prints that";
 
     private static ImmutableArray<ReadinessAnswer> Ask(string config, string file, out string whyNot)
@@ -94,10 +122,14 @@ internal static class ClusterCheck
         {
             var start = new ProcessStartInfo(DaemonProgram.Find(), ["ready", "--config", Path.GetFullPath(config)]);
             var run = ProgramRun.ToEnd(start, Timeout, file);
-            whyNot = run.Exit == 0 ? "" : run.Errors.Split('\n')[0] is { Length: > 0 } said ? said : "drcmd ready has failed";
+            whyNot =
+                run.Exit == 0 ? ""
+                : run.Errors.Split('\n')[0] is { Length: > 0 } said ? said
+                : "drcmd ready has failed";
             return
             [
-                .. run.Output.Split('\n', StringSplitOptions.RemoveEmptyEntries)
+                .. run
+                    .Output.Split('\n', StringSplitOptions.RemoveEmptyEntries)
                     .Select(line => JsonSerializer.Deserialize(line, ReadinessJson.Default.ReadinessAnswer))
                     .OfType<ReadinessAnswer>(),
             ];

@@ -7,10 +7,12 @@ namespace Drcm.Cli.Configuration;
 internal static class ConfigFiles
 {
     /// <exception cref="ControlException">The file cannot be read.</exception>
-    public static CmConfigFile Read(string path) => TryRead(path, out var file, out var problem) ? file : throw new ControlException(problem, "", ExitCodes.Failed);
+    public static CmConfigFile Read(string path) =>
+        TryRead(path, out var file, out var problem) ? file : throw new ControlException(problem, "", ExitCodes.Failed);
 
     /// <exception cref="ControlException">The file cannot be read.</exception>
-    public static string Text(string path) => TryText(path, out var text, out var problem) ? text : throw new ControlException(problem, "", ExitCodes.Failed);
+    public static string Text(string path) =>
+        TryText(path, out var text, out var problem) ? text : throw new ControlException(problem, "", ExitCodes.Failed);
 
     public static bool TryRead(string path, out CmConfigFile file, out string problem)
     {
@@ -34,7 +36,8 @@ internal static class ConfigFiles
         }
         catch (FileTooLargeException)
         {
-            problem = $"{path} is larger than {LimitedFile.ConfigBytesMax} bytes; give the path of a cm.cfg with --config";
+            problem =
+                $"{path} is larger than {LimitedFile.ConfigBytesMax} bytes; give the path of a cm.cfg with --config";
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException)
         {
@@ -51,16 +54,25 @@ internal static class ConfigFiles
         try
         {
             using var file = new FileStream(path, FileMode.CreateNew, FileAccess.Write);
-            if (isSecret) File.SetUnixFileMode(file.SafeFileHandle, UnixFileMode.UserRead | UnixFileMode.UserWrite);
+            if (isSecret)
+                File.SetUnixFileMode(file.SafeFileHandle, UnixFileMode.UserRead | UnixFileMode.UserWrite);
             file.Write(Encoding.UTF8.GetBytes(text));
         }
         catch (IOException) when (File.Exists(path))
         {
-            throw new ControlException($"{path} exists", "move it away or name another file with --output", ExitCodes.Failed);
+            throw new ControlException(
+                $"{path} exists",
+                "move it away or name another file with --output",
+                ExitCodes.Failed
+            );
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException)
         {
-            throw new ControlException($"{path} cannot be written: {e.Message}", "name another file with --output", ExitCodes.Failed);
+            throw new ControlException(
+                $"{path} cannot be written: {e.Message}",
+                "name another file with --output",
+                ExitCodes.Failed
+            );
         }
     }
 }

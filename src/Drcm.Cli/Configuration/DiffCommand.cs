@@ -9,9 +9,20 @@ internal static class DiffCommand
     public static Command Create()
     {
         var from = VersionFiles.Number("FROM", "index of a version; default: the one in force");
-        var to = VersionFiles.Number("TO", "index of another version; default: the one in force, or without FROM this node's cm.cfg");
+        var to = VersionFiles.Number(
+            "TO",
+            "index of another version; default: the one in force, or without FROM this node's cm.cfg"
+        );
         var config = CommonOptions.Config();
-        var command = new Command("diff", "compare two configurations of the cluster, or the one in force with this node's cm.cfg") { from, to, config };
+        var command = new Command(
+            "diff",
+            "compare two configurations of the cluster, or the one in force with this node's cm.cfg"
+        )
+        {
+            from,
+            to,
+            config,
+        };
         command.SetBody(parsed => Run(parsed.GetValue(from), parsed.GetValue(to), parsed.GetRequiredValue(config)));
         return command;
     }
@@ -20,10 +31,12 @@ internal static class DiffCommand
     public static void PrintLines(string former, string formerName, string present, string presentName)
     {
         (former, present) = (Secrets.Shown(former), Secrets.Shown(present));
-        var lines = former == present
-            ? "The texts differ only in secrets, which are not shown."
-            : UnidiffRenderer.GenerateUnidiff(former, present, formerName, presentName);
-        foreach (var line in lines.TrimEnd().Split('\n')) Console.WriteLine(line.TrimEnd('\r'));
+        var lines =
+            former == present
+                ? "The texts differ only in secrets, which are not shown."
+                : UnidiffRenderer.GenerateUnidiff(former, present, formerName, presentName);
+        foreach (var line in lines.TrimEnd().Split('\n'))
+            Console.WriteLine(line.TrimEnd('\r'));
     }
 
     /// <returns>As diff(1): 1 if they differ.</returns>
@@ -39,13 +52,16 @@ internal static class DiffCommand
         }
         var changes = VersionFiles.Changes(former, present);
         Console.WriteLine(changes.IsEmpty ? "Both have the same effect." : "What changes:");
-        foreach (var change in changes) Console.WriteLine($"  {change}");
+        foreach (var change in changes)
+            Console.WriteLine($"  {change}");
         Console.WriteLine();
         PrintLines(former, formerName, present, presentName);
         if (from is null)
         {
             Console.WriteLine();
-            Console.WriteLine($"'drcm config apply {config}' brings this file into force; 'drcm config restore' replaces it with the one in force.");
+            Console.WriteLine(
+                $"'drcm config apply {config}' brings this file into force; 'drcm config restore' replaces it with the one in force."
+            );
         }
         return ExitCodes.Failed;
     }

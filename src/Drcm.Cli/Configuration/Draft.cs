@@ -19,12 +19,14 @@ internal sealed record Draft(string Path, long Index)
         var path = $"{file.Path}{Mark}{file.Index}-{RandomNumberGenerator.GetHexString(6, lowercase: true)}";
         var options = new FileStreamOptions
         {
-            Mode = FileMode.CreateNew, Access = FileAccess.Write,
+            Mode = FileMode.CreateNew,
+            Access = FileAccess.Write,
             UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite,
         };
         try
         {
-            using (var writer = new StreamWriter(path, options)) writer.Write(file.Text);
+            using (var writer = new StreamWriter(path, options))
+                writer.Write(file.Text);
             return new Draft(path, file.Index);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
@@ -35,12 +37,15 @@ internal sealed record Draft(string Path, long Index)
 
     /// <exception cref="ControlException">The file is no draft.</exception>
     public static Draft At(string path) =>
-        path.Split(Mark) is [_, .., var end] && File.Exists(path)
+        path.Split(Mark) is [_, .., var end]
+        && File.Exists(path)
         && long.TryParse(end.Split('-')[0], NumberStyles.None, CultureInfo.InvariantCulture, out var index)
             ? new Draft(path, index)
             : throw ControlException.Invalid(
-                $"{path} is no text that drcm config edit has kept", "drcm config apply takes any file",
-                ExitCodes.Usage);
+                $"{path} is no text that drcm config edit has kept",
+                "drcm config apply takes any file",
+                ExitCodes.Usage
+            );
 
     /// <summary>Runs the user's editor to its end.</summary>
     /// <exception cref="ControlException">The editor has failed.</exception>
@@ -48,9 +53,12 @@ internal sealed record Draft(string Path, long Index)
     {
         using var editor = Process.Start("/bin/sh", ["-c", Editor, "drcm", System.IO.Path.GetFullPath(Path)]);
         editor.WaitForExit();
-        if (editor.ExitCode == 0) return;
+        if (editor.ExitCode == 0)
+            return;
         throw new ControlException(
             $"the editor has ended with exit code {editor.ExitCode}, nothing was changed",
-            "VISUAL or EDITOR names another one", ExitCodes.Failed);
+            "VISUAL or EDITOR names another one",
+            ExitCodes.Failed
+        );
     }
 }

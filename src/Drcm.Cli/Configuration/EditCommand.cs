@@ -15,36 +15,45 @@ internal static class EditCommand
     {
         var kept = new Argument<string?>("DRAFT")
         {
-            Description = "continue with a text that an earlier edit has kept", Arity = ArgumentArity.ZeroOrOne,
+            Description = "continue with a text that an earlier edit has kept",
+            Arity = ArgumentArity.ZeroOrOne,
         };
         var options = new ApplyOptions(alwaysAsks: true);
         var command = options.AddTo(new Command("edit", Explanation) { kept }, mayCopy: true);
-        return command.Asking(async (parsed, client, cancellationToken) =>
-        {
-            var choices = options.Of(parsed);
-            if (Console.IsInputRedirected && !choices.IsSure && !choices.IsDryRun)
+        return command.Asking(
+            async (parsed, client, cancellationToken) =>
             {
-                throw ControlException.Invalid(
-                    "config edit asks for confirmation, and there is no terminal",
-                    "add --yes, or use drcm config apply FILE", ExitCodes.Usage);
+                var choices = options.Of(parsed);
+                if (Console.IsInputRedirected && !choices.IsSure && !choices.IsDryRun)
+                {
+                    throw ControlException.Invalid(
+                        "config edit asks for confirmation, and there is no terminal",
+                        "add --yes, or use drcm config apply FILE",
+                        ExitCodes.Usage
+                    );
+                }
+                var file = await FileInForce.ReadAsync(parsed, client, cancellationToken);
+                var draft = parsed.GetValue(kept) is { } path ? Draft.At(path) : Draft.Of(file);
+                var basis = file with { Index = draft.Index };
+                try
+                {
+                    return await RunAsync(draft, basis, choices with { Basis = basis }, client, cancellationToken);
+                }
+                finally
+                {
+                    Keep(draft, basis);
+                }
             }
-            var file = await FileInForce.ReadAsync(parsed, client, cancellationToken);
-            var draft = parsed.GetValue(kept) is { } path ? Draft.At(path) : Draft.Of(file);
-            var basis = file with { Index = draft.Index };
-            try
-            {
-                return await RunAsync(draft, basis, choices with { Basis = basis }, client, cancellationToken);
-            }
-            finally
-            {
-                Keep(draft, basis);
-            }
-        });
+        );
     }
 
     private static async Task<int> RunAsync(
-        Draft draft, FileInForce basis, ApplyOptions.Choices choices, ControlClient client,
-        CancellationToken cancellationToken)
+        Draft draft,
+        FileInForce basis,
+        ApplyOptions.Choices choices,
+        ControlClient client,
+        CancellationToken cancellationToken
+    )
     {
         await basis.RequireAsync(client, cancellationToken);
         string text;
@@ -52,23 +61,25 @@ internal static class EditCommand
         {
             draft.Edit();
             text = ConfigFiles.Text(draft.Path);
-        }
-        while (!choices.IsSure && WantsToCorrect(draft, CmConfigReader.Read(text)));
+        } while (!choices.IsSure && WantsToCorrect(draft, CmConfigReader.Read(text)));
         if (text == basis.Text)
         {
             await Console.Error.WriteLineAsync("The text is unchanged, so nothing was applied.");
             return ExitCodes.Success;
         }
         var exit = await ApplyCommand.RunAsync(draft.Path, text, choices, client, cancellationToken);
-        if (exit == ExitCodes.Success && !choices.IsDryRun) File.Delete(draft.Path);
+        if (exit == ExitCodes.Success && !choices.IsDryRun)
+            File.Delete(draft.Path);
         return exit;
     }
 
     /// <summary>Shows errors, and offers the editor again.</summary>
     private static bool WantsToCorrect(Draft draft, CmConfigFile read)
     {
-        if (Console.IsInputRedirected || !read.HasErrors) return false;
-        foreach (var finding in read.Diagnostics) Console.Error.WriteLine(finding.Render(draft.Path));
+        if (Console.IsInputRedirected || !read.HasErrors)
+            return false;
+        foreach (var finding in read.Diagnostics)
+            Console.Error.WriteLine(finding.Render(draft.Path));
         Console.Error.Write("Edit it again? [Y/n] ");
         return Confirmation.Answer()?.ToLowerInvariant() is "" or "y" or "yes"
             ? true
@@ -78,9 +89,12 @@ internal static class EditCommand
     /// <summary>Says where the text is, or deletes a copy that has nothing new.</summary>
     private static void Keep(Draft draft, FileInForce basis)
     {
-        if (!ConfigFiles.TryText(draft.Path, out var text, out _)) return;
+        if (!ConfigFiles.TryText(draft.Path, out var text, out _))
+            return;
         const string use = "drcm config edit accepts that path, unless another change was applied meanwhile";
-        if (text == basis.Text) File.Delete(draft.Path);
-        else Console.Error.WriteLine($"Your text is kept as {draft.Path}; {use}.");
+        if (text == basis.Text)
+            File.Delete(draft.Path);
+        else
+            Console.Error.WriteLine($"Your text is kept as {draft.Path}; {use}.");
     }
 }

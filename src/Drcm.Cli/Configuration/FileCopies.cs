@@ -11,8 +11,14 @@ internal sealed class FileCopies(ImmutableArray<FileCopy> copies)
     public static FileCopies None { get; } = new([]);
 
     /// <summary>One sentence for each file that does not arrive.</summary>
-    public IEnumerable<string> LeftOut => copies.Where(c => c.Outcome == CopyOutcome.LeftOut).Select(c =>
-        c.Path.Length == 0 ? $"{c.Node} gets no files: {c.Detail}" : $"{c.Node}: {c.Path} is not copied: {c.Detail}");
+    public IEnumerable<string> LeftOut =>
+        copies
+            .Where(c => c.Outcome == CopyOutcome.LeftOut)
+            .Select(c =>
+                c.Path.Length == 0
+                    ? $"{c.Node} gets no files: {c.Detail}"
+                    : $"{c.Node}: {c.Path} is not copied: {c.Detail}"
+            );
 
     private IEnumerable<FileCopy> Changes => copies.Where(c => c.Outcome is CopyOutcome.Added or CopyOutcome.Replaced);
 
@@ -28,30 +34,42 @@ internal sealed class FileCopies(ImmutableArray<FileCopy> copies)
         select $"{copy.Node} {(isPlan ? "would get" : "has got")} {copy.Path}{kept}";
 
     /// <summary>Whether a finding of a node concerns a file that the node gets.</summary>
-    public bool Mends(string node, string finding) => Changes.Any(copy => copy.Node == node
-        && (finding.Contains($"{copy.Path} ", StringComparison.Ordinal)
-            || finding.Contains($"{copy.Path}:", StringComparison.Ordinal)));
+    public bool Mends(string node, string finding) =>
+        Changes.Any(copy =>
+            copy.Node == node
+            && (
+                finding.Contains($"{copy.Path} ", StringComparison.Ordinal)
+                || finding.Contains($"{copy.Path}:", StringComparison.Ordinal)
+            )
+        );
 
     /// <summary>Carries this plan out, unless the leader would refuse the configuration.</summary>
     /// <param name="apply">The request that follows.</param>
     /// <returns>The exit code, if only the files change; null: the request is still to be sent.</returns>
     /// <exception cref="ControlException">A node has not got what the plan says.</exception>
     public async Task<int?> CopyAsync(
-        ControlClient client, ConfigApplyRequest apply, ApplyOptions.Choices choices,
-        CancellationToken cancellationToken)
+        ControlClient client,
+        ConfigApplyRequest apply,
+        ApplyOptions.Choices choices,
+        CancellationToken cancellationToken
+    )
     {
-        if (!choices.WithFiles) return null;
+        if (!choices.WithFiles)
+            return null;
         var forecast = await client.ForecastAsync(apply, cancellationToken);
         var isInForce = forecast.Refusal == RefusalCode.Unchanged.Word();
-        if (!isInForce && !forecast.Refused.IsEmpty) return null;
+        if (!isInForce && !forecast.Refused.IsEmpty)
+            return null;
         var done = choices.IsDryRun
             ? this
             : await AskAsync(client, new ConfigFilesRequest(apply.ConfigText), cancellationToken);
         var output = choices.AsJson ? Console.Error : Console.Out;
-        foreach (var line in done.Written(choices.IsDryRun)) output.WriteLine(line);
+        foreach (var line in done.Written(choices.IsDryRun))
+            output.WriteLine(line);
         if (done.LeftOut.Except(LeftOut, StringComparer.Ordinal).FirstOrDefault() is { } failure)
             throw new ControlException(failure, "cm.cfg was not applied; repeat the command", ExitCodes.Failed);
-        if (!isInForce) return null;
+        if (!isInForce)
+            return null;
         var answer = LeftOut.Any()
             ? CommandAnswer.Refused(RefusalCode.NotYet, "cm.cfg is in force already, but not every node has its files")
             : new CommandAnswer(CommandOutcome.Committed, 0, ["cm.cfg is in force already."]);
@@ -59,7 +77,10 @@ internal sealed class FileCopies(ImmutableArray<FileCopy> copies)
     }
 
     private static async Task<FileCopies> AskAsync(
-        ControlClient client, ControlRequest request, CancellationToken cancellationToken)
+        ControlClient client,
+        ControlRequest request,
+        CancellationToken cancellationToken
+    )
     {
         var answers = client.AllAsync(request, cancellationToken);
         return new FileCopies([.. await answers.Select(a => a.Copy).OfType<FileCopy>().ToListAsync(cancellationToken)]);

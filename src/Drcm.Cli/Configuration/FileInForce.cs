@@ -8,7 +8,10 @@ internal sealed record FileInForce(string Path, string Text, long Index)
 {
     /// <exception cref="ControlException">The file cannot be read, or says something else.</exception>
     public static async Task<FileInForce> ReadAsync(
-        ParseResult parsed, ControlClient client, CancellationToken cancellationToken)
+        ParseResult parsed,
+        ControlClient client,
+        CancellationToken cancellationToken
+    )
     {
         var path = parsed.GetValue<string>("--config") ?? CommonOptions.DefaultConfig;
         var text = ConfigFiles.Text(path);
@@ -16,18 +19,25 @@ internal sealed record FileInForce(string Path, string Text, long Index)
         {
             throw ControlException.Invalid(
                 $"{path} has errors, nothing was changed",
-                "drcm config check shows them; drcm config restore returns to the configuration in force");
+                "drcm config check shows them; drcm config restore returns to the configuration in force"
+            );
         }
         return await client.PreviewAsync(text, cancellationToken) switch
         {
             { ConfiguredAt: null } => throw ControlException.NeedsUpgrade(
-                "the daemon of this node is too old for this command", "if drcm is upgraded, run /usr/lib/drcm/renew"),
+                "the daemon of this node is too old for this command",
+                "if drcm is upgraded, run /usr/lib/drcm/renew"
+            ),
             { ConfiguredAt: 0 } => throw new ControlException(
-                "the cluster has no configuration yet", "drcm status shows what it waits for", ExitCodes.Failed),
+                "the cluster has no configuration yet",
+                "drcm status shows what it waits for",
+                ExitCodes.Failed
+            ),
             { IsInForce: true, ConfiguredAt: { } index } => new FileInForce(path, text, index),
             _ => throw ControlException.Invalid(
                 $"{path} is not the configuration in force, nothing was changed",
-                "drcm config diff shows the difference; apply the file, or undo it with drcm config restore"),
+                "drcm config diff shows the difference; apply the file, or undo it with drcm config restore"
+            ),
         };
     }
 
@@ -35,9 +45,11 @@ internal sealed record FileInForce(string Path, string Text, long Index)
     /// <exception cref="ControlException">Somebody has applied another file.</exception>
     public async Task RequireAsync(ControlClient client, CancellationToken cancellationToken)
     {
-        if ((await client.PreviewAsync(Text, cancellationToken)).ConfiguredAt == Index) return;
+        if ((await client.PreviewAsync(Text, cancellationToken)).ConfiguredAt == Index)
+            return;
         throw ControlException.Invalid(
             "somebody has applied another change meanwhile, nothing was changed",
-            $"drcm config diff {Index} shows it; make your change again in the present file");
+            $"drcm config diff {Index} shows it; make your change again in the present file"
+        );
     }
 }

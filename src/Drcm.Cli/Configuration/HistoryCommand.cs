@@ -9,7 +9,11 @@ internal static class HistoryCommand
     {
         var config = CommonOptions.Config();
         var json = CommonOptions.Json();
-        var command = new Command("history", "the configurations that the cluster has had, with time, user and changes") { config, json };
+        var command = new Command("history", "the configurations that the cluster has had, with time, user and changes")
+        {
+            config,
+            json,
+        };
         command.SetBody(parsed => Run(parsed.GetRequiredValue(config), parsed.GetValue(json)));
         return command;
     }
@@ -19,8 +23,15 @@ internal static class HistoryCommand
         var versions = VersionFiles.Read(config);
         ImmutableArray<VersionLine> lines =
         [
-            .. versions.Select((v, i) => new VersionLine(
-                v.Index.Value, v.At, v.By, VersionFiles.Changes(i + 1 < versions.Length ? versions[i + 1].Text : null, v.Text))),
+            .. versions.Select(
+                (v, i) =>
+                    new VersionLine(
+                        v.Index.Value,
+                        v.At,
+                        v.By,
+                        VersionFiles.Changes(i + 1 < versions.Length ? versions[i + 1].Text : null, v.Text)
+                    )
+            ),
         ];
         if (asJson)
         {
@@ -29,12 +40,21 @@ internal static class HistoryCommand
         }
         foreach (var line in lines)
         {
-            var at = line.At?.ToLocalTime().ToString("yyyy-MM-dd HH:mm:ss", CultureInfo.InvariantCulture) ?? "at an unknown time";
-            Console.WriteLine($"{Paint.Bold($"{line.Index}")}  {at}  {line.By}{(line == lines[0] ? "  (in force)" : "")}");
-            foreach (var change in line.Changes) Console.WriteLine($"    {change}");
-            if (line.Changes.IsEmpty) Console.WriteLine(line == lines[^1] ? "    the oldest that this node has" : "    only text that changes nothing");
+            var at = line.At?.ToLocalTime().ToString("yyyy-MM-dd HH:mm:ss", CultureInfo.InvariantCulture)
+                ?? "at an unknown time";
+            Console.WriteLine(
+                $"{Paint.Bold($"{line.Index}")}  {at}  {line.By}{(line == lines[0] ? "  (in force)" : "")}"
+            );
+            foreach (var change in line.Changes)
+                Console.WriteLine($"    {change}");
+            if (line.Changes.IsEmpty)
+                Console.WriteLine(
+                    line == lines[^1] ? "    the oldest that this node has" : "    only text that changes nothing"
+                );
         }
-        Console.WriteLine("drcm config diff INDEX compares one with the newest; drcm config rollback INDEX returns to it.");
+        Console.WriteLine(
+            "drcm config diff INDEX compares one with the newest; drcm config rollback INDEX returns to it."
+        );
         return ExitCodes.Success;
     }
 }

@@ -52,7 +52,8 @@ internal sealed partial class LinuxHost : IHostFacts
         try
         {
             FileSystemInfo info = Directory.Exists(path) ? new DirectoryInfo(path) : new FileInfo(path);
-            if (!info.Exists) return null;
+            if (!info.Exists)
+                return null;
             info = info.ResolveLinkTarget(returnFinalTarget: true) ?? info;
             var length = info is FileInfo file ? file.Length : 0;
             return new HostPath(info is DirectoryInfo, Access(path, ReadAccess) == 0, info.UnixFileMode, length);
@@ -63,7 +64,8 @@ internal sealed partial class LinuxHost : IHostFacts
         }
     }
 
-    public string? Read(string path) => Read(path, file => System.Text.Encoding.Latin1.GetString(LimitedFile.Bytes(file, TextBytesMax)));
+    public string? Read(string path) =>
+        Read(path, file => System.Text.Encoding.Latin1.GetString(LimitedFile.Bytes(file, TextBytesMax)));
 
     public byte[]? ReadBytes(string path) => Read(path, file => LimitedFile.Bytes(file, TextBytesMax));
 
@@ -88,7 +90,8 @@ internal sealed partial class LinuxHost : IHostFacts
     /// <summary>Asks each agent once, because several nodes may have the same one.</summary>
     public AgentMetadata AskAgent(string path)
     {
-        if (!_agents.TryGetValue(path, out var known)) _agents[path] = known = MetadataOf(path);
+        if (!_agents.TryGetValue(path, out var known))
+            _agents[path] = known = MetadataOf(path);
         return known;
     }
 
@@ -96,7 +99,13 @@ internal sealed partial class LinuxHost : IHostFacts
     {
         try
         {
-            return [.. Directory.EnumerateFileSystemEntries(directory).Select(f => Path.GetFileName(f)).Order(StringComparer.Ordinal)];
+            return
+            [
+                .. Directory
+                    .EnumerateFileSystemEntries(directory)
+                    .Select(f => Path.GetFileName(f))
+                    .Order(StringComparer.Ordinal),
+            ];
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -117,18 +126,23 @@ internal sealed partial class LinuxHost : IHostFacts
         }
     }
 
-    public bool IsReadOnly(string directory) => Access(directory, WriteAccess) != 0 && Marshal.GetLastPInvokeError() == ReadOnlyFileSystem;
+    public bool IsReadOnly(string directory) =>
+        Access(directory, WriteAccess) != 0 && Marshal.GetLastPInvokeError() == ReadOnlyFileSystem;
 
-    public OcfMetadata AskOcf(string path) => _ocf.GetOrAdd(path, p =>
-        Run(p, OcfCall.MetaData, OcfCall.Common, out var problem) is { } run ? OcfMetadata.Read(run.Exit, run.Output) : OcfMetadata.None($"cannot be started: {problem}"));
+    public OcfMetadata AskOcf(string path) =>
+        _ocf.GetOrAdd(path, p =>
+            Run(p, OcfCall.MetaData, OcfCall.Common, out var problem) is { } run
+                ? OcfMetadata.Read(run.Exit, run.Output)
+                : OcfMetadata.None($"cannot be started: {problem}")
+        );
 
     public string? Validate(string path, ImmutableArray<string> environment) =>
         Run(path, OcfCall.ValidateAll, environment, out var problem) switch
-    {
-        { Exit: { } code } run => OcfExit.WhyNotValid(code, run.Output + run.Errors),
-        null => problem,
-        _ => $"its {OcfCall.ValidateAll} did not end within {OcfMetadata.Timeout.TotalSeconds:0} s",
-    };
+        {
+            { Exit: { } code } run => OcfExit.WhyNotValid(code, run.Output + run.Errors),
+            null => problem,
+            _ => $"its {OcfCall.ValidateAll} did not end within {OcfMetadata.Timeout.TotalSeconds:0} s",
+        };
 
     public string Show(string program, params string[] arguments)
     {
@@ -147,7 +161,8 @@ internal sealed partial class LinuxHost : IHostFacts
     {
         problem = "";
         var start = AgentStart(path, [action]);
-        foreach (var pair in environment.Select(e => e.Split('=', 2))) start.Environment[pair[0]] = pair[1];
+        foreach (var pair in environment.Select(e => e.Split('=', 2)))
+            start.Environment[pair[0]] = pair[1];
         try
         {
             return ProgramRun.ToEnd(start, OcfMetadata.Timeout);
@@ -163,7 +178,11 @@ internal sealed partial class LinuxHost : IHostFacts
     {
         try
         {
-            var run = ProgramRun.ToEnd(AgentStart(path, AgentMetadata.Arguments), AgentMetadata.Timeout, AgentMetadata.Input);
+            var run = ProgramRun.ToEnd(
+                AgentStart(path, AgentMetadata.Arguments),
+                AgentMetadata.Timeout,
+                AgentMetadata.Input
+            );
             return AgentMetadata.Read(path, run.Exit, run.Output + run.Errors);
         }
         catch (Win32Exception e)
@@ -189,8 +208,12 @@ internal sealed partial class LinuxHost : IHostFacts
             return
             [
                 .. from own in NetworkInterface.GetAllNetworkInterfaces()
-                   from address in own.GetIPProperties().UnicastAddresses
-                   select new HostAddress(own.Name.Split(':')[0], new IPAddress(address.Address.GetAddressBytes()).ToString(), address.PrefixLength),
+                from address in own.GetIPProperties().UnicastAddresses
+                select new HostAddress(
+                    own.Name.Split(':')[0],
+                    new IPAddress(address.Address.GetAddressBytes()).ToString(),
+                    address.PrefixLength
+                ),
             ];
         }
         catch (NetworkInformationException)

@@ -11,28 +11,36 @@ internal static class OnlyCopies
     /// <summary>A sentence for each node whose data a resource may still need, although the file no longer lists the
     /// node for it.</summary>
     public static ImmutableArray<string> LeftBehind(ClusterDefinition next, ClusterStatus status) =>
-    [
-        .. from node in status.Nodes
-           let data = On(node.Name, status, resource => Leaves(next, node.Name, resource))
-           where data is not null
-           select $"{node.Name} may have data that no other node has, and this file no longer uses them: "
-               + $"{data.Value.Why}.",
-    ];
+        [
+            .. from node in status.Nodes
+            let data = On(node.Name, status, resource => Leaves(next, node.Name, resource))
+            where data is not null
+            select $"{node.Name} may have data that no other node has, and this file no longer uses them: "
+                + $"{data.Value.Why}.",
+        ];
 
     /// <param name="name">Of a resource or a slot.</param>
     private static bool Leaves(ClusterDefinition next, string node, string name) =>
-        next.Resources.Any(row => row.Id.ToString() == name.Split('@')[0]
-            && !next.Nodes.Any(n => n.Id.Value == node && ReleaseRules.MayRun(n, row.Id)));
+        next.Resources.Any(row =>
+            row.Id.ToString() == name.Split('@')[0]
+            && !next.Nodes.Any(n => n.Id.Value == node && ReleaseRules.MayRun(n, row.Id))
+        );
 
     private static (string Why, string Remedy)? On(string node, ClusterStatus status, Func<string, bool> leaves)
     {
         // Its servers report nothing.
-        var stopped = status.Slots.FirstOrDefault(slot => slot.StoppedWith is not null && leaves(slot.Slot)
-            && ResourceKinds.TryParse(slot.Kind, out var kind) && kind.IsDatabase()
-            && (slot.Home == node || slot.Backups.Contains(node)));
+        var stopped = status.Slots.FirstOrDefault(slot =>
+            slot.StoppedWith is not null
+            && leaves(slot.Slot)
+            && ResourceKinds.TryParse(slot.Kind, out var kind)
+            && kind.IsDatabase()
+            && (slot.Home == node || slot.Backups.Contains(node))
+        );
         if (stopped is not null)
             return ($"{stopped.Resource} is stopped, so its copies cannot be compared", "start it, and repeat this");
-        var reasons = status.Databases.Where(d => leaves(d.Database)).Select(d => WhyNeeded(node, d))
+        var reasons = status
+            .Databases.Where(d => leaves(d.Database))
+            .Select(d => WhyNeeded(node, d))
             .Concat(status.Disks.Where(d => leaves(d.Slot)).Select(d => WhyNeeded(node, d)));
         return reasons.FirstOrDefault(why => why is not null) is { } first ? (first, Repeat) : null;
     }
@@ -46,10 +54,13 @@ internal static class OnlyCopies
 
     private static string? WhyNeeded(string node, DiskLine disk)
     {
-        if (!disk.Copies.Any(copy => copy.Node == node) || disk.NeedsAcceptLoss == node) return null;
-        if (disk.NeedsAcceptLoss is not null) return $"it has the newest copy of the disk {disk.Disk}";
+        if (!disk.Copies.Any(copy => copy.Node == node) || disk.NeedsAcceptLoss == node)
+            return null;
+        if (disk.NeedsAcceptLoss is not null)
+            return $"it has the newest copy of the disk {disk.Disk}";
         string?[] others = [.. disk.Copies.Where(copy => copy.Node != node).Select(copy => copy.WhyNot)];
-        return others.Contains(null) ? null
+        return others.Contains(null)
+            ? null
             : $"no node can take the disk {disk.Disk} over: {string.Join(", ", others)}";
     }
 }

@@ -5,9 +5,14 @@ internal static class OtherDataWarnings
 {
     /// <summary>A sentence for each node that the file adds to a database, and that will not copy it.</summary>
     public static async Task<ImmutableArray<string>> OfAsync(
-        ControlClient client, ClusterDefinition definition, string file, CancellationToken cancellationToken)
+        ControlClient client,
+        ClusterDefinition definition,
+        string file,
+        CancellationToken cancellationToken
+    )
     {
-        if (!definition.Resources.OfType<DatabaseDefinition>().Any()) return [];
+        if (!definition.Resources.OfType<DatabaseDefinition>().Any())
+            return [];
         try
         {
             var request = new PostgresOtherDataRequest(ConfigText: file);

@@ -10,7 +10,13 @@ internal static class RestoreCommand
     public static Command Create()
     {
         var config = CommonOptions.Config();
-        var command = new Command("restore", "replace this node's edited cm.cfg with the configuration in force; the edited one is kept as cm.cfg.edited") { config };
+        var command = new Command(
+            "restore",
+            "replace this node's edited cm.cfg with the configuration in force; the edited one is kept as cm.cfg.edited"
+        )
+        {
+            config,
+        };
         command.SetBody(parsed => Run(parsed.GetRequiredValue(config)));
         return command;
     }
@@ -36,7 +42,11 @@ internal static class RestoreCommand
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new ControlException($"{config} cannot be replaced: {e.Message}", $"run this as root; {kept} has the edited file if it was written", ExitCodes.Failed);
+            throw new ControlException(
+                $"{config} cannot be replaced: {e.Message}",
+                $"run this as root; {kept} has the edited file if it was written",
+                ExitCodes.Failed
+            );
         }
         Console.WriteLine($"{config} is configuration {inForce.Index} again; the edited file is {kept}");
         return ExitCodes.Success;
@@ -46,18 +56,24 @@ internal static class RestoreCommand
     private static void Close(string path, string text)
     {
         var mode = File.GetUnixFileMode(path);
-        if (SecretFiles.ModeFor(text, mode) is var closed && closed != mode) File.SetUnixFileMode(path, closed);
+        if (SecretFiles.ModeFor(text, mode) is var closed && closed != mode)
+            File.SetUnixFileMode(path, closed);
     }
 
     /// <summary>The daemon has kept its former file in that case.</summary>
     private static void RefuseWrongHostname(string config, string edited, string inForce)
     {
         var hostname = LinuxHost.ReadHostname();
-        if (CmConfigReader.Read(edited).Definition?.NodeOf(hostname) is not { } self) return;
-        if (CmConfigReader.Read(inForce).Definition is not { } next || next.NodeOf(hostname) is not null) return;
-        if (next.Nodes.FirstOrDefault(n => n.Id == self.Id) is not { } wrong) return;
+        if (CmConfigReader.Read(edited).Definition?.NodeOf(hostname) is not { } self)
+            return;
+        if (CmConfigReader.Read(inForce).Definition is not { } next || next.NodeOf(hostname) is not null)
+            return;
+        if (next.Nodes.FirstOrDefault(n => n.Id == self.Id) is not { } wrong)
+            return;
         throw new ControlException(
             $"drcmd would not start again: uname -n prints {hostname}, and the configuration in force has {wrong.Hostname}",
-            $"{config} stays; correct the hostname of {self.Id} with drcm config apply", ExitCodes.Failed);
+            $"{config} stays; correct the hostname of {self.Id} with drcm config apply",
+            ExitCodes.Failed
+        );
     }
 }

@@ -10,7 +10,11 @@ internal static class ShowCommand
     {
         var config = CommonOptions.Config();
         var json = CommonOptions.Json();
-        var command = new Command("show", "print the effective configuration, every default written out") { config, json };
+        var command = new Command("show", "print the effective configuration, every default written out")
+        {
+            config,
+            json,
+        };
         command.SetBody(parsed => Run(parsed.GetRequiredValue(config), parsed.GetValue(json)));
         return command;
     }
@@ -20,7 +24,8 @@ internal static class ShowCommand
         var file = ConfigFiles.Read(path);
         foreach (var finding in file.Diagnostics.Where(d => d.Severity == Severity.Error))
             Console.Error.WriteLine(finding.Render(path));
-        if (file.Definition is not { } definition) return ExitCodes.Failed;
+        if (file.Definition is not { } definition)
+            return ExitCodes.Failed;
         if (asJson)
         {
             var report = ShowReport.Of(path, definition, file.Local);

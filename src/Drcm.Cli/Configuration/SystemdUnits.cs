@@ -22,7 +22,20 @@ internal sealed class SystemdUnits
     /// <summary>More time for each unit. systemd reads the files of a unit that is not running, which takes up to 20 ms on a busy host.</summary>
     private static readonly TimeSpan TimeoutPerUnit = TimeSpan.FromMilliseconds(100);
 
-    private static readonly string[] Suffixes = [ServiceSuffix, ".target", ".socket", ".timer", ".path", ".mount", ".automount", ".swap", ".slice", ".scope", ".device"];
+    private static readonly string[] Suffixes =
+    [
+        ServiceSuffix,
+        ".target",
+        ".socket",
+        ".timer",
+        ".path",
+        ".mount",
+        ".automount",
+        ".swap",
+        ".slice",
+        ".scope",
+        ".device",
+    ];
 
     private readonly Dictionary<string, string?> _shown = new(StringComparer.Ordinal);
 
@@ -32,7 +45,8 @@ internal sealed class SystemdUnits
     /// <summary>Lines <c>Property=value</c>; null: this host does not run systemd, or systemd does not answer.</summary>
     public string? Show(string unit)
     {
-        if (!_shown.ContainsKey(unit)) Load([unit]);
+        if (!_shown.ContainsKey(unit))
+            Load([unit]);
         return _shown[unit];
     }
 
@@ -40,25 +54,49 @@ internal sealed class SystemdUnits
     public void Load(IEnumerable<string> units)
     {
         string[] all = [.. units.Distinct()];
-        if (all.Length == 0) return;
-        string[] names = [.. all.Where(u => !IsPattern(u)).SelectMany(FilesOf).Distinct().Select(f => f.Replace("\\", "\\\\", StringComparison.Ordinal))];
-        if (names.Sum(n => n.Length + 1) > CharsMax) names = [];
-        var files = Run(["list-unit-files", "--no-legend", "--no-pager", "--", .. names], Timeout)?.Split('\n').Select(l => l.Split(' ')[0]).ToHashSet(StringComparer.Ordinal);
-        foreach (var unit in all) _shown[unit] = files is null ? null : $"{HostUses.UnitNotFound}\n";
-        if (files is null) return;
-        foreach (var some in all.Where(u => !IsPattern(u) && FilesOf(u).Any(files.Contains)).Chunk(AtOnce)) ShowAll(some);
+        if (all.Length == 0)
+            return;
+        string[] names =
+        [
+            .. all.Where(u => !IsPattern(u))
+                .SelectMany(FilesOf)
+                .Distinct()
+                .Select(f => f.Replace("\\", "\\\\", StringComparison.Ordinal)),
+        ];
+        if (names.Sum(n => n.Length + 1) > CharsMax)
+            names = [];
+        var files = Run(["list-unit-files", "--no-legend", "--no-pager", "--", .. names], Timeout)
+            ?.Split('\n')
+            .Select(l => l.Split(' ')[0])
+            .ToHashSet(StringComparer.Ordinal);
+        foreach (var unit in all)
+            _shown[unit] = files is null ? null : $"{HostUses.UnitNotFound}\n";
+        if (files is null)
+            return;
+        foreach (var some in all.Where(u => !IsPattern(u) && FilesOf(u).Any(files.Contains)).Chunk(AtOnce))
+            ShowAll(some);
         // Several units may match a pattern, so the answer to each is read on its own.
-        foreach (var pattern in all.Where(IsPattern)) ShowAll([pattern]);
+        foreach (var pattern in all.Where(IsPattern))
+            ShowAll([pattern]);
     }
 
     private void ShowAll(string[] units)
     {
-        if (units.Length == 0) return;
+        if (units.Length == 0)
+            return;
         // The answer has one block for each unit, in the order of the units, with an empty line between them.
-        var blocks = (Run(["show", "--no-pager", $"--property={string.Join(',', HostUses.Properties)}", "--", .. units], Timeout + (TimeoutPerUnit * units.Length)) ?? "").TrimEnd('\n').Split("\n\n");
+        var blocks = (
+            Run(
+                ["show", "--no-pager", $"--property={string.Join(',', HostUses.Properties)}", "--", .. units],
+                Timeout + (TimeoutPerUnit * units.Length)
+            ) ?? ""
+        )
+            .TrimEnd('\n')
+            .Split("\n\n");
         if (blocks.Length == units.Length || units.Length == 1)
         {
-            foreach (var (unit, block) in units.Zip(blocks)) _shown[unit] = block.Length > 0 ? block + "\n" : null;
+            foreach (var (unit, block) in units.Zip(blocks))
+                _shown[unit] = block.Length > 0 ? block + "\n" : null;
             return;
         }
         // If systemd refuses one name, the whole answer ends. Halves find that name with few calls.
@@ -82,7 +120,8 @@ internal sealed class SystemdUnits
     /// <summary>Output of systemctl; null: this host does not run systemd, or systemd does not answer.</summary>
     private string? Run(string[] arguments, TimeSpan timeout)
     {
-        if (_isSilent || !Directory.Exists("/run/systemd/system")) return null;
+        if (_isSilent || !Directory.Exists("/run/systemd/system"))
+            return null;
         try
         {
             var run = ProgramRun.ToEnd(new ProcessStartInfo("systemctl", arguments), timeout);

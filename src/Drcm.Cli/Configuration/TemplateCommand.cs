@@ -8,18 +8,32 @@ internal static class TemplateCommand
 {
     public static Command Create()
     {
-        var output = new Option<string>("--output") { Description = "write it there instead of printing it", HelpName = "FILE" };
+        var output = new Option<string>("--output")
+        {
+            Description = "write it there instead of printing it",
+            HelpName = "FILE",
+        };
         var json = CommonOptions.Json();
-        var command = new Command("template", "print a commented configuration of two nodes to start from") { output, json };
+        var command = new Command("template", "print a commented configuration of two nodes to start from")
+        {
+            output,
+            json,
+        };
         command.SetBody(parsed => Run(parsed.GetValue(output), parsed.GetValue(json)));
         return command;
     }
 
     private static int Run(string? output, bool asJson)
     {
-        if (output is not null) ConfigFiles.Create(output, ConfigTemplate.Text);
+        if (output is not null)
+            ConfigFiles.Create(output, ConfigTemplate.Text);
         if (asJson)
-            Console.WriteLine(JsonSerializer.Serialize(new TemplateReport(output, ConfigTemplate.Text), ConfigJson.Default.TemplateReport));
+            Console.WriteLine(
+                JsonSerializer.Serialize(
+                    new TemplateReport(output, ConfigTemplate.Text),
+                    ConfigJson.Default.TemplateReport
+                )
+            );
         else if (output is null)
             Console.Write(ConfigTemplate.Text);
         else

@@ -14,15 +14,22 @@ internal static class VersionFiles
     /// <exception cref="ControlException">They cannot be read, or there are none.</exception>
     public static ImmutableArray<ConfigurationVersion> Read(string? config)
     {
-        var directory = Path.Combine(ConfigFiles.Read(config ?? CommonOptions.DefaultConfig).Local.SpoolDir, ConfigurationVersion.Folder);
+        var directory = Path.Combine(
+            ConfigFiles.Read(config ?? CommonOptions.DefaultConfig).Local.SpoolDir,
+            ConfigurationVersion.Folder
+        );
         try
         {
             ImmutableArray<ConfigurationVersion> found =
             [
-                .. Directory.GetFiles(directory, "*.cfg").OrderDescending(StringComparer.Ordinal)
-                    .Select(f => ConfigurationVersion.Parse(Path.GetFileName(f), File.ReadAllText(f))).OfType<ConfigurationVersion>(),
+                .. Directory
+                    .GetFiles(directory, "*.cfg")
+                    .OrderDescending(StringComparer.Ordinal)
+                    .Select(f => ConfigurationVersion.Parse(Path.GetFileName(f), File.ReadAllText(f)))
+                    .OfType<ConfigurationVersion>(),
             ];
-            if (!found.IsEmpty) return found;
+            if (!found.IsEmpty)
+                return found;
         }
         catch (DirectoryNotFoundException)
         {
@@ -30,10 +37,17 @@ internal static class VersionFiles
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new ControlException($"{directory} cannot be read: {e.Message}", "run this as root", ExitCodes.Failed);
+            throw new ControlException(
+                $"{directory} cannot be read: {e.Message}",
+                "run this as root",
+                ExitCodes.Failed
+            );
         }
         throw new ControlException(
-            $"{directory} has no configurations yet", "drcmd keeps each one that it reads in the log; start it, or ask another node", ExitCodes.Failed);
+            $"{directory} has no configurations yet",
+            "drcmd keeps each one that it reads in the log; start it, or ask another node",
+            ExitCodes.Failed
+        );
     }
 
     /// <summary>Null if there is none, or this user cannot read them.</summary>
@@ -52,12 +66,17 @@ internal static class VersionFiles
     /// <exception cref="ControlException">There is no such version.</exception>
     public static ConfigurationVersion Find(ImmutableArray<ConfigurationVersion> versions, string number) =>
         versions.FirstOrDefault(v => v.Index.ToString() == number)
-        ?? throw new ControlException($"there is no configuration {number} on this node", "'drcm config history' lists those that there are", ExitCodes.Usage);
+        ?? throw new ControlException(
+            $"there is no configuration {number} on this node",
+            "'drcm config history' lists those that there are",
+            ExitCodes.Usage
+        );
 
     /// <summary>One line for each change.</summary>
     /// <param name="former">Null: there was none before.</param>
     public static ImmutableArray<string> Changes(string? former, string text) =>
-        former is null ? [] : CmConfigReader.Read(former).Definition is { } from && CmConfigReader.Read(text).Definition is { } to
+        former is null ? []
+        : CmConfigReader.Read(former).Definition is { } from && CmConfigReader.Read(text).Definition is { } to
             ? DefinitionChanges.Between(from, to)
-            : ["this release cannot compare it with the one before"];
+        : ["this release cannot compare it with the one before"];
 }

@@ -15,6 +15,8 @@ internal static class Account
             .Split('\t', StringSplitOptions.RemoveEmptyEntries)[1];
         return File.ReadLines("/etc/group")
             .Select(line => line.Split(':'))
-            .FirstOrDefault(fields => fields.Length > 2 && fields[2] == gid)?[0] ?? gid.ToString(CultureInfo.InvariantCulture);
+            .FirstOrDefault(fields => fields.Length > 2 && fields[2] == gid)
+            ?[0]
+            ?? gid.ToString(CultureInfo.InvariantCulture);
     }
 }

@@ -6,13 +6,17 @@ internal static class DefaultCluster
 {
     private static readonly (KindLayout Layout, string Nickname)[] Kinds =
     [
-        (KindLayout.Of(ResourceKind.Ip), "web"), (KindLayout.Of(ResourceKind.Filesystem), "data"), (KindLayout.Of(ResourceKind.Service), "httpd"),
-        (KindLayout.Of(ResourceKind.Cron), "jobs"), (KindLayout.Of(ResourceKind.Application), "worker"),
+        (KindLayout.Of(ResourceKind.Ip), "web"),
+        (KindLayout.Of(ResourceKind.Filesystem), "data"),
+        (KindLayout.Of(ResourceKind.Service), "httpd"),
+        (KindLayout.Of(ResourceKind.Cron), "jobs"),
+        (KindLayout.Of(ResourceKind.Application), "worker"),
     ];
 
     public static string Render(int nodes)
     {
-        var homes = Enumerable.Range(1, nodes)
+        var homes = Enumerable
+            .Range(1, nodes)
             .SelectMany(node => KindsOf(node).Select(kind => (Kind: kind, Node: node)))
             .ToList();
         var text = new StringBuilder("[CM_SERVER]\n");
@@ -20,18 +24,22 @@ internal static class DefaultCluster
         {
             text.Append($"\n[{layout.Section}]\n");
             foreach (var name in homes.Where(home => home.Kind == kind).Select(home => Name(kind, home.Node)))
-                text.Append($"{name}, {string.Join(", ", layout.StandIn(new StandIn(text.Length, name, "/demo", "recorded", "root:root")))}\n");
+                text.Append(
+                    $"{name}, {string.Join(", ", layout.StandIn(new StandIn(text.Length, name, "/demo", "recorded", "root:root")))}\n"
+                );
         }
-        for (var node = 1; node <= nodes; node++) Node(text, node, nodes, homes);
+        for (var node = 1; node <= nodes; node++)
+            Node(text, node, nodes, homes);
         return text.ToString();
     }
 
-    private static IEnumerable<int> KindsOf(int node) => node switch
-    {
-        1 => [0, 1, 2, 3, 4],
-        _ when node % 2 == 0 => [0, 2],
-        _ => [3, 4],
-    };
+    private static IEnumerable<int> KindsOf(int node) =>
+        node switch
+        {
+            1 => [0, 1, 2, 3, 4],
+            _ when node % 2 == 0 => [0, 2],
+            _ => [3, 4],
+        };
 
     private static void Node(StringBuilder text, int node, int nodes, List<(int Kind, int Node)> homes)
     {
@@ -43,7 +51,9 @@ internal static class DefaultCluster
                 .Where(home => home.Kind == kind && IsBackup(node, home, nodes))
                 .Select(home => $"node{home.Node}:{Name(kind, home.Node)}");
             var layout = Kinds[kind].Layout;
-            text.Append($"{layout.CheckKey} = 5\n{layout.HomeKey} = {string.Join(", ", own)}\n{layout.BackupKey} = {string.Join(", ", others)}\n");
+            text.Append(
+                $"{layout.CheckKey} = 5\n{layout.HomeKey} = {string.Join(", ", own)}\n{layout.BackupKey} = {string.Join(", ", others)}\n"
+            );
         }
     }
 

@@ -46,15 +46,21 @@ internal sealed class DemoCluster : IDisposable
     /// <summary>Asks until the condition holds.</summary>
     /// <param name="waitingFor">Completes the message of a failure, which begins with "after 60 s".</param>
     public async Task<ClusterStatus> UntilAsync(
-        Func<ClusterStatus, bool> condition, TimeSpan timeout, Func<ClusterStatus?, string> waitingFor, CancellationToken cancellationToken)
+        Func<ClusterStatus, bool> condition,
+        TimeSpan timeout,
+        Func<ClusterStatus?, string> waitingFor,
+        CancellationToken cancellationToken
+    )
     {
         var started = Stopwatch.GetTimestamp();
         while (true)
         {
             var status = await FirstStatusAsync(cancellationToken);
-            if (status is not null && condition(status)) return status;
+            if (status is not null && condition(status))
+                return status;
             await ThrowIfADaemonEndedAsync(cancellationToken);
-            if (Stopwatch.GetElapsedTime(started) > timeout) throw Late(timeout, waitingFor(status));
+            if (Stopwatch.GetElapsedTime(started) > timeout)
+                throw Late(timeout, waitingFor(status));
             await Task.Delay(PollInterval, cancellationToken);
         }
     }
@@ -64,7 +70,8 @@ internal sealed class DemoCluster : IDisposable
         Func<IReadOnlyDictionary<NodeId, HashSet<string>>, bool> condition,
         TimeSpan timeout,
         string waitingFor,
-        CancellationToken cancellationToken)
+        CancellationToken cancellationToken
+    )
     {
         var seen = Observer.WhenAsync(condition);
         var started = Stopwatch.GetTimestamp();
@@ -72,22 +79,26 @@ internal sealed class DemoCluster : IDisposable
         {
             cancellationToken.ThrowIfCancellationRequested();
             await ThrowIfADaemonEndedAsync(cancellationToken);
-            if (Stopwatch.GetElapsedTime(started) > timeout) throw Late(timeout, waitingFor);
+            if (Stopwatch.GetElapsedTime(started) > timeout)
+                throw Late(timeout, waitingFor);
         }
         return await seen;
     }
 
     public void Dispose()
     {
-        foreach (var host in Hosts) host.Forget();
+        foreach (var host in Hosts)
+            host.Forget();
         DemoProcesses.KillAll(_directory.Path, node: null);
         Observer.Dispose();
-        if (!_keepsDirectory) _directory.Remove();
+        if (!_keepsDirectory)
+            _directory.Remove();
     }
 
     private async Task ThrowIfADaemonEndedAsync(CancellationToken cancellationToken)
     {
-        if (Hosts.FirstOrDefault(host => host.HasFailed) is not { } host) return;
+        if (Hosts.FirstOrDefault(host => host.HasFailed) is not { } host)
+            return;
         await host.LastWordsAsync(cancellationToken);
         throw new DemoFailure($"the daemon of {host.Node} ended by itself; it said last:\n{Indented(host)}");
     }
@@ -99,5 +110,6 @@ internal sealed class DemoCluster : IDisposable
         return new DemoFailure($"after {seconds} s {waitingFor}\n{string.Join('\n', said)}");
     }
 
-    private static string Indented(DemoHost host) => string.Join('\n', host.LastLines(LogLinesShown).Select(line => "    " + line));
+    private static string Indented(DemoHost host) =>
+        string.Join('\n', host.LastLines(LogLinesShown).Select(line => "    " + line));
 }

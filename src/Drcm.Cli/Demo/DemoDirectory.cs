@@ -36,7 +36,8 @@ internal sealed class DemoDirectory(string path)
     public static DemoDirectory Create()
     {
         var parent = System.IO.Path.GetTempPath().TrimEnd('/');
-        if (parent.AsSpan().IndexOfAny(Awkward) >= 0) parent = "/tmp";
+        if (parent.AsSpan().IndexOfAny(Awkward) >= 0)
+            parent = "/tmp";
         SweepLeftovers(parent);
         var path = $"{parent}/{Prefix}{Environment.ProcessId}";
         Directory.CreateDirectory(path, OwnerOnly);
@@ -59,7 +60,8 @@ internal sealed class DemoDirectory(string path)
         foreach (var node in plan.Definition.Nodes)
         {
             Directory.CreateDirectory(Marks(node.Id));
-            foreach (var part in (string[])["run", "log", "spool", "home"]) Directory.CreateDirectory($"{Node(node.Id)}/{part}", OwnerOnly);
+            foreach (var part in (string[])["run", "log", "spool", "home"])
+                Directory.CreateDirectory($"{Node(node.Id)}/{part}", OwnerOnly);
         }
     }
 
@@ -91,12 +93,15 @@ internal sealed class DemoDirectory(string path)
         foreach (var path in Directory.GetDirectories(parent, Prefix + "*"))
         {
             var owner = path[(path.LastIndexOf('-') + 1)..];
-            if (!int.TryParse(owner, NumberStyles.None, CultureInfo.InvariantCulture, out var id)) continue;
-            if (id != Environment.ProcessId && Directory.Exists($"/proc/{id}")) continue;
+            if (!int.TryParse(owner, NumberStyles.None, CultureInfo.InvariantCulture, out var id))
+                continue;
+            if (id != Environment.ProcessId && Directory.Exists($"/proc/{id}"))
+                continue;
             try
             {
                 var named = $"{path}/{NamespaceFile}";
-                if (File.Exists(named) && File.ReadAllText(named) != OwnNamespace()) continue;
+                if (File.Exists(named) && File.ReadAllText(named) != OwnNamespace())
+                    continue;
                 DemoProcesses.KillAll(path, node: null);
 #pragma warning disable RS0030 // A folder of a demonstration.
                 Directory.Delete(path, recursive: true);

@@ -26,7 +26,20 @@ internal sealed class DemoHost(NodeId node, DemoDirectory directory, string daem
     public void Start()
     {
         var home = directory.Node(node);
-        string[] words = [daemon, "--config", directory.Config, "--node", node.Value, "--run-dir", $"{home}/run", "--log-dir", $"{home}/log", "--spool-dir", $"{home}/spool"];
+        string[] words =
+        [
+            daemon,
+            "--config",
+            directory.Config,
+            "--node",
+            node.Value,
+            "--run-dir",
+            $"{home}/run",
+            "--log-dir",
+            $"{home}/log",
+            "--spool-dir",
+            $"{home}/spool",
+        ];
         var start = new ProcessStartInfo("setsid", words)
         {
             UseShellExecute = false,
@@ -57,9 +70,12 @@ internal sealed class DemoHost(NodeId node, DemoDirectory directory, string daem
         IsOn = false;
         _process?.Kill();
         DemoProcesses.KillAll(directory.Path, node.Value);
-        foreach (var mark in Directory.GetFiles(directory.Marks(node))) File.Delete(mark);
-        foreach (var left in Directory.GetFiles(directory.Node(node), "*.pid")) File.Delete(left);
-        foreach (var left in Directory.GetFiles($"{directory.Node(node)}/run")) File.Delete(left);
+        foreach (var mark in Directory.GetFiles(directory.Marks(node)))
+            File.Delete(mark);
+        foreach (var left in Directory.GetFiles(directory.Node(node), "*.pid"))
+            File.Delete(left);
+        foreach (var left in Directory.GetFiles($"{directory.Node(node)}/run"))
+            File.Delete(left);
         return killed;
     }
 
@@ -77,7 +93,8 @@ internal sealed class DemoHost(NodeId node, DemoDirectory directory, string daem
         limit.CancelAfter(LastWordsTimeout);
         try
         {
-            if (_process is not null) await _process.WaitForExitAsync(limit.Token);
+            if (_process is not null)
+                await _process.WaitForExitAsync(limit.Token);
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
@@ -89,16 +106,20 @@ internal sealed class DemoHost(NodeId node, DemoDirectory directory, string daem
     public IReadOnlyList<string> LastLines(int count)
     {
         var logged = directory.LastLogLines(node, count);
-        if (logged.Count > 0) return logged;
-        lock (_printed) return [.. _printed.TakeLast(count)];
+        if (logged.Count > 0)
+            return logged;
+        lock (_printed)
+            return [.. _printed.TakeLast(count)];
     }
 
     private void Keep(string? line)
     {
-        if (line is null) return;
+        if (line is null)
+            return;
         lock (_printed)
         {
-            if (_printed.Count == LinesMax) _printed.Dequeue();
+            if (_printed.Count == LinesMax)
+                _printed.Dequeue();
             _printed.Enqueue(line);
         }
     }

@@ -20,7 +20,8 @@ internal static partial class DemoProcesses
         for (var round = 0; round < RoundsMax; round++)
         {
             var found = Find(directory, node);
-            if (found.Count == 0) return killed.Count;
+            if (found.Count == 0)
+                return killed.Count;
             foreach (var id in found)
             {
                 killed.Add(id);
@@ -28,7 +29,9 @@ internal static partial class DemoProcesses
             }
             Thread.Sleep(RoundPause);
         }
-        throw new DemoFailure($"processes of {directory} do not end: {string.Join(", ", Find(directory, node))}; end them by hand");
+        throw new DemoFailure(
+            $"processes of {directory} do not end: {string.Join(", ", Find(directory, node))}; end them by hand"
+        );
     }
 
     public static List<int> Find(string directory, string? node)
@@ -36,8 +39,17 @@ internal static partial class DemoProcesses
         var found = new List<int>();
         foreach (var path in Directory.EnumerateDirectories("/proc"))
         {
-            if (!int.TryParse(Path.GetFileName(path.AsSpan()), NumberStyles.None, CultureInfo.InvariantCulture, out var id)) continue;
-            if (id != Environment.ProcessId && BelongsTo(path, directory, node)) found.Add(id);
+            if (
+                !int.TryParse(
+                    Path.GetFileName(path.AsSpan()),
+                    NumberStyles.None,
+                    CultureInfo.InvariantCulture,
+                    out var id
+                )
+            )
+                continue;
+            if (id != Environment.ProcessId && BelongsTo(path, directory, node))
+                found.Add(id);
         }
         return found;
     }
@@ -47,7 +59,10 @@ internal static partial class DemoProcesses
         try
         {
             var environment = $"\0{Read(process, "environ")}\0";
-            if (!environment.Contains(node is null ? "\0DRCM_NODE=" : $"\0DRCM_NODE={node}\0", StringComparison.Ordinal)) return false;
+            if (
+                !environment.Contains(node is null ? "\0DRCM_NODE=" : $"\0DRCM_NODE={node}\0", StringComparison.Ordinal)
+            )
+                return false;
             return environment.Contains($"\0DRCM_DEMO={directory}\0", StringComparison.Ordinal)
                 || Read(process, "cmdline").Contains(directory + "/", StringComparison.Ordinal);
         }
@@ -57,7 +72,8 @@ internal static partial class DemoProcesses
         }
     }
 
-    private static string Read(string process, string file) => Encoding.UTF8.GetString(File.ReadAllBytes($"{process}/{file}"));
+    private static string Read(string process, string file) =>
+        Encoding.UTF8.GetString(File.ReadAllBytes($"{process}/{file}"));
 
     [LibraryImport("libc", EntryPoint = "kill")]
     private static partial int Kill(int id, int signal);

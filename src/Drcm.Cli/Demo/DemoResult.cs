@@ -24,7 +24,8 @@ internal sealed record DemoResult(
     double? FailbackMs,
     int? Events,
     double OverlapMs,
-    long? LeaderChanges)
+    long? LeaderChanges
+)
 {
     public static DemoResult Begin(int nodes) => new(false, null, nodes, 0, null, null, null, null, null, 0, null);
 }

@@ -18,11 +18,14 @@ internal static class DemoRun
             signal.Cancel = true;
             ended.Cancel();
         });
-        var result = options.IsJson ? await TellAsync(options, new PlainScreen(TextWriter.Null), ended.Token)
+        var result =
+            options.IsJson ? await TellAsync(options, new PlainScreen(TextWriter.Null), ended.Token)
             : Terminal.IsPerson ? await LiveScreen.RunAsync(screen => TellAsync(options, screen, ended.Token))
             : await TellAsync(options, new PlainScreen(Console.Out), ended.Token);
-        if (options.IsJson) Console.Out.WriteLine(JsonSerializer.Serialize(result, DemoJson.Default.DemoResult));
-        if (result.Ok) return ExitCodes.Success;
+        if (options.IsJson)
+            Console.Out.WriteLine(JsonSerializer.Serialize(result, DemoJson.Default.DemoResult));
+        if (result.Ok)
+            return ExitCodes.Success;
         if (ended.IsCancellationRequested)
         {
             Console.Error.WriteLine("drcm demo: interrupted; its daemons are ended and its directory is removed");
@@ -32,7 +35,11 @@ internal static class DemoRun
         return ExitCodes.Failed;
     }
 
-    private static async Task<DemoResult> TellAsync(DemoOptions options, IDemoScreen screen, CancellationToken cancellationToken)
+    private static async Task<DemoResult> TellAsync(
+        DemoOptions options,
+        IDemoScreen screen,
+        CancellationToken cancellationToken
+    )
     {
         try
         {
@@ -50,7 +57,14 @@ internal static class DemoRun
                 throw;
             }
             using var cluster = new DemoCluster(plan, directory, daemon, options.KeepsDirectory);
-            return await TellAsync(new DemoStory(plan, directory, cluster, options, screen), cluster, options, screen, directory, cancellationToken);
+            return await TellAsync(
+                new DemoStory(plan, directory, cluster, options, screen),
+                cluster,
+                options,
+                screen,
+                directory,
+                cancellationToken
+            );
         }
         catch (Exception e) when (e is DemoFailure or IOException or UnauthorizedAccessException)
         {
@@ -59,7 +73,13 @@ internal static class DemoRun
     }
 
     private static async Task<DemoResult> TellAsync(
-        DemoStory story, DemoCluster cluster, DemoOptions options, IDemoScreen screen, DemoDirectory directory, CancellationToken cancellationToken)
+        DemoStory story,
+        DemoCluster cluster,
+        DemoOptions options,
+        IDemoScreen screen,
+        DemoDirectory directory,
+        CancellationToken cancellationToken
+    )
     {
         using var over = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var show = screen is LiveScreen live ? ShowAsync(cluster, live, over.Token) : Task.CompletedTask;
@@ -79,20 +99,34 @@ internal static class DemoRun
         await over.CancelAsync();
         await show;
         // Rounded up, so that even the shortest overlap is reported.
-        var overlapMs = Math.Round(cluster.Observer.LongestOverlap.TotalMilliseconds, 1, MidpointRounding.ToPositiveInfinity);
+        var overlapMs = Math.Round(
+            cluster.Observer.LongestOverlap.TotalMilliseconds,
+            1,
+            MidpointRounding.ToPositiveInfinity
+        );
         var isTold = problem is null;
-        if (isTold && overlapMs > 0) problem = $"an exclusive resource was seen on two nodes for {overlapMs} ms";
+        if (isTold && overlapMs > 0)
+            problem = $"an exclusive resource was seen on two nodes for {overlapMs} ms";
         var result = story.Result with { Ok = problem is null, Problem = problem, OverlapMs = overlapMs };
-        if (isTold) Conclude(result, cluster, screen);
-        if (options.KeepsDirectory) screen.Say($"kept for a look: {directory.Path}");
+        if (isTold)
+            Conclude(result, cluster, screen);
+        if (options.KeepsDirectory)
+            screen.Say($"kept for a look: {directory.Path}");
         return result;
     }
 
     private static void Conclude(DemoResult result, DemoCluster cluster, IDemoScreen screen)
     {
-        if (result.Problem is { } problem) screen.Say(problem, Tone.Bad);
-        else screen.Say($"no exclusive resource was ever seen on two nodes, in {cluster.Observer.Looks} looks from outside", Tone.Good);
-        screen.Say($"{result.Events} events tell it in the log; {result.LeaderChanges} leader changes; the daemons end now");
+        if (result.Problem is { } problem)
+            screen.Say(problem, Tone.Bad);
+        else
+            screen.Say(
+                $"no exclusive resource was ever seen on two nodes, in {cluster.Observer.Looks} looks from outside",
+                Tone.Good
+            );
+        screen.Say(
+            $"{result.Events} events tell it in the log; {result.LeaderChanges} leader changes; the daemons end now"
+        );
     }
 
     private static async Task ShowAsync(DemoCluster cluster, LiveScreen screen, CancellationToken cancellationToken)

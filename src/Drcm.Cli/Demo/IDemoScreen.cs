@@ -17,7 +17,7 @@ internal sealed class PlainScreen(TextWriter output) : IDemoScreen
     public void Say(string sentence, Tone tone = Tone.Plain)
     {
         var seconds = Stopwatch.GetElapsedTime(_started).TotalSeconds;
-        output.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{seconds,7:0.000} s  {sentence}"));
+        output.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{seconds, 7:0.000} s  {sentence}"));
         output.Flush();
     }
 }

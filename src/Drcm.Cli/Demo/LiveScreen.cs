@@ -26,11 +26,14 @@ internal sealed class LiveScreen : IDemoScreen
     {
         var console = Terminal.Draw();
         var screen = new LiveScreen();
-        return await console.Live(new Text("")).Overflow(VerticalOverflow.Crop).StartAsync(async live =>
-        {
-            screen._live = live;
-            return await story(screen);
-        });
+        return await console
+            .Live(new Text(""))
+            .Overflow(VerticalOverflow.Crop)
+            .StartAsync(async live =>
+            {
+                screen._live = live;
+                return await story(screen);
+            });
     }
 
     public void Say(string sentence, Tone tone = Tone.Plain)
@@ -38,8 +41,14 @@ internal sealed class LiveScreen : IDemoScreen
         var seconds = Stopwatch.GetElapsedTime(_started).TotalSeconds;
         lock (_gate)
         {
-            if (_story.Count == StoryMax) _story.RemoveAt(0);
-            _story.Add(new Text(string.Create(CultureInfo.InvariantCulture, $"{seconds,5:0.0} s  {sentence}"), TerminalTable.StyleOf(tone)));
+            if (_story.Count == StoryMax)
+                _story.RemoveAt(0);
+            _story.Add(
+                new Text(
+                    string.Create(CultureInfo.InvariantCulture, $"{seconds, 5:0.0} s  {sentence}"),
+                    TerminalTable.StyleOf(tone)
+                )
+            );
             Draw();
         }
     }
@@ -71,7 +80,8 @@ internal sealed class LiveScreen : IDemoScreen
         while (from > 0)
         {
             room -= (_story[from - 1].Length + width - 1) / width;
-            if (room < 0) break;
+            if (room < 0)
+                break;
             from--;
         }
         return _story.Skip(from);
@@ -80,25 +90,34 @@ internal sealed class LiveScreen : IDemoScreen
     private static TableModel TableOf(ClusterStatus status, IReadOnlyList<(string Node, bool IsOn)> hosts)
     {
         var lines = status.Nodes.ToDictionary(node => node.Name, StringComparer.Ordinal);
-        List<Cell> nodes = [new Cell("host", Tone.Faint), .. hosts.Select(host => HostCell(lines.GetValueOrDefault(host.Node), host.IsOn, status))];
+        List<Cell> nodes =
+        [
+            new Cell("host", Tone.Faint),
+            .. hosts.Select(host => HostCell(lines.GetValueOrDefault(host.Node), host.IsOn, status)),
+        ];
         List<IReadOnlyList<Cell>> rows = [nodes];
         foreach (var slot in status.Slots)
         {
-            rows.Add([slot.Slot, .. hosts.Select(host => host.Node == slot.Owner ? StatusTables.SlotWord(slot) : Empty(slot, host.Node))]);
+            rows.Add([
+                slot.Slot,
+                .. hosts.Select(host => host.Node == slot.Owner ? StatusTables.SlotWord(slot) : Empty(slot, host.Node)),
+            ]);
         }
         return new TableModel(["", .. hosts.Select(host => host.Node.ToUpperInvariant())], rows);
     }
 
     private static Cell HostCell(NodeLine? node, bool isOn, ClusterStatus status)
     {
-        if (!isOn) return new Cell(node?.Status == NodeStatus.Down ? "killed, down" : "killed", Tone.Bad);
-        if (node is null) return new Cell("starting", Tone.Warn);
+        if (!isOn)
+            return new Cell(node?.Status == NodeStatus.Down ? "killed, down" : "killed", Tone.Bad);
+        if (node is null)
+            return new Cell("starting", Tone.Warn);
         var cell = StatusTables.NodeWord(node);
-        if (node.IsWitness) cell = cell with { Text = cell.Text + ", witness" };
+        if (node.IsWitness)
+            cell = cell with { Text = cell.Text + ", witness" };
         return node.Name == status.Cluster.Leader ? cell with { Text = cell.Text + ", leader" } : cell;
     }
 
-    private static Cell Empty(SlotLine slot, string node) => node == slot.Home
-        ? new Cell(slot.Owner is null ? "(nobody runs it)" : "(home)", Tone.Faint)
-        : new Cell("");
+    private static Cell Empty(SlotLine slot, string node) =>
+        node == slot.Home ? new Cell(slot.Owner is null ? "(nobody runs it)" : "(home)", Tone.Faint) : new Cell("");
 }

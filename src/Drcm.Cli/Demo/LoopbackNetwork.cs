@@ -19,11 +19,15 @@ internal sealed record LoopbackNetwork(ImmutableArray<string> Addresses, int Por
         {
             var third = Random.Shared.Next(1, 255);
             var network = new LoopbackNetwork(
-                [.. Enumerable.Range(1, hosts).Select(host => $"127.77.{third}.{host}")], Random.Shared.Next(PortMin, PortMax));
-            if (network.Addresses.All(address => IsFree(address, network.Port) && IsFree(address, network.HttpPort))) return network;
+                [.. Enumerable.Range(1, hosts).Select(host => $"127.77.{third}.{host}")],
+                Random.Shared.Next(PortMin, PortMax)
+            );
+            if (network.Addresses.All(address => IsFree(address, network.Port) && IsFree(address, network.HttpPort)))
+                return network;
         }
         throw new DemoFailure(
-            $"no port between {PortMin} and {PortMax} is free on 127.77.0.0/16; make sure that the loopback interface is up: ip link set lo up");
+            $"no port between {PortMin} and {PortMax} is free on 127.77.0.0/16; make sure that the loopback interface is up: ip link set lo up"
+        );
     }
 
     private static bool IsFree(string address, int port)

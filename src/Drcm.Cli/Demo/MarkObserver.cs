@@ -21,10 +21,17 @@ internal sealed class MarkObserver : IDisposable
     {
         _directory = directory;
         _nodes = [.. plan.Definition.Nodes.Select(node => node.Id)];
-        _exclusive = [.. plan.Definition.Resources.Where(resource => resource.IsExclusive).Select(resource => DemoDirectory.Mark(resource.Id.Kind.Word(), resource.Id.Nickname))];
+        _exclusive =
+        [
+            .. plan
+                .Definition.Resources.Where(resource => resource.IsExclusive)
+                .Select(resource => DemoDirectory.Mark(resource.Id.Kind.Word(), resource.Id.Nickname)),
+        ];
         _thread = new Thread(WatchMarks)
         {
-            IsBackground = true, Name = "observer", Priority = ThreadPriority.AboveNormal
+            IsBackground = true,
+            Name = "observer",
+            Priority = ThreadPriority.AboveNormal,
         };
         _thread.Start();
     }
@@ -36,8 +43,12 @@ internal sealed class MarkObserver : IDisposable
     /// <summary>The moment of the first check at which <paramref name="condition"/> holds for the marks of all nodes.</summary>
     public Task<long> WhenAsync(Func<IReadOnlyDictionary<NodeId, HashSet<string>>, bool> condition)
     {
-        var wait = new Wait(condition, new TaskCompletionSource<long>(TaskCreationOptions.RunContinuationsAsynchronously));
-        lock (_gate) _wait = wait;
+        var wait = new Wait(
+            condition,
+            new TaskCompletionSource<long>(TaskCreationOptions.RunContinuationsAsynchronously)
+        );
+        lock (_gate)
+            _wait = wait;
         return wait.Seen.Task;
     }
 
@@ -71,7 +82,13 @@ internal sealed class MarkObserver : IDisposable
     {
         try
         {
-            return [.. Directory.EnumerateFiles(_directory.Marks(node)).Select(path => Path.GetFileName(path)).Where(name => !name.EndsWith(".new", StringComparison.Ordinal))];
+            return
+            [
+                .. Directory
+                    .EnumerateFiles(_directory.Marks(node))
+                    .Select(path => Path.GetFileName(path))
+                    .Where(name => !name.EndsWith(".new", StringComparison.Ordinal)),
+            ];
         }
         catch (DirectoryNotFoundException)
         {
@@ -86,7 +103,9 @@ internal sealed class MarkObserver : IDisposable
         foreach (var mark in _exclusive)
         {
             var holders = _nodes.Where(node => marks[node].Contains(mark)).ToList();
-            var isDouble = holders.Count > 1 && holders.Take(holders.Count - 1).Any(node => File.Exists($"{_directory.Marks(node)}/{mark}"));
+            var isDouble =
+                holders.Count > 1
+                && holders.Take(holders.Count - 1).Any(node => File.Exists($"{_directory.Marks(node)}/{mark}"));
             if (!isDouble)
             {
                 _overlapSince.Remove(mark);
@@ -94,9 +113,13 @@ internal sealed class MarkObserver : IDisposable
             }
             _overlapSince.TryAdd(mark, now);
             var length = Math.Max(Stopwatch.GetTimestamp() - _overlapSince[mark], 1);
-            if (length > Interlocked.Read(ref _longestOverlap)) Interlocked.Exchange(ref _longestOverlap, length);
+            if (length > Interlocked.Read(ref _longestOverlap))
+                Interlocked.Exchange(ref _longestOverlap, length);
         }
     }
 
-    private sealed record Wait(Func<IReadOnlyDictionary<NodeId, HashSet<string>>, bool> Condition, TaskCompletionSource<long> Seen);
+    private sealed record Wait(
+        Func<IReadOnlyDictionary<NodeId, HashSet<string>>, bool> Condition,
+        TaskCompletionSource<long> Seen
+    );
 }

@@ -15,7 +15,8 @@ internal sealed class GroupedHelp(params (string Title, string Commands)[] group
 
     public override int Invoke(ParseResult parseResult)
     {
-        if (parseResult.CommandResult.Command is not RootCommand root) return new HelpAction().Invoke(parseResult);
+        if (parseResult.CommandResult.Command is not RootCommand root)
+            return new HelpAction().Invoke(parseResult);
         parseResult.InvocationConfiguration.Output.Write(Screen.Fit(Of(root)));
         return ExitCodes.Success;
     }

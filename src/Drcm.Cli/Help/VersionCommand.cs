@@ -8,32 +8,42 @@ namespace Drcm.Cli.Help;
 internal static class VersionCommand
 {
     public static string Own { get; } =
-        typeof(VersionCommand).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()?.InformationalVersion.Split('+')[0] ?? "unknown";
+        typeof(VersionCommand)
+            .Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()
+            ?.InformationalVersion.Split('+')[0]
+        ?? "unknown";
 
     public static Command Create()
     {
         var json = CommonOptions.Json();
-        return new Command("version", "release of drcm, and of the local daemon") { json }.Asking(async (parsed, client, cancellationToken) =>
-        {
-            VersionAnswer? answer = null;
-            string? why = null;
-            try
+        return new Command("version", "release of drcm, and of the local daemon") { json }.Asking(
+            async (parsed, client, cancellationToken) =>
             {
-                answer = await client.VersionAsync(cancellationToken);
-            }
-            catch (ControlException e)
-            {
-                why = e.Message;
-            }
-            if (parsed.GetValue(json))
-            {
-                Console.Out.WriteLine(JsonSerializer.Serialize(new VersionLine(Own, answer?.Version, answer?.Node), VersionJson.Default.VersionLine));
+                VersionAnswer? answer = null;
+                string? why = null;
+                try
+                {
+                    answer = await client.VersionAsync(cancellationToken);
+                }
+                catch (ControlException e)
+                {
+                    why = e.Message;
+                }
+                if (parsed.GetValue(json))
+                {
+                    Console.Out.WriteLine(
+                        JsonSerializer.Serialize(
+                            new VersionLine(Own, answer?.Version, answer?.Node),
+                            VersionJson.Default.VersionLine
+                        )
+                    );
+                    return ExitCodes.Success;
+                }
+                Console.Out.WriteLine($"drcm {Own}");
+                Console.Out.WriteLine(answer is null ? $"drcmd: {why}" : $"drcmd {answer.Version} on {answer.Node}");
                 return ExitCodes.Success;
             }
-            Console.Out.WriteLine($"drcm {Own}");
-            Console.Out.WriteLine(answer is null ? $"drcmd: {why}" : $"drcmd {answer.Version} on {answer.Node}");
-            return ExitCodes.Success;
-        });
+        );
     }
 }
 

@@ -15,19 +15,25 @@ internal static partial class LogCommand
     public const string CronExecName = "cron-exec";
 
     /// <summary>Listed here for help, completions and the manual; <c>drcmd</c> parses the arguments that follow.</summary>
-    public static Command Create() => new(Name, "verify or inspect the log on this node's disk, offline")
-    {
-        With(new Command("verify", "check it byte by byte"), ToolOption.LogVerify),
-        With(new Command("inspect", "print its content"), ToolOption.LogInspect),
-    };
-
-    public static Command CreateAudit() => With(
-        new Command(AuditName, "the history of the cluster: availability, incidents, timeline, owners")
+    public static Command Create() =>
+        new(Name, "verify or inspect the log on this node's disk, offline")
         {
-            With(new Command("verify", "check the history against the log and the live state"), ToolOption.AuditPlace),
-            With(new Command("rebuild", "rebuild the history from the log"), ToolOption.AuditPlace),
-        },
-        ToolOption.Audit);
+            With(new Command("verify", "check it byte by byte"), ToolOption.LogVerify),
+            With(new Command("inspect", "print its content"), ToolOption.LogInspect),
+        };
+
+    public static Command CreateAudit() =>
+        With(
+            new Command(AuditName, "the history of the cluster: availability, incidents, timeline, owners")
+            {
+                With(
+                    new Command("verify", "check the history against the log and the live state"),
+                    ToolOption.AuditPlace
+                ),
+                With(new Command("rebuild", "rebuild the history from the log"), ToolOption.AuditPlace),
+            },
+            ToolOption.Audit
+        );
 
     /// <summary>Installed crontab lines call <c>drcmd</c> directly.</summary>
     public static Command CreateCronExec() =>
@@ -48,9 +54,12 @@ internal static partial class LogCommand
             return ExitCodes.Failed;
         }
         // Reports use no function of the terminal, and must leave its keypad as it is. Jobs get their own variables.
-        if (words is [Name or AuditName, ..]) _ = SetVariable("TERM", Terminal.TypeWithoutKeypad, overwrites: 1);
+        if (words is [Name or AuditName, ..])
+            _ = SetVariable("TERM", Terminal.TypeWithoutKeypad, overwrites: 1);
         _ = Execute(program, [title ?? program, .. words, null]);
-        Console.Error.WriteLine($"drcm: {program} cannot be started: {Marshal.GetPInvokeErrorMessage(Marshal.GetLastPInvokeError())}; check its mode and owner");
+        Console.Error.WriteLine(
+            $"drcm: {program} cannot be started: {Marshal.GetPInvokeErrorMessage(Marshal.GetLastPInvokeError())}; check its mode and owner"
+        );
         return ExitCodes.Failed;
     }
 

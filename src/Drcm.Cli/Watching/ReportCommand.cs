@@ -20,18 +20,23 @@ internal static class ReportCommand
             new("--spool-dir") { Description = "this host's spool; default: spool_dir of cm.cfg", HelpName = "DIR" },
         ];
         var command = new Command(
-            "report", "collect logs, state, configuration and history of all nodes in one archive, without secrets")
-        {
-            file, json,
-        };
-        foreach (var option in passed) command.Add(option);
-        command.SetBody(parsed => LogCommand.Become(
-        [
             "report",
-            .. parsed.GetValue(file) is { } path ? [$"--output={path}"] : (string[])[],
-            .. parsed.GetValue(json) ? ["--json"] : (string[])[],
-            .. passed.Where(o => parsed.GetValue(o) is not null).Select(o => $"{o.Name}={parsed.GetValue(o)}"),
-        ]));
+            "collect logs, state, configuration and history of all nodes in one archive, without secrets"
+        )
+        {
+            file,
+            json,
+        };
+        foreach (var option in passed)
+            command.Add(option);
+        command.SetBody(parsed =>
+            LogCommand.Become([
+                "report",
+                .. parsed.GetValue(file) is { } path ? [$"--output={path}"] : (string[])[],
+                .. parsed.GetValue(json) ? ["--json"] : (string[])[],
+                .. passed.Where(o => parsed.GetValue(o) is not null).Select(o => $"{o.Name}={parsed.GetValue(o)}"),
+            ])
+        );
         return command;
     }
 }

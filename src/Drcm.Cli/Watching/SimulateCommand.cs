@@ -20,8 +20,10 @@ internal static class SimulateCommand
         + "Several options are played one after the other. Asks the running cluster, unless --config or --state is given";
 
     private static readonly Option<string[]> Fail = Of(
-        "--fail", "NODE|RESOURCE",
-        "a node loses its power (n1,n2: both at the same moment), or a resource fails for good where it runs");
+        "--fail",
+        "NODE|RESOURCE",
+        "a node loses its power (n1,n2: both at the same moment), or a resource fails for good where it runs"
+    );
 
     private static readonly Option<string[]> Return = Of("--return", "NODE", "a node boots again");
 
@@ -47,21 +49,31 @@ internal static class SimulateCommand
         return command.Asking(
             async (parsed, client, cancellationToken) =>
             {
-                var cluster = parsed.GetValue(config) is { } file
-                    ? new Imagined(PredictedView.AfterStart(Definition(file)), RunTimes.None, DateTimeOffset.UtcNow)
+                var cluster =
+                    parsed.GetValue(config) is { } file
+                        ? new Imagined(PredictedView.AfterStart(Definition(file)), RunTimes.None, DateTimeOffset.UtcNow)
                     : parsed.GetValue(state) is { } stored ? Read(stored)
                     : Warned(await client.StateAsync(cancellationToken), await client.StatusAsync(cancellationToken));
                 if (cluster.State.Definition is null)
-                    throw new ControlException("the cluster is not configured yet", "name a file: --config", ExitCodes.Failed);
+                    throw new ControlException(
+                        "the cluster is not configured yet",
+                        "name a file: --config",
+                        ExitCodes.Failed
+                    );
                 var answers = parsed.GetValue(each)
                     ? [.. Losses.Of(cluster).Select(l => ($"if {l.Node} is lost", l.Answer))]
                     : Play(cluster, [.. Asked(parsed, cluster.State)]);
                 if (answers.IsEmpty)
-                    throw new ControlException("nothing to simulate", "add --fail, --standby or --each", ExitCodes.Usage);
+                    throw new ControlException(
+                        "nothing to simulate",
+                        "add --fail, --standby or --each",
+                        ExitCodes.Usage
+                    );
                 Print(answers, parsed.GetValue(json), parsed.GetValue(each));
                 return ExitCodes.Success;
             },
-            hasConfig: false);
+            hasConfig: false
+        );
     }
 
     private static Imagined Warned(StateFile state, ClusterStatus status)
@@ -72,10 +84,17 @@ internal static class SimulateCommand
     }
 
     private static Option<string[]> Of(string name, string value, string description) =>
-        new(name) { Description = description, HelpName = value, AllowMultipleArgumentsPerToken = true };
+        new(name)
+        {
+            Description = description,
+            HelpName = value,
+            AllowMultipleArgumentsPerToken = true,
+        };
 
     private static ImmutableArray<(string What, ForecastAnswer Answer)> Play(
-        Imagined cluster, ImmutableArray<(string What, WhatIf Happens)> asked)
+        Imagined cluster,
+        ImmutableArray<(string What, WhatIf Happens)> asked
+    )
     {
         var forecast = new Forecast(cluster.State, PredictedView.Of(cluster.State, cluster.At), cluster.Times);
         return [.. asked.Select(a => (a.What, ForecastAnswer.Of(forecast.After(a.Happens))))];
@@ -85,12 +104,15 @@ internal static class SimulateCommand
     {
         foreach (var (what, answer) in answers)
         {
-            if (isJson) Console.Out.WriteLine(JsonSerializer.Serialize(answer, ControlJson.Default.ForecastAnswer));
-            else if (isShort) Console.Out.WriteLine($"{what}: {ForecastPage.Summary(answer)}");
+            if (isJson)
+                Console.Out.WriteLine(JsonSerializer.Serialize(answer, ControlJson.Default.ForecastAnswer));
+            else if (isShort)
+                Console.Out.WriteLine($"{what}: {ForecastPage.Summary(answer)}");
             else
             {
                 Console.Out.WriteLine($"== {what}");
-                foreach (var line in answer.Refused) Console.Out.WriteLine($"refused: {line}");
+                foreach (var line in answer.Refused)
+                    Console.Out.WriteLine($"refused: {line}");
                 ForecastPage.Print(answer, Console.Out);
                 Console.Out.WriteLine();
             }
@@ -103,18 +125,24 @@ internal static class SimulateCommand
         var option = "";
         foreach (var token in parsed.Tokens)
         {
-            if (token.Type == System.CommandLine.Parsing.TokenType.Option) option = token.Value;
+            if (token.Type == System.CommandLine.Parsing.TokenType.Option)
+                option = token.Value;
             else if (option == Fail.Name && token.Value.Contains(',', StringComparison.Ordinal))
                 yield return Together(token.Value, now);
-            else if (option == Fail.Name) yield return ($"if {token.Value} fails", Failing(token.Value, now));
+            else if (option == Fail.Name)
+                yield return ($"if {token.Value} fails", Failing(token.Value, now));
             else if (option == Return.Name)
                 yield return ($"if {token.Value} boots again", new WhatIf.NodeBack(Node(token.Value, now)));
             else if (option == Standby.Name)
-                yield return ($"if {token.Value} stands by",
-                    new WhatIf.Commanded(new SetStandby(Node(token.Value, now))));
+                yield return (
+                    $"if {token.Value} stands by",
+                    new WhatIf.Commanded(new SetStandby(Node(token.Value, now)))
+                );
             else if (option == Apply.Name)
-                yield return ($"if {token.Value} is applied",
-                    new WhatIf.Commanded(new Configure(CanonicalText.Render(Definition(token.Value)), "applied")));
+                yield return (
+                    $"if {token.Value} is applied",
+                    new WhatIf.Commanded(new Configure(CanonicalText.Render(Definition(token.Value)), "applied"))
+                );
         }
     }
 
@@ -129,22 +157,30 @@ internal static class SimulateCommand
 
     private static WhatIf Failing(string name, ClusterState now)
     {
-        if (now.Nodes.ContainsKey(new NodeId(name))) return new WhatIf.NodeLost(new NodeId(name));
+        if (now.Nodes.ContainsKey(new NodeId(name)))
+            return new WhatIf.NodeLost(new NodeId(name));
         var resources = now.Slots.Keys.Select(s => s.Resource).Distinct().ToArray();
         var named = resources.Where(r => r.ToString() == name || r.Nickname == name).ToArray();
         return named switch
         {
             [var one] => new WhatIf.ResourceBroken(one),
             [] => throw Unknown(
-                $"node or resource {name}", name, [.. now.Nodes.Keys.Select(n => n.Value), .. resources.Select(r => r.ToString())]),
+                $"node or resource {name}",
+                name,
+                [.. now.Nodes.Keys.Select(n => n.Value), .. resources.Select(r => r.ToString())]
+            ),
             _ => throw new ControlException(
-                $"{name} is more than one resource", $"name one: {string.Join(", ", named)}", ExitCodes.Usage),
+                $"{name} is more than one resource",
+                $"name one: {string.Join(", ", named)}",
+                ExitCodes.Usage
+            ),
         };
     }
 
-    private static NodeId Node(string name, ClusterState now) => now.Nodes.ContainsKey(new NodeId(name))
-        ? new NodeId(name)
-        : throw Unknown($"node {name}", name, [.. now.Nodes.Keys.Select(n => n.Value)]);
+    private static NodeId Node(string name, ClusterState now) =>
+        now.Nodes.ContainsKey(new NodeId(name))
+            ? new NodeId(name)
+            : throw Unknown($"node {name}", name, [.. now.Nodes.Keys.Select(n => n.Value)]);
 
     private static ControlException Unknown(string what, string name, ImmutableArray<string> known) =>
         new($"there is no {what}", Nearest.Remedy(name, known), ExitCodes.Usage);
@@ -167,8 +203,11 @@ internal static class SimulateCommand
         }
         catch (JsonException)
         {
-            throw new ControlException($"{path} is no state of a cluster",
-                "name an archive of drcm report, or a file that drcm status --state has written", ExitCodes.Failed);
+            throw new ControlException(
+                $"{path} is no state of a cluster",
+                "name an archive of drcm report, or a file that drcm status --state has written",
+                ExitCodes.Failed
+            );
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -188,16 +227,28 @@ internal static class SimulateCommand
     private static Imagined Of(StateFile file)
     {
         if (file.Format > StateFile.NewestFormat)
-            throw new ControlException($"drcm {file.Release} wrote the state", "use the drcm of that release", ExitCodes.Failed);
-        if (!file.HasSoundTimes()) throw new ControlException("the state is damaged: its times of starts and stops are wrong", "copy it again", ExitCodes.Failed);
+            throw new ControlException(
+                $"drcm {file.Release} wrote the state",
+                "use the drcm of that release",
+                ExitCodes.Failed
+            );
+        if (!file.HasSoundTimes())
+            throw new ControlException(
+                "the state is damaged: its times of starts and stops are wrong",
+                "copy it again",
+                ExitCodes.Failed
+            );
         try
         {
             return new Imagined(file.ToState(), file.ToTimes(), file.At);
         }
         catch (StateSnapshotException e)
         {
-            throw new ControlException($"the state cannot be read: {e.Message}",
-                $"use drcm {file.Release}, which wrote it", ExitCodes.Failed);
+            throw new ControlException(
+                $"the state cannot be read: {e.Message}",
+                $"use drcm {file.Release}, which wrote it",
+                ExitCodes.Failed
+            );
         }
     }
 }

@@ -11,29 +11,55 @@ internal static class WhyCommand
     public static Command Create()
     {
         var name = new Argument<string>("NAME") { Description = "a resource, a group, a floating address or a node" };
-        var at = new Option<string>("--at") { Description = $"explain the state at an earlier time: {TimeText.Help}", HelpName = "TIME" };
+        var at = new Option<string>("--at")
+        {
+            Description = $"explain the state at an earlier time: {TimeText.Help}",
+            HelpName = "TIME",
+        };
         var json = new Option<bool>("--json") { Description = "one JSON object per line" };
-        var command = new Command("why", "explain why a resource runs where it does, or why a node is in its state, and what would change that") { name, at, json };
+        var command = new Command(
+            "why",
+            "explain why a resource runs where it does, or why a node is in its state, and what would change that"
+        )
+        {
+            name,
+            at,
+            json,
+        };
         var verbose = CommonOptions.Verbose("full names, the names of rules and events, and log indexes");
         command.Add(verbose);
-        return command.Asking(async (parsed, client, cancellationToken) =>
-        {
-            var (isFirst, isVerbose) = (true, parsed.GetValue(verbose));
-            var names = await client.NamesAsync(isVerbose || parsed.GetValue(json), cancellationToken);
-            await foreach (var answer in client.WhyAsync(parsed.GetValue(name)!, TimeArgument.Of("--at", parsed.GetValue(at)), cancellationToken))
+        return command.Asking(
+            async (parsed, client, cancellationToken) =>
             {
-                if (parsed.GetValue(json))
+                var (isFirst, isVerbose) = (true, parsed.GetValue(verbose));
+                var names = await client.NamesAsync(isVerbose || parsed.GetValue(json), cancellationToken);
+                await foreach (
+                    var answer in client.WhyAsync(
+                        parsed.GetValue(name)!,
+                        TimeArgument.Of("--at", parsed.GetValue(at)),
+                        cancellationToken
+                    )
+                )
                 {
-                    Console.Out.WriteLine(JsonSerializer.Serialize(answer, ControlJson.Default.Explanation));
-                    continue;
+                    if (parsed.GetValue(json))
+                    {
+                        Console.Out.WriteLine(JsonSerializer.Serialize(answer, ControlJson.Default.Explanation));
+                        continue;
+                    }
+                    if (!isFirst)
+                        Console.Out.WriteLine();
+                    isFirst = false;
+                    var lines = WhyText.Lines(
+                        answer,
+                        t => $"{TimeText.Exact(t)}  ",
+                        t => TimeText.Short(t, DateTimeOffset.Now),
+                        isVerbose
+                    );
+                    foreach (var line in lines)
+                        Screen.Say(names.In(line));
                 }
-                if (!isFirst) Console.Out.WriteLine();
-                isFirst = false;
-                var lines = WhyText.Lines(
-                    answer, t => $"{TimeText.Exact(t)}  ", t => TimeText.Short(t, DateTimeOffset.Now), isVerbose);
-                foreach (var line in lines) Screen.Say(names.In(line));
+                return ExitCodes.Success;
             }
-            return ExitCodes.Success;
-        });
+        );
     }
 }

@@ -42,6 +42,8 @@ internal sealed class EffectiveIndexes
         var chunks = Volatile.Read(ref _chunks);
         var chunk = index / ChunkBits;
         var bit = (int)(index % ChunkBits);
-        return chunk < chunks.Length && chunks[chunk] is { } words && (words[bit / WordBits] >> (bit % WordBits) & 1) != 0;
+        return chunk < chunks.Length
+            && chunks[chunk] is { } words
+            && (words[bit / WordBits] >> (bit % WordBits) & 1) != 0;
     }
 }

@@ -50,7 +50,11 @@ internal static class EntryFrame
         switch (bytes[0])
         {
             case EntryFormat when length == HeaderBytes:
-                header = new(false, BinaryPrimitives.ReadInt64LittleEndian(bytes[1..]), new(bytes[(1 + sizeof(long))..]));
+                header = new(
+                    false,
+                    BinaryPrimitives.ReadInt64LittleEndian(bytes[1..]),
+                    new(bytes[(1 + sizeof(long))..])
+                );
                 return true;
             case BarrierFormat when frame.Length == BarrierBytes:
                 header = new(true, 0, new(bytes[1..BarrierBytes]));

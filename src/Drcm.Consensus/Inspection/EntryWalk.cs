@@ -21,7 +21,11 @@ internal sealed class EntryWalk(string directory, IStoreFiles files, LogReport r
             using var file = files.Open(Path.Combine(directory, name));
             var scan = SegmentScan.Read(file, (entry, position) =>
             {
-                if (Inspect(entry, file.Path, position) is { } inspected && entry.Index >= fromIndex && entry.Index <= toIndex)
+                if (
+                    Inspect(entry, file.Path, position) is { } inspected
+                    && entry.Index >= fromIndex
+                    && entry.Index <= toIndex
+                )
                 {
                     onEntry(inspected);
                 }
@@ -56,18 +60,45 @@ internal sealed class EntryWalk(string directory, IStoreFiles files, LogReport r
 
         if (!EntryFrame.TryRead(new ReadOnlySequence<byte>(entry.Payload), out var header))
         {
-            return new(entry.Index, entry.Term, InspectedKind.Unknown, entry.Payload, null, null, isCommitted, path, position);
+            return new(
+                entry.Index,
+                entry.Term,
+                InspectedKind.Unknown,
+                entry.Payload,
+                null,
+                null,
+                isCommitted,
+                path,
+                position
+            );
         }
 
         if (header.IsBarrier)
         {
-            return new(entry.Index, entry.Term, InspectedKind.Barrier, default, null, true, isCommitted, path, position);
+            return new(
+                entry.Index,
+                entry.Term,
+                InspectedKind.Barrier,
+                default,
+                null,
+                true,
+                isCommitted,
+                path,
+                position
+            );
         }
 
         var isAdmitted = _gate.Admit(entry.Index, header.ExpectedVersion);
         return new(
-            entry.Index, entry.Term, InspectedKind.Payload, entry.Payload[EntryFrame.HeaderBytes..],
+            entry.Index,
+            entry.Term,
+            InspectedKind.Payload,
+            entry.Payload[EntryFrame.HeaderBytes..],
             header.ExpectedVersion == LogVersion.Any ? null : header.ExpectedVersion,
-            _isGateKnown ? isAdmitted : null, isCommitted, path, position);
+            _isGateKnown ? isAdmitted : null,
+            isCommitted,
+            path,
+            position
+        );
     }
 }

@@ -32,4 +32,5 @@ public readonly record struct InspectedEntry(
     bool? IsEffective,
     bool IsCommitted,
     string File,
-    long Offset);
+    long Offset
+);

@@ -31,7 +31,12 @@ internal sealed partial class LogCheck
         using var file = files.Open(PathOf(name));
         if (file.Length > StoredSnapshot.FileBytesMax)
         {
-            Refuse(file.Path, StoredSnapshot.FileBytesMax, "is too large for a snapshot", "the state of the entries that it stands for cannot be read");
+            Refuse(
+                file.Path,
+                StoredSnapshot.FileBytesMax,
+                "is too large for a snapshot",
+                "the state of the entries that it stands for cannot be read"
+            );
             return;
         }
 
@@ -39,13 +44,23 @@ internal sealed partial class LogCheck
         if (file.Read(bytes, 0) != bytes.Length || StoredSnapshot.Read(bytes) is not { } snapshot)
         {
             var (offset, problem) = StoredSnapshot.Explain(bytes);
-            Refuse(file.Path, offset, problem, "the state of the entries that it stands for cannot be read, and they are no longer all there");
+            Refuse(
+                file.Path,
+                offset,
+                problem,
+                "the state of the entries that it stands for cannot be read, and they are no longer all there"
+            );
             return;
         }
 
         if (snapshot.FileName != name)
         {
-            Refuse(file.Path, 8, $"says that it is {snapshot.FileName}", "a file was renamed, or files of different members are mixed");
+            Refuse(
+                file.Path,
+                8,
+                $"says that it is {snapshot.FileName}",
+                "a file was renamed, or files of different members are mixed"
+            );
             return;
         }
 
@@ -58,7 +73,8 @@ internal sealed partial class LogCheck
     private (long First, long Last) CheckSegments(string[] names)
     {
         TermRuns terms = new();
-        SegmentScan? first = null, last = null;
+        SegmentScan? first = null,
+            last = null;
         long? next = null;
         for (var i = 0; i < names.Length; i++)
         {
@@ -80,17 +96,32 @@ internal sealed partial class LogCheck
             return (_lastIndex + 1, _lastIndex);
         }
 
-        if (_snapshot is { } snapshot && _findings.All(f => f.Kind != FindingKind.Refused)
-            && (last.LastIndex < SnapshotIndex || (first.FirstIndex <= SnapshotIndex && terms.TermAt(SnapshotIndex) != snapshot.Header.Term)))
+        if (
+            _snapshot is { } snapshot
+            && _findings.All(f => f.Kind != FindingKind.Refused)
+            && (
+                last.LastIndex < SnapshotIndex
+                || (first.FirstIndex <= SnapshotIndex && terms.TermAt(SnapshotIndex) != snapshot.Header.Term)
+            )
+        )
         {
-            Harmless(PathOf(names[0]), 0, $"the snapshot of entry {SnapshotIndex} was installed in place of {Entries(first.FirstIndex, last.LastIndex)}",
-                "opening removes the replaced entries");
+            Harmless(
+                PathOf(names[0]),
+                0,
+                $"the snapshot of entry {SnapshotIndex} was installed in place of {Entries(first.FirstIndex, last.LastIndex)}",
+                "opening removes the replaced entries"
+            );
             return (SnapshotIndex + 1, SnapshotIndex);
         }
 
         if (first.FirstIndex > SnapshotIndex + 1)
         {
-            Refuse(PathOf(names[0]), 8, $"begins with entry {first.FirstIndex}, and there is no snapshot of those before", "the beginning of the log is lost");
+            Refuse(
+                PathOf(names[0]),
+                8,
+                $"begins with entry {first.FirstIndex}, and there is no snapshot of those before",
+                "the beginning of the log is lost"
+            );
         }
 
         _terms.Reset(first.FirstIndex - 1, first.PrecedingTerm);
@@ -110,20 +141,36 @@ internal sealed partial class LogCheck
             range = (range?.First ?? entry.Term, entry.Term);
             if (Misread(entry) is { } why)
             {
-                Refuse(file.Path, position, $"entry {entry.Index} is whole but cannot be used: {why}", "the daemon stops at this entry rather than skip it",
-                    "start the release that wrote it; going back to an older release needs a spool of its own");
+                Refuse(
+                    file.Path,
+                    position,
+                    $"entry {entry.Index} is whole but cannot be used: {why}",
+                    "the daemon stops at this entry rather than skip it",
+                    "start the release that wrote it; going back to an older release needs a spool of its own"
+                );
             }
         });
         _endOffset = scan.End;
         if (isLast && next is not null && scan.FirstIndex == 0 && file.Length <= Segment.HeadBytes)
         {
-            Harmless(file.Path, 0, "is a new segment whose head never reached the disk", "it held nothing; opening removes it");
+            Harmless(
+                file.Path,
+                0,
+                "is a new segment whose head never reached the disk",
+                "it held nothing; opening removes it"
+            );
             return null;
         }
 
         if (scan.FirstIndex != 0)
         {
-            _lines[name] = _lines[name] with { FirstIndex = scan.FirstIndex, LastIndex = scan.LastIndex, FirstTerm = range?.First, LastTerm = range?.Last };
+            _lines[name] = _lines[name] with
+            {
+                FirstIndex = scan.FirstIndex,
+                LastIndex = scan.LastIndex,
+                FirstTerm = range?.First,
+                LastTerm = range?.Last,
+            };
         }
 
         Judge(file.Path, scan, next, isLast);
@@ -138,22 +185,37 @@ internal sealed partial class LogCheck
         }
         else if (scan.IsTorn && !isLast)
         {
-            Refuse(path, scan.End, $"ends in the middle of entry {scan.LastIndex + 1}, though another segment follows", MeaningOfLoss(scan));
+            Refuse(
+                path,
+                scan.End,
+                $"ends in the middle of entry {scan.LastIndex + 1}, though another segment follows",
+                MeaningOfLoss(scan)
+            );
         }
         else if (scan.IsTorn && scan.LastIndex >= FlushedIndex)
         {
-            Harmless(path, scan.End, $"a write after entry {scan.LastIndex} was cut short", "it was never acknowledged; opening cuts it off");
+            Harmless(
+                path,
+                scan.End,
+                $"a write after entry {scan.LastIndex} was cut short",
+                "it was never acknowledged; opening cuts it off"
+            );
         }
 
         if (next is not null && scan.FirstIndex != 0 && scan.FirstIndex != next)
         {
-            Refuse(path, 8, $"begins with entry {scan.FirstIndex}, but entry {next} should follow", "entries between are lost, or files of different members are mixed");
+            Refuse(
+                path,
+                8,
+                $"begins with entry {scan.FirstIndex}, but entry {next} should follow",
+                "entries between are lost, or files of different members are mixed"
+            );
         }
     }
 
-    private string MeaningOfLoss(SegmentScan scan) => scan.FirstIndex == 0
-        ? "none of its entries can be read"
+    private string MeaningOfLoss(SegmentScan scan) =>
+        scan.FirstIndex == 0 ? "none of its entries can be read"
         : scan.LastIndex + 1 <= FlushedIndex
             ? $"entry {scan.LastIndex + 1} had been acknowledged: it may have been committed on this member's acknowledgement; opening refuses"
-            : $"entry {scan.LastIndex + 1} is after the mark ({FlushedIndex}), which may lag after a loss of power: it may have been acknowledged; opening refuses";
+        : $"entry {scan.LastIndex + 1} is after the mark ({FlushedIndex}), which may lag after a loss of power: it may have been acknowledged; opening refuses";
 }

@@ -6,7 +6,11 @@ namespace Drcm.Consensus.Inspection;
 
 /// <summary>Reads every file of a log and reports what <see cref="EntryStore.Open"/> would do with it. It does not stop at the first damage, so the report is
 /// complete. Use each instance once.</summary>
-internal sealed partial class LogCheck(string directory, IStoreFiles files, Func<ReadOnlyMemory<byte>, string?>? misread)
+internal sealed partial class LogCheck(
+    string directory,
+    IStoreFiles files,
+    Func<ReadOnlyMemory<byte>, string?>? misread
+)
 {
     private readonly ImmutableArray<LogFinding>.Builder _findings = ImmutableArray.CreateBuilder<LogFinding>();
     private readonly SortedDictionary<string, LogFileLine> _lines = new(StringComparer.Ordinal);
@@ -62,18 +66,19 @@ internal sealed partial class LogCheck(string directory, IStoreFiles files, Func
         _lines[name] = new(name, WhatIs(name), file.Length, null, null, null, null, false);
     }
 
-    private static string WhatIs(string name) => name switch
-    {
-        VoteFile.Name => "term and vote",
-        MembersFile.Name => "members at the beginning",
-        MetMembers.FileName => "members met",
-        MarkFile.Name => "how far flushed and committed",
-        LogFormat.FileName => "format of the log",
-        _ when Segment.FirstIndexOf(name) is not null => "entries",
-        _ when StoredSnapshot.IsFileName(name) => "snapshot",
-        _ when name.EndsWith(StoredSnapshot.TemporarySuffix, StringComparison.Ordinal) => "unfinished file",
-        _ => "not part of the entries",
-    };
+    private static string WhatIs(string name) =>
+        name switch
+        {
+            VoteFile.Name => "term and vote",
+            MembersFile.Name => "members at the beginning",
+            MetMembers.FileName => "members met",
+            MarkFile.Name => "how far flushed and committed",
+            LogFormat.FileName => "format of the log",
+            _ when Segment.FirstIndexOf(name) is not null => "entries",
+            _ when StoredSnapshot.IsFileName(name) => "snapshot",
+            _ when name.EndsWith(StoredSnapshot.TemporarySuffix, StringComparison.Ordinal) => "unfinished file",
+            _ => "not part of the entries",
+        };
 
     private void CheckFormat()
     {
@@ -86,8 +91,13 @@ internal sealed partial class LogCheck(string directory, IStoreFiles files, Func
         }
         else if (LogFormat.LevelOf(found) is null)
         {
-            Refuse(file.Path, 0, $"says '{found.Trim()}', this release reads '{LogFormat.Plain.Trim()}'", "the log may be whole, but this release cannot read it",
-                "start the release that wrote it, or move the spool directory away: the node then joins again and copies the log from the others");
+            Refuse(
+                file.Path,
+                0,
+                $"says '{found.Trim()}', this release reads '{LogFormat.Plain.Trim()}'",
+                "the log may be whole, but this release cannot read it",
+                "start the release that wrote it, or move the spool directory away: the node then joins again and copies the log from the others"
+            );
         }
     }
 
@@ -121,9 +131,14 @@ internal sealed partial class LogCheck(string directory, IStoreFiles files, Func
             {
                 var (offset, problem) = SmallRecord.Explain(file);
                 file.Dispose();
-                Refuse(PathOf(name), offset, problem, name == VoteFile.Name
-                    ? "this member no longer knows its vote, and could vote twice in one term"
-                    : "this member no longer knows which entries it has acknowledged");
+                Refuse(
+                    PathOf(name),
+                    offset,
+                    problem,
+                    name == VoteFile.Name
+                        ? "this member no longer knows its vote, and could vote twice in one term"
+                        : "this member no longer knows which entries it has acknowledged"
+                );
             }
         });
         return result;
@@ -135,12 +150,22 @@ internal sealed partial class LogCheck(string directory, IStoreFiles files, Func
         var isMarkGone = _mark is { IsNew: true };
         if (isVoteGone && (!isMarkGone || hasEntries))
         {
-            Refuse(PathOf(VoteFile.Name), 0, "is missing or empty", "this member no longer knows its vote, and could vote twice in one term");
+            Refuse(
+                PathOf(VoteFile.Name),
+                0,
+                "is missing or empty",
+                "this member no longer knows its vote, and could vote twice in one term"
+            );
         }
 
         if (isMarkGone && hasEntries)
         {
-            Refuse(PathOf(MarkFile.Name), 0, "is missing or empty", "this member no longer knows which entries it has acknowledged");
+            Refuse(
+                PathOf(MarkFile.Name),
+                0,
+                "is missing or empty",
+                "this member no longer knows which entries it has acknowledged"
+            );
         }
     }
 
@@ -155,13 +180,25 @@ internal sealed partial class LogCheck(string directory, IStoreFiles files, Func
         var path = segments.Length > 0 ? PathOf(segments[^1]) : PathOf(Segment.FileName(_lastIndex + 1));
         if (_lastIndex < _mark.FlushedIndex)
         {
-            Refuse(path, _endOffset, $"the log ends with entry {_lastIndex}, but entries up to {_mark.FlushedIndex} had been acknowledged",
-                $"{Entries(_lastIndex + 1, _mark.FlushedIndex)} may have been committed on this member's acknowledgement, and is missing");
+            Refuse(
+                path,
+                _endOffset,
+                $"the log ends with entry {_lastIndex}, but entries up to {_mark.FlushedIndex} had been acknowledged",
+                $"{Entries(_lastIndex + 1, _mark.FlushedIndex)} may have been committed on this member's acknowledgement, and is missing"
+            );
         }
-        else if (_mark.FlushedIndex > SnapshotIndex && _terms.TermAt(_mark.FlushedIndex) is var term && term != _mark.FlushedTerm)
+        else if (
+            _mark.FlushedIndex > SnapshotIndex
+            && _terms.TermAt(_mark.FlushedIndex) is var term
+            && term != _mark.FlushedTerm
+        )
         {
-            Refuse(path, 0, $"entry {_mark.FlushedIndex} is of term {term}, but one of term {_mark.FlushedTerm} had been acknowledged",
-                "files of different times, or of different members, are mixed");
+            Refuse(
+                path,
+                0,
+                $"entry {_mark.FlushedIndex} is of term {term}, but one of term {_mark.FlushedTerm} had been acknowledged",
+                "files of different times, or of different members, are mixed"
+            );
         }
     }
 
@@ -174,7 +211,13 @@ internal sealed partial class LogCheck(string directory, IStoreFiles files, Func
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            Refuse(PathOf(name), 0, $"cannot be read: {e.Message}", "its content is unknown", "check the disk and the file's owner and mode, then verify again");
+            Refuse(
+                PathOf(name),
+                0,
+                $"cannot be read: {e.Message}",
+                "its content is unknown",
+                "check the disk and the file's owner and mode, then verify again"
+            );
         }
     }
 
@@ -186,17 +229,24 @@ internal sealed partial class LogCheck(string directory, IStoreFiles files, Func
         }
 
         return !EntryFrame.TryRead(new ReadOnlySequence<byte>(entry.Payload), out var header)
-            ? $"its frame begins with {entry.Payload.Span[0]}, which this release does not know"
-            : header.IsBarrier ? null : misread(entry.Payload[EntryFrame.HeaderBytes..]);
+                ? $"its frame begins with {entry.Payload.Span[0]}, which this release does not know"
+            : header.IsBarrier ? null
+            : misread(entry.Payload[EntryFrame.HeaderBytes..]);
     }
 
     private void Harmless(string path, long offset, string problem, string meaning) =>
         _findings.Add(new(FindingKind.Harmless, path, offset, problem, meaning, ""));
 
-    private void Refuse(string path, long offset, string problem, string meaning, string remedy = Remedies.CopyFromOthers) =>
-        _findings.Add(new(FindingKind.Refused, path, offset, problem, meaning, remedy));
+    private void Refuse(
+        string path,
+        long offset,
+        string problem,
+        string meaning,
+        string remedy = Remedies.CopyFromOthers
+    ) => _findings.Add(new(FindingKind.Refused, path, offset, problem, meaning, remedy));
 
     private string PathOf(string name) => Path.Combine(directory, name);
 
-    private static string Entries(long from, long to) => from == to ? $"entry {from}" : $"each of the entries {from} to {to}";
+    private static string Entries(long from, long to) =>
+        from == to ? $"entry {from}" : $"each of the entries {from} to {to}";
 }

@@ -16,4 +16,11 @@ public enum FindingKind
 /// <param name="Problem">Description of the problem.</param>
 /// <param name="Meaning">Consequence for the entries, and what opening the log does about it.</param>
 /// <param name="Remedy">What the operator should do; empty if there is nothing to do.</param>
-public sealed record LogFinding(FindingKind Kind, string File, long Offset, string Problem, string Meaning, string Remedy);
+public sealed record LogFinding(
+    FindingKind Kind,
+    string File,
+    long Offset,
+    string Problem,
+    string Meaning,
+    string Remedy
+);

@@ -41,7 +41,15 @@ public sealed record LogReport
 /// <param name="LastTerm">Term of the last entry.</param>
 /// <param name="IsRefused">Whether the log does not open because of this file.</param>
 public sealed record LogFileLine(
-    string Name, string Holds, long Bytes, long? FirstIndex, long? LastIndex, long? FirstTerm, long? LastTerm, bool IsRefused);
+    string Name,
+    string Holds,
+    long Bytes,
+    long? FirstIndex,
+    long? LastIndex,
+    long? FirstTerm,
+    long? LastTerm,
+    bool IsRefused
+);
 
 /// <param name="Index">Index of the last entry that the state includes.</param>
 /// <param name="Term">Term of that entry.</param>

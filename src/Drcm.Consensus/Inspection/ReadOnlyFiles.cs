@@ -6,7 +6,15 @@ namespace Drcm.Consensus.Inspection;
 internal sealed class ReadOnlyFiles : IStoreFiles
 {
     public IStoreFile Open(string path) =>
-        new DiskFiles.DiskFile(path, File.OpenHandle(File.Exists(path) ? path : "/dev/null", FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete));
+        new DiskFiles.DiskFile(
+            path,
+            File.OpenHandle(
+                File.Exists(path) ? path : "/dev/null",
+                FileMode.Open,
+                FileAccess.Read,
+                FileShare.ReadWrite | FileShare.Delete
+            )
+        );
 
     public bool Exists(string path) => File.Exists(path);
 

@@ -13,7 +13,8 @@ public sealed class StoredLog
 
     /// <param name="spoolDirectory">The daemon's <c>spool_dir</c>.</param>
     /// <param name="name">Name of the log's directory in the spool, as in <see cref="LogGeneration.Directory"/>.</param>
-    public StoredLog(string spoolDirectory, string name = LogGeneration.FirstDirectory) => _directory = LogDirectory.PathIn(spoolDirectory, name);
+    public StoredLog(string spoolDirectory, string name = LogGeneration.FirstDirectory) =>
+        _directory = LogDirectory.PathIn(spoolDirectory, name);
 
     public string Directory => _directory;
 
@@ -32,7 +33,8 @@ public sealed class StoredLog
     /// checked.</param>
     /// <exception cref="IOException">The directory cannot be listed.</exception>
     /// <exception cref="UnauthorizedAccessException">This user may not read the directory.</exception>
-    public LogReport Verify(Func<ReadOnlyMemory<byte>, string?>? misread = null) => new LogCheck(_directory, _files, misread).Run();
+    public LogReport Verify(Func<ReadOnlyMemory<byte>, string?>? misread = null) =>
+        new LogCheck(_directory, _files, misread).Run();
 
     /// <summary>The state in the snapshot that <see cref="Verify"/> found.</summary>
     /// <exception cref="IOException">The snapshot cannot be read, or was replaced in the meantime.</exception>
@@ -41,7 +43,10 @@ public sealed class StoredLog
         var line = report.Snapshot ?? throw new ArgumentException("there is no snapshot", nameof(report));
         using var file = _files.Open(Path.Combine(_directory, line.Name));
         var bytes = new byte[file.Length];
-        return file.Read(bytes, 0) == bytes.Length && StoredSnapshot.Read(bytes) is { } snapshot && snapshot.Index == line.Index
+        return
+            file.Read(bytes, 0) == bytes.Length
+            && StoredSnapshot.Read(bytes) is { } snapshot
+            && snapshot.Index == line.Index
             ? snapshot.State
             : throw new IOException($"{file.Path} has changed since it was looked at");
     }

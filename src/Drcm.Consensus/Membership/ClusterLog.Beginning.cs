@@ -32,11 +32,14 @@ public sealed partial class ClusterLog
 
     /// <summary>This member may have been removed, and the others may not have committed that yet. Its resources are
     /// not handed over until it reads the log again.</summary>
-    private bool HasJustLostLeader => Leadership.Leader is null
-        && Volatile.Read(ref _leaderLostAt) is not 0 and var at && _options.Clock.GetElapsedTime(at) < VoterLook;
+    private bool HasJustLostLeader =>
+        Leadership.Leader is null
+        && Volatile.Read(ref _leaderLostAt) is not 0 and var at
+        && _options.Clock.GetElapsedTime(at) < VoterLook;
 
     /// <summary>Only nodes with the same digest start a cluster together.</summary>
-    private string BeginningDigest => $"{_options.Digest}/{Convert.ToHexString(System.Security.Cryptography.SHA256.HashData(MemberList.Of(_options.Members).ToBytes()))[..16]}";
+    private string BeginningDigest =>
+        $"{_options.Digest}/{Convert.ToHexString(System.Security.Cryptography.SHA256.HashData(MemberList.Of(_options.Members).ToBytes()))[..16]}";
 
     private async Task MindAsync()
     {
@@ -55,7 +58,11 @@ public sealed partial class ClusterLog
                     await LookForBeginningAsync(learner);
                     break;
                 case FollowedLog learner:
-                    Say(learner.HasFollowed ? null : $"it waits until it can copy the log from one of {string.Join(", ", _options.Members.Keys)}{(Generation.IsFirst ? "" : $" in generation {Generation}")}");
+                    Say(
+                        learner.HasFollowed
+                            ? null
+                            : $"it waits until it can copy the log from one of {string.Join(", ", _options.Members.Keys)}{(Generation.IsFirst ? "" : $" in generation {Generation}")}"
+                    );
                     await LeaveMembersAsync(learner);
                     break;
                 case DotNextLog voter:
@@ -67,7 +74,10 @@ public sealed partial class ClusterLog
                     break;
             }
 
-            await Task.WhenAny(looking, pause < LookMax ? Task.Delay(pause, _stop.Token) : CommonPause.EndAsync(pause, _stop.Token));
+            await Task.WhenAny(
+                looking,
+                pause < LookMax ? Task.Delay(pause, _stop.Token) : CommonPause.EndAsync(pause, _stop.Token)
+            );
             pause = pause * 2 < LookMax ? pause * 2 : LookMax;
         }
     }
@@ -78,31 +88,61 @@ public sealed partial class ClusterLog
     {
         var others = _options.Members.Keys.Where(v => v != _options.Self).ToList();
         var answers = await HelloAsync(others, HelloState.Empty);
-        var empty = others.Where(o => answers.TryGetValue(o, out var a) && a.State == HelloState.Empty && a.Digest == BeginningDigest).ToList();
-        var begun = others.Where(o => answers.TryGetValue(o, out var a) && a is { State: HelloState.Cluster, HasMet: false, ListIndex: 0 } && a.Digest == BeginningDigest).ToList();
-        var allWelcome = begun.Count > 0 && begun.Count + empty.Count == answers.Count && begun.All(b => IsOfBeginning(answers[b]));
+        var empty = others
+            .Where(o => answers.TryGetValue(o, out var a) && a.State == HelloState.Empty && a.Digest == BeginningDigest)
+            .ToList();
+        var begun = others
+            .Where(o =>
+                answers.TryGetValue(o, out var a)
+                && a is { State: HelloState.Cluster, HasMet: false, ListIndex: 0 }
+                && a.Digest == BeginningDigest
+            )
+            .ToList();
+        var allWelcome =
+            begun.Count > 0 && begun.Count + empty.Count == answers.Count && begun.All(b => IsOfBeginning(answers[b]));
         if (allWelcome && answers.Count == others.Count)
         {
             // The present time would be a later term, and depose the leader that the others have elected meanwhile.
-            await BeginAsync(_stop.Token, learner.Leadership is { Leader: { } leader } led && begun.Contains(leader) ? led.Term : null);
+            await BeginAsync(
+                _stop.Token,
+                learner.Leadership is { Leader: { } leader } led && begun.Contains(leader) ? led.Term : null
+            );
         }
-        else if (allWelcome && _options.Clock.GetElapsedTime(_lacksAnswersSince ??= _options.Clock.GetTimestamp()) < SilentVoterMax)
+        else if (
+            allWelcome
+            && _options.Clock.GetElapsedTime(_lacksAnswersSince ??= _options.Clock.GetTimestamp()) < SilentVoterMax
+        )
         {
-            Say($"the cluster has just started; it waits for the answer of {string.Join(", ", others.Except(answers.Keys))}");
+            Say(
+                $"the cluster has just started; it waits for the answer of {string.Join(", ", others.Except(answers.Keys))}"
+            );
         }
         else if (answers.Values.Any(a => a.State == HelloState.Cluster))
         {
-            Say(learner.HasFollowed ? null : "the cluster exists already; it waits until it can copy the log from one of its voters");
+            Say(
+                learner.HasFollowed
+                    ? null
+                    : "the cluster exists already; it waits until it can copy the log from one of its voters"
+            );
             await LeaveMembersAsync(learner);
         }
-        else if (HasMajority(empty.Count + 1) && HasMajority((await HelloAsync(empty, HelloState.Begin)).Values.Count(a => a is { State: HelloState.Cluster, HasMet: false }) + 1))
+        else if (
+            HasMajority(empty.Count + 1)
+            && HasMajority(
+                (await HelloAsync(empty, HelloState.Begin)).Values.Count(a =>
+                    a is { State: HelloState.Cluster, HasMet: false }
+                ) + 1
+            )
+        )
         {
             await BeginAsync(_stop.Token);
         }
         else
         {
-            Say($"it waits for a majority of {string.Join(", ", _options.Members.Keys)} with empty spools; {(empty.Count == 0 ? "none" : string.Join(", ", empty))} answered. "
-                + "If a node runs and does not answer, a firewall blocks its tcpport (docs/installing.md)");
+            Say(
+                $"it waits for a majority of {string.Join(", ", _options.Members.Keys)} with empty spools; {(empty.Count == 0 ? "none" : string.Join(", ", empty))} answered. "
+                    + "If a node runs and does not answer, a firewall blocks its tcpport (docs/installing.md)"
+            );
         }
     }
 
@@ -110,7 +150,11 @@ public sealed partial class ClusterLog
     /// leader can add it like a new node.</summary>
     private async Task LeaveMembersAsync(FollowedLog learner)
     {
-        if (learner.Leadership.Leader is not { } leader || learner.Members.All(m => m.Name != _options.Self) || HasStoredLog)
+        if (
+            learner.Leadership.Leader is not { } leader
+            || learner.Members.All(m => m.Name != _options.Self)
+            || HasStoredLog
+        )
         {
             return;
         }
@@ -125,12 +169,15 @@ public sealed partial class ClusterLog
         }
     }
 
-    private bool IsOfBeginning(Hello answer) => answer.List.Members.SequenceEqual(MemberList.Of(_options.Members).Members);
+    private bool IsOfBeginning(Hello answer) =>
+        answer.List.Members.SequenceEqual(MemberList.Of(_options.Members).Members);
 
     private bool HasMajority(int count) => count > _options.Members.Count / 2;
 
     private Task BeginAsync(CancellationToken cancellationToken, long? firstTerm = null) =>
-        _options.Members.ContainsKey(_options.Self) ? SwitchFromAsync<FollowedLog>(() => NewVoter(_options.Members, null, firstTerm), cancellationToken) : Task.CompletedTask;
+        _options.Members.ContainsKey(_options.Self)
+            ? SwitchFromAsync<FollowedLog>(() => NewVoter(_options.Members, null, firstTerm), cancellationToken)
+            : Task.CompletedTask;
 
     /// <summary>A removed member receives no more entries, not even the one that removes it. So a member without a leader asks the others whether it was
     /// removed.</summary>
@@ -149,16 +196,37 @@ public sealed partial class ClusterLog
         var (isOut, seen) = (voter.IsTakenOut, voter.NewestListIndex);
         if (!isOut && (voter.WasMember || isForsaken))
         {
-            var others = voter.Members.Select(m => m.Name).Concat(_options.Members.Keys).Where(n => n != _options.Self).Distinct().ToList();
-            var newest = (await HelloAsync(others, HelloState.Cluster)).Values.Where(a => a.State == HelloState.Cluster && a.List.Count > 0).MaxBy(a => a.ListIndex);
-            isOut = newest is not null && newest.List.Find(_options.Self) is null && newest.ListIndex >= (voter.IsInForce ? voter.NewestListIndex + 1 : voter.WasMember ? voter.NewestListIndex : 0);
+            var others = voter
+                .Members.Select(m => m.Name)
+                .Concat(_options.Members.Keys)
+                .Where(n => n != _options.Self)
+                .Distinct()
+                .ToList();
+            var newest = (await HelloAsync(others, HelloState.Cluster))
+                .Values.Where(a => a.State == HelloState.Cluster && a.List.Count > 0)
+                .MaxBy(a => a.ListIndex);
+            isOut =
+                newest is not null
+                && newest.List.Find(_options.Self) is null
+                && newest.ListIndex
+                    >= (
+                        voter.IsInForce ? voter.NewestListIndex + 1
+                        : voter.WasMember ? voter.NewestListIndex
+                        : 0
+                    );
         }
 
         if (isOut && !_stop.IsCancellationRequested)
         {
             _formerMembers = [.. voter.Members.Select(m => m.Name).Union([_options.Self])];
             // Before its log was closed, this node may have answered a leader that is adding it again, or has done so. Such answers counted, so the log has to stay.
-            await SwitchFromAsync<DotNextLog>(() => _timeout.IsAsked || voter.NewestListIndex > seen ? NewVoter(_options.Members, null) : NewLearnerInPlaceOfVoter(), _stop.Token);
+            await SwitchFromAsync<DotNextLog>(
+                () =>
+                    _timeout.IsAsked || voter.NewestListIndex > seen
+                        ? NewVoter(_options.Members, null)
+                        : NewLearnerInPlaceOfVoter(),
+                _stop.Token
+            );
         }
     }
 
@@ -167,8 +235,12 @@ public sealed partial class ClusterLog
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token);
         timeout.CancelAfter(HelloMax);
         var question = new Hello(state, HasMet: false, 0, BeginningDigest, MemberList.Empty).ToBytes();
-        var answers = await Task.WhenAll(nodes.Select(async n => (Name: n, Answer: await HelloAsync(n, question, timeout.Token))));
-        return answers.Where(a => a.Answer is not null).ToDictionary(a => a.Name, a => a.Answer!, StringComparer.Ordinal);
+        var answers = await Task.WhenAll(
+            nodes.Select(async n => (Name: n, Answer: await HelloAsync(n, question, timeout.Token)))
+        );
+        return answers
+            .Where(a => a.Answer is not null)
+            .ToDictionary(a => a.Name, a => a.Answer!, StringComparer.Ordinal);
     }
 
     private async Task<Hello?> HelloAsync(string node, byte[] question, CancellationToken cancellationToken)

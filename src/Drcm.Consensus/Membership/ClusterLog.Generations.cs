@@ -19,12 +19,13 @@ public sealed partial class ClusterLog
 
     /// <summary>Term and index of the last entry in this node's log, committed or not. Of two logs of one generation, the one with the greater term contains
     /// everything that can have been committed. If the terms are equal, the greater index decides.</summary>
-    public (long Term, long Index) Tip => Current switch
-    {
-        DotNextLog voter => voter.Tip,
-        FollowedLog learner => learner.Tip,
-        _ => default,
-    };
+    public (long Term, long Index) Tip =>
+        Current switch
+        {
+            DotNextLog voter => voter.Tip,
+            FollowedLog learner => learner.Tip,
+            _ => default,
+        };
 
     /// <summary>Stops the present log, so that it acknowledges nothing more, and continues with a new log whose only member is this node. Readers continue
     /// too: they receive the first state of the new log as a snapshot. The files of the former log are kept.</summary>
@@ -53,14 +54,23 @@ public sealed partial class ClusterLog
                         beginning.Keep();
                         Enter(beginning.Generation);
                     }
-                    catch (Exception e) when (e is IOException or UnauthorizedAccessException or FlushFailedException or StoreUnavailableException)
+                    catch (Exception e)
+                        when (e
+                                is IOException
+                                    or UnauthorizedAccessException
+                                    or FlushFailedException
+                                    or StoreUnavailableException
+                        )
                     {
                         refusal = e;
                     }
 
-                    return refusal is null ? NewVoter(new Dictionary<string, IPEndPoint>(), null) : isVoter ? NewVoter(_options.Members, null) : NewLearner();
+                    return refusal is null ? NewVoter(new Dictionary<string, IPEndPoint>(), null)
+                        : isVoter ? NewVoter(_options.Members, null)
+                        : NewLearner();
                 },
-                _stop.Token);
+                _stop.Token
+            );
             if (refusal is not null)
             {
                 throw new IOException(refusal.Message, refusal);
@@ -94,7 +104,10 @@ public sealed partial class ClusterLog
         }
 
         LogDirectory.Prepare(_options.Directory, beginning.Generation.Directory);
-        new MembersFile(MemberList.Of(new Dictionary<string, IPEndPoint> { [_options.Self] = _options.Nodes[_options.Self] }), 0).Write(_options.Files, directory);
+        new MembersFile(
+            MemberList.Of(new Dictionary<string, IPEndPoint> { [_options.Self] = _options.Nodes[_options.Self] }),
+            0
+        ).Write(_options.Files, directory);
         using (var store = EntryStore.Open(_options.Storage with { Directory = directory }, _options.Files, _logger))
         {
             store.SaveVote(term + 1, null);
@@ -133,7 +146,11 @@ public sealed partial class ClusterLog
                 throw new LogDamagedException($"entry {index + 1} is neither in the log nor in a snapshot");
             }
 
-            effective.AddRange(batch.Where(e => IsEffective(e, gate)).Select(e => new CommittedEntry(e.Index, e.Term, e.Payload[EntryFrame.HeaderBytes..])));
+            effective.AddRange(
+                batch
+                    .Where(e => IsEffective(e, gate))
+                    .Select(e => new CommittedEntry(e.Index, e.Term, e.Payload[EntryFrame.HeaderBytes..]))
+            );
         }
 
         return (effective, Math.Max(store.Term, store.TermAt(store.LastIndex)));

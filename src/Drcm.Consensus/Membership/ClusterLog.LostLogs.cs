@@ -10,7 +10,8 @@ public sealed partial class ClusterLog
     /// may answer that it has no log, and make one before the last answer has arrived.</summary>
     private bool _seemedLost;
 
-    private bool IsUnused(DotNextLog voter) => Generation.IsFirst && voter.Leadership.Leader is null && !voter.HasEntries;
+    private bool IsUnused(DotNextLog voter) =>
+        Generation.IsFirst && voter.Leadership.Leader is null && !voter.HasEntries;
 
     private async Task LookForLostLogsAsync(DotNextLog voter)
     {
@@ -28,17 +29,26 @@ public sealed partial class ClusterLog
             return;
         }
 
-        var others = voter.Members.Select(m => m.Name).Union(_options.Members.Keys).Where(n => n != _options.Self).ToList();
+        var others = voter
+            .Members.Select(m => m.Name)
+            .Union(_options.Members.Keys)
+            .Where(n => n != _options.Self)
+            .ToList();
         var answers = await HelloAsync(others, HelloState.Unused);
         var lost = new LostLogs(others, answers.ToDictionary(a => a.Key, a => a.Value.State), voter.Members.Count);
-        Say(lost.IsStuck && !lost.MayStartAgain
-            ? $"{string.Join(", ", lost.Empty)} lost the spool before the cluster had a configuration; a new start waits for {string.Join(", ", lost.Silent)}, which may have one"
-            : null);
+        Say(
+            lost.IsStuck && !lost.MayStartAgain
+                ? $"{string.Join(", ", lost.Empty)} lost the spool before the cluster had a configuration; a new start waits for {string.Join(", ", lost.Silent)}, which may have one"
+                : null
+        );
         _seemedLost = lost.MayStartAgain && !seemedLost;
         if (lost.MayStartAgain && seemedLost)
         {
             // Until this log was closed, it may have received an entry.
-            await SwitchFromAsync<DotNextLog>(() => ReadBehind(0).Entries.Count > 0 ? NewVoter(_options.Members, null) : NewLearnerInPlaceOfVoter(), _stop.Token);
+            await SwitchFromAsync<DotNextLog>(
+                () => ReadBehind(0).Entries.Count > 0 ? NewVoter(_options.Members, null) : NewLearnerInPlaceOfVoter(),
+                _stop.Token
+            );
         }
     }
 }

@@ -14,13 +14,19 @@ public sealed partial class ClusterLog
 
     private string RaftDirectory => LogDirectory.PathIn(_options.Directory, Generation.Directory);
 
-    private bool HasStoredLog => _options.Files.Exists(Path.Combine(RaftDirectory, MembersFile.Name)) || _options.Files.Exists(Path.Combine(RaftDirectory, VoteFile.Name));
+    private bool HasStoredLog =>
+        _options.Files.Exists(Path.Combine(RaftDirectory, MembersFile.Name))
+        || _options.Files.Exists(Path.Combine(RaftDirectory, VoteFile.Name));
 
     private FollowedLog NewLearner() =>
         new(_options.Self, _requests, () => [.. _options.Members.Keys.Union(_formerMembers)]);
 
     /// <param name="firstTerm">Of a log that does not exist yet; null: the time.</param>
-    private DotNextLog NewVoter(IReadOnlyDictionary<string, IPEndPoint> members, long? joinFloor, long? firstTerm = null)
+    private DotNextLog NewVoter(
+        IReadOnlyDictionary<string, IPEndPoint> members,
+        long? joinFloor,
+        long? firstTerm = null
+    )
     {
         LogDirectory.Prepare(_options.Directory, Generation.Directory);
         _met = new(_options.Files, RaftDirectory);

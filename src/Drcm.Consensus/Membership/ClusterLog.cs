@@ -123,9 +123,14 @@ public sealed partial class ClusterLog : IReplicatedLog
         _minding = MindAsync();
     }
 
-    public IAsyncEnumerable<Leadership> WatchLeadershipAsync(CancellationToken cancellationToken) => _leadership.WatchAsync(cancellationToken);
+    public IAsyncEnumerable<Leadership> WatchLeadershipAsync(CancellationToken cancellationToken) =>
+        _leadership.WatchAsync(cancellationToken);
 
-    public async ValueTask<AppendOutcome> AppendAsync(long expectedVersion, ReadOnlyMemory<byte> payload, CancellationToken cancellationToken)
+    public async ValueTask<AppendOutcome> AppendAsync(
+        long expectedVersion,
+        ReadOnlyMemory<byte> payload,
+        CancellationToken cancellationToken
+    )
     {
         var began = Stopwatch.GetTimestamp();
         var outcome = await Current.AppendAsync(expectedVersion, payload, cancellationToken);
@@ -137,23 +142,30 @@ public sealed partial class ClusterLog : IReplicatedLog
         return outcome;
     }
 
-    public ValueTask<AppendOutcome> AddMemberAsync(LogMember member, CancellationToken cancellationToken) => Current.AddMemberAsync(member, cancellationToken);
+    public ValueTask<AppendOutcome> AddMemberAsync(LogMember member, CancellationToken cancellationToken) =>
+        Current.AddMemberAsync(member, cancellationToken);
 
-    public ValueTask<AppendOutcome> RemoveMemberAsync(string name, CancellationToken cancellationToken) => Current.RemoveMemberAsync(name, cancellationToken);
+    public ValueTask<AppendOutcome> RemoveMemberAsync(string name, CancellationToken cancellationToken) =>
+        Current.RemoveMemberAsync(name, cancellationToken);
 
-    public ValueTask CompactAsync(long index, ReadOnlyMemory<byte> state, CancellationToken cancellationToken) => Current.CompactAsync(index, state, cancellationToken);
+    public ValueTask CompactAsync(long index, ReadOnlyMemory<byte> state, CancellationToken cancellationToken) =>
+        Current.CompactAsync(index, state, cancellationToken);
 
     public ValueTask ResignAsync(CancellationToken cancellationToken) => Current.ResignAsync(cancellationToken);
 
     /// <inheritdoc/>
-    public async IAsyncEnumerable<CommittedEntry> ReadCommittedAsync(long afterIndex, [EnumeratorCancellation] CancellationToken cancellationToken)
+    public async IAsyncEnumerable<CommittedEntry> ReadCommittedAsync(
+        long afterIndex,
+        [EnumeratorCancellation] CancellationToken cancellationToken
+    )
     {
         ArgumentOutOfRangeException.ThrowIfNegative(afterIndex);
         var cursor = afterIndex;
         while (true)
         {
             var (switched, log) = (_switched.Next, Current);
-            await using var reader = log.ReadCommittedAsync(cursor, cancellationToken).GetAsyncEnumerator(cancellationToken);
+            await using var reader = log.ReadCommittedAsync(cursor, cancellationToken)
+                .GetAsyncEnumerator(cancellationToken);
             while (await MovesOnAsync(reader))
             {
                 cursor = reader.Current.Index;
@@ -176,8 +188,11 @@ public sealed partial class ClusterLog : IReplicatedLog
                 return;
             }
             // A log that is replaced while it waits for an answer may throw either exception.
-            catch (Exception e) when (e is ObjectDisposedException or OperationCanceledException
-                && !_stop.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
+            catch (Exception e)
+                when (e is ObjectDisposedException or OperationCanceledException
+                    && !_stop.IsCancellationRequested
+                    && !cancellationToken.IsCancellationRequested
+                )
             {
                 await switched.WaitAsync(cancellationToken);
             }

@@ -21,9 +21,12 @@ public sealed record ClusterLogOptions : DotNextLogOptions
     internal TimeProvider Clock { get; init; } = TimeProvider.System;
 
     /// <param name="members">The members of a new cluster.</param>
-    internal DotNextLogOptions OfVoter(IReadOnlyDictionary<string, IPEndPoint> members, long? joinFloor) => this with
-    {
-        Members = members.ContainsKey(Self) ? members : new Dictionary<string, IPEndPoint>(members) { [Self] = Nodes[Self] },
-        JoinFloor = joinFloor,
-    };
+    internal DotNextLogOptions OfVoter(IReadOnlyDictionary<string, IPEndPoint> members, long? joinFloor) =>
+        this with
+        {
+            Members = members.ContainsKey(Self)
+                ? members
+                : new Dictionary<string, IPEndPoint>(members) { [Self] = Nodes[Self] },
+            JoinFloor = joinFloor,
+        };
 }

@@ -14,7 +14,8 @@ internal sealed class FollowServer(DotNextLog log)
 
     public async ValueTask<ReadOnlyMemory<byte>> AnswerAsync(PeerRequest request, CancellationToken cancellationToken)
     {
-        var wanted = FollowRequest.Read(request.Body.Span) ?? throw new IOException("the request is none of this release");
+        var wanted = FollowRequest.Read(request.Body.Span)
+            ?? throw new IOException("the request is none of this release");
         if (wanted.After == FollowRequest.NothingYet)
         {
             return Answer([], null);
@@ -67,13 +68,27 @@ internal sealed class FollowServer(DotNextLog log)
     private byte[] Answer(IReadOnlyList<CommittedEntry> entries, SnapshotPart? part)
     {
         var leadership = log.Leadership;
-        return new FollowAnswer(leadership.Term, leadership.Leader, log.AppliedIndex, MemberList.Of(log.Members), entries, part).ToBytes();
+        return new FollowAnswer(
+            leadership.Term,
+            leadership.Leader,
+            log.AppliedIndex,
+            MemberList.Of(log.Members),
+            entries,
+            part
+        ).ToBytes();
     }
 
     private static SnapshotPart PartOf(in CommittedEntry snapshot, in FollowRequest wanted)
     {
-        var offset = wanted.SnapshotIndex == snapshot.Index && wanted.Offset <= snapshot.Payload.Length ? (int)wanted.Offset : 0;
+        var offset =
+            wanted.SnapshotIndex == snapshot.Index && wanted.Offset <= snapshot.Payload.Length ? (int)wanted.Offset : 0;
         var count = Math.Min(PartBytesMax, snapshot.Payload.Length - offset);
-        return new(snapshot.Index, snapshot.Term, snapshot.Payload.Length, offset, snapshot.Payload.Slice(offset, count));
+        return new(
+            snapshot.Index,
+            snapshot.Term,
+            snapshot.Payload.Length,
+            offset,
+            snapshot.Payload.Slice(offset, count)
+        );
     }
 }

@@ -8,7 +8,8 @@ namespace Drcm.Consensus.Membership;
 /// <summary>A learner's log. It stores nothing: its readers ask a voter for the next entries. If a voter does not answer, or knows no leader, the next voter is
 /// asked.</summary>
 /// <param name="voters">The voters to ask until a member list has been received.</param>
-internal sealed class FollowedLog(string self, IPeerRequests requests, Func<IReadOnlyList<string>> voters) : IReplicatedLog
+internal sealed class FollowedLog(string self, IPeerRequests requests, Func<IReadOnlyList<string>> voters)
+    : IReplicatedLog
 {
     private static readonly TimeSpan BackOffMin = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan BackOffMax = TimeSpan.FromSeconds(1);
@@ -50,19 +51,30 @@ internal sealed class FollowedLog(string self, IPeerRequests requests, Func<IRea
 
     public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    public IAsyncEnumerable<Leadership> WatchLeadershipAsync(CancellationToken cancellationToken) => _leadership.WatchAsync(cancellationToken);
+    public IAsyncEnumerable<Leadership> WatchLeadershipAsync(CancellationToken cancellationToken) =>
+        _leadership.WatchAsync(cancellationToken);
 
-    public ValueTask<AppendOutcome> AppendAsync(long expectedVersion, ReadOnlyMemory<byte> payload, CancellationToken cancellationToken) => RefuseAsync();
+    public ValueTask<AppendOutcome> AppendAsync(
+        long expectedVersion,
+        ReadOnlyMemory<byte> payload,
+        CancellationToken cancellationToken
+    ) => RefuseAsync();
 
-    public ValueTask<AppendOutcome> AddMemberAsync(LogMember member, CancellationToken cancellationToken) => RefuseAsync();
+    public ValueTask<AppendOutcome> AddMemberAsync(LogMember member, CancellationToken cancellationToken) =>
+        RefuseAsync();
 
-    public ValueTask<AppendOutcome> RemoveMemberAsync(string name, CancellationToken cancellationToken) => RefuseAsync();
+    public ValueTask<AppendOutcome> RemoveMemberAsync(string name, CancellationToken cancellationToken) =>
+        RefuseAsync();
 
-    public ValueTask CompactAsync(long index, ReadOnlyMemory<byte> state, CancellationToken cancellationToken) => ValueTask.CompletedTask;
+    public ValueTask CompactAsync(long index, ReadOnlyMemory<byte> state, CancellationToken cancellationToken) =>
+        ValueTask.CompletedTask;
 
     public ValueTask ResignAsync(CancellationToken cancellationToken) => ValueTask.CompletedTask;
 
-    public async IAsyncEnumerable<CommittedEntry> ReadCommittedAsync(long afterIndex, [EnumeratorCancellation] CancellationToken cancellationToken)
+    public async IAsyncEnumerable<CommittedEntry> ReadCommittedAsync(
+        long afterIndex,
+        [EnumeratorCancellation] CancellationToken cancellationToken
+    )
     {
         ArgumentOutOfRangeException.ThrowIfNegative(afterIndex);
         var cursor = afterIndex;
@@ -137,7 +149,9 @@ internal sealed class FollowedLog(string self, IPeerRequests requests, Func<IRea
     {
         try
         {
-            return JoinRequest.ReadAnswer((await requests.AskAsync(leader, RequestKinds.Barrier, default, cancellationToken)).Span);
+            return JoinRequest.ReadAnswer(
+                (await requests.AskAsync(leader, RequestKinds.Barrier, default, cancellationToken)).Span
+            );
         }
         catch (Exception e) when (e is PeerUnreachableException or IOException)
         {
@@ -148,7 +162,11 @@ internal sealed class FollowedLog(string self, IPeerRequests requests, Func<IRea
     /// <summary>Asks a voter for the current position if no reader has done so for a while. Makes one attempt.</summary>
     public async Task RefreshPositionAsync(CancellationToken cancellationToken)
     {
-        if (Source() is not { } source || Stopwatch.GetElapsedTime(Volatile.Read(ref _answeredAt)) < LookAfter || _restraint.Left > TimeSpan.Zero)
+        if (
+            Source() is not { } source
+            || Stopwatch.GetElapsedTime(Volatile.Read(ref _answeredAt)) < LookAfter
+            || _restraint.Left > TimeSpan.Zero
+        )
         {
             return;
         }
@@ -182,7 +200,11 @@ internal sealed class FollowedLog(string self, IPeerRequests requests, Func<IRea
     }
 
     /// <summary>Asks the voters in turn until one answers.</summary>
-    private async ValueTask<FollowAnswer> AskAsync(FollowRequest request, CancellationToken either, CancellationToken caller)
+    private async ValueTask<FollowAnswer> AskAsync(
+        FollowRequest request,
+        CancellationToken either,
+        CancellationToken caller
+    )
     {
         var backOff = BackOffMin;
         while (true)
@@ -212,14 +234,22 @@ internal sealed class FollowedLog(string self, IPeerRequests requests, Func<IRea
     }
 
     /// <returns>Null: the answer is in an unknown format.</returns>
-    private async ValueTask<FollowAnswer?> AskAsync(string source, FollowRequest request, CancellationToken cancellationToken)
+    private async ValueTask<FollowAnswer?> AskAsync(
+        string source,
+        FollowRequest request,
+        CancellationToken cancellationToken
+    )
     {
         if (FollowAnswer.Read(await SendAsync(source, request, cancellationToken)) is not { } answer)
         {
             return null;
         }
 
-        if (answer.Entries.Count > 0 || answer.Snapshot is not null || request.After is > 0 and not FollowRequest.NothingYet)
+        if (
+            answer.Entries.Count > 0
+            || answer.Snapshot is not null
+            || request.After is > 0 and not FollowRequest.NothingYet
+        )
         {
             Volatile.Write(ref _hasEntries, true);
         }
@@ -235,7 +265,11 @@ internal sealed class FollowedLog(string self, IPeerRequests requests, Func<IRea
         return answer;
     }
 
-    private async ValueTask<ReadOnlyMemory<byte>> SendAsync(string source, FollowRequest request, CancellationToken cancellationToken)
+    private async ValueTask<ReadOnlyMemory<byte>> SendAsync(
+        string source,
+        FollowRequest request,
+        CancellationToken cancellationToken
+    )
     {
         var began = Stopwatch.GetTimestamp();
         try
@@ -285,5 +319,6 @@ internal sealed class FollowedLog(string self, IPeerRequests requests, Func<IRea
         ObjectDisposedException.ThrowIf(either.IsCancellationRequested, typeof(FollowedLog));
     }
 
-    private ValueTask<AppendOutcome> RefuseAsync() => ValueTask.FromResult<AppendOutcome>(new(AppendStatus.Rejected, 0, Leadership.WhyNotHere));
+    private ValueTask<AppendOutcome> RefuseAsync() =>
+        ValueTask.FromResult<AppendOutcome>(new(AppendStatus.Rejected, 0, Leadership.WhyNotHere));
 }

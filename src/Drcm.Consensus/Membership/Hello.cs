@@ -34,15 +34,33 @@ internal sealed record Hello(HelloState State, bool HasMet, long ListIndex, stri
         var digest = Encoding.UTF8.GetBytes(Digest);
         Span<byte> index = stackalloc byte[sizeof(long)];
         BinaryPrimitives.WriteInt64LittleEndian(index, ListIndex);
-        return [Format, (byte)State, (byte)(HasMet ? 1 : 0), .. index, checked((byte)digest.Length), .. digest, .. List.ToBytes()];
+        return
+        [
+            Format,
+            (byte)State,
+            (byte)(HasMet ? 1 : 0),
+            .. index,
+            checked((byte)digest.Length),
+            .. digest,
+            .. List.ToBytes(),
+        ];
     }
 
     /// <returns>Null: the bytes are not a valid status.</returns>
     public static Hello? Read(ReadOnlySpan<byte> bytes) =>
-        bytes.Length >= HeadBytes && bytes[0] == Format && bytes[1] <= (byte)HelloState.Unused && bytes[2] <= 1 && bytes.Length >= HeadBytes + bytes[HeadBytes - 1]
-        && Utf8.IsValid(bytes.Slice(HeadBytes, bytes[HeadBytes - 1])) && MemberList.Read(bytes[(HeadBytes + bytes[HeadBytes - 1])..]) is { } list
+        bytes.Length >= HeadBytes
+        && bytes[0] == Format
+        && bytes[1] <= (byte)HelloState.Unused
+        && bytes[2] <= 1
+        && bytes.Length >= HeadBytes + bytes[HeadBytes - 1]
+        && Utf8.IsValid(bytes.Slice(HeadBytes, bytes[HeadBytes - 1]))
+        && MemberList.Read(bytes[(HeadBytes + bytes[HeadBytes - 1])..]) is { } list
             ? new(
-                (HelloState)bytes[1], bytes[2] == 1, BinaryPrimitives.ReadInt64LittleEndian(bytes[3..]),
-                Encoding.UTF8.GetString(bytes.Slice(HeadBytes, bytes[HeadBytes - 1])), list)
+                (HelloState)bytes[1],
+                bytes[2] == 1,
+                BinaryPrimitives.ReadInt64LittleEndian(bytes[3..]),
+                Encoding.UTF8.GetString(bytes.Slice(HeadBytes, bytes[HeadBytes - 1])),
+                list
+            )
             : null;
 }

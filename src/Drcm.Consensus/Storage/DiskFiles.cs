@@ -12,7 +12,15 @@ internal sealed class DiskFiles : IStoreFiles
     {
         if (!File.Exists(path))
         {
-            new FileStream(path, new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write, UnixCreateMode = OwnerOnly }).Dispose();
+            new FileStream(
+                path,
+                new FileStreamOptions
+                {
+                    Mode = FileMode.CreateNew,
+                    Access = FileAccess.Write,
+                    UnixCreateMode = OwnerOnly,
+                }
+            ).Dispose();
         }
 
         return new DiskFile(path, File.OpenHandle(path, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite));
@@ -42,7 +50,9 @@ internal sealed class DiskFiles : IStoreFiles
         public int Read(Span<byte> buffer, long offset)
         {
             var total = 0;
-            while (total < buffer.Length && RandomAccess.Read(handle, buffer[total..], offset + total) is > 0 and var read)
+            while (
+                total < buffer.Length && RandomAccess.Read(handle, buffer[total..], offset + total) is > 0 and var read
+            )
             {
                 total += read;
             }

@@ -26,8 +26,11 @@ internal sealed partial class EntryStore
     public void AppendFromLeader(IReadOnlyList<StoredEntry> entries)
     {
         var next = 0;
-        while (next < entries.Count && entries[next].Index <= LastIndex
-               && (entries[next].Index <= (Snapshot?.Index ?? 0) || TermAt(entries[next].Index) == entries[next].Term))
+        while (
+            next < entries.Count
+            && entries[next].Index <= LastIndex
+            && (entries[next].Index <= (Snapshot?.Index ?? 0) || TermAt(entries[next].Index) == entries[next].Term)
+        )
         {
             next++;
         }

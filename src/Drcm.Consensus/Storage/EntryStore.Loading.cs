@@ -14,7 +14,10 @@ internal sealed partial class EntryStore
             _files.Delete(PathOf(name));
         }
 
-        var segments = names.Select(n => (Name: n, First: Segment.FirstIndexOf(n))).Where(n => n.First is not null).ToList();
+        var segments = names
+            .Select(n => (Name: n, First: Segment.FirstIndexOf(n)))
+            .Where(n => n.First is not null)
+            .ToList();
         LoadSnapshot(names);
         RefuseHalf(segments.Count > 0 || _snapshot is not null);
         _terms.Reset(_snapshot?.Index ?? 0, _snapshot?.Term ?? 0);
@@ -29,8 +32,15 @@ internal sealed partial class EntryStore
             Begin();
         }
 
-        Require(_lastIndex >= _mark.FlushedIndex && (_mark.FlushedIndex <= (_snapshot?.Index ?? 0) || _terms.TermAt(_mark.FlushedIndex) == _mark.FlushedTerm),
-            _segments[^1].File.Path, $"ends at entry {_lastIndex}, but entries up to {_mark.FlushedIndex} of term {_mark.FlushedTerm} had been acknowledged");
+        Require(
+            _lastIndex >= _mark.FlushedIndex
+                && (
+                    _mark.FlushedIndex <= (_snapshot?.Index ?? 0)
+                    || _terms.TermAt(_mark.FlushedIndex) == _mark.FlushedTerm
+                ),
+            _segments[^1].File.Path,
+            $"ends at entry {_lastIndex}, but entries up to {_mark.FlushedIndex} of term {_mark.FlushedTerm} had been acknowledged"
+        );
         WriteAgainFrom(_mark.FlushedIndex + 1);
         _vote.Save(_vote.Term, _vote.VotedFor);
         _flushedIndex = _lastIndex;
@@ -46,10 +56,14 @@ internal sealed partial class EntryStore
         var chunk = new byte[CopyBytes];
         foreach (var segment in _segments.Where(s => s.LastIndex >= index || s.FirstIndex >= index))
         {
-            for (var position = segment.FirstIndex >= index ? 0 : segment.PositionOf(index); position < segment.End;)
+            for (var position = segment.FirstIndex >= index ? 0 : segment.PositionOf(index); position < segment.End; )
             {
                 var part = chunk.AsSpan(0, Math.Min(CopyBytes, segment.End - position));
-                Require(segment.File.Read(part, position) == part.Length, segment.File.Path, $"cannot be read at offset {position}");
+                Require(
+                    segment.File.Read(part, position) == part.Length,
+                    segment.File.Path,
+                    $"cannot be read at offset {position}"
+                );
                 segment.File.Write(part, position);
                 position += part.Length;
             }
@@ -64,8 +78,16 @@ internal sealed partial class EntryStore
     /// lost.</summary>
     private void RefuseHalf(bool hasEntries)
     {
-        Require(!_vote.IsNew || (_mark.IsNew && !hasEntries), PathOf(VoteFile.Name), "is missing, so this member's vote is unknown");
-        Require(!_mark.IsNew || !hasEntries, PathOf(MarkFile.Name), "is missing, so it is unknown which entries were acknowledged");
+        Require(
+            !_vote.IsNew || (_mark.IsNew && !hasEntries),
+            PathOf(VoteFile.Name),
+            "is missing, so this member's vote is unknown"
+        );
+        Require(
+            !_mark.IsNew || !hasEntries,
+            PathOf(MarkFile.Name),
+            "is missing, so it is unknown which entries were acknowledged"
+        );
         if (_vote.IsNew)
         {
             _vote.Save(0, null);
@@ -130,15 +152,29 @@ internal sealed partial class EntryStore
 
             _segments.Add(new(file, scan.FirstIndex, scan.PrecedingTerm, scan.Positions, scan.End));
             scans.Add(scan);
-            Require(scan.Damage is null, file.Path,
-                $"{scan.Damage}; nothing from entry {scan.LastIndex + 1} on can be trusted");
-            Require(isLast || !scan.IsTorn, file.Path, $"ends in the middle of entry {scan.LastIndex + 1}, though another segment follows");
-            Require(next is null || scan.FirstIndex == next, file.Path, $"begins with entry {scan.FirstIndex}, but entry {next} should follow");
+            Require(
+                scan.Damage is null,
+                file.Path,
+                $"{scan.Damage}; nothing from entry {scan.LastIndex + 1} on can be trusted"
+            );
+            Require(
+                isLast || !scan.IsTorn,
+                file.Path,
+                $"ends in the middle of entry {scan.LastIndex + 1}, though another segment follows"
+            );
+            Require(
+                next is null || scan.FirstIndex == next,
+                file.Path,
+                $"begins with entry {scan.FirstIndex}, but entry {next} should follow"
+            );
             next = scan.LastIndex + 1;
         }
 
         var (first, last) = (scans[0].FirstIndex, scans[^1].LastIndex);
-        if (_snapshot is { } snapshot && (last < snapshot.Index || (first <= snapshot.Index && terms.TermAt(snapshot.Index) != snapshot.Term)))
+        if (
+            _snapshot is { } snapshot
+            && (last < snapshot.Index || (first <= snapshot.Index && terms.TermAt(snapshot.Index) != snapshot.Term))
+        )
         {
             // The leader's snapshot was installed, but the entries that it replaced were not removed yet.
             RemoveSegments();
@@ -146,7 +182,11 @@ internal sealed partial class EntryStore
         }
 
         var covered = _snapshot?.Index ?? 0;
-        Require(first <= covered + 1, _segments[0].File.Path, $"begins with entry {first}, and there is no snapshot of those before");
+        Require(
+            first <= covered + 1,
+            _segments[0].File.Path,
+            $"begins with entry {first}, and there is no snapshot of those before"
+        );
         _terms.Reset(first - 1, scans[0].PrecedingTerm);
         _terms.AddAll(terms);
         _lists.AddAll(lists);

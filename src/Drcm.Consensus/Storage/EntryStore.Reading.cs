@@ -12,7 +12,8 @@ internal sealed partial class EntryStore
         while (true)
         {
             Segment segment;
-            int from, to;
+            int from,
+                to;
             lock (_sync)
             {
                 endIndex = Math.Min(endIndex, _lastIndex);
@@ -39,9 +40,16 @@ internal sealed partial class EntryStore
             ObjectDisposedException.ThrowIf(Volatile.Read(ref _isClosed), this);
             lock (_sync)
             {
-                if (FindSegment(startIndex) == segment && segment.LastIndex >= startIndex && segment.PositionOf(startIndex) == from && IsUsable)
+                if (
+                    FindSegment(startIndex) == segment
+                    && segment.LastIndex >= startIndex
+                    && segment.PositionOf(startIndex) == from
+                    && IsUsable
+                )
                 {
-                    throw new LogDamagedException($"{segment.File.Path}: entry {startIndex} cannot be read back; {Remedies.CopyFromOthers}");
+                    throw new LogDamagedException(
+                        $"{segment.File.Path}: entry {startIndex} cannot be read back; {Remedies.CopyFromOthers}"
+                    );
                 }
             }
 
@@ -53,7 +61,11 @@ internal sealed partial class EntryStore
     private void ReadTail(long startIndex, long endIndex, int entriesMax, int bytesMax, List<StoredEntry> into)
     {
         var bytes = 0;
-        for (var index = startIndex; index <= endIndex && into.Count < entriesMax && (into.Count == 0 || bytes < bytesMax); index++)
+        for (
+            var index = startIndex;
+            index <= endIndex && into.Count < entriesMax && (into.Count == 0 || bytes < bytesMax);
+            index++
+        )
         {
             into.Add(_tail[index]);
             bytes += _tail[index].Payload.Length;
@@ -73,7 +85,13 @@ internal sealed partial class EntryStore
         return null;
     }
 
-    private static (int From, int To) RangeOf(Segment segment, long startIndex, long endIndex, int entriesMax, int bytesMax)
+    private static (int From, int To) RangeOf(
+        Segment segment,
+        long startIndex,
+        long endIndex,
+        int entriesMax,
+        int bytesMax
+    )
     {
         var last = Math.Min(Math.Min(endIndex, segment.LastIndex), startIndex + entriesMax - 1);
         var from = segment.PositionOf(startIndex);
@@ -100,7 +118,7 @@ internal sealed partial class EntryStore
             return false;
         }
 
-        for (var position = 0; position < bytes.Length;)
+        for (var position = 0; position < bytes.Length; )
         {
             if (!Record.TryRead(bytes.AsMemory(position), out var entry) || entry.Index != startIndex + into.Count)
             {

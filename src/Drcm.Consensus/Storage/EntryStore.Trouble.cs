@@ -53,7 +53,8 @@ internal sealed partial class EntryStore
     /// dropped.</summary>
     private StoreUnavailableException BeginTrouble(Exception cause)
     {
-        var message = $"{_options.Directory}: the disk refuses writes ({cause.Message}); this node takes no part until it can write again";
+        var message =
+            $"{_options.Directory}: the disk refuses writes ({cause.Message}); this node takes no part until it can write again";
         var exception = new StoreUnavailableException(message, cause);
         lock (_sync)
         {
@@ -73,7 +74,9 @@ internal sealed partial class EntryStore
     private LogDamagedException Break(FlushFailedException cause)
     {
         var broken = new LogDamagedException(
-            $"a flush failed ({cause.Message}): data in the kernel's cache cannot be trusted; check the disk, then start drcmd again", cause);
+            $"a flush failed ({cause.Message}): data in the kernel's cache cannot be trusted; check the disk, then start drcmd again",
+            cause
+        );
         lock (_sync)
         {
             Volatile.Write(ref _broken, broken);
@@ -171,7 +174,10 @@ internal sealed partial class EntryStore
 
     private static bool Refuses(Exception e) => e is IOException or UnauthorizedAccessException;
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "{Path}: a write was cut short at offset {Offset}, after entry {Index}; it was never acknowledged and is removed")]
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "{Path}: a write was cut short at offset {Offset}, after entry {Index}; it was never acknowledged and is removed"
+    )]
     private static partial void LogTorn(ILogger logger, string path, int offset, long index);
 
     [LoggerMessage(Level = LogLevel.Error, Message = "{Message}")]
@@ -180,6 +186,9 @@ internal sealed partial class EntryStore
     [LoggerMessage(Level = LogLevel.Critical, Message = "{Message}")]
     private static partial void LogBroken(ILogger logger, string message);
 
-    [LoggerMessage(Level = LogLevel.Information, Message = "{Directory}: the disk takes writes again; this node takes part again")]
+    [LoggerMessage(
+        Level = LogLevel.Information,
+        Message = "{Directory}: the disk takes writes again; this node takes part again"
+    )]
     private static partial void LogRecovered(ILogger logger, string directory);
 }

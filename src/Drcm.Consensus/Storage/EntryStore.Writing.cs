@@ -20,9 +20,7 @@ internal sealed partial class EntryStore
         {
             _wake.WaitOne(pause);
             pause = TryRecover() ? Forever : NextRetry();
-            while (WriteGathered())
-            {
-            }
+            while (WriteGathered()) { }
         }
     }
 
@@ -72,7 +70,7 @@ internal sealed partial class EntryStore
 
     private void WriteAndFlush()
     {
-        for (var i = 0; i < _writing.Count;)
+        for (var i = 0; i < _writing.Count; )
         {
             if (_segments[^1].End >= _options.SegmentBytes)
             {
@@ -146,7 +144,7 @@ internal sealed partial class EntryStore
 
     private void ZeroAhead(Segment segment, int needed)
     {
-        for (var to = needed + _options.ZeroedBytes; segment.ZeroedTo < to;)
+        for (var to = needed + _options.ZeroedBytes; segment.ZeroedTo < to; )
         {
             var piece = Zeros.AsSpan(0, Math.Min(Zeros.Length, to - segment.ZeroedTo));
             segment.File.Write(piece, segment.ZeroedTo);

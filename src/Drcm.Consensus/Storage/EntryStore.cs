@@ -95,7 +95,9 @@ internal sealed partial class EntryStore : IDisposable
     {
         lock (_sync)
         {
-            return Snapshot is { } s && index == s.Index ? s.Term : index > _lastIndex ? 0 : _terms.TermAt(index);
+            return Snapshot is { } s && index == s.Index ? s.Term
+                : index > _lastIndex ? 0
+                : _terms.TermAt(index);
         }
     }
 

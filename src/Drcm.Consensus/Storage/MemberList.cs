@@ -21,9 +21,11 @@ internal sealed class MemberList
 
     public int Count => Members.Count;
 
-    public static MemberList Of(IEnumerable<LogMember> members) => new([.. members.OrderBy(m => m.Name, StringComparer.Ordinal)]);
+    public static MemberList Of(IEnumerable<LogMember> members) =>
+        new([.. members.OrderBy(m => m.Name, StringComparer.Ordinal)]);
 
-    public static MemberList Of(IReadOnlyDictionary<string, IPEndPoint> members) => Of(members.Select(m => new LogMember(m.Key, m.Value)));
+    public static MemberList Of(IReadOnlyDictionary<string, IPEndPoint> members) =>
+        Of(members.Select(m => new LogMember(m.Key, m.Value)));
 
     public LogMember? Find(string name) => Members.FirstOrDefault(m => m.Name == name);
 
@@ -60,13 +62,25 @@ internal sealed class MemberList
         bytes = bytes[2..];
         for (var i = 0; i < count; i++)
         {
-            if (!TryTake(ref bytes, out var name) || name.IsEmpty || !TryTake(ref bytes, out var address) || address.Length is not (4 or 16) || bytes.Length < sizeof(ushort)
-                || !Utf8.IsValid(name) || (members.Count > 0 && string.CompareOrdinal(members[^1].Name, Encoding.UTF8.GetString(name)) >= 0))
+            if (
+                !TryTake(ref bytes, out var name)
+                || name.IsEmpty
+                || !TryTake(ref bytes, out var address)
+                || address.Length is not (4 or 16)
+                || bytes.Length < sizeof(ushort)
+                || !Utf8.IsValid(name)
+                || (members.Count > 0 && string.CompareOrdinal(members[^1].Name, Encoding.UTF8.GetString(name)) >= 0)
+            )
             {
                 return null;
             }
 
-            members.Add(new(Encoding.UTF8.GetString(name), new(new IPAddress(address), BinaryPrimitives.ReadUInt16LittleEndian(bytes))));
+            members.Add(
+                new(
+                    Encoding.UTF8.GetString(name),
+                    new(new IPAddress(address), BinaryPrimitives.ReadUInt16LittleEndian(bytes))
+                )
+            );
             bytes = bytes[sizeof(ushort)..];
         }
 

@@ -25,7 +25,8 @@ internal sealed record MembersFile(MemberList Initial, long Floor)
 
         using var file = files.Open(path);
         var bytes = new byte[file.Length];
-        return Read(bytes.AsSpan(0, file.Read(bytes, 0))) ?? throw new LogDamagedException($"{path}: is damaged; {Remedies.CopyFromOthers}");
+        return Read(bytes.AsSpan(0, file.Read(bytes, 0)))
+            ?? throw new LogDamagedException($"{path}: is damaged; {Remedies.CopyFromOthers}");
     }
 
     /// <summary>The file is flushed when this method returns.</summary>
@@ -45,8 +46,11 @@ internal sealed record MembersFile(MemberList Initial, long Floor)
 
     /// <returns>Null: the bytes are not a whole file.</returns>
     public static MembersFile? Read(ReadOnlySpan<byte> bytes) =>
-        bytes.Length >= HeadBytes && bytes[..8].SequenceEqual(Magic) && BinaryPrimitives.ReadInt32LittleEndian(bytes[16..]) == bytes.Length - HeadBytes
-        && BinaryPrimitives.ReadUInt32LittleEndian(bytes[CrcAt..]) == CrcOf(bytes) && MemberList.Read(bytes[HeadBytes..]) is { } list
+        bytes.Length >= HeadBytes
+        && bytes[..8].SequenceEqual(Magic)
+        && BinaryPrimitives.ReadInt32LittleEndian(bytes[16..]) == bytes.Length - HeadBytes
+        && BinaryPrimitives.ReadUInt32LittleEndian(bytes[CrcAt..]) == CrcOf(bytes)
+        && MemberList.Read(bytes[HeadBytes..]) is { } list
         && BinaryPrimitives.ReadInt64LittleEndian(bytes[8..]) is >= 0 and var floor
             ? new(list, floor)
             : null;

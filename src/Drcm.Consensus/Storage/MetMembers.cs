@@ -21,7 +21,9 @@ internal sealed class MetMembers
 
         using var file = files.Open(path);
         var bytes = new byte[file.Length];
-        _names.UnionWith(Encoding.UTF8.GetString(bytes, 0, file.Read(bytes, 0)).Split('\n', StringSplitOptions.RemoveEmptyEntries));
+        _names.UnionWith(
+            Encoding.UTF8.GetString(bytes, 0, file.Read(bytes, 0)).Split('\n', StringSplitOptions.RemoveEmptyEntries)
+        );
     }
 
     public bool IsEmpty
@@ -55,7 +57,10 @@ internal sealed class MetMembers
 
             try
             {
-                _files.Replace(Path.Combine(_directory, FileName), Encoding.UTF8.GetBytes(string.Concat(_names.Append(name).Select(n => n + '\n'))));
+                _files.Replace(
+                    Path.Combine(_directory, FileName),
+                    Encoding.UTF8.GetBytes(string.Concat(_names.Append(name).Select(n => n + '\n')))
+                );
             }
             catch (Exception e) when (e is UnauthorizedAccessException or FlushFailedException)
             {

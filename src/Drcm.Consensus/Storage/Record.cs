@@ -28,7 +28,10 @@ internal static class Record
         BinaryPrimitives.WriteInt32LittleEndian(target[28..], entry.CommandId ?? 0);
         entry.Payload.Span.CopyTo(target[HeadBytes..]);
         target[(HeadBytes + entry.Payload.Length)..SizeOf(entry.Payload.Length)].Clear();
-        BinaryPrimitives.WriteUInt32LittleEndian(target[CrcAt..], Crc(target[CoveredFrom..(HeadBytes + entry.Payload.Length)]));
+        BinaryPrimitives.WriteUInt32LittleEndian(
+            target[CrcAt..],
+            Crc(target[CoveredFrom..(HeadBytes + entry.Payload.Length)])
+        );
     }
 
     /// <summary>Length of the payload according to the head; null if no valid record has this length.</summary>
@@ -40,9 +43,13 @@ internal static class Record
     {
         entry = default;
         var bytes = record.Span;
-        if (bytes.Length < HeadBytes || PayloadLength(bytes) is not { } length || bytes.Length < HeadBytes + length
+        if (
+            bytes.Length < HeadBytes
+            || PayloadLength(bytes) is not { } length
+            || bytes.Length < HeadBytes + length
             || Crc(bytes[CoveredFrom..(HeadBytes + length)]) != BinaryPrimitives.ReadUInt32LittleEndian(bytes[CrcAt..])
-            || bytes[24] is not ((byte)EntryKind.Ordinary or (byte)EntryKind.Configuration))
+            || bytes[24] is not ((byte)EntryKind.Ordinary or (byte)EntryKind.Configuration)
+        )
         {
             return false;
         }
@@ -52,7 +59,8 @@ internal static class Record
             BinaryPrimitives.ReadInt64LittleEndian(bytes[16..]),
             (EntryKind)bytes[24],
             bytes[25] != 0 ? BinaryPrimitives.ReadInt32LittleEndian(bytes[28..]) : null,
-            record.Slice(HeadBytes, length));
+            record.Slice(HeadBytes, length)
+        );
         return true;
     }
 

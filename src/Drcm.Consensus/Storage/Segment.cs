@@ -17,7 +17,14 @@ internal sealed class Segment : IDisposable
 
     public Segment(IStoreFile file, long firstIndex, long precedingTerm, List<int> positions, int end)
     {
-        (File, FirstIndex, PrecedingTerm, _positions, End, ZeroedTo) = (file, firstIndex, precedingTerm, positions, end, end);
+        (File, FirstIndex, PrecedingTerm, _positions, End, ZeroedTo) = (
+            file,
+            firstIndex,
+            precedingTerm,
+            positions,
+            end,
+            end
+        );
     }
 
     public IStoreFile File { get; }
@@ -37,7 +44,13 @@ internal sealed class Segment : IDisposable
     public static string FileName(long firstIndex) => firstIndex.ToString("D20", CultureInfo.InvariantCulture) + Suffix;
 
     public static long? FirstIndexOf(string fileName) =>
-        fileName.EndsWith(Suffix, StringComparison.Ordinal) && long.TryParse(fileName.AsSpan(0, fileName.Length - Suffix.Length), NumberStyles.None, CultureInfo.InvariantCulture, out var index)
+        fileName.EndsWith(Suffix, StringComparison.Ordinal)
+        && long.TryParse(
+            fileName.AsSpan(0, fileName.Length - Suffix.Length),
+            NumberStyles.None,
+            CultureInfo.InvariantCulture,
+            out var index
+        )
             ? index
             : null;
 
@@ -58,7 +71,9 @@ internal sealed class Segment : IDisposable
 
     /// <returns>The first index, and the term of the entry before it; null if the head is not valid.</returns>
     public static (long FirstIndex, long PrecedingTerm)? ReadHead(ReadOnlySpan<byte> bytes) =>
-        bytes.Length >= HeadBytes && bytes[..8].SequenceEqual(Magic) && BinaryPrimitives.ReadUInt32LittleEndian(bytes[24..]) == Record.Crc(bytes[..24])
+        bytes.Length >= HeadBytes
+        && bytes[..8].SequenceEqual(Magic)
+        && BinaryPrimitives.ReadUInt32LittleEndian(bytes[24..]) == Record.Crc(bytes[..24])
             ? (BinaryPrimitives.ReadInt64LittleEndian(bytes[8..]), BinaryPrimitives.ReadInt64LittleEndian(bytes[16..]))
             : null;
 

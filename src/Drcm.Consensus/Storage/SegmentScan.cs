@@ -8,7 +8,13 @@ namespace Drcm.Consensus.Storage;
 /// <param name="Damage">Description of the damage after the sound records; null if there is none.</param>
 /// <param name="IsTorn">Whether an incomplete write follows the last entry.</param>
 internal sealed record SegmentScan(
-    long FirstIndex, long PrecedingTerm, List<int> Positions, int End, string? Damage, bool IsTorn)
+    long FirstIndex,
+    long PrecedingTerm,
+    List<int> Positions,
+    int End,
+    string? Damage,
+    bool IsTorn
+)
 {
     public long LastIndex => FirstIndex + Positions.Count - 1;
 
@@ -35,7 +41,12 @@ internal sealed record SegmentScan(
         }
     }
 
-    private static SegmentScan Read(ReadOnlyMemory<byte> bytes, long firstIndex, long precedingTerm, Action<StoredEntry, int> onEntry)
+    private static SegmentScan Read(
+        ReadOnlyMemory<byte> bytes,
+        long firstIndex,
+        long precedingTerm,
+        Action<StoredEntry, int> onEntry
+    )
     {
         List<int> positions = [];
         var (position, term) = (Segment.HeadBytes, precedingTerm);
@@ -50,14 +61,26 @@ internal sealed record SegmentScan(
             if (!Record.TryRead(rest, out var entry))
             {
                 var isTorn = IsTornAt(bytes.Span, position);
-                return new(firstIndex, precedingTerm, positions, position,
-                    isTorn ? null : $"a damaged entry at offset {position}", isTorn);
+                return new(
+                    firstIndex,
+                    precedingTerm,
+                    positions,
+                    position,
+                    isTorn ? null : $"a damaged entry at offset {position}",
+                    isTorn
+                );
             }
 
             if (entry.Index != firstIndex + positions.Count || entry.Term < term)
             {
                 return new(
-                    firstIndex, precedingTerm, positions, position, $"entry {entry.Index} of term {entry.Term} at offset {position}, out of order", false);
+                    firstIndex,
+                    precedingTerm,
+                    positions,
+                    position,
+                    $"entry {entry.Index} of term {entry.Term} at offset {position}, out of order",
+                    false
+                );
             }
 
             onEntry(entry, position);
@@ -81,7 +104,7 @@ internal sealed record SegmentScan(
             return true;
         }
 
-        for (var from = position; from < position + claimed;)
+        for (var from = position; from < position + claimed; )
         {
             var to = Math.Min((from / SmallRecord.SectorBytes + 1) * SmallRecord.SectorBytes, position + claimed);
             if (IsZero(bytes[from..to]))

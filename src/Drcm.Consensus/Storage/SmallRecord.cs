@@ -22,9 +22,12 @@ internal sealed class SmallRecord(IStoreFile file, string magic, int fieldBytes)
             return false;
         }
 
-        if (read != SectorBytes || !_sector.AsSpan(0, 8).SequenceEqual(Magic)
+        if (
+            read != SectorBytes
+            || !_sector.AsSpan(0, 8).SequenceEqual(Magic)
             || BinaryPrimitives.ReadUInt32LittleEndian(_sector.AsSpan(8)) != Record.Crc(_sector.AsSpan(HeadBytes))
-            || _sector.AsSpan(12, 4).ContainsAnyExcept((byte)0))
+            || _sector.AsSpan(12, 4).ContainsAnyExcept((byte)0)
+        )
         {
             throw new LogDamagedException($"{file.Path}: is damaged; {Remedies.CopyFromOthers}");
         }
@@ -40,7 +43,8 @@ internal sealed class SmallRecord(IStoreFile file, string magic, int fieldBytes)
         var read = file.Read(sector, 0);
         return read != SectorBytes ? (read, $"has {read} bytes instead of {SectorBytes}")
             : sector.AsSpan(12, 4).ContainsAnyExcept((byte)0) ? (12, "bytes that are always zero are not")
-            : BinaryPrimitives.ReadUInt32LittleEndian(sector.AsSpan(8)) != Record.Crc(sector.AsSpan(HeadBytes)) ? (8, "the checksum does not match")
+            : BinaryPrimitives.ReadUInt32LittleEndian(sector.AsSpan(8)) != Record.Crc(sector.AsSpan(HeadBytes))
+                ? (8, "the checksum does not match")
             : (0, "is of another kind: its first bytes are not what they must be");
     }
 

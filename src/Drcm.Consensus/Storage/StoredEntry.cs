@@ -10,4 +10,10 @@ internal enum EntryKind : byte
 }
 
 /// <summary>One entry of the log, with its index and term.</summary>
-internal readonly record struct StoredEntry(long Index, long Term, EntryKind Kind, int? CommandId, ReadOnlyMemory<byte> Payload);
+internal readonly record struct StoredEntry(
+    long Index,
+    long Term,
+    EntryKind Kind,
+    int? CommandId,
+    ReadOnlyMemory<byte> Payload
+);

@@ -40,11 +40,18 @@ internal sealed record StoredSnapshot(long Index, long Term, ReadOnlyMemory<byte
     public static StoredSnapshot? Read(ReadOnlyMemory<byte> bytes)
     {
         var span = bytes.Span;
-        return span.Length >= HeadBytes && span[..8].SequenceEqual(Magic)
-            && BinaryPrimitives.ReadInt64LittleEndian(span[24..]) is >= 0 and var length && length <= span.Length - HeadBytes
-            && BinaryPrimitives.ReadUInt32LittleEndian(span[32..]) == CrcOf(span) && BinaryPrimitives.ReadInt64LittleEndian(span[8..]) is > 0 and var index
-                ? new(index, BinaryPrimitives.ReadInt64LittleEndian(span[16..]), bytes.Slice(HeadBytes, (int)length)) { MemberList = bytes[(HeadBytes + (int)length)..] }
-                : null;
+        return
+            span.Length >= HeadBytes
+            && span[..8].SequenceEqual(Magic)
+            && BinaryPrimitives.ReadInt64LittleEndian(span[24..]) is >= 0 and var length
+            && length <= span.Length - HeadBytes
+            && BinaryPrimitives.ReadUInt32LittleEndian(span[32..]) == CrcOf(span)
+            && BinaryPrimitives.ReadInt64LittleEndian(span[8..]) is > 0 and var index
+            ? new(index, BinaryPrimitives.ReadInt64LittleEndian(span[16..]), bytes.Slice(HeadBytes, (int)length))
+            {
+                MemberList = bytes[(HeadBytes + (int)length)..],
+            }
+            : null;
     }
 
     /// <summary>Describes the damage in a file, and its offset.</summary>
@@ -52,7 +59,10 @@ internal sealed record StoredSnapshot(long Index, long Term, ReadOnlyMemory<byte
         bytes.Length < HeadBytes ? (bytes.Length, "is shorter than the head of a snapshot")
         : !bytes[..8].SequenceEqual(Magic) ? (0, "is not a snapshot, or its head is damaged")
         : BinaryPrimitives.ReadInt64LittleEndian(bytes[24..]) is var length && length != bytes.Length - HeadBytes
-            ? (Math.Min(bytes.Length, HeadBytes + Math.Max(length, 0)), $"has {bytes.Length - HeadBytes} bytes of state instead of {length}")
+            ? (
+                Math.Min(bytes.Length, HeadBytes + Math.Max(length, 0)),
+                $"has {bytes.Length - HeadBytes} bytes of state instead of {length}"
+            )
         : (32, "the checksum does not match");
 
     private static uint CrcOf(ReadOnlySpan<byte> bytes) => Record.Crc(bytes[..32]) ^ Record.Crc(bytes[HeadBytes..]);

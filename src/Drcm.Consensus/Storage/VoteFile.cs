@@ -24,7 +24,9 @@ internal sealed class VoteFile : IDisposable
         {
             if (fields[8] > IdBytesMax)
             {
-                throw new LogDamagedException($"{file.Path}: names a vote for an identity of {fields[8]} bytes; {Remedies.CopyFromOthers}");
+                throw new LogDamagedException(
+                    $"{file.Path}: names a vote for an identity of {fields[8]} bytes; {Remedies.CopyFromOthers}"
+                );
             }
 
             Term = BinaryPrimitives.ReadInt64LittleEndian(fields);

@@ -19,12 +19,21 @@ internal sealed class FrameSender : IAsyncDisposable
     private readonly Restraint _restraint = new();
     private Task _sending = Task.CompletedTask;
 
-    public FrameSender(IPEndPoint endPoint, Func<CancellationToken, ValueTask<PeerStream>> connect, TransportCounters counters)
+    public FrameSender(
+        IPEndPoint endPoint,
+        Func<CancellationToken, ValueTask<PeerStream>> connect,
+        TransportCounters counters
+    )
     {
         (EndPoint, _connect, _counters) = (endPoint, connect, counters);
         _queue = Channel.CreateBounded<byte[]>(
-            new BoundedChannelOptions(QueuedFramesMax) { FullMode = BoundedChannelFullMode.DropOldest, SingleReader = true },
-            _ => counters.CountFrameDropped());
+            new BoundedChannelOptions(QueuedFramesMax)
+            {
+                FullMode = BoundedChannelFullMode.DropOldest,
+                SingleReader = true,
+            },
+            _ => counters.CountFrameDropped()
+        );
     }
 
     public IPEndPoint EndPoint { get; }
@@ -56,7 +65,8 @@ internal sealed class FrameSender : IAsyncDisposable
                 _counters.CountFailedConnect();
             }
 
-            await Task.Delay(backOff + _restraint.Left, _stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.Delay(backOff + _restraint.Left, _stop.Token)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             backOff = backOff * 2 < BackOffMax ? backOff * 2 : BackOffMax;
         }
     }

@@ -38,7 +38,8 @@ public sealed class GuestDoor(byte mark)
         try
         {
             return Interlocked.Increment(ref _guests) <= GuestsMax
-                && Serve is { } serve && await serve(socket, cancellationToken);
+                && Serve is { } serve
+                && await serve(socket, cancellationToken);
         }
         finally
         {

@@ -10,7 +10,12 @@ public interface IPeerRequests
     /// <exception cref="ArgumentException">The request is too large.</exception>
     /// <exception cref="PeerUnreachableException">There was no answer. The exception contains the reason, and whether the request may have been handled.</exception>
     /// <exception cref="OperationCanceledException">The token was cancelled; the request may have been handled.</exception>
-    ValueTask<ReadOnlyMemory<byte>> AskAsync(string member, byte kind, ReadOnlyMemory<byte> request, CancellationToken cancellationToken);
+    ValueTask<ReadOnlyMemory<byte>> AskAsync(
+        string member,
+        byte kind,
+        ReadOnlyMemory<byte> request,
+        CancellationToken cancellationToken
+    );
 
     /// <summary>Sets the handler for one kind of request, in place of an earlier one. Its token is cancelled when the requesting side stops waiting. If the handler
     /// throws an exception, the requesting side gets a <see cref="PeerUnreachableException"/> with the same message.</summary>

@@ -14,7 +14,8 @@ public static class LateAddress
     /// <summary>Has to be called before the socket is bound (IP_FREEBIND of ip(7)).</summary>
     public static void Allow(Socket socket)
     {
-        if (!OperatingSystem.IsLinux()) return;
+        if (!OperatingSystem.IsLinux())
+            return;
         var isV6 = socket.AddressFamily == AddressFamily.InterNetworkV6;
         try
         {

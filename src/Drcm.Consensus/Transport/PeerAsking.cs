@@ -14,7 +14,11 @@ public sealed class PeerAsking : IAsyncDisposable
     /// <param name="connectTimeout">Time limit for the connection to each node.</param>
     /// <param name="host">The node on whose host the command runs; null: it is no node, or that is not known.</param>
     public PeerAsking(
-        TransportKeys keys, IReadOnlyDictionary<string, IPEndPoint> nodes, TimeSpan connectTimeout, string? host = null)
+        TransportKeys keys,
+        IReadOnlyDictionary<string, IPEndPoint> nodes,
+        TimeSpan connectTimeout,
+        string? host = null
+    )
     {
         var counters = new TransportCounters();
         Refused = new RefusedPeers();
@@ -35,8 +39,11 @@ public sealed class PeerAsking : IAsyncDisposable
 
     /// <inheritdoc cref="IPeerRequests.AskAsync"/>
     public ValueTask<ReadOnlyMemory<byte>> AskAsync(
-        string member, byte kind, ReadOnlyMemory<byte> request, CancellationToken cancellationToken) =>
-        _requests.AskAsync(member, kind, request, cancellationToken);
+        string member,
+        byte kind,
+        ReadOnlyMemory<byte> request,
+        CancellationToken cancellationToken
+    ) => _requests.AskAsync(member, kind, request, cancellationToken);
 
     public ValueTask DisposeAsync() => _requests.DisposeAsync();
 }

@@ -8,8 +8,13 @@ namespace Drcm.Consensus.Transport;
 /// <summary>Opens the engine's outgoing connections. In an election, the engine waits for the answer of every member, including dead ones. So if a peer has been
 /// silent for a whole timeout, new connections to it fail at once for <see cref="SilenceMemory"/>. If the host is up but its daemon is down, the connection is
 /// refused without delay, so such a peer is always tried.</summary>
-internal sealed class PeerConnector(PeerHandshake handshake, IPAddress? localAddress, TimeSpan connectTimeout, TimeSpan requestTimeout, TransportCounters counters)
-    : IConnectionFactory
+internal sealed class PeerConnector(
+    PeerHandshake handshake,
+    IPAddress? localAddress,
+    TimeSpan connectTimeout,
+    TimeSpan requestTimeout,
+    TransportCounters counters
+) : IConnectionFactory
 {
     /// <summary>A request without an answer counts as silence of the peer if it waited for at least this part of the request timeout. Otherwise it counts as
     /// cancelled.</summary>
@@ -24,7 +29,10 @@ internal sealed class PeerConnector(PeerHandshake handshake, IPAddress? localAdd
     /// <summary>Shorter than any election timeout, so that a peer that is back is found in time for the next election.</summary>
     private TimeSpan SilenceMemory => requestTimeout * 0.6;
 
-    public async ValueTask<ConnectionContext> ConnectAsync(EndPoint endpoint, CancellationToken cancellationToken = default)
+    public async ValueTask<ConnectionContext> ConnectAsync(
+        EndPoint endpoint,
+        CancellationToken cancellationToken = default
+    )
     {
         if (_silentSince.TryGetValue(endpoint, out var since))
         {
@@ -40,9 +48,18 @@ internal sealed class PeerConnector(PeerHandshake handshake, IPAddress? localAdd
         try
         {
             var stream = await handshake.ConnectAsync(
-                (IPEndPoint)endpoint, localAddress, Preamble.Raft, connectTimeout, requestTimeout, cancellationToken);
+                (IPEndPoint)endpoint,
+                localAddress,
+                Preamble.Raft,
+                connectTimeout,
+                requestTimeout,
+                cancellationToken
+            );
             Met?.Invoke(stream.PeerName);
-            SocketConnection connection = new(stream) { OnDisposed = (closed, unanswered) => OnDisposed(closed, endpoint, unanswered) };
+            SocketConnection connection = new(stream)
+            {
+                OnDisposed = (closed, unanswered) => OnDisposed(closed, endpoint, unanswered),
+            };
             _open.TryAdd(connection, endpoint);
             return connection;
         }

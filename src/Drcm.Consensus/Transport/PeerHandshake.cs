@@ -21,7 +21,13 @@ internal sealed class PeerHandshake(string self, TransportKeys keys, RefusedPeer
     /// <summary>Connects to a member from <paramref name="localAddress"/>. If that is null, the system chooses the local address.</summary>
     /// <exception cref="SocketException">The member is unreachable, or the connection was refused.</exception>
     public async ValueTask<PeerStream> ConnectAsync(
-        IPEndPoint remote, IPAddress? localAddress, byte kind, TimeSpan connectTimeout, TimeSpan handshakeTimeout, CancellationToken cancellationToken)
+        IPEndPoint remote,
+        IPAddress? localAddress,
+        byte kind,
+        TimeSpan connectTimeout,
+        TimeSpan handshakeTimeout,
+        CancellationToken cancellationToken
+    )
     {
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         deadline.CancelAfter(connectTimeout);
@@ -31,14 +37,21 @@ internal sealed class PeerHandshake(string self, TransportKeys keys, RefusedPeer
         {
             deadline.CancelAfter(handshakeTimeout);
             await stream.ProveAsClientAsync(deadline.Token);
-            await stream.WriteAsync(Preamble.Of(kind, self, kind == Preamble.Raft ? Generation : "").ToBytes(), deadline.Token);
+            await stream.WriteAsync(
+                Preamble.Of(kind, self, kind == Preamble.Raft ? Generation : "").ToBytes(),
+                deadline.Token
+            );
             var answer = await Preamble.ReadAsync(stream, deadline.Token);
             if (answer is not { Kind: not 0 })
             {
-                refused.Note(remote.Address, answer is null
-                    ? "it does not speak this protocol"
-                    : answer.CommonVersion is not null ? $"its name is {answer.Name}, and it does not live in generation {new LogGeneration(Generation, "")} of the log, as this node does"
-                    : $"its name is {answer.Name}, it speaks protocol {answer.Oldest} to {answer.Newest}, this node {Preamble.OldestVersion} to {Preamble.NewestVersion}; update the older one", answer?.Name);
+                refused.Note(
+                    remote.Address,
+                    answer is null ? "it does not speak this protocol"
+                        : answer.CommonVersion is not null
+                            ? $"its name is {answer.Name}, and it does not live in generation {new LogGeneration(Generation, "")} of the log, as this node does"
+                        : $"its name is {answer.Name}, it speaks protocol {answer.Oldest} to {answer.Newest}, this node {Preamble.OldestVersion} to {Preamble.NewestVersion}; update the older one",
+                    answer?.Name
+                );
                 throw new SocketException((int)SocketError.ProtocolNotSupported);
             }
 
@@ -67,7 +80,11 @@ internal sealed class PeerHandshake(string self, TransportKeys keys, RefusedPeer
 
     /// <param name="isServed">Whether connections of this kind are accepted now. Other connections are closed without an answer.</param>
     /// <returns>Null if the other side was refused. Its connection was then counted and closed.</returns>
-    public async ValueTask<(PeerStream Stream, Preamble Preamble)?> AcceptAsync(Socket socket, Func<byte, bool> isServed, CancellationToken cancellationToken)
+    public async ValueTask<(PeerStream Stream, Preamble Preamble)?> AcceptAsync(
+        Socket socket,
+        Func<byte, bool> isServed,
+        CancellationToken cancellationToken
+    )
     {
         var stream = new PeerStream(socket, keys);
         try
@@ -77,24 +94,35 @@ internal sealed class PeerHandshake(string self, TransportKeys keys, RefusedPeer
             if (await Preamble.ReadAsync(stream, cancellationToken) is { } preamble && isServed(preamble.Kind))
             {
                 var isOfOurs = preamble.Kind != Preamble.Raft || preamble.Generation == Generation;
-                var isWelcome = preamble.CommonVersion is not null && isOfOurs && preamble.Kind is Preamble.Raft or Preamble.Peer or Preamble.Request;
-                await stream.WriteAsync(Preamble.Of(isWelcome ? preamble.CommonVersion!.Value : (byte)0, self).ToBytes(), cancellationToken);
+                var isWelcome =
+                    preamble.CommonVersion is not null
+                    && isOfOurs
+                    && preamble.Kind is Preamble.Raft or Preamble.Peer or Preamble.Request;
+                await stream.WriteAsync(
+                    Preamble.Of(isWelcome ? preamble.CommonVersion!.Value : (byte)0, self).ToBytes(),
+                    cancellationToken
+                );
                 if (isWelcome)
                 {
                     NoteAccepted(preamble.Kind, preamble.Name);
                     return (stream, preamble);
                 }
 
-                Note(socket, !isOfOurs && preamble.CommonVersion is not null
-                    ? $"its name is {preamble.Name}, it lives in generation {new LogGeneration(preamble.Generation, "")} of the log, this node in {new LogGeneration(Generation, "")}"
-                    : $"its name is {preamble.Name}, it speaks protocol {preamble.Oldest} to {preamble.Newest}, this node {Preamble.OldestVersion} to {Preamble.NewestVersion}; update the older one", preamble.Name);
+                Note(
+                    socket,
+                    !isOfOurs && preamble.CommonVersion is not null
+                        ? $"its name is {preamble.Name}, it lives in generation {new LogGeneration(preamble.Generation, "")} of the log, this node in {new LogGeneration(Generation, "")}"
+                        : $"its name is {preamble.Name}, it speaks protocol {preamble.Oldest} to {preamble.Newest}, this node {Preamble.OldestVersion} to {Preamble.NewestVersion}; update the older one",
+                    preamble.Name
+                );
             }
         }
         catch (AuthenticationException)
         {
             Note(socket, RefusedPeers.OtherKey);
         }
-        catch (Exception e) when (e is OperationCanceledException or IOException or SocketException or ObjectDisposedException)
+        catch (Exception e)
+            when (e is OperationCanceledException or IOException or SocketException or ObjectDisposedException)
         {
             // The other side is gone, does not answer, or does not use TLS.
         }

@@ -8,9 +8,14 @@ namespace Drcm.Consensus.Transport;
 /// <summary>Owns the log's TCP port, on every address of the member. A connection that starts with a valid preamble in time goes to the engine, to the peer channel
 /// or to the request handlers. All others are closed and counted. While no engine is bound, connections for the engine are closed.</summary>
 internal sealed class PeerListener(
-    IReadOnlyList<IPEndPoint> endPoints, PeerHandshake handshake, TimeSpan preambleTimeout, Func<int> connectionsMax, TransportCounters counters,
-    Func<PeerStream, CancellationToken, Task> servePeer, Func<PeerStream, string, CancellationToken, Task> serveRequests)
-    : IConnectionListenerFactory, IAsyncDisposable
+    IReadOnlyList<IPEndPoint> endPoints,
+    PeerHandshake handshake,
+    TimeSpan preambleTimeout,
+    Func<int> connectionsMax,
+    TransportCounters counters,
+    Func<PeerStream, CancellationToken, Task> servePeer,
+    Func<PeerStream, string, CancellationToken, Task> serveRequests
+) : IConnectionListenerFactory, IAsyncDisposable
 {
     private const int Backlog = 128;
 
@@ -44,7 +49,10 @@ internal sealed class PeerListener(
     {
         get
         {
-            lock (_lock) return _ports.TryGetValue(endPoints[0], out var main) ? main.Socket.LocalEndPoint! : new IPEndPoint(IPAddress.None, 0);
+            lock (_lock)
+                return _ports.TryGetValue(endPoints[0], out var main)
+                    ? main.Socket.LocalEndPoint!
+                    : new IPEndPoint(IPAddress.None, 0);
         }
     }
 
@@ -69,7 +77,8 @@ internal sealed class PeerListener(
 
             foreach (var endPoint in all)
             {
-                if (_stop.IsCancellationRequested || _ports.ContainsKey(endPoint)) continue;
+                if (_stop.IsCancellationRequested || _ports.ContainsKey(endPoint))
+                    continue;
                 var socket = Open(endPoint);
                 _ports.Add(endPoint, (socket, AcceptAsync(socket)));
             }
@@ -90,7 +99,9 @@ internal sealed class PeerListener(
         {
             socket.Dispose();
             throw new TransportUnavailableException(
-                $"cannot listen on TCP {endPoint}: {e.Message}; stop the process that uses it, or correct the node's address and tcpport in cm.cfg", e);
+                $"cannot listen on TCP {endPoint}: {e.Message}; stop the process that uses it, or correct the node's address and tcpport in cm.cfg",
+                e
+            );
         }
     }
 
@@ -104,7 +115,8 @@ internal sealed class PeerListener(
     {
         await _stop.CancelAsync();
         Task[] ended;
-        lock (_lock) ended = [.. _ports.Values.Select(p => p.Accepting)];
+        lock (_lock)
+            ended = [.. _ports.Values.Select(p => p.Accepting)];
         Listen([]);
         await Task.WhenAll(ended);
         _raft.Writer.TryComplete();
@@ -120,7 +132,10 @@ internal sealed class PeerListener(
             connection.Abort();
         }
 
-        await Task.WhenAny(Task.WhenAll(_open.Keys.Select(c => c.Disposed)), Task.Delay(ReleaseTimeout, CancellationToken.None));
+        await Task.WhenAny(
+            Task.WhenAll(_open.Keys.Select(c => c.Disposed)),
+            Task.Delay(ReleaseTimeout, CancellationToken.None)
+        );
     }
 
     private async Task AcceptAsync(Socket listener)
@@ -165,7 +180,8 @@ internal sealed class PeerListener(
             using var deadline = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token);
             deadline.CancelAfter(preambleTimeout);
             isGuest = Guests is not null && await Guests.IsGuestAsync(socket, deadline.Token);
-            if (!isGuest) opened = await handshake.AcceptAsync(socket, IsServed, deadline.Token);
+            if (!isGuest)
+                opened = await handshake.AcceptAsync(socket, IsServed, deadline.Token);
         }
         finally
         {
@@ -195,7 +211,8 @@ internal sealed class PeerListener(
                 await LetGoAsync(stream);
                 break;
             default:
-                if (isGuest && !await Guests!.TryServeAsync(socket, _stop.Token)) counters.CountRejected();
+                if (isGuest && !await Guests!.TryServeAsync(socket, _stop.Token))
+                    counters.CountRejected();
                 break;
         }
 

@@ -9,7 +9,10 @@ public sealed class PeerPaths
     /// <summary>The next address is tried after the time limit for all addresses, divided by this number.</summary>
     private const int HeadStarts = 4;
 
-    private ImmutableDictionary<IPEndPoint, ImmutableArray<IPEndPoint>> _others = ImmutableDictionary<IPEndPoint, ImmutableArray<IPEndPoint>>.Empty;
+    private ImmutableDictionary<IPEndPoint, ImmutableArray<IPEndPoint>> _others = ImmutableDictionary<
+        IPEndPoint,
+        ImmutableArray<IPEndPoint>
+    >.Empty;
     private ImmutableDictionary<IPEndPoint, IPEndPoint> _best = ImmutableDictionary<IPEndPoint, IPEndPoint>.Empty;
 
     /// <summary>This node's own further addresses, on which it also accepts connections.</summary>
@@ -32,9 +35,15 @@ public sealed class PeerPaths
 
     /// <param name="timeout">Time limit of the caller. Cancellation ends the remaining attempts.</param>
     /// <exception cref="SocketException">No address accepted the connection. This is the error of the last attempt that failed.</exception>
-    internal async ValueTask<Socket> ConnectAsync(IPEndPoint main, IPAddress? localAddress, TimeSpan timeout, CancellationToken cancellationToken)
+    internal async ValueTask<Socket> ConnectAsync(
+        IPEndPoint main,
+        IPAddress? localAddress,
+        TimeSpan timeout,
+        CancellationToken cancellationToken
+    )
     {
-        if (!Volatile.Read(ref _others).TryGetValue(main, out var others)) return await SocketSetup.ConnectAsync(main, localAddress, cancellationToken);
+        if (!Volatile.Read(ref _others).TryGetValue(main, out var others))
+            return await SocketSetup.ConnectAsync(main, localAddress, cancellationToken);
         var first = Volatile.Read(ref _best).GetValueOrDefault(main, main);
         using var losers = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         List<Task<(Socket Socket, IPEndPoint At)>> tries = [];
@@ -42,7 +51,11 @@ public sealed class PeerPaths
         // in different networks, so that answers would use the failed link. So the last attempt, to the main address, leaves the choice to the system as well.
         ImmutableArray<(IPEndPoint At, IPAddress? From)> all =
         [
-            .. others.Append(main).Where(o => !o.Equals(first)).Prepend(first).Select(at => (at, at.Equals(main) ? localAddress : null)),
+            .. others
+                .Append(main)
+                .Where(o => !o.Equals(first))
+                .Prepend(first)
+                .Select(at => (at, at.Equals(main) ? localAddress : null)),
             .. localAddress is null ? [] : new (IPEndPoint, IPAddress?)[] { (main, null) },
         ];
         try
@@ -52,12 +65,18 @@ public sealed class PeerPaths
         finally
         {
             await losers.CancelAsync();
-            foreach (var late in tries) _ = LetGoAsync(late);
+            foreach (var late in tries)
+                _ = LetGoAsync(late);
         }
     }
 
     private async Task<Socket> RaceAsync(
-        ImmutableArray<(IPEndPoint At, IPAddress? From)> all, IPEndPoint main, TimeSpan timeout, List<Task<(Socket Socket, IPEndPoint At)>> tries, CancellationToken cancellationToken)
+        ImmutableArray<(IPEndPoint At, IPAddress? From)> all,
+        IPEndPoint main,
+        TimeSpan timeout,
+        List<Task<(Socket Socket, IPEndPoint At)>> tries,
+        CancellationToken cancellationToken
+    )
     {
         Exception? failure = null;
         var next = 0;
@@ -68,8 +87,12 @@ public sealed class PeerPaths
                 var (at, from) = all[next++];
                 tries.Add(TryAsync(at, from, cancellationToken));
             }
-            if (tries.Count == 0) throw failure!;
-            var headStart = next < all.Length ? Task.Delay(timeout / HeadStarts, cancellationToken) : Task.Delay(Timeout.InfiniteTimeSpan, cancellationToken);
+            if (tries.Count == 0)
+                throw failure!;
+            var headStart =
+                next < all.Length
+                    ? Task.Delay(timeout / HeadStarts, cancellationToken)
+                    : Task.Delay(Timeout.InfiniteTimeSpan, cancellationToken);
             var ended = await Task.WhenAny([.. tries, headStart]);
             if (ended is not Task<(Socket Socket, IPEndPoint At)> done)
             {
@@ -89,11 +112,15 @@ public sealed class PeerPaths
 
     private void Prefer(IPEndPoint main, IPEndPoint at)
     {
-        if (!at.Equals(Volatile.Read(ref _best).GetValueOrDefault(main, main))) ImmutableInterlocked.AddOrUpdate(ref _best, main, at, (_, _) => at);
+        if (!at.Equals(Volatile.Read(ref _best).GetValueOrDefault(main, main)))
+            ImmutableInterlocked.AddOrUpdate(ref _best, main, at, (_, _) => at);
     }
 
-    private static async Task<(Socket Socket, IPEndPoint At)> TryAsync(IPEndPoint at, IPAddress? localAddress, CancellationToken cancellationToken) =>
-        (await SocketSetup.ConnectAsync(at, localAddress, cancellationToken), at);
+    private static async Task<(Socket Socket, IPEndPoint At)> TryAsync(
+        IPEndPoint at,
+        IPAddress? localAddress,
+        CancellationToken cancellationToken
+    ) => (await SocketSetup.ConnectAsync(at, localAddress, cancellationToken), at);
 
     /// <summary>Closes a connection that succeeded after another one had been chosen.</summary>
     private static async Task LetGoAsync(Task<(Socket Socket, IPEndPoint At)> late)

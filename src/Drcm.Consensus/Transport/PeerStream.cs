@@ -16,7 +16,8 @@ internal sealed class PeerStream : SslStream
     private long _waitsSince;
 
     public PeerStream(Socket socket, TransportKeys keys)
-        : base(new NetworkStream(socket, ownsSocket: true), leaveInnerStreamOpen: false) => (_socket, _keys) = (socket, keys);
+        : base(new NetworkStream(socket, ownsSocket: true), leaveInnerStreamOpen: false) =>
+        (_socket, _keys) = (socket, keys);
 
     /// <summary>Name that the server on the other side has sent.</summary>
     public string PeerName { get; set; } = "";
@@ -71,7 +72,8 @@ internal sealed class PeerStream : SslStream
                 AllowTlsResume = false,
                 CertificateChainPolicy = NothingRemote(),
             },
-            cancellationToken);
+            cancellationToken
+        );
         Remember(shown);
     }
 
@@ -90,7 +92,8 @@ internal sealed class PeerStream : SslStream
                 AllowTlsResume = false,
                 CertificateChainPolicy = NothingRemote(),
             },
-            cancellationToken);
+            cancellationToken
+        );
         Remember(shown);
     }
 
@@ -112,12 +115,13 @@ internal sealed class PeerStream : SslStream
 
     /// <summary>The runtime builds a certificate chain before it calls our check. By default, it would download issuers from any address that the other side's
     /// certificate names. Only the public key counts here.</summary>
-    private static X509ChainPolicy NothingRemote() => new()
-    {
-        DisableCertificateDownloads = true,
-        RevocationMode = X509RevocationMode.NoCheck,
-        TrustMode = X509ChainTrustMode.CustomRootTrust,
-    };
+    private static X509ChainPolicy NothingRemote() =>
+        new()
+        {
+            DisableCertificateDownloads = true,
+            RevocationMode = X509RevocationMode.NoCheck,
+            TrustMode = X509ChainTrustMode.CustomRootTrust,
+        };
 
     private void Remember(SslStreamCertificateContext shown)
     {

@@ -26,7 +26,8 @@ internal sealed record Preamble(byte Oldest, byte Newest, byte Kind, string Name
     /// <summary>Generation of the log, only for <see cref="Raft"/>; empty for the first one.</summary>
     public string Generation { get; private init; } = "";
 
-    public static Preamble Of(byte kind, string name, string generation = "") => new(OldestVersion, NewestVersion, kind, name) { Generation = generation };
+    public static Preamble Of(byte kind, string name, string generation = "") =>
+        new(OldestVersion, NewestVersion, kind, name) { Generation = generation };
 
     public byte[] ToBytes()
     {
@@ -42,7 +43,17 @@ internal sealed record Preamble(byte Oldest, byte Newest, byte Kind, string Name
         }
 
         var generation = Encoding.UTF8.GetBytes(Generation);
-        return [.. Magic, Oldest, Newest, RaftOfLater, (byte)name.Length, .. name, checked((byte)generation.Length), .. generation];
+        return
+        [
+            .. Magic,
+            Oldest,
+            Newest,
+            RaftOfLater,
+            (byte)name.Length,
+            .. name,
+            checked((byte)generation.Length),
+            .. generation,
+        ];
     }
 
     /// <summary>Null if the bytes are not a valid preamble.</summary>
@@ -67,6 +78,9 @@ internal sealed record Preamble(byte Oldest, byte Newest, byte Kind, string Name
         await stream.ReadExactlyAsync(length, cancellationToken);
         var generation = new byte[length[0]];
         await stream.ReadExactlyAsync(generation, cancellationToken);
-        return new(head[4], head[5], Raft, Encoding.UTF8.GetString(name)) { Generation = Encoding.UTF8.GetString(generation) };
+        return new(head[4], head[5], Raft, Encoding.UTF8.GetString(name))
+        {
+            Generation = Encoding.UTF8.GetString(generation),
+        };
     }
 }

@@ -36,7 +36,14 @@ public sealed class RefusedPeers
     {
         lock (_sync)
         {
-            return [.. _peers.Where(p => !p.IsOver).Select(p => (p.Address, p.Reason, Ago: Stopwatch.GetElapsedTime(p.NewestAt))).Where(p => p.Ago <= window).OrderByDescending(p => p.Ago)];
+            return
+            [
+                .. _peers
+                    .Where(p => !p.IsOver)
+                    .Select(p => (p.Address, p.Reason, Ago: Stopwatch.GetElapsedTime(p.NewestAt)))
+                    .Where(p => p.Ago <= window)
+                    .OrderByDescending(p => p.Ago),
+            ];
         }
     }
 
@@ -79,5 +86,12 @@ public sealed class RefusedPeers
         Reported?.Invoke(address, reason);
     }
 
-    private sealed record Refusal(IPAddress Address, string Reason, string? Name, long ReportedAt, long NewestAt, bool IsOver = false);
+    private sealed record Refusal(
+        IPAddress Address,
+        string Reason,
+        string? Name,
+        long ReportedAt,
+        long NewestAt,
+        bool IsOver = false
+    );
 }

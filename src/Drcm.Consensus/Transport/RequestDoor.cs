@@ -30,9 +30,12 @@ public sealed record RequestRefusal(string Reason, long Generation = 0, long Rem
         return [.. head, .. Encoding.UTF8.GetBytes(Reason)];
     }
 
-    internal static RequestRefusal Read(ReadOnlySpan<byte> bytes) => bytes.Length < HeadBytes
-        ? new("its reason cannot be read")
-        : new(
-            Encoding.UTF8.GetString(bytes[HeadBytes..]), BinaryPrimitives.ReadInt64LittleEndian(bytes),
-            BinaryPrimitives.ReadInt64LittleEndian(bytes[sizeof(long)..]));
+    internal static RequestRefusal Read(ReadOnlySpan<byte> bytes) =>
+        bytes.Length < HeadBytes
+            ? new("its reason cannot be read")
+            : new(
+                Encoding.UTF8.GetString(bytes[HeadBytes..]),
+                BinaryPrimitives.ReadInt64LittleEndian(bytes),
+                BinaryPrimitives.ReadInt64LittleEndian(bytes[sizeof(long)..])
+            );
 }

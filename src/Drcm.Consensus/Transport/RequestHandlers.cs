@@ -4,8 +4,11 @@ namespace Drcm.Consensus.Transport;
 internal sealed class RequestHandlers(RequestDoor door)
 {
     private const int ReasonBytesMax = 4096;
-    private readonly Func<PeerRequest, CancellationToken, ValueTask<ReadOnlyMemory<byte>>>?[] _handlers =
-        new Func<PeerRequest, CancellationToken, ValueTask<ReadOnlyMemory<byte>>>?[byte.MaxValue + 1];
+    private readonly Func<PeerRequest, CancellationToken, ValueTask<ReadOnlyMemory<byte>>>?[] _handlers = new Func<
+        PeerRequest,
+        CancellationToken,
+        ValueTask<ReadOnlyMemory<byte>>
+    >?[byte.MaxValue + 1];
 
     private int _running;
 
@@ -13,7 +16,11 @@ internal sealed class RequestHandlers(RequestDoor door)
         Volatile.Write(ref _handlers[kind], handler);
 
     /// <summary>Throws only if the token was cancelled. Other errors are returned as a status.</summary>
-    public async ValueTask<(RequestStatus Status, ReadOnlyMemory<byte> Body)> AnswerAsync(byte kind, PeerRequest request, CancellationToken cancellationToken)
+    public async ValueTask<(RequestStatus Status, ReadOnlyMemory<byte> Body)> AnswerAsync(
+        byte kind,
+        PeerRequest request,
+        CancellationToken cancellationToken
+    )
     {
         if (door.Check(kind, request) is { } refusal)
         {
@@ -35,7 +42,10 @@ internal sealed class RequestHandlers(RequestDoor door)
             var answer = await handler(request, cancellationToken);
             return answer.Length <= RequestLimits.BytesMax
                 ? (RequestStatus.Answered, answer)
-                : (RequestStatus.Failed, Encoding.UTF8.GetBytes($"its answer has {answer.Length} bytes, more than {RequestLimits.BytesMax}"));
+                : (
+                    RequestStatus.Failed,
+                    Encoding.UTF8.GetBytes($"its answer has {answer.Length} bytes, more than {RequestLimits.BytesMax}")
+                );
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
@@ -56,15 +66,33 @@ internal sealed class RequestHandlers(RequestDoor door)
 
     /// <summary>Returns the body of a successful answer.</summary>
     /// <exception cref="PeerUnreachableException">The status reports an error.</exception>
-    public static ReadOnlyMemory<byte> Open(string member, byte kind, RequestStatus status, ReadOnlyMemory<byte> body) => status switch
-    {
-        RequestStatus.Answered => body,
-        RequestStatus.Unknown => throw new PeerUnreachableException($"{member} does not answer requests of kind {kind} now", mayHaveArrived: false)
+    public static ReadOnlyMemory<byte> Open(
+        string member,
+        byte kind,
+        RequestStatus status,
+        ReadOnlyMemory<byte> body
+    ) =>
+        status switch
         {
-            IsUnknownRequest = true,
-        },
-        RequestStatus.Busy => throw new PeerUnreachableException($"{member} is busy with other requests", mayHaveArrived: false),
-        RequestStatus.Failed => throw new PeerUnreachableException($"{member}: {Encoding.UTF8.GetString(body.Span)}", mayHaveArrived: true),
-        _ => throw new PeerUnreachableException($"{member} answered something that this release does not know", mayHaveArrived: true),
-    };
+            RequestStatus.Answered => body,
+            RequestStatus.Unknown => throw new PeerUnreachableException(
+                $"{member} does not answer requests of kind {kind} now",
+                mayHaveArrived: false
+            )
+            {
+                IsUnknownRequest = true,
+            },
+            RequestStatus.Busy => throw new PeerUnreachableException(
+                $"{member} is busy with other requests",
+                mayHaveArrived: false
+            ),
+            RequestStatus.Failed => throw new PeerUnreachableException(
+                $"{member}: {Encoding.UTF8.GetString(body.Span)}",
+                mayHaveArrived: true
+            ),
+            _ => throw new PeerUnreachableException(
+                $"{member} answered something that this release does not know",
+                mayHaveArrived: true
+            ),
+        };
 }

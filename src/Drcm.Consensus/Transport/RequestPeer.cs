@@ -5,7 +5,13 @@ namespace Drcm.Consensus.Transport;
 
 /// <summary>A node to which requests are sent: its address, and the idle connections to it.</summary>
 internal sealed class RequestPeer(
-    string name, IPEndPoint endPoint, PeerHandshake handshake, IPAddress? localAddress, TimeSpan connectTimeout, TransportCounters counters) : IDisposable
+    string name,
+    IPEndPoint endPoint,
+    PeerHandshake handshake,
+    IPAddress? localAddress,
+    TimeSpan connectTimeout,
+    TransportCounters counters
+) : IDisposable
 {
     /// <summary>Shortest time limit of a handshake. With slower election times, it may take as long as the other end
     /// waits, which is three times as long as connecting.</summary>
@@ -24,7 +30,11 @@ internal sealed class RequestPeer(
 
     /// <param name="deadline">Has to be cancelled whenever <paramref name="caller"/> is cancelled.</param>
     public async ValueTask<(RequestStatus Status, ReadOnlyMemory<byte> Body)> AskAsync(
-        byte kind, ReadOnlyMemory<byte> request, CancellationToken deadline, CancellationToken caller)
+        byte kind,
+        ReadOnlyMemory<byte> request,
+        CancellationToken deadline,
+        CancellationToken caller
+    )
     {
         PeerStream? stream = null;
         var hasWritten = false;
@@ -33,7 +43,15 @@ internal sealed class RequestPeer(
             await _free.WaitAsync(deadline);
             try
             {
-                stream = TakeIdle() ?? await handshake.ConnectAsync(endPoint, localAddress, Preamble.Request, connectTimeout, _handshakeTimeout, deadline);
+                stream = TakeIdle()
+                    ?? await handshake.ConnectAsync(
+                        endPoint,
+                        localAddress,
+                        Preamble.Request,
+                        connectTimeout,
+                        _handshakeTimeout,
+                        deadline
+                    );
                 hasWritten = true;
                 await stream.WriteAsync(RequestFrame.Write(kind, request.Span), deadline);
                 var answer = await ReadAsync(stream, deadline);
@@ -46,11 +64,18 @@ internal sealed class RequestPeer(
                 _free.Release();
             }
         }
-        catch (Exception e) when (!caller.IsCancellationRequested && e is OperationCanceledException or SocketException or IOException or ObjectDisposedException)
+        catch (Exception e)
+            when (!caller.IsCancellationRequested
+                && e is OperationCanceledException or SocketException or IOException or ObjectDisposedException
+            )
         {
             counters.CountFailedConnect();
             var what = hasWritten ? "gave no answer" : "cannot be reached";
-            throw new PeerUnreachableException($"{name} at {endPoint} {what}: {(e is OperationCanceledException ? "it is silent" : e.Message)}", hasWritten, e);
+            throw new PeerUnreachableException(
+                $"{name} at {endPoint} {what}: {(e is OperationCanceledException ? "it is silent" : e.Message)}",
+                hasWritten,
+                e
+            );
         }
         catch (Exception e) when (e is SocketException or IOException or ObjectDisposedException)
         {
@@ -76,7 +101,10 @@ internal sealed class RequestPeer(
         }
     }
 
-    private static async ValueTask<(RequestStatus Status, ReadOnlyMemory<byte> Body)> ReadAsync(PeerStream stream, CancellationToken cancellationToken)
+    private static async ValueTask<(RequestStatus Status, ReadOnlyMemory<byte> Body)> ReadAsync(
+        PeerStream stream,
+        CancellationToken cancellationToken
+    )
     {
         var head = new byte[RequestFrame.HeadBytes];
         await stream.ReadExactlyAsync(head, cancellationToken);

@@ -4,7 +4,12 @@ namespace Drcm.Consensus.Transport;
 
 /// <summary>Answers the requests of one connection. While a request is being handled, the next one is already awaited. If the connection ends or stays silent in the
 /// meantime, the requesting side has given up.</summary>
-internal sealed class RequestServing(PeerStream stream, string from, RequestHandlers handlers, TransportCounters counters)
+internal sealed class RequestServing(
+    PeerStream stream,
+    string from,
+    RequestHandlers handlers,
+    TransportCounters counters
+)
 {
     /// <summary>A connection without requests is closed after this time.</summary>
     public static readonly TimeSpan IdleMax = TimeSpan.FromSeconds(60);
@@ -39,7 +44,8 @@ internal sealed class RequestServing(PeerStream stream, string from, RequestHand
                 await stream.WriteAsync(RequestFrame.Write((byte)status, answer.Span), gone.Token);
             }
         }
-        catch (Exception e) when (e is OperationCanceledException or IOException or SocketException or ObjectDisposedException)
+        catch (Exception e)
+            when (e is OperationCanceledException or IOException or SocketException or ObjectDisposedException)
         {
             // The connection was closed or silent, or the log is being stopped.
         }
@@ -58,7 +64,8 @@ internal sealed class RequestServing(PeerStream stream, string from, RequestHand
             await stream.ReadExactlyAsync(_head, idle.Token);
             return true;
         }
-        catch (Exception e) when (e is OperationCanceledException or IOException or SocketException or ObjectDisposedException)
+        catch (Exception e)
+            when (e is OperationCanceledException or IOException or SocketException or ObjectDisposedException)
         {
             await gone.CancelAsync();
             return false;

@@ -31,16 +31,19 @@ internal sealed class Restraint
 
     public void Answered()
     {
-        lock (_sync) (_slowInRow, _pause) = (0, default);
+        lock (_sync)
+            (_slowInRow, _pause) = (0, default);
     }
 
     /// <summary>The first slow failure causes no pause: that voter may be frozen, and the next one well.</summary>
     public void Failed(TimeSpan after)
     {
-        if (after < Slow) return;
+        if (after < Slow)
+            return;
         lock (_sync)
         {
-            if (++_slowInRow == 1) return;
+            if (++_slowInRow == 1)
+                return;
             var longest = TimeSpan.FromSeconds(1 << Math.Min(_slowInRow, DoublingsMax));
             _pause = (Stopwatch.GetTimestamp(), longest * Random.Shared.NextDouble());
         }

@@ -22,7 +22,8 @@ internal sealed class SocketConnection : ConnectionContext, IDisposable
         RemoteEndPoint = stream.RemoteEndPoint;
         Transport = new DuplexPipe(
             PipeReader.Create(_stream, new(bufferSize: BufferBytes, leaveOpen: true)),
-            PipeWriter.Create(_stream, new(minimumBufferSize: BufferBytes, leaveOpen: true)));
+            PipeWriter.Create(_stream, new(minimumBufferSize: BufferBytes, leaveOpen: true))
+        );
         ConnectionClosed = _closed.Token;
     }
 

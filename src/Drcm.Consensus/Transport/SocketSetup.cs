@@ -35,14 +35,15 @@ internal static class SocketSetup
         {
             socket.Bind(new IPEndPoint(localAddress, 0));
         }
-        catch (SocketException e) when (e.SocketErrorCode == SocketError.AddressNotAvailable)
-        {
-        }
+        catch (SocketException e) when (e.SocketErrorCode == SocketError.AddressNotAvailable) { }
     }
 
     /// <summary>Connects from <paramref name="localAddress"/>. If that is null, the system chooses the local address.</summary>
     public static async ValueTask<Socket> ConnectAsync(
-        IPEndPoint remote, IPAddress? localAddress, CancellationToken cancellationToken)
+        IPEndPoint remote,
+        IPAddress? localAddress,
+        CancellationToken cancellationToken
+    )
     {
         var socket = new Socket(remote.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
         try

@@ -6,7 +6,12 @@ namespace Drcm.Consensus.Transport;
 /// <summary>Sends frames between members, separately from Raft. Each has a length (4 bytes, little endian, including the kind), a kind byte, and the
 /// content.</summary>
 internal sealed class TcpPeerChannel(
-    string self, PeerHandshake handshake, IPAddress? localAddress, TimeSpan connectTimeout, TransportCounters counters) : IPeerChannel, IAsyncDisposable
+    string self,
+    PeerHandshake handshake,
+    IPAddress? localAddress,
+    TimeSpan connectTimeout,
+    TransportCounters counters
+) : IPeerChannel, IAsyncDisposable
 {
     /// <summary>A keep-alive with all reports of a hundred nodes is much smaller.</summary>
     public const int FrameBytesMax = 64 * 1024;
@@ -44,10 +49,17 @@ internal sealed class TcpPeerChannel(
             Dictionary<string, FrameSender> next = new(StringComparer.Ordinal);
             foreach (var (name, endPoint) in peers.Where(p => p.Key != self))
             {
-                next[name] = _senders.TryGetValue(name, out var known) && known.EndPoint.Equals(endPoint) ? known : Begin(endPoint);
+                next[name] =
+                    _senders.TryGetValue(name, out var known) && known.EndPoint.Equals(endPoint)
+                        ? known
+                        : Begin(endPoint);
             }
 
-            _leaving = [.. _leaving.Where(l => !l.IsCompleted), .. _senders.Values.Except(next.Values).Select(g => g.DisposeAsync().AsTask())];
+            _leaving =
+            [
+                .. _leaving.Where(l => !l.IsCompleted),
+                .. _senders.Values.Except(next.Values).Select(g => g.DisposeAsync().AsTask()),
+            ];
             _senders = next;
         }
     }
@@ -58,7 +70,10 @@ internal sealed class TcpPeerChannel(
     {
         if (frame.Length is 0 or > FrameBytesMax)
         {
-            throw new ArgumentException($"a frame has 1 to {FrameBytesMax} bytes, this one {frame.Length}", nameof(frame));
+            throw new ArgumentException(
+                $"a frame has 1 to {FrameBytesMax} bytes, this one {frame.Length}",
+                nameof(frame)
+            );
         }
 
         FrameSender? sender;
@@ -111,7 +126,8 @@ internal sealed class TcpPeerChannel(
                 Deliver(prefix[sizeof(int)], frame);
             }
         }
-        catch (Exception e) when (e is OperationCanceledException or IOException or SocketException or ObjectDisposedException)
+        catch (Exception e)
+            when (e is OperationCanceledException or IOException or SocketException or ObjectDisposedException)
         {
             return;
         }
@@ -120,7 +136,11 @@ internal sealed class TcpPeerChannel(
     private FrameSender Begin(IPEndPoint endPoint)
     {
         FrameSender sender = new(
-            endPoint, stop => handshake.ConnectAsync(endPoint, localAddress, Preamble.Peer, connectTimeout, HandshakeTimeout, stop), counters);
+            endPoint,
+            stop =>
+                handshake.ConnectAsync(endPoint, localAddress, Preamble.Peer, connectTimeout, HandshakeTimeout, stop),
+            counters
+        );
         if (_isStarted)
         {
             sender.Start();

@@ -27,17 +27,34 @@ internal sealed class TcpTransport : ILogTransport
     {
         var self = options.Members[options.Self];
         var localAddress = options.LocalAddress ?? (IsAny(self.Address) ? null : self.Address);
-        var handshake = _handshake = new PeerHandshake(options.Self, options.Keys, refused, counters) { Generation = options.Generation.Name, Paths = options.Paths };
+        var handshake = _handshake = new PeerHandshake(options.Self, options.Keys, refused, counters)
+        {
+            Generation = options.Generation.Name,
+            Paths = options.Paths,
+        };
         _peers = new(options.Self, handshake, localAddress, options.Times.Connect, counters);
         _requests = new(options.Self, handshake, localAddress, options.Times.Connect, counters, options.Door);
         _listener = new(
-            [self, .. IsAny(self.Address) ? [] : options.Paths.Own], handshake, options.PreambleTimeout, () => ConnectionsPerMemberMax * (_peerCount + 1), counters, _peers.ServeAsync, _requests.ServeAsync);
+            [self, .. IsAny(self.Address) ? [] : options.Paths.Own],
+            handshake,
+            options.PreambleTimeout,
+            () => ConnectionsPerMemberMax * (_peerCount + 1),
+            counters,
+            _peers.ServeAsync,
+            _requests.ServeAsync
+        );
         _listener.Guests = options.Guests;
-        if (!IsAny(self.Address)) options.Paths.Listen = own => _listener.Listen([self, .. own]);
+        if (!IsAny(self.Address))
+            options.Paths.Listen = own => _listener.Listen([self, .. own]);
         SetPeers(options.Members);
         _connector = new(handshake, localAddress, options.Times.Connect, options.Times.Request, counters);
         (_keys, _renewalMax) = (options.Keys, options.Times.Upper * RenewalElections);
-        _cutting = TimeProvider.System.CreateTimer(_ => CutRetired(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        _cutting = TimeProvider.System.CreateTimer(
+            _ => CutRetired(),
+            null,
+            Timeout.InfiniteTimeSpan,
+            Timeout.InfiniteTimeSpan
+        );
         _keys.Replaced += CutRetiredLater;
     }
 

@@ -18,7 +18,14 @@ public static class TlsWarming
         {
             await ShakeHandsAsync(keys, deadline.Token);
         }
-        catch (Exception e) when (e is SocketException or IOException or AuthenticationException or OperationCanceledException or ObjectDisposedException)
+        catch (Exception e)
+            when (e
+                    is SocketException
+                        or IOException
+                        or AuthenticationException
+                        or OperationCanceledException
+                        or ObjectDisposedException
+            )
         {
             // The first real handshake then loads the library, and reports what is wrong.
         }

@@ -16,7 +16,9 @@ public sealed class TransportKeys
     private static readonly DateTimeOffset NotAfter = new(2999, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
     /// <summary>Order of the group of P-256 (SEC 2, section 2.4.2). A private key is smaller than this number.</summary>
-    private static readonly byte[] Order = Convert.FromHexString("FFFFFFFF00000000FFFFFFFFFFFFFFFFBCE6FAADA7179E84F3B9CAC2FC632551");
+    private static readonly byte[] Order = Convert.FromHexString(
+        "FFFFFFFF00000000FFFFFFFFFFFFFFFFBCE6FAADA7179E84F3B9CAC2FC632551"
+    );
 
     private volatile Set _set;
 
@@ -38,11 +40,14 @@ public sealed class TransportKeys
 
     internal SslStreamCertificateContext Shown => _set.Shown;
 
-    internal bool Accepts(X509Certificate? certificate) => certificate is X509Certificate2 shown && AcceptsKey(PublicKeyOf(shown));
+    internal bool Accepts(X509Certificate? certificate) =>
+        certificate is X509Certificate2 shown && AcceptsKey(PublicKeyOf(shown));
 
-    internal bool AcceptsKey(byte[] publicKey) => _set.Accepted.Any(a => CryptographicOperations.FixedTimeEquals(a, publicKey));
+    internal bool AcceptsKey(byte[] publicKey) =>
+        _set.Accepted.Any(a => CryptographicOperations.FixedTimeEquals(a, publicKey));
 
-    internal static byte[] PublicKeyOf(X509Certificate2 certificate) => certificate.PublicKey.ExportSubjectPublicKeyInfo();
+    internal static byte[] PublicKeyOf(X509Certificate2 certificate) =>
+        certificate.PublicKey.ExportSubjectPublicKeyInfo();
 
     private sealed record Set(SslStreamCertificateContext Shown, byte[][] Accepted)
     {
@@ -54,7 +59,10 @@ public sealed class TransportKeys
             }
 
             var certificates = seeds.Select(CertificateOf).ToArray();
-            return new(SslStreamCertificateContext.Create(certificates[0], additionalCertificates: null, offline: true), [.. certificates.Select(PublicKeyOf)]);
+            return new(
+                SslStreamCertificateContext.Create(certificates[0], additionalCertificates: null, offline: true),
+                [.. certificates.Select(PublicKeyOf)]
+            );
         }
 
         private static X509Certificate2 CertificateOf(byte[] seed)
@@ -66,7 +74,10 @@ public sealed class TransportKeys
             }
 
             using var key = ECDsa.Create(new ECParameters { Curve = ECCurve.NamedCurves.nistP256, D = scalar });
-            return new CertificateRequest("CN=drcm", key, HashAlgorithmName.SHA256).CreateSelfSigned(NotBefore, NotAfter);
+            return new CertificateRequest("CN=drcm", key, HashAlgorithmName.SHA256).CreateSelfSigned(
+                NotBefore,
+                NotAfter
+            );
         }
     }
 }

@@ -14,8 +14,11 @@ namespace Drcm.Node.Loop;
 /// <summary>Sends an operator's command to the leader, whichever node that is, and returns the result. If the result is unknown, looks for the command in the log.</summary>
 internal sealed class CommandForwarder
 {
-    private static readonly PeerCall<ForwardedCommand, CommandAnswer> Call =
-        new(PeerKind.Command, ControlJson.Default.ForwardedCommand, ControlJson.Default.CommandAnswer);
+    private static readonly PeerCall<ForwardedCommand, CommandAnswer> Call = new(
+        PeerKind.Command,
+        ControlJson.Default.ForwardedCommand,
+        ControlJson.Default.CommandAnswer
+    );
 
     /// <summary>Pause before the leader is asked again, if it was just elected or is about to lose its role.</summary>
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(50);
@@ -34,12 +37,19 @@ internal sealed class CommandForwarder
     /// <summary>Answers within <see cref="ControlProtocol.CommandTimeout"/>, or slightly later.</summary>
     /// <param name="actor">Who asked: <c>operator:NAME</c>.</param>
     /// <returns>Null: there is no leader.</returns>
-    public async Task<CommandAnswer?> RunAsync(string actor, ControlRequest request, CancellationToken cancellationToken)
+    public async Task<CommandAnswer?> RunAsync(
+        string actor,
+        ControlRequest request,
+        CancellationToken cancellationToken
+    )
     {
-        if (_loop.IsRemoved) return CommandAnswer.Refused(RefusalCode.Invalid, PeerDoor.NoSay(_self));
-        if (request is ConfigApplyRequest { AskedNode: null } apply) request = apply with { AskedNode = _self };
+        if (_loop.IsRemoved)
+            return CommandAnswer.Refused(RefusalCode.Invalid, PeerDoor.NoSay(_self));
+        if (request is ConfigApplyRequest { AskedNode: null } apply)
+            request = apply with { AskedNode = _self };
         var (command, whyNot) = OperatorCommands.Read(actor, request);
-        if (command is null) return CommandAnswer.Refused(RefusalCode.Invalid, whyNot);
+        if (command is null)
+            return CommandAnswer.Refused(RefusalCode.Invalid, whyNot);
         // An older leader would only say that it does not know the command.
         if (command is WishCommand { End: { } end } && end.Refused(_loop.State) is { } refusal)
             return CommandAnswer.Refused(refusal.Code, refusal.Sentence);
@@ -54,45 +64,69 @@ internal sealed class CommandForwarder
                 {
                     // A node of a pair that continues alone leads its own log. There, the confirmation frees the slots of the other node,
                     // and also replaces an arbitrator that does not answer (T4).
-                    if (leader == _self && command is ConfirmFenced word) _ = await VouchedAsync(word, timeout.Token);
-                    if (leader != _self
-                        && await WhyNotReadByAsync(_loop, leader, command, timeout.Token) is [_, ..] reasons)
+                    if (leader == _self && command is ConfirmFenced word)
+                        _ = await VouchedAsync(word, timeout.Token);
+                    if (
+                        leader != _self
+                        && await WhyNotReadByAsync(_loop, leader, command, timeout.Token) is [_, ..] reasons
+                    )
                         return CommandAnswer.Refused(RefusalCode.NeedsUpgrade, reasons);
                     wasSent = true;
                     var answer = await SendAsync(leader, actor, request, command, timeout.Token);
-                    if (answer.Outcome == CommandOutcome.Unknown) return await FindOutAsync(command, answer, cancellationToken);
-                    if (answer.Outcome != CommandOutcome.NotLeading) return answer;
+                    if (answer.Outcome == CommandOutcome.Unknown)
+                        return await FindOutAsync(command, answer, cancellationToken);
+                    if (answer.Outcome != CommandOutcome.NotLeading)
+                        return answer;
                     wasSent = false;
                 }
                 // The confirmation is refused until the other node has been silent for D, so it is repeated.
-                if (command is ConfirmFenced fenced && await VouchedAsync(fenced, timeout.Token)) return Vouched(fenced);
+                if (command is ConfirmFenced fenced && await VouchedAsync(fenced, timeout.Token))
+                    return Vouched(fenced);
                 await Task.Delay(RetryPause, timeout.Token);
             }
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            return wasSent ? await FindOutAsync(command, Unknown("the leader did not answer in time"), cancellationToken) : null;
+            return wasSent
+                ? await FindOutAsync(command, Unknown("the leader did not answer in time"), cancellationToken)
+                : null;
         }
     }
 
     /// <inheritdoc cref="Upgrade.WhyNotReadBy"/>
     public static async Task<ImmutableArray<string>> WhyNotReadByAsync(
-        NodeLoop loop, string leader, Command command, CancellationToken cancellationToken) =>
+        NodeLoop loop,
+        string leader,
+        Command command,
+        CancellationToken cancellationToken
+    ) =>
         await loop.AskAsync(
-                (core, now) => Upgrade.WhyNotReadBy(new NodeId(leader), core.State, command, core.Seen(now).Reports))
+                (core, now) => Upgrade.WhyNotReadBy(new NodeId(leader), core.State, command, core.Seen(now).Reports)
+            )
             .WaitAsync(cancellationToken);
 
     /// <summary>Whether this node accepts the confirmation itself, as a node of a pair can (T4).</summary>
     private async Task<bool> VouchedAsync(ConfirmFenced command, CancellationToken cancellationToken) =>
-        await _loop.AskAsync((core, now) => core.ConfirmPeerDown(now, command.Node, command.By) is null)
+        await _loop
+            .AskAsync((core, now) => core.ConfirmPeerDown(now, command.Node, command.By) is null)
             .WaitAsync(cancellationToken);
 
-    private static CommandAnswer Vouched(ConfirmFenced command) => new(
-        CommandOutcome.Committed, 0,
-        [$"{command.Node} counts as switched off, confirmed by {command.By}. This node continues alone, also without an arbitrator, as soon as {command.Node} counts as dead; drcm status shows it"]);
+    private static CommandAnswer Vouched(ConfirmFenced command) =>
+        new(
+            CommandOutcome.Committed,
+            0,
+            [
+                $"{command.Node} counts as switched off, confirmed by {command.By}. This node continues alone, also without an arbitrator, as soon as {command.Node} counts as dead; drcm status shows it",
+            ]
+        );
 
     private async Task<CommandAnswer> SendAsync(
-        string leader, string actor, ControlRequest request, Command command, CancellationToken cancellationToken)
+        string leader,
+        string actor,
+        ControlRequest request,
+        Command command,
+        CancellationToken cancellationToken
+    )
     {
         // A leader that has left the configuration passes the door like any other node.
         if (leader == _self && _loop.State.Definition?.Nodes.Any(n => n.Id.Value == _self) != false)
@@ -125,17 +159,29 @@ internal sealed class CommandForwarder
     }
 
     /// <summary>Reads everything that is committed now, and checks whether the command is in it. If not, it may still be committed later, so the result stays unknown.</summary>
-    private async Task<CommandAnswer> FindOutAsync(Command command, CommandAnswer unknown, CancellationToken cancellationToken)
+    private async Task<CommandAnswer> FindOutAsync(
+        Command command,
+        CommandAnswer unknown,
+        CancellationToken cancellationToken
+    )
     {
-        if (command is not Configure configure) return unknown;
+        if (command is not Configure configure)
+            return unknown;
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         timeout.CancelAfter(ControlProtocol.CommandTimeout / 2);
         try
         {
             await _log.ReadBarrierAsync(timeout.Token);
             var state = await _loop.AskAsync((core, _) => core.State).WaitAsync(timeout.Token);
-            if (CanonicalText.AreOfSameFile(state.DefinitionText, configure.Definition) && state.ConfigurationFile == configure.File)
-                return new CommandAnswer(CommandOutcome.Committed, state.ConfiguredAt.Value, [$"found in the log ({unknown.Lines[0]})"]);
+            if (
+                CanonicalText.AreOfSameFile(state.DefinitionText, configure.Definition)
+                && state.ConfigurationFile == configure.File
+            )
+                return new CommandAnswer(
+                    CommandOutcome.Committed,
+                    state.ConfiguredAt.Value,
+                    [$"found in the log ({unknown.Lines[0]})"]
+                );
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {

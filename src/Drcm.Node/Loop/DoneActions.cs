@@ -19,9 +19,11 @@ internal sealed class DoneActions(Action ring)
         {
             isFirst = _results.Count == 0;
             _results.Add(result);
-            if (crontab is not null) _crontabs.Add(crontab);
+            if (crontab is not null)
+                _crontabs.Add(crontab);
         }
-        if (isFirst) ring();
+        if (isFirst)
+            ring();
     }
 
     public (List<ActionResult> Results, List<CrontabReport> Crontabs) Take()

@@ -21,7 +21,8 @@ internal sealed unsafe class InputQueue(int most) : IDisposable
     {
         lock (_lock)
         {
-            if (_isClosed || _messages.Count >= most) return false;
+            if (_isClosed || _messages.Count >= most)
+                return false;
             Enqueue(_messages, input);
             return true;
         }
@@ -32,8 +33,10 @@ internal sealed unsafe class InputQueue(int most) : IDisposable
     {
         lock (_lock)
         {
-            while (!_isClosed && _inputs.Count >= most) Monitor.Wait(_lock);
-            if (_isClosed) return false;
+            while (!_isClosed && _inputs.Count >= most)
+                Monitor.Wait(_lock);
+            if (_isClosed)
+                return false;
             Enqueue(_inputs, input);
             return true;
         }
@@ -43,7 +46,8 @@ internal sealed unsafe class InputQueue(int most) : IDisposable
     /// <returns>False: an input is already waiting, or the queue is closed.</returns>
     public bool Await()
     {
-        lock (_lock) return _isAwaited = _inputs.Count + _messages.Count == 0 && !_isClosed;
+        lock (_lock)
+            return _isAwaited = _inputs.Count + _messages.Count == 0 && !_isClosed;
     }
 
     /// <summary>Clears the signal.</summary>
@@ -57,10 +61,14 @@ internal sealed unsafe class InputQueue(int most) : IDisposable
     /// while <paramref name="hasTime"/>.</summary>
     public void TakeTurn(Action<Action<TimeSpan>> step, Func<bool> hasTime)
     {
-        int messages, inputs;
-        lock (_lock) (messages, inputs) = (_messages.Count, _inputs.Count);
-        for (var i = 0; i < messages; i++) step(Take(_messages));
-        for (var i = 0; i < inputs && (i == 0 || hasTime()); i++) step(Take(_inputs));
+        int messages,
+            inputs;
+        lock (_lock)
+            (messages, inputs) = (_messages.Count, _inputs.Count);
+        for (var i = 0; i < messages; i++)
+            step(Take(_messages));
+        for (var i = 0; i < inputs && (i == 0 || hasTime()); i++)
+            step(Take(_inputs));
     }
 
     public void Close()
@@ -84,7 +92,8 @@ internal sealed unsafe class InputQueue(int most) : IDisposable
     {
         lock (_lock)
         {
-            if (queue.Count == most) Monitor.PulseAll(_lock);
+            if (queue.Count == most)
+                Monitor.PulseAll(_lock);
             return queue.Dequeue();
         }
     }
@@ -97,7 +106,8 @@ internal sealed unsafe class InputQueue(int most) : IDisposable
 
     private void Ring()
     {
-        if (!_isAwaited) return;
+        if (!_isAwaited)
+            return;
         _isAwaited = false;
         Descriptor.Ring();
     }

@@ -31,7 +31,8 @@ internal sealed partial class LogCompaction(IReplicatedLog log, EventHistory his
     {
         _entries++;
         _bytes += bytes;
-        if ((_entries < EntriesMax && _bytes < BytesMax) || !_running.IsCompleted) return;
+        if ((_entries < EntriesMax && _bytes < BytesMax) || !_running.IsCompleted)
+            return;
         Restored();
         _running = Task.Run(() => CompactAsync(state));
     }
@@ -50,16 +51,25 @@ internal sealed partial class LogCompaction(IReplicatedLog log, EventHistory his
             history.Compacted(state.Version);
             LogCompacted(state.Version.Value, encoded.Length);
         }
-        catch (Exception e) when (e is IOException or ArgumentException or LogDamagedException or ObjectDisposedException)
+        catch (Exception e)
+            when (e is IOException or ArgumentException or LogDamagedException or ObjectDisposedException)
         {
             // The readers of a damaged log get the same error, and that ends the daemon.
             LogNotCompacted(e.Message, EntriesMax);
         }
     }
 
-    [LoggerMessage(2050, LogLevel.Information, "compacted the log: its entries up to {Index} are in a snapshot of {Bytes} bytes")]
+    [LoggerMessage(
+        2050,
+        LogLevel.Information,
+        "compacted the log: its entries up to {Index} are in a snapshot of {Bytes} bytes"
+    )]
     private partial void LogCompacted(long index, int bytes);
 
-    [LoggerMessage(2051, LogLevel.Warning, "could not compact the log: {Reason}; it is tried again after {Entries} more entries")]
+    [LoggerMessage(
+        2051,
+        LogLevel.Warning,
+        "could not compact the log: {Reason}; it is tried again after {Entries} more entries"
+    )]
     private partial void LogNotCompacted(string reason, int entries);
 }

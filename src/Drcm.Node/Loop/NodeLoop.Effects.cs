@@ -24,16 +24,23 @@ internal sealed partial class NodeLoop : INodeEffects
         var frame = _parts.Keys.Codec.Encode(message);
         _parts.Udp.Send(to, frame);
         var (now, pace) = (_parts.Clock.Now, _core.PaceWith(to));
-        if (_core.Peer == to && _secondPath.WhyRouter(now, to, pace) is { } byRouter) _parts.Router.Send(_parts.Udp.EndPointsOf(to), [(byte)byRouter, .. frame]);
-        if (_secondPath.WhyFrame(now, to, pace) is { } byFrame) _parts.Frames.Send(to.Value, (byte[])[(byte)byFrame, .. frame]);
+        if (_core.Peer == to && _secondPath.WhyRouter(now, to, pace) is { } byRouter)
+            _parts.Router.Send(_parts.Udp.EndPointsOf(to), [(byte)byRouter, .. frame]);
+        if (_secondPath.WhyFrame(now, to, pace) is { } byFrame)
+            _parts.Frames.Send(to.Value, (byte[])[(byte)byFrame, .. frame]);
     }
 
     /// <summary>The loop goes on meanwhile: on a busy disk, a flush may take longer than the lease lasts.</summary>
     void INodeEffects.StorePromises(long writeId, PromiseTable table)
     {
         // The promises of this node belong to the generation that it leaves.
-        if (_takingOver is not null) return;
-        _storing = StoreAsync(_storing, () => WhyNotStored(table), whyNot => Post(now => PromisesWritten(now, writeId, whyNot)));
+        if (_takingOver is not null)
+            return;
+        _storing = StoreAsync(
+            _storing,
+            () => WhyNotStored(table),
+            whyNot => Post(now => PromisesWritten(now, writeId, whyNot))
+        );
     }
 
     private string? WhyNotStored(PromiseTable table)
@@ -53,8 +60,10 @@ internal sealed partial class NodeLoop : INodeEffects
     private void PromisesWritten(TimeSpan now, long writeId, string? whyNot)
     {
         _promiseTrouble = whyNot;
-        if (whyNot is null) _core.PromiseStored(now, writeId);
-        else _core.PromiseFailed(now, writeId);
+        if (whyNot is null)
+            _core.PromiseStored(now, writeId);
+        else
+            _core.PromiseFailed(now, writeId);
     }
 
     /// <summary>Writes to the disk after an earlier write has ended.</summary>
@@ -62,7 +71,9 @@ internal sealed partial class NodeLoop : INodeEffects
     private static async Task StoreAsync<T>(Task before, Func<T> write, Action<T> tell)
     {
         // Goes where actions go: to the thread's context if it has one, and in the daemon to the pool.
-        await before.ConfigureAwait(ConfigureAwaitOptions.ForceYielding | ConfigureAwaitOptions.ContinueOnCapturedContext);
+        await before.ConfigureAwait(
+            ConfigureAwaitOptions.ForceYielding | ConfigureAwaitOptions.ContinueOnCapturedContext
+        );
         tell(write());
     }
 
@@ -78,7 +89,8 @@ internal sealed partial class NodeLoop : INodeEffects
 
     void INodeEffects.ConfigurationInForce(LogIndex index, ClusterState state, string file)
     {
-        if (_parts.Addresses.Follow(state)) _parts.OwnPaths.Follow(_parts.Addresses.Places);
+        if (_parts.Addresses.Follow(state))
+            _parts.OwnPaths.Follow(_parts.Addresses.Places);
         _parts.FloatingAddresses.Follow(state.Definition!);
         _parts.Guard.Follow(state.Definition!, state.Level);
         _parts.Replicator.Follow(state.Definition!);
@@ -88,7 +100,11 @@ internal sealed partial class NodeLoop : INodeEffects
         _parts.Links.Follow(state.Definition!);
         _parts.Checks.Follow(state.Definition!);
         WorkerThreads.Follow(state.Definition!, _parts.Options.Self);
-        _keeping = StoreAsync(_keeping, () => _parts.Configuration.Keep(index, state.DefinitionText, file), digest => Post(now => _core.OwnFile(now, digest)));
+        _keeping = StoreAsync(
+            _keeping,
+            () => _parts.Configuration.Keep(index, state.DefinitionText, file),
+            digest => Post(now => _core.OwnFile(now, digest))
+        );
     }
 
     void INodeEffects.LeaseMoved(TimeSpan? leaseEnd)
@@ -120,11 +136,16 @@ internal sealed partial class NodeLoop : INodeEffects
             var name = EventNames.Of(applied.Event.Event);
             var reason = applied.Event.Reason;
             // Earlier releases stored some settings with their secrets.
-            if (applied.Event.Event is ClusterConfigured) reason = Secrets.Shown(reason);
-            if (applied.WhyNot is { } whyNot) LogIgnored(index.Value, name, whyNot);
-            else if (isNews && applied.Event.Event is QuorumConflict) LogConflict(index.Value, applied.Event.Reason);
-            else if (isNews) LogEvent(index.Value, name, reason);
-            else LogReplayed(index.Value, name, reason);
+            if (applied.Event.Event is ClusterConfigured)
+                reason = Secrets.Shown(reason);
+            if (applied.WhyNot is { } whyNot)
+                LogIgnored(index.Value, name, whyNot);
+            else if (isNews && applied.Event.Event is QuorumConflict)
+                LogConflict(index.Value, applied.Event.Reason);
+            else if (isNews)
+                LogEvent(index.Value, name, reason);
+            else
+                LogReplayed(index.Value, name, reason);
         }
     }
 
@@ -136,7 +157,8 @@ internal sealed partial class NodeLoop : INodeEffects
                 _parts.Versions.Keep(index, at, actor, configured);
                 return true;
             },
-            _ => { });
+            _ => { }
+        );
 
     void INodeEffects.Restored(LogIndex from, ClusterState state)
     {
@@ -148,23 +170,33 @@ internal sealed partial class NodeLoop : INodeEffects
         if (state.Definition is not null)
             Keep(state.ConfiguredAt, null, "", new ClusterConfigured(state.DefinitionText, state.ConfigurationFile));
         // The snapshot may contain the start of this daemon. Then all later events are new.
-        if (state.Nodes.TryGetValue(_parts.Options.Self, out var self) && self.Incarnation == _parts.Options.Incarnation) _isCaughtUp = true;
+        if (
+            state.Nodes.TryGetValue(_parts.Options.Self, out var self)
+            && self.Incarnation == _parts.Options.Incarnation
+        )
+            _isCaughtUp = true;
         LogRestored(from.Value, state.Version.Value);
     }
 
     /// <summary>Entries up to the start of this daemon are history: they were logged when they happened.</summary>
     private bool IsCaughtUp(ImmutableArray<AppliedEvent> events)
     {
-        if (!_isCaughtUp && events.Any(e =>
-            e.Event.Event is NodeStarted started
-            && started.Node == _parts.Options.Self
-            && started.Incarnation == _parts.Options.Incarnation)) _isCaughtUp = true;
+        if (
+            !_isCaughtUp
+            && events.Any(e =>
+                e.Event.Event is NodeStarted started
+                && started.Node == _parts.Options.Self
+                && started.Incarnation == _parts.Options.Incarnation
+            )
+        )
+            _isCaughtUp = true;
         return _isCaughtUp;
     }
 
     void INodeEffects.Answer(long commandId, CommandOutcome outcome, LogIndex index, string text, RefusalCode? refusal)
     {
-        if (!_commands.Remove(commandId, out var asked)) return;
+        if (!_commands.Remove(commandId, out var asked))
+            return;
         var lines = text.Split('\n', StringSplitOptions.RemoveEmptyEntries);
         asked.TrySetResult(new CommandAnswer(outcome, index.Value, [.. lines]) { Refusal = refusal?.Word() });
     }
@@ -183,7 +215,9 @@ internal sealed partial class NodeLoop : INodeEffects
     {
         var whyNot = request.Kind != ActionKind.Start ? null : _tableTrouble ?? _parts.Guard.WhyNot(request.Resource);
         if (whyNot is not null)
-            _own.Enqueue(now => _core.ActionDone(now, new ActionResult(request.Id, ActionOutcome.Failed, whyNot) { HasBegun = false }));
+            _own.Enqueue(now =>
+                _core.ActionDone(now, new ActionResult(request.Id, ActionOutcome.Failed, whyNot) { HasBegun = false })
+            );
         else
             EndIfItFails(ActAsync(request));
     }
@@ -204,9 +238,11 @@ internal sealed partial class NodeLoop : INodeEffects
             timeout.CancelAfter(MemberChangeTimeout);
             whyNot = await ChangeAsync(step, definition, timeout.Token);
         }
-        catch (Exception e) when (e is OperationCanceledException or ObjectDisposedException or PeerUnreachableException)
+        catch (Exception e)
+            when (e is OperationCanceledException or ObjectDisposedException or PeerUnreachableException)
         {
-            whyNot = e is OperationCanceledException ? $"it took more than {MemberChangeTimeout.TotalSeconds} s" : e.Message;
+            whyNot =
+                e is OperationCanceledException ? $"it took more than {MemberChangeTimeout.TotalSeconds} s" : e.Message;
         }
         Post(now =>
         {
@@ -218,14 +254,22 @@ internal sealed partial class NodeLoop : INodeEffects
 
     /// <returns>Null: done; otherwise the reason why not.</returns>
     private async ValueTask<string?> ChangeAsync(
-        LogStep step, ClusterDefinition? definition, CancellationToken cancellationToken)
+        LogStep step,
+        ClusterDefinition? definition,
+        CancellationToken cancellationToken
+    )
     {
         switch (step.Kind)
         {
             case LogStepKind.Add:
-                if (definition?.Nodes.FirstOrDefault(n => n.Id == step.Node) is not { } node) return $"{step.Node} has left the configuration";
-                return Why(await _parts.Log.AddMemberAsync(
-                    new LogMember(step.Node.Value, NodeAddresses.Of(node, definition).Log), cancellationToken));
+                if (definition?.Nodes.FirstOrDefault(n => n.Id == step.Node) is not { } node)
+                    return $"{step.Node} has left the configuration";
+                return Why(
+                    await _parts.Log.AddMemberAsync(
+                        new LogMember(step.Node.Value, NodeAddresses.Of(node, definition).Log),
+                        cancellationToken
+                    )
+                );
             case LogStepKind.Remove:
                 return Why(await _parts.Log.RemoveMemberAsync(step.Node.Value, cancellationToken));
             case LogStepKind.Resign:
@@ -247,7 +291,8 @@ internal sealed partial class NodeLoop : INodeEffects
         try
         {
             var outcome = await _parts.Log.AppendAsync(expectedVersion.Value, payload, _stopping.Token);
-            if (outcome.Status != AppendStatus.Committed) LogNotAppended(outcome.Status, outcome.Reason);
+            if (outcome.Status != AppendStatus.Committed)
+                LogNotAppended(outcome.Status, outcome.Reason);
             var fate = outcome.Status switch
             {
                 AppendStatus.Committed => ProposalFate.Committed,
@@ -272,12 +317,20 @@ internal sealed partial class NodeLoop : INodeEffects
     private async Task ActAsync(ActionRequest request)
     {
         var result = await _parts.Actions.RunAsync(request, _stopping.Token);
-        var news = request.Resource is CrontabDefinition && request.Kind is ActionKind.Start or ActionKind.Stop
-            ? _parts.Crontabs.After(request, result, await AskAsync((core, _) => core.State.Crontabs.GetValueOrDefault(request.Slot)))
-            : null;
+        var news =
+            request.Resource is CrontabDefinition && request.Kind is ActionKind.Start or ActionKind.Stop
+                ? _parts.Crontabs.After(
+                    request,
+                    result,
+                    await AskAsync((core, _) => core.State.Crontabs.GetValueOrDefault(request.Slot))
+                )
+                : null;
         // As for crontabs: a mount that remains is reported no later than the result of the unmount.
-        if (request.Resource is FilesystemDefinition { IsExclusive: true }
-            && request.Kind is ActionKind.Start or ActionKind.Stop) _parts.Mounts.Refresh();
+        if (
+            request.Resource is FilesystemDefinition { IsExclusive: true }
+            && request.Kind is ActionKind.Start or ActionKind.Stop
+        )
+            _parts.Mounts.Refresh();
         _done.Add(result, news);
     }
 
@@ -287,9 +340,20 @@ internal sealed partial class NodeLoop : INodeEffects
     {
         foreach (var applied in events)
         {
-            if (!applied.IsEffective || applied.Event.Event is not CronMissed missed) continue;
-            if (!_core.State.Slots.TryGetValue(missed.Slot, out var slot) || slot.Owner != _parts.Options.Self || slot.Token != missed.Token) continue;
-            if (_core.State.Definition?.Resources.FirstOrDefault(r => r.Id == missed.Slot.Resource) is CrontabDefinition { CatchUp: CatchUp.Once } crontab)
+            if (!applied.IsEffective || applied.Event.Event is not CronMissed missed)
+                continue;
+            if (
+                !_core.State.Slots.TryGetValue(missed.Slot, out var slot)
+                || slot.Owner != _parts.Options.Self
+                || slot.Token != missed.Token
+            )
+                continue;
+            if (
+                _core.State.Definition?.Resources.FirstOrDefault(r => r.Id == missed.Slot.Resource) is CrontabDefinition
+                {
+                    CatchUp: CatchUp.Once
+                } crontab
+            )
                 _ = MakeUpAsync(crontab, missed);
         }
     }
@@ -298,8 +362,20 @@ internal sealed partial class NodeLoop : INodeEffects
     {
         // Leaves the loop's own thread, because the record is a file.
         await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
-        if (await _parts.CatchUp.RunAsync(crontab, missed.Token, _stopping.Token) is not { } result || _stopping.IsCancellationRequested) return;
-        var report = new CrontabReport(missed.Slot, missed.Token, CrontabNews.CaughtUp, 0, 0, result.Lines, result.Detail);
+        if (
+            await _parts.CatchUp.RunAsync(crontab, missed.Token, _stopping.Token) is not { } result
+            || _stopping.IsCancellationRequested
+        )
+            return;
+        var report = new CrontabReport(
+            missed.Slot,
+            missed.Token,
+            CrontabNews.CaughtUp,
+            0,
+            0,
+            result.Lines,
+            result.Detail
+        );
         Notice((host, _) => host.CrontabNoticed(report));
     }
 }

@@ -18,13 +18,22 @@ internal sealed partial class NodeLoop
     /// <summary>Answers the datagram that the core is processing. Without one, the question came over the log's port, from a node that this cluster knows.</summary>
     void INodeEffects.Refuse(AnswerMessage refusal)
     {
-        if (_question.IsEmpty) ((INodeEffects)this).Send(refusal.To, refusal);
-        else if ((_parts.Keys.Codec.EncodeAnswer(refusal, _question.Span) ?? _parts.Keys.OldCodec?.EncodeAnswer(refusal, _question.Span)) is { } frame) _parts.Udp.Reply(frame);
+        if (_question.IsEmpty)
+            ((INodeEffects)this).Send(refusal.To, refusal);
+        else if (
+            (
+                _parts.Keys.Codec.EncodeAnswer(refusal, _question.Span)
+                ?? _parts.Keys.OldCodec?.EncodeAnswer(refusal, _question.Span)
+            ) is
+            { } frame
+        )
+            _parts.Udp.Reply(frame);
     }
 
     private void ReceiveOfOldKey(ReadOnlyMemory<byte> datagram)
     {
-        if (_parts.Keys.OldCodec is { } codec && codec.TryDecode(datagram.Span, out var message, out _)) StepWith(datagram, now => _core.ReceiveOfOldKey(now, message));
+        if (_parts.Keys.OldCodec is { } codec && codec.TryDecode(datagram.Span, out var message, out _))
+            StepWith(datagram, now => _core.ReceiveOfOldKey(now, message));
     }
 
     private void StepWith(ReadOnlyMemory<byte> question, Action<TimeSpan> input)

@@ -16,10 +16,12 @@ internal sealed partial class NodeLoop
     public long GenerationNumber => (_core?.Generation ?? _parts.Options.Promises.Generation).Number;
 
     /// <summary>Another node has answered that the cluster does not have this one at that index.</summary>
-    public void HearRemoval(long generation, LogIndex at) => Post(now =>
-    {
-        if (_core.HearRemoval(now, generation, at) is not { } removedAt) return;
-        var definition = _core.State.Definition ?? _parts.Options.Definition;
-        _parts.Databases.Leave(removedAt, definition.Resources.OfType<DatabaseDefinition>());
-    });
+    public void HearRemoval(long generation, LogIndex at) =>
+        Post(now =>
+        {
+            if (_core.HearRemoval(now, generation, at) is not { } removedAt)
+                return;
+            var definition = _core.State.Definition ?? _parts.Options.Definition;
+            _parts.Databases.Leave(removedAt, definition.Resources.OfType<DatabaseDefinition>());
+        });
 }

@@ -26,12 +26,19 @@ internal sealed partial class NodeLoop
     /// <summary>The core has taken the start time of the sample before this call (T1).</summary>
     void INodeEffects.Sample(long id)
     {
-        if (_core.Peer is not { } peer || _core.State.Definition is not { } definition) return;
+        if (_core.Peer is not { } peer || _core.State.Definition is not { } definition)
+            return;
         var question = new SampleQuestion(
             [.. definition.ArbitrationAddresses.Select(IPAddress.Parse)],
-            [.. definition.Nodes.Where(n => n.Id == peer).SelectMany(n => n.KeepAliveAddresses).Select(IPAddress.Parse)],
+            [
+                .. definition
+                    .Nodes.Where(n => n.Id == peer)
+                    .SelectMany(n => n.KeepAliveAddresses)
+                    .Select(IPAddress.Parse),
+            ],
             _parts.Clock.Now,
-            _core.SampleInterval)
+            _core.SampleInterval
+        )
         {
             Cluster = [.. definition.OwnAddresses.Select(IPAddress.Parse)],
             Held = [.. _core.HeldByPeer.Select(IPAddress.Parse)],
@@ -63,7 +70,12 @@ internal sealed partial class NodeLoop
     /// <summary>Writing the promise file is the deciding step, even if the process or the power fails: before it, the former log is this node's log; after
     /// it, the new one.</summary>
     /// <param name="storing">An earlier write of that file, which must not come after it.</param>
-    private async Task BeginGenerationAsync(Task storing, PromiseTable promises, ClusterState known, Func<ClusterState, ClusterState> first)
+    private async Task BeginGenerationAsync(
+        Task storing,
+        PromiseTable promises,
+        ClusterState known,
+        Func<ClusterState, ClusterState> first
+    )
     {
         var state = known;
         var beginning = new GenerationBeginning(
@@ -82,7 +94,8 @@ internal sealed partial class NodeLoop
                     _core.LeadershipChanged(now, isLeading: false);
                     _core.GenerationBegun(now, state);
                 });
-            });
+            }
+        );
         // Until the new log is open, its members would be those of the old one.
         _memberChanges++;
         await storing;
@@ -131,7 +144,12 @@ internal sealed partial class NodeLoop
     /// is.</summary>
     private void GiveHistoryUp()
     {
-        if (_takingOver is not { Generation: var newer } promises || _superseded.Task.IsCompleted || !_storing.IsCompleted) return;
+        if (
+            _takingOver is not { Generation: var newer } promises
+            || _superseded.Task.IsCompleted
+            || !_storing.IsCompleted
+        )
+            return;
         _takeOverTriedAt = _parts.Clock.Now;
         try
         {
@@ -163,9 +181,12 @@ internal sealed partial class NodeLoop
     {
         var word = _core.LastWord;
         var now = _parts.Clock.Now;
-        if (word == _lastWord && (word is null || now - _wordLeftAt < WordPause)) return;
+        if (word == _lastWord && (word is null || now - _wordLeftAt < WordPause))
+            return;
         (_lastWord, _wordLeftAt) = (word, now);
-        if (word is null) _parts.Guard.LeaveWord([], []);
-        else _parts.Guard.LeaveWord(_parts.Keys.Codec.Encode(word), _parts.Udp.EndPointsOf(word.To));
+        if (word is null)
+            _parts.Guard.LeaveWord([], []);
+        else
+            _parts.Guard.LeaveWord(_parts.Keys.Codec.Encode(word), _parts.Udp.EndPointsOf(word.To));
     }
 }

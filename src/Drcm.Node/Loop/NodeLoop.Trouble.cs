@@ -32,7 +32,8 @@ internal sealed partial class NodeLoop
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            if (_unsavedTable is null) LogRunTableFailed(e.Message);
+            if (_unsavedTable is null)
+                LogRunTableFailed(e.Message);
             _unsavedTable = table;
             _tableTrouble = $"its run directory cannot be written: {e.Message}";
         }
@@ -40,13 +41,19 @@ internal sealed partial class NodeLoop
 
     private void LookForTrouble()
     {
-        if (_unsavedTable is { } table && _parts.Clock.Now - _tableTriedAt >= TablePause) SaveRunTable(table);
-        if (_takingOver is not null && _parts.Clock.Now - _takeOverTriedAt >= TablePause) GiveHistoryUp();
+        if (_unsavedTable is { } table && _parts.Clock.Now - _tableTriedAt >= TablePause)
+            SaveRunTable(table);
+        if (_takingOver is not null && _parts.Clock.Now - _takeOverTriedAt >= TablePause)
+            GiveHistoryUp();
         var log = _parts.Log.Trouble is { } why ? $"its log cannot be written: {why}" : null;
         var what = _tableTrouble ?? _promiseTrouble ?? log;
         Step(now => _core.Trouble(now, what));
     }
 
     /// <summary>Marks that this node's log needs the features of a level, so that an older release refuses the log.</summary>
-    public void MarkFeatures(int level) => BestEffort.Do(() => FeatureMark.Raise(_parts.SpoolDir, _parts.Log.Generation, level), why => LogNotMarked(level, why));
+    public void MarkFeatures(int level) =>
+        BestEffort.Do(
+            () => FeatureMark.Raise(_parts.SpoolDir, _parts.Log.Generation, level),
+            why => LogNotMarked(level, why)
+        );
 }

@@ -34,6 +34,7 @@ internal sealed partial class NodeLoop : IDisposable
     private static readonly TimeSpan MemberChangeTimeout = TimeSpan.FromMinutes(2);
 
     private readonly InputQueue _queue = new(QueueMax);
+
     /// <summary>Inputs that the loop creates itself while it carries out an effect; bounded by the effects of one step.</summary>
     private readonly Queue<Action<TimeSpan>> _own = new();
 
@@ -45,6 +46,7 @@ internal sealed partial class NodeLoop : IDisposable
     private readonly CancellationTokenSource _stopping = new();
     private readonly TaskCompletionSource _left = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
     /// <summary>Bounded by <see cref="Limits.PendingCommandsMax"/>: the core refuses more.</summary>
     private readonly Dictionary<long, TaskCompletionSource<CommandAnswer>> _commands = [];
     private long _lastCommand;
@@ -59,7 +61,12 @@ internal sealed partial class NodeLoop : IDisposable
         _parts = parts;
         _logger = logger;
         _done = new DoneActions(() => Post(TakeDone));
-        _thread = new Thread(Run) { IsBackground = true, Name = "node loop", Priority = ThreadPriority.Highest };
+        _thread = new Thread(Run)
+        {
+            IsBackground = true,
+            Name = "node loop",
+            Priority = ThreadPriority.Highest,
+        };
     }
 
     /// <summary>Completes when a shutdown has handed everything over.</summary>
@@ -88,10 +95,12 @@ internal sealed partial class NodeLoop : IDisposable
     public void UpToDate() => Post(now => _core.UpToDate(now));
 
     /// <summary>Reports to the core that this node's cm.cfg was read again. This has no effect before the cluster has its first configuration.</summary>
-    public void ReadOwnFile(string configDigest) => Post(now =>
-    {
-        if (_core.State.Definition is not null) _core.OwnFile(now, configDigest);
-    });
+    public void ReadOwnFile(string configDigest) =>
+        Post(now =>
+        {
+            if (_core.State.Definition is not null)
+                _core.OwnFile(now, configDigest);
+        });
 
     /// <summary>Submits an operator's command on the leader. Completes when its result is known. If cancelled, the command may still take effect.</summary>
     public Task<CommandAnswer> SubmitAsync(string actor, Command command, CancellationToken cancellationToken) =>
@@ -114,7 +123,8 @@ internal sealed partial class NodeLoop : IDisposable
     {
         try
         {
-            await SubmitAsync($"node:{_parts.Options.Self}", command, cancellationToken).WaitAsync(ProposalTimeout, cancellationToken);
+            await SubmitAsync($"node:{_parts.Options.Self}", command, cancellationToken)
+                .WaitAsync(ProposalTimeout, cancellationToken);
         }
         catch (TimeoutException)
         {
@@ -133,15 +143,18 @@ internal sealed partial class NodeLoop : IDisposable
     /// <summary>Receives a frame over the log's port, on a thread of the transport.</summary>
     public void DeliverFrame(ReadOnlyMemory<byte> frame)
     {
-        if (Read(frame[Math.Min(1, frame.Length)..]) is not { } message) return;
+        if (Read(frame[Math.Min(1, frame.Length)..]) is not { } message)
+            return;
         _secondPath.FrameFrom(_parts.Clock.Now, message.From, (SecondPathReason)frame.Span[0]);
-        if (!_queue.TryAddMessage(now => _core.Receive(now, message))) Counts.Drop();
+        if (!_queue.TryAddMessage(now => _core.Receive(now, message)))
+            Counts.Drop();
     }
 
     /// <summary>Checks a frame before the core sees it, so that invalid data never reaches the core.</summary>
     private Message? Read(ReadOnlyMemory<byte> frame)
     {
-        if (_parts.Keys.Codec.TryDecode(frame.Span, out var message, out var reason)) return message.To == _parts.Options.Self ? message : null;
+        if (_parts.Keys.Codec.TryDecode(frame.Span, out var message, out var reason))
+            return message.To == _parts.Options.Self ? message : null;
         Counts.Reject(reason);
         return null;
     }
@@ -158,8 +171,10 @@ internal sealed partial class NodeLoop : IDisposable
         var batch = EventCodec.Decode(entry.Payload);
         foreach (var happened in batch.Events)
         {
-            if (happened.Event is FeaturesEnabled enabled) MarkFeatures(enabled.Level);
-            if (happened.Event is ClusterConfigured configured) configured.Prepare();
+            if (happened.Event is FeaturesEnabled enabled)
+                MarkFeatures(enabled.Level);
+            if (happened.Event is ClusterConfigured configured)
+                configured.Prepare();
         }
         Post(now =>
         {
@@ -172,7 +187,8 @@ internal sealed partial class NodeLoop : IDisposable
     {
         if (leadership.Leader is { } leader && leader != _lastLeader)
         {
-            if (_lastLeader is not null) Interlocked.Increment(ref _leaderChanges);
+            if (_lastLeader is not null)
+                Interlocked.Increment(ref _leaderChanges);
             _lastLeader = leader;
         }
         var name = leadership.Leader is { } known ? new NodeId(known) : (NodeId?)null;
@@ -186,7 +202,8 @@ internal sealed partial class NodeLoop : IDisposable
     {
         _stopping.Cancel();
         _queue.Close();
-        if (_thread.IsAlive) _thread.Join();
+        if (_thread.IsAlive)
+            _thread.Join();
         _queue.Dispose();
         _stopping.Dispose();
     }
@@ -201,19 +218,25 @@ internal sealed partial class NodeLoop : IDisposable
     private void Post(Action<TimeSpan> input) => _queue.Add(input);
 
     /// <summary>The core would never get the result of work that has thrown. So the daemon ends, and its next run adopts what is running.</summary>
-    private void EndIfItFails(Task work) => _ = work.ContinueWith(
-        failed =>
-        {
-            if (!_stopping.IsCancellationRequested) _ended.TrySetException(failed.Exception!.InnerExceptions);
-        },
-        CancellationToken.None, TaskContinuationOptions.OnlyOnFaulted | TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
+    private void EndIfItFails(Task work) =>
+        _ = work.ContinueWith(
+            failed =>
+            {
+                if (!_stopping.IsCancellationRequested)
+                    _ended.TrySetException(failed.Exception!.InnerExceptions);
+            },
+            CancellationToken.None,
+            TaskContinuationOptions.OnlyOnFaulted | TaskContinuationOptions.ExecuteSynchronously,
+            TaskScheduler.Default
+        );
 
     private void Run()
     {
         try
         {
             Begin();
-            while (!_stopping.IsCancellationRequested) StepOnce();
+            while (!_stopping.IsCancellationRequested)
+                StepOnce();
             _ended.TrySetResult();
         }
         catch (OperationCanceledException)
@@ -239,12 +262,14 @@ internal sealed partial class NodeLoop : IDisposable
     public void StepOnce()
     {
         var wait = _core.NextWake - _parts.Clock.Now;
-        if (wait > TimeSpan.Zero && _queue.Await() && _parts.Udp.Wait(_queue.Descriptor, Bounded(wait))) _queue.Silence();
+        if (wait > TimeSpan.Zero && _queue.Await() && _parts.Udp.Wait(_queue.Descriptor, Bounded(wait)))
+            _queue.Silence();
         // Waiting messages are read before silence is counted (O20). Their number is limited, so that a flood cannot stop the clock.
         _parts.Udp.Receive(DatagramsMax, Receive);
         var turnEnds = _parts.Clock.Now + TurnMax;
         _queue.TakeTurn(Step, () => _parts.Clock.Now < turnEnds);
-        if (_core.NextWake <= _parts.Clock.Now) Tick();
+        if (_core.NextWake <= _parts.Clock.Now)
+            Tick();
         Pauses.Sample();
     }
 
@@ -268,16 +293,20 @@ internal sealed partial class NodeLoop : IDisposable
     /// <param name="path">Null: from an address that does not belong to the cluster.</param>
     private void Receive(ReadOnlyMemory<byte> datagram, NetworkPath? path)
     {
-        if (IsOfOriginal(datagram.Span, path)) return;
+        if (IsOfOriginal(datagram.Span, path))
+            return;
         var isByRouter = path is { IsByRouter: true };
         if (Read(isByRouter ? datagram[Math.Min(1, datagram.Length)..] : datagram) is not { } message)
         {
             ReceiveOfOldKey(datagram);
             return;
         }
-        if (isByRouter) _secondPath.RouterFrom(_parts.Clock.Now, message.From, (SecondPathReason)datagram.Span[0]);
-        else _secondPath.DatagramFrom(_parts.Clock.Now, message.From);
-        if (path is not { } way || _parts.Udp.Paths.IsFirst(message, way)) StepWith(isByRouter ? default : datagram, now => _core.Receive(now, message));
+        if (isByRouter)
+            _secondPath.RouterFrom(_parts.Clock.Now, message.From, (SecondPathReason)datagram.Span[0]);
+        else
+            _secondPath.DatagramFrom(_parts.Clock.Now, message.From);
+        if (path is not { } way || _parts.Udp.Paths.IsFirst(message, way))
+            StepWith(isByRouter ? default : datagram, now => _core.Receive(now, message));
     }
 
     private void Step(Action<TimeSpan> input)
@@ -285,9 +314,11 @@ internal sealed partial class NodeLoop : IDisposable
         var now = _parts.Clock.Now;
         _parts.Guard.Beat(now);
         input(now);
-        while (_own.TryDequeue(out var own)) own(_parts.Clock.Now);
+        while (_own.TryDequeue(out var own))
+            own(_parts.Clock.Now);
     }
 
     /// <summary>Rounded up to whole milliseconds, the resolution of a wait: a thread that wakes early would only wait again.</summary>
-    private static TimeSpan Bounded(TimeSpan wait) => TimeSpan.FromMilliseconds(Math.Clamp(Math.Ceiling(wait.TotalMilliseconds), 1, 1000));
+    private static TimeSpan Bounded(TimeSpan wait) =>
+        TimeSpan.FromMilliseconds(Math.Clamp(Math.Ceiling(wait.TotalMilliseconds), 1, 1000));
 }

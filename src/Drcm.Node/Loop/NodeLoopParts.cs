@@ -54,4 +54,5 @@ internal sealed record NodeLoopParts(
     EventHistory History,
     EventMeter Meter,
     LeaseMargin LeaseMargin,
-    string SpoolDir);
+    string SpoolDir
+);

@@ -18,8 +18,12 @@ internal sealed class PeerDoor(NodeId self, ClusterDefinition stored, LogIndex s
     /// <summary>What a node reports about the resources and alerts that it still has.</summary>
     private static readonly ImmutableArray<string> HandoverWords =
     [
-        ControlProtocol.SyncReport, ControlProtocol.DiskReport, ControlProtocol.DataReport,
-        ControlProtocol.PostgresDeleted, ControlProtocol.PostgresSetAside, ControlProtocol.AlertsDelivered,
+        ControlProtocol.SyncReport,
+        ControlProtocol.DiskReport,
+        ControlProtocol.DataReport,
+        ControlProtocol.PostgresDeleted,
+        ControlProtocol.PostgresSetAside,
+        ControlProtocol.AlertsDelivered,
     ];
 
     /// <summary>Why a node that is not in the configuration may not ask.</summary>
@@ -31,18 +35,24 @@ internal sealed class PeerDoor(NodeId self, ClusterDefinition stored, LogIndex s
     {
         var (state, host) = (view.State, PeerAsking.HostOf(request.From));
         var from = new NodeId(host ?? request.From);
-        if (host is not null && !IsOfPrograms(kind)) return new("only a node may ask that");
+        if (host is not null && !IsOfPrograms(kind))
+            return new("only a node may ask that");
         // A host without a name has the auth key and is no node, such as one that monitors the cluster.
-        if (host is "" || (host is not null && from == self)) return null;
-        if (from == self) return MustAskOthers(state) && !IsHandover(kind, request) ? new(NoSay(from.Value)) : null;
+        if (host is "" || (host is not null && from == self))
+            return null;
+        if (from == self)
+            return MustAskOthers(state) && !IsHandover(kind, request) ? new(NoSay(from.Value)) : null;
         // A daemon that reads its log again passes configurations that are history.
         var isBehind = state.Definition is null || (!view.IsUpToDate && state.Version < storedAt);
-        if (Names(isBehind ? stored : state.Definition!, from)) return null;
+        if (Names(isBehind ? stored : state.Definition!, from))
+            return null;
         if (view.Members.Contains(from.Value) || (!isBehind && state.Nodes.ContainsKey(from)))
             return IsHandover(kind, request) ? null : new(NoSay(from.Value));
-        if (!isBehind) removed.Note(from.Value, request.Address);
+        if (!isBehind)
+            removed.Note(from.Value, request.Address);
         // A recovery compares the logs of nodes that may not know of each other yet.
-        if (RequestKinds.IsHello(kind) || kind == PeerKind.LogTip) return null;
+        if (RequestKinds.IsHello(kind) || kind == PeerKind.LogTip)
+            return null;
         return isBehind
             ? new($"{self} is still reading its log, and does not know {from} yet; try again")
             : new(NoSay(from.Value), view.Generation, state.Version.Value);
@@ -50,14 +60,18 @@ internal sealed class PeerDoor(NodeId self, ClusterDefinition stored, LogIndex s
 
     /// <summary>Whether a refusal says that this node was removed, and is not older than what it knew at its start.
     /// The node that has refused may not have read of this one yet.</summary>
-    public bool IsNews(RequestRefusal refusal, long generation) => refusal.RemovedAt > 0
-        && (refusal.Generation > generation
-            || (refusal.Generation == generation && refusal.RemovedAt >= storedAt.Value));
+    public bool IsNews(RequestRefusal refusal, long generation) =>
+        refusal.RemovedAt > 0
+        && (
+            refusal.Generation > generation || (refusal.Generation == generation && refusal.RemovedAt >= storedAt.Value)
+        );
 
     private static bool Names(ClusterDefinition definition, NodeId node) => definition.Nodes.Any(n => n.Id == node);
 
     /// <summary>This node leaves. While no other is up, only a command typed here can undo that.</summary>
-    private bool MustAskOthers(ClusterState state) => state.Definition is { } definition && !Names(definition, self)
+    private bool MustAskOthers(ClusterState state) =>
+        state.Definition is { } definition
+        && !Names(definition, self)
         && state.Nodes.Values.Any(node => node.Status == NodeStatus.Up && Names(definition, node.Id));
 
     /// <summary>The requests of <see cref="PeerAsking"/>.</summary>
@@ -65,7 +79,8 @@ internal sealed class PeerDoor(NodeId self, ClusterDefinition stored, LogIndex s
         kind is PeerKind.Status or PeerKind.ReportPiece or PeerKind.HostCheck or PeerKind.Dismissal;
 
     private static bool IsHandover(byte kind, PeerRequest request) =>
-        RequestKinds.IsOfLog(kind) || kind is PeerKind.Push or PeerKind.LogTip or PeerKind.Visit
+        RequestKinds.IsOfLog(kind)
+        || kind is PeerKind.Push or PeerKind.LogTip or PeerKind.Visit
         || (kind == PeerKind.Command && WordOf(request) is { } word && HandoverWords.Contains(word));
 
     private static string? WordOf(PeerRequest request)
@@ -87,4 +102,8 @@ internal sealed class PeerDoor(NodeId self, ClusterDefinition stored, LogIndex s
 /// <param name="Generation">Number of the generation of its log.</param>
 /// <param name="Members">The members of the log. One that leaves stays a member for a moment longer.</param>
 internal readonly record struct DoorView(
-    ClusterState State, bool IsUpToDate, long Generation, IEnumerable<string> Members);
+    ClusterState State,
+    bool IsUpToDate,
+    long Generation,
+    IEnumerable<string> Members
+);

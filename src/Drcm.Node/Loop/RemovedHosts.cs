@@ -28,7 +28,8 @@ internal sealed class RemovedHosts(ClusterDefinition atStart, TimeProvider clock
             var known = _hosts.FindIndex(host => host.Node == node);
             var continues = known >= 0 && clock.GetElapsedTime(_hosts[known].Newest, now) <= SilenceMax;
             var first = continues ? _hosts[known].First : now;
-            if (known >= 0 || _hosts.Count == HostsMax) _hosts.RemoveAt(Math.Max(known, 0));
+            if (known >= 0 || _hosts.Count == HostsMax)
+                _hosts.RemoveAt(Math.Max(known, 0));
             _hosts.Add((node, address, first, now));
         }
     }
@@ -36,15 +37,21 @@ internal sealed class RemovedHosts(ClusterDefinition atStart, TimeProvider clock
     /// <summary>Adds the hosts. One whose key is refused gives no name, so it is known by its address.</summary>
     public ClusterStatus AddTo(ClusterStatus status)
     {
-        if (status.Nodes.IsEmpty) return status;
+        if (status.Nodes.IsEmpty)
+            return status;
         bool IsGone(string? node) => node is not null && !status.Nodes.Any(line => line.Name == node);
         (string Node, string Address, long First, long Newest)[] hosts;
-        lock (_hosts) hosts = [.. _hosts.Where(host => IsGone(host.Node))];
-        string? FormerAt(string address) => status.Nodes.Any(line => line.Address == address) ? null
-            : hosts.LastOrDefault(host => host.Address == address).Node
-                ?? atStart.Nodes.FirstOrDefault(node => node.KeepAliveAddresses.Contains(address))?.Id.Value;
-        var refused = status.Refused.Select(line => (line.Address, Node: FormerAt(line.Address)))
-            .Where(line => IsGone(line.Node)).Select(line => new RemovedLine(line.Node!, line.Address, HasKey: false));
+        lock (_hosts)
+            hosts = [.. _hosts.Where(host => IsGone(host.Node))];
+        string? FormerAt(string address) =>
+            status.Nodes.Any(line => line.Address == address)
+                ? null
+                : hosts.LastOrDefault(host => host.Address == address).Node
+                    ?? atStart.Nodes.FirstOrDefault(node => node.KeepAliveAddresses.Contains(address))?.Id.Value;
+        var refused = status
+            .Refused.Select(line => (line.Address, Node: FormerAt(line.Address)))
+            .Where(line => IsGone(line.Node))
+            .Select(line => new RemovedLine(line.Node!, line.Address, HasKey: false));
         var asking = hosts
             .Where(host => clock.GetElapsedTime(host.Newest) <= SilenceMax)
             .Where(host => clock.GetElapsedTime(host.First, host.Newest) >= Lasting)
@@ -54,7 +61,9 @@ internal sealed class RemovedHosts(ClusterDefinition atStart, TimeProvider clock
             // That a removed host is refused is no fault of the cluster.
             Refused = [.. status.Refused.Select(line => IsGone(line.Node) ? line with { Node = null } : line)],
             RemovedHosts =
-                [.. refused.Concat(asking).DistinctBy(line => line.Node).OrderBy(l => l.Node, StringComparer.Ordinal)],
+            [
+                .. refused.Concat(asking).DistinctBy(line => line.Node).OrderBy(l => l.Node, StringComparer.Ordinal),
+            ],
         };
     }
 }

@@ -11,7 +11,8 @@ internal static class WorkerThreads
     {
         var wanted = definition.Nodes.Any(n => n.Id == self && n.IsWitness) ? 1 : Environment.ProcessorCount;
         ThreadPool.GetMinThreads(out var now, out var minPorts);
-        if (now == wanted) return;
+        if (now == wanted)
+            return;
         ThreadPool.SetMinThreads(wanted, minPorts);
         // The pool lowers its target only when its maximum is lowered.
         ThreadPool.GetMaxThreads(out var most, out var maxPorts);

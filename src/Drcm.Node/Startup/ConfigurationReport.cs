@@ -12,8 +12,10 @@ internal static class ConfigurationReport
         foreach (var diagnostic in config.Diagnostics)
         {
             var line = diagnostic.Render(path);
-            if (diagnostic.Severity == Severity.Error) logger.LogError("{Line}", line);
-            else logger.LogWarning("{Line}", line);
+            if (diagnostic.Severity == Severity.Error)
+                logger.LogError("{Line}", line);
+            else
+                logger.LogWarning("{Line}", line);
         }
     }
 }

@@ -31,7 +31,8 @@ internal sealed class ControlAssembly
             Routes.AddCommand(word, (call, stop) => commands.RunAsync(call.Actor, call.Request, stop));
         var stops = new FailedStopHandler(identity.Id.Value, log.Requests, loop);
         Routes.AddCommand<FailedStopRequest>(
-            async (call, request, stop) => await stops.RunAsync(call.Actor, request, stop));
+            async (call, request, stop) => await stops.RunAsync(call.Actor, request, stop)
+        );
         Routes.Add<ConfigPreviewRequest>((_, request, stop) => PreviewAsync(request, stop));
     }
 
@@ -60,13 +61,16 @@ internal sealed class ControlAssembly
         var recovery = new RecoveryHandler(Identity, _log, Loop, history, TimeProvider.System);
         Routes.Add<RecoveryPreviewRequest>(async (_, _, stop) => new(Recovery: await recovery.PlanAsync(stop)));
         Routes.AddCommand<ClusterRecoverRequest>(
-            async (call, request, stop) => await recovery.RecoverAsync(call.Actor, request, stop));
+            async (call, request, stop) => await recovery.RecoverAsync(call.Actor, request, stop)
+        );
         Routes.Add<AuditRebuildRequest>(async (_, _, stop) => new(Audit: await audit.RebuildAsync(stop)));
-        Routes.Add<AuditVerifyRequest>(async (_, _, stop) =>
-        {
-            var state = await Loop.AskAsync((core, _) => core.State).WaitAsync(stop);
-            return new(Audit: await audit.VerifyAsync(state, stop));
-        });
+        Routes.Add<AuditVerifyRequest>(
+            async (_, _, stop) =>
+            {
+                var state = await Loop.AskAsync((core, _) => core.State).WaitAsync(stop);
+                return new(Audit: await audit.VerifyAsync(state, stop));
+            }
+        );
     }
 
     public void AddKeys(KeyRotator rotator)
@@ -88,21 +92,31 @@ internal sealed class ControlAssembly
         Routes.Add<NodeInviteRequest>(reception.InviteAsync);
         var files = new FileSender(Identity, Loop, Peers);
         Routes.Add<ConfigFilesRequest>(
-            (call, request, stop) => files.SendAsync(call, request.ConfigText, isPreview: false, stop));
+            (call, request, stop) => files.SendAsync(call, request.ConfigText, isPreview: false, stop)
+        );
         Routes.Add<ConfigFilesPreviewRequest>(
-            (call, request, stop) => files.SendAsync(call, request.ConfigText, isPreview: true, stop));
+            (call, request, stop) => files.SendAsync(call, request.ConfigText, isPreview: true, stop)
+        );
     }
 
-    public void AddAlerts(AlertDispatcher alerts) => Routes.AddCommand<AlertsTestRequest>(async (_, request, stop) =>
-    {
-        var (isGood, lines) = await alerts.TestAsync(request.Row, stop);
-        return new CommandAnswer(isGood ? CommandOutcome.Committed : CommandOutcome.Refused, 0, lines);
-    });
+    public void AddAlerts(AlertDispatcher alerts) =>
+        Routes.AddCommand<AlertsTestRequest>(
+            async (_, request, stop) =>
+            {
+                var (isGood, lines) = await alerts.TestAsync(request.Row, stop);
+                return new CommandAnswer(isGood ? CommandOutcome.Committed : CommandOutcome.Refused, 0, lines);
+            }
+        );
 
     public void AddDirectories(Replicator replicator)
     {
-        Routes.Add<DirectoryRequest>(async (call, request, stop) => await call.SendAllAsync(
-            await replicator.AnswerAsync(request.Command, request.Parameters ?? new(), call.User, stop), stop));
+        Routes.Add<DirectoryRequest>(
+            async (call, request, stop) =>
+                await call.SendAllAsync(
+                    await replicator.AnswerAsync(request.Command, request.Parameters ?? new(), call.User, stop),
+                    stop
+                )
+        );
     }
 
     private static async Task<ControlAnswer?> KeyAsync(KeyRotator rotator, string verb, CancellationToken stop)
@@ -117,8 +131,12 @@ internal sealed class ControlAssembly
             return Refusal(e.Message);
         }
 
-        static ControlAnswer Refusal(string why) => ControlAnswer.Refused(
-            $"the leader cannot be asked: {why}", "see drcm status, then try again", ControlRoutes.Unavailable);
+        static ControlAnswer Refusal(string why) =>
+            ControlAnswer.Refused(
+                $"the leader cannot be asked: {why}",
+                "see drcm status, then try again",
+                ControlRoutes.Unavailable
+            );
     }
 
     private async Task<ControlAnswer?> PreviewAsync(ConfigPreviewRequest request, CancellationToken stop)
@@ -126,7 +144,10 @@ internal sealed class ControlAssembly
         if (CmConfigReader.Read(request.ConfigText ?? "").Definition is not { } definition)
         {
             return ControlAnswer.Refused(
-                "the request has no usable cm.cfg", "check the file with drcm config check", ControlRoutes.Usage);
+                "the request has no usable cm.cfg",
+                "check the file with drcm config check",
+                ControlRoutes.Usage
+            );
         }
         var state = await Loop.AskAsync((core, _) => core.State).WaitAsync(stop);
         return new ControlAnswer(Preview: ConfigPreview.Of(state, definition));

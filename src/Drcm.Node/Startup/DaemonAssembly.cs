@@ -11,7 +11,12 @@ internal static class DaemonAssembly
 {
     /// <param name="applied">The newest configuration that an earlier run of the daemon has read in the log; null: none.</param>
     /// <exception cref="StartupException">A port, a file or the spool cannot be used.</exception>
-    public static DaemonParts Assemble(NodeIdentity identity, AppliedConfiguration? applied, ILoggerFactory loggers, LogWriter writer)
+    public static DaemonParts Assemble(
+        NodeIdentity identity,
+        AppliedConfiguration? applied,
+        ILoggerFactory loggers,
+        LogWriter writer
+    )
     {
         var spool = SpoolAssembly.Assemble(identity, applied);
         var peers = PeersAssembly.Assemble(identity, spool, loggers);
@@ -24,20 +29,52 @@ internal static class DaemonAssembly
         var commands = new CommandForwarder(identity.Id.Value, log, log.Requests, loop);
         resources.ConnectDirectories(identity, loop, log, commands, protection.Groups);
         var readiness = ReadinessAssembly.Assemble(
-            identity, loop, log.Requests, peers.Udp, resources.Configuration, resources.Replicator);
+            identity,
+            loop,
+            log.Requests,
+            peers.Udp,
+            resources.Configuration,
+            resources.Replicator
+        );
         var service = new ServiceAssembly(node, core, commands, loggers);
         var (control, dismissed, followDisks) = service.AssembleControl(loggers);
         var http = service.AssembleHttp(loggers);
         return new DaemonParts(
-            identity, log, log.Peers, peers.Udp, loop, control, service.Rotator, protection.Guard, service.Watch,
-            protection.Addresses, service.Audit, http, resources.Replicator, service.Alerts, peers.Addresses,
-            core.Mounts, core.Links, core.Checks, readiness, resources.Databases, followDisks, resources.Exits,
-            resources.Logs, new OwnFileMonitor(identity.ConfigFile, resources.Configuration), dismissed,
-            service.SetAside);
+            identity,
+            log,
+            log.Peers,
+            peers.Udp,
+            loop,
+            control,
+            service.Rotator,
+            protection.Guard,
+            service.Watch,
+            protection.Addresses,
+            service.Audit,
+            http,
+            resources.Replicator,
+            service.Alerts,
+            peers.Addresses,
+            core.Mounts,
+            core.Links,
+            core.Checks,
+            readiness,
+            resources.Databases,
+            followDisks,
+            resources.Exits,
+            resources.Logs,
+            new OwnFileMonitor(identity.ConfigFile, resources.Configuration),
+            dismissed,
+            service.SetAside
+        );
     }
 }
 
 /// <summary>The rooms that exist before the node loop, which the loop and the service both use.</summary>
 internal sealed record NodeAssembly(
-    NodeIdentity Identity, SpoolAssembly Spool, PeersAssembly Peers, ProtectionAssembly Protection,
-    ResourcesAssembly Resources);
+    NodeIdentity Identity,
+    SpoolAssembly Spool,
+    PeersAssembly Peers,
+    ProtectionAssembly Protection,
+    ResourcesAssembly Resources
+);

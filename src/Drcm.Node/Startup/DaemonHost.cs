@@ -47,68 +47,105 @@ internal static class DaemonHost
         {
             using var loggers = LoggerFactory.Create(AddConsole);
             await new Leftovers(identity, loggers).ReleaseAsync();
-            if (e is StartupException) throw;
+            if (e is StartupException)
+                throw;
             if (e is TransportUnavailableException && OpenFiles.OnPort("tcp", identity.Places.TcpPort) is { } holder)
                 throw new StartupException(e.Message, $"{holder} holds the port", e);
             throw new StartupException(e);
         }
     }
 
-    private static async Task<int> RunAsync(DaemonArguments arguments, NodeIdentity identity, AppliedConfiguration? applied, ServiceSignals signals)
+    private static async Task<int> RunAsync(
+        DaemonArguments arguments,
+        NodeIdentity identity,
+        AppliedConfiguration? applied,
+        ServiceSignals signals
+    )
     {
-        var builder = Microsoft.Extensions.Hosting.Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings { DisableDefaults = true });
+        var builder = Microsoft.Extensions.Hosting.Host.CreateEmptyApplicationBuilder(
+            new HostApplicationBuilderSettings { DisableDefaults = true }
+        );
         var detail = new CurrentDetail(LogDetail.Of(identity.Local));
         using var writer = new LogWriter();
         var file = AddLogging(builder, identity.Local, detail, writer);
         builder.Services.AddSystemd();
         builder.Services.Configure<HostOptions>(o => o.ShutdownTimeout = Timeout.InfiniteTimeSpan);
         builder.Services.AddSingleton(identity);
-        builder.Services.AddSingleton(s => DaemonAssembly.Assemble(identity, applied, s.GetRequiredService<ILoggerFactory>(), writer));
+        builder.Services.AddSingleton(s =>
+            DaemonAssembly.Assemble(identity, applied, s.GetRequiredService<ILoggerFactory>(), writer)
+        );
         builder.Services.AddSingleton<Daemon>();
         // Added before the daemon, so that it ends after the daemon and also watches a handover.
         if (SystemdHelpers.IsSystemdService())
-            builder.Services.AddHostedService(s => new ServiceWatchdog(s.GetRequiredService<DaemonParts>().Loop, new SystemdNotifier(), TimeProvider.System));
+            builder.Services.AddHostedService(s => new ServiceWatchdog(
+                s.GetRequiredService<DaemonParts>().Loop,
+                new SystemdNotifier(),
+                TimeProvider.System
+            ));
         builder.Services.AddHostedService(s => s.GetRequiredService<Daemon>());
         using var host = builder.Build();
         var loggers = host.Services.GetRequiredService<ILoggerFactory>();
         var told = loggers.CreateLogger("configuration");
         ConfigurationReport.Write(identity.Config, identity.ConfigFile, told);
-        foreach (var fault in BestEffort.Read(() => KeyFaults(identity), [])) told.LogWarning("{Line}", $"{fault.What}; {fault.Remedy}");
+        foreach (var fault in BestEffort.Read(() => KeyFaults(identity), []))
+            told.LogWarning("{Line}", $"{fault.What}; {fault.Remedy}");
         await new Leftovers(identity, loggers).SweepCrontabsAsync();
         var daemon = host.Services.GetRequiredService<Daemon>();
-        var reload = new Reload(arguments, identity, host.Services.GetRequiredService<DaemonParts>(), file, detail, loggers.CreateLogger<Reload>());
+        var reload = new Reload(
+            arguments,
+            identity,
+            host.Services.GetRequiredService<DaemonParts>(),
+            file,
+            detail,
+            loggers.CreateLogger<Reload>()
+        );
         (signals.Reload, signals.ChangeDetail) = (reload.Run, reload.ChangeDetail);
         await host.RunAsync();
-        if (daemon.Refusal is { } refusal) throw refusal;
+        if (daemon.Refusal is { } refusal)
+            throw refusal;
         return daemon.IsDismissed ? Service.Commands.Dismissal.ExitCode : daemon.ExitCode;
     }
 
     /// <summary>Always logs to the console, and to the file unless <c>enable_logging</c> is off. Both have the same level of detail.</summary>
     /// <returns>The file; null: there is none.</returns>
-    private static RotatingFile? AddLogging(HostApplicationBuilder builder, LocalSettings local, CurrentDetail detail, LogWriter writer)
+    private static RotatingFile? AddLogging(
+        HostApplicationBuilder builder,
+        LocalSettings local,
+        CurrentDetail detail,
+        LogWriter writer
+    )
     {
         builder.Logging.AddFilter(detail.Includes);
         builder.Logging.AddFilter("Microsoft", LogLevel.Warning);
         // Program reports a failed start once, with its remedy.
         builder.Logging.AddFilter("Microsoft.Extensions.Hosting", LogLevel.None);
         AddConsole(builder.Logging);
-        if (!local.EnableLogging) return null;
-        var file = new RotatingFile(Path.Combine(local.LogDir, local.LogFileName), local.MaxLogSize, local.NumLogsToKeep);
+        if (!local.EnableLogging)
+            return null;
+        var file = new RotatingFile(
+            Path.Combine(local.LogDir, local.LogFileName),
+            local.MaxLogSize,
+            local.NumLogsToKeep
+        );
         // The log of a killed daemon is kept, because people will want to read it.
-        if (local.ClearLog) file.BeginAnew();
+        if (local.ClearLog)
+            file.BeginAnew();
         builder.Logging.AddProvider(new FileLoggerProvider(file, writer, TimeProvider.System));
         return file;
     }
 
     /// <summary>Drops lines while the journal takes none. By default, the node loop would wait for it.</summary>
-    private static void AddConsole(ILoggingBuilder logging) => logging
-        .AddConsole(o => (o.QueueFullMode, o.MaxQueueLength) = (ConsoleLoggerQueueFullMode.DropWrite, ConsoleLinesMax))
-        .AddSimpleConsole(o =>
-        {
-            o.SingleLine = true;
-            o.IncludeScopes = false;
-            o.TimestampFormat = "HH:mm:ss.fff ";
-        });
+    private static void AddConsole(ILoggingBuilder logging) =>
+        logging
+            .AddConsole(o =>
+                (o.QueueFullMode, o.MaxQueueLength) = (ConsoleLoggerQueueFullMode.DropWrite, ConsoleLinesMax)
+            )
+            .AddSimpleConsole(o =>
+            {
+                o.SingleLine = true;
+                o.IncludeScopes = false;
+                o.TimestampFormat = "HH:mm:ss.fff ";
+            });
 
     /// <summary>Checks who may read the key, and whether the original's hash beside it matches. A missing hash is no fault.</summary>
     private static ImmutableArray<Diagnostic> KeyFaults(NodeIdentity identity)
@@ -116,7 +153,10 @@ internal static class DaemonHost
         var key = AuthKeyRules.KeyPathOf(identity.KeyedBy);
         var hash = AuthKeyRules.HashPathOf(identity.KeyedBy);
         var faults = AuthKeyRules.Check(key, File.GetUnixFileMode(key), identity.AuthKey.Length);
-        if (AuthKeyRules.CheckText(key, identity.AuthKey) is { } typed) faults = faults.Add(typed);
-        return File.Exists(hash) && AuthKeyRules.CheckHash(key, identity.AuthKey, File.ReadAllText(hash)) is { } fault ? faults.Add(fault) : faults;
+        if (AuthKeyRules.CheckText(key, identity.AuthKey) is { } typed)
+            faults = faults.Add(typed);
+        return File.Exists(hash) && AuthKeyRules.CheckHash(key, identity.AuthKey, File.ReadAllText(hash)) is { } fault
+            ? faults.Add(fault)
+            : faults;
     }
 }

@@ -30,7 +30,8 @@ internal static class DaemonProgram
         catch (StartupException e)
         {
             await Console.Error.WriteLineAsync($"drcmd: error: {e.Message}");
-            if (!SystemdHelpers.IsSystemdService()) return 1;
+            if (!SystemdHelpers.IsSystemdService())
+                return 1;
             // A new host is no node, like one that was removed.
             if (e.InnerException is FileNotFoundException && !Path.Exists(arguments?.ConfigFile))
                 return Dismissal.ExitCode;

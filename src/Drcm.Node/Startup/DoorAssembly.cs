@@ -14,9 +14,12 @@ internal static class DoorAssembly
         var applied = AppliedConfiguration.Read(identity.Local.SpoolDir);
         var stored = applied?.Places ?? identity.Definition;
         var door = new PeerDoor(identity.Id, stored, applied?.Index ?? LogIndex.None, removed);
-        log.Door.Check = (kind, request) => door.Check(
-            kind, request,
-            new DoorView(loop.State, loop.IsUpToDate, loop.GenerationNumber, log.NewestMembers.Select(m => m.Name)));
+        log.Door.Check = (kind, request) =>
+            door.Check(
+                kind,
+                request,
+                new DoorView(loop.State, loop.IsUpToDate, loop.GenerationNumber, log.NewestMembers.Select(m => m.Name))
+            );
         log.Door.Refused = refusal =>
         {
             if (door.IsNews(refusal, loop.GenerationNumber))

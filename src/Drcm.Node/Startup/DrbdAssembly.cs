@@ -30,9 +30,16 @@ internal static class DrbdAssembly
         var routes = node.Routes;
         routes.AddCommand<DiskFenceRequest>(async (_, request, stop) => await fence.RunAsync(request, stop));
         routes.AddCommand<DiskAcceptLossRequest>((call, request, stop) => loss.RunAsync(call.Actor, request, stop));
-        routes.Add<DiskInitRequest>(async (call, request, stop) => request is { Node: { } name, Order: { } order }
-            ? new(Disk: await init.AskAsync(name, order with { By = call.Actor }, stop))
-            : ControlAnswer.Refused("the request has no node or no order", "use drcm drbd init", ControlRoutes.Usage));
+        routes.Add<DiskInitRequest>(
+            async (call, request, stop) =>
+                request is { Node: { } name, Order: { } order }
+                    ? new(Disk: await init.AskAsync(name, order with { By = call.Actor }, stop))
+                    : ControlAnswer.Refused(
+                        "the request has no node or no order",
+                        "use drcm drbd init",
+                        ControlRoutes.Usage
+                    )
+        );
         return disks.RunAsync;
     }
 }

@@ -32,7 +32,12 @@ internal sealed class LoopAssembly
         _arbitration = new ArbitrationProbe();
         Mounts = new MountMonitor();
         Links = new LinkMonitor(identity.Id, identity.Definition, loggers.CreateLogger<LinkMonitor>());
-        Checks = new CheckMonitor(identity.Id, identity.Definition, new ScriptRunner(), loggers.CreateLogger<CheckMonitor>())
+        Checks = new CheckMonitor(
+            identity.Id,
+            identity.Definition,
+            new ScriptRunner(),
+            loggers.CreateLogger<CheckMonitor>()
+        )
         {
             CopyOf = name => databases.Of(ResourceKinds.Database(name))?.Report,
         };
@@ -59,7 +64,8 @@ internal sealed class LoopAssembly
         var (databases, actions, exits) = (_node.Resources.Databases, _node.Resources.Executor, _node.Resources.Exits);
         var (identity, spool) = (_node.Identity, _node.Spool);
         floating.Disturbed = address => loop.Notice((host, now) => host.Disturbed(now, address));
-        floating.Noticed = (address, trouble, detail) => loop.Notice((host, now) => host.AddressNoticed(now, address, trouble, detail));
+        floating.Noticed = (address, trouble, detail) =>
+            loop.Notice((host, now) => host.AddressNoticed(now, address, trouble, detail));
         floating.GateChanged = isStuck => loop.Notice((host, now) => host.GateSeen(now, isStuck));
         floating.OwnAddressesSeen = addresses => loop.Notice((host, _) => host.OwnAddressesSeen(addresses));
         mounts.Changed = (configuredAt, seen) => loop.Notice((host, now) => host.MountsSeen(now, configuredAt, seen));
@@ -76,26 +82,27 @@ internal sealed class LoopAssembly
         floating.Start(identity.Definition, spool.Adopted, spool.Lease.Inherited, identity.Local.AnnounceInterval);
     }
 
-    private NodeCoreOptions Options(NodeIdentity identity, SpoolAssembly spool) => new()
-    {
-        Self = identity.Id,
-        Incarnation = spool.Opened.Incarnation,
-        BootId = identity.AnnouncedBootId,
-        Identity = spool.Opened.Identity,
-        Definition = identity.Definition,
-        ConfigDigest = ConfigDigest.Of(identity.Definition),
-        Edited = spool.Edited,
-        Promises = spool.Opened.Promises,
-        Adopted = spool.Adopted,
-        InheritedLeaseEnd = spool.Lease.Inherited,
-        IsGuarded = false,
-        LooksForMounts = true,
-        Links = Links.First,
-        Unfit = Checks.First,
-        Release = ProductVersion.Short,
-        FormerStoodStillFor = _node.Protection.Guard.FormerStoodStillFor,
-        MayGoSolo = true,
-    };
+    private NodeCoreOptions Options(NodeIdentity identity, SpoolAssembly spool) =>
+        new()
+        {
+            Self = identity.Id,
+            Incarnation = spool.Opened.Incarnation,
+            BootId = identity.AnnouncedBootId,
+            Identity = spool.Opened.Identity,
+            Definition = identity.Definition,
+            ConfigDigest = ConfigDigest.Of(identity.Definition),
+            Edited = spool.Edited,
+            Promises = spool.Opened.Promises,
+            Adopted = spool.Adopted,
+            InheritedLeaseEnd = spool.Lease.Inherited,
+            IsGuarded = false,
+            LooksForMounts = true,
+            Links = Links.First,
+            Unfit = Checks.First,
+            Release = ProductVersion.Short,
+            FormerStoodStillFor = _node.Protection.Guard.FormerStoodStillFor,
+            MayGoSolo = true,
+        };
 
     private NodeLoopParts Parts(NodeIdentity identity, LocalSettings local, ILoggerFactory loggers)
     {
@@ -110,14 +117,31 @@ internal sealed class LoopAssembly
             Promises: spool.Opened.PromiseFile,
             RunTable: spool.RunTable,
             Configuration: resources.Configuration,
-            Versions: new ConfigurationVersions(identity.ConfigFile, local.SpoolDir, loggers.CreateLogger<ConfigurationVersions>()),
+            Versions: new ConfigurationVersions(
+                identity.ConfigFile,
+                local.SpoolDir,
+                loggers.CreateLogger<ConfigurationVersions>()
+            ),
             Addresses: peers.Addresses,
-            OwnPaths: new OwnPaths(identity.Id, local.BindToKeepAliveIp, peers.Udp, peers.Paths, loggers.CreateLogger<OwnPaths>()),
+            OwnPaths: new OwnPaths(
+                identity.Id,
+                local.BindToKeepAliveIp,
+                peers.Udp,
+                peers.Paths,
+                loggers.CreateLogger<OwnPaths>()
+            ),
             Lease: spool.Lease,
             Guard: protection.Guard,
             Actions: resources.Executor,
             Crontabs: new CrontabObserver(local.RunDir, local.GuardsCrontabs, new HostClock()),
-            CatchUp: new CatchUpRunner(local.RunDir, identity.BootId, identity.Id, new ScriptRunner(), protection.Groups, resources.Logs),
+            CatchUp: new CatchUpRunner(
+                local.RunDir,
+                identity.BootId,
+                identity.Id,
+                new ScriptRunner(),
+                protection.Groups,
+                resources.Logs
+            ),
             FloatingAddresses: protection.Addresses,
             Replicator: resources.Replicator,
             Fencing: Agents,
@@ -131,6 +155,7 @@ internal sealed class LoopAssembly
             History: peers.History,
             Meter: peers.Meter,
             LeaseMargin: peers.LeaseMargin,
-            SpoolDir: local.SpoolDir);
+            SpoolDir: local.SpoolDir
+        );
     }
 }

@@ -15,18 +15,33 @@ namespace Drcm.Node.Startup;
 
 /// <summary>The parts that keep a resource from running twice: the guard, and the addresses with their gate.</summary>
 internal sealed record ProtectionAssembly(
-    StartedGroups Groups, GuardLink Guard, PrimaryWatch Primaries, AddressHolder Holder, FloatingAddresses Addresses)
+    StartedGroups Groups,
+    GuardLink Guard,
+    PrimaryWatch Primaries,
+    AddressHolder Holder,
+    FloatingAddresses Addresses
+)
 {
     public static ProtectionAssembly Assemble(NodeIdentity identity, SpoolAssembly spool, ILoggerFactory loggers)
     {
         var (local, isSameBoot, adopted, lease) = (identity.Local, spool.IsSameBoot, spool.Adopted, spool.Lease);
         var groups = new StartedGroups(local.RunDir, isSameBoot);
         var interfaces = new InterfaceRecord(local.RunDir, isSameBoot);
-        var guard = new GuardLink(local.RunDir, identity.BootId, identity.Id, groups, interfaces, adopted, identity.Definition, local.WatchdogDevice);
+        var guard = new GuardLink(
+            local.RunDir,
+            identity.BootId,
+            identity.Id,
+            groups,
+            interfaces,
+            adopted,
+            identity.Definition,
+            local.WatchdogDevice
+        );
         var primaries = PrimaryAssembly.Watch(local.RunDir, isSameBoot, lease.Inherited, loggers);
         var holder = new AddressHolder(new NeighbourProbe())
         {
-            LinksOf = interfaces.Of, Found = (ip, link) => interfaces.Record([(ip, link)]),
+            LinksOf = interfaces.Of,
+            Found = (ip, link) => interfaces.Record([(ip, link)]),
         };
         var floating = Floating(identity, holder, interfaces, loggers);
         return new(groups, guard, primaries, holder, floating);
@@ -45,20 +60,31 @@ internal sealed record ProtectionAssembly(
             GuardsCrontabs = local.GuardsCrontabs,
             FenceProblem = Guard.FenceProblem,
             // Only root can have these privileges.
-            Refused = Environment.IsPrivilegedProcess ? Guard.Refused | (PacketSocket.IsAllowed ? Privileges.None : Privileges.RawSockets) : Privileges.None,
+            Refused = Environment.IsPrivilegedProcess
+                ? Guard.Refused | (PacketSocket.IsAllowed ? Privileges.None : Privileges.RawSockets)
+                : Privileges.None,
         };
     }
 
-    private static FloatingAddresses Floating(NodeIdentity identity, AddressHolder holder, InterfaceRecord interfaces, ILoggerFactory loggers)
+    private static FloatingAddresses Floating(
+        NodeIdentity identity,
+        AddressHolder holder,
+        InterfaceRecord interfaces,
+        ILoggerFactory loggers
+    )
     {
         var announcer = new AddressAnnouncer();
         return new FloatingAddresses(
             identity.Id,
             holder,
             interfaces,
-            new KernelGate(GateText.TableName(identity.Id.Value, identity.Local.RunDir), loggers.CreateLogger<KernelGate>()),
+            new KernelGate(
+                GateText.TableName(identity.Id.Value, identity.Local.RunDir),
+                loggers.CreateLogger<KernelGate>()
+            ),
             announcer,
             new ClaimMonitor(announcer.AnnounceOnce, loggers.CreateLogger<ClaimMonitor>()),
-            removed => new AddressMonitor(holder, removed, loggers.CreateLogger<AddressMonitor>()));
+            removed => new AddressMonitor(holder, removed, loggers.CreateLogger<AddressMonitor>())
+        );
     }
 }

@@ -14,12 +14,22 @@ namespace Drcm.Node.Startup;
 internal static class ReadinessAssembly
 {
     public static ReadinessMonitor Assemble(
-        NodeIdentity identity, NodeLoop loop, IPeerRequests requests, UdpLink udp, ConfigurationWriter writer,
-        Replicator replicator)
+        NodeIdentity identity,
+        NodeLoop loop,
+        IPeerRequests requests,
+        UdpLink udp,
+        ConfigurationWriter writer,
+        Replicator replicator
+    )
     {
         var self = identity.Id;
         var host = new HostReadiness(
-            self, Path.Combine(AppContext.BaseDirectory, "drcm"), identity.ConfigFile, identity.Local.RunDir, new ScriptRunner())
+            self,
+            Path.Combine(AppContext.BaseDirectory, "drcm"),
+            identity.ConfigFile,
+            identity.Local.RunDir,
+            new ScriptRunner()
+        )
         {
             Hostname = identity.IsNamed ? null : Dns.GetHostName,
         };
@@ -32,13 +42,15 @@ internal static class ReadinessAssembly
                 ofHost = await host.CheckAsync(cancellationToken) ?? ofHost;
                 // With a wrong hostname, the former file stays on purpose.
                 var state = loop.State;
-                var ofFile = host.OfHostname(state.Definition) is [_, ..] wrong ? wrong
+                var ofFile =
+                    host.OfHostname(state.Definition) is [_, ..] wrong ? wrong
                     : writer.IsPending(state.ConfiguredAt) ? []
                     : UnappliedEdit.Of(state, identity.ConfigFile, writer.Problem);
                 var ofPeers = await peers.CheckAsync(cancellationToken);
                 return [.. ofFile, .. ofHost, .. ofPeers, .. replicator.Failures(loop.State)];
             },
-            what => loop.State.Nodes.GetValueOrDefault(self)?.Unfit.ContainsKey(what) == true)
+            what => loop.State.Nodes.GetValueOrDefault(self)?.Unfit.ContainsKey(what) == true
+        )
         {
             Changed = found => loop.Notice((own, _) => own.ReadinessSeen(found)),
             Stagger = () => PeerReadiness.TurnOf(self, loop.State.Definition ?? identity.Definition),

@@ -10,7 +10,14 @@ namespace Drcm.Node.Startup;
 
 /// <summary>Handles SIGHUP, SIGUSR1 and SIGUSR2: reads and checks cm.cfg again, reopens the log files, changes the log level. Resources keep running.</summary>
 /// <param name="file">The daemon's own log file; null: there is none.</param>
-internal sealed partial class Reload(DaemonArguments arguments, NodeIdentity identity, DaemonParts parts, RotatingFile? file, CurrentDetail detail, ILogger<Reload> logger)
+internal sealed partial class Reload(
+    DaemonArguments arguments,
+    NodeIdentity identity,
+    DaemonParts parts,
+    RotatingFile? file,
+    CurrentDetail detail,
+    ILogger<Reload> logger
+)
 {
     private readonly Lock _lock = new();
 
@@ -22,16 +29,19 @@ internal sealed partial class Reload(DaemonArguments arguments, NodeIdentity ide
             parts.Logs.Reopen();
             BestEffort.Do(
                 () => Take(CmConfigReader.Read(LimitedFile.Config(identity.ConfigFile))),
-                why => LogUnreadable(identity.ConfigFile, why));
+                why => LogUnreadable(identity.ConfigFile, why)
+            );
         }
     }
 
     public void ChangeDetail(int by)
     {
         // Logged at the more detailed of the two levels.
-        if (by < 0) LogDetailChanged(detail.Level + by);
+        if (by < 0)
+            LogDetailChanged(detail.Level + by);
         detail.Level += by;
-        if (by > 0) LogDetailChanged(detail.Level);
+        if (by > 0)
+            LogDetailChanged(detail.Level);
     }
 
     private void Take(CmConfigFile config)
@@ -44,11 +54,18 @@ internal sealed partial class Reload(DaemonArguments arguments, NodeIdentity ide
             return;
         }
         detail.Level = LogDetail.Of(arguments.Logging(config.Local));
-        if (WithoutDetail(config.Local) != WithoutDetail(identity.Config.Local)) LogLater();
+        if (WithoutDetail(config.Local) != WithoutDetail(identity.Config.Local))
+            LogLater();
         LogReloaded(identity.ConfigFile);
     }
 
-    private static LocalSettings WithoutDetail(LocalSettings local) => local with { LogLevel = 0, Debug = false, DebugLevel = 0 };
+    private static LocalSettings WithoutDetail(LocalSettings local) =>
+        local with
+        {
+            LogLevel = 0,
+            Debug = false,
+            DebugLevel = 0,
+        };
 
     [LoggerMessage(2070, LogLevel.Information, "reloaded {File} and reopened the log files")]
     private partial void LogReloaded(string file);
@@ -56,7 +73,11 @@ internal sealed partial class Reload(DaemonArguments arguments, NodeIdentity ide
     [LoggerMessage(2071, LogLevel.Error, "reload failed, {File} cannot be read: {Problem}; drcmd continues as before")]
     private partial void LogUnreadable(string file, string problem);
 
-    [LoggerMessage(2072, LogLevel.Error, "reload failed, {File} has errors; drcmd continues as before. Correct the file before the next restart: drcm config check")]
+    [LoggerMessage(
+        2072,
+        LogLevel.Error,
+        "reload failed, {File} has errors; drcmd continues as before. Correct the file before the next restart: drcm config check"
+    )]
     private partial void LogUnusable(string file);
 
     [LoggerMessage(2073, LogLevel.Warning, "some of the changed keys in [CM_SERVER] need a restart of drcmd")]

@@ -10,7 +10,12 @@ using Drcm.StateMachine.Configuration.Model;
 namespace Drcm.Node.Startup;
 
 /// <summary>Creates the object that does a node's own work for a resource, according to its kind. Thread-safe.</summary>
-internal sealed class ResourceWorks(CrontabPlace crontabs, AddressHolder addresses, AddressAnnouncer announcer, StartedGroups groups)
+internal sealed class ResourceWorks(
+    CrontabPlace crontabs,
+    AddressHolder addresses,
+    AddressAnnouncer announcer,
+    StartedGroups groups
+)
 {
     private readonly MountRecord _mounts = new(groups.RunDir, groups.IsSameBoot);
 
@@ -20,12 +25,13 @@ internal sealed class ResourceWorks(CrontabPlace crontabs, AddressHolder address
     /// <summary>Null: this program drives no databases.</summary>
     public LocalReplicas? Databases { get; init; }
 
-    public ResourceWork Of(ResourceDefinition resource) => resource switch
-    {
-        IpAddressDefinition ip => new AddressWork(ip, addresses, announcer, TakeRemoval),
-        FilesystemDefinition filesystem => new MountWork(filesystem, _mounts),
-        CrontabDefinition crontab => new CrontabWork(crontab, crontabs),
-        DatabaseDefinition database => new PrimaryWork(database, Databases),
-        _ => new ResourceWork(resource),
-    };
+    public ResourceWork Of(ResourceDefinition resource) =>
+        resource switch
+        {
+            IpAddressDefinition ip => new AddressWork(ip, addresses, announcer, TakeRemoval),
+            FilesystemDefinition filesystem => new MountWork(filesystem, _mounts),
+            CrontabDefinition crontab => new CrontabWork(crontab, crontabs),
+            DatabaseDefinition database => new PrimaryWork(database, Databases),
+            _ => new ResourceWork(resource),
+        };
 }

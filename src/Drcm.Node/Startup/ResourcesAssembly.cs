@@ -23,25 +23,48 @@ namespace Drcm.Node.Startup;
 
 /// <summary>The parts that start and stop resources, and that write their data and files.</summary>
 internal sealed record ResourcesAssembly(
-    ResourceLogs Logs, ConfigurationWriter Configuration, DataSafety Safety, LocalReplicas Databases,
-    ActionExecutor Executor, CopyHistory PushHistory, PushGates Gates, Replicator Replicator,
-    ExitMonitor<ResourceId> Exits)
+    ResourceLogs Logs,
+    ConfigurationWriter Configuration,
+    DataSafety Safety,
+    LocalReplicas Databases,
+    ActionExecutor Executor,
+    CopyHistory PushHistory,
+    PushGates Gates,
+    Replicator Replicator,
+    ExitMonitor<ResourceId> Exits
+)
 {
     public static ResourcesAssembly Assemble(
-        NodeIdentity identity, SpoolAssembly spool, ProtectionAssembly protection, ILoggerFactory loggers,
-        LogWriter writer)
+        NodeIdentity identity,
+        SpoolAssembly spool,
+        ProtectionAssembly protection,
+        ILoggerFactory loggers,
+        LogWriter writer
+    )
     {
         var (local, applied, edited) = (identity.Local, spool.Applied, spool.Edited);
         var (groups, holder, floating) = (protection.Groups, protection.Holder, protection.Addresses);
         var logs = new ResourceLogs(local, TimeProvider.System) { Writer = writer };
-        var configuration = new ConfigurationWriter(identity.ConfigFile, local.SpoolDir, applied, edited, loggers.CreateLogger<ConfigurationWriter>());
+        var configuration = new ConfigurationWriter(
+            identity.ConfigFile,
+            local.SpoolDir,
+            applied,
+            edited,
+            loggers.CreateLogger<ConfigurationWriter>()
+        );
         var safetyLog = loggers.CreateLogger<DataSafety>();
         var safety = new DataSafety(local.SpoolDir) { Notice = text => safetyLog.LogWarning("{Text}", text) };
         var databases = new LocalReplicas(identity.Id, spool.Opened.Incarnation) { Watch = protection.Primaries };
         var actions = Actions(identity, groups, holder, floating.TakeRemoval, logs, loggers, databases, safety);
         var copies = new CopyHistory(local.SpoolDir);
         var gates = new PushGates(local.RunDir, local.ClusterGroup);
-        var replicator = new Replicator(identity.Id, copies, gates, TimeProvider.System, loggers.CreateLogger<Replicator>());
+        var replicator = new Replicator(
+            identity.Id,
+            copies,
+            gates,
+            TimeProvider.System,
+            loggers.CreateLogger<Replicator>()
+        );
         actions.Replicated = replicator;
         var exits = new ExitMonitor<ResourceId>();
         actions.Exits = exits;
@@ -50,7 +73,12 @@ internal sealed record ResourcesAssembly(
 
     /// <summary>Connects the replicated directories with the log and the other nodes.</summary>
     public void ConnectDirectories(
-        NodeIdentity identity, NodeLoop loop, ClusterLog log, CommandForwarder commands, StartedGroups groups)
+        NodeIdentity identity,
+        NodeLoop loop,
+        ClusterLog log,
+        CommandForwarder commands,
+        StartedGroups groups
+    )
     {
         Func<Task<ClusterState>> look = () => loop.AskAsync((core, _) => core.State);
         var sync = new PushReceiver(identity.Id, log.Requests, PushHistory, Gates, Safety, look);
@@ -58,13 +86,29 @@ internal sealed record ResourcesAssembly(
             look,
             async (push, cancellationToken) =>
             {
-                var report = new PushedReport(push.Name, push.Slot.ToString(), push.Token.Value, push.From.Value, push.To.Value, push.IsComplete, push.Detail);
+                var report = new PushedReport(
+                    push.Name,
+                    push.Slot.ToString(),
+                    push.Token.Value,
+                    push.From.Value,
+                    push.To.Value,
+                    push.IsComplete,
+                    push.Detail
+                );
                 var request = new SyncReportRequest(report);
-                return (await commands.RunAsync($"node:{identity.Id}", request, cancellationToken))?.Outcome == CommandOutcome.Committed;
+                return (await commands.RunAsync($"node:{identity.Id}", request, cancellationToken))?.Outcome
+                    == CommandOutcome.Committed;
             },
             sync,
             new Pusher(identity.Id, PushHistory, sync, new ScriptRunner(), groups, Logs, TimeProvider.System),
-            new ListScripts(identity.Id, Path.GetDirectoryName(Path.GetFullPath(identity.ConfigFile))!, new ScriptRunner(), groups, Logs));
+            new ListScripts(
+                identity.Id,
+                Path.GetDirectoryName(Path.GetFullPath(identity.ConfigFile))!,
+                new ScriptRunner(),
+                groups,
+                Logs
+            )
+        );
     }
 
     public static CrontabPlace Crontabs(NodeIdentity identity, ILoggerFactory loggers, DataSafety? safety = null) =>
@@ -74,16 +118,29 @@ internal sealed record ResourcesAssembly(
             Safety = safety,
         };
 
-    public static ActionExecutor Actions(NodeIdentity identity, StartedGroups groups, AddressHolder addresses, Func<IpAddressDefinition, string?> takeRemoval, ResourceLogs logs, ILoggerFactory loggers,
-        LocalReplicas? databases = null, DataSafety? safety = null)
+    public static ActionExecutor Actions(
+        NodeIdentity identity,
+        StartedGroups groups,
+        AddressHolder addresses,
+        Func<IpAddressDefinition, string?> takeRemoval,
+        ResourceLogs logs,
+        ILoggerFactory loggers,
+        LocalReplicas? databases = null,
+        DataSafety? safety = null
+    )
     {
         var crontabs = Crontabs(identity, loggers, safety);
         return new ActionExecutor(
             identity.Id,
             new ScriptRunner(),
-            new ResourceWorks(crontabs, addresses, new AddressAnnouncer(), groups) { TakeRemoval = takeRemoval, Databases = databases }.Of,
+            new ResourceWorks(crontabs, addresses, new AddressAnnouncer(), groups)
+            {
+                TakeRemoval = takeRemoval,
+                Databases = databases,
+            }.Of,
             groups,
             logs,
-            loggers.CreateLogger<ActionExecutor>());
+            loggers.CreateLogger<ActionExecutor>()
+        );
     }
 }

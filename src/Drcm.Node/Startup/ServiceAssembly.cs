@@ -37,8 +37,10 @@ internal sealed class ServiceAssembly
         var (local, log, loop) = (identity.Local, peers.Log, core.Loop);
         Rotator = new KeyRotator(identity.Id, peers.Keys, loop, log, log.Requests, loggers.CreateLogger<KeyRotator>());
         Watch = new GuardSupervisor(
-            protection.Guard, (isGuarded, why) => loop.Notice((host, _) => host.GuardChanged(isGuarded, why)),
-            loggers.CreateLogger<GuardSupervisor>());
+            protection.Guard,
+            (isGuarded, why) => loop.Notice((host, _) => host.GuardChanged(isGuarded, why)),
+            loggers.CreateLogger<GuardSupervisor>()
+        );
         var auditFile = Path.Combine(local.SpoolDir, AuditDatabase.FileName);
         var auditOptions = new AuditOptions(auditFile, TimeSpan.FromDays(local.AuditDaysToKeep), local.MaxAuditSize);
         Audit = new AuditWriter(log, auditOptions, TimeProvider.System, loggers.CreateLogger<AuditWriter>());
@@ -47,14 +49,30 @@ internal sealed class ServiceAssembly
         _forecasts = new ForecastHandler(identity.Id.Value, log, log.Requests, loop, auditFile);
         SetAside = SetAsideAssembly.Keeper(identity.Id, resources.Safety, loop, commands);
         _view = new NodeView(
-            identity, loop, peers.History, log, peers.Udp, peers.Keys, () => protection.Facts(Watch, local),
-            core.Agents, _forecasts, new ReportGenerator(auditFile, identity.ConfigFile, TimeProvider.System),
-            SetAside);
+            identity,
+            loop,
+            peers.History,
+            log,
+            peers.Udp,
+            peers.Keys,
+            () => protection.Facts(Watch, local),
+            core.Agents,
+            _forecasts,
+            new ReportGenerator(auditFile, identity.ConfigFile, TimeProvider.System),
+            SetAside
+        );
         DoorAssembly.Assemble(identity, log, loop, _view.Removed);
         Alerts = new AlertDispatcher(
-            identity, spool.Opened.Incarnation, loop, log, _view.StatusOf, commands,
+            identity,
+            spool.Opened.Incarnation,
+            loop,
+            log,
+            _view.StatusOf,
+            commands,
             new AlertSender(identity.Id, identity.Self.Hostname, new ScriptRunner(), new HostClock()),
-            TimeProvider.System, loggers.CreateLogger<AlertDispatcher>());
+            TimeProvider.System,
+            loggers.CreateLogger<AlertDispatcher>()
+        );
     }
 
     public KeyRotator Rotator { get; }
@@ -69,7 +87,8 @@ internal sealed class ServiceAssembly
 
     /// <summary>Creates the control socket with the handlers of all requests.</summary>
     public (ControlServer Server, Task Dismissed, Func<CancellationToken, Task> FollowDisks) AssembleControl(
-        ILoggerFactory loggers)
+        ILoggerFactory loggers
+    )
     {
         var (identity, local, log, ring) = (_node.Identity, _node.Identity.Local, _node.Peers.Log, _node.Peers.Keys);
         var (databases, safety) = (_node.Resources.Databases, _node.Resources.Safety);
@@ -92,7 +111,8 @@ internal sealed class ServiceAssembly
         var control = new ControlServer(
             new ControlOptions(Path.Combine(local.RunDir, ControlProtocol.SocketName), local.ClusterGroup),
             words.Routes,
-            loggers.CreateLogger<ControlServer>());
+            loggers.CreateLogger<ControlServer>()
+        );
         return (control, dismissal.Dismissed, disks);
     }
 
@@ -104,8 +124,19 @@ internal sealed class ServiceAssembly
         return new HttpServer(
             HttpOptions.Of(identity),
             _view,
-            () => new NodeGauges(identity.Id, figures, peers.Meter, _loop.Counts, () => peers.Udp.Unsent, peers.Log.Counters, () => _loop.LeaderChanges, () => Audit.Applied),
+            () =>
+                new NodeGauges(
+                    identity.Id,
+                    figures,
+                    peers.Meter,
+                    _loop.Counts,
+                    () => peers.Udp.Unsent,
+                    peers.Log.Counters,
+                    () => _loop.LeaderChanges,
+                    () => Audit.Applied
+                ),
             figures.RefreshAsync,
-            loggers);
+            loggers
+        );
     }
 }

@@ -20,11 +20,13 @@ internal sealed class ServiceWatchdog(NodeLoop loop, ISystemdNotifier notifier, 
     /// <returns>Interval of the signs of life that systemd expects; null: none.</returns>
     public static TimeSpan? Pace(string? microseconds) =>
         long.TryParse(microseconds, NumberStyles.None, CultureInfo.InvariantCulture, out var wait) && wait >= Share
-            ? TimeSpan.FromMicroseconds(wait / Share) : null;
+            ? TimeSpan.FromMicroseconds(wait / Share)
+            : null;
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        if (Pace(Environment.GetEnvironmentVariable(Variable)) is not { } pace) return;
+        if (Pace(Environment.GetEnvironmentVariable(Variable)) is not { } pace)
+            return;
         using var timer = new PeriodicTimer(pace, time);
         while (await timer.WaitForNextTickAsync(stoppingToken))
         {

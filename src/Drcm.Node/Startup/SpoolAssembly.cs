@@ -9,8 +9,14 @@ namespace Drcm.Node.Startup;
 /// <param name="Adopted">The resources that the previous daemon has left running.</param>
 /// <param name="Applied">The newest configuration that an earlier run has read in the log; null: none.</param>
 internal sealed record SpoolAssembly(
-    RunTableFile RunTable, LeaseFile Lease, bool IsSameBoot, RunTable Adopted, SpoolOpening Opened,
-    AppliedConfiguration? Applied, EditedFile? Edited)
+    RunTableFile RunTable,
+    LeaseFile Lease,
+    bool IsSameBoot,
+    RunTable Adopted,
+    SpoolOpening Opened,
+    AppliedConfiguration? Applied,
+    EditedFile? Edited
+)
 {
     public static SpoolAssembly Assemble(NodeIdentity identity, AppliedConfiguration? applied)
     {

@@ -10,7 +10,15 @@ namespace Drcm.StateMachine.Commands;
 /// <param name="Why">One sentence or two.</param>
 /// <param name="Rows">Labels of the rows that receive it.</param>
 public sealed record AlertNotice(
-    string Key, AlertStep Step, int Number, AlertSeverity Severity, DateTimeOffset Since, string What, string Why, ImmutableArray<string> Rows)
+    string Key,
+    AlertStep Step,
+    int Number,
+    AlertSeverity Severity,
+    DateTimeOffset Since,
+    string What,
+    string Why,
+    ImmutableArray<string> Rows
+)
 {
     /// <summary>Longest <see cref="What"/>, so that a phone can show it.</summary>
     public const int WhatCharsMax = 120;

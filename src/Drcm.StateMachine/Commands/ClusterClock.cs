@@ -12,9 +12,12 @@ internal static class ClusterClock
     public static DateTimeOffset? Of(ClusterState state, ImmutableSortedDictionary<NodeId, HeardReport> reports)
     {
         var up = state.Nodes.Values.Where(n => n.Status == NodeStatus.Up).ToArray();
-        var clocks = up
-            .Select(n => CurrentReports.Of(reports, n) is { IsFresh: true } heard ? heard.Report.Clock : null)
-            .OfType<DateTimeOffset>().Order().ToArray();
+        var clocks = up.Select(n =>
+                CurrentReports.Of(reports, n) is { IsFresh: true } heard ? heard.Report.Clock : null
+            )
+            .OfType<DateTimeOffset>()
+            .Order()
+            .ToArray();
         return clocks.Length * 2 > up.Length ? clocks[(clocks.Length - 1) / 2] : null;
     }
 }

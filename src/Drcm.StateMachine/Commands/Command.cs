@@ -9,9 +9,7 @@ namespace Drcm.StateMachine.Commands;
 /// <summary>A question to <see cref="Decider.Decide"/>: which events follow from this, if any?</summary>
 public abstract record Command
 {
-    private protected Command()
-    {
-    }
+    private protected Command() { }
 }
 
 /// <summary>Puts a configuration into force, given as canonical text.</summary>
@@ -29,7 +27,8 @@ public sealed record Configure(string Definition, string File = "") : Command
     internal UpgradedCopy? Upgraded { get; init; }
 
     /// <summary>Newest report of each reachable node, including the leader. They show whether all nodes know the features that the configuration needs.</summary>
-    public ImmutableSortedDictionary<NodeId, HeardReport> Reports { get; init; } = ImmutableSortedDictionary<NodeId, HeardReport>.Empty;
+    public ImmutableSortedDictionary<NodeId, HeardReport> Reports { get; init; } =
+        ImmutableSortedDictionary<NodeId, HeardReport>.Empty;
 }
 
 /// <summary>Asks which events follow from the leader's view. Sent when the view has changed or time has passed; asking twice does no harm.</summary>
@@ -38,12 +37,11 @@ public sealed record Observe(LeaderView View) : Command;
 /// <summary>A wish that may move the primary of a database.</summary>
 public abstract record MovingCommand : WishCommand
 {
-    private protected MovingCommand()
-    {
-    }
+    private protected MovingCommand() { }
 
     /// <summary>Newest report of each reachable node, including the leader. They show which standby of a database can take over.</summary>
-    public ImmutableSortedDictionary<NodeId, HeardReport> Reports { get; init; } = ImmutableSortedDictionary<NodeId, HeardReport>.Empty;
+    public ImmutableSortedDictionary<NodeId, HeardReport> Reports { get; init; } =
+        ImmutableSortedDictionary<NodeId, HeardReport>.Empty;
 
     /// <summary>The operator accepts a gap in a WAL archive.</summary>
     public bool AcceptsGap { get; init; }
@@ -142,7 +140,15 @@ public sealed record ReportFencing(NodeId Node, string By, int Attempts, string 
 /// <summary>An owner reports the result of a push.</summary>
 /// <param name="Name">Row of <c>[CM_REPLICATION]</c>.</param>
 /// <param name="Detail">Amount of data, or the reason of the failure.</param>
-public sealed record ReportPush(string Name, SlotId Slot, LogIndex Token, NodeId From, NodeId To, bool IsComplete, string Detail) : Command;
+public sealed record ReportPush(
+    string Name,
+    SlotId Slot,
+    LogIndex Token,
+    NodeId From,
+    NodeId To,
+    bool IsComplete,
+    string Detail
+) : Command;
 
 /// <summary>The owner of a file system on a DRBD resource reports what DRBD does.</summary>
 /// <param name="Disk">Name of the DRBD resource.</param>
@@ -209,7 +215,11 @@ public enum DiskNews
 /// keep-alives.</param>
 /// <param name="Confirmed">Nodes that have confirmed it durably.</param>
 public sealed record AdvanceKeyRotation(
-    KeyStep Step, string Fingerprint, ImmutableSortedSet<NodeId> Live, ImmutableSortedSet<NodeId> Confirmed) : Command;
+    KeyStep Step,
+    string Fingerprint,
+    ImmutableSortedSet<NodeId> Live,
+    ImmutableSortedSet<NodeId> Confirmed
+) : Command;
 
 /// <summary>Records alerts that have to be sent.</summary>
 /// <param name="By">The node that sends them: the leader.</param>
@@ -219,7 +229,8 @@ public sealed record RaiseAlerts(NodeId By, Incarnation Incarnation, ImmutableAr
 /// <param name="By">The node that sent them.</param>
 /// <param name="UpTo">The result is for all alerts that were raised for the row up to this log index.</param>
 /// <param name="Text">The message, or the reason of the failure.</param>
-public sealed record ReportDelivery(NodeId By, string Row, LogIndex UpTo, DeliveryOutcome Outcome, string Text) : Command;
+public sealed record ReportDelivery(NodeId By, string Row, LogIndex UpTo, DeliveryOutcome Outcome, string Text)
+    : Command;
 
 /// <param name="Subject">A node or resource, or <see cref="State.AlertState.Everything"/>.</param>
 /// <param name="Until">Wall clock; <see cref="DateTimeOffset.MinValue"/>: lift the silence.</param>
@@ -229,7 +240,11 @@ public sealed record SilenceAlerts(string Subject, DateTimeOffset Until, string 
 /// <param name="Events">Events to append, in order, with reasons; empty: nothing to do.</param>
 /// <param name="Refusals">Why a requested change is refused.</param>
 /// <param name="LogStep">The next change of the log's members; valid only for the state that it was decided on.</param>
-public sealed record Decision(ImmutableArray<ReasonedEvent> Events, ImmutableArray<Refusal> Refusals, LogStep? LogStep = null)
+public sealed record Decision(
+    ImmutableArray<ReasonedEvent> Events,
+    ImmutableArray<Refusal> Refusals,
+    LogStep? LogStep = null
+)
 {
     /// <summary>A node to be fenced; holds for the state that it was decided on, and only if there are no events to append first.</summary>
     public FenceStep? FenceStep { get; init; }

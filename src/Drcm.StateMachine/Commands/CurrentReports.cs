@@ -22,7 +22,8 @@ internal static class CurrentReports
     {
         foreach (var node in state.Nodes.Values)
         {
-            if (node.Status == NodeStatus.Up && Of(view, node) is { IsFresh: true } heard) yield return (node, heard.Report);
+            if (node.Status == NodeStatus.Up && Of(view, node) is { IsFresh: true } heard)
+                yield return (node, heard.Report);
         }
     }
 
@@ -30,18 +31,28 @@ internal static class CurrentReports
 
     /// <summary>What owners report about the slots that they are to run. Slots that run as they should are left out.</summary>
     public static ImmutableSortedDictionary<SlotId, SlotReport> OfSlots(
-        ClusterState state, ImmutableSortedDictionary<NodeId, HeardReport> reports)
+        ClusterState state,
+        ImmutableSortedDictionary<NodeId, HeardReport> reports
+    )
     {
         var all = ImmutableSortedDictionary.CreateBuilder<SlotId, SlotReport>();
         foreach (var node in state.Nodes.Values)
         {
             // A daemon that has not read of its own start does not know yet what it has.
-            if (Of(reports, node) is not { IsFresh: true } heard || heard.Report.Applied < node.StartedAt) continue;
+            if (Of(reports, node) is not { IsFresh: true } heard || heard.Report.Applied < node.StartedAt)
+                continue;
             foreach (var report in heard.Report.Slots)
             {
-                if (report is { Phase: not (RunPhase.Starting or RunPhase.Stopping), Degraded: null, Halt: null }
-                    || !state.Slots.TryGetValue(report.Slot, out var slot)) continue;
-                if (slot.Phase is SlotPhase.Assigned or SlotPhase.Started && slot.Owner == node.Id && slot.Token == report.Token)
+                if (
+                    report is { Phase: not (RunPhase.Starting or RunPhase.Stopping), Degraded: null, Halt: null }
+                    || !state.Slots.TryGetValue(report.Slot, out var slot)
+                )
+                    continue;
+                if (
+                    slot.Phase is SlotPhase.Assigned or SlotPhase.Started
+                    && slot.Owner == node.Id
+                    && slot.Token == report.Token
+                )
                     all[slot.Id] = report;
             }
         }

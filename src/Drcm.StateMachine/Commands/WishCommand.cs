@@ -6,9 +6,7 @@ namespace Drcm.StateMachine.Commands;
 /// <summary>A command whose effect lasts until somebody ends it.</summary>
 public abstract record WishCommand : Command
 {
-    private protected WishCommand()
-    {
-    }
+    private protected WishCommand() { }
 
     /// <summary>Null: it lasts until an operator ends it.</summary>
     public WishEnd? End { get; init; }
@@ -35,11 +33,14 @@ public sealed record WishEnd(DateTimeOffset At, TimeSpan? Lasts = null)
     {
         if (state.Level < FeatureLevel.Third)
         {
-            return new(RefusalCode.NeedsUpgrade,
-                "an end needs a newer release on every node; 'drcm status' shows the release of each");
+            return new(
+                RefusalCode.NeedsUpgrade,
+                "an end needs a newer release on every node; 'drcm status' shows the release of each"
+            );
         }
-        return Until > Now || Now is not { } now ? null : new(RefusalCode.Invalid,
-            $"{TimeOf(Until)} has passed: by the clocks of the nodes, it is {TimeOf(now)}");
+        return Until > Now || Now is not { } now
+            ? null
+            : new(RefusalCode.Invalid, $"{TimeOf(Until)} has passed: by the clocks of the nodes, it is {TimeOf(now)}");
     }
 
     /// <summary><c> until 2026-12-24 18:00:00 UTC</c>, for the middle of a sentence; empty if there is no end.</summary>

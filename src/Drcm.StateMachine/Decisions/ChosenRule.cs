@@ -13,15 +13,23 @@ internal static class ChosenRule
     /// <param name="isEdited">The configuration comes from an edited cm.cfg, not from an operator's command.</param>
     public static Configure For(Plan plan, Configure command, bool isEdited)
     {
-        if (DefinitionText.Read(command.Definition, out _) is not { } definition) return command;
+        if (DefinitionText.Read(command.Definition, out _) is not { } definition)
+            return command;
         var rule = For(plan.State, definition, EnableFeatures.LevelOfAll(plan, definition, command.Reports), isEdited);
-        return rule == definition.UseRule ? command : command with { Definition = CanonicalText.Under(rule, command.Definition) };
+        return rule == definition.UseRule
+            ? command
+            : command with
+            {
+                Definition = CanonicalText.Under(rule, command.Definition),
+            };
     }
 
     private static UseRule For(ClusterState state, ClusterDefinition definition, int level, bool isEdited)
     {
-        if (level < FeatureLevel.Third) return UseRule.First;
-        if (state.Definition is not { } current) return UseRule.Second;
+        if (level < FeatureLevel.Third)
+            return UseRule.First;
+        if (state.Definition is not { } current)
+            return UseRule.Second;
         return isEdited || !EndingUses.Of(current, definition).IsEmpty ? current.UseRule : UseRule.Second;
     }
 }

@@ -67,46 +67,94 @@ public static class Decider
     {
         switch (command)
         {
-            case WishCommand { End: { } end } when end.Refused(plan.State) is { } refusal: plan.Refuse(refusal); break;
-            case Configure c: ConfigureCommand.Run(plan, c); break;
-            case Observe c: Follow(plan, c.View); break;
-            case SetStandby c: Standbys.Set(plan, c); break;
-            case Activate c: Standbys.Activate(plan, c); break;
-            case RequestMove c: MoveCommand.Run(plan, c); break;
-            case ClearFailures c: FailureCounts.Clear(plan, c); break;
-            case SwitchSlot c: StopCommands.Run(plan, c); break;
-            case SwitchCluster c: ClusterStop.Run(plan, c); break;
-            case EnterMaintenance c: MaintenanceCommands.Enter(plan, c); break;
-            case LeaveMaintenance: MaintenanceCommands.Leave(plan); break;
-            case SwitchPartMaintenance c: MaintenanceCommands.Run(plan, c); break;
-            case AdvanceKeyRotation c: KeyRotationCommand.Run(plan, c); break;
-            case ConfirmFenced or ConfirmCutOff or ReportFencing: FenceReports.Run(plan, command); break;
-            case ReportJoin c: JoinReports.Run(plan, c); break;
-            case ReportSetAside c: DataReports.Run(plan, c); break;
-            case ReportRemoved c: DataReports.Run(plan, c); break;
-            case ReportReplaced c: DataReports.Run(plan, c); break;
-            case RaiseAlerts c: AlertCommands.Raise(plan, c); break;
-            case ReportDelivery c: AlertCommands.Report(plan, c); break;
-            case SilenceAlerts c: AlertCommands.Silence(plan, c); break;
-            case var own when Replication.All.Any(kind => kind.TryRun(plan, own)): break;
-            default: throw new UnreachableException($"{command.GetType().Name} has no decision");
+            case WishCommand { End: { } end } when end.Refused(plan.State) is { } refusal:
+                plan.Refuse(refusal);
+                break;
+            case Configure c:
+                ConfigureCommand.Run(plan, c);
+                break;
+            case Observe c:
+                Follow(plan, c.View);
+                break;
+            case SetStandby c:
+                Standbys.Set(plan, c);
+                break;
+            case Activate c:
+                Standbys.Activate(plan, c);
+                break;
+            case RequestMove c:
+                MoveCommand.Run(plan, c);
+                break;
+            case ClearFailures c:
+                FailureCounts.Clear(plan, c);
+                break;
+            case SwitchSlot c:
+                StopCommands.Run(plan, c);
+                break;
+            case SwitchCluster c:
+                ClusterStop.Run(plan, c);
+                break;
+            case EnterMaintenance c:
+                MaintenanceCommands.Enter(plan, c);
+                break;
+            case LeaveMaintenance:
+                MaintenanceCommands.Leave(plan);
+                break;
+            case SwitchPartMaintenance c:
+                MaintenanceCommands.Run(plan, c);
+                break;
+            case AdvanceKeyRotation c:
+                KeyRotationCommand.Run(plan, c);
+                break;
+            case ConfirmFenced or ConfirmCutOff or ReportFencing:
+                FenceReports.Run(plan, command);
+                break;
+            case ReportJoin c:
+                JoinReports.Run(plan, c);
+                break;
+            case ReportSetAside c:
+                DataReports.Run(plan, c);
+                break;
+            case ReportRemoved c:
+                DataReports.Run(plan, c);
+                break;
+            case ReportReplaced c:
+                DataReports.Run(plan, c);
+                break;
+            case RaiseAlerts c:
+                AlertCommands.Raise(plan, c);
+                break;
+            case ReportDelivery c:
+                AlertCommands.Report(plan, c);
+                break;
+            case SilenceAlerts c:
+                AlertCommands.Silence(plan, c);
+                break;
+            case var own when Replication.All.Any(kind => kind.TryRun(plan, own)):
+                break;
+            default:
+                throw new UnreachableException($"{command.GetType().Name} has no decision");
         }
         return plan.ToDecision();
     }
 
     /// <summary>For steps that may judge every slot. The next decision follows a full batch at once.</summary>
-    private static Step UnlessFull(Step step) => (plan, view) =>
-    {
-        if (!plan.IsFull) step(plan, view);
-    };
+    private static Step UnlessFull(Step step) =>
+        (plan, view) =>
+        {
+            if (!plan.IsFull)
+                step(plan, view);
+        };
 
     private static void Follow(Plan plan, LeaderView view)
     {
-        if (plan.State.Definition is null) plan.Refuse("the cluster is not configured yet");
+        if (plan.State.Definition is null)
+            plan.Refuse("the cluster is not configured yet");
         // A configuration is applied alone, so it waits for the reports of fence agents, which are told once.
         else if (!view.FenceReports.IsEmpty || !ApplyEdited.Run(plan, view))
         {
-            foreach (var step in Pipeline) step(plan, view);
+            foreach (var step in Pipeline)
+                step(plan, view);
         }
     }
 }

@@ -15,9 +15,11 @@ internal static class Needs
         var all = topology.Needs.GetValueOrDefault(slot.Resource, []);
         foreach (var needed in all)
         {
-            if (beside.Any(s => s.Id.Resource == needed)) continue;
+            if (beside.Any(s => s.Id.Resource == needed))
+                continue;
             var started = plan.State.SlotsOf(needed).Where(s => s.Phase == SlotPhase.Started);
-            if (started.Any(s => !plan.IsAboutToStop(s.Id))) continue;
+            if (started.Any(s => !plan.IsAboutToStop(s.Id)))
+                continue;
             return topology.NameOf(needed, all);
         }
         return null;
@@ -29,20 +31,31 @@ internal static class Needs
     public static SlotId? StopUsers(Plan plan, ImmutableArray<SlotState> leaving)
     {
         var topology = Topology.Of(plan.State.Definition!);
-        if (topology.Needs.IsEmpty) return null;
+        if (topology.Needs.IsEmpty)
+            return null;
         SlotId? awaited = null;
         foreach (var slot in leaving)
         {
             // A slot that has not started yet is part of a takeover, which stops nothing else.
-            if (slot.Phase != SlotPhase.Started || !topology.NeededBy.TryGetValue(slot.Id.Resource, out var all)) continue;
+            if (slot.Phase != SlotPhase.Started || !topology.NeededBy.TryGetValue(slot.Id.Resource, out var all))
+                continue;
             var started = plan.State.SlotsOf(slot.Id.Resource).Where(s => s.Phase == SlotPhase.Started);
-            if (started.Any(s => !leaving.Any(l => l.Id == s.Id))) continue;
+            if (started.Any(s => !leaving.Any(l => l.Id == s.Id)))
+                continue;
             var users = all.SelectMany(plan.State.SlotsOf).Where(s => s.IsPlaced || s.Phase == SlotPhase.Revoked);
             foreach (var user in users.ToArray())
             {
                 awaited ??= user.Id;
                 // A slot that leaves together with the others still stops before them.
-                if (!plan.IsAboutToStop(user.Id) || leaving.Any(l => l.Id == user.Id)) plan.Revoke(user, new Cause(CauseCode.Needs, user.Owner!.Value, Of: topology.NameOf(slot.Id.Resource, topology.Needs[user.Id.Resource])));
+                if (!plan.IsAboutToStop(user.Id) || leaving.Any(l => l.Id == user.Id))
+                    plan.Revoke(
+                        user,
+                        new Cause(
+                            CauseCode.Needs,
+                            user.Owner!.Value,
+                            Of: topology.NameOf(slot.Id.Resource, topology.Needs[user.Id.Resource])
+                        )
+                    );
             }
         }
         return awaited;

@@ -33,7 +33,8 @@ internal sealed class Plan(ClusterState state)
     /// <summary>Which node can take which slot. The nodes are judged again only after one of them has changed.</summary>
     public Board BoardOf(LeaderView view)
     {
-        var isValid = _board.Of is not null && ReferenceEquals(_board.Nodes, State.Nodes) && ReferenceEquals(_board.View, view);
+        var isValid =
+            _board.Of is not null && ReferenceEquals(_board.Nodes, State.Nodes) && ReferenceEquals(_board.View, view);
         _board = (isValid ? _board.Of!.At(State) : new Board(State, view), State.Nodes, view);
         return _board.Of!;
     }
@@ -55,20 +56,25 @@ internal sealed class Plan(ClusterState state)
     /// <param name="cause">Stored once every node can read it.</param>
     public void Emit(ClusterEvent @event, string reason, Cause? cause = null)
     {
-        if (IsFull) return;
+        if (IsFull)
+            return;
         var kept = Words.Clip(reason, EventLimits.ReasonCharsMax);
         var outcome = Transition.ApplyOne(State, new EventContext(_index, default, kept), @event);
         if (outcome.Next is null)
         {
             var about = @event.Type.About(@event, _index);
-            Refuse(new Refusal(RefusalCode.Unchanged, outcome.WhyNot!)
-            {
-                Node = about.Node, Slots = about.Slot is { } slot ? [slot] : [],
-            });
+            Refuse(
+                new Refusal(RefusalCode.Unchanged, outcome.WhyNot!)
+                {
+                    Node = about.Node,
+                    Slots = about.Slot is { } slot ? [slot] : [],
+                }
+            );
             return;
         }
         // Compared with the level after the event, because some events raise it.
-        if (outcome.Next.Level < @event.Type.Level) return;
+        if (outcome.Next.Level < @event.Type.Level)
+            return;
         State = outcome.Next;
         _events.Add(new ReasonedEvent(@event, kept) { Cause = State.Level >= FeatureLevel.Second ? cause : null });
     }
@@ -81,8 +87,12 @@ internal sealed class Plan(ClusterState state)
     public void Revoke(ImmutableArray<SlotState> slots, Cause cause, ImmutableArray<string> names)
     {
         // Earlier parts of this decision may already have stopped a slot.
-        slots = [.. slots.Where(s => State.Slots.GetValueOrDefault(s.Id)?.Phase is SlotPhase.Assigned or SlotPhase.Started)];
-        if (slots.IsEmpty) return;
+        slots =
+        [
+            .. slots.Where(s => State.Slots.GetValueOrDefault(s.Id)?.Phase is SlotPhase.Assigned or SlotPhase.Started),
+        ];
+        if (slots.IsEmpty)
+            return;
         var all = names.IsEmpty ? slots[0].Id.ToString() : Words.List(names);
         if (slots.FirstOrDefault(s => KeptSlots.IsLeft(State, s)) is { } left)
         {
@@ -90,26 +100,51 @@ internal sealed class Plan(ClusterState state)
             return;
         }
         // What drcm may stop may be needed by something that it leaves as it is.
-        if (cause.Code != CauseCode.Original && slots.Where(s => Maintenance.Covers(State, s.Id)).ToArray() is [var maintained, ..])
+        if (
+            cause.Code != CauseCode.Original
+            && slots.Where(s => Maintenance.Covers(State, s.Id)).ToArray() is [var maintained, ..]
+        )
         {
-            Refuse($"{all} {(names.Length > 1 ? "stay" : "stays")} on {cause.Owner}: {Maintenance.Why(State, maintained.Id)}", [.. slots.Select(s => s.Id)]);
+            Refuse(
+                $"{all} {(names.Length > 1 ? "stay" : "stays")} on {cause.Owner}: {Maintenance.Why(State, maintained.Id)}",
+                [.. slots.Select(s => s.Id)]
+            );
             return;
         }
-        if (cause.Target is not null && slots.Select(s => Needs.Missing(this, s.Id, slots)).FirstOrDefault(m => m is not null) is { } missing)
+        if (
+            cause.Target is not null
+            && slots.Select(s => Needs.Missing(this, s.Id, slots)).FirstOrDefault(m => m is not null) is { } missing
+        )
         {
-            Refuse($"{all} {(names.Length > 1 ? "stay" : "stays")} on {cause.Owner}: {missing} has to run before another node can start {(names.Length > 1 ? "them" : "it")}", [.. slots.Select(s => s.Id)]);
+            Refuse(
+                $"{all} {(names.Length > 1 ? "stay" : "stays")} on {cause.Owner}: {missing} has to run before another node can start {(names.Length > 1 ? "them" : "it")}",
+                [.. slots.Select(s => s.Id)]
+            );
             return;
         }
-        foreach (var slot in slots) _aboutToStop.Add(slot.Id);
+        foreach (var slot in slots)
+            _aboutToStop.Add(slot.Id);
         // The DataReel Cluster Manager starts the slots without asking, so waiting would not help.
         if (cause.Code != CauseCode.Original && Needs.StopUsers(this, slots) is { } user)
         {
-            Refuse($"{all} {(names.Length > 1 ? "stay" : "stays")} on {cause.Owner} until {user} is stopped, which needs {(names.Length > 1 ? "them" : "it")}", [.. slots.Select(s => s.Id)]);
+            Refuse(
+                $"{all} {(names.Length > 1 ? "stay" : "stays")} on {cause.Owner} until {user} is stopped, which needs {(names.Length > 1 ? "them" : "it")}",
+                [.. slots.Select(s => s.Id)]
+            );
             return;
         }
-        if (cause.Target is not null && Topology.Of(State.Definition!).Slots.GetValueOrDefault(slots[0].Id) is { } first
-            && _board.Of?.Replicas.SwitchesOverBeforeMove(this, first.Unit, cause, all) == true) return;
-        foreach (var slot in slots) Emit(new SlotRevoked(slot.Id, slot.Token), CauseText.Of(cause, names.IsEmpty ? slot.Id.ToString() : all, names.Length > 1), cause);
+        if (
+            cause.Target is not null
+            && Topology.Of(State.Definition!).Slots.GetValueOrDefault(slots[0].Id) is { } first
+            && _board.Of?.Replicas.SwitchesOverBeforeMove(this, first.Unit, cause, all) == true
+        )
+            return;
+        foreach (var slot in slots)
+            Emit(
+                new SlotRevoked(slot.Id, slot.Token),
+                CauseText.Of(cause, names.IsEmpty ? slot.Id.ToString() : all, names.Length > 1),
+                cause
+            );
     }
 
     /// <summary>This decision stops the slot, now or after the slots that need it.</summary>
@@ -125,7 +160,8 @@ internal sealed class Plan(ClusterState state)
     {
         var before = _events.Count;
         Emit(@event, reason);
-        if (_events.Count > before) Note(_events[^1].Reason);
+        if (_events.Count > before)
+            Note(_events[^1].Reason);
     }
 
     /// <summary>The leader has to wait.</summary>
@@ -142,8 +178,10 @@ internal sealed class Plan(ClusterState state)
 
     public void Refuse(Refusal refusal)
     {
-        if (_refusals.Count < RefusalsMax) _refusals.Add(refusal);
-        else _refusalsLeftOut++;
+        if (_refusals.Count < RefusalsMax)
+            _refusals.Add(refusal);
+        else
+            _refusalsLeftOut++;
     }
 
     /// <summary>Adds a sentence for the operator who gave the command: what the events mean.</summary>
@@ -158,10 +196,13 @@ internal sealed class Plan(ClusterState state)
 
     public Decision ToDecision()
     {
-        if (_refusalsLeftOut > 0) _refusals.Add(new Refusal(RefusalCode.NotYet, $"and {_refusalsLeftOut} more"));
+        if (_refusalsLeftOut > 0)
+            _refusals.Add(new Refusal(RefusalCode.NotYet, $"and {_refusalsLeftOut} more"));
         return new Decision(_events.ToImmutable(), _refusals.ToImmutable(), LogStep)
         {
-            Notes = _notes.ToImmutable(), Warnings = _warnings, FenceStep = FenceStep,
+            Notes = _notes.ToImmutable(),
+            Warnings = _warnings,
+            FenceStep = FenceStep,
         };
     }
 }

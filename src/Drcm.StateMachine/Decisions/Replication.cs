@@ -14,7 +14,7 @@ internal abstract class Replication
 {
     /// <summary>In the order in which they are asked.</summary>
     public static ImmutableArray<Replication> All { get; } =
-        [new DirectoryReplication(), new DatabaseReplication(), new DiskReplication()];
+    [new DirectoryReplication(), new DatabaseReplication(), new DiskReplication()];
 
     /// <summary>What forecasts have to know about each of them.</summary>
     public static ImmutableArray<ReplicaPrediction> Predictions { get; } = [.. All.Select(kind => kind.Prediction)];
@@ -29,30 +29,20 @@ internal abstract class Replication
     public abstract bool TryRun(Plan plan, Command command);
 
     /// <summary>The step after the deaths of a decision, before any slot is placed.</summary>
-    public virtual void Decide(Plan plan, LeaderView view)
-    {
-    }
+    public virtual void Decide(Plan plan, LeaderView view) { }
 
     /// <summary>The step between the stops and the starts of a decision.</summary>
-    public virtual void BeforeStarts(Plan plan, LeaderView view)
-    {
-    }
+    public virtual void BeforeStarts(Plan plan, LeaderView view) { }
 
     /// <summary>The step after all slots are placed.</summary>
-    public virtual void AfterStarts(Plan plan, LeaderView view)
-    {
-    }
+    public virtual void AfterStarts(Plan plan, LeaderView view) { }
 
     /// <summary>Adds to the first entry of a recovered cluster.</summary>
-    public virtual void AfterRecovery(Plan plan, NodeId[] lost)
-    {
-    }
+    public virtual void AfterRecovery(Plan plan, NodeId[] lost) { }
 
     /// <summary>Adds to the entry of a new configuration.</summary>
     /// <param name="before">The state without that entry.</param>
-    public virtual void AfterConfigure(Plan plan, ClusterState before)
-    {
-    }
+    public virtual void AfterConfigure(Plan plan, ClusterState before) { }
 
     /// <summary>Why a new configuration would harm the data; null: it would not.</summary>
     public virtual string? WhyNotConfigure(ClusterState state, ClusterDefinition next) => null;

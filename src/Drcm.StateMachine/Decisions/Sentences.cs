@@ -8,7 +8,8 @@ internal static class Sentences
     public static string Failures(int count) => count == 1 ? "1 failure" : $"{count} failures";
 
     /// <summary>Failed attempts to fence a node.</summary>
-    public static string Attempts(int failed, string why) => failed == 1 ? $"1 attempt failed: \"{why}\"" : $"{failed} attempts failed, the last one: \"{why}\"";
+    public static string Attempts(int failed, string why) =>
+        failed == 1 ? $"1 attempt failed: \"{why}\"" : $"{failed} attempts failed, the last one: \"{why}\"";
 
     public static string Standby(NodeId node) => $"{node} stands by";
 

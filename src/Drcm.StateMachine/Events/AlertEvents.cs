@@ -10,19 +10,30 @@ namespace Drcm.StateMachine.Events;
 /// <param name="By">The node that sends it.</param>
 /// <param name="Incarnation">Run of <paramref name="By"/>.</param>
 public sealed record AlertRaised(
-    string Key, AlertStep Step, int Number, AlertSeverity Severity, DateTimeOffset Since, string What, string Why, ImmutableArray<string> Rows, NodeId By,
-    Incarnation Incarnation) : ClusterEvent(EventTable.AlertRaised);
+    string Key,
+    AlertStep Step,
+    int Number,
+    AlertSeverity Severity,
+    DateTimeOffset Since,
+    string What,
+    string Why,
+    ImmutableArray<string> Rows,
+    NodeId By,
+    Incarnation Incarnation
+) : ClusterEvent(EventTable.AlertRaised);
 
 /// <summary>A row of [CM_ALERTS] has received an alert.</summary>
 /// <param name="Summary">One line about the alert.</param>
 /// <param name="Row">Label of the row.</param>
 /// <param name="UpTo">The row has received everything that was raised for it up to this log index.</param>
 /// <param name="By">The node that sent it.</param>
-public sealed record AlertSent(string Summary, string Row = "", LogIndex UpTo = default, NodeId By = default) : ClusterEvent(EventTable.AlertSent);
+public sealed record AlertSent(string Summary, string Row = "", LogIndex UpTo = default, NodeId By = default)
+    : ClusterEvent(EventTable.AlertSent);
 
 /// <summary>Alerts to a row of [CM_ALERTS] failed several times in a row.</summary>
 /// <param name="IsFinal">True: alerts that were raised up to <paramref name="UpTo"/> are not tried again.</param>
-public sealed record AlertFailed(string Row, LogIndex UpTo, NodeId By, string Detail, bool IsFinal) : ClusterEvent(EventTable.AlertFailed)
+public sealed record AlertFailed(string Row, LogIndex UpTo, NodeId By, string Detail, bool IsFinal)
+    : ClusterEvent(EventTable.AlertFailed)
 {
     /// <summary>The receiver refused all further alerts. The row gets none until an operator's test message arrives or the row changes.</summary>
     public bool IsDisabled { get; init; }
@@ -32,7 +43,8 @@ public sealed record AlertFailed(string Row, LogIndex UpTo, NodeId By, string De
 /// <param name="Subject">A name, or <c>all</c>.</param>
 /// <param name="Until">Wall clock; one that has passed lifts the silence.</param>
 /// <param name="By">The operator and the reason.</param>
-public sealed record AlertSilenced(string Subject, DateTimeOffset Until, string By) : ClusterEvent(EventTable.AlertSilenced);
+public sealed record AlertSilenced(string Subject, DateTimeOffset Until, string By)
+    : ClusterEvent(EventTable.AlertSilenced);
 
 public enum AlertStep
 {

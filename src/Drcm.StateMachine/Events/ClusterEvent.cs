@@ -28,7 +28,8 @@ public sealed record ClusterConfigured(string Definition, string File = "") : Cl
     /// while it applies an entry.</summary>
     public void Prepare()
     {
-        if (DefinitionText.Read(Definition, out _) is { } definition) _ = Topology.Of(definition);
+        if (DefinitionText.Read(Definition, out _) is { } definition)
+            _ = Topology.Of(definition);
     }
 }
 
@@ -82,14 +83,16 @@ public sealed record SlotRevoked(SlotId Slot, LogIndex Token) : ClusterEvent(Eve
 /// <summary>The release budget of a slot whose owner went down is over: either the resource is stopped there, or the host was reset (O19). Frees the slot.</summary>
 public sealed record SlotReleased(SlotId Slot, LogIndex Token) : ClusterEvent(EventTable.SlotReleased);
 
-public sealed record ResourceStarted(SlotId Slot, LogIndex Token, Incarnation Incarnation) : ClusterEvent(EventTable.ResourceStarted);
+public sealed record ResourceStarted(SlotId Slot, LogIndex Token, Incarnation Incarnation)
+    : ClusterEvent(EventTable.ResourceStarted);
 
 /// <summary>A slot that failed after its start runs again on the same node, with what starts after it.</summary>
 public sealed record ResourceRepaired(SlotId Slot, LogIndex Token, Incarnation Incarnation)
     : ClusterEvent(EventTable.ResourceRepaired);
 
 /// <summary>The slot is stopped under this token, and will never run under it again (O10). Frees the slot.</summary>
-public sealed record ResourceStopped(SlotId Slot, LogIndex Token, Incarnation Incarnation) : ClusterEvent(EventTable.ResourceStopped)
+public sealed record ResourceStopped(SlotId Slot, LogIndex Token, Incarnation Incarnation)
+    : ClusterEvent(EventTable.ResourceStopped)
 {
     /// <summary>For a crontab: the first minute whose jobs its owner has not run, by the owner's clock. Null: the time of this event says that.</summary>
     public DateTimeOffset? RunsLeftFrom { get; init; }
@@ -102,14 +105,20 @@ public sealed record ResourceStopped(SlotId Slot, LogIndex Token, Incarnation In
 /// <param name="FailureNumber">Counts the failures of this incarnation under this token, from 1: each is counted once.</param>
 /// <param name="Detail">One line for people, at most <see cref="Limits.DetailCharsMax"/>.</param>
 public sealed record ResourceFailed(
-    SlotId Slot, LogIndex Token, Incarnation Incarnation, int FailureNumber, string Detail) : ClusterEvent(EventTable.ResourceFailed)
+    SlotId Slot,
+    LogIndex Token,
+    Incarnation Incarnation,
+    int FailureNumber,
+    string Detail
+) : ClusterEvent(EventTable.ResourceFailed)
 {
     /// <summary>Another host uses the address. That is no fault of this node, and moving the slot would not help, so the failure does not count towards the threshold.</summary>
     public bool IsConflict { get; init; }
 }
 
 /// <summary>A stop failed or timed out: the resource may still run (O10).</summary>
-public sealed record ResourceUnknown(SlotId Slot, LogIndex Token, Incarnation Incarnation, string Detail) : ClusterEvent(EventTable.ResourceUnknown);
+public sealed record ResourceUnknown(SlotId Slot, LogIndex Token, Incarnation Incarnation, string Detail)
+    : ClusterEvent(EventTable.ResourceUnknown);
 
 /// <summary>The failures of a node for a slot are forgotten: they expired, or an operator cleared them.</summary>
 public sealed record FailuresCleared(SlotId Slot, NodeId Node) : ClusterEvent(EventTable.FailuresCleared);
@@ -198,7 +207,8 @@ public sealed record ForeignGone(SlotId Slot, NodeId Node) : ClusterEvent(EventT
 
 /// <summary>Another program or machine interferes with a floating address on a node.</summary>
 /// <param name="Detail">A clause with cause and remedy, at most <see cref="Limits.DetailCharsMax"/>.</param>
-public sealed record AddressDisturbed(SlotId Slot, NodeId Node, AddressTrouble Trouble, string Detail) : ClusterEvent(EventTable.AddressDisturbed);
+public sealed record AddressDisturbed(SlotId Slot, NodeId Node, AddressTrouble Trouble, string Detail)
+    : ClusterEvent(EventTable.AddressDisturbed);
 
 /// <summary>The interference with the address has been over for a while.</summary>
 public sealed record AddressSettled(SlotId Slot, NodeId Node) : ClusterEvent(EventTable.AddressSettled);
@@ -226,7 +236,8 @@ public sealed record NodeFit(NodeId Node, string What) : ClusterEvent(EventTable
 /// <param name="By">The fence agent.</param>
 /// <param name="Attempts">Number of failures in a row under this leader. Reported at 1, 2, 4, 8 and so on.</param>
 /// <param name="Detail">Why the last attempt failed, at most <see cref="Limits.DetailCharsMax"/>.</param>
-public sealed record NodeFencingFailed(NodeId Node, string By, int Attempts, string Detail) : ClusterEvent(EventTable.NodeFencingFailed);
+public sealed record NodeFencingFailed(NodeId Node, string By, int Attempts, string Detail)
+    : ClusterEvent(EventTable.NodeFencingFailed);
 
 /// <summary>The host of a node that is not up runs the DataReel Cluster Manager 1.x. That program starts all resources that it is listed for without asking, so
 /// none of them starts elsewhere until the node is up or fenced.</summary>
@@ -235,7 +246,8 @@ public sealed record NodeOriginalHeard(NodeId Node) : ClusterEvent(EventTable.No
 /// <summary>Both voters of a pair have read the present voters; from here on either may continue alone (T1 to T6).</summary>
 /// <param name="After">Index of the voters that were read.</param>
 /// <param name="ReportedBy">Nodes that have reported an applied index of at least <paramref name="After"/>: both.</param>
-public sealed record QuorumSoloArmed(LogIndex After, ImmutableArray<NodeId> ReportedBy) : ClusterEvent(EventTable.QuorumSoloArmed);
+public sealed record QuorumSoloArmed(LogIndex After, ImmutableArray<NodeId> ReportedBy)
+    : ClusterEvent(EventTable.QuorumSoloArmed);
 
 /// <summary>Neither node of the pair may continue alone any more, because another node is about to vote, or because no arbitrator is configured.</summary>
 public sealed record QuorumSoloDisarmed() : ClusterEvent(EventTable.QuorumSoloDisarmed);
@@ -262,27 +274,32 @@ public sealed record QuorumConflict(NodeId Node, long Number, Incarnation By) : 
 /// <summary>An operator continued the cluster without hosts that are lost for good, in a history that the node has started.</summary>
 /// <param name="Lost">Nodes whose spools are refused from here on.</param>
 /// <param name="By">The operator, with the reason given.</param>
-public sealed record ClusterRecovered(NodeId Node, ImmutableArray<NodeId> Lost, string By) : ClusterEvent(EventTable.ClusterRecovered);
+public sealed record ClusterRecovered(NodeId Node, ImmutableArray<NodeId> Lost, string By)
+    : ClusterEvent(EventTable.ClusterRecovered);
 
 /// <summary>From here on, the node counts for leases, expiries and deaths (O11).</summary>
 /// <param name="After">Index of the voters that this was decided on.</param>
 /// <param name="ReportedBy">Nodes that have reported an applied index of at least <paramref name="After"/>: every node that is up.</param>
-public sealed record VoterAdded(NodeId Node, LogIndex After, ImmutableArray<NodeId> ReportedBy) : ClusterEvent(EventTable.VoterAdded);
+public sealed record VoterAdded(NodeId Node, LogIndex After, ImmutableArray<NodeId> ReportedBy)
+    : ClusterEvent(EventTable.VoterAdded);
 
 /// <summary>Every node that is up has read the new values of L and D; the former values no longer count.</summary>
 /// <param name="After">Index of the values that were read.</param>
 /// <param name="ReportedBy">Nodes that have reported an applied index of at least <paramref name="After"/>: every node that is up.</param>
-public sealed record TimingSettled(LogIndex After, ImmutableArray<NodeId> ReportedBy) : ClusterEvent(EventTable.TimingSettled);
+public sealed record TimingSettled(LogIndex After, ImmutableArray<NodeId> ReportedBy)
+    : ClusterEvent(EventTable.TimingSettled);
 
 /// <summary>The node no longer counts as a voter (O11). It may remain a node of the cluster.</summary>
 /// <param name="After">As in <see cref="VoterAdded"/>.</param>
 /// <param name="ReportedBy">As in <see cref="VoterAdded"/>.</param>
-public sealed record VoterRemoved(NodeId Node, LogIndex After, ImmutableArray<NodeId> ReportedBy) : ClusterEvent(EventTable.VoterRemoved);
+public sealed record VoterRemoved(NodeId Node, LogIndex After, ImmutableArray<NodeId> ReportedBy)
+    : ClusterEvent(EventTable.VoterRemoved);
 
 /// <summary>The rotation of the auth key has reached this step (O22).</summary>
 /// <param name="Fingerprint">SHA-256 of the new key in hex; does not reveal the key.</param>
 /// <param name="ConfirmedBy">Nodes that have confirmed the previous step: every node that is up.</param>
-public sealed record KeyRotationAdvanced(KeyStep Step, string Fingerprint, ImmutableArray<NodeId> ConfirmedBy) : ClusterEvent(EventTable.KeyRotationAdvanced);
+public sealed record KeyRotationAdvanced(KeyStep Step, string Fingerprint, ImmutableArray<NodeId> ConfirmedBy)
+    : ClusterEvent(EventTable.KeyRotationAdvanced);
 
 /// <summary>Runs of a crontab were due while no node owned it. Its next owner reports them, once for each token.</summary>
 /// <param name="From">Wall clock: the former owner had released the crontab by then.</param>
@@ -290,31 +307,42 @@ public sealed record KeyRotationAdvanced(KeyStep Step, string Fingerprint, Immut
 /// <param name="Count">Number of missed runs, of all lines together.</param>
 /// <param name="Detail">Which lines of the template, at most <see cref="Limits.DetailCharsMax"/>.</param>
 public sealed record CronMissed(
-    SlotId Slot, LogIndex Token, Incarnation Incarnation, DateTimeOffset From, DateTimeOffset Until, int Count, string Detail) : ClusterEvent(EventTable.CronMissed);
+    SlotId Slot,
+    LogIndex Token,
+    Incarnation Incarnation,
+    DateTimeOffset From,
+    DateTimeOffset Until,
+    int Count,
+    string Detail
+) : ClusterEvent(EventTable.CronMissed);
 
 /// <summary>Runs of a crontab were in progress when its node lost it. They continue on that node.</summary>
 /// <param name="Token">Token under which the runs began.</param>
 /// <param name="Detail">Which processes, at most <see cref="Limits.DetailCharsMax"/>.</param>
-public sealed record CronInterrupted(SlotId Slot, LogIndex Token, NodeId Node, int Count, string Detail) : ClusterEvent(EventTable.CronInterrupted);
+public sealed record CronInterrupted(SlotId Slot, LogIndex Token, NodeId Node, int Count, string Detail)
+    : ClusterEvent(EventTable.CronInterrupted);
 
 /// <summary>Result of <c>catch_up = once</c>: the owner that reported missed runs ran each of their lines once. Reported once for each token.</summary>
 /// <param name="Token">Token under which they ran.</param>
 /// <param name="Count">Number of lines that were run; 0: none.</param>
 /// <param name="Detail">Their exit codes, or why none ran; at most <see cref="Limits.DetailCharsMax"/>.</param>
-public sealed record CronCaughtUp(SlotId Slot, LogIndex Token, NodeId Node, int Count, string Detail) : ClusterEvent(EventTable.CronCaughtUp);
+public sealed record CronCaughtUp(SlotId Slot, LogIndex Token, NodeId Node, int Count, string Detail)
+    : ClusterEvent(EventTable.CronCaughtUp);
 
 /// <summary>A node has a complete copy of a directory, up to this push by the owner. Only some pushes are reported: the first one under a token, the first one
 /// after a failure or since that node came up, and the last one before a handover.</summary>
 /// <param name="Name">Row of <c>[CM_REPLICATION]</c>.</param>
 /// <param name="Slot">The slot whose owner pushed.</param>
 /// <param name="Detail">Amount of data, at most <see cref="Limits.DetailCharsMax"/>.</param>
-public sealed record SyncFinished(string Name, SlotId Slot, LogIndex Token, NodeId From, NodeId To, string Detail) : ClusterEvent(EventTable.SyncFinished);
+public sealed record SyncFinished(string Name, SlotId Slot, LogIndex Token, NodeId From, NodeId To, string Detail)
+    : ClusterEvent(EventTable.SyncFinished);
 
 /// <summary>A push failed or was refused; reported again only when the reason changes. The copy there is unchanged.</summary>
 /// <param name="Name">As in <see cref="SyncFinished"/>.</param>
 /// <param name="Slot">As in <see cref="SyncFinished"/>.</param>
 /// <param name="Detail">Cause and remedy, at most <see cref="Limits.DetailCharsMax"/>.</param>
-public sealed record SyncFailed(string Name, SlotId Slot, LogIndex Token, NodeId From, NodeId To, string Detail) : ClusterEvent(EventTable.SyncFailed);
+public sealed record SyncFailed(string Name, SlotId Slot, LogIndex Token, NodeId From, NodeId To, string Detail)
+    : ClusterEvent(EventTable.SyncFailed);
 
 /// <summary>Every configured node knows the features of the level: they are available from here on, and releases that do not know them are refused.</summary>
 /// <param name="Level">See <see cref="FeatureTable"/>.</param>

@@ -11,19 +11,27 @@ public sealed record DatabaseMoveOrdered(string Database, LogIndex After, NodeId
 
 /// <summary>The primary stays where it is.</summary>
 /// <param name="After">Index of the order.</param>
-public sealed record DatabaseMoveCancelled(string Database, LogIndex After) : ClusterEvent(EventTable.DatabaseMoveCancelled);
+public sealed record DatabaseMoveCancelled(string Database, LogIndex After)
+    : ClusterEvent(EventTable.DatabaseMoveCancelled);
 
 /// <summary>The last primary of a database is to be replaced: all its nodes end their replication first (rule 4 of docs/internals/postgres.md).</summary>
 /// <param name="After">Index of the last promotion.</param>
-public sealed record DatabaseTakeoverBegun(string Database, LogIndex After) : ClusterEvent(EventTable.DatabaseTakeoverBegun);
+public sealed record DatabaseTakeoverBegun(string Database, LogIndex After)
+    : ClusterEvent(EventTable.DatabaseTakeoverBegun);
 
 /// <summary>The node may start its copy of a database as the primary, once.</summary>
 /// <param name="After">Index of the takeover; 0: the database is new.</param>
 /// <param name="Copy">Name of the copy.</param>
 /// <param name="From">End of its WAL.</param>
 /// <param name="List">Copies that have to confirm its commits.</param>
-public sealed record DatabasePromoted(string Database, LogIndex After, NodeId Node, string Copy, WalEnd From, SyncList List)
-    : ClusterEvent(EventTable.DatabasePromoted);
+public sealed record DatabasePromoted(
+    string Database,
+    LogIndex After,
+    NodeId Node,
+    string Copy,
+    WalEnd From,
+    SyncList List
+) : ClusterEvent(EventTable.DatabasePromoted);
 
 /// <summary>Other copies have to confirm the commits of a database from here on.</summary>
 /// <param name="After">Index of the former list.</param>
@@ -45,7 +53,8 @@ public sealed record DatabaseLossAccepted(string Database, LogIndex After, NodeI
 public sealed record DatabaseWithdrawn(string Database, LogIndex After) : ClusterEvent(EventTable.DatabaseWithdrawn);
 
 /// <summary>The node has deleted a folder with former data of the database.</summary>
-public sealed record DatabaseDataDeleted(string Database, NodeId Node, string Folder) : ClusterEvent(EventTable.DatabaseDataDeleted);
+public sealed record DatabaseDataDeleted(string Database, NodeId Node, string Folder)
+    : ClusterEvent(EventTable.DatabaseDataDeleted);
 
 /// <summary>The copy of a node has a history of its own, and counts for nothing (rule 9). Changes no state.</summary>
 public sealed record DatabaseCopySetAside(string Database, NodeId Node) : ClusterEvent(EventTable.DatabaseCopySetAside);
@@ -60,7 +69,8 @@ public sealed record DiskUnguarded(string Disk, SlotId Slot, LogIndex Token) : C
 /// <summary>A copy of a DRBD resource may lack acknowledged writes from here on. If it is the copy of an owner that is down, the slot is free.</summary>
 /// <param name="Node">The node that has the copy.</param>
 /// <param name="Slot">File system on the disk.</param>
-public sealed record DiskOutdated(string Disk, NodeId Node, SlotId Slot, LogIndex Token) : ClusterEvent(EventTable.DiskOutdated);
+public sealed record DiskOutdated(string Disk, NodeId Node, SlotId Slot, LogIndex Token)
+    : ClusterEvent(EventTable.DiskOutdated);
 
 /// <summary>The copy has all writes again.</summary>
 /// <param name="After">Index of the <see cref="DiskOutdated"/> that this ends. A newer one stays in force.</param>

@@ -28,7 +28,13 @@ public enum ReplacementGround
 /// <param name="Since">By the wall clock of that node.</param>
 /// <param name="Until">When drcm deletes them; null: only an operator does.</param>
 public sealed record SetAsideData(
-    string Subject, string Path, long Bytes, string Reason, DateTimeOffset Since, DateTimeOffset? Until)
+    string Subject,
+    string Path,
+    long Bytes,
+    string Reason,
+    DateTimeOffset Since,
+    DateTimeOffset? Until
+)
 {
     /// <summary>Most entries that the state has of one node. Further ones appear when some are removed.</summary>
     public const int PerNodeMax = 100;
@@ -36,7 +42,13 @@ public sealed record SetAsideData(
     /// <summary>Longest path that fits into an event, with four bytes for each character.</summary>
     public const int PathCharsMax = EventLimits.TextBytesMax / 4;
 
-    internal static SetAsideData Fields(ref StoredFields f, SetAsideData? d) => new(
-        f.Text(d?.Subject), f.Text(d?.Path), f.Natural(d?.Bytes), f.Text(d?.Reason), f.Time(d?.Since),
-        f.HasMore(d?.Until is not null) ? f.Time(d?.Until) : null);
+    internal static SetAsideData Fields(ref StoredFields f, SetAsideData? d) =>
+        new(
+            f.Text(d?.Subject),
+            f.Text(d?.Path),
+            f.Natural(d?.Bytes),
+            f.Text(d?.Reason),
+            f.Time(d?.Since),
+            f.HasMore(d?.Until is not null) ? f.Time(d?.Until) : null
+        );
 }

@@ -8,7 +8,10 @@ internal static class DatabaseFields
     /// <summary>Stands for null in a field that is never negative.</summary>
     private const long None = -1;
 
-    private static readonly ImmutableSortedDictionary<NodeId, LogIndex> Nobody = ImmutableSortedDictionary<NodeId, LogIndex>.Empty;
+    private static readonly ImmutableSortedDictionary<NodeId, LogIndex> Nobody = ImmutableSortedDictionary<
+        NodeId,
+        LogIndex
+    >.Empty;
 
     public static WalEnd End(ref StoredFields f, WalEnd end) => new(f.Number(end.Timeline), f.Long(end.Position));
 
@@ -18,68 +21,72 @@ internal static class DatabaseFields
         return new SyncList([.. copies.Order(StringComparer.Ordinal)], needed);
     }
 
-    public static DatabaseState State(ref StoredFields f, DatabaseState? d) => new(f.Name(d?.Name))
-    {
-        Promotions = f.Parts(d?.Promotions, DatabaseState.PromotionsMax, Promotion),
-        TakeoverAt = f.Index(d?.TakeoverAt),
-        List = f.Part(d?.List, List),
-        ListAt = f.Index(d?.ListAt),
-        Successors = f.Part(d?.Successors, List),
-        IsLossAccepted = f.Flag(d?.IsLossAccepted),
-        Move = f.HasValue(d?.Move is not null) ? f.Part(d?.Move, Move) : null,
-        Loss = f.HasValue(d?.Loss is not null) ? f.Part(d?.Loss, Promotion) : null,
-        Failed = f.HasValue(d?.Failed.Count > 0) ? f.Map(d?.Failed ?? Nobody, static (ref f, n) => new(f.Node(n.Key), f.Index(n.Value))) : Nobody,
-        IsStopped = f.HasMore(d?.IsStopped == true) && f.Flag(d?.IsStopped),
-        Restores = f.HasMore(d?.Restores.IsEmpty == false)
-            ? f.Parts(d?.Restores, DatabaseState.PromotionsMax, Left)
-            : [],
-    };
+    public static DatabaseState State(ref StoredFields f, DatabaseState? d) =>
+        new(f.Name(d?.Name))
+        {
+            Promotions = f.Parts(d?.Promotions, DatabaseState.PromotionsMax, Promotion),
+            TakeoverAt = f.Index(d?.TakeoverAt),
+            List = f.Part(d?.List, List),
+            ListAt = f.Index(d?.ListAt),
+            Successors = f.Part(d?.Successors, List),
+            IsLossAccepted = f.Flag(d?.IsLossAccepted),
+            Move = f.HasValue(d?.Move is not null) ? f.Part(d?.Move, Move) : null,
+            Loss = f.HasValue(d?.Loss is not null) ? f.Part(d?.Loss, Promotion) : null,
+            Failed = f.HasValue(d?.Failed.Count > 0)
+                ? f.Map(d?.Failed ?? Nobody, static (ref f, n) => new(f.Node(n.Key), f.Index(n.Value)))
+                : Nobody,
+            IsStopped = f.HasMore(d?.IsStopped == true) && f.Flag(d?.IsStopped),
+            Restores = f.HasMore(d?.Restores.IsEmpty == false)
+                ? f.Parts(d?.Restores, DatabaseState.PromotionsMax, Left)
+                : [],
+        };
 
-    public static ReplicaReport Report(ref StoredFields f, ReplicaReport? r) => new(
-        f.Name(r?.Database), f.Name(r?.Copy), f.Member(r?.Role), f.Part(r?.End ?? default, End))
-    {
-        Entry = f.Index(r?.Entry),
-        Used = f.Index(r?.Used),
-        IsSilent = f.Flag(r?.IsSilent),
-        Receipt = f.Member(r?.Receipt),
-        IsInForce = f.Flag(r?.IsInForce),
-        InForceSince = f.Long(r?.InForceSince),
-        Flushed = Copies(ref f, r?.Flushed),
-        IsUnable = f.Flag(r?.IsUnable),
-        Replayed = f.Long(r?.Replayed),
-        DelayMs = Known(f.Long(r?.DelayMs ?? None)),
-        Copied = (int?)Known(f.Long(r?.Copied ?? None)),
-        IsHung = f.HasMore(r?.IsHung == true) && f.Flag(r?.IsHung),
-        IsStray = f.HasMore(r?.IsStray == true) && f.Flag(r?.IsStray),
-        Stalled = f.HasMore(r?.Stalled.IsEmpty == false) ? Copies(ref f, r?.Stalled) : [],
-        HasAsyncCommits = f.HasMore(r?.HasAsyncCommits == true) && f.Flag(r?.HasAsyncCommits),
-        HasGivenUp = f.HasMore(r?.HasGivenUp == true) && f.Flag(r?.HasGivenUp),
-        Archive = f.HasValue(r?.Archive is not null) ? f.Part(r?.Archive, Archive) : null,
-        IsArchiveBehind = f.HasMore(r?.IsArchiveBehind == true) && f.Flag(r?.IsArchiveBehind),
-        IsLate = f.HasMore(r?.IsLate == true) && f.Flag(r?.IsLate),
-        Late = f.HasMore(r?.Late.IsEmpty == false) ? Copies(ref f, r?.Late) : [],
-        UserSlots = f.HasMore(r?.UserSlots.Length > 0) ? f.Text(r?.UserSlots) : "",
-        IgnoresSettings = f.HasMore(r?.IgnoresSettings == true) && f.Flag(r?.IgnoresSettings),
-        Settings = f.HasValue(r?.Settings is not null) ? f.Part(r?.Settings, Settings) : null,
-        LacksTablespace = f.HasMore(r?.LacksTablespace == true) && f.Flag(r?.LacksTablespace),
-        ReachesLostPrimary = f.HasMore(r?.ReachesLostPrimary == true) && f.Flag(r?.ReachesLostPrimary),
-        FailsToStart = f.HasMore(r?.FailsToStart == true) && f.Flag(r?.FailsToStart),
-        RefusesReplicas = f.HasMore(r?.RefusesReplicas == true) && f.Flag(r?.RefusesReplicas),
-    };
+    public static ReplicaReport Report(ref StoredFields f, ReplicaReport? r) =>
+        new(f.Name(r?.Database), f.Name(r?.Copy), f.Member(r?.Role), f.Part(r?.End ?? default, End))
+        {
+            Entry = f.Index(r?.Entry),
+            Used = f.Index(r?.Used),
+            IsSilent = f.Flag(r?.IsSilent),
+            Receipt = f.Member(r?.Receipt),
+            IsInForce = f.Flag(r?.IsInForce),
+            InForceSince = f.Long(r?.InForceSince),
+            Flushed = Copies(ref f, r?.Flushed),
+            IsUnable = f.Flag(r?.IsUnable),
+            Replayed = f.Long(r?.Replayed),
+            DelayMs = Known(f.Long(r?.DelayMs ?? None)),
+            Copied = (int?)Known(f.Long(r?.Copied ?? None)),
+            IsHung = f.HasMore(r?.IsHung == true) && f.Flag(r?.IsHung),
+            IsStray = f.HasMore(r?.IsStray == true) && f.Flag(r?.IsStray),
+            Stalled = f.HasMore(r?.Stalled.IsEmpty == false) ? Copies(ref f, r?.Stalled) : [],
+            HasAsyncCommits = f.HasMore(r?.HasAsyncCommits == true) && f.Flag(r?.HasAsyncCommits),
+            HasGivenUp = f.HasMore(r?.HasGivenUp == true) && f.Flag(r?.HasGivenUp),
+            Archive = f.HasValue(r?.Archive is not null) ? f.Part(r?.Archive, Archive) : null,
+            IsArchiveBehind = f.HasMore(r?.IsArchiveBehind == true) && f.Flag(r?.IsArchiveBehind),
+            IsLate = f.HasMore(r?.IsLate == true) && f.Flag(r?.IsLate),
+            Late = f.HasMore(r?.Late.IsEmpty == false) ? Copies(ref f, r?.Late) : [],
+            UserSlots = f.HasMore(r?.UserSlots.Length > 0) ? f.Text(r?.UserSlots) : "",
+            IgnoresSettings = f.HasMore(r?.IgnoresSettings == true) && f.Flag(r?.IgnoresSettings),
+            Settings = f.HasValue(r?.Settings is not null) ? f.Part(r?.Settings, Settings) : null,
+            LacksTablespace = f.HasMore(r?.LacksTablespace == true) && f.Flag(r?.LacksTablespace),
+            ReachesLostPrimary = f.HasMore(r?.ReachesLostPrimary == true) && f.Flag(r?.ReachesLostPrimary),
+            FailsToStart = f.HasMore(r?.FailsToStart == true) && f.Flag(r?.FailsToStart),
+            RefusesReplicas = f.HasMore(r?.RefusesReplicas == true) && f.Flag(r?.RefusesReplicas),
+        };
 
     public static UpgradedCopy Upgraded(ref StoredFields f, UpgradedCopy? u) =>
         new(f.Name(u?.Database), f.Index(u?.After), f.Node(u?.Node), f.Name(u?.Copy), f.Part(u?.End ?? default, End));
 
-    private static ReplicaSettings Settings(ref StoredFields f, ReplicaSettings? s) => new(
-        f.Text(s?.Used), f.Text(s?.Refused), f.Text(s?.Pending), f.Text(s?.Differing), f.Flag(s?.HasLowerLimit));
+    private static ReplicaSettings Settings(ref StoredFields f, ReplicaSettings? s) =>
+        new(f.Text(s?.Used), f.Text(s?.Refused), f.Text(s?.Pending), f.Text(s?.Differing), f.Flag(s?.HasLowerLimit));
 
-    private static ArchiveMark Archive(ref StoredFields f, ArchiveMark? m) => new(f.Index(m?.At), f.Long(m?.Number), f.Part(m?.Waiting ?? default, End))
-    {
-        Unsure = f.Number(m?.Unsure),
-        Doubtful = f.Part(m?.Doubtful ?? default, End),
-        GapBefore = f.Number(m?.GapBefore),
-        LastHistory = f.Number(m?.LastHistory),
-    };
+    private static ArchiveMark Archive(ref StoredFields f, ArchiveMark? m) =>
+        new(f.Index(m?.At), f.Long(m?.Number), f.Part(m?.Waiting ?? default, End))
+        {
+            Unsure = f.Number(m?.Unsure),
+            Doubtful = f.Part(m?.Doubtful ?? default, End),
+            GapBefore = f.Number(m?.GapBefore),
+            LastHistory = f.Number(m?.LastHistory),
+        };
 
     private static long? Known(long value) => value == None ? null : value;
 
@@ -88,7 +95,8 @@ internal static class DatabaseFields
 
     private static LeftHistory Left(ref StoredFields f, LeftHistory? h) => new(f.Time(h?.Until), f.Number(h?.Timeline));
 
-    private static Switchover Move(ref StoredFields f, Switchover? m) => new(f.Index(m?.At), f.Node(m?.Node), f.Name(m?.Copy));
+    private static Switchover Move(ref StoredFields f, Switchover? m) =>
+        new(f.Index(m?.At), f.Node(m?.Node), f.Name(m?.Copy));
 
     private static ImmutableArray<string> Copies(ref StoredFields f, IReadOnlyCollection<string>? copies) =>
         f.List(copies, Limits.NodesMax, static (ref f, c) => f.Name(c));

@@ -19,7 +19,8 @@ internal static class DefinitionPacking
         foreach (var text in texts)
         {
             var length = Encoding.UTF8.GetByteCount(text);
-            if (length > EventLimits.DefinitionBytesMax) return false;
+            if (length > EventLimits.DefinitionBytesMax)
+                return false;
             stored += length <= PlainBytesMax ? length : Pack(text).Length;
         }
         return stored <= EventLimits.DefinitionStoredBytesMax;
@@ -35,7 +36,10 @@ internal static class DefinitionPacking
         }
         var packed = length <= EventLimits.DefinitionBytesMax ? Pack(text) : [];
         if (packed.Length == 0 || packed.Length > EventLimits.DefinitionStoredBytesMax)
-            throw new ArgumentException($"a definition of {length} bytes does not fit one entry of the log", nameof(text));
+            throw new ArgumentException(
+                $"a definition of {length} bytes does not fit one entry of the log",
+                nameof(text)
+            );
         writer.WriteArrayHeader(2);
         writer.Write(length);
         writer.Write(packed);
@@ -46,11 +50,14 @@ internal static class DefinitionPacking
         if (reader.NextMessagePackType == MessagePackType.String)
             return TextReading.Text(ref reader, PlainBytesMax);
         var parts = reader.ReadArrayHeader();
-        if (parts != 2) throw new CorruptEventException($"a definition of {parts} parts");
+        if (parts != 2)
+            throw new CorruptEventException($"a definition of {parts} parts");
         var length = reader.ReadInt32();
-        if (length is < 0 or > EventLimits.DefinitionBytesMax) throw new CorruptEventException($"a definition of {length} bytes");
+        if (length is < 0 or > EventLimits.DefinitionBytesMax)
+            throw new CorruptEventException($"a definition of {length} bytes");
         var packed = reader.ReadBytes() ?? throw new CorruptEventException("a definition is missing");
-        if (packed.Length > EventLimits.DefinitionStoredBytesMax) throw new CorruptEventException($"a definition in {packed.Length} bytes");
+        if (packed.Length > EventLimits.DefinitionStoredBytesMax)
+            throw new CorruptEventException($"a definition in {packed.Length} bytes");
         var text = new byte[length];
         if (!BrotliDecoder.TryDecompress(packed.ToArray(), text, out var written) || written != length)
             throw new CorruptEventException("a definition cannot be unpacked");

@@ -18,11 +18,14 @@ internal static class DefinitionText
     /// <summary>Returns the text unchanged. A node that skipped the configuration of a later release would have another state than the others, without any error.</summary>
     /// <exception cref="CorruptEventException">The text has something that this release does not know.</exception>
     public static string WithoutUnknown(string text) =>
-        Decode(text).Problem is { IsOfLaterRelease: true } problem ? throw new CorruptEventException($"a configuration, {problem.Message}", problem) : text;
+        Decode(text).Problem is { IsOfLaterRelease: true } problem
+            ? throw new CorruptEventException($"a configuration, {problem.Message}", problem)
+            : text;
 
     private static Decoded Decode(string text)
     {
-        if (_newest is { } known && known.Text == text) return known;
+        if (_newest is { } known && known.Text == text)
+            return known;
         Decoded decoded;
         try
         {

@@ -3,7 +3,12 @@ namespace Drcm.StateMachine.Events;
 /// <summary>The node, the slot and other details that an event concerns.</summary>
 /// <param name="Token">Token of the assignment that the event belongs to.</param>
 /// <param name="Detail">Text of a failure, or name of a fence agent.</param>
-public readonly record struct EventAbout(NodeId? Node = null, SlotId? Slot = null, long? Token = null, string? Detail = null)
+public readonly record struct EventAbout(
+    NodeId? Node = null,
+    SlotId? Slot = null,
+    long? Token = null,
+    string? Detail = null
+)
 {
     /// <summary>Set if the event concerns a resource and none of its slots.</summary>
     public ResourceId? Resource { get; init; }
@@ -18,7 +23,8 @@ public readonly record struct EventAbout(NodeId? Node = null, SlotId? Slot = nul
     /// <param name="name">A node, a slot or a group.</param>
     internal static EventAbout Part(string name)
     {
-        if (SlotId.TryParse(name, out var slot)) return new(null, slot);
+        if (SlotId.TryParse(name, out var slot))
+            return new(null, slot);
         return GroupDefinition.NicknameIn(name) is null ? new(new NodeId(name)) : new(Detail: name);
     }
 
@@ -26,7 +32,10 @@ public readonly record struct EventAbout(NodeId? Node = null, SlotId? Slot = nul
     internal static EventAbout Incident(string key, string detail)
     {
         var (kind, subject) = IncidentKinds.Split(key);
-        if (SlotId.TryParse(subject, out var slot)) return new(null, slot, null, detail);
-        return kind is IncidentKind.NoSpareVoter or IncidentKind.Undelivered ? new(Detail: detail) : new(new NodeId(subject), Detail: detail);
+        if (SlotId.TryParse(subject, out var slot))
+            return new(null, slot, null, detail);
+        return kind is IncidentKind.NoSpareVoter or IncidentKind.Undelivered
+            ? new(Detail: detail)
+            : new(new NodeId(subject), Detail: detail);
     }
 }

@@ -40,7 +40,10 @@ public static class EventCodec
     private static EventBatch Batch(ref StoredFields f, EventBatch? batch)
     {
         var version = f.Number(FormatVersion);
-        if (version != FormatVersion) throw new CorruptEventException($"format {version}; this release reads {FormatVersion}: install the release that wrote it");
+        if (version != FormatVersion)
+            throw new CorruptEventException(
+                $"format {version}; this release reads {FormatVersion}: install the release that wrote it"
+            );
         return new(f.Time(batch?.At), f.Name(batch?.Actor), f.Parts(batch?.Events, Limits.EventsPerBatchMax, Event));
     }
 
@@ -48,7 +51,10 @@ public static class EventCodec
     {
         var name = f.Name(e?.Event.Type.Name);
         var type = e?.Event.Type ?? EventTable.Of(name) ?? throw new UnknownEventException(name);
-        return new(f.Part(e?.Event, type.Fields), f.Text(e?.Reason)) { Cause = f.HasValue(e?.Cause is not null) ? f.Part<Cause?>(e?.Cause, Cause) : null };
+        return new(f.Part(e?.Event, type.Fields), f.Text(e?.Reason))
+        {
+            Cause = f.HasValue(e?.Cause is not null) ? f.Part<Cause?>(e?.Cause, Cause) : null,
+        };
     }
 
     /// <returns>Null: the code belongs to a later release. The sentence still explains the event.</returns>

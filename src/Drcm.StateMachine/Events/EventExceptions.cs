@@ -6,12 +6,15 @@ public sealed class UnknownEventException : Exception
 {
     /// <param name="name">Stored name of an event that is unknown.</param>
     public UnknownEventException(string name)
-        : base($"the log holds an event \"{name}\" that this release does not know; install the release that wrote it") => EventName = name;
+        : base(
+            $"the log holds an event \"{name}\" that this release does not know; install the release that wrote it"
+        ) => EventName = name;
 
     /// <param name="level">The cluster's feature level, greater than <see cref="FeatureLevel.Newest"/>.</param>
     public UnknownEventException(int level)
-        : base($"the cluster has features of level {level}, and this release knows those up to level {FeatureLevel.Newest}: install the release of the other nodes") =>
-        (EventName, Level) = ("features.enabled", level);
+        : base(
+            $"the cluster has features of level {level}, and this release knows those up to level {FeatureLevel.Newest}: install the release of the other nodes"
+        ) => (EventName, Level) = ("features.enabled", level);
 
     /// <summary>Stored name of the event.</summary>
     public string EventName { get; }

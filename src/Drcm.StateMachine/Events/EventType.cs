@@ -1,6 +1,7 @@
 namespace Drcm.StateMachine.Events;
 
-internal delegate EventAbout SubjectOf<in T>(T happened, LogIndex index) where T : ClusterEvent;
+internal delegate EventAbout SubjectOf<in T>(T happened, LogIndex index)
+    where T : ClusterEvent;
 
 /// <summary>Properties of an event that are not in its record: a row of <see cref="EventTable"/>.</summary>
 /// <param name="name">Stored name.</param>

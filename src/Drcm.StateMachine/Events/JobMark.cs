@@ -5,7 +5,8 @@ namespace Drcm.StateMachine.Events;
 /// <param name="Title">Names the job for people.</param>
 public sealed record JobMark(string Title, NodeId Node, Incarnation Incarnation)
 {
-    internal static JobMark? Field(ref StoredFields fields, JobMark? job) => fields.HasValue(job is not null)
-        ? fields.Part(job, static (ref f, j) => new(f.Text(j?.Title), f.Node(j?.Node), f.Run(j?.Incarnation)))
-        : null;
+    internal static JobMark? Field(ref StoredFields fields, JobMark? job) =>
+        fields.HasValue(job is not null)
+            ? fields.Part(job, static (ref f, j) => new(f.Text(j?.Title), f.Node(j?.Node), f.Run(j?.Incarnation)))
+            : null;
 }

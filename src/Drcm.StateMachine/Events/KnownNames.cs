@@ -18,12 +18,15 @@ internal static class KnownNames
     /// <exception cref="CorruptEventException">Not UTF-8.</exception>
     public static string Of(ReadOnlySpan<byte> utf8)
     {
-        if (utf8.Length > BytesMax) return TextReading.Strictly(utf8);
+        if (utf8.Length > BytesMax)
+            return TextReading.Strictly(utf8);
         ref var known = ref Known[Place(utf8)];
-        if (known is { } former && Ascii.Equals(utf8, former)) return former;
+        if (known is { } former && Ascii.Equals(utf8, former))
+            return former;
         var text = TextReading.Strictly(utf8);
         // Only ASCII is kept, because the comparison above works for ASCII alone. Such a text has as many characters as bytes.
-        if (text.Length == utf8.Length) known = text;
+        if (text.Length == utf8.Length)
+            known = text;
         return text;
     }
 
@@ -33,11 +36,13 @@ internal static class KnownNames
         var mixed = (ulong)utf8.Length;
         if (utf8.Length < sizeof(ulong))
         {
-            foreach (var one in utf8) mixed = Mix(mixed, one);
+            foreach (var one in utf8)
+                mixed = Mix(mixed, one);
         }
         else
         {
-            for (var at = 0; at <= utf8.Length - sizeof(ulong); at += sizeof(ulong)) mixed = Mix(mixed, BinaryPrimitives.ReadUInt64LittleEndian(utf8[at..]));
+            for (var at = 0; at <= utf8.Length - sizeof(ulong); at += sizeof(ulong))
+                mixed = Mix(mixed, BinaryPrimitives.ReadUInt64LittleEndian(utf8[at..]));
             mixed = Mix(mixed, BinaryPrimitives.ReadUInt64LittleEndian(utf8[^sizeof(ulong)..]));
         }
         return (int)(mixed >> 40) % Places;

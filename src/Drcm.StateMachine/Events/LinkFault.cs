@@ -25,33 +25,37 @@ public enum LinkFault
 public static class LinkFaults
 {
     /// <summary>A clause: <c>eth1 of n1 has no carrier</c>.</summary>
-    public static string Of(NodeId node, string link, LinkFault fault) => fault switch
-    {
-        LinkFault.Unsettled => $"{Name(node, link)} has not worked for 10 s yet",
-        LinkFault.NoCarrier => $"{Name(node, link)} has no carrier",
-        LinkFault.Off => $"{Name(node, link)} is switched off",
-        LinkFault.Missing when IpAddressDefinition.AddressIn(link) is { } address =>
-            $"{node} has no address in the network of {address}",
-        LinkFault.Missing => $"{node} has no interface {link}",
-        LinkFault.Silent => $"{Name(node, link)} reaches none of its neighbours in link_check",
-        LinkFault.GateStuck => $"{Name(node, link)} is blocked, because drcm cannot update its rules in nftables",
-    };
+    public static string Of(NodeId node, string link, LinkFault fault) =>
+        fault switch
+        {
+            LinkFault.Unsettled => $"{Name(node, link)} has not worked for 10 s yet",
+            LinkFault.NoCarrier => $"{Name(node, link)} has no carrier",
+            LinkFault.Off => $"{Name(node, link)} is switched off",
+            LinkFault.Missing when IpAddressDefinition.AddressIn(link) is { } address =>
+                $"{node} has no address in the network of {address}",
+            LinkFault.Missing => $"{node} has no interface {link}",
+            LinkFault.Silent => $"{Name(node, link)} reaches none of its neighbours in link_check",
+            LinkFault.GateStuck => $"{Name(node, link)} is blocked, because drcm cannot update its rules in nftables",
+        };
 
     /// <summary>What ends the fault: a clause.</summary>
-    public static string Remedy(NodeId node, string link, LinkFault fault) => fault switch
-    {
-        LinkFault.Unsettled => "wait",
-        LinkFault.NoCarrier => "check its cable and its switch port",
-        LinkFault.Off when IpAddressDefinition.AddressIn(link) is not null => $"on {node}: ip link set INTERFACE up",
-        LinkFault.Missing when IpAddressDefinition.AddressIn(link) is not null =>
-            $"give {node} such an address, or add netmask and interface to the row in [CM_IPADDRS]",
-        LinkFault.Off => $"on {node}: ip link set {link} up",
-        LinkFault.Missing => $"create it on {node}, or correct its rows in [CM_IPADDRS]",
-        LinkFault.Silent => "check the switch and these neighbours",
-        LinkFault.GateStuck => $"on {node}, nft monitor shows whether a program changes nftables all the time",
-    };
+    public static string Remedy(NodeId node, string link, LinkFault fault) =>
+        fault switch
+        {
+            LinkFault.Unsettled => "wait",
+            LinkFault.NoCarrier => "check its cable and its switch port",
+            LinkFault.Off when IpAddressDefinition.AddressIn(link) is not null =>
+                $"on {node}: ip link set INTERFACE up",
+            LinkFault.Missing when IpAddressDefinition.AddressIn(link) is not null =>
+                $"give {node} such an address, or add netmask and interface to the row in [CM_IPADDRS]",
+            LinkFault.Off => $"on {node}: ip link set {link} up",
+            LinkFault.Missing => $"create it on {node}, or correct its rows in [CM_IPADDRS]",
+            LinkFault.Silent => "check the switch and these neighbours",
+            LinkFault.GateStuck => $"on {node}, nft monitor shows whether a program changes nftables all the time",
+        };
 
-    private static string Name(NodeId node, string link) => IpAddressDefinition.AddressIn(link) is { } address
-        ? $"the interface of {node} for {address}"
-        : $"{link} of {node}";
+    private static string Name(NodeId node, string link) =>
+        IpAddressDefinition.AddressIn(link) is { } address
+            ? $"the interface of {node} for {address}"
+            : $"{link} of {node}";
 }

@@ -49,15 +49,16 @@ internal ref struct StoredFields
     }
 
     /// <summary>The damage that an exception of <see cref="MessagePackReader"/> reports; null: it is another exception.</summary>
-    public static string? DamageOf(Exception exception) => exception switch
-    {
-        MessagePackSerializationException => "not well-formed",
-        EndOfStreamException => "it ends too early",
-        OverflowException => "a number is out of range",
-        // The reader's answer to a text that claims to be longer than 2 GiB.
-        ArgumentOutOfRangeException => "a length is out of range",
-        _ => null,
-    };
+    public static string? DamageOf(Exception exception) =>
+        exception switch
+        {
+            MessagePackSerializationException => "not well-formed",
+            EndOfStreamException => "it ends too early",
+            OverflowException => "a number is out of range",
+            // The reader's answer to a text that claims to be longer than 2 GiB.
+            ArgumentOutOfRangeException => "a length is out of range",
+            _ => null,
+        };
 
     /// <summary>Skips fields. The reader's own Skip is not used, because nested data must not use up the stack.</summary>
     public static void Skip(ref MessagePackReader reader, long fields)
@@ -66,9 +67,15 @@ internal ref struct StoredFields
         {
             switch (reader.NextMessagePackType)
             {
-                case MessagePackType.Array: fields += reader.ReadArrayHeader(); break;
-                case MessagePackType.Map: fields += 2L * reader.ReadMapHeader(); break;
-                default: reader.Skip(); break;
+                case MessagePackType.Array:
+                    fields += reader.ReadArrayHeader();
+                    break;
+                case MessagePackType.Map:
+                    fields += 2L * reader.ReadMapHeader();
+                    break;
+                default:
+                    reader.Skip();
+                    break;
             }
         }
     }
@@ -76,7 +83,8 @@ internal ref struct StoredFields
     /// <summary>Call this before a field that earlier releases lack. The field is left out as long as it and all fields after it are empty.</summary>
     public bool HasMore(bool isSet)
     {
-        if (_direction != Direction.Count) return _at < _count;
+        if (_direction != Direction.Count)
+            return _at < _count;
         _isSet = isSet;
         return true;
     }
@@ -84,16 +92,20 @@ internal ref struct StoredFields
     /// <summary>The same for a field that is written as nil if only fields after it are set.</summary>
     public bool HasValue(bool isSet)
     {
-        if (!HasMore(isSet)) return false;
-        if (_direction == Direction.Read ? !_reader.TryReadNil() : isSet) return true;
-        if (IsHere() && _direction == Direction.Write) _writer.WriteNil();
+        if (!HasMore(isSet))
+            return false;
+        if (_direction == Direction.Read ? !_reader.TryReadNil() : isSet)
+            return true;
+        if (IsHere() && _direction == Direction.Write)
+            _writer.WriteNil();
         return false;
     }
 
     /// <summary>An array with fields of its own. Fields that a later release has added to it are skipped.</summary>
     public T Part<T>(T? value, FieldsOf<T> fields)
     {
-        if (!IsHere()) return value!;
+        if (!IsHere())
+            return value!;
         var (at, count) = (_at, _count);
         _at = 0;
         if (_direction == Direction.Write)
@@ -108,56 +120,81 @@ internal ref struct StoredFields
             _count = _reader.ReadArrayHeader();
         }
         value = fields(ref this, value);
-        if (_direction == Direction.Read) Skip(ref _reader, _count - _at);
+        if (_direction == Direction.Read)
+            Skip(ref _reader, _count - _at);
         (_at, _count) = (at, count);
         return value;
     }
 
-    public ImmutableArray<T> List<T>(IReadOnlyCollection<T>? items, int max, FieldsOf<T> item) => Items(items ?? [], max, isMap: false, item);
+    public ImmutableArray<T> List<T>(IReadOnlyCollection<T>? items, int max, FieldsOf<T> item) =>
+        Items(items ?? [], max, isMap: false, item);
 
-    public ImmutableArray<T> Parts<T>(ImmutableArray<T>? parts, int max, FieldsOf<T> fields) => List<T>(parts, max, (ref f, p) => f.Part(p, fields));
+    public ImmutableArray<T> Parts<T>(ImmutableArray<T>? parts, int max, FieldsOf<T> fields) =>
+        List<T>(parts, max, (ref f, p) => f.Part(p, fields));
 
     /// <summary>A map of keys and values.</summary>
     /// <param name="map">The map to write; an empty one when entries are read.</param>
-    public ImmutableSortedDictionary<TKey, TValue> Map<TKey, TValue>(ImmutableSortedDictionary<TKey, TValue> map, FieldsOf<KeyValuePair<TKey, TValue>> entry)
+    public ImmutableSortedDictionary<TKey, TValue> Map<TKey, TValue>(
+        ImmutableSortedDictionary<TKey, TValue> map,
+        FieldsOf<KeyValuePair<TKey, TValue>> entry
+    )
         where TKey : notnull => map.SetItems(Items(map, int.MaxValue, isMap: true, entry));
 
     /// <summary>A list of rows, each with a key and a value.</summary>
     /// <param name="rows">The rows to write; an empty list when rows are read.</param>
-    public ImmutableSortedDictionary<TKey, TValue> Rows<TKey, TValue>(ImmutableSortedDictionary<TKey, TValue> rows, FieldsOf<KeyValuePair<TKey, TValue>> row)
+    public ImmutableSortedDictionary<TKey, TValue> Rows<TKey, TValue>(
+        ImmutableSortedDictionary<TKey, TValue> rows,
+        FieldsOf<KeyValuePair<TKey, TValue>> row
+    )
         where TKey : notnull => rows.SetItems(Items(rows, int.MaxValue, isMap: false, (ref f, r) => f.Part(r, row)));
 
     /// <summary>The same for values that contain their key.</summary>
-    public ImmutableSortedDictionary<TKey, TValue> Rows<TKey, TValue>(ImmutableSortedDictionary<TKey, TValue> rows, Func<TValue, TKey> key, FieldsOf<TValue> row)
+    public ImmutableSortedDictionary<TKey, TValue> Rows<TKey, TValue>(
+        ImmutableSortedDictionary<TKey, TValue> rows,
+        Func<TValue, TKey> key,
+        FieldsOf<TValue> row
+    )
         where TKey : notnull => Rows(rows, (ref f, r) =>
-    {
-        var value = row(ref f, r.Value);
-        return new(key(value), value);
-    });
+        {
+            var value = row(ref f, r.Value);
+            return new(key(value), value);
+        });
 
     /// <summary>One field, written and read by the given functions.</summary>
     public T Pass<T>(T value, Writing<T> write, Reading<T> read)
     {
-        if (!IsHere()) return value;
-        if (_direction == Direction.Read) return read(ref _reader);
+        if (!IsHere())
+            return value;
+        if (_direction == Direction.Read)
+            return read(ref _reader);
         write(ref _writer, value);
         return value;
     }
 
     public NodeId Node(NodeId? node) => new(Name(node?.Value));
 
-    public NodeId? NodeOrNone(NodeId? node) => Pass(
-        node?.Value, static (ref w, n) => w.Write(n), static (ref r) => r.TryReadNil() ? null : TextReading.Name(ref r)) is { } name ? new NodeId(name) : null;
+    public NodeId? NodeOrNone(NodeId? node) =>
+        Pass(
+            node?.Value,
+            static (ref w, n) => w.Write(n),
+            static (ref r) => r.TryReadNil() ? null : TextReading.Name(ref r)
+        )
+            is { } name
+            ? new NodeId(name)
+            : null;
 
-    public ImmutableArray<NodeId> Nodes(IReadOnlyCollection<NodeId>? nodes) => List(nodes, Limits.NodesMax, static (ref f, n) => f.Node(n));
+    public ImmutableArray<NodeId> Nodes(IReadOnlyCollection<NodeId>? nodes) =>
+        List(nodes, Limits.NodesMax, static (ref f, n) => f.Node(n));
 
     /// <summary>Labels of rows of [CM_ALERTS].</summary>
-    public ImmutableArray<string> Labels(IReadOnlyCollection<string>? labels) => List(labels, AlertRow.RowsMax * 2, static (ref f, l) => f.Name(l));
+    public ImmutableArray<string> Labels(IReadOnlyCollection<string>? labels) =>
+        List(labels, AlertRow.RowsMax * 2, static (ref f, l) => f.Name(l));
 
     public SlotId Slot(SlotId? slot) => Part(slot.GetValueOrDefault(), static (ref f, s) => f.SlotInPlace(s));
 
     /// <summary>A slot whose parts are stored as fields of the surrounding array, not as an array of their own.</summary>
-    public SlotId SlotInPlace(SlotId slot) => new(new ResourceId(Kind(slot.Resource.Kind), Name(slot.Resource.Nickname)), Node(slot.Home));
+    public SlotId SlotInPlace(SlotId slot) =>
+        new(new ResourceId(Kind(slot.Resource.Kind), Name(slot.Resource.Nickname)), Node(slot.Home));
 
     public LogIndex Index(LogIndex? index) => new(Long(index?.Value));
 
@@ -165,88 +202,140 @@ internal ref struct StoredFields
 
     public TimeSpan Span(TimeSpan? span) => new(Natural(span?.Ticks));
 
-    public long Long(long? number) => Pass(number.GetValueOrDefault(), static (ref w, n) => w.Write(n), static (ref r) => r.ReadInt64());
+    public long Long(long? number) =>
+        Pass(number.GetValueOrDefault(), static (ref w, n) => w.Write(n), static (ref r) => r.ReadInt64());
 
     /// <summary>A number that is not below zero.</summary>
     public long Natural(long? number, long max = long.MaxValue)
     {
         var passed = Long(number);
-        return _direction != Direction.Read || (passed >= 0 && passed <= max) ? passed : throw new CorruptEventException($"{passed} is out of range");
+        return _direction != Direction.Read || (passed >= 0 && passed <= max)
+            ? passed
+            : throw new CorruptEventException($"{passed} is out of range");
     }
 
-    public int Number(int? number) => Pass(number.GetValueOrDefault(), static (ref w, n) => w.Write(n), static (ref r) => r.ReadInt32());
+    public int Number(int? number) =>
+        Pass(number.GetValueOrDefault(), static (ref w, n) => w.Write(n), static (ref r) => r.ReadInt32());
 
-    public bool Flag(bool? flag) => Pass(flag.GetValueOrDefault(), static (ref w, f) => w.Write(f), static (ref r) => r.ReadBoolean());
+    public bool Flag(bool? flag) =>
+        Pass(flag.GetValueOrDefault(), static (ref w, f) => w.Write(f), static (ref r) => r.ReadBoolean());
 
-    public DateTimeOffset Time(DateTimeOffset? time) => Pass(time.GetValueOrDefault(), static (ref w, t) => w.Write(t.UtcTicks), static (ref r) =>
-    {
-        var ticks = r.ReadInt64();
-        return ticks >= DateTimeOffset.MinValue.Ticks && ticks <= DateTimeOffset.MaxValue.Ticks
-            ? new DateTimeOffset(ticks, TimeSpan.Zero)
-            : throw new CorruptEventException("a time is out of range");
-    });
+    public DateTimeOffset Time(DateTimeOffset? time) =>
+        Pass(
+            time.GetValueOrDefault(),
+            static (ref w, t) => w.Write(t.UtcTicks),
+            static (ref r) =>
+            {
+                var ticks = r.ReadInt64();
+                return ticks >= DateTimeOffset.MinValue.Ticks && ticks <= DateTimeOffset.MaxValue.Ticks
+                    ? new DateTimeOffset(ticks, TimeSpan.Zero)
+                    : throw new CorruptEventException("a time is out of range");
+            }
+        );
 
     /// <summary>A name of at most <see cref="EventLimits.NameBytesMax"/>.</summary>
-    public string Name(string? name) => Pass(name!, static (ref w, n) => Write(ref w, n, EventLimits.NameBytesMax), TextReading.Name);
+    public string Name(string? name) =>
+        Pass(name!, static (ref w, n) => Write(ref w, n, EventLimits.NameBytesMax), TextReading.Name);
 
     /// <summary>A text of at most <see cref="EventLimits.TextBytesMax"/>.</summary>
     public string Text(string? text) =>
-        Pass(text!, static (ref w, t) => Write(ref w, t, EventLimits.TextBytesMax), static (ref r) => TextReading.Text(ref r, EventLimits.TextBytesMax));
+        Pass(
+            text!,
+            static (ref w, t) => Write(ref w, t, EventLimits.TextBytesMax),
+            static (ref r) => TextReading.Text(ref r, EventLimits.TextBytesMax)
+        );
 
     /// <summary>A text of at most <see cref="EventLimits.DefinitionBytesMax"/>.</summary>
     public string LongText(string? text) =>
-        Pass(text!, static (ref w, t) => Write(ref w, t, EventLimits.DefinitionBytesMax), static (ref r) => TextReading.Text(ref r, EventLimits.DefinitionBytesMax));
+        Pass(
+            text!,
+            static (ref w, t) => Write(ref w, t, EventLimits.DefinitionBytesMax),
+            static (ref r) => TextReading.Text(ref r, EventLimits.DefinitionBytesMax)
+        );
 
     public string File(string? text) => Pass(text!, DefinitionPacking.Write, DefinitionPacking.Read);
 
-    public string Definition(string? text) => Pass(text!, DefinitionPacking.Write, static (ref r) => DefinitionText.WithoutUnknown(DefinitionPacking.Read(ref r)));
+    public string Definition(string? text) =>
+        Pass(text!, DefinitionPacking.Write, static (ref r) =>
+            DefinitionText.WithoutUnknown(DefinitionPacking.Read(ref r))
+        );
 
-    public ResourceKind Kind(ResourceKind kind) => Pass(kind, static (ref w, k) => w.Write(k.Word()), static (ref r) =>
-        TextReading.Name(ref r) is var word && ResourceKinds.TryParse(word, out var kind) ? kind : throw new CorruptEventException($"a resource of unknown kind \"{word}\""));
+    public ResourceKind Kind(ResourceKind kind) =>
+        Pass(
+            kind,
+            static (ref w, k) => w.Write(k.Word()),
+            static (ref r) =>
+                TextReading.Name(ref r) is var word && ResourceKinds.TryParse(word, out var kind)
+                    ? kind
+                    : throw new CorruptEventException($"a resource of unknown kind \"{word}\"")
+        );
 
     /// <summary>A member of an enum, stored as its number.</summary>
     public T Member<T>(T? member)
-        where T : struct, Enum => Pass(member.GetValueOrDefault(), static (ref w, m) => w.Write(Unsafe.BitCast<T, int>(m)), static (ref r) =>
-    {
-        var number = r.ReadInt32();
-        return Unsafe.BitCast<int, T>(number) is var member && Enum.IsDefined(member) ? member : throw new CorruptEventException($"{number} is no {typeof(T).Name}");
-    });
+        where T : struct, Enum =>
+        Pass(
+            member.GetValueOrDefault(),
+            static (ref w, m) => w.Write(Unsafe.BitCast<T, int>(m)),
+            static (ref r) =>
+            {
+                var number = r.ReadInt32();
+                return Unsafe.BitCast<int, T>(number) is var member && Enum.IsDefined(member)
+                    ? member
+                    : throw new CorruptEventException($"{number} is no {typeof(T).Name}");
+            }
+        );
 
     /// <exception cref="UnknownEventException">A feature level of a later release.</exception>
-    public int Level(int? level) => Pass(level.GetValueOrDefault(), static (ref w, l) => w.Write(l), static (ref r) =>
-    {
-        var level = r.ReadInt32();
-        if (level <= FeatureLevel.First) throw new CorruptEventException($"features of level {level}");
-        return level <= FeatureLevel.Newest ? level : throw new UnknownEventException(level);
-    });
+    public int Level(int? level) =>
+        Pass(
+            level.GetValueOrDefault(),
+            static (ref w, l) => w.Write(l),
+            static (ref r) =>
+            {
+                var level = r.ReadInt32();
+                if (level <= FeatureLevel.First)
+                    throw new CorruptEventException($"features of level {level}");
+                return level <= FeatureLevel.Newest ? level : throw new UnknownEventException(level);
+            }
+        );
 
     private static void Write(ref MessagePackWriter writer, string text, int bytesMax)
     {
         if (Encoding.UTF8.GetByteCount(text) > bytesMax)
-            throw new ArgumentException($"a text of {text.Length} characters; the bound is {bytesMax} bytes", nameof(text));
+            throw new ArgumentException(
+                $"a text of {text.Length} characters; the bound is {bytesMax} bytes",
+                nameof(text)
+            );
         writer.Write(text);
     }
 
     /// <returns>The items that were read; none while fields are written.</returns>
     private ImmutableArray<T> Items<T>(IReadOnlyCollection<T> items, int max, bool isMap, FieldsOf<T> item)
     {
-        if (!IsHere()) return [];
+        if (!IsHere())
+            return [];
         var (at, count) = (_at, _count);
         (_at, _count) = (0, int.MaxValue);
         ImmutableArray<T> read = [];
         if (_direction == Direction.Write)
         {
-            if (items.Count > max) throw new ArgumentException($"a list of {items.Count}; the bound is {max}", nameof(items));
-            if (isMap) _writer.WriteMapHeader(items.Count);
-            else _writer.WriteArrayHeader(items.Count);
-            foreach (var one in items) item(ref this, one);
+            if (items.Count > max)
+                throw new ArgumentException($"a list of {items.Count}; the bound is {max}", nameof(items));
+            if (isMap)
+                _writer.WriteMapHeader(items.Count);
+            else
+                _writer.WriteArrayHeader(items.Count);
+            foreach (var one in items)
+                item(ref this, one);
         }
         else
         {
             var length = isMap ? _reader.ReadMapHeader() : _reader.ReadArrayHeader();
-            if (length > max) throw new CorruptEventException($"a list of {length}; the bound is {max}");
+            if (length > max)
+                throw new CorruptEventException($"a list of {length}; the bound is {max}");
             var builder = ImmutableArray.CreateBuilder<T>(length);
-            for (var i = 0; i < length; i++) builder.Add(item(ref this, default));
+            for (var i = 0; i < length; i++)
+                builder.Add(item(ref this, default));
             read = builder.MoveToImmutable();
         }
         (_at, _count) = (at, count);
@@ -258,8 +347,10 @@ internal ref struct StoredFields
     private bool IsHere()
     {
         _at++;
-        if (_direction != Direction.Count) return _at <= _count ? true : throw new CorruptEventException($"{_count} fields are too few");
-        if (_isSet) _count = _at;
+        if (_direction != Direction.Count)
+            return _at <= _count ? true : throw new CorruptEventException($"{_count} fields are too few");
+        if (_isSet)
+            _count = _at;
         return false;
     }
 }

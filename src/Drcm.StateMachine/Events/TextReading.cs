@@ -10,16 +10,19 @@ internal static class TextReading
 
     public static string Text(ref MessagePackReader reader, int bytesMax)
     {
-        if (reader.TryReadStringSpan(out var whole)) return Strictly(Bounded(whole, bytesMax));
+        if (reader.TryReadStringSpan(out var whole))
+            return Strictly(Bounded(whole, bytesMax));
         var bytes = reader.ReadStringSequence() ?? throw new CorruptEventException("a text is missing");
-        if (bytes.Length > bytesMax) throw new CorruptEventException($"a text of {bytes.Length} bytes; the bound is {bytesMax}");
+        if (bytes.Length > bytesMax)
+            throw new CorruptEventException($"a text of {bytes.Length} bytes; the bound is {bytesMax}");
         return Strictly(bytes.IsSingleSegment ? bytes.FirstSpan : bytes.ToArray());
     }
 
     /// <summary>A text that occurs many times, so that only one copy of it is kept.</summary>
-    public static string Name(ref MessagePackReader reader) => reader.TryReadStringSpan(out var whole)
-        ? KnownNames.Of(Bounded(whole, EventLimits.NameBytesMax))
-        : Text(ref reader, EventLimits.NameBytesMax);
+    public static string Name(ref MessagePackReader reader) =>
+        reader.TryReadStringSpan(out var whole)
+            ? KnownNames.Of(Bounded(whole, EventLimits.NameBytesMax))
+            : Text(ref reader, EventLimits.NameBytesMax);
 
     /// <summary>Reads UTF-8. Invalid bytes are an error, and are not replaced.</summary>
     public static string Strictly(ReadOnlySpan<byte> bytes)
@@ -35,5 +38,7 @@ internal static class TextReading
     }
 
     private static ReadOnlySpan<byte> Bounded(ReadOnlySpan<byte> bytes, int bytesMax) =>
-        bytes.Length <= bytesMax ? bytes : throw new CorruptEventException($"a text of {bytes.Length} bytes; the bound is {bytesMax}");
+        bytes.Length <= bytesMax
+            ? bytes
+            : throw new CorruptEventException($"a text of {bytes.Length} bytes; the bound is {bytesMax}");
 }

@@ -56,20 +56,31 @@ public sealed class CheckRecord(CheckDefinition check)
         var isUnknown = Report is { Why: "" };
         var wasContradicted = _against > 0;
         _against = !isUnknown && why is null == Report is null ? 0 : _against + 1;
-        var needed = result.IsEnd ? 1 : why is not null ? Check.Fall : isUnknown ? 1 : Check.Rise;
+        var needed =
+            result.IsEnd ? 1
+            : why is not null ? Check.Fall
+            : isUnknown ? 1
+            : Check.Rise;
         IsWavering = !isUnknown && _against < needed && (_against > 0 || wasContradicted);
-        if (_against >= needed) Turn(why, now);
-        else if (why is not null && Report is { Why: not "" } known && known.Why != why
-            && now - _reason.At >= _reason.Pause)
+        if (_against >= needed)
+            Turn(why, now);
+        else if (
+            why is not null
+            && Report is { Why: not "" } known
+            && known.Why != why
+            && now - _reason.At >= _reason.Pause
+        )
             Tell(why, now, Doubled(_reason.Pause, ReasonPauseMax));
-        if (Report is null && now >= _trustedAt) Unsteady = null;
+        if (Report is null && now >= _trustedAt)
+            Unsteady = null;
         // What has ended may run again already.
         IsSettled = why == Report?.Why && !result.IsEnd && !IsWavering && (Report is not null || Unsteady is null);
         return before != (Report, Unsteady);
     }
 
     /// <summary>The record of the same check after a change of its row: what is known stays, if the row still means the same thing.</summary>
-    public CheckRecord For(CheckDefinition row) => row.Target != Check.Target ? new CheckRecord(row) : new CheckRecord(row) { Report = Report };
+    public CheckRecord For(CheckDefinition row) =>
+        row.Target != Check.Target ? new CheckRecord(row) : new CheckRecord(row) { Report = Report };
 
     private static TimeSpan Doubled(TimeSpan time, TimeSpan max) => time * 2 < max ? time * 2 : max;
 
@@ -84,9 +95,17 @@ public sealed class CheckRecord(CheckDefinition check)
             return;
         }
         Tell(why, now, ReasonPause);
-        _wait = !(now - _trustedAt < Soon + _wait) ? TimeSpan.Zero : _wait == TimeSpan.Zero ? OwnLinks.GoodAfter : Doubled(_wait, OwnLinks.GoodAfterMax);
-        if (_wait > TimeSpan.Zero) Unsteady = new UnfitReport(HostFault.OfUnsteady(Check.Name), $"nothing fails back before it has been good for {Words.Seconds(_wait)}");
+        _wait =
+            !(now - _trustedAt < Soon + _wait) ? TimeSpan.Zero
+            : _wait == TimeSpan.Zero ? OwnLinks.GoodAfter
+            : Doubled(_wait, OwnLinks.GoodAfterMax);
+        if (_wait > TimeSpan.Zero)
+            Unsteady = new UnfitReport(
+                HostFault.OfUnsteady(Check.Name),
+                $"nothing fails back before it has been good for {Words.Seconds(_wait)}"
+            );
     }
 
-    private void Tell(string why, TimeSpan now, TimeSpan pause) => (Report, _reason) = (new UnfitReport(Check.Name, why), (now, pause));
+    private void Tell(string why, TimeSpan now, TimeSpan pause) =>
+        (Report, _reason) = (new UnfitReport(Check.Name, why), (now, pause));
 }

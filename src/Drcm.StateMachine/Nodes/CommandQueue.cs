@@ -19,10 +19,13 @@ internal sealed class CommandQueue(INodeEffects effects)
     {
         if (_waiting.Count >= Limits.PendingCommandsMax)
         {
-            Refuse(id, new Refusal(
-                RefusalCode.NotYet, $"{Limits.PendingCommandsMax} commands are waiting already; try again"));
+            Refuse(
+                id,
+                new Refusal(RefusalCode.NotYet, $"{Limits.PendingCommandsMax} commands are waiting already; try again")
+            );
         }
-        else _waiting.AddLast(new Waiting(id, actor, command, 1));
+        else
+            _waiting.AddLast(new Waiting(id, actor, command, 1));
     }
 
     /// <returns>The decision on the next command that changes something, to be proposed now; null: none waits.</returns>
@@ -39,34 +42,52 @@ internal sealed class CommandQueue(INodeEffects effects)
                 _proposed = (next, string.Join('\n', decision.Notes));
                 return (decision, next.Actor);
             }
-            Refuse(next.Id, decision.Refusals.IsEmpty
-                ? [new Refusal(RefusalCode.Unchanged, "there is nothing to change")]
-                : decision.Refusals);
+            Refuse(
+                next.Id,
+                decision.Refusals.IsEmpty
+                    ? [new Refusal(RefusalCode.Unchanged, "there is nothing to change")]
+                    : decision.Refusals
+            );
         }
         return null;
     }
 
     public void End(ProposalFate fate, LogIndex index)
     {
-        if (_proposed is not var (command, text)) return;
+        if (_proposed is not var (command, text))
+            return;
         _proposed = null;
-        if (fate == ProposalFate.Committed) effects.Answer(command.Id, CommandOutcome.Committed, index, text);
+        if (fate == ProposalFate.Committed)
+            effects.Answer(command.Id, CommandOutcome.Committed, index, text);
         else if (fate == ProposalFate.Unknown)
-            effects.Answer(command.Id, CommandOutcome.Unknown, LogIndex.None, "the leader could not learn whether it was committed");
-        else if (command.Tries < TriesMax) _waiting.AddFirst(command with { Tries = command.Tries + 1 });
-        else Refuse(command.Id, new Refusal(RefusalCode.NotYet, "the log did not take it; try again"));
+            effects.Answer(
+                command.Id,
+                CommandOutcome.Unknown,
+                LogIndex.None,
+                "the leader could not learn whether it was committed"
+            );
+        else if (command.Tries < TriesMax)
+            _waiting.AddFirst(command with { Tries = command.Tries + 1 });
+        else
+            Refuse(command.Id, new Refusal(RefusalCode.NotYet, "the log did not take it; try again"));
     }
 
     /// <summary>The first reason counts for programs.</summary>
-    private void Refuse(long id, params ImmutableArray<Refusal> refusals) => effects.Answer(
-        id, CommandOutcome.Refused, LogIndex.None,
-        string.Join('\n', refusals.Select(r => r.Sentence)), refusals[0].Code);
+    private void Refuse(long id, params ImmutableArray<Refusal> refusals) =>
+        effects.Answer(
+            id,
+            CommandOutcome.Refused,
+            LogIndex.None,
+            string.Join('\n', refusals.Select(r => r.Sentence)),
+            refusals[0].Code
+        );
 
     /// <summary>This node no longer leads: answers all commands that wait.</summary>
     public void TurnAway()
     {
         End(ProposalFate.Unknown, LogIndex.None);
-        foreach (var command in _waiting) effects.Answer(command.Id, CommandOutcome.NotLeading, LogIndex.None, "this node no longer leads");
+        foreach (var command in _waiting)
+            effects.Answer(command.Id, CommandOutcome.NotLeading, LogIndex.None, "this node no longer leads");
         _waiting.Clear();
     }
 }

@@ -12,7 +12,8 @@ internal sealed class CrontabNotices
     public void Add(CrontabReport report)
     {
         _reports.RemoveAll(r => r.Slot == report.Slot && r.News == report.News);
-        if (_reports.Count >= CrontabReport.CountMax) _reports.RemoveAt(0);
+        if (_reports.Count >= CrontabReport.CountMax)
+            _reports.RemoveAt(0);
         _reports.Add(report with { Detail = Words.Clip(report.Detail) });
     }
 
@@ -24,14 +25,21 @@ internal sealed class CrontabNotices
 
     private static bool IsTold(ClusterState state, CrontabReport report)
     {
-        if (state.Definition is null) return false;
-        if (!state.Slots.TryGetValue(report.Slot, out var slot)) return true;
+        if (state.Definition is null)
+            return false;
+        if (!state.Slots.TryGetValue(report.Slot, out var slot))
+            return true;
         var record = CrontabRecords.Of(state, report.Slot);
         return report.News switch
         {
             CrontabNews.Missed => record.MissedAt >= report.Token || slot.Token > report.Token,
             CrontabNews.Interrupted => (report.Count == 0 || record.InterruptedAt >= report.Token)
-                && (report.FromSeconds == 0 || state.Level < FeatureLevel.Fourth || slot.Owner is null || slot.Token != report.Token),
+                && (
+                    report.FromSeconds == 0
+                    || state.Level < FeatureLevel.Fourth
+                    || slot.Owner is null
+                    || slot.Token != report.Token
+                ),
             CrontabNews.CaughtUp => record.CaughtUpAt >= report.Token,
         };
     }

@@ -11,10 +11,14 @@ internal static class DatabaseReasons
     /// <param name="known">This node in the log.</param>
     public static ImmutableArray<UnfitReport> ToSend(ImmutableArray<UnfitReport> found, NodeState? known)
     {
-        if (found.IsEmpty) return found;
+        if (found.IsEmpty)
+            return found;
         var logged = known?.Unfit ?? Unfitness.None;
-        var next = found.Select(u => u with { Why = Words.Clip(u.Why, UnfitReport.DatabaseCharsMax) })
-            .Where(u => logged.GetValueOrDefault(u.What)?.Why != u.Why).OrderBy(u => logged.ContainsKey(u.What)).FirstOrDefault();
+        var next = found
+            .Select(u => u with { Why = Words.Clip(u.Why, UnfitReport.DatabaseCharsMax) })
+            .Where(u => logged.GetValueOrDefault(u.What)?.Why != u.Why)
+            .OrderBy(u => logged.ContainsKey(u.What))
+            .FirstOrDefault();
         return [.. found.Select(u => u.What == next.What ? next : u with { Why = "" })];
     }
 }

@@ -46,7 +46,8 @@ internal sealed class FenceRuns(LeaseView view, INodeEffects effects, PairCore p
     {
         var step = _running!;
         _running = null;
-        if (outcome.End != FenceEnd.NotReached) _reached.Enqueue((step.Node, now));
+        if (outcome.End != FenceEnd.NotReached)
+            _reached.Enqueue((step.Node, now));
         var isCutOff = outcome.End == FenceEnd.StorageCut && !step.OnStorage.IsEmpty;
         var whyNot = outcome.End switch
         {
@@ -61,7 +62,9 @@ internal sealed class FenceRuns(LeaseView view, INodeEffects effects, PairCore p
             var failed = Fail(now, step.Node, whyNot);
             effects.Note($"fencing {step.Node} with {step.Agent.Agent} failed: {whyNot}; it is tried again");
             // Records the failures 1, 2, 4, 8 and so on: an agent that fails for weeks must not fill the log.
-            return level >= FeatureLevel.Second && BitOperations.IsPow2(failed.Count) ? new ReportFencing(step.Node, step.Agent.Agent, failed.Count, failed.Why) : null;
+            return level >= FeatureLevel.Second && BitOperations.IsPow2(failed.Count)
+                ? new ReportFencing(step.Node, step.Agent.Agent, failed.Count, failed.Why)
+                : null;
         }
         if (isCutOff)
         {
@@ -70,8 +73,10 @@ internal sealed class FenceRuns(LeaseView view, INodeEffects effects, PairCore p
             return new ConfirmCutOff(step.Node, step.Agent.Agent, step.OnStorage);
         }
         effects.Note($"{step.Node} was fenced with {step.Agent.Agent}");
-        if (_peerFencedFrom is not null) pair.Vouch(step.Agent.Agent);
-        else Forget(step.Node);
+        if (_peerFencedFrom is not null)
+            pair.Vouch(step.Agent.Agent);
+        else
+            Forget(step.Node);
         return new ConfirmFenced(step.Node, step.Agent.Agent);
     }
 
@@ -85,14 +90,23 @@ internal sealed class FenceRuns(LeaseView view, INodeEffects effects, PairCore p
         // If the other node of a pair is confirmed as off, earlier failures only determine the pause before the next attempt.
         var failed = _failed.Where(t => !pair.IsConfirmed || t.Key != pair.Peer);
         var tries = failed.ToImmutableSortedDictionary(
-            t => t.Key, t => new FenceTries(false, t.Value.Count, now - t.Value.At) { SinceFirst = now - t.Value.FirstAt, Why = t.Value.Why });
-        return _running is { } step ? tries.SetItem(step.Node, tries.GetValueOrDefault(step.Node, FenceTries.None) with { IsRunning = true }) : tries;
+            t => t.Key,
+            t => new FenceTries(false, t.Value.Count, now - t.Value.At)
+            {
+                SinceFirst = now - t.Value.FirstAt,
+                Why = t.Value.Why,
+            }
+        );
+        return _running is { } step
+            ? tries.SetItem(step.Node, tries.GetValueOrDefault(step.Node, FenceTries.None) with { IsRunning = true })
+            : tries;
     }
 
     /// <summary>How often each node's fence device was reached within an hour.</summary>
     public ImmutableSortedDictionary<NodeId, int> InLastHour(TimeSpan now)
     {
-        while (_reached.TryPeek(out var first) && now - first.At >= Hour) _reached.Dequeue();
+        while (_reached.TryPeek(out var first) && now - first.At >= Hour)
+            _reached.Dequeue();
         return _reached.CountBy(r => r.Node).ToImmutableSortedDictionary();
     }
 
@@ -105,17 +119,30 @@ internal sealed class FenceRuns(LeaseView view, INodeEffects effects, PairCore p
     public void FencePeer(TimeSpan now, ClusterState state, NodeId peer, bool isStaying)
     {
         // Both nodes vote, and the log has the peer as up: nothing is left to fence.
-        if (pair.IsTogether(now)) Forget(peer);
-        if (IsRunning || pair.IsVouchedFor || now < pair.LeaseEnd || !isStaying) return;
-        if (state.Definition is not { IsFenced: true } definition || Maintenance.Covers(state, peer) || !view.IsInForce || !pair.HasServed) return;
-        if (AgentOf(definition, peer) is not { Reboots: false } agent) return;
+        if (pair.IsTogether(now))
+            Forget(peer);
+        if (IsRunning || pair.IsVouchedFor || now < pair.LeaseEnd || !isStaying)
+            return;
+        if (
+            state.Definition is not { IsFenced: true } definition
+            || Maintenance.Covers(state, peer)
+            || !view.IsInForce
+            || !pair.HasServed
+        )
+            return;
+        if (AgentOf(definition, peer) is not { Reboots: false } agent)
+            return;
         // A node with its own `delay` overrides the default choice of survivor.
         var isSecond = view.Node.Self.CompareTo(peer) > 0 && AgentOf(definition, view.Node.Self)?.Delay == agent.Delay;
         var silentFor = now - (view.VoiceAt(peer) ?? beganAt);
-        if (silentFor < view.Timing.DeadAfter + agent.Delay + (isSecond ? PeerHeadStart : TimeSpan.Zero)) return;
-        if (_failed.GetValueOrDefault(peer) is { } failed && now - failed.At < FenceNodes.Pause(failed.Count)) return;
-        if (InLastHour(now).GetValueOrDefault(peer) >= FenceNodes.PerHourMax) return;
-        var reason = $"no message from {peer} for {Words.Seconds(silentFor)}, and there is no arbitrator: fencing it with {agent.Agent} (off)";
+        if (silentFor < view.Timing.DeadAfter + agent.Delay + (isSecond ? PeerHeadStart : TimeSpan.Zero))
+            return;
+        if (_failed.GetValueOrDefault(peer) is { } failed && now - failed.At < FenceNodes.Pause(failed.Count))
+            return;
+        if (InLastHour(now).GetValueOrDefault(peer) >= FenceNodes.PerHourMax)
+            return;
+        var reason =
+            $"no message from {peer} for {Words.Seconds(silentFor)}, and there is no arbitrator: fencing it with {agent.Agent} (off)";
         Begin(new FenceStep(peer, agent, reason), peerFencedFrom: now);
     }
 
@@ -137,13 +164,16 @@ internal sealed class FenceRuns(LeaseView view, INodeEffects effects, PairCore p
     /// been fenced.</summary>
     private string? WhyNotBelieved(TimeSpan now, FenceStep step)
     {
-        if (_peerFencedFrom is { } from && view.VoiceAt(step.Node) >= from) return $"the agent reports success, but a message from {step.Node} arrived meanwhile";
-        if (view.HeardAt(step.Node) is not { } heardAt) return null;
+        if (_peerFencedFrom is { } from && view.VoiceAt(step.Node) >= from)
+            return $"the agent reports success, but a message from {step.Node} arrived meanwhile";
+        if (view.HeardAt(step.Node) is not { } heardAt)
+            return null;
         var silence = now - heardAt;
         return silence < view.PaceWith(step.Node) * 2 && !step.Agent.Reboots
             ? $"the agent reports success, but a message from {step.Node} arrived {silence.TotalMilliseconds:0} ms ago; correct its fence line"
             : null;
     }
 
-    private static FenceDefinition? AgentOf(ClusterDefinition definition, NodeId node) => Topology.Of(definition).Nodes.GetValueOrDefault(node)?.Fence;
+    private static FenceDefinition? AgentOf(ClusterDefinition definition, NodeId node) =>
+        Topology.Of(definition).Nodes.GetValueOrDefault(node)?.Fence;
 }

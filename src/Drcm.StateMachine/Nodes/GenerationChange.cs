@@ -40,7 +40,8 @@ internal sealed class GenerationChange(NodeCoreOptions options, INodeEffects eff
     /// <returns>False: no generation was asked for.</returns>
     public bool Enter(TimeSpan now)
     {
-        if (_beginning is not { } table) return false;
+        if (_beginning is not { } table)
+            return false;
         _beginning = null;
         lease.Enter(now, table);
         return true;
@@ -49,20 +50,33 @@ internal sealed class GenerationChange(NodeCoreOptions options, INodeEffects eff
     /// <summary>The first state of the new generation is in force.</summary>
     public void Tell(LogIndex index)
     {
-        if (!EndRecovery(CommandOutcome.Committed, index, $"the cluster continues on {options.Self} in generation {lease.View.Generation}"))
-            effects.Note($"alone from here on, in generation {lease.View.Generation}; resources start after one more check of the network");
+        if (
+            !EndRecovery(
+                CommandOutcome.Committed,
+                index,
+                $"the cluster continues on {options.Self} in generation {lease.View.Generation}"
+            )
+        )
+            effects.Note(
+                $"alone from here on, in generation {lease.View.Generation}; resources start after one more check of the network"
+            );
     }
 
     /// <summary>The new generation could not be written to disk, so this node continues as before.</summary>
     /// <returns>False: no generation was asked for.</returns>
     public bool Fail(TimeSpan now, string why)
     {
-        if (_beginning is not { } table) return false;
+        if (_beginning is not { } table)
+            return false;
         _beginning = null;
         lease.View.Promises.Resume();
         _notBefore = now + Pause;
         effects.Note($"generation {table.Generation} could not be started: {why}");
-        EndRecovery(CommandOutcome.Refused, LogIndex.None, $"the new log could not be created, and nothing has changed: {why}");
+        EndRecovery(
+            CommandOutcome.Refused,
+            LogIndex.None,
+            $"the new log could not be created, and nothing has changed: {why}"
+        );
         return true;
     }
 
@@ -76,7 +90,8 @@ internal sealed class GenerationChange(NodeCoreOptions options, INodeEffects eff
     /// <summary>Answers the operator's recovery command. False: there is none.</summary>
     private bool EndRecovery(CommandOutcome outcome, LogIndex index, string text)
     {
-        if (_recovery is not { } id) return false;
+        if (_recovery is not { } id)
+            return false;
         _recovery = null;
         effects.Answer(id, outcome, index, text, outcome == CommandOutcome.Refused ? RefusalCode.NotYet : null);
         return true;

@@ -7,7 +7,14 @@ using Drcm.StateMachine.State;
 namespace Drcm.StateMachine.Nodes;
 
 /// <summary>The time until which this node may hold exclusive resources, for the guard and the deadline timer. They act if the daemon does not (O16, O17).</summary>
-internal sealed class HeldLease(NodeCoreOptions options, LeaseView view, INodeEffects effects, PairCore pair, Reconciler reconciler, TimeSpan beganAt)
+internal sealed class HeldLease(
+    NodeCoreOptions options,
+    LeaseView view,
+    INodeEffects effects,
+    PairCore pair,
+    Reconciler reconciler,
+    TimeSpan beganAt
+)
 {
     private TimeSpan? _inheritedEnd = options.Promises.DiscardedIn.IsFirst ? options.InheritedLeaseEnd : null;
     private TimeSpan? _announcedEnd;
@@ -32,7 +39,11 @@ internal sealed class HeldLease(NodeCoreOptions options, LeaseView view, INodeEf
     /// may still be reading the log.)</summary>
     public void Hear(AnswerMessage answer)
     {
-        if (answer.ToIncarnation == options.Incarnation && answer.Kind is AnswerKind.RefusedExpired or AnswerKind.RefusedDown) EndInherited();
+        if (
+            answer.ToIncarnation == options.Incarnation
+            && answer.Kind is AnswerKind.RefusedExpired or AnswerKind.RefusedDown
+        )
+            EndInherited();
     }
 
     /// <summary>The projection has changed.</summary>
@@ -40,7 +51,8 @@ internal sealed class HeldLease(NodeCoreOptions options, LeaseView view, INodeEf
 
     public void Announce()
     {
-        if (pair.LeaseEnd == _announcedEnd) return;
+        if (pair.LeaseEnd == _announcedEnd)
+            return;
         _announcedEnd = pair.LeaseEnd;
         effects.LeaseMoved(_announcedEnd);
     }
@@ -50,17 +62,22 @@ internal sealed class HeldLease(NodeCoreOptions options, LeaseView view, INodeEf
     {
         var deadline = End is { } end ? DeadlineOf(end) : GivenUp(now);
         // A start needs a slot and a lease of this run. A monitor needs something that was started.
-        var mayAcquire = (_hasSlots && now < pair.LeaseEnd) || (reconciler.OwnsExclusive && now < End) || reconciler.HasAcquirer;
+        var mayAcquire =
+            (_hasSlots && now < pair.LeaseEnd) || (reconciler.OwnsExclusive && now < End) || reconciler.HasAcquirer;
         var order = new GuardOrder(deadline, !mayAcquire);
-        if (order == _order) return;
+        if (order == _order)
+            return;
         _order = order;
         effects.GiveOrder(order);
     }
 
     /// <summary>A lease that had ended before this run began gets no new release time. If S is longer now, the gate would otherwise reopen an address that
     /// another node has.</summary>
-    private TimeSpan DeadlineOf(TimeSpan leaseEnd) => leaseEnd <= beganAt ? leaseEnd : ReleaseSchedule.Deadline(leaseEnd, view.Timing.StopBudget);
+    private TimeSpan DeadlineOf(TimeSpan leaseEnd) =>
+        leaseEnd <= beganAt ? leaseEnd : ReleaseSchedule.Deadline(leaseEnd, view.Timing.StopBudget);
 
     private TimeSpan? GivenUp(TimeSpan now) =>
-        _order.Deadline is { } before ? TimeOrder.Earliest(before, ReleaseSchedule.Deadline(now, view.Timing.StopBudget)) : null;
+        _order.Deadline is { } before
+            ? TimeOrder.Earliest(before, ReleaseSchedule.Deadline(now, view.Timing.StopBudget))
+            : null;
 }

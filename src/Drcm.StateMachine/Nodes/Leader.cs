@@ -7,7 +7,15 @@ using Drcm.StateMachine.State;
 namespace Drcm.StateMachine.Nodes;
 
 /// <summary>The leader's part of a node: it decides which events come next and appends them, one proposal at a time.</summary>
-internal sealed class Leader(NodeCoreOptions options, INodeEffects effects, LeaseCore lease, PairCore pair, OwnConfiguration file, FenceRuns fencing, Func<Command, Decision> decide)
+internal sealed class Leader(
+    NodeCoreOptions options,
+    INodeEffects effects,
+    LeaseCore lease,
+    PairCore pair,
+    OwnConfiguration file,
+    FenceRuns fencing,
+    Func<Command, Decision> decide
+)
 {
     /// <summary>A proposal whose fate is unknown is decided again after this long; the expected version keeps it from taking effect twice.</summary>
     private static readonly TimeSpan ProposalTimeout = TimeSpan.FromSeconds(1);
@@ -61,7 +69,8 @@ internal sealed class Leader(NodeCoreOptions options, INodeEffects effects, Leas
         _clocks.Clear();
         fencing.ForgetAll();
         _refusalsNoted.Clear();
-        if (isLeading) _clocks.Follow(now, _state);
+        if (isLeading)
+            _clocks.Follow(now, _state);
         else
         {
             _commands.TurnAway();
@@ -74,18 +83,22 @@ internal sealed class Leader(NodeCoreOptions options, INodeEffects effects, Leas
     {
         _state = state;
         _hasNews = true;
-        if (!IsLeading) return;
-        if (state.Version >= _decidedAfter && _decidedAfter > LogIndex.None) _waitsUntil = null;
+        if (!IsLeading)
+            return;
+        if (state.Version >= _decidedAfter && _decidedAfter > LogIndex.None)
+            _waitsUntil = null;
         var unfenced = fencing.Unfenced.Where(_clocks.NeedsFencing).ToArray();
         _clocks.Follow(now, state);
-        foreach (var node in unfenced.Where(n => !_clocks.NeedsFencing(n))) fencing.Forget(node);
+        foreach (var node in unfenced.Where(n => !_clocks.NeedsFencing(n)))
+            fencing.Forget(node);
     }
 
     /// <summary>An entry was committed. Its command is answered now, because the engine's own answer is lost if a new generation of the log begins at the same moment.</summary>
     /// <param name="after">Version of the projection before the entry. A proposal only takes effect directly after the version that it names.</param>
     public void Committed(LogIndex after, LogIndex index, string actor)
     {
-        if (_proposal != (after, actor)) return;
+        if (_proposal != (after, actor))
+            return;
         _commands.End(ProposalFate.Committed, index);
         _fenceReports.RemoveRange(0, _reportsProposed);
         _reportsProposed = 0;
@@ -98,30 +111,35 @@ internal sealed class Leader(NodeCoreOptions options, INodeEffects effects, Leas
     public void Tick(TimeSpan now) => _hasNews |= now >= _restsUntil;
 
     /// <summary>A message with news causes a decision at once, not at the next tick.</summary>
-    public void Hear(Message message) => _hasNews |= message switch
-    {
-        KeepAliveMessage alive => IsNews(alive.Report),
-        AnswerMessage answer => answer.Expiries.Any(IsOpen) || (answer.Report is { } report && IsNews(report)),
-        _ => false,
-    };
+    public void Hear(Message message) =>
+        _hasNews |= message switch
+        {
+            KeepAliveMessage alive => IsNews(alive.Report),
+            AnswerMessage answer => answer.Expiries.Any(IsOpen) || (answer.Report is { } report && IsNews(report)),
+            _ => false,
+        };
 
     public void Submit(long id, string actor, Command command)
     {
-        if (IsLeading) _commands.Add(id, actor, command);
-        else effects.Answer(id, CommandOutcome.NotLeading, LogIndex.None, "this node does not lead");
+        if (IsLeading)
+            _commands.Add(id, actor, command);
+        else
+            effects.Answer(id, CommandOutcome.NotLeading, LogIndex.None, "this node does not lead");
         _hasNews = true;
     }
 
     /// <summary>A fence agent has ended. The result is dropped if this node does not lead.</summary>
     public void Report(Command? fencing)
     {
-        if (IsLeading && fencing is not null) _fenceReports.Add(fencing);
+        if (IsLeading && fencing is not null)
+            _fenceReports.Add(fencing);
         _hasNews = true;
     }
 
     public void Step(TimeSpan now)
     {
-        if (!IsLeading || !_hasNews || now < _waitsUntil) return;
+        if (!IsLeading || !_hasNews || now < _waitsUntil)
+            return;
         _waitsUntil = null;
         _hasNews = false;
         _restsUntil = now;
@@ -132,7 +150,8 @@ internal sealed class Leader(NodeCoreOptions options, INodeEffects effects, Leas
         }
         if (_state.Definition is null)
         {
-            if (file.ToBeginWith(lease.HeardReports(now)) is { } first) Propose(now, decide(first), _actor);
+            if (file.ToBeginWith(lease.HeardReports(now)) is { } first)
+                Propose(now, decide(first), _actor);
             return;
         }
         if (now < _collectsUntil)
@@ -140,60 +159,70 @@ internal sealed class Leader(NodeCoreOptions options, INodeEffects effects, Leas
             (_waitsUntil, _hasNews) = (_collectsUntil, true);
             return;
         }
-        if (lease.View.IsLarge) _collectsUntil = now + (CollectingPerNode * _state.Definition.Nodes.Length);
+        if (lease.View.IsLarge)
+            _collectsUntil = now + (CollectingPerNode * _state.Definition.Nodes.Length);
         var decision = decide(new Observe(View(now)));
         // Only with a lease: without one there may be another leader, and the node may be back in its log. The agent runs while the node's death is still being
         // written: a majority has stopped renewing its lease, so nothing can change the decision.
-        if (decision.FenceStep is { } fence && !fencing.IsRunning && pair.MayStart(now)) fencing.Begin(fence);
+        if (decision.FenceStep is { } fence && !fencing.IsRunning && pair.MayStart(now))
+            fencing.Begin(fence);
         if (Propose(now, decision, _actor))
         {
             _reportsProposed = _fenceReports.Count;
             return;
         }
         _fenceReports.Clear();
-        if (decision is { Refusals.IsEmpty: true, LogStep: null, FenceStep: null }) _restsUntil = now + RestTime;
+        if (decision is { Refusals.IsEmpty: true, LogStep: null, FenceStep: null })
+            _restsUntil = now + RestTime;
         Members.Take(now, decision.LogStep);
     }
 
     public void ProposalEnded(TimeSpan now, ProposalFate fate, LogIndex index)
     {
         var isCommitted = fate == ProposalFate.Committed;
-        if (isCommitted) _decidedAfter = index;
-        else if (IsLeading) _waitsUntil = now + ProposalPause;
-        if (isCommitted && _state.Version >= index) _waitsUntil = null;
+        if (isCommitted)
+            _decidedAfter = index;
+        else if (IsLeading)
+            _waitsUntil = now + ProposalPause;
+        if (isCommitted && _state.Version >= index)
+            _waitsUntil = null;
         _commands.End(fate, index);
         _hasNews = true;
     }
 
-    public LeaderView View(TimeSpan now) => new()
-    {
-        Reports = lease.HeardReports(now),
-        Reachable = Reachable(now),
-        ConfirmedOff = pair.IsConfirmed ? pair.Peer : null,
-        Self = options.Self,
-        Edited = file.Edited,
-        KnowsSolo = options.MayGoSolo,
-        HasWatched = pair.HasWatched,
-        LostGeneration = lease.View.Histories.Lost,
-        LogMembers = Members.Members,
-        Acknowledging = lease.View.Acknowledging(now),
-        LeadingFor = now - _leadingSince!.Value,
-        UpFor = _clocks.UpFor(now),
-        GoodFor = _clocks.GoodFor(now),
-        ReleasingFor = _clocks.ReleasingFor(now),
-        TakeoverFor = _clocks.TakeoverFor(now),
-        FencingNeededFor = _clocks.FencingNeededFor(now),
-        FenceTries = fencing.TriesAt(now),
-        FencedLastHour = fencing.InLastHour(now),
-        FenceReports = [.. _fenceReports],
-        Gone = pair is { Source: LeaseSource.Solo, IsConfirmed: true, Peer: { } peer } ? new ConfirmFenced(peer, pair.ConfirmedBy) : null,
-        ExpiredFailures = _clocks.ExpiredFailures(now),
-    };
+    public LeaderView View(TimeSpan now) =>
+        new()
+        {
+            Reports = lease.HeardReports(now),
+            Reachable = Reachable(now),
+            ConfirmedOff = pair.IsConfirmed ? pair.Peer : null,
+            Self = options.Self,
+            Edited = file.Edited,
+            KnowsSolo = options.MayGoSolo,
+            HasWatched = pair.HasWatched,
+            LostGeneration = lease.View.Histories.Lost,
+            LogMembers = Members.Members,
+            Acknowledging = lease.View.Acknowledging(now),
+            LeadingFor = now - _leadingSince!.Value,
+            UpFor = _clocks.UpFor(now),
+            GoodFor = _clocks.GoodFor(now),
+            ReleasingFor = _clocks.ReleasingFor(now),
+            TakeoverFor = _clocks.TakeoverFor(now),
+            FencingNeededFor = _clocks.FencingNeededFor(now),
+            FenceTries = fencing.TriesAt(now),
+            FencedLastHour = fencing.InLastHour(now),
+            FenceReports = [.. _fenceReports],
+            Gone = pair is { Source: LeaseSource.Solo, IsConfirmed: true, Peer: { } peer }
+                ? new ConfirmFenced(peer, pair.ConfirmedBy)
+                : null,
+            ExpiredFailures = _clocks.ExpiredFailures(now),
+        };
 
     private bool Propose(TimeSpan now, Decision decision, string actor)
     {
         NoteRefusals([.. decision.Refusals.Select(r => r.Sentence)]);
-        if (decision.Events.IsEmpty) return false;
+        if (decision.Events.IsEmpty)
+            return false;
         _reportsProposed = 0;
         _waitsUntil = now + ProposalTimeout;
         _decidedAfter = LogIndex.None;
@@ -207,24 +236,31 @@ internal sealed class Leader(NodeCoreOptions options, INodeEffects effects, Leas
     {
         foreach (var refusal in refusals)
         {
-            if (!_refusalsNoted.Contains(refusal)) effects.Note(refusal);
+            if (!_refusalsNoted.Contains(refusal))
+                effects.Note(refusal);
         }
         _refusalsNoted = new SortedSet<string>(refusals, StringComparer.Ordinal);
     }
 
     /// <summary>A voter reports its expiry for as long as the node stays away. That is no news.</summary>
-    private bool IsOpen(Expiry expiry) => expiry.IsHeard || _state.Nodes.GetValueOrDefault(expiry.Node)?.Status == NodeStatus.Up;
+    private bool IsOpen(Expiry expiry) =>
+        expiry.IsHeard || _state.Nodes.GetValueOrDefault(expiry.Node)?.Status == NodeStatus.Up;
 
     private bool IsNews(NodeReport report)
     {
-        if (_newestReports.TryGetValue(report.Node, out var known)
+        if (
+            _newestReports.TryGetValue(report.Node, out var known)
             && known.Expiries.AsSpan().SequenceEqual(report.Expiries.AsSpan())
-            && NodeReports.AreEqual(known with { Applied = report.Applied }, report)) return false;
-        if (_newestReports.Count < Limits.NodesMax || _newestReports.ContainsKey(report.Node)) _newestReports[report.Node] = report;
+            && NodeReports.AreEqual(known with { Applied = report.Applied }, report)
+        )
+            return false;
+        if (_newestReports.Count < Limits.NodesMax || _newestReports.ContainsKey(report.Node))
+            _newestReports[report.Node] = report;
         return true;
     }
 
-    private ImmutableArray<NodeId> Reachable(TimeSpan now) => _state.Definition is { Timing.DeadAfter: var silence }
-        ? [.. _state.Nodes.Keys.Where(node => now - lease.View.HeardAt(node) < silence)]
-        : [];
+    private ImmutableArray<NodeId> Reachable(TimeSpan now) =>
+        _state.Definition is { Timing.DeadAfter: var silence }
+            ? [.. _state.Nodes.Keys.Where(node => now - lease.View.HeardAt(node) < silence)]
+            : [];
 }

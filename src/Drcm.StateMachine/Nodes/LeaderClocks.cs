@@ -24,7 +24,9 @@ internal sealed class LeaderClocks
         Keep(_up, now, state.Nodes.Values.Where(n => n.Status == NodeStatus.Up).Select(n => n.Id));
         FollowMended(now, state);
         Keep(_fencingNeeded, now, state.Nodes.Values.Where(n => FenceNodes.NeedsFencing(state, n)).Select(n => n.Id));
-        var troubled = state.NotAtRest.Where(s => s.Phase == SlotPhase.Releasing || !FailureCounts.Of(state, s).IsEmpty).ToArray();
+        var troubled = state
+            .NotAtRest.Where(s => s.Phase == SlotPhase.Releasing || !FailureCounts.Of(state, s).IsEmpty)
+            .ToArray();
         Keep(_releasing, now, troubled.Where(s => s.Phase == SlotPhase.Releasing).Select(s => (s.Id, s.Token)));
         Keep(_failures, now, troubled.SelectMany(s => FailureCounts.Of(state, s).Select(f => (s.Id, f.Key, f.Value))));
         Keep(_takeovers, now, state.Databases.Values.Where(d => d.AwaitsPrimary).Select(d => d.TakeoverAt));
@@ -43,16 +45,22 @@ internal sealed class LeaderClocks
 
     public bool NeedsFencing(NodeId node) => _fencingNeeded.ContainsKey(node);
 
-    public ImmutableSortedDictionary<NodeId, TimeSpan> UpFor(TimeSpan now) => _up.ToImmutableSortedDictionary(p => p.Key, p => now - p.Value);
+    public ImmutableSortedDictionary<NodeId, TimeSpan> UpFor(TimeSpan now) =>
+        _up.ToImmutableSortedDictionary(p => p.Key, p => now - p.Value);
 
-    public ImmutableSortedDictionary<(NodeId Node, string What), TimeSpan> GoodFor(TimeSpan now) => _good.ToImmutableSortedDictionary(p => p.Key, p => now - p.Value);
+    public ImmutableSortedDictionary<(NodeId Node, string What), TimeSpan> GoodFor(TimeSpan now) =>
+        _good.ToImmutableSortedDictionary(p => p.Key, p => now - p.Value);
 
-    public ImmutableSortedDictionary<NodeId, TimeSpan> FencingNeededFor(TimeSpan now) => _fencingNeeded.ToImmutableSortedDictionary(p => p.Key, p => now - p.Value);
+    public ImmutableSortedDictionary<NodeId, TimeSpan> FencingNeededFor(TimeSpan now) =>
+        _fencingNeeded.ToImmutableSortedDictionary(p => p.Key, p => now - p.Value);
 
-    public ImmutableSortedDictionary<SlotId, TimeSpan> ReleasingFor(TimeSpan now) => _releasing.ToImmutableSortedDictionary(p => p.Key.Slot, p => now - p.Value);
+    public ImmutableSortedDictionary<SlotId, TimeSpan> ReleasingFor(TimeSpan now) =>
+        _releasing.ToImmutableSortedDictionary(p => p.Key.Slot, p => now - p.Value);
 
     public ImmutableSortedDictionary<LogIndex, TimeSpan> TakeoverFor(TimeSpan now) =>
-        _takeovers.Count == 0 ? ImmutableSortedDictionary<LogIndex, TimeSpan>.Empty : _takeovers.ToImmutableSortedDictionary(p => p.Key, p => now - p.Value);
+        _takeovers.Count == 0
+            ? ImmutableSortedDictionary<LogIndex, TimeSpan>.Empty
+            : _takeovers.ToImmutableSortedDictionary(p => p.Key, p => now - p.Value);
 
     public ImmutableArray<(SlotId Slot, NodeId Node)> ExpiredFailures(TimeSpan now) =>
         [.. _failures.Where(p => now - p.Value >= FailureExpiry).Select(p => (p.Key.Slot, p.Key.Node))];
@@ -60,10 +68,17 @@ internal sealed class LeaderClocks
     /// <summary>Counts how long interfaces and checks have been good again. The log's state has each of them at most once, which bounds their number.</summary>
     private void FollowMended(TimeSpan now, ClusterState state)
     {
-        ImmutableArray<(NodeId Node, string What)> bad = [.. state.Nodes.Values.SelectMany(n => n.LostLinks.Keys.Concat(n.Unfit.Keys).Select(l => (n.Id, l)))];
-        foreach (var one in bad) _good.Remove(one);
-        foreach (var one in _bad) if (!bad.Contains(one) && state.Nodes.ContainsKey(one.Node)) _good[one] = now;
-        foreach (var one in _good.Keys.Where(l => !state.Nodes.ContainsKey(l.Node)).ToArray()) _good.Remove(one);
+        ImmutableArray<(NodeId Node, string What)> bad =
+        [
+            .. state.Nodes.Values.SelectMany(n => n.LostLinks.Keys.Concat(n.Unfit.Keys).Select(l => (n.Id, l))),
+        ];
+        foreach (var one in bad)
+            _good.Remove(one);
+        foreach (var one in _bad)
+            if (!bad.Contains(one) && state.Nodes.ContainsKey(one.Node))
+                _good[one] = now;
+        foreach (var one in _good.Keys.Where(l => !state.Nodes.ContainsKey(l.Node)).ToArray())
+            _good.Remove(one);
         _bad = bad;
     }
 
@@ -72,7 +87,9 @@ internal sealed class LeaderClocks
         where T : notnull
     {
         var present = there.ToHashSet();
-        foreach (var gone in since.Keys.Where(k => !present.Contains(k)).ToArray()) since.Remove(gone);
-        foreach (var one in present) since.TryAdd(one, now);
+        foreach (var gone in since.Keys.Where(k => !present.Contains(k)).ToArray())
+            since.Remove(gone);
+        foreach (var one in present)
+            since.TryAdd(one, now);
     }
 }

@@ -8,13 +8,20 @@ using Drcm.StateMachine.State.Rules;
 namespace Drcm.StateMachine.Nodes;
 
 /// <summary>Orderly shutdown: the node hands over slots that others can take, stops the resources that no setting keeps, and then exits.</summary>
-internal sealed class Leaving(NodeCoreOptions options, INodeEffects effects, LeaseCore lease, PairCore pair, Reconciler reconciler)
+internal sealed class Leaving(
+    NodeCoreOptions options,
+    INodeEffects effects,
+    LeaseCore lease,
+    PairCore pair,
+    Reconciler reconciler
+)
 {
     /// <summary>If no other node takes a slot for this long, in units of D, the node stops its resources itself. Without a lease there is no majority
     /// either, and one D is enough.</summary>
     private const int HandoverTimeout = 4;
 
     private TimeSpan _progressAt;
+
     /// <summary>Stops that had failed before. Waiting for them would only delay a restart, during which the addresses are down.</summary>
     private ImmutableArray<ResourceId> _unstopped = [];
 
@@ -46,7 +53,8 @@ internal sealed class Leaving(NodeCoreOptions options, INodeEffects effects, Lea
     /// <returns>True: from now on this node stops its resources itself.</returns>
     public bool BeginsToClose(TimeSpan now, ClusterState state)
     {
-        if (!HasBegun || _isOver) return false;
+        if (!HasBegun || _isOver)
+            return false;
         var held = HeldToGive(state);
         if (held.Count < _held)
         {
@@ -54,27 +62,34 @@ internal sealed class Leaving(NodeCoreOptions options, INodeEffects effects, Lea
             _progressAt = now;
         }
         var timeout = pair.MayStart(now) ? DeadAfter(state) * HandoverTimeout : DeadAfter(state);
-        if (IsClosing || !((held.Count == 0 && IsReplicaKnown(state)) || now - _progressAt > timeout)) return false;
+        if (IsClosing || !((held.Count == 0 && IsReplicaKnown(state)) || now - _progressAt > timeout))
+            return false;
         var stopping = held.Where(s => s.Phase is not (SlotPhase.Assigned or SlotPhase.Started)).ToArray();
-        if (stopping.Length > 0) effects.Note($"still stopping {Words.List([.. stopping.Select(s => s.Id.Resource).Distinct()])}");
-        if (stopping.Length < held.Count) effects.Note($"no other node took over {held.Count - stopping.Length} slots in time: stopping them here");
+        if (stopping.Length > 0)
+            effects.Note($"still stopping {Words.List([.. stopping.Select(s => s.Id.Resource).Distinct()])}");
+        if (stopping.Length < held.Count)
+            effects.Note($"no other node took over {held.Count - stopping.Length} slots in time: stopping them here");
         return IsClosing = true;
     }
 
     /// <summary>Tells the daemon to exit when nothing is left to wait for.</summary>
     public void End(TimeSpan now, ClusterState state, bool isLeading)
     {
-        if (!IsClosing || _isOver) return;
+        if (!IsClosing || _isOver)
+            return;
         var isReleased = reconciler.HasReleasedAllBut(_unstopped);
         // Resources that cannot be stopped are left after a while; they stay unknown to the cluster.
         var rest = (DeadAfter(state) * HandoverTimeout * 2) - (now - _progressAt);
         var isStuck = !isReleased && (reconciler.IsIdle || reconciler.IsStuck);
-        if (isStuck && !_hasToldStuck) effects.Note($"not all resources have stopped; trying for {Math.Max(0, rest.TotalSeconds):0} s more");
+        if (isStuck && !_hasToldStuck)
+            effects.Note($"not all resources have stopped; trying for {Math.Max(0, rest.TotalSeconds):0} s more");
         _hasToldStuck |= isStuck;
-        if (!isReleased && !(isStuck && rest < TimeSpan.Zero)) return;
+        if (!isReleased && !(isStuck && rest < TimeSpan.Zero))
+            return;
         _lastVersion ??= state.Version;
         // If a leader left at once, the other nodes would learn of their new resources only from the next leader, an election later.
-        if (isLeading && !IsReadByOthers(now, _lastVersion.Value) && now - _progressAt <= DeadAfter(state)) return;
+        if (isLeading && !IsReadByOthers(now, _lastVersion.Value) && now - _progressAt <= DeadAfter(state))
+            return;
         _isOver = true;
         effects.Leave();
     }
@@ -82,16 +97,20 @@ internal sealed class Leaving(NodeCoreOptions options, INodeEffects effects, Lea
     private TimeSpan DeadAfter(ClusterState state) => (state.Definition ?? options.Definition).Timing.DeadAfter;
 
     private bool IsReadByOthers(TimeSpan now, LogIndex version) =>
-        lease.HeardReports(now).All(p => p.Key == options.Self || !p.Value.IsFresh || p.Value.Report.Applied >= version);
+        lease
+            .HeardReports(now)
+            .All(p => p.Key == options.Self || !p.Value.IsFresh || p.Value.Report.Applied >= version);
 
     /// <summary>No leader answers a node that has been removed.</summary>
-    private bool IsRemoved(ClusterState state) => state.Definition?.Nodes.Any(n => n.Id == options.Self) == false
+    private bool IsRemoved(ClusterState state) =>
+        state.Definition?.Nodes.Any(n => n.Id == options.Self) == false
         && !state.Slots.Values.Any(s => s.Owner == options.Self);
 
     private bool IsReplicaKnown(ClusterState state) => IsRemoved(state) || IsOnStandby(state);
 
     private bool IsOnStandby(ClusterState state) =>
-        state.Nodes.TryGetValue(options.Self, out var self) && (self.Standby is StandbyKind.Operator or StandbyKind.Shutdown || self.Status != NodeStatus.Up);
+        state.Nodes.TryGetValue(options.Self, out var self)
+        && (self.Standby is StandbyKind.Operator or StandbyKind.Shutdown || self.Status != NodeStatus.Up);
 
     /// <summary>Slots of this node that a handover takes away. In maintenance, no other node takes them.</summary>
     private List<SlotState> HeldToGive(ClusterState state)
@@ -101,12 +120,17 @@ internal sealed class Leaving(NodeCoreOptions options, INodeEffects effects, Lea
         // A leader of an earlier release does not know that the host shuts down, and leaves kept slots where they are.
         var keepsNothing = IsOfHost && state.Level >= FeatureLevel.Third;
         List<SlotState> held = [];
-        if (definition is null || node is null) return held;
+        if (definition is null || node is null)
+            return held;
         foreach (var slot in state.Slots.Values)
         {
-            if (slot.Owner != options.Self || Maintenance.Covers(state, slot.Id)) continue;
-            var isExclusive = slot.HeldIdentity.Length > 0 || (definition.Resources.FirstOrDefault(r => r.Id == slot.Id.Resource)?.IsExclusive ?? true);
-            if (isExclusive || keepsNothing || !node.Keeps(slot.Id.Resource.Kind)) held.Add(slot);
+            if (slot.Owner != options.Self || Maintenance.Covers(state, slot.Id))
+                continue;
+            var isExclusive =
+                slot.HeldIdentity.Length > 0
+                || (definition.Resources.FirstOrDefault(r => r.Id == slot.Id.Resource)?.IsExclusive ?? true);
+            if (isExclusive || keepsNothing || !node.Keeps(slot.Id.Resource.Kind))
+                held.Add(slot);
         }
         return held;
     }

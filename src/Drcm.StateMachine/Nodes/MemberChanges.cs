@@ -18,16 +18,19 @@ internal sealed class MemberChanges(INodeEffects effects)
     /// <returns>True: the members have changed.</returns>
     public bool Follow(ImmutableSortedSet<NodeId> members)
     {
-        if (Members is not null && Members.SetEquals(members)) return false;
+        if (Members is not null && Members.SetEquals(members))
+            return false;
         Members = members;
         return true;
     }
 
     public void Take(TimeSpan now, LogStep? step)
     {
-        if (step is null || _running is not null || now < _notBefore) return;
+        if (step is null || _running is not null || now < _notBefore)
+            return;
         _running = step;
-        if (_pause == PauseMin) effects.Note(step.Reason);
+        if (_pause == PauseMin)
+            effects.Note(step.Reason);
         effects.ChangeMembers(step);
     }
 
@@ -35,7 +38,8 @@ internal sealed class MemberChanges(INodeEffects effects)
     /// <returns>True: a change was under way.</returns>
     public bool End(TimeSpan now, string? whyNot)
     {
-        if (_running is not { } step) return false;
+        if (_running is not { } step)
+            return false;
         _running = null;
         if (whyNot is null)
         {
@@ -43,7 +47,8 @@ internal sealed class MemberChanges(INodeEffects effects)
             _notBefore = null;
             return true;
         }
-        if (_pause == PauseMin) effects.Note($"{step.Reason}: that failed, it is tried again: {whyNot}");
+        if (_pause == PauseMin)
+            effects.Note($"{step.Reason}: that failed, it is tried again: {whyNot}");
         _notBefore = now + _pause;
         _pause = _pause * 2 < PauseMax ? _pause * 2 : PauseMax;
         return true;

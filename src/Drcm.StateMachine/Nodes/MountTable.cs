@@ -16,9 +16,14 @@ internal sealed class MountTable(bool isRead, Reconciler reconciler)
     public LogIndex SeenFor => isRead ? _seenFor : new LogIndex(long.MaxValue);
 
     /// <summary>Mounts that drcm did not make.</summary>
-    public ImmutableArray<MountReport> Outside => _mounts.IsEmpty
-        ? []
-        : MountReport.Bounded(_mounts.Where(m => m.Row is not { } row || !reconciler.Has(row)).Select(m => new MountReport(m.Filesystem.Nickname, m.Point)));
+    public ImmutableArray<MountReport> Outside =>
+        _mounts.IsEmpty
+            ? []
+            : MountReport.Bounded(
+                _mounts
+                    .Where(m => m.Row is not { } row || !reconciler.Has(row))
+                    .Select(m => new MountReport(m.Filesystem.Nickname, m.Point))
+            );
 
     public void See(TimeSpan now, LogIndex configuredAt, ImmutableArray<SeenMount> mounts)
     {
@@ -31,7 +36,8 @@ internal sealed class MountTable(bool isRead, Reconciler reconciler)
     }
 
     /// <summary>Exclusive file systems that are or may be mounted here. Until the table of mounts has been read for the newest configuration, that is all of them.</summary>
-    public ImmutableArray<ResourceId> Mounted(ClusterState state) => SeenFor >= state.ConfiguredAt || state.Definition is not { } definition
-        ? _filesystems
-        : Topology.Of(definition).Filesystems;
+    public ImmutableArray<ResourceId> Mounted(ClusterState state) =>
+        SeenFor >= state.ConfiguredAt || state.Definition is not { } definition
+            ? _filesystems
+            : Topology.Of(definition).Filesystems;
 }

@@ -43,10 +43,14 @@ public partial class NodeCore
     /// <summary>Why this node may start nothing although it belongs to such a pair: a clause for people, with the
     /// remedy. Null: it may, or there is no such pair.</summary>
     public string? WhyNotAlone(TimeSpan now) =>
-        Peer is not { } peer || (_pair.MayStart(now) && !(IsPeerJoining && _lease.LeaderHint is null))
-        ? null
+        Peer is not { } peer || (_pair.MayStart(now) && !(IsPeerJoining && _lease.LeaderHint is null)) ? null
         : _pair.Obstacle == SoloObstacle.Heard && WhyNoSharedLog(now, peer) is { } lost ? lost
-        : SoloObstacles.Words(_pair.Source == LeaseSource.Majority ? SoloObstacle.NotArmed : ObstacleAt(now), peer, State.Definition!.ArbitratorWords, _pair.RowNeeded);
+        : SoloObstacles.Words(
+            _pair.Source == LeaseSource.Majority ? SoloObstacle.NotArmed : ObstacleAt(now),
+            peer,
+            State.Definition!.ArbitratorWords,
+            _pair.RowNeeded
+        );
 
     /// <summary>A clause with the remedy; null: both nodes have the spools that the log knows.</summary>
     private string? WhyNoSharedLog(TimeSpan now, NodeId peer)
@@ -56,14 +60,23 @@ public partial class NodeCore
             : HasNewSpool(_options.Self) ? SoloObstacles.LostSpool(_options.Self, peer)
             : null;
 
-        bool HasNewSpool(NodeId node) => reports.GetValueOrDefault(node)?.Report.Identity is [_, ..] spool
-            && State.Nodes.GetValueOrDefault(node)?.Identity is [_, ..] known && spool != known;
+        bool HasNewSpool(NodeId node) =>
+            reports.GetValueOrDefault(node)?.Report.Identity is [_, ..] spool
+            && State.Nodes.GetValueOrDefault(node)?.Identity is [_, ..] known
+            && spool != known;
     }
 
     /// <summary>The input of the decisions on this node: complete on the leader, elsewhere only the received reports.</summary>
-    public LeaderView Seen(TimeSpan now) => IsLeading
-        ? _leader.View(now)
-        : LeaderView.Blind with { Reports = _lease.HeardReports(now), Self = _options.Self, LeadingFor = TimeSpan.MaxValue, HasWatched = _pair.HasWatched };
+    public LeaderView Seen(TimeSpan now) =>
+        IsLeading
+            ? _leader.View(now)
+            : LeaderView.Blind with
+            {
+                Reports = _lease.HeardReports(now),
+                Self = _options.Self,
+                LeadingFor = TimeSpan.MaxValue,
+                HasWatched = _pair.HasWatched,
+            };
 
     /// <summary>Time since the node's newest keep-alive arrived; null: none has arrived yet.</summary>
     public TimeSpan? HeardAgo(TimeSpan now, NodeId node) => now - _lease.View.HeardAt(node);
@@ -80,17 +93,29 @@ public partial class NodeCore
         return new NodeSnapshot(
             State,
             LeaseEnd is { } end && end > now ? end - now : TimeSpan.Zero,
-            heard.Where(h => HeardAgo(now, h.Key) is not null).ToImmutableSortedDictionary(h => h.Key, h => new HeardNode(h.Value.Report, HeardAgo(now, h.Key)!.Value)),
+            heard
+                .Where(h => HeardAgo(now, h.Key) is not null)
+                .ToImmutableSortedDictionary(
+                    h => h.Key,
+                    h => new HeardNode(h.Value.Report, HeardAgo(now, h.Key)!.Value)
+                ),
             _lease.Counters,
             _file.Digest,
             _trouble.What,
-            WhyNotAlone(now))
+            WhyNotAlone(now)
+        )
         {
             Reported = CurrentReports.OfSlots(State, heard),
             Fencing = _fencing.TriesAt(now),
-            Behind = State.Definition is not { } definition || State.Level >= _options.Level
-                ? []
-                : [.. Upgrade.Behind(State, definition, heard, _options.Level).Where(b => b.Release is not null || State.Nodes[b.Node].Status != NodeStatus.Up)],
+            Behind =
+                State.Definition is not { } definition || State.Level >= _options.Level
+                    ? []
+                    :
+                    [
+                        .. Upgrade
+                            .Behind(State, definition, heard, _options.Level)
+                            .Where(b => b.Release is not null || State.Nodes[b.Node].Status != NodeStatus.Up),
+                    ],
             Unstopped = _reconciler.Unstopped,
             Violation = Violation,
             IsRemoved = IsRemoved,

@@ -38,16 +38,26 @@ public partial class NodeCore
     private bool _isDiscarded;
 
     public NodeCore(NodeCoreOptions options, TimeSpan now, INodeEffects effects)
-        : this(options, now, effects, new LeaseCore(options, now))
-    {
-    }
+        : this(options, now, effects, new LeaseCore(options, now)) { }
 
     private NodeCore(NodeCoreOptions options, TimeSpan now, INodeEffects effects, LeaseCore lease)
-        : this(options, now, effects, lease, new Reconciler(options.Self, options.Incarnation, options.Adopted, options.Definition), new PairCore(options, lease, new SoloCore()))
-    {
-    }
+        : this(
+            options,
+            now,
+            effects,
+            lease,
+            new Reconciler(options.Self, options.Incarnation, options.Adopted, options.Definition),
+            new PairCore(options, lease, new SoloCore())
+        ) { }
 
-    private protected NodeCore(NodeCoreOptions options, TimeSpan now, INodeEffects effects, LeaseCore lease, Reconciler reconciler, PairCore pair)
+    private protected NodeCore(
+        NodeCoreOptions options,
+        TimeSpan now,
+        INodeEffects effects,
+        LeaseCore lease,
+        Reconciler reconciler,
+        PairCore pair
+    )
     {
         _options = options;
         _effects = effects;
@@ -75,46 +85,53 @@ public partial class NodeCore
     public string? Violation => _watch.Violation;
 
     /// <summary>The incarnation of this node in the log, if it is greater and of another spool; else null.</summary>
-    public Incarnation? RunOfAnotherSpool => State.Nodes.GetValueOrDefault(_options.Self) is { } self
-        && self.Incarnation > _options.Incarnation && self.Identity != _options.Identity ? self.Incarnation : null;
+    public Incarnation? RunOfAnotherSpool =>
+        State.Nodes.GetValueOrDefault(_options.Self) is { } self
+        && self.Incarnation > _options.Incarnation
+        && self.Identity != _options.Identity
+            ? self.Incarnation
+            : null;
 
     /// <summary>When <see cref="Tick"/> is due if there is no other input before.</summary>
     public TimeSpan NextWake { get; private set; }
 
     /// <summary>Call this at least once in every interval, after all waiting messages were passed to <see cref="Receive"/> (O20).</summary>
     public void Tick(TimeSpan now) => Take(now, () =>
-    {
-        _pair.Tick(now);
-        _originals.AskSilentNodes(now, State);
-        _host.Links.Step(now);
-        _reconciler.Notices.Step(now);
-        _lease.Tick(now, _leaseOutputs);
-        _leader.Tick(now);
-    });
+        {
+            _pair.Tick(now);
+            _originals.AskSilentNodes(now, State);
+            _host.Links.Step(now);
+            _reconciler.Notices.Step(now);
+            _lease.Tick(now, _leaseOutputs);
+            _leader.Tick(now);
+        });
 
     public void Receive(TimeSpan now, Message message) => Take(now, () =>
-    {
-        if (message is AnswerMessage { Kind: AnswerKind.Released } word)
         {
-            if (_pair.HearGuard(word)) _effects.Note($"the guard of {word.From} reports that its daemon is dead and holds nothing exclusive");
-        }
-        else if (_lease.RefusalOf(now, message, isOfOldKey: false, _leaseOutputs) is { } refusal)
-        {
-            _effects.Refuse(refusal);
-        }
-        else
-        {
-            _leader.Hear(message);
-            if (message is AnswerMessage answer)
+            if (message is AnswerMessage { Kind: AnswerKind.Released } word)
             {
-                _held.Hear(answer);
-                _losses.Hear(now, answer);
+                if (_pair.HearGuard(word))
+                    _effects.Note(
+                        $"the guard of {word.From} reports that its daemon is dead and holds nothing exclusive"
+                    );
             }
-            _originals.Forget(message.From);
-            _pair.Hear(now, message);
-            _lease.Receive(now, message, _leaseOutputs);
-        }
-    });
+            else if (_lease.RefusalOf(now, message, isOfOldKey: false, _leaseOutputs) is { } refusal)
+            {
+                _effects.Refuse(refusal);
+            }
+            else
+            {
+                _leader.Hear(message);
+                if (message is AnswerMessage answer)
+                {
+                    _held.Hear(answer);
+                    _losses.Hear(now, answer);
+                }
+                _originals.Forget(message.From);
+                _pair.Hear(now, message);
+                _lease.Receive(now, message, _leaseOutputs);
+            }
+        });
 
     /// <summary>Every input goes through here: what a pause has made unsafe comes before it, and the steps that follow from it come after it.</summary>
     private void Take(TimeSpan now, Action input)
@@ -134,10 +151,18 @@ public partial class NodeCore
         Reconcile(now);
         Report(now);
         _leader.Step(now);
-        if (_leaving.BeginsToClose(now, State)) Reconcile(now);
+        if (_leaving.BeginsToClose(now, State))
+            Reconcile(now);
         _leaving.End(now, State, IsLeading);
         Flush();
-        NextWake = TimeOrder.Earliest(_lease.NextWake, _pair.NextWake(now), _reconciler.NextWake, _leader.NextWake, _host.Links.NextWake, _reconciler.Notices.NextWake);
+        NextWake = TimeOrder.Earliest(
+            _lease.NextWake,
+            _pair.NextWake(now),
+            _reconciler.NextWake,
+            _leader.NextWake,
+            _host.Links.NextWake,
+            _reconciler.Notices.NextWake
+        );
     }
 
     /// <summary>Steps of a node that may continue alone as one of a pair. In any cluster, it also gives way to a newer history.</summary>
@@ -145,20 +170,34 @@ public partial class NodeCore
     {
         _pair.Step(now, IsPeerJoining);
         GiveWay();
-        if (Peer is not { } peer) return;
-        if (_pair.BeginSample(now) is { } sample) _effects.Sample(sample);
-        _fencing.FencePeer(now, State, peer,
-            isStaying: !_leaving.HasBegun && _trouble.What is null && !_generations.IsBeginning);
+        if (Peer is not { } peer)
+            return;
+        if (_pair.BeginSample(now) is { } sample)
+            _effects.Sample(sample);
+        _fencing.FencePeer(
+            now,
+            State,
+            peer,
+            isStaying: !_leaving.HasBegun && _trouble.What is null && !_generations.IsBeginning
+        );
         var needsPeer = _pair.Source == LeaseSource.Pair || IsPeerJoining;
-        if (needsPeer && ObstacleAt(now) == SoloObstacle.None) GoAlone(_pair.HasWatched);
-        else if (_pair.Source == LeaseSource.Solo && HasNewLoss && !_generations.MustWait(now) && _lease.View is { TakesPart: true, Promises.IsFlushed: true })
+        if (needsPeer && ObstacleAt(now) == SoloObstacle.None)
+            GoAlone(_pair.HasWatched);
+        else if (
+            _pair.Source == LeaseSource.Solo
+            && HasNewLoss
+            && !_generations.MustWait(now)
+            && _lease.View is { TakesPart: true, Promises.IsFlushed: true }
+        )
             _generations.Begin($"an operator has given up the rows of {peer}", Pairs.Renew);
     }
 
     /// <summary>This node is the only voter, but its log already needs the other node. If that node is lost again now,
     /// only a new generation lets this one continue.</summary>
-    private bool IsPeerJoining => _pair is { Source: LeaseSource.Solo, Peer: { } peer }
-        && _lease.View.KnowsVoters && _leader.Members.Members?.Contains(peer) == true;
+    private bool IsPeerJoining =>
+        _pair is { Source: LeaseSource.Solo, Peer: { } peer }
+        && _lease.View.KnowsVoters
+        && _leader.Members.Members?.Contains(peer) == true;
 
     private protected virtual bool HasNewLoss => Pairs.HasNewLoss(State);
 
@@ -166,20 +205,33 @@ public partial class NodeCore
 
     /// <summary>A node that has stepped down still leads its own log until it has copied the other one. A promotion there would acknowledge rows that are
     /// then set aside.</summary>
-    private Decision DecideInOwnHistory(Command command) => NewerHistory is { } newer
-        ? new Decision([], [new Refusal(RefusalCode.NotYet, $"{newer.Owner} has begun a newer history of the cluster; this node joins it when it reaches {newer.Owner}")])
+    private Decision DecideInOwnHistory(Command command) =>
+        NewerHistory is { } newer
+            ? new Decision(
+                [],
+                [
+                    new Refusal(
+                        RefusalCode.NotYet,
+                        $"{newer.Owner} has begun a newer history of the cluster; this node joins it when it reaches {newer.Owner}"
+                    ),
+                ]
+            )
         : WhyNotEndPair(command) is { } why ? new Decision([], [new Refusal(RefusalCode.NotYet, why)])
         : _watch.Checked(State, Decide(command));
 
     /// <summary>Refuses the removal of the other node while this one may be the one that is cut off. As the only
     /// voter, it would have a lease without the arbitrator.</summary>
     private string? WhyNotEndPair(Command command) =>
-        command is Configure configure && _pair.Source == LeaseSource.Solo && _lastStep is { } now
-        && DefinitionText.Read(configure.Definition, out _) is { } next && Pairs.IsOnlyVoter(State, next)
+        command is Configure configure
+        && _pair.Source == LeaseSource.Solo
+        && _lastStep is { } now
+        && DefinitionText.Read(configure.Definition, out _) is { } next
+        && Pairs.IsOnlyVoter(State, next)
             ? WhyNotAlone(now)
             : null;
 
-    private void GoAlone(bool hasWatched) => _generations.Begin(_pair.GoAlone(), (state, generation) => Pairs.Begin(state, generation, hasWatched));
+    private void GoAlone(bool hasWatched) =>
+        _generations.Begin(_pair.GoAlone(), (state, generation) => Pairs.Begin(state, generation, hasWatched));
 
     /// <summary>T5: the other node has the newer history. Exclusive resources are released first.</summary>
     private void GiveWay()
@@ -189,20 +241,27 @@ public partial class NodeCore
             _isDiscarded = true;
             _effects.Discarded(State.Definition ?? _options.Definition);
         }
-        if (_lease.View.Histories.Newer is not { } newer || _generations.IsUnderWay) return;
+        if (_lease.View.Histories.Newer is not { } newer || _generations.IsUnderWay)
+            return;
         _held.EndInherited();
         // A discarded node gets no other log, and without one it would never look.
-        if (_isDiscarded && _reconciler.WaitsToLook) return;
-        if (!_reconciler.HoldsExclusive && !_reconciler.IsActing) _generations.TakeOver(newer);
+        if (_isDiscarded && _reconciler.WaitsToLook)
+            return;
+        if (!_reconciler.HoldsExclusive && !_reconciler.IsActing)
+            _generations.TakeOver(newer);
     }
 
     /// <summary>What keeps this node from continuing alone, including its own plans. Obstacles that may last come first, because people read the result.</summary>
     private SoloObstacle ObstacleAt(TimeSpan now)
     {
-        if (_generations.MustWait(now)) return SoloObstacle.Changing;
-        if (_pair.Obstacle is not SoloObstacle.None and var obstacle) return obstacle;
-        if (IsRemoved) return SoloObstacle.NotUp;
-        if (_leaving.HasBegun || _trouble.What is not null) return SoloObstacle.Leaving;
+        if (_generations.MustWait(now))
+            return SoloObstacle.Changing;
+        if (_pair.Obstacle is not SoloObstacle.None and var obstacle)
+            return obstacle;
+        if (IsRemoved)
+            return SoloObstacle.NotUp;
+        if (_leaving.HasBegun || _trouble.What is not null)
+            return SoloObstacle.Leaving;
         return _lease.View.Promises.IsFlushed ? SoloObstacle.None : SoloObstacle.Flushing;
     }
 
@@ -213,9 +272,18 @@ public partial class NodeCore
         _held.GiveOrder(now);
         var isDiscarded = _lease.View.Histories.IsDiscarded;
         var input = new ReconcilerInput(
-            now, State, _held.End, _pair.MayStart(now), _leaving.IsClosing, IsRemoved || isDiscarded, _host.IsGuarded)
+            now,
+            State,
+            _held.End,
+            _pair.MayStart(now),
+            _leaving.IsClosing,
+            IsRemoved || isDiscarded,
+            _host.IsGuarded
+        )
         {
-            Mounted = _host.Mounts.Mounted(State), MissingLinks = _host.Links.Missing, IsDiscarded = isDiscarded,
+            Mounted = _host.Mounts.Mounted(State),
+            MissingLinks = _host.Links.Missing,
+            IsDiscarded = isDiscarded,
             Loss = _losses.At(now, _held.End),
         };
         _reconciler.Step(input, _effects);
@@ -246,28 +314,35 @@ public partial class NodeCore
             Foreign = _reconciler.Foreign,
             Triggers = _reconciler.Triggers,
             Links = _host.Links.ReportsAt(State.Level),
-            Unfit = State.Level >= FeatureLevel.Third
-                ? _host.Unfit(State, State.Nodes.GetValueOrDefault(_options.Self))
-                : [],
+            Unfit =
+                State.Level >= FeatureLevel.Third
+                    ? _host.Unfit(State, State.Nodes.GetValueOrDefault(_options.Self))
+                    : [],
             Addresses = _reconciler.Notices.Reports,
-            Databases = State.Level >= FeatureLevel.Fourth ? _host.Databases
+            Databases =
+                State.Level >= FeatureLevel.Fourth ? _host.Databases
                 : State.Level < FeatureLevel.Third ? []
                 : [.. _host.Databases.Select(copy => copy with { LacksTablespace = false })],
             Disks = State.Level >= FeatureLevel.Third ? _host.Disks : [],
         };
-        if (_reported is not null && NodeReports.AreEqual(_reported, report)) return;
+        if (_reported is not null && NodeReports.AreEqual(_reported, report))
+            return;
         var isUrgent = _reported is null || NodeReports.IsUrgent(_reported, report);
         _reported = report;
         _leader.LookAgain();
         _lease.Report(report);
-        if (isUrgent) _lease.SendNow(now, _leaseOutputs);
+        if (isUrgent)
+            _lease.SendNow(now, _leaseOutputs);
     }
 
     private void Flush()
     {
-        foreach (var message in _leaseOutputs.Messages) _effects.Send(message.To, message);
-        foreach (var (writeId, table) in _leaseOutputs.Writes) _effects.StorePromises(writeId, table);
-        foreach (var note in _leaseOutputs.Notes) _effects.Note(note);
+        foreach (var message in _leaseOutputs.Messages)
+            _effects.Send(message.To, message);
+        foreach (var (writeId, table) in _leaseOutputs.Writes)
+            _effects.StorePromises(writeId, table);
+        foreach (var note in _leaseOutputs.Notes)
+            _effects.Note(note);
         _leaseOutputs.Clear();
     }
 
@@ -277,7 +352,9 @@ public partial class NodeCore
     {
         if (_lastStep is { } last && State.Definition is { } definition && now - last > definition.Timing.Lease)
         {
-            _effects.Note($"paused for {(now - last).TotalSeconds:0.0} s, longer than the lease: releasing exclusive resources first");
+            _effects.Note(
+                $"paused for {(now - last).TotalSeconds:0.0} s, longer than the lease: releasing exclusive resources first"
+            );
             Reconcile(now);
         }
         _lastStep = now;

@@ -8,12 +8,17 @@ internal static class NodeReports
     /// <summary>Compares everything except the expiries, which the lease core fills in.</summary>
     public static bool AreEqual(NodeReport a, NodeReport b) =>
         WithoutLists(a) == WithoutLists(b)
-        && a.Slots.AsSpan().SequenceEqual(b.Slots.AsSpan()) && a.Crontabs.AsSpan().SequenceEqual(b.Crontabs.AsSpan())
-        && a.Mounts.AsSpan().SequenceEqual(b.Mounts.AsSpan()) && a.Originals.AsSpan().SequenceEqual(b.Originals.AsSpan()) && a.Foreign.AsSpan().SequenceEqual(b.Foreign.AsSpan())
+        && a.Slots.AsSpan().SequenceEqual(b.Slots.AsSpan())
+        && a.Crontabs.AsSpan().SequenceEqual(b.Crontabs.AsSpan())
+        && a.Mounts.AsSpan().SequenceEqual(b.Mounts.AsSpan())
+        && a.Originals.AsSpan().SequenceEqual(b.Originals.AsSpan())
+        && a.Foreign.AsSpan().SequenceEqual(b.Foreign.AsSpan())
         && a.Triggers.AsSpan().SequenceEqual(b.Triggers.AsSpan())
-        && a.Links.AsSpan().SequenceEqual(b.Links.AsSpan()) && a.Addresses.AsSpan().SequenceEqual(b.Addresses.AsSpan())
+        && a.Links.AsSpan().SequenceEqual(b.Links.AsSpan())
+        && a.Addresses.AsSpan().SequenceEqual(b.Addresses.AsSpan())
         && a.Unfit.AsSpan().SequenceEqual(b.Unfit.AsSpan())
-        && a.Databases.AsSpan().SequenceEqual(b.Databases.AsSpan()) && a.Disks.AsSpan().SequenceEqual(b.Disks.AsSpan());
+        && a.Databases.AsSpan().SequenceEqual(b.Databases.AsSpan())
+        && a.Disks.AsSpan().SequenceEqual(b.Disks.AsSpan());
 
     /// <summary>Whether the report has to be sent at once. What the log has, the WAL positions of databases that run and the
     /// progress of DRBD travel in keep-alives that are due anyway.</summary>
@@ -21,11 +26,27 @@ internal static class NodeReports
         !AreEqual(Settled(former) with { Applied = report.Applied }, Settled(report));
 
     private static NodeReport Settled(NodeReport report) =>
-        report with { Databases = [.. report.Databases.Select(d => d.Steady())], Disks = [.. report.Disks.Select(d => d.Steady())] };
+        report with
+        {
+            Databases = [.. report.Databases.Select(d => d.Steady())],
+            Disks = [.. report.Disks.Select(d => d.Steady())],
+        };
 
-    private static NodeReport WithoutLists(NodeReport report) => report with
-    {
-        Slots = [], Expiries = [], Crontabs = [], Mounts = [], Originals = [],
-        Clock = null, Foreign = [], Triggers = [], Links = [], Addresses = [], Unfit = [], Databases = [], Disks = [],
-    };
+    private static NodeReport WithoutLists(NodeReport report) =>
+        report with
+        {
+            Slots = [],
+            Expiries = [],
+            Crontabs = [],
+            Mounts = [],
+            Originals = [],
+            Clock = null,
+            Foreign = [],
+            Triggers = [],
+            Links = [],
+            Addresses = [],
+            Unfit = [],
+            Databases = [],
+            Disks = [],
+        };
 }

@@ -15,7 +15,8 @@ public sealed record NodeSnapshot(
     LeaseCounters Counters,
     string OwnConfigDigest,
     string? Trouble,
-    string? WhyNotAlone)
+    string? WhyNotAlone
+)
 {
     /// <inheritdoc cref="NodeCore.Violation"/>
     public string? Violation { get; init; }
@@ -27,10 +28,12 @@ public sealed record NodeSnapshot(
     public ImmutableArray<UnstoppedResource> Unstopped { get; init; } = [];
 
     /// <summary>Slots that do not run as they should, in the words of their owners.</summary>
-    public ImmutableSortedDictionary<SlotId, SlotReport> Reported { get; init; } = ImmutableSortedDictionary<SlotId, SlotReport>.Empty;
+    public ImmutableSortedDictionary<SlotId, SlotReport> Reported { get; init; } =
+        ImmutableSortedDictionary<SlotId, SlotReport>.Empty;
 
     /// <summary>This node's attempts to fence others.</summary>
-    public ImmutableSortedDictionary<NodeId, FenceTries> Fencing { get; init; } = ImmutableSortedDictionary<NodeId, FenceTries>.Empty;
+    public ImmutableSortedDictionary<NodeId, FenceTries> Fencing { get; init; } =
+        ImmutableSortedDictionary<NodeId, FenceTries>.Empty;
 
     /// <summary>What runs without drcm, also by the reports that this node has received.</summary>
     public Outsiders Outsiders { get; init; } = new(State, LeaderView.Blind);
@@ -39,7 +42,8 @@ public sealed record NodeSnapshot(
     public Generation DiscardedIn { get; init; }
 
     /// <summary>Nodes that are refused permanently, and the time since the newest keep-alive of each.</summary>
-    public ImmutableSortedDictionary<NodeId, TimeSpan> RefusedForGood { get; init; } = ImmutableSortedDictionary<NodeId, TimeSpan>.Empty;
+    public ImmutableSortedDictionary<NodeId, TimeSpan> RefusedForGood { get; init; } =
+        ImmutableSortedDictionary<NodeId, TimeSpan>.Empty;
 
     /// <summary>Nodes that keep the cluster from the newest features.</summary>
     public ImmutableArray<NodeBehind> Behind { get; init; } = [];

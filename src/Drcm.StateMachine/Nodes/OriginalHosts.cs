@@ -28,14 +28,19 @@ internal sealed class OriginalHosts(LeaseView view, INodeEffects effects)
     /// In a large cluster, only voters ask.</summary>
     public void AskSilentNodes(TimeSpan now, ClusterState state)
     {
-        if (now - _askedAt < AskInterval) return;
+        if (now - _askedAt < AskInterval)
+            return;
         _askedAt = now;
-        foreach (var node in _heardAt.Where(o => now - o.Value >= Memory).Select(o => o.Key).ToArray()) _heardAt.Remove(node);
-        if (view.IsLarge && !view.Definition.Nodes.Any(n => n.Id == view.Node.Self && n.IsVoter)) return;
+        foreach (var node in _heardAt.Where(o => now - o.Value >= Memory).Select(o => o.Key).ToArray())
+            _heardAt.Remove(node);
+        if (view.IsLarge && !view.Definition.Nodes.Any(n => n.Id == view.Node.Self && n.IsVoter))
+            return;
         foreach (var node in (state.Definition ?? view.Node.Definition).Nodes)
         {
-            if (node.Id == view.Node.Self || state.Nodes.GetValueOrDefault(node.Id)?.Status == NodeStatus.Up) continue;
-            if (view.VoiceAt(node.Id) is not { } at || now - at >= view.Timing.DeadAfter) effects.AskOriginal(node.Id);
+            if (node.Id == view.Node.Self || state.Nodes.GetValueOrDefault(node.Id)?.Status == NodeStatus.Up)
+                continue;
+            if (view.VoiceAt(node.Id) is not { } at || now - at >= view.Timing.DeadAfter)
+                effects.AskOriginal(node.Id);
         }
     }
 }

@@ -26,8 +26,10 @@ internal sealed class OwnChecks(NodeId self, ImmutableArray<UnfitReport> first)
 
     public ImmutableArray<UnfitReport> Reports(ClusterDefinition? definition, int level)
     {
-        if (definition is null || _seen.Made.IsDefault) return _seen.Unfit;
-        if (ReferenceEquals(_told.For, definition) && _told.Level == level) return _told.Unfit;
+        if (definition is null || _seen.Made.IsDefault)
+            return _seen.Unfit;
+        if (ReferenceEquals(_told.For, definition) && _told.Level == level)
+            return _told.Unfit;
         string[] unknown = [.. Topology.Of(definition).ChecksOn(self).Where(IsUnknown).Select(c => c.Name)];
         var known = _seen.Unfit.Where(u => !unknown.Contains(u.What));
         _told = (definition, level, [.. known, .. unknown.Select(name => new UnfitReport(name, ""))]);

@@ -40,9 +40,14 @@ public sealed class OwnHost
     /// <param name="known">This node in the log.</param>
     internal ImmutableArray<UnfitReport> Unfit(ClusterState state, NodeState? known)
     {
-        var all = _checks.Reports(state.Definition, state.Level).AddRange(DatabaseReasons.ToSend(_unfitReplicas, known))
-            .AddRange(_unfitDisks).AddRange(_readiness.Reports(known, Runs));
-        return all.Length <= UnfitReport.CountMax ? all : [.. all.OrderBy(u => HostFault.Of(u.What) is not null).Take(UnfitReport.CountMax)];
+        var all = _checks
+            .Reports(state.Definition, state.Level)
+            .AddRange(DatabaseReasons.ToSend(_unfitReplicas, known))
+            .AddRange(_unfitDisks)
+            .AddRange(_readiness.Reports(known, Runs));
+        return all.Length <= UnfitReport.CountMax
+            ? all
+            : [.. all.OrderBy(u => HostFault.Of(u.What) is not null).Take(UnfitReport.CountMax)];
     }
 
     public void ChecksSeen(CheckResults results) => _checks.See(results);
@@ -106,12 +111,14 @@ public sealed class OwnHost
 
     /// <summary>The DRBD resources of this node. Nothing is known about their copies yet.</summary>
     private static ImmutableArray<UnfitReport> NotSeen(NodeCoreOptions options) =>
-    [
-        .. options.Definition.Resources.OfType<FilesystemDefinition>()
-            .Where(f => f.ReplicatedDisk is not null)
-            .Where(f => options.Definition.Nodes.Any(n => n.Id == options.Self && ReleaseRules.MayRun(n, f.Id)))
-            .Select(f => new UnfitReport(DiskSource.NameOf(f.ReplicatedDisk!), "")).Distinct(),
-    ];
+        [
+            .. options
+                .Definition.Resources.OfType<FilesystemDefinition>()
+                .Where(f => f.ReplicatedDisk is not null)
+                .Where(f => options.Definition.Nodes.Any(n => n.Id == options.Self && ReleaseRules.MayRun(n, f.Id)))
+                .Select(f => new UnfitReport(DiskSource.NameOf(f.ReplicatedDisk!), ""))
+                .Distinct(),
+        ];
 
     private static ImmutableArray<UnfitReport> Clipped(ImmutableArray<UnfitReport> unfit) =>
         [.. unfit.Select(u => u with { Why = Words.Clip(u.Why, UnfitReport.WhyCharsMax) })];
@@ -120,8 +127,10 @@ public sealed class OwnHost
     /// <param name="detail">A clause with cause and remedy.</param>
     public void AddressNoticed(TimeSpan now, ResourceId address, AddressTrouble trouble, string detail)
     {
-        if (trouble == AddressTrouble.Added) _reconciler.AddressAdded(now, address, detail);
-        else _reconciler.Notices.Notice(now, address, trouble, detail);
+        if (trouble == AddressTrouble.Added)
+            _reconciler.AddressAdded(now, address, detail);
+        else
+            _reconciler.Notices.Notice(now, address, trouble, detail);
     }
 
     /// <summary>All floating addresses that this host has as its own at present.</summary>

@@ -37,17 +37,21 @@ internal sealed class OwnLinks
     /// <summary>All links that this node's addresses need now.</summary>
     public void See(TimeSpan now, ImmutableArray<SeenLink> links)
     {
-        foreach (var gone in _links.Keys.Where(k => !links.Any(l => l.Link == k)).ToArray()) _links.Remove(gone);
+        foreach (var gone in _links.Keys.Where(k => !links.Any(l => l.Link == k)).ToArray())
+            _links.Remove(gone);
         _seen = links;
         foreach (var (name, ofLink) in links)
         {
             var fault = ofLink ?? (_isGateStuck ? LinkFault.GateStuck : null);
-            if (_links.TryGetValue(name, out var link)) link.See(now, fault);
+            if (_links.TryGetValue(name, out var link))
+                link.See(now, fault);
             // A link that works when the daemon starts counts as working at once.
-            else _links.Add(name, new Link(now, fault));
+            else
+                _links.Add(name, new Link(now, fault));
         }
         ImmutableArray<string> missing = [.. links.Where(l => l.Fault == LinkFault.Missing).Select(l => l.Link)];
-        if (!missing.AsSpan().SequenceEqual(Missing.AsSpan())) Missing = missing;
+        if (!missing.AsSpan().SequenceEqual(Missing.AsSpan()))
+            Missing = missing;
         Step(now);
     }
 
@@ -68,11 +72,14 @@ internal sealed class OwnLinks
         var reports = ImmutableArray.CreateBuilder<LinkReport>();
         foreach (var (name, link) in _links)
         {
-            if (link.At(now) is { } fault) reports.Add(new LinkReport(name, fault));
-            if (link.ChangesAt > now && link.ChangesAt < NextWake) NextWake = link.ChangesAt;
+            if (link.At(now) is { } fault)
+                reports.Add(new LinkReport(name, fault));
+            if (link.ChangesAt > now && link.ChangesAt < NextWake)
+                NextWake = link.ChangesAt;
         }
         var bounded = LinkReport.Bounded(reports.DrainToImmutable());
-        if (!bounded.AsSpan().SequenceEqual(Reports.AsSpan())) Reports = bounded;
+        if (!bounded.AsSpan().SequenceEqual(Reports.AsSpan()))
+            Reports = bounded;
     }
 
     private sealed class Link(TimeSpan now, LinkFault? seen)
@@ -83,27 +90,36 @@ internal sealed class OwnLinks
         private TimeSpan _goodAfter = GoodAfter;
 
         /// <summary>End of the waiting time: when the present fault counts, or when the link is trusted again.</summary>
-        public TimeSpan ChangesAt => _seen switch
-        {
-            null => _trustedAt,
-            // The gate has waited before it reports.
-            LinkFault.GateStuck => _lostAt,
-            _ => _lostAt + LostAfter,
-        };
+        public TimeSpan ChangesAt =>
+            _seen switch
+            {
+                null => _trustedAt,
+                // The gate has waited before it reports.
+                LinkFault.GateStuck => _lostAt,
+                _ => _lostAt + LostAfter,
+            };
 
-        public LinkFault? At(TimeSpan now) => _seen is { } fault && now >= ChangesAt ? fault : now < ChangesAt ? LinkFault.Unsettled : null;
+        public LinkFault? At(TimeSpan now) =>
+            _seen is { } fault && now >= ChangesAt ? fault
+            : now < ChangesAt ? LinkFault.Unsettled
+            : null;
 
         public void See(TimeSpan now, LinkFault? fault)
         {
-            if (fault is null && _seen is not null) _trustedAt = now + _goodAfter;
-            else if (fault is not null && _seen is null) Lose(now);
+            if (fault is null && _seen is not null)
+                _trustedAt = now + _goodAfter;
+            else if (fault is not null && _seen is null)
+                Lose(now);
             _seen = fault;
         }
 
         private void Lose(TimeSpan now)
         {
             var isSoon = now - _trustedAt < _goodAfter * 2 && _trustedAt > _lostAt;
-            _goodAfter = !isSoon ? GoodAfter : _goodAfter * 2 < GoodAfterMax ? _goodAfter * 2 : GoodAfterMax;
+            _goodAfter =
+                !isSoon ? GoodAfter
+                : _goodAfter * 2 < GoodAfterMax ? _goodAfter * 2
+                : GoodAfterMax;
             _lostAt = now;
         }
     }

@@ -23,11 +23,16 @@ internal sealed class OwnReadiness
     public IEnumerable<UnfitReport> Reports(NodeState? known, Func<string, bool> runs)
     {
         var logged = known?.Unfit ?? Unfitness.None;
-        if (logged.IsEmpty && _found is not { IsEmpty: false }) return [];
+        if (logged.IsEmpty && _found is not { IsEmpty: false })
+            return [];
         var found = _found ?? logged.Keys.Where(UnfitNode.IsOfReadiness).Select(what => new UnfitReport(what, ""));
-        var kept = found.Where(u => !runs(u.What)).GroupBy(u => HostFault.Of(u.What) is null)
-            .SelectMany(kind => kind.Take(CountMax)).ToArray();
-        return kept.Where(u => logged.ContainsKey(u.What)).Select(u => u with { Why = "" })
+        var kept = found
+            .Where(u => !runs(u.What))
+            .GroupBy(u => HostFault.Of(u.What) is null)
+            .SelectMany(kind => kind.Take(CountMax))
+            .ToArray();
+        return kept.Where(u => logged.ContainsKey(u.What))
+            .Select(u => u with { Why = "" })
             .Concat(kept.Where(u => !logged.ContainsKey(u.What)).Take(1));
     }
 }

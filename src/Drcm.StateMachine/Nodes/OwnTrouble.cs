@@ -19,14 +19,19 @@ internal sealed class OwnTrouble(NodeCoreOptions options, INodeEffects effects)
         {
             _since ??= now;
             _seenAt = now;
-            if (What is not null || now - _since < LastsMin) return false;
+            if (What is not null || now - _since < LastsMin)
+                return false;
             What = what.Length <= Limits.DetailCharsMax ? what : what[..Limits.DetailCharsMax];
-            effects.Note($"trouble of this node: {What}; it asks other nodes to run its resources until that has "
-                + $"been over for {options.TroubleMemory.TotalSeconds:0} s");
+            effects.Note(
+                $"trouble of this node: {What}; it asks other nodes to run its resources until that has "
+                    + $"been over for {options.TroubleMemory.TotalSeconds:0} s"
+            );
             return true;
         }
-        if (What is null) _since = null;
-        if (What is null || now - _seenAt < options.TroubleMemory) return false;
+        if (What is null)
+            _since = null;
+        if (What is null || now - _seenAt < options.TroubleMemory)
+            return false;
         What = null;
         _since = null;
         effects.Note("the trouble of this node has ended");

@@ -15,33 +15,44 @@ public sealed record PeerSight(NodeId Node)
     public IReadOnlyDictionary<string, string> Files { get; init; } = ImmutableSortedDictionary<string, string>.Empty;
 
     public PeerSight With(HostFaultKind kind, string why) =>
-        this with { Faults = Faults.Add(new UnfitReport(new HostFault(kind, Node.Value).ToString(), why)) };
+        this with
+        {
+            Faults = Faults.Add(new UnfitReport(new HostFault(kind, Node.Value).ToString(), why)),
+        };
 
     /// <summary>A finding if this node's clock differs from more clocks than it agrees with. So one wrong clock is named
     /// by its own node alone; of two nodes, both report it.</summary>
     public static IEnumerable<UnfitReport> OfClock(IReadOnlyList<PeerSight> peers)
     {
         var differing = peers.Where(p => p.Clock is { Differs: true }).OrderBy(p => p.Clock!.Value.Ahead).ToArray();
-        if (differing.Length * 2 <= peers.Count(p => p.Clock is not null)) yield break;
+        if (differing.Length * 2 <= peers.Count(p => p.Clock is not null))
+            yield break;
         var middle = differing[differing.Length / 2];
         var ahead = middle.Clock!.Value.Ahead;
         yield return new UnfitReport(
             new HostFault(HostFaultKind.Clock).ToString(),
-            $"it is {Words.Span(ahead.Duration())} {(ahead > TimeSpan.Zero ? "ahead of" : "behind")} the clock of {middle.Node}");
+            $"it is {Words.Span(ahead.Duration())} {(ahead > TimeSpan.Zero ? "ahead of" : "behind")} the clock of {middle.Node}"
+        );
     }
 
     /// <summary>A finding for each file of which as many or more nodes have another text. So one odd file is
     /// named by its own node alone; of two nodes, both report it.</summary>
     public static IEnumerable<UnfitReport> OfFiles(
-        NodeId self, IReadOnlyDictionary<string, string> own, IReadOnlyList<PeerSight> peers)
+        NodeId self,
+        IReadOnlyDictionary<string, string> own,
+        IReadOnlyList<PeerSight> peers
+    )
     {
         foreach (var (path, digest) in own)
         {
             var texts = peers.Where(p => p.Files.ContainsKey(path)).ToLookup(p => p.Files[path], p => p.Node);
             var most = texts.Where(same => same.Key != digest).MaxBy(same => same.Count());
-            if (most is null || most.Count() <= texts[digest].Count()) continue;
+            if (most is null || most.Count() <= texts[digest].Count())
+                continue;
             yield return new UnfitReport(
-                new HostFault(HostFaultKind.File, path).ToString(), $"{self} has another text than {Words.List([.. most], 3)}");
+                new HostFault(HostFaultKind.File, path).ToString(),
+                $"{self} has another text than {Words.List([.. most], 3)}"
+            );
         }
     }
 }

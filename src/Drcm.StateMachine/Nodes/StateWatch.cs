@@ -14,8 +14,10 @@ internal sealed class StateWatch(Action<string> note)
     public void Follow(ClusterState before, ClusterState after)
     {
         var found = Invariants.OfChange(before, after).FirstOrDefault();
-        if (Violation is not null) found ??= Invariants.OfWhole(after).FirstOrDefault();
-        if (found is not null && found != Violation) note($"after entry {after.Version}, the state is wrong: {found}");
+        if (Violation is not null)
+            found ??= Invariants.OfWhole(after).FirstOrDefault();
+        if (found is not null && found != Violation)
+            note($"after entry {after.Version}, the state is wrong: {found}");
         Violation = found;
     }
 
@@ -23,10 +25,12 @@ internal sealed class StateWatch(Action<string> note)
     /// have to continue.</summary>
     public Decision Checked(ClusterState state, Decision decision)
     {
-        if (decision.Events.IsEmpty || Violation is not null) return decision;
+        if (decision.Events.IsEmpty || Violation is not null)
+            return decision;
         var batch = new EventBatch(default, "", decision.Events);
         var after = Transition.Apply(state, new LogIndex(state.Version.Value + 1), batch).State;
-        if (Invariants.OfChange(state, after).FirstOrDefault() is not { } found) return decision;
+        if (Invariants.OfChange(state, after).FirstOrDefault() is not { } found)
+            return decision;
         var why = $"a fault of drcm keeps the leader from its next step, after which {found}; please report it";
         return new Decision([], [new Refusal(RefusalCode.NotYet, why)]);
     }

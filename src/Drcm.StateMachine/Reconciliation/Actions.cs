@@ -22,7 +22,13 @@ public enum ActionKind
 /// <param name="Token">The assignment's fencing token (<c>DRCM_TOKEN</c>); 0 when a resource of an earlier run is stopped or checked.</param>
 /// <param name="Reason">For logs and <c>DRCM_REASON</c>.</param>
 public sealed record ActionRequest(
-    long Id, ActionKind Kind, ResourceDefinition Resource, SlotId Slot, LogIndex Token, string Reason)
+    long Id,
+    ActionKind Kind,
+    ResourceDefinition Resource,
+    SlotId Slot,
+    LogIndex Token,
+    string Reason
+)
 {
     /// <summary>Time limit of the script, without any grace after it; null: the resource's own timeout applies.</summary>
     public TimeSpan? Limit { get; init; }
@@ -98,9 +104,7 @@ public interface IReconcilerEffects
     void Run(ActionRequest request);
 
     /// <summary>The resource starts here as soon as others run. Whatever takes time and changes nothing can be done now. Its start may also never come.</summary>
-    void Prepare(ResourceDefinition resource)
-    {
-    }
+    void Prepare(ResourceDefinition resource) { }
 
     /// <summary>Ends a running action at once; its result still comes.</summary>
     void Kill(long actionId);

@@ -22,9 +22,11 @@ internal sealed class LeaseLossDetector(LeaseView view)
     /// <returns>Null: the node has its lease, or has never had one.</returns>
     public LeaseLoss? At(TimeSpan now, TimeSpan? leaseEnd)
     {
-        if (now - _steppedAt is { } gap && gap > view.Timing.Lease / 2) _pause = (now, gap);
+        if (now - _steppedAt is { } gap && gap > view.Timing.Lease / 2)
+            _pause = (now, gap);
         _steppedAt = now;
-        if (now < leaseEnd) (_heldUntil, _loss) = (leaseEnd, null);
+        if (now < leaseEnd)
+            (_heldUntil, _loss) = (leaseEnd, null);
         else if (_loss is null && (_heldUntil ?? leaseEnd) is { } until)
             _loss = new LeaseLoss(view.WallAtZero + TimeOrder.Earliest(until, now), Why(now - view.Timing.Lease));
         return _loss;

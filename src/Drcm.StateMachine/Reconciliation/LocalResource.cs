@@ -95,7 +95,9 @@ internal sealed class LocalResource(ResourceId id, ResourceDefinition row, NodeI
 
     /// <summary>The resource must be stopped before the next start. A program that cannot be checked may still be here, and a second start would run it twice.
     /// By the OCF standard, an agent also stops what it could not start.</summary>
-    public bool IsStoppedFirst => Phase == LocalPhase.Starting && (!Here.Id.Kind.CanBeSeen() || (FailuresInRow > 0 && Here is ScriptedDefinition { Agent: not null }));
+    public bool IsStoppedFirst =>
+        Phase == LocalPhase.Starting
+        && (!Here.Id.Kind.CanBeSeen() || (FailuresInRow > 0 && Here is ScriptedDefinition { Agent: not null }));
 
     /// <summary>The slot and token under which the resource was last started. A resource that is found here without a record counts as this node's own.</summary>
     public SlotId Slot { get; set; } = new(id, self);
@@ -198,8 +200,10 @@ internal sealed class LocalResource(ResourceId id, ResourceDefinition row, NodeI
     /// <summary>The host may have something exclusive of which drcm has no record.</summary>
     public void LookOnce()
     {
-        if (_wasLookedFor || Started is not null || IsStoppedByHand) return;
-        if (Row.IsExclusive && Id.Kind != ResourceKind.Service) NeedsLook = _wasLookedFor = true;
+        if (_wasLookedFor || Started is not null || IsStoppedByHand)
+            return;
+        if (Row.IsExclusive && Id.Kind != ResourceKind.Service)
+            NeedsLook = _wasLookedFor = true;
     }
 
     /// <summary>Takes the row of a configuration.</summary>
@@ -208,13 +212,17 @@ internal sealed class LocalResource(ResourceId id, ResourceDefinition row, NodeI
     /// <param name="isInForce">False: the log is still being read, so the row is history.</param>
     public void Follow(ResourceDefinition row, LogIndex configuredAt, LogIndex formerAt, bool isInForce)
     {
-        if (ConfiguredAt != formerAt || formerAt == LogIndex.None) CameAt = configuredAt;
+        if (ConfiguredAt != formerAt || formerAt == LogIndex.None)
+            CameAt = configuredAt;
         ConfiguredAt = configuredAt;
-        if (Row.IsAnotherThan(row)) IsAsked = IsForeign = _wasLookedFor = false;
+        if (Row.IsAnotherThan(row))
+            IsAsked = IsForeign = _wasLookedFor = false;
         // A changed row ends the pause after failures.
-        if (isInForce && Row != row) NextTry = TimeSpan.Zero;
+        if (isInForce && Row != row)
+            NextTry = TimeSpan.Zero;
         Row = row;
-        if (Started is not { } started) return;
+        if (Started is not { } started)
+            return;
         BeHere(isInForce ? ChangedRow.WhileRunning(started, row) : started);
     }
 
@@ -227,7 +235,10 @@ internal sealed class LocalResource(ResourceId id, ResourceDefinition row, NodeI
         Before = group is null ? [] : [.. group.Before(Id)];
         UsesExclusive = topology.UsesExclusive(Id);
         IsLeased = Row.IsExclusive || topology.UsesExclusive(Id);
-        IsLookedFor = topology.IsLookedFor(Row) && topology.Nodes.TryGetValue(self, out var node) && ReleaseRules.MayRun(node, Id);
+        IsLookedFor =
+            topology.IsLookedFor(Row)
+            && topology.Nodes.TryGetValue(self, out var node)
+            && ReleaseRules.MayRun(node, Id);
     }
 
     /// <summary>From now on, something of the resource may be here.</summary>
@@ -241,7 +252,8 @@ internal sealed class LocalResource(ResourceId id, ResourceDefinition row, NodeI
     /// <summary>Follows the failures in the log. If they were cleared, for example after a repair, the next try comes at once.</summary>
     public void Count(int failures, TimeSpan now)
     {
-        if (failures < _counted) (NextTry, FailuresInRow) = (now, Math.Min(FailuresInRow, 1));
+        if (failures < _counted)
+            (NextTry, FailuresInRow) = (now, Math.Min(FailuresInRow, 1));
         _counted = failures;
     }
 

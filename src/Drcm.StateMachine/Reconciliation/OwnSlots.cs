@@ -12,7 +12,8 @@ internal sealed class OwnSlots(NodeId self)
 
     public SlotState[] In(ClusterState state)
     {
-        if (ReferenceEquals(_table, state.Table)) return _sorted;
+        if (ReferenceEquals(_table, state.Table))
+            return _sorted;
         var changed = state.Table.KnownChangesSince(_table);
         _table = state.Table;
         return _sorted = changed is null ? [.. state.Slots.Values.Where(s => s.Owner == self)] : After(changed, state);

@@ -11,13 +11,17 @@ public partial class Reconciler
         ReconcilerInput input,
         Dictionary<ResourceId, SlotState> wanted,
         bool isBarred,
-        IReconcilerEffects effects)
+        IReconcilerEffects effects
+    )
     {
         var slot = wanted.GetValueOrDefault(resource.Id);
         var isMaintained = !isBarred && IsMaintained(resource, input, slot);
         var losesNeeded = !isMaintained && LosesWhatItNeeds(resource, wanted);
         var mustRelease = !input.HoldsLease && (resource.Here.IsExclusive || losesNeeded || NeedsExclusive(resource));
-        var isToGiveWay = !isBarred && !isMaintained && (slot is null || losesNeeded || resource.IsToRelease || IsToChange(resource, slot));
+        var isToGiveWay =
+            !isBarred
+            && !isMaintained
+            && (slot is null || losesNeeded || resource.IsToRelease || IsToChange(resource, slot));
         resource.IsToRestart &= !mustRelease;
         if (resource.Action is not null)
         {
@@ -29,34 +33,48 @@ public partial class Reconciler
             Begin(resource, ActionKind.Look, resource.Slot, LogIndex.None, "what an earlier run may have left");
             return;
         }
-        if (IsLeftAlone(resource, input, isBarred)) return;
+        if (IsLeftAlone(resource, input, isBarred))
+            return;
         if (isMaintained && !HasToGo(resource, mustRelease, slot))
         {
             LookAfter(resource, input, slot);
             return;
         }
-        if (!isBarred) TakeForeign(resource);
+        if (!isBarred)
+            TakeForeign(resource);
         switch (resource.Phase)
         {
             case LocalPhase.Absent:
-                if (!isBarred && Ask(resource, input, isWanted: slot is not null)) break;
-                if (slot is not null && MayStart(resource, input, wanted, isBarred)) Start(resource, slot);
+                if (!isBarred && Ask(resource, input, isWanted: slot is not null))
+                    break;
+                if (slot is not null && MayStart(resource, input, wanted, isBarred))
+                    Start(resource, slot);
                 break;
             case LocalPhase.Starting:
             case LocalPhase.Running:
-                if ((mustRelease || isToGiveWay) && Stays(resource, input, mustRelease)) Distrust(resource, input, mustRelease);
-                else if (mustRelease) Release(resource, input);
-                else if (isBarred) break;
-                else if (isToGiveWay) StopInOrder(resource, input, slot, effects);
-                else if (resource.IsStoppedFirst && IsNeeded(resource)) break;
-                else if (resource.IsStoppedFirst) Restart(resource, "what is left of its last start");
-                else if (resource.Phase == LocalPhase.Running) Watch(resource, slot!, input);
-                else if (!resource.IsOutdated && MayStart(resource, input, wanted, isBarred)) Start(resource, slot!);
+                if ((mustRelease || isToGiveWay) && Stays(resource, input, mustRelease))
+                    Distrust(resource, input, mustRelease);
+                else if (mustRelease)
+                    Release(resource, input);
+                else if (isBarred)
+                    break;
+                else if (isToGiveWay)
+                    StopInOrder(resource, input, slot, effects);
+                else if (resource.IsStoppedFirst && IsNeeded(resource))
+                    break;
+                else if (resource.IsStoppedFirst)
+                    Restart(resource, "what is left of its last start");
+                else if (resource.Phase == LocalPhase.Running)
+                    Watch(resource, slot!, input);
+                else if (!resource.IsOutdated && MayStart(resource, input, wanted, isBarred))
+                    Start(resource, slot!);
                 break;
             case LocalPhase.Stopping:
             case LocalPhase.Unknown:
-                if (input.Now >= resource.NextStop) Stop(resource, "the last stop failed", mustRelease ? ReleaseLimit(resource, input) : null);
-                else WakeAt(resource.NextStop);
+                if (input.Now >= resource.NextStop)
+                    Stop(resource, "the last stop failed", mustRelease ? ReleaseLimit(resource, input) : null);
+                else
+                    WakeAt(resource.NextStop);
                 break;
             default:
                 throw new System.Diagnostics.UnreachableException();
@@ -73,10 +91,13 @@ public partial class Reconciler
     /// lease it is checked again, or stopped anyway.</summary>
     private static void Distrust(LocalResource resource, ReconcilerInput input, bool mustRelease)
     {
-        if (!mustRelease) return;
+        if (!mustRelease)
+            return;
         resource.MayBeReleased = true;
-        if (resource.Id.Kind.CanBeSeen()) (resource.IsUnseen, resource.NextMonitor) = (true, input.Now);
-        else resource.IsToRelease = true;
+        if (resource.Id.Kind.CanBeSeen())
+            (resource.IsUnseen, resource.NextMonitor) = (true, input.Now);
+        else
+            resource.IsToRelease = true;
     }
 
     /// <summary>The row now describes another resource, which may replace the running one here. If this node was not assigned the new resource, the leader
@@ -85,13 +106,21 @@ public partial class Reconciler
         resource.IsOutdated && resource.Row.IsCoveredBy(slot.HeldIdentity);
 
     /// <summary>Ends a start or monitor that may no longer run, and a check of a service that is about to be started. A stop always runs to its end.</summary>
-    private static void InterruptIfNeeded(LocalResource resource, bool isUnwanted, bool isWanted, IReconcilerEffects effects)
+    private static void InterruptIfNeeded(
+        LocalResource resource,
+        bool isUnwanted,
+        bool isWanted,
+        IReconcilerEffects effects
+    )
     {
-        if (resource.IsKillSent || resource.Action is not { } action) return;
-        var isInTheWay = action.Kind == ActionKind.Look
-            ? isWanted && resource is { IsAsked: true, IsMaintained: false } && !resource.Id.Kind.CanBeSeen()
-            : isUnwanted && action.Kind != ActionKind.Stop;
-        if (!isInTheWay) return;
+        if (resource.IsKillSent || resource.Action is not { } action)
+            return;
+        var isInTheWay =
+            action.Kind == ActionKind.Look
+                ? isWanted && resource is { IsAsked: true, IsMaintained: false } && !resource.Id.Kind.CanBeSeen()
+                : isUnwanted && action.Kind != ActionKind.Stop;
+        if (!isInTheWay)
+            return;
         resource.IsKillSent = true;
         effects.Kill(action.Id);
     }
@@ -100,11 +129,17 @@ public partial class Reconciler
         LocalResource resource,
         ReconcilerInput input,
         Dictionary<ResourceId, SlotState> wanted,
-        bool isBarred)
+        bool isBarred
+    )
     {
-        if (isBarred || !MayAcquire(resource.Row, input) || !resource.Row.IsCoveredBy(wanted[resource.Id].HeldIdentity)) return false;
+        if (isBarred || !MayAcquire(resource.Row, input) || !resource.Row.IsCoveredBy(wanted[resource.Id].HeldIdentity))
+            return false;
         // A repair would mount the node's own old copy, if its disk has returned.
-        if (wanted[resource.Id] is { Owner: { } owner } slot && DiskRecords.Of(input.State, slot.HeldIdentity)?.IsSeenOutdated(owner) == true) return false;
+        if (
+            wanted[resource.Id] is { Owner: { } owner } slot
+            && DiskRecords.Of(input.State, slot.HeldIdentity)?.IsSeenOutdated(owner) == true
+        )
+            return false;
         if (resource.Row is IpAddressDefinition ip && input.MissingLinks.Contains(ip.Link))
         {
             // The address starts as soon as its interface exists. Earlier failures were due to the missing interface, so they cause no pause.
@@ -121,10 +156,12 @@ public partial class Reconciler
             PrepareOnce(resource, wanted);
             return false;
         }
-        if (!resource.Id.Kind.IsAlwaysExclusive() && IsNeeded(resource)) return false;
+        if (!resource.Id.Kind.IsAlwaysExclusive() && IsNeeded(resource))
+            return false;
         foreach (var other in _leaving)
         {
-            if (IsInTheWay(other, resource)) return false;
+            if (IsInTheWay(other, resource))
+                return false;
         }
         return !WaitsForEarlierKinds(resource, input, wanted);
     }
@@ -133,9 +170,13 @@ public partial class Reconciler
     /// would run at once. That is the same resource under another name, or a row that has moved to another section.</summary>
     private bool IsInTheWay(LocalResource other, LocalResource resource)
     {
-        if (other.Started is not { } former) return false;
-        if (other.Id.Kind == resource.Id.Kind) return _units.AreSame(former, resource.Row);
-        return other.Id.Nickname == resource.Id.Nickname && other.ConfiguredAt < resource.CameAt && resource.Id.Kind != ResourceKind.Ip;
+        if (other.Started is not { } former)
+            return false;
+        if (other.Id.Kind == resource.Id.Kind)
+            return _units.AreSame(former, resource.Row);
+        return other.Id.Nickname == resource.Id.Nickname
+            && other.ConfiguredAt < resource.CameAt
+            && resource.Id.Kind != ResourceKind.Ip;
     }
 
     /// <summary>Starts and monitors need a lease of this incarnation (O1). For an exclusive resource there must also be a guard, which releases it if the
@@ -163,20 +204,42 @@ public partial class Reconciler
     /// <param name="slot">The slot that is started again afterwards; null: this node does not own it any more.</param>
     private void StopInOrder(LocalResource resource, ReconcilerInput input, SlotState? slot, IReconcilerEffects effects)
     {
-        if (resource.GoesOn) return;
+        if (resource.GoesOn)
+            return;
         foreach (var other in Awake)
         {
-            if (resource.IsGrouped || other.IsGrouped || resource.Uses.Contains(other.Id)) continue;
-            if (!resource.Id.Kind.StartsBefore(other.Id.Kind) || other.UnwantedSince is not { } since) continue;
-            if (other.Phase is LocalPhase.Absent or LocalPhase.Unknown || other.Slot.Home != resource.Slot.Home || other.GoesOn) continue;
-            if (input.Now - since >= OrderWaitMax || (other.Id.Kind == ResourceKind.Filesystem && IsAddressOnDisk(resource))) continue;
+            if (resource.IsGrouped || other.IsGrouped || resource.Uses.Contains(other.Id))
+                continue;
+            if (!resource.Id.Kind.StartsBefore(other.Id.Kind) || other.UnwantedSince is not { } since)
+                continue;
+            if (
+                other.Phase is LocalPhase.Absent or LocalPhase.Unknown
+                || other.Slot.Home != resource.Slot.Home
+                || other.GoesOn
+            )
+                continue;
+            if (
+                input.Now - since >= OrderWaitMax
+                || (other.Id.Kind == ResourceKind.Filesystem && IsAddressOnDisk(resource))
+            )
+                continue;
             WakeAt(since + OrderWaitMax);
             return;
         }
         if (slot is null && !IsRestarted(resource, input) && OtherRowOf(resource) is { } row)
             BeStopped(resource, resource.Token, $"its program continues for {row}", effects);
-        else if (slot is null) Stop(resource, resource.IsForeign ? "somebody has started it here without drcm" : "not owned here any more");
-        else Restart(resource, resource.IsOutdated ? "its row in cm.cfg stands for another resource now" : "it starts after a resource that stops or has failed");
+        else if (slot is null)
+            Stop(
+                resource,
+                resource.IsForeign ? "somebody has started it here without drcm" : "not owned here any more"
+            );
+        else
+            Restart(
+                resource,
+                resource.IsOutdated
+                    ? "its row in cm.cfg stands for another resource now"
+                    : "it starts after a resource that stops or has failed"
+            );
     }
 
     /// <summary>An operator has asked for a restart, which has to reach the program itself.</summary>
@@ -185,10 +248,19 @@ public partial class Reconciler
 
     /// <summary>Another row that keeps the same thing running on this node, for example a web server that two groups share.
     /// Null: there is none. Exclusive resources have one owner, whatever rows they have.</summary>
-    private ResourceId? OtherRowOf(LocalResource resource) => resource.Here.IsExclusive ? null : Awake
-        .FirstOrDefault(other => other != resource && other.Id.Kind == resource.Id.Kind
-            && other is { Phase: LocalPhase.Starting or LocalPhase.Running, IsOutdated: false, UnwantedSince: null }
-            && other.Started is { } started && _units.AreSame(started, resource.Here))?.Id;
+    private ResourceId? OtherRowOf(LocalResource resource) =>
+        resource.Here.IsExclusive
+            ? null
+            : Awake
+                .FirstOrDefault(other =>
+                    other != resource
+                    && other.Id.Kind == resource.Id.Kind
+                    && other
+                        is { Phase: LocalPhase.Starting or LocalPhase.Running, IsOutdated: false, UnwantedSince: null }
+                    && other.Started is { } started
+                    && _units.AreSame(started, resource.Here)
+                )
+                ?.Id;
 
     /// <summary>Stops the resource; the next step starts it again.</summary>
     private void Restart(LocalResource resource, string reason)
@@ -225,7 +297,8 @@ public partial class Reconciler
             WakeAt(resource.NextMonitor);
             return;
         }
-        if (!MayAcquire(resource.Here, input)) return;
+        if (!MayAcquire(resource.Here, input))
+            return;
         resource.NextMonitor = NextMonitorOf(resource, input);
         Begin(resource, ActionKind.Monitor, slot.Id, slot.Token, "monitor");
     }
@@ -235,7 +308,9 @@ public partial class Reconciler
     {
         var interval = MonitorInterval(resource, input.State);
         var next = input.Now + interval;
-        return resource.Here is IpAddressDefinition { Probe: ProbeKind.BuiltIn } ? new TimeSpan(next.Ticks - (next.Ticks % interval.Ticks)) : next;
+        return resource.Here is IpAddressDefinition { Probe: ProbeKind.BuiltIn }
+            ? new TimeSpan(next.Ticks - (next.Ticks % interval.Ticks))
+            : next;
     }
 
     private TimeSpan MonitorInterval(LocalResource resource, ClusterState state)
@@ -247,12 +322,20 @@ public partial class Reconciler
     }
 
     /// <summary>Prepares an action. All actions of a step begin at its end, after the run table that contains them was saved.</summary>
-    private void Begin(LocalResource resource, ActionKind kind, SlotId slot, LogIndex token, string reason, TimeSpan? limit = null)
+    private void Begin(
+        LocalResource resource,
+        ActionKind kind,
+        SlotId slot,
+        LogIndex token,
+        string reason,
+        TimeSpan? limit = null
+    )
     {
         resource.IsKillSent = false;
         resource.Action = new ActionRequest(++_lastActionId, kind, resource.Here, slot, token, reason)
         {
-            Limit = limit, IsFirstTry = resource.FailuresInRow == 0,
+            Limit = limit,
+            IsFirstTry = resource.FailuresInRow == 0,
             IsAlone = kind != ActionKind.Look && (resource.Here.IsExclusive || resource.UsesExclusive),
         };
         _begun.Add(resource.Action);

@@ -9,7 +9,13 @@ public partial class Reconciler
 
     /// <summary>An application without an <c>ensure_script</c> has ended. Its row says whether that is wanted.</summary>
     private void FinishEnd(
-        LocalResource resource, ApplicationDefinition application, TimeSpan now, ActionRequest action, ActionResult result, IReconcilerEffects effects)
+        LocalResource resource,
+        ApplicationDefinition application,
+        TimeSpan now,
+        ActionRequest action,
+        ActionResult result,
+        IReconcilerEffects effects
+    )
     {
         resource.HasEnded = false;
         var isFailure = application.Restart switch
@@ -33,15 +39,19 @@ public partial class Reconciler
         }
         else if (resource.Ended is null)
         {
-            resource.Ended = new Halt(result.IsFault == true ? HaltCause.Failed : HaltCause.Ended, Words.Clip(result.Detail));
+            resource.Ended = new Halt(
+                result.IsFault == true ? HaltCause.Failed : HaltCause.Ended,
+                Words.Clip(result.Detail)
+            );
             effects.Note($"{resource.Id} does not run any more, and is not started again: {result.Detail}");
         }
     }
 
-    private static Halt? HaltOf(LocalResource resource, RunPhase phase) => phase switch
-    {
-        RunPhase.Starting when resource is { IsStoppedByHand: true, Phase: LocalPhase.Absent } => ByHand,
-        RunPhase.Started => resource.Ended,
-        _ => null,
-    };
+    private static Halt? HaltOf(LocalResource resource, RunPhase phase) =>
+        phase switch
+        {
+            RunPhase.Starting when resource is { IsStoppedByHand: true, Phase: LocalPhase.Absent } => ByHand,
+            RunPhase.Started => resource.Ended,
+            _ => null,
+        };
 }

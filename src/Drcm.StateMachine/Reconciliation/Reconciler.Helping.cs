@@ -19,28 +19,35 @@ public sealed record UnstoppedResource(ResourceId Resource, string Detail, bool 
 public partial class Reconciler
 {
     public ImmutableArray<UnstoppedResource> Unstopped =>
-        [.. Awake.Where(r => r.StopFailures > 0)
-            .Select(r => new UnstoppedResource(r.Id, r.StopProblem ?? "", HasNewRow(r)))];
+        [
+            .. Awake
+                .Where(r => r.StopFailures > 0)
+                .Select(r => new UnstoppedResource(r.Id, r.StopProblem ?? "", HasNewRow(r))),
+        ];
 
     /// <summary>Carries out an operator's help. Call <see cref="Step"/> after it.</summary>
     /// <param name="by">The operator, for the log.</param>
     /// <returns>Why nothing was done; null: the help was accepted.</returns>
     public string? Help(TimeSpan now, ResourceId id, StopHelp help, string by, IReconcilerEffects effects)
     {
-        if (!_resources.TryGetValue(id, out var resource) || resource.StopFailures == 0) return $"{_self} has no failed stop of {id}";
+        if (!_resources.TryGetValue(id, out var resource) || resource.StopFailures == 0)
+            return $"{_self} has no failed stop of {id}";
         _sameSteps = 0;
         if (help == StopHelp.IsStopped)
         {
-            if (resource.Action is not null) return $"{_self} is trying to stop {id} once more; ask again when that has ended";
+            if (resource.Action is not null)
+                return $"{_self} is trying to stop {id} once more; ask again when that has ended";
             BeStopped(resource, resource.Token, $"confirmed by {by}", effects);
             return null;
         }
-        if (!HasNewRow(resource)) return $"cm.cfg has no other row for {id} than that of its start; correct its stop command there, and bring it into force with 'drcm config apply FILE'";
+        if (!HasNewRow(resource))
+            return $"cm.cfg has no other row for {id} than that of its start; correct its stop command there, and bring it into force with 'drcm config apply FILE'";
         resource.BeHere(resource.Row);
         resource.NextStop = now;
         effects.Note($"{id} is stopped with its new row from here on, as {by} requested");
         return null;
     }
 
-    private bool HasNewRow(LocalResource resource) => resource.ConfiguredAt == _configuredAt && resource.Started is { } started && started != resource.Row;
+    private bool HasNewRow(LocalResource resource) =>
+        resource.ConfiguredAt == _configuredAt && resource.Started is { } started && started != resource.Row;
 }

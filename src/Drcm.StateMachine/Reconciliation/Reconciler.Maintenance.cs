@@ -9,7 +9,8 @@ public partial class Reconciler
     /// <summary>Whether this node leaves a resource as it is.</summary>
     private bool IsMaintained(LocalResource resource, ReconcilerInput input, SlotState? slot)
     {
-        if (Maintenance.Covers(input.State, resource.Id, _self)) (resource.IsMaintained, resource.IsLookedAtLast) = (true, false);
+        if (Maintenance.Covers(input.State, resource.Id, _self))
+            (resource.IsMaintained, resource.IsLookedAtLast) = (true, false);
         resource.IsMaintained &= !input.IsRemoved;
         // O15: no mode delays a release.
         var isClosing = input.IsClosing && (resource.Here.IsExclusive || NeedsExclusive(resource));
@@ -18,7 +19,8 @@ public partial class Reconciler
 
     /// <summary>The resource had to be released during the maintenance, and this node starts it again.</summary>
     private bool IsReturned(LocalResource resource, SlotState? slot) =>
-        slot?.ReservedFor == _self && resource is { IsLeased: true, IsStoppedByHand: false, Phase: not LocalPhase.Running };
+        slot?.ReservedFor == _self
+        && resource is { IsLeased: true, IsStoppedByHand: false, Phase: not LocalPhase.Running };
 
     /// <summary>Whether a resource in maintenance has to be stopped, because a lease has ended.</summary>
     private static bool HasToGo(LocalResource resource, bool mustRelease, SlotState? slot)
@@ -43,7 +45,8 @@ public partial class Reconciler
         }
         else if (!resource.CanBeLookedAt)
         {
-            if (resource.IsToRelease && !IsNeeded(resource)) Stop(resource, "the lease had ended");
+            if (resource.IsToRelease && !IsNeeded(resource))
+                Stop(resource, "the lease had ended");
         }
         else if (input.Now < resource.NextMonitor && Maintenance.Covers(input.State, resource.Id, _self))
         {
@@ -52,23 +55,42 @@ public partial class Reconciler
         else if (!resource.IsLookedAtLast)
         {
             resource.NextMonitor = NextMonitorOf(resource, input);
-            Begin(resource, ActionKind.Look, slot?.Id ?? resource.Slot, slot?.Token ?? resource.Token, "it is in maintenance");
+            Begin(
+                resource,
+                ActionKind.Look,
+                slot?.Id ?? resource.Slot,
+                slot?.Token ?? resource.Token,
+                "it is in maintenance"
+            );
         }
     }
 
-    private void FinishLookAfter(LocalResource resource, TimeSpan now, ActionRequest action, ActionResult result, IReconcilerEffects effects)
+    private void FinishLookAfter(
+        LocalResource resource,
+        TimeSpan now,
+        ActionRequest action,
+        ActionResult result,
+        IReconcilerEffects effects
+    )
     {
-        if (result.Outcome == ActionOutcome.Killed) return;
+        if (result.Outcome == ActionOutcome.Killed)
+            return;
         resource.IsLookedAtLast = true;
-        if (!result.IsKnown) return;
+        if (!result.IsKnown)
+            return;
         if (result.Outcome == ActionOutcome.Succeeded)
         {
             Find(resource, action, effects);
         }
-        else if (resource.Phase is LocalPhase.Stopping or LocalPhase.Unknown || resource.WantedSince is null || resource.MayBeReleased)
+        else if (
+            resource.Phase is LocalPhase.Stopping or LocalPhase.Unknown
+            || resource.WantedSince is null
+            || resource.MayBeReleased
+        )
         {
             resource.BeKnown(now + AskInterval);
-            if (resource.Phase != LocalPhase.Absent) BeStopped(resource, action.Token, "it does not run any more", effects);
+            if (resource.Phase != LocalPhase.Absent)
+                BeStopped(resource, action.Token, "it does not run any more", effects);
         }
         else if (resource.Phase != LocalPhase.Absent)
         {
@@ -82,7 +104,8 @@ public partial class Reconciler
     private static void Find(LocalResource resource, ActionRequest action, IReconcilerEffects effects)
     {
         resource.IsUnseen = resource.IsToRelease = resource.MayBeReleased = false;
-        if (resource.Phase is not (LocalPhase.Absent or LocalPhase.Starting)) return;
+        if (resource.Phase is not (LocalPhase.Absent or LocalPhase.Starting))
+            return;
         resource.BeHere(resource.Here);
         resource.Phase = LocalPhase.Running;
         resource.IsStoppedByHand = resource.IsForeign = false;
@@ -96,18 +119,24 @@ public partial class Reconciler
     {
         foreach (var resource in Awake)
         {
-            if (IsOver(resource) && resource is { IsLookedAtLast: false, CanBeLookedAt: true } && (resource.Phase != LocalPhase.Absent || wanted.ContainsKey(resource.Id)))
+            if (
+                IsOver(resource)
+                && resource is { IsLookedAtLast: false, CanBeLookedAt: true }
+                && (resource.Phase != LocalPhase.Absent || wanted.ContainsKey(resource.Id))
+            )
                 return;
         }
         foreach (var resource in Awake)
         {
-            if (!IsOver(resource)) continue;
+            if (!IsOver(resource))
+                continue;
             resource.IsMaintained = resource.IsStoppedByHand = resource.HasEnded = false;
             resource.IsForgiven = resource.Phase != LocalPhase.Absent;
             resource.FailuresInRow = resource.MonitorFailures = 0;
             (resource.NextTry, resource.NextMonitor) = (input.Now, input.Now);
         }
 
-        bool IsOver(LocalResource resource) => resource.IsMaintained && !Maintenance.Covers(input.State, resource.Id, _self);
+        bool IsOver(LocalResource resource) =>
+            resource.IsMaintained && !Maintenance.Covers(input.State, resource.Id, _self);
     }
 }

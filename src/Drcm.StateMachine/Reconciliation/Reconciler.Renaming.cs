@@ -12,9 +12,11 @@ public partial class Reconciler
         foreach (var slot in Own(state))
         {
             var records = RecordsOf(slot.Id.Resource);
-            if (records.Exists(r => r.Slot == slot.Id && r.Token == slot.Token)) continue;
+            if (records.Exists(r => r.Slot == slot.Id && r.Token == slot.Token))
+                continue;
             var former = records.Find(r => r.Token == slot.Token && !state.Slots.ContainsKey(r.Slot));
-            if (former is null) continue;
+            if (former is null)
+                continue;
             records.RemoveAll(r => r.Slot == slot.Id);
             if (_resources.TryGetValue(slot.Id.Resource, out var local) && local.Slot == former.Slot)
                 local.Slot = slot.Id;
@@ -25,11 +27,18 @@ public partial class Reconciler
     /// <summary>Finds what runs here under a former nickname, and forgets that name; null: there is nothing.</summary>
     private RunEntry? TakeRenamed(ResourceDefinition row, ClusterState state)
     {
-        if (row.Id.Kind != ResourceKind.Filesystem) return null;
+        if (row.Id.Kind != ResourceKind.Filesystem)
+            return null;
         foreach (var slot in state.Slots.Values)
         {
-            if (slot.Id.Resource != row.Id || slot.Owner != _self || slot.Phase is not (SlotPhase.Assigned or SlotPhase.Started)) continue;
-            if (Former(row, slot.Token) is var (former, entry)) return entry with { Slot = slot.Id, Definition = former with { Id = row.Id } };
+            if (
+                slot.Id.Resource != row.Id
+                || slot.Owner != _self
+                || slot.Phase is not (SlotPhase.Assigned or SlotPhase.Started)
+            )
+                continue;
+            if (Former(row, slot.Token) is var (former, entry))
+                return entry with { Slot = slot.Id, Definition = former with { Id = row.Id } };
         }
         return null;
     }
@@ -38,13 +47,24 @@ public partial class Reconciler
     {
         foreach (var (id, entry) in _adopted)
         {
-            if (entry.Token != token || entry.Definition is not FilesystemDefinition definition || definition.IsAnotherThan(row)) continue;
+            if (
+                entry.Token != token
+                || entry.Definition is not FilesystemDefinition definition
+                || definition.IsAnotherThan(row)
+            )
+                continue;
             _adopted.Remove(id);
             return (definition, entry);
         }
         foreach (var local in Awake)
         {
-            if (local.Phase != LocalPhase.Running || local.Token != token || local.Started is not FilesystemDefinition definition || definition.IsAnotherThan(row)) continue;
+            if (
+                local.Phase != LocalPhase.Running
+                || local.Token != token
+                || local.Started is not FilesystemDefinition definition
+                || definition.IsAnotherThan(row)
+            )
+                continue;
             _resources.Remove(local.Id);
             _awake = null;
             return (definition, new RunEntry(local.Slot, token, IsSettled: true));

@@ -13,22 +13,44 @@ public partial class Reconciler
     /// <summary>Handles the result of an action. The result of an action that is not running here is ignored. Call <see cref="Step"/> after it.</summary>
     public void Finish(TimeSpan now, ActionResult result, IReconcilerEffects effects)
     {
-        if (!_acting.Remove(result.Id, out var id) || !_resources.TryGetValue(id, out var resource) || resource.Action is not { } action || action.Id != result.Id) return;
+        if (
+            !_acting.Remove(result.Id, out var id)
+            || !_resources.TryGetValue(id, out var resource)
+            || resource.Action is not { } action
+            || action.Id != result.Id
+        )
+            return;
         resource.Action = null;
         _sameSteps = 0;
         switch (action.Kind)
         {
-            case ActionKind.Start: FinishStart(resource, now, action, result, effects); break;
-            case ActionKind.Stop: FinishStop(resource, now, action, result, effects); break;
-            case ActionKind.Monitor: FinishMonitor(resource, now, action, result, effects); break;
-            case ActionKind.Look when action.Token != LogIndex.None: FinishLookAfter(resource, now, action, result, effects); break;
-            case ActionKind.Look: FinishLook(resource, now, result, effects); break;
-            default: throw new System.Diagnostics.UnreachableException();
+            case ActionKind.Start:
+                FinishStart(resource, now, action, result, effects);
+                break;
+            case ActionKind.Stop:
+                FinishStop(resource, now, action, result, effects);
+                break;
+            case ActionKind.Monitor:
+                FinishMonitor(resource, now, action, result, effects);
+                break;
+            case ActionKind.Look when action.Token != LogIndex.None:
+                FinishLookAfter(resource, now, action, result, effects);
+                break;
+            case ActionKind.Look:
+                FinishLook(resource, now, result, effects);
+                break;
+            default:
+                throw new System.Diagnostics.UnreachableException();
         }
     }
 
     private void FinishStart(
-        LocalResource resource, TimeSpan now, ActionRequest action, ActionResult result, IReconcilerEffects effects)
+        LocalResource resource,
+        TimeSpan now,
+        ActionRequest action,
+        ActionResult result,
+        IReconcilerEffects effects
+    )
     {
         switch (result.Outcome)
         {
@@ -42,14 +64,16 @@ public partial class Reconciler
                 effects.Note($"started {resource.Id} for {action.Slot} (token {action.Token})");
                 break;
             case ActionOutcome.Killed:
-                if (!result.HasBegun && !resource.WasHere) resource.BeGone();
+                if (!result.HasBegun && !resource.WasHere)
+                    resource.BeGone();
                 effects.Note($"ended the start of {resource.Id}: it may not run here any more");
                 break;
             case ActionOutcome.Failed:
             case ActionOutcome.Conflicted:
             case ActionOutcome.Removed:
             case ActionOutcome.TimedOut:
-                if (!result.HasBegun && !resource.WasHere) resource.BeGone();
+                if (!result.HasBegun && !resource.WasHere)
+                    resource.BeGone();
                 resource.IsVain = result.IsFinal && !resource.WasHere;
                 Fail(resource, now, action, FailureDetail.OfStart(Ending(result)), result, effects);
                 break;
@@ -59,13 +83,23 @@ public partial class Reconciler
     private static void Degrade(LocalResource resource, ActionResult result, IReconcilerEffects effects)
     {
         var degraded = result.Degraded is null ? null : Words.Clip(result.Degraded);
-        if (degraded == resource.Degraded) return;
+        if (degraded == resource.Degraded)
+            return;
         resource.Degraded = degraded;
-        effects.Note(degraded is null ? $"{resource.Id} is no longer degraded" : $"{resource.Id} runs, but is degraded{(degraded.Length > 0 ? $": {degraded}" : "")}");
+        effects.Note(
+            degraded is null
+                ? $"{resource.Id} is no longer degraded"
+                : $"{resource.Id} runs, but is degraded{(degraded.Length > 0 ? $": {degraded}" : "")}"
+        );
     }
 
     private void FinishStop(
-        LocalResource resource, TimeSpan now, ActionRequest action, ActionResult result, IReconcilerEffects effects)
+        LocalResource resource,
+        TimeSpan now,
+        ActionRequest action,
+        ActionResult result,
+        IReconcilerEffects effects
+    )
     {
         if (result.Outcome == ActionOutcome.Succeeded)
         {
@@ -87,16 +121,20 @@ public partial class Reconciler
             record.Detail = Words.Clip($"stop {Ending(result)}");
             record.IsConflict = false;
             // The resource cannot start here while a part from an earlier token is left. Past the threshold, another node takes it.
-            if (record.Token > action.Token && !record.IsFinished) record.Failures++;
+            if (record.Token > action.Token && !record.IsFinished)
+                record.Failures++;
         }
-        effects.Note($"could not stop {resource.Id}: {Ending(result)}; it may still run, next try in {Backoff(resource.StopFailures).TotalSeconds:0} s");
+        effects.Note(
+            $"could not stop {resource.Id}: {Ending(result)}; it may still run, next try in {Backoff(resource.StopFailures).TotalSeconds:0} s"
+        );
     }
 
     /// <param name="how">What shows that the resource is stopped, if that is not the stop itself; empty: the stop shows it.</param>
     private void BeStopped(LocalResource resource, LogIndex token, string how, IReconcilerEffects effects)
     {
         var loss = resource.StoppedFor;
-        if (loss is not null) how = how.Length > 0 ? $"{loss.Why}; {how}" : loss.Why;
+        if (loss is not null)
+            how = how.Length > 0 ? $"{loss.Why}; {how}" : loss.Why;
         resource.BeGone();
         resource.StopFailures = 0;
         if (!resource.IsToRestart)
@@ -106,7 +144,8 @@ public partial class Reconciler
         }
         foreach (var record in RecordsOf(resource.Id))
         {
-            if (resource.IsToRestart || record.Token > token) continue;
+            if (resource.IsToRestart || record.Token > token)
+                continue;
             record.IsFinished = true;
             record.LeaseEndedAt = loss?.At;
             record.Detail = Words.Clip(how);
@@ -115,22 +154,30 @@ public partial class Reconciler
     }
 
     private void FinishMonitor(
-        LocalResource resource, TimeSpan now, ActionRequest action, ActionResult result, IReconcilerEffects effects)
+        LocalResource resource,
+        TimeSpan now,
+        ActionRequest action,
+        ActionResult result,
+        IReconcilerEffects effects
+    )
     {
         if (result.Outcome == ActionOutcome.Succeeded)
         {
-            if (result.HasCrashed) Count(resource, action, "it crashed, and systemd restarted it", result, effects);
+            if (result.HasCrashed)
+                Count(resource, action, "it crashed, and systemd restarted it", result, effects);
             resource.IsUnseen = resource.IsForgiven = false;
             resource.MonitorFailures = 0;
             resource.Ended = null;
             Degrade(resource, result, effects);
             ConfirmAfterEnd(resource, now);
-            if (!result.IsEdited || resource.IsMaintained) return;
+            if (!result.IsEdited || resource.IsMaintained)
+                return;
             (resource.Phase, resource.NextTry) = (LocalPhase.Starting, now);
             effects.Note($"{result.Detail}, which has been edited: installing it again");
             return;
         }
-        if (result.Outcome == ActionOutcome.Killed || resource.IsMaintained) return;
+        if (result.Outcome == ActionOutcome.Killed || resource.IsMaintained)
+            return;
         if (result.Outcome == ActionOutcome.Removed)
         {
             PutBack(resource, now, result, effects);
@@ -145,14 +192,16 @@ public partial class Reconciler
         var isBuiltIn = resource.Id.Kind.IsAlwaysExclusive() && resource.Here.Probe == ProbeKind.BuiltIn;
         if (!isBuiltIn && !resource.HasEnded && resource.MonitorFailures < MonitorFailuresMax)
         {
-            if (now + MonitorAgain < resource.NextMonitor) resource.NextMonitor = now + MonitorAgain;
+            if (now + MonitorAgain < resource.NextMonitor)
+                resource.NextMonitor = now + MonitorAgain;
             effects.Note($"the monitor of {resource.Id} {Ending(result)}; checking again");
             return;
         }
         resource.MonitorFailures = 0;
         resource.Phase = LocalPhase.Starting;
         Fail(resource, now, action, $"monitor {Ending(result)}", result, effects);
-        if (!result.IsFinal) resource.NextTry = now;
+        if (!result.IsFinal)
+            resource.NextTry = now;
     }
 
     private void FinishLook(LocalResource resource, TimeSpan now, ActionResult result, IReconcilerEffects effects)
@@ -166,21 +215,37 @@ public partial class Reconciler
         resource.NextAsk = now + FoundLookInterval;
         if (resource is { IsFound: true, Id.Kind: ResourceKind.Filesystem })
         {
-            if (result.Outcome != ActionOutcome.Failed) return;
+            if (result.Outcome != ActionOutcome.Failed)
+                return;
             resource.IsFound = false;
             resource.BeGone();
         }
-        if (result.Outcome == ActionOutcome.Failed) return;
+        if (result.Outcome == ActionOutcome.Failed)
+            return;
         resource.Phase = LocalPhase.Starting;
         resource.IsFound = true;
         resource.BeHere(resource.Row);
         effects.Note($"{resource.Id} is here, and drcm has no record of its start: {result.Detail}");
-        if (resource.Id.Kind != ResourceKind.Ip) return;
-        Notices.Notice(now, resource.Id, AddressTrouble.Added, Words.Clip(
-            $"{result.Detail}, not by drcm; only the owner of {resource.Id} may have it there, so it is removed: delete it from the network configuration of this host"));
+        if (resource.Id.Kind != ResourceKind.Ip)
+            return;
+        Notices.Notice(
+            now,
+            resource.Id,
+            AddressTrouble.Added,
+            Words.Clip(
+                $"{result.Detail}, not by drcm; only the owner of {resource.Id} may have it there, so it is removed: delete it from the network configuration of this host"
+            )
+        );
     }
 
-    private void Fail(LocalResource resource, TimeSpan now, ActionRequest action, string detail, ActionResult result, IReconcilerEffects effects)
+    private void Fail(
+        LocalResource resource,
+        TimeSpan now,
+        ActionRequest action,
+        string detail,
+        ActionResult result,
+        IReconcilerEffects effects
+    )
     {
         resource.FailuresInRow++;
         resource.NextTry = now + (result.IsFinal ? BackoffMax : Backoff(resource.FailuresInRow));
@@ -191,11 +256,17 @@ public partial class Reconciler
 
     /// <summary>Counts a failure against this node.</summary>
     private void Count(
-        LocalResource resource, ActionRequest action, string detail, ActionResult result, IReconcilerEffects effects)
+        LocalResource resource,
+        ActionRequest action,
+        string detail,
+        ActionResult result,
+        IReconcilerEffects effects
+    )
     {
         foreach (var record in RecordsOf(resource.Id))
         {
-            if (record.IsFinished || resource.IsMaintained || resource.IsForgiven) continue;
+            if (record.IsFinished || resource.IsMaintained || resource.IsForgiven)
+                continue;
             // A start that cannot succeed on this node moves the resource at once.
             record.Failures += result.IsFinal ? resource.Row.MigrationThreshold : 1;
             record.Detail = Words.Clip(detail);
@@ -211,13 +282,14 @@ public partial class Reconciler
         return backoff < BackoffMax ? backoff : BackoffMax;
     }
 
-    private static string Ending(ActionResult result) => result.Outcome switch
-    {
-        ActionOutcome.Succeeded => "succeeded",
-        ActionOutcome.Failed or ActionOutcome.Conflicted or ActionOutcome.Removed => $"failed: {result.Detail}",
-        ActionOutcome.TimedOut => $"timed out: {result.Detail}",
-        ActionOutcome.Killed => "was ended",
-    };
+    private static string Ending(ActionResult result) =>
+        result.Outcome switch
+        {
+            ActionOutcome.Succeeded => "succeeded",
+            ActionOutcome.Failed or ActionOutcome.Conflicted or ActionOutcome.Removed => $"failed: {result.Detail}",
+            ActionOutcome.TimedOut => $"timed out: {result.Detail}",
+            ActionOutcome.Killed => "was ended",
+        };
 
     /// <summary>After this many ends in a row, only the regular monitor checks the resource. Otherwise the node would do nothing else if each monitor starts
     /// the resource and it ends again.</summary>
@@ -230,10 +302,12 @@ public partial class Reconciler
     /// repeated for confirmation. Call <see cref="Step"/> after it.</summary>
     public void ProcessEnded(TimeSpan now, ResourceId id)
     {
-        if (!_resources.TryGetValue(id, out var resource)) return;
+        if (!_resources.TryGetValue(id, out var resource))
+            return;
         resource.EndsInRow = now - resource.LastEnd < EndsSpan ? resource.EndsInRow + 1 : 1;
         resource.LastEnd = now;
-        if (resource.EndsInRow > EndsMax) return;
+        if (resource.EndsInRow > EndsMax)
+            return;
         resource.HasEnded = true;
         LookAgain(now, id);
     }
@@ -250,9 +324,11 @@ public partial class Reconciler
     /// If a process ends while a monitor runs, the next one is due at once.</summary>
     private static void ConfirmAfterEnd(LocalResource resource, TimeSpan now)
     {
-        if (!resource.HasEnded || resource.NextMonitor <= now) return;
+        if (!resource.HasEnded || resource.NextMonitor <= now)
+            return;
         resource.HasEnded = false;
-        if (now + MonitorAgain < resource.NextMonitor) resource.NextMonitor = now + MonitorAgain;
+        if (now + MonitorAgain < resource.NextMonitor)
+            resource.NextMonitor = now + MonitorAgain;
     }
 
     /// <summary>How many removals in a row are undone at once, if less than <see cref="EndsSpan"/> passes between them. After that the pause grows, so that two
@@ -265,12 +341,18 @@ public partial class Reconciler
     /// <summary>Somebody has added a floating address that this node does not own. The next <see cref="Step"/> checks for it and removes it.</summary>
     public void AddressAdded(TimeSpan now, ResourceId id, string detail)
     {
-        if (!_resources.TryGetValue(id, out var resource) || resource.Phase != LocalPhase.Absent || resource.Action is not null) return;
+        if (
+            !_resources.TryGetValue(id, out var resource)
+            || resource.Phase != LocalPhase.Absent
+            || resource.Action is not null
+        )
+            return;
         _sameSteps = 0;
         resource.NeedsLook = true;
         Wake(resource);
         // During maintenance, the owner's administrator may remove the address and add it again.
-        if (!resource.IsStoppedByHand) Notices.Notice(now, id, AddressTrouble.Added, detail);
+        if (!resource.IsStoppedByHand)
+            Notices.Notice(now, id, AddressTrouble.Added, detail);
     }
 
     /// <summary>Another program has removed the address. That is no fault of this node.</summary>
@@ -283,7 +365,14 @@ public partial class Reconciler
         var extra = resource.Removals - QuickRemovalsMax;
         var pause = extra > 0 ? Backoff(extra + 1) : TimeSpan.Zero;
         resource.NextTry = now + pause;
-        Notices.Notice(now, resource.Id, extra > 0 ? AddressTrouble.RemovedOften : AddressTrouble.Removed, Words.Clip(result.Detail));
-        effects.Note($"{result.Detail}: put back {(pause > TimeSpan.Zero ? $"in {pause.TotalSeconds:0} s, because that happens again and again" : "at once")}");
+        Notices.Notice(
+            now,
+            resource.Id,
+            extra > 0 ? AddressTrouble.RemovedOften : AddressTrouble.Removed,
+            Words.Clip(result.Detail)
+        );
+        effects.Note(
+            $"{result.Detail}: put back {(pause > TimeSpan.Zero ? $"in {pause.TotalSeconds:0} s, because that happens again and again" : "at once")}"
+        );
     }
 }

@@ -13,7 +13,8 @@ public partial class Reconciler
 
     private void Wake(LocalResource resource)
     {
-        if (resource.IsAsleep) (resource.IsAsleep, _awake) = (false, null);
+        if (resource.IsAsleep)
+            (resource.IsAsleep, _awake) = (false, null);
     }
 
     /// <summary>During a maintenance, somebody may start any resource by hand.</summary>
@@ -21,25 +22,40 @@ public partial class Reconciler
 
     private void WakeUp(ClusterState state, Dictionary<ResourceId, SlotState> wanted)
     {
-        if (Awake.Length == _resources.Count) return;
+        if (Awake.Length == _resources.Count)
+            return;
         foreach (var id in MaySleep(state) ? wanted.Keys : _resources.Keys.AsEnumerable())
         {
-            if (_resources.TryGetValue(id, out var resource)) Wake(resource);
+            if (_resources.TryGetValue(id, out var resource))
+                Wake(resource);
         }
     }
 
     private void PutToSleep(ClusterState state)
     {
-        if (!MaySleep(state)) return;
+        if (!MaySleep(state))
+            return;
         var fell = false;
-        foreach (var resource in _unwanted) fell |= resource.IsAsleep = IsDone(resource);
-        if (fell) _awake = Array.FindAll(Awake, r => !r.IsAsleep);
+        foreach (var resource in _unwanted)
+            fell |= resource.IsAsleep = IsDone(resource);
+        if (fell)
+            _awake = Array.FindAll(Awake, r => !r.IsAsleep);
     }
 
     /// <summary>A step does nothing with the resource, unless this node is to run it.</summary>
-    private static bool IsDone(LocalResource resource) => resource is
-    {
-        Phase: LocalPhase.Absent, Action: null, Started: null, StopFailures: 0, NeedsLook: false, IsFound: false,
-        IsLookedFor: false, IsForeign: false, IsForeignUntold: false, IsMaintained: false, IsStoppedByHand: false,
-    };
+    private static bool IsDone(LocalResource resource) =>
+        resource
+            is {
+                Phase: LocalPhase.Absent,
+                Action: null,
+                Started: null,
+                StopFailures: 0,
+                NeedsLook: false,
+                IsFound: false,
+                IsLookedFor: false,
+                IsForeign: false,
+                IsForeignUntold: false,
+                IsMaintained: false,
+                IsStoppedByHand: false,
+            };
 }

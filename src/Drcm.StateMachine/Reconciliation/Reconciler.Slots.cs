@@ -35,7 +35,8 @@ public partial class Reconciler
         var records = RecordsOf(slot.Id.Resource);
         for (var i = 0; i < records.Count; i++)
         {
-            if (records[i].Slot != slot.Id) continue;
+            if (records[i].Slot != slot.Id)
+                continue;
             return records[i].Token == slot.Token ? records[i] : records[i] = new SlotRecord(slot.Id, slot.Token);
         }
         records.Add(new SlotRecord(slot.Id, slot.Token));
@@ -51,16 +52,21 @@ public partial class Reconciler
     /// <summary>A revoked slot is finished when its resource is stopped, or continues to run for another slot that has absorbed it.</summary>
     private void FinishRevoked(ReconcilerInput input, Dictionary<ResourceId, SlotState> wanted)
     {
-        if (!IsIntroduced(input.State)) return;
+        if (!IsIntroduced(input.State))
+            return;
         foreach (var slot in Own(input.State))
         {
-            if (slot.Phase is not (SlotPhase.Revoked or SlotPhase.Unknown or SlotPhase.Releasing)) continue;
-            if (IsOccupied(slot, input)) continue;
-            if (IsGone(slot.Id.Resource) || wanted.ContainsKey(slot.Id.Resource)) Record(slot).IsFinished = true;
+            if (slot.Phase is not (SlotPhase.Revoked or SlotPhase.Unknown or SlotPhase.Releasing))
+                continue;
+            if (IsOccupied(slot, input))
+                continue;
+            if (IsGone(slot.Id.Resource) || wanted.ContainsKey(slot.Id.Resource))
+                Record(slot).IsFinished = true;
         }
     }
 
-    private protected virtual bool IsGone(ResourceId id) => !_resources.TryGetValue(id, out var resource) || !resource.MayBeHere;
+    private protected virtual bool IsGone(ResourceId id) =>
+        !_resources.TryGetValue(id, out var resource) || !resource.MayBeHere;
 
     private void Report(ClusterState state, Dictionary<ResourceId, SlotState> wanted)
     {
@@ -70,34 +76,44 @@ public partial class Reconciler
         {
             if (slot.Owner != _self)
             {
-                if (left.FirstOrDefault(r => r.Id == slot.Id.Resource) is { } copy) reports.Add(Left(slot.Id, copy));
+                if (left.FirstOrDefault(r => r.Id == slot.Id.Resource) is { } copy)
+                    reports.Add(Left(slot.Id, copy));
                 continue;
             }
             var record = Record(slot);
             var resource = _resources.GetValueOrDefault(slot.Id.Resource);
             var phase = PhaseOf(slot, record);
-            reports.Add(new SlotReport(slot.Id, slot.Token, phase, record.Failures, record.Detail)
-            {
-                IsConflict = record.IsConflict,
-                LeaseEndedAt = record.LeaseEndedAt,
-                Degraded = phase == RunPhase.Started ? resource?.Degraded : null,
-                WaitsFor = phase == RunPhase.Starting && resource is not null ? Awaited(resource, wanted) : null,
-                Halt = resource is null ? null : HaltOf(resource, phase),
-            });
+            reports.Add(
+                new SlotReport(slot.Id, slot.Token, phase, record.Failures, record.Detail)
+                {
+                    IsConflict = record.IsConflict,
+                    LeaseEndedAt = record.LeaseEndedAt,
+                    Degraded = phase == RunPhase.Started ? resource?.Degraded : null,
+                    WaitsFor = phase == RunPhase.Starting && resource is not null ? Awaited(resource, wanted) : null,
+                    Halt = resource is null ? null : HaltOf(resource, phase),
+                }
+            );
         }
         Reports = reports.ToImmutable();
     }
 
     /// <summary>A copy that this node still has to stop, while the slot is elsewhere. The leader moves the slot here only if
     /// no other node can run it.</summary>
-    private static SlotReport Left(SlotId slot, LocalResource copy) => new(
-        slot, copy.Token, copy.Phase == LocalPhase.Unknown ? RunPhase.Unknown : RunPhase.Stopping, 0,
-        copy.StopFailures > 0 ? copy.StopProblem ?? "" : "");
+    private static SlotReport Left(SlotId slot, LocalResource copy) =>
+        new(
+            slot,
+            copy.Token,
+            copy.Phase == LocalPhase.Unknown ? RunPhase.Unknown : RunPhase.Stopping,
+            0,
+            copy.StopFailures > 0 ? copy.StopProblem ?? "" : ""
+        );
 
     private RunPhase PhaseOf(SlotState slot, SlotRecord record)
     {
-        if (record.IsFinished) return RunPhase.Stopped;
-        if (!_resources.TryGetValue(slot.Id.Resource, out var resource)) return RunPhase.Starting;
+        if (record.IsFinished)
+            return RunPhase.Stopped;
+        if (!_resources.TryGetValue(slot.Id.Resource, out var resource))
+            return RunPhase.Starting;
         return resource.Phase switch
         {
             LocalPhase.Running => IsToStop(slot) ? RunPhase.Stopping : RunPhase.Started,
@@ -122,14 +138,18 @@ public partial class Reconciler
     /// each of them requests a step. A lease that now ends earlier counts as a change.</summary>
     private bool IsQuiet(ReconcilerInput input)
     {
-        var isSame = ReferenceEquals(input.State, _last.State)
+        var isSame =
+            ReferenceEquals(input.State, _last.State)
             && (input.LeaseEnd is null ? _last.LeaseEnd is null : input.LeaseEnd >= _last.LeaseEnd)
             && input.HoldsLease == _last.HoldsLease
             && input.Mounted == _last.Mounted
             && input.MissingLinks == _last.MissingLinks
-            && (input.MayStart, input.IsClosing, input.IsRemoved, input.IsGuarded) == (_last.MayStart, _last.IsClosing, _last.IsRemoved, _last.IsGuarded);
-        if (!isSame) _sameSteps = 0;
-        if (_sameSteps >= StepsUntilQuiet && input.Now < _nextStep) return true;
+            && (input.MayStart, input.IsClosing, input.IsRemoved, input.IsGuarded)
+                == (_last.MayStart, _last.IsClosing, _last.IsRemoved, _last.IsGuarded);
+        if (!isSame)
+            _sameSteps = 0;
+        if (_sameSteps >= StepsUntilQuiet && input.Now < _nextStep)
+            return true;
         _sameSteps++;
         _last = input;
         return false;

@@ -21,18 +21,22 @@ public partial class Reconciler
     /// not be in use unnoticed.</summary>
     private void LookForUnrecorded(ReconcilerInput input)
     {
-        if (_hasComeUp || input.State.Definition is not { } definition) return;
+        if (_hasComeUp || input.State.Definition is not { } definition)
+            return;
         _hasComeUp = IsIntroduced(input.State);
         var at = _goesByOwnFileAt ??= input.Now + IntroductionWaitMax;
         WaitsToLook = !_hasComeUp && !input.IsDiscarded && input.Now < at;
-        if (WaitsToLook) WakeAt(at);
+        if (WaitsToLook)
+            WakeAt(at);
         foreach (var row in definition.Resources)
         {
             var isDue = !WaitsToLook || row.Id.Kind == ResourceKind.Filesystem || row.Id.Kind.IsDatabase();
-            if (!_hasComeUp && !(isDue && _ownRows.GetValueOrDefault(row.Id)?.IsAnotherThan(row) == false)) continue;
+            if (!_hasComeUp && !(isDue && _ownRows.GetValueOrDefault(row.Id)?.IsAnotherThan(row) == false))
+                continue;
             var local = _resources[row.Id];
             local.LookOnce();
-            if (local.NeedsLook) Wake(local);
+            if (local.NeedsLook)
+                Wake(local);
         }
     }
 }

@@ -66,20 +66,27 @@ public partial class Reconciler
     }
 
     /// <summary>Something exclusive runs here or may run (O5).</summary>
-    public bool HoldsExclusive =>
-        _adopted.Count > 0 || Awake.Any(r => r.MayBeHere && r.Here.IsExclusive);
+    public bool HoldsExclusive => _adopted.Count > 0 || Awake.Any(r => r.MayBeHere && r.Here.IsExclusive);
 
     /// <summary>No action runs or waits, and nothing exclusive may run, apart from those of these resources whose stop still fails.</summary>
-    public bool HasReleasedAllBut(ImmutableArray<ResourceId> unstopped) => _adopted.Count == 0 && Awake.All(r => r.Action is null
-        && ((r.StopFailures > 0 && unstopped.Contains(r.Id)) || (r.Phase is LocalPhase.Absent or LocalPhase.Running && !(r.MayBeHere && r.Here.IsExclusive))));
+    public bool HasReleasedAllBut(ImmutableArray<ResourceId> unstopped) =>
+        _adopted.Count == 0
+        && Awake.All(r =>
+            r.Action is null
+            && (
+                (r.StopFailures > 0 && unstopped.Contains(r.Id))
+                || (r.Phase is LocalPhase.Absent or LocalPhase.Running && !(r.MayBeHere && r.Here.IsExclusive))
+            )
+        );
 
     /// <summary>Something exclusive was started here and has not been stopped, so its next monitor may acquire it again.</summary>
     public bool OwnsExclusive =>
-        _adopted.Values.Any(e => e.Definition is not { IsExclusive: false }) || Awake.Any(r => r.Phase != LocalPhase.Absent && r.Here.IsExclusive);
+        _adopted.Values.Any(e => e.Definition is not { IsExclusive: false })
+        || Awake.Any(r => r.Phase != LocalPhase.Absent && r.Here.IsExclusive);
 
     /// <summary>A start or monitor of an exclusive resource is running, and may acquire the resource until it ends (O17).</summary>
-    public bool HasAcquirer => Awake.Any(r =>
-        r.Action is { Kind: ActionKind.Start or ActionKind.Monitor } && r.Here.IsExclusive);
+    public bool HasAcquirer =>
+        Awake.Any(r => r.Action is { Kind: ActionKind.Start or ActionKind.Monitor } && r.Here.IsExclusive);
 
     /// <summary>No action is running and nothing waits for one.</summary>
     public bool IsIdle => Awake.All(r => r.Action is null && r.Phase is LocalPhase.Absent or LocalPhase.Running);
@@ -87,9 +94,11 @@ public partial class Reconciler
     public bool IsActing => Awake.Any(r => r.Action is not null);
 
     /// <summary>Only stops are left that have failed several times: waiting longer will not help.</summary>
-    public bool IsStuck => Awake.All(r =>
-        (r.Action is null && r.Phase is LocalPhase.Absent or LocalPhase.Running)
-        || (r.Phase is LocalPhase.Stopping or LocalPhase.Unknown && r.StopFailures >= StopTriesMax));
+    public bool IsStuck =>
+        Awake.All(r =>
+            (r.Action is null && r.Phase is LocalPhase.Absent or LocalPhase.Running)
+            || (r.Phase is LocalPhase.Stopping or LocalPhase.Unknown && r.StopFailures >= StopTriesMax)
+        );
 
     /// <summary>When the next step is due if there is no input before: at the end of the lease at the latest.</summary>
     public TimeSpan NextWake => _nextStep < _leaseEnd ? _nextStep : _leaseEnd;
@@ -100,7 +109,8 @@ public partial class Reconciler
     public virtual void Step(ReconcilerInput input, IReconcilerEffects effects)
     {
         _leaseEnd = input.LeaseEnd is { } end && end > input.Now ? end : TimeSpan.MaxValue;
-        if (IsQuiet(input)) return;
+        if (IsQuiet(input))
+            return;
         _nextStep = TimeSpan.MaxValue;
         Configure(input);
         LookForUnrecorded(input);
@@ -110,7 +120,8 @@ public partial class Reconciler
         _unwanted.Clear();
         _leaving.Clear();
         _earlier.Clear();
-        foreach (var resource in Awake) Mark(resource, input, wanted);
+        foreach (var resource in Awake)
+            Mark(resource, input, wanted);
         LetQuickUsersGoOn(input.Now);
         var isBarred = IsBarred(input);
         AskBeforeTakeovers(input);
@@ -119,9 +130,11 @@ public partial class Reconciler
             Advance(resource, input, wanted, isBarred, effects);
         FinishRevoked(input, wanted);
         SaveIfChanged(effects);
-        foreach (var action in _begun) effects.Run(action);
+        foreach (var action in _begun)
+            effects.Run(action);
         _begun.Clear();
-        foreach (var resource in _next) effects.Prepare(resource);
+        foreach (var resource in _next)
+            effects.Prepare(resource);
         _next.Clear();
         Report(input.State, wanted);
         ReportForeign(input.State);
@@ -132,7 +145,8 @@ public partial class Reconciler
     public void LookAgain(TimeSpan now, ResourceId id)
     {
         _sameSteps = 0;
-        if (_resources.TryGetValue(id, out var resource) && now < resource.NextMonitor) resource.NextMonitor = now;
+        if (_resources.TryGetValue(id, out var resource) && now < resource.NextMonitor)
+            resource.NextMonitor = now;
     }
 
     /// <summary>The daemon has asked systemd which rows stand for the same unit.</summary>
@@ -147,9 +161,14 @@ public partial class Reconciler
 
     private void Configure(ReconcilerInput input)
     {
-        if (input.State.Definition is null) AdoptByOwnFile(input);
+        if (input.State.Definition is null)
+            AdoptByOwnFile(input);
         var isInForce = !IsBarred(input);
-        if (input.State.Definition is not { } definition || (input.State.ConfiguredAt == _configuredAt && isInForce == _isInForce)) return;
+        if (
+            input.State.Definition is not { } definition
+            || (input.State.ConfiguredAt == _configuredAt && isInForce == _isInForce)
+        )
+            return;
         var formerAt = _configuredAt;
         (_configuredAt, _isInForce) = (input.State.ConfiguredAt, isInForce);
         var topology = Topology.Of(definition);
@@ -158,8 +177,10 @@ public partial class Reconciler
             if (!_resources.TryGetValue(resource.Id, out var local))
             {
                 local = Add(resource.Id, resource);
-                if (_adopted.Remove(resource.Id, out var entry)) Adopt(local, entry, input);
-                else if (TakeRenamed(resource, input.State) is { } renamed) Adopt(local, renamed, input);
+                if (_adopted.Remove(resource.Id, out var entry))
+                    Adopt(local, entry, input);
+                else if (TakeRenamed(resource, input.State) is { } renamed)
+                    Adopt(local, renamed, input);
             }
             Wake(local);
             local.Follow(resource, _configuredAt, formerAt, isInForce);
@@ -189,20 +210,24 @@ public partial class Reconciler
     /// <summary>Adopts running resources by the node's own cm.cfg. A node that has no log on its disk, or cannot read it, still has to release what an earlier run left.</summary>
     private void AdoptByOwnFile(ReconcilerInput input)
     {
-        if (_adopted.Count == 0 || input.HoldsLease) return;
+        if (_adopted.Count == 0 || input.HoldsLease)
+            return;
         foreach (var (id, entry) in _adopted.ToArray())
         {
-            if ((entry.Definition ?? _own?.Resources.FirstOrDefault(r => r.Id == id)) is not { } row) continue;
+            if ((entry.Definition ?? _own?.Resources.FirstOrDefault(r => r.Id == id)) is not { } row)
+                continue;
             _adopted.Remove(id);
             Adopt(Add(id, row), entry, input);
-            if (_own is not null) Relate(_resources[id], Topology.Of(_own));
+            if (_own is not null)
+                Relate(_resources[id], Topology.Of(_own));
         }
     }
 
     private static void Adopt(LocalResource local, RunEntry entry, ReconcilerInput input)
     {
         local.IsStoppedByHand = entry.IsStoppedByHand;
-        if (entry.IsStoppedByHand) return;
+        if (entry.IsStoppedByHand)
+            return;
         local.BeHere(entry.Definition ?? local.Row);
         local.Phase = entry.IsSettled ? LocalPhase.Running : LocalPhase.Starting;
         local.Slot = entry.Slot;
@@ -223,25 +248,29 @@ public partial class Reconciler
     private Dictionary<ResourceId, SlotState> Wanted(ReconcilerInput input)
     {
         var wanted = new Dictionary<ResourceId, SlotState>();
-        if (input.IsRemoved) return wanted;
+        if (input.IsRemoved)
+            return wanted;
         foreach (var slot in Own(input.State))
         {
-            if (slot.Phase is not (SlotPhase.Assigned or SlotPhase.Started)) continue;
-            if (IsFinished(slot) || (input.IsClosing && !IsKept(slot.Id, input.State))) continue;
+            if (slot.Phase is not (SlotPhase.Assigned or SlotPhase.Started))
+                continue;
+            if (IsFinished(slot) || (input.IsClosing && !IsKept(slot.Id, input.State)))
+                continue;
             wanted.TryAdd(slot.Id.Resource, slot);
         }
         return wanted;
     }
 
-    private void Mark(
-        LocalResource resource, ReconcilerInput input, Dictionary<ResourceId, SlotState> wanted)
+    private void Mark(LocalResource resource, ReconcilerInput input, Dictionary<ResourceId, SlotState> wanted)
     {
         var isWanted = wanted.TryGetValue(resource.Id, out var slot);
         resource.Count(slot?.Failures.GetValueOrDefault(_self) ?? 0, input.Now);
         resource.IsPromoted = isWanted && IsPromoted(resource.Id, input.State);
         resource.EndsServer = !isWanted && resource.Id.Kind.IsDatabase() && Stops.EndsServers(input.State, resource.Id);
-        if (isWanted) resource.GoesOn = false;
-        else _unwanted.Add(resource);
+        if (isWanted)
+            resource.GoesOn = false;
+        else
+            _unwanted.Add(resource);
         if (!isWanted && (resource.Started is not null || resource.IsForeign || resource.IsStoppedByHand))
             _leaving.Add(resource);
         if (isWanted && !resource.IsOutdated)
@@ -260,19 +289,26 @@ public partial class Reconciler
     private void SaveIfChanged(IReconcilerEffects effects)
     {
         var table = CurrentTable();
-        if (table.Entries.SequenceEqual(_saved.Entries)) return;
+        if (table.Entries.SequenceEqual(_saved.Entries))
+            return;
         _saved = table;
         effects.SaveRunTable(table);
     }
 
-    private RunTable CurrentTable() => new([
-        .. _adopted.Values.OrderBy(e => e.Slot),
-        .. Awake.Where(r => r.Phase != LocalPhase.Absent || r.IsStoppedByHand).Select(r =>
-            new RunEntry(r.Slot, r.Token, r.Phase == LocalPhase.Running, r.Started ?? r.Row) { IsStoppedByHand = r.IsStoppedByHand }),
-    ]);
+    private RunTable CurrentTable() =>
+        new([
+            .. _adopted.Values.OrderBy(e => e.Slot),
+            .. Awake
+                .Where(r => r.Phase != LocalPhase.Absent || r.IsStoppedByHand)
+                .Select(r => new RunEntry(r.Slot, r.Token, r.Phase == LocalPhase.Running, r.Started ?? r.Row)
+                {
+                    IsStoppedByHand = r.IsStoppedByHand,
+                }),
+        ]);
 
     private void WakeAt(TimeSpan at)
     {
-        if (at < _nextStep) _nextStep = at;
+        if (at < _nextStep)
+            _nextStep = at;
     }
 }

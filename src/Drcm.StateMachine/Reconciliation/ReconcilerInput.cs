@@ -10,7 +10,14 @@ namespace Drcm.StateMachine.Reconciliation;
 /// <param name="IsRemoved">The configuration no longer names this node, nor does the log, or the cluster was recovered without it: drcm may run nothing here.</param>
 /// <param name="IsGuarded">A guard is running that releases exclusive resources if this daemon does not (O16). Without a guard, nothing exclusive is started.</param>
 public readonly record struct ReconcilerInput(
-    TimeSpan Now, ClusterState State, TimeSpan? LeaseEnd, bool MayStart, bool IsClosing, bool IsRemoved = false, bool IsGuarded = true)
+    TimeSpan Now,
+    ClusterState State,
+    TimeSpan? LeaseEnd,
+    bool MayStart,
+    bool IsClosing,
+    bool IsRemoved = false,
+    bool IsGuarded = true
+)
 {
     /// <summary>Exclusive file systems that are or may be mounted here, by drcm or by others.</summary>
     public ImmutableArray<ResourceId> Mounted { get; init; }

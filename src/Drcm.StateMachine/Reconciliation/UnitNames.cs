@@ -15,11 +15,19 @@ public sealed record UnitNames(ImmutableSortedDictionary<string, string> Own)
     {
         ArgumentNullException.ThrowIfNull(shown);
         const string property = "Id=";
-        var units = shown.Split('\n').Where(l => l.StartsWith(property, StringComparison.Ordinal))
-            .Select(l => HostUnit.Bare(l[property.Length..])).ToArray();
-        if (units.Length != names.Length) return None;
-        return new UnitNames(names.Zip(units).Where(n => n.First != n.Second)
-            .ToImmutableSortedDictionary(n => n.First, n => n.Second, StringComparer.Ordinal));
+        var units = shown
+            .Split('\n')
+            .Where(l => l.StartsWith(property, StringComparison.Ordinal))
+            .Select(l => HostUnit.Bare(l[property.Length..]))
+            .ToArray();
+        if (units.Length != names.Length)
+            return None;
+        return new UnitNames(
+            names
+                .Zip(units)
+                .Where(n => n.First != n.Second)
+                .ToImmutableSortedDictionary(n => n.First, n => n.Second, StringComparer.Ordinal)
+        );
     }
 
     /// <summary>Whether two rows stand for the same thing on this host.</summary>

@@ -10,7 +10,8 @@ namespace Drcm.StateMachine.State;
 public sealed record AlertState(
     ImmutableSortedDictionary<string, IncidentRecord> Incidents,
     ImmutableSortedDictionary<string, FailingRow> Failing,
-    ImmutableSortedDictionary<string, Silence> Silences)
+    ImmutableSortedDictionary<string, Silence> Silences
+)
 {
     /// <summary>Highest number of incidents in the state. Further ones are refused.</summary>
     public const int IncidentsMax = 256;
@@ -23,10 +24,12 @@ public sealed record AlertState(
     /// <summary>A clock with an earlier time was never set. It must not bring back silences that ended long ago.</summary>
     private static readonly DateTimeOffset ClockMin = new(2020, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
-    public static AlertState Empty { get; } = new(
-        ImmutableSortedDictionary.Create<string, IncidentRecord>(StringComparer.Ordinal),
-        ImmutableSortedDictionary.Create<string, FailingRow>(StringComparer.Ordinal),
-        ImmutableSortedDictionary.Create<string, Silence>(StringComparer.Ordinal));
+    public static AlertState Empty { get; } =
+        new(
+            ImmutableSortedDictionary.Create<string, IncidentRecord>(StringComparer.Ordinal),
+            ImmutableSortedDictionary.Create<string, FailingRow>(StringComparer.Ordinal),
+            ImmutableSortedDictionary.Create<string, Silence>(StringComparer.Ordinal)
+        );
 
     public static AlertState Of(ClusterState state) => state.Alerts ?? Empty;
 
@@ -39,7 +42,10 @@ public sealed record AlertState(
     /// <param name="wall">Wall clock.</param>
     /// <param name="names">As above.</param>
     public bool IsSilenced(DateTimeOffset wall, ImmutableArray<string> names) =>
-        wall >= ClockMin && Silences.Any(s => s.Value.Until > wall && (s.Key == Everything || names.Contains(s.Key, StringComparer.Ordinal)));
+        wall >= ClockMin
+        && Silences.Any(s =>
+            s.Value.Until > wall && (s.Key == Everything || names.Contains(s.Key, StringComparer.Ordinal))
+        );
 
     /// <summary>True if the row gets no more alerts, because its receiver refused all further ones.</summary>
     public bool IsDisabled(string row) => Failing.GetValueOrDefault(row) is { IsDisabled: true };
@@ -60,8 +66,19 @@ public sealed record AlertState(
 /// <param name="Owed">Labels of the rows of [CM_ALERTS] that have not received the alert yet, sorted.</param>
 /// <param name="Told">Labels of all rows that received the incident, sorted; they also receive its end.</param>
 public sealed record IncidentRecord(
-    AlertStep Step, int Number, AlertSeverity Severity, DateTimeOffset Since, string What, string Why, LogIndex RaisedAt, DateTimeOffset At, NodeId By,
-    Incarnation Incarnation, ImmutableSortedSet<string> Owed, ImmutableSortedSet<string> Told)
+    AlertStep Step,
+    int Number,
+    AlertSeverity Severity,
+    DateTimeOffset Since,
+    string What,
+    string Why,
+    LogIndex RaisedAt,
+    DateTimeOffset At,
+    NodeId By,
+    Incarnation Incarnation,
+    ImmutableSortedSet<string> Owed,
+    ImmutableSortedSet<string> Told
+)
 {
     /// <summary>True while the incident lasts, according to the log.</summary>
     public bool IsOpen => Step != AlertStep.Recovered;

@@ -66,7 +66,11 @@ public sealed record ClusterState
     public ImmutableSortedDictionary<NodeId, NodeState> Nodes { get; init; } =
         ImmutableSortedDictionary<NodeId, NodeState>.Empty;
 
-    public ImmutableSortedDictionary<SlotId, SlotState> Slots { get => Table.All; init => Table = new(value); }
+    public ImmutableSortedDictionary<SlotId, SlotState> Slots
+    {
+        get => Table.All;
+        init => Table = new(value);
+    }
 
     /// <summary>All slots in ascending order, except those at rest. A slot is at rest if it runs at home as it is
     /// configured, without a wish, a failure or a finding, and depends on no database and on nothing outside of its
@@ -124,8 +128,14 @@ public sealed record PairState(Generation Generation, bool IsSolo, bool IsTold, 
     public static PairState None { get; } = new(default, false, false, LogIndex.None);
 
     /// <summary>Whether the generation was started apart from this one, has lost against it, and is not recorded yet.</summary>
-    public bool IsNewLoser(Generation other) => !other.IsFirst && other < Generation && other != Lost
-        && (other.Number == Generation.Number || (AloneSince > 0 && other.Number >= AloneSince && other.Owner != Generation.Owner));
+    public bool IsNewLoser(Generation other) =>
+        !other.IsFirst
+        && other < Generation
+        && other != Lost
+        && (
+            other.Number == Generation.Number
+            || (AloneSince > 0 && other.Number >= AloneSince && other.Owner != Generation.Owner)
+        );
 }
 
 /// <summary>L and D before a change.</summary>
@@ -240,7 +250,10 @@ public sealed record StopOrder(NodeId? RestartOn);
 
 public sealed record SlotState
 {
-    internal static readonly ImmutableSortedDictionary<string, LogIndex> NoCopies = ImmutableSortedDictionary.Create<string, LogIndex>(StringComparer.Ordinal);
+    internal static readonly ImmutableSortedDictionary<string, LogIndex> NoCopies = ImmutableSortedDictionary.Create<
+        string,
+        LogIndex
+    >(StringComparer.Ordinal);
 
     public required SlotId Id { get; init; }
 
@@ -268,7 +281,11 @@ public sealed record SlotState
 
     /// <summary>True after <c>slot.occupied</c>: the file system is mounted on <see cref="Owner"/>, but not by drcm. Only such a slot is held without a
     /// release budget.</summary>
-    public bool IsOccupied => Phase == SlotPhase.Unknown && Id.Resource.Kind == ResourceKind.Filesystem && HeldIdentity.Length > 0 && ReleaseBudget == TimeSpan.Zero;
+    public bool IsOccupied =>
+        Phase == SlotPhase.Unknown
+        && Id.Resource.Kind == ResourceKind.Filesystem
+        && HeldIdentity.Length > 0
+        && ReleaseBudget == TimeSpan.Zero;
 
     /// <summary>Node that an operator has requested. It has priority over the home node until it fails.</summary>
     public NodeId? MoveTarget { get; init; }
@@ -303,21 +320,24 @@ public sealed record SlotState
     /// <summary>Of a file system that has left the configuration: slots that used it and stay. They stop first, and start again when it is unmounted.</summary>
     public ImmutableArray<SlotId> FormerUsers { get; init; } = [];
 
-    public ImmutableSortedDictionary<NodeId, int> Failures { get; init; } = ImmutableSortedDictionary<NodeId, int>.Empty;
+    public ImmutableSortedDictionary<NodeId, int> Failures { get; init; } =
+        ImmutableSortedDictionary<NodeId, int>.Empty;
 
     /// <summary>For each row of <c>[CM_REPLICATION]</c> that follows this slot, the index of the newest report that the home node has a complete copy
     /// from the present owner. A copy is outdated if the home node has come up again since that report.</summary>
     public ImmutableSortedDictionary<string, LogIndex> HomeCopies { get; init; } = NoCopies;
 
     /// <summary>Nodes on which the slot's service runs without drcm, each with the wall clock time of its discovery.</summary>
-    public ImmutableSortedDictionary<NodeId, DateTimeOffset> Foreign { get; init; } = ImmutableSortedDictionary<NodeId, DateTimeOffset>.Empty;
+    public ImmutableSortedDictionary<NodeId, DateTimeOffset> Foreign { get; init; } =
+        ImmutableSortedDictionary<NodeId, DateTimeOffset>.Empty;
 
     /// <summary>Sockets, timers and paths that would start it again on those nodes, if there are any.</summary>
     public ImmutableSortedDictionary<NodeId, string> ForeignTriggers { get; init; } =
         ImmutableSortedDictionary<NodeId, string>.Empty;
 
     /// <summary>Nodes on which something outside of drcm disturbs the address.</summary>
-    public ImmutableSortedDictionary<NodeId, Disturbance> Disturbances { get; init; } = ImmutableSortedDictionary<NodeId, Disturbance>.Empty;
+    public ImmutableSortedDictionary<NodeId, Disturbance> Disturbances { get; init; } =
+        ImmutableSortedDictionary<NodeId, Disturbance>.Empty;
 
     /// <summary>Highest failure number counted under the current token and incarnation.</summary>
     public int FailuresCounted { get; init; }

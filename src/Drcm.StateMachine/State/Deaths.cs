@@ -32,7 +32,8 @@ public sealed record Deaths(ImmutableArray<DateTimeOffset> At, bool DelayFailbac
 
     /// <summary>After a shutdown, on standby and in maintenance, somebody has meant the node to go down.</summary>
     internal static bool IsMeant(ClusterState state, NodeState node) =>
-        Maintenance.Covers(state, node.Id) || node.Standby is StandbyKind.Shutdown or StandbyKind.Operator
+        Maintenance.Covers(state, node.Id)
+        || node.Standby is StandbyKind.Shutdown or StandbyKind.Operator
         || node.IsStranded;
 
     /// <summary>The deaths of a node that is declared down now.</summary>

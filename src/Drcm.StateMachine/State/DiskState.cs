@@ -8,7 +8,8 @@ public sealed record DiskState(string Name)
     public LogIndex GuardedFor { get; init; }
 
     /// <summary>Nodes whose copies may lack acknowledged writes, each with the newest entry that says so.</summary>
-    public ImmutableSortedDictionary<NodeId, LogIndex> Outdated { get; init; } = ImmutableSortedDictionary<NodeId, LogIndex>.Empty;
+    public ImmutableSortedDictionary<NodeId, LogIndex> Outdated { get; init; } =
+        ImmutableSortedDictionary<NodeId, LogIndex>.Empty;
 
     /// <summary>Index of the newest first state of a generation that may lack entries about this disk. It has called all copies outdated.</summary>
     public LogIndex DoubtAt { get; init; }

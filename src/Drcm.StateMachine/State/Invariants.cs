@@ -18,27 +18,36 @@ public static class Invariants
             var slot = after.Slots.GetValueOrDefault(id);
             CheckSlot(after, before.Slots.GetValueOrDefault(id), slot, found);
             // The table of holders names only the newest one.
-            if (slot is not null && before.Holders.TryGetValue(slot.HeldIdentity, out var former) && former != id
-                && after.Slots.GetValueOrDefault(former)?.HeldIdentity == slot.HeldIdentity)
+            if (
+                slot is not null
+                && before.Holders.TryGetValue(slot.HeldIdentity, out var former)
+                && former != id
+                && after.Slots.GetValueOrDefault(former)?.HeldIdentity == slot.HeldIdentity
+            )
                 found.Add($"{id} holds the same as {former}");
         }
-        if (slots is null) CheckHolders(after, after.Holders.Keys, found);
+        if (slots is null)
+            CheckHolders(after, after.Holders.Keys, found);
         if (!ReferenceEquals(before.Nodes, after.Nodes))
         {
-            foreach (var node in after.Nodes.Values) CheckNode(after, node, found);
+            foreach (var node in after.Nodes.Values)
+                CheckNode(after, node, found);
         }
         CheckVoters(after, found);
         if (!ReferenceEquals(before.Databases, after.Databases))
         {
-            foreach (var database in after.Databases.Values) CheckDatabase(after, database, found);
+            foreach (var database in after.Databases.Values)
+                CheckDatabase(after, database, found);
         }
         return found;
     }
 
     private static void CheckSlot(ClusterState state, SlotState? before, SlotState? slot, List<string> found)
     {
-        if (before is { HeldIdentity.Length: > 0 }) CheckHolders(state, [before.HeldIdentity], found);
-        if (slot is null) return;
+        if (before is { HeldIdentity.Length: > 0 })
+            CheckHolders(state, [before.HeldIdentity], found);
+        if (slot is null)
+            return;
         var isFree = slot.Phase == SlotPhase.Free;
         var isHolder = slot.HeldIdentity.Length > 0;
         Check(isFree == slot.Owner is null, "has an owner that does not fit its phase");
@@ -53,11 +62,13 @@ public static class Invariants
         Check(slot.Failures.IsEmpty || slot.Failures.Values.All(f => f > 0), "has a count of failures below one");
         Check(
             slot.Phase != SlotPhase.Releasing || (isHolder && slot.ReleaseBudget > TimeSpan.Zero),
-            "is being released without a budget, or without being exclusive");
+            "is being released without a budget, or without being exclusive"
+        );
 
         void Check(bool holds, string otherwise)
         {
-            if (!holds) found.Add($"{slot.Id} {otherwise}");
+            if (!holds)
+                found.Add($"{slot.Id} {otherwise}");
         }
     }
 
@@ -65,7 +76,8 @@ public static class Invariants
     {
         foreach (var identity in identities)
         {
-            if (!state.Holders.TryGetValue(identity, out var holder)) continue;
+            if (!state.Holders.TryGetValue(identity, out var holder))
+                continue;
             if (state.Slots.GetValueOrDefault(holder)?.HeldIdentity != identity)
                 found.Add($"{holder} counts as the holder of something that it does not hold");
         }
@@ -82,18 +94,23 @@ public static class Invariants
 
         void Check(bool holds, string otherwise)
         {
-            if (!holds) found.Add($"{node.Id} {otherwise}");
+            if (!holds)
+                found.Add($"{node.Id} {otherwise}");
         }
     }
 
     private static void CheckVoters(ClusterState state, List<string> found)
     {
-        if (state.Voters.IsEmpty != state.Definition is null) found.Add("nobody votes");
-        if (state.TimingAt > state.Version) found.Add("the times are from the future");
-        if (state.VotersAt > state.Version) found.Add("the voters are from the future");
+        if (state.Voters.IsEmpty != state.Definition is null)
+            found.Add("nobody votes");
+        if (state.TimingAt > state.Version)
+            found.Add("the times are from the future");
+        if (state.VotersAt > state.Version)
+            found.Add("the voters are from the future");
         foreach (var voter in state.Voters)
         {
-            if (!state.Nodes.ContainsKey(voter)) found.Add($"{voter} votes, and is no node");
+            if (!state.Nodes.ContainsKey(voter))
+                found.Add($"{voter} votes, and is no node");
         }
     }
 
@@ -110,7 +127,8 @@ public static class Invariants
 
         void Check(bool holds, string otherwise)
         {
-            if (!holds) found.Add($"{database.FullName} {otherwise}");
+            if (!holds)
+                found.Add($"{database.FullName} {otherwise}");
         }
     }
 }

@@ -4,7 +4,11 @@ namespace Drcm.StateMachine.State;
 /// <param name="Lost">Nodes that the cluster would continue without.</param>
 /// <param name="Remaining">Nodes that would continue, the asked one included.</param>
 /// <param name="Starts">Slots that would run on the remaining nodes, and that a lost host may still run.</param>
-public sealed record RecoveryOutlook(ImmutableArray<LostNode> Lost, ImmutableArray<NodeId> Remaining, ImmutableArray<SlotId> Starts)
+public sealed record RecoveryOutlook(
+    ImmutableArray<LostNode> Lost,
+    ImmutableArray<NodeId> Remaining,
+    ImmutableArray<SlotId> Starts
+)
 {
     /// <summary>Why no recovery can begin now on this node, and what to do instead; null: it can begin.</summary>
     public (string WhyNot, string Remedy)? Refusal { get; init; }

@@ -7,12 +7,14 @@ internal static class ResourceSlots
     {
         var topology = Topology.Of(state.Definition!);
         // Slots that have left the configuration may have any home. Without them, a few look-ups are enough.
-        var slots = state.Slots.Count == topology.InOrder.Length
-            ? topology.SlotsOf(resource)
-            : state.Nodes.Keys.Select(home => new SlotId(resource, home));
+        var slots =
+            state.Slots.Count == topology.InOrder.Length
+                ? topology.SlotsOf(resource)
+                : state.Nodes.Keys.Select(home => new SlotId(resource, home));
         foreach (var id in slots)
         {
-            if (state.Slots.TryGetValue(id, out var slot)) yield return slot;
+            if (state.Slots.TryGetValue(id, out var slot))
+                yield return slot;
         }
     }
 }

@@ -1,5 +1,7 @@
 using Slots = System.Collections.Immutable.ImmutableSortedDictionary<
-    Drcm.StateMachine.SlotId, Drcm.StateMachine.State.SlotState>;
+    Drcm.StateMachine.SlotId,
+    Drcm.StateMachine.State.SlotState
+>;
 
 namespace Drcm.StateMachine.State;
 
@@ -18,12 +20,20 @@ internal sealed record SlotTable(Slots All)
     public Slots NotAtRest(Topology topology)
     {
         var known = _found is { } found && found.Under == topology ? found : null;
-        if (known?.At == _trail) return known.NotAtRest;
-        var notAtRest = known is not null && _trail.Since(known.At) is { } changed
-            ? known.NotAtRest.RemoveRange(changed).SetItems(
-                changed.Select(c => All.GetValueOrDefault(c)).OfType<SlotState>()
-                    .Where(s => !IsAtRest(s, topology)).Select(s => KeyValuePair.Create(s.Id, s)))
-            : AllNotAtRest(topology);
+        if (known?.At == _trail)
+            return known.NotAtRest;
+        var notAtRest =
+            known is not null && _trail.Since(known.At) is { } changed
+                ? known
+                    .NotAtRest.RemoveRange(changed)
+                    .SetItems(
+                        changed
+                            .Select(c => All.GetValueOrDefault(c))
+                            .OfType<SlotState>()
+                            .Where(s => !IsAtRest(s, topology))
+                            .Select(s => KeyValuePair.Create(s.Id, s))
+                    )
+                : AllNotAtRest(topology);
         _found = new Found(topology, _trail, notAtRest);
         return notAtRest;
     }
@@ -51,13 +61,23 @@ internal sealed record SlotTable(Slots All)
             : Slots.Empty.SetItems(byRest[false]);
     }
 
-    private static bool IsAtRest(SlotState slot, Topology topology) => slot is
-    {
-        Phase: SlotPhase.Started, IsRetired: false, IsInRepair: false, RestartQueuedAt.Value: 0,
-        MoveTarget: null, MoveNote: null, Stop: null, StopNote: null,
-        Failures.IsEmpty: true, Foreign.IsEmpty: true, Disturbances.IsEmpty: true,
-    }
-        && slot.Owner == slot.Id.Home && !topology.Follows.ContainsKey(slot.Id)
+    private static bool IsAtRest(SlotState slot, Topology topology) =>
+        slot
+            is {
+                Phase: SlotPhase.Started,
+                IsRetired: false,
+                IsInRepair: false,
+                RestartQueuedAt.Value: 0,
+                MoveTarget: null,
+                MoveNote: null,
+                Stop: null,
+                StopNote: null,
+                Failures.IsEmpty: true,
+                Foreign.IsEmpty: true,
+                Disturbances.IsEmpty: true,
+            }
+        && slot.Owner == slot.Id.Home
+        && !topology.Follows.ContainsKey(slot.Id)
         && topology.SlotOf(slot.Id) is { UsesOthers: false, Unit.Databases.IsEmpty: true } defined
         && slot.HeldIdentity == defined.Identity;
 

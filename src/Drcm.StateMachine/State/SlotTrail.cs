@@ -11,9 +11,15 @@ internal sealed class SlotTrail
     private SlotId[] _changed = [];
     private int _count;
 
-    public SlotTrail Then(SlotId[] changed) => _count + changed.Length > SlotsMax
-        ? new SlotTrail()
-        : new SlotTrail { _before = this, _changed = changed, _count = _count + changed.Length };
+    public SlotTrail Then(SlotId[] changed) =>
+        _count + changed.Length > SlotsMax
+            ? new SlotTrail()
+            : new SlotTrail
+            {
+                _before = this,
+                _changed = changed,
+                _count = _count + changed.Length,
+            };
 
     /// <summary>Null: the trail does not lead back to that one.</summary>
     public SortedSet<SlotId>? Since(SlotTrail older)
@@ -21,8 +27,10 @@ internal sealed class SlotTrail
         var changed = new SortedSet<SlotId>();
         for (var step = this; step != older; step = step._before)
         {
-            if (step._count <= older._count || step._before is null) return null;
-            foreach (var slot in step._changed) changed.Add(slot);
+            if (step._count <= older._count || step._before is null)
+                return null;
+            foreach (var slot in step._changed)
+                changed.Add(slot);
         }
         return changed;
     }

@@ -19,7 +19,10 @@ internal static class StateFields
     {
         var s = state ?? ClusterState.Empty;
         var version = f.Number(FormatVersion);
-        if (version != FormatVersion) throw new StateSnapshotException($"a state of format {version}; this release reads {FormatVersion}: install the release that wrote it");
+        if (version != FormatVersion)
+            throw new StateSnapshotException(
+                $"a state of format {version}; this release reads {FormatVersion}: install the release that wrote it"
+            );
         return new ClusterState
         {
             Version = f.Index(s.Version),
@@ -34,7 +37,9 @@ internal static class StateFields
             FormerTiming = Former(ref f, s.FormerTiming),
             TimingAt = f.Index(s.TimingAt),
             KeyRotation = f.HasValue(s.KeyRotation is not null)
-                ? f.Part(s.KeyRotation, static (ref f, r) => new(f.Name(r?.Fingerprint), f.Member(r?.Step), f.Index(r?.Since)))
+                ? f.Part(s.KeyRotation, static (ref f, r) =>
+                    new(f.Name(r?.Fingerprint), f.Member(r?.Step), f.Index(r?.Since))
+                )
                 : null,
             Crontabs = f.HasValue(s.Crontabs.Count > 0) ? f.Rows(s.Crontabs, Crontab) : s.Crontabs,
             Pair = f.HasValue(s.Pair is not null) ? f.Part(s.Pair, Pair) : null,
@@ -72,7 +77,9 @@ internal static class StateFields
             Identity = f.Name(n.Identity),
             IsReplaced = f.Flag(n.IsReplaced),
             OriginalSince = f.HasValue(n.OriginalSince is not null) ? f.Time(n.OriginalSince) : null,
-            LostLinks = f.HasMore(n.LostLinks.Count > 0) ? f.Map(n.LostLinks, static (ref f, l) => new(f.Name(l.Key), f.Part(l.Value, Link))) : n.LostLinks,
+            LostLinks = f.HasMore(n.LostLinks.Count > 0)
+                ? f.Map(n.LostLinks, static (ref f, l) => new(f.Name(l.Key), f.Part(l.Value, Link)))
+                : n.LostLinks,
             StandbyNote = Note(ref f, n.StandbyNote),
             Unfit = f.HasMore(n.Unfit.Count > 0)
                 ? f.Map(n.Unfit, static (ref f, u) => new(f.Name(u.Key), f.Part(u.Value, Unfitness)))
@@ -88,17 +95,21 @@ internal static class StateFields
     private static Deaths Died(ref StoredFields f, Deaths? d) =>
         new(f.List<DateTimeOffset>(d?.At, Deaths.CountMax, static (ref f, at) => f.Time(at)), f.Flag(d?.DelayFailback));
 
-    private static DiskState Disk(ref StoredFields f, DiskState? d) => new(f.Name(d?.Name))
-    {
-        GuardedFor = f.Index(d?.GuardedFor),
-        Outdated = f.Map(d?.Outdated ?? ImmutableSortedDictionary<NodeId, LogIndex>.Empty, static (ref f, o) => new(f.Node(o.Key), f.Index(o.Value))),
-        DoubtAt = f.HasMore(d?.DoubtAt > LogIndex.None) ? f.Index(d?.DoubtAt) : LogIndex.None,
-    };
+    private static DiskState Disk(ref StoredFields f, DiskState? d) =>
+        new(f.Name(d?.Name))
+        {
+            GuardedFor = f.Index(d?.GuardedFor),
+            Outdated = f.Map(d?.Outdated ?? ImmutableSortedDictionary<NodeId, LogIndex>.Empty, static (ref f, o) =>
+                new(f.Node(o.Key), f.Index(o.Value))
+            ),
+            DoubtAt = f.HasMore(d?.DoubtAt > LogIndex.None) ? f.Index(d?.DoubtAt) : LogIndex.None,
+        };
 
-    private static Unfitness Unfitness(ref StoredFields f, Unfitness? u) => new(f.Text(u?.Why), f.Time(u?.Since))
-    {
-        FailsToStart = f.HasMore(u?.FailsToStart == true) && f.Flag(u?.FailsToStart),
-    };
+    private static Unfitness Unfitness(ref StoredFields f, Unfitness? u) =>
+        new(f.Text(u?.Why), f.Time(u?.Since))
+        {
+            FailsToStart = f.HasMore(u?.FailsToStart == true) && f.Flag(u?.FailsToStart),
+        };
 
     private static LostLink Link(ref StoredFields f, LostLink? l) => new(f.Member(l?.Fault), f.Time(l?.Since));
 
@@ -120,11 +131,19 @@ internal static class StateFields
             Since = f.Time(s.Since),
             Reason = f.Text(s.Reason),
             ReleaseBudget = f.HasMore(s.ReleaseBudget > TimeSpan.Zero) ? f.Span(s.ReleaseBudget) : TimeSpan.Zero,
-            HomeCopies = f.HasMore(s.HomeCopies.Count > 0) ? f.Map(s.HomeCopies, static (ref f, c) => new(f.Name(c.Key), f.Index(c.Value))) : s.HomeCopies,
+            HomeCopies = f.HasMore(s.HomeCopies.Count > 0)
+                ? f.Map(s.HomeCopies, static (ref f, c) => new(f.Name(c.Key), f.Index(c.Value)))
+                : s.HomeCopies,
             Stop = f.HasMore(s.Stop is not null) ? f.Pass(s.Stop, WriteStop, ReadStop) : null,
-            Foreign = f.HasMore(s.Foreign.Count > 0) ? f.Map(s.Foreign, static (ref f, n) => new(f.Node(n.Key), f.Time(n.Value))) : s.Foreign,
-            Disturbances = f.HasMore(s.Disturbances.Count > 0) ? f.Map(s.Disturbances, static (ref f, n) => new(f.Node(n.Key), f.Part(n.Value, Disturbance))) : s.Disturbances,
-            FormerUsers = f.HasMore(!s.FormerUsers.IsEmpty) ? f.List<SlotId>(s.FormerUsers, Limits.SlotsMax, static (ref f, u) => f.Slot(u)) : s.FormerUsers,
+            Foreign = f.HasMore(s.Foreign.Count > 0)
+                ? f.Map(s.Foreign, static (ref f, n) => new(f.Node(n.Key), f.Time(n.Value)))
+                : s.Foreign,
+            Disturbances = f.HasMore(s.Disturbances.Count > 0)
+                ? f.Map(s.Disturbances, static (ref f, n) => new(f.Node(n.Key), f.Part(n.Value, Disturbance)))
+                : s.Disturbances,
+            FormerUsers = f.HasMore(!s.FormerUsers.IsEmpty)
+                ? f.List<SlotId>(s.FormerUsers, Limits.SlotsMax, static (ref f, u) => f.Slot(u))
+                : s.FormerUsers,
             ForeignTriggers = f.HasMore(s.ForeignTriggers.Count > 0)
                 ? f.Map(s.ForeignTriggers, static (ref f, n) => new(f.Node(n.Key), f.Text(n.Value)))
                 : s.ForeignTriggers,
@@ -132,34 +151,42 @@ internal static class StateFields
             MoveNote = Note(ref f, s.MoveNote),
             StopNote = Note(ref f, s.StopNote),
             IsWithheld = f.HasMore(s.IsWithheld) && f.Flag(s.IsWithheld),
-            RestartQueuedAt = f.HasMore(s.RestartQueuedAt != LogIndex.None) ? f.Index(s.RestartQueuedAt) : LogIndex.None,
+            RestartQueuedAt = f.HasMore(s.RestartQueuedAt != LogIndex.None)
+                ? f.Index(s.RestartQueuedAt)
+                : LogIndex.None,
             IsInRepair = f.HasMore(s.IsInRepair) && f.Flag(s.IsInRepair),
         };
     }
 
-    private static WishNote? Note(ref StoredFields f, WishNote? note) => f.HasValue(note is not null) ? f.Part(note, NoteInPlace) : null;
+    private static WishNote? Note(ref StoredFields f, WishNote? note) =>
+        f.HasValue(note is not null) ? f.Part(note, NoteInPlace) : null;
 
-    private static WishNote NoteInPlace(ref StoredFields f, WishNote? note) => new(f.Text(note?.By), f.Time(note?.Since))
-    {
-        Until = f.HasValue(note?.Until is not null) ? f.Time(note?.Until) : null,
-        Job = JobMark.Field(ref f, note?.Job),
-        IsOfCluster = f.HasMore(note?.IsOfCluster == true) && f.Flag(note?.IsOfCluster == true),
-    };
+    private static WishNote NoteInPlace(ref StoredFields f, WishNote? note) =>
+        new(f.Text(note?.By), f.Time(note?.Since))
+        {
+            Until = f.HasValue(note?.Until is not null) ? f.Time(note?.Until) : null,
+            Job = JobMark.Field(ref f, note?.Job),
+            IsOfCluster = f.HasMore(note?.IsOfCluster == true) && f.Flag(note?.IsOfCluster == true),
+        };
 
     /// <summary>Writes the node that starts the slot again, nil if there is none, or false if the slot is not stopped.</summary>
     private static void WriteStop(ref MessagePackWriter w, StopOrder? stop)
     {
-        if (stop is null) w.Write(false);
-        else w.Write(stop.RestartOn?.Value);
+        if (stop is null)
+            w.Write(false);
+        else
+            w.Write(stop.RestartOn?.Value);
     }
 
     private static StopOrder? ReadStop(ref MessagePackReader r)
     {
-        if (r.NextMessagePackType == MessagePackType.Boolean && !r.ReadBoolean()) return null;
+        if (r.NextMessagePackType == MessagePackType.Boolean && !r.ReadBoolean())
+            return null;
         return new StopOrder(r.TryReadNil() ? null : new NodeId(TextReading.Name(ref r)));
     }
 
-    private static Disturbance Disturbance(ref StoredFields f, Disturbance? d) => new(f.Member(d?.Trouble), f.Text(d?.Detail), f.Time(d?.Since));
+    private static Disturbance Disturbance(ref StoredFields f, Disturbance? d) =>
+        new(f.Member(d?.Trouble), f.Text(d?.Detail), f.Time(d?.Since));
 
     /// <summary>Two durations; both are zero if there is no former timing.</summary>
     private static FormerTiming? Former(ref StoredFields f, FormerTiming? former)
@@ -168,12 +195,19 @@ internal static class StateFields
         return lease == TimeSpan.Zero ? null : new FormerTiming(lease, deadAfter);
     }
 
-    private static KeyValuePair<SlotId, CrontabRecord> Crontab(ref StoredFields f, KeyValuePair<SlotId, CrontabRecord> c) => new(
-        new SlotId(new ResourceId(ResourceKind.Cron, f.Name(c.Key.Resource.Nickname)), f.Node(c.Key.Home)),
-        new CrontabRecord(f.Time(c.Value?.ReleasedAt), f.Index(c.Value?.MissedAt), f.Index(c.Value?.InterruptedAt))
-        {
-            CaughtUpAt = f.HasMore(c.Value?.CaughtUpAt > LogIndex.None) ? f.Index(c.Value?.CaughtUpAt) : LogIndex.None,
-        });
+    private static KeyValuePair<SlotId, CrontabRecord> Crontab(
+        ref StoredFields f,
+        KeyValuePair<SlotId, CrontabRecord> c
+    ) =>
+        new(
+            new SlotId(new ResourceId(ResourceKind.Cron, f.Name(c.Key.Resource.Nickname)), f.Node(c.Key.Home)),
+            new CrontabRecord(f.Time(c.Value?.ReleasedAt), f.Index(c.Value?.MissedAt), f.Index(c.Value?.InterruptedAt))
+            {
+                CaughtUpAt = f.HasMore(c.Value?.CaughtUpAt > LogIndex.None)
+                    ? f.Index(c.Value?.CaughtUpAt)
+                    : LogIndex.None,
+            }
+        );
 
     private static PairState Pair(ref StoredFields f, PairState? p) =>
         new(Generation(ref f, p?.Generation), f.Flag(p?.IsSolo), f.Flag(p?.IsTold), f.Index(p?.ArmedAt))
@@ -183,14 +217,34 @@ internal static class StateFields
         };
 
     /// <summary>The first generation has no owner.</summary>
-    private static Generation Generation(ref StoredFields f, Generation? g) => new(f.Long(g?.Number), f.NodeOrNone(g?.Owner).GetValueOrDefault(), f.Run(g?.By));
+    private static Generation Generation(ref StoredFields f, Generation? g) =>
+        new(f.Long(g?.Number), f.NodeOrNone(g?.Owner).GetValueOrDefault(), f.Run(g?.By));
 
     private static RecoveryState Recovery(ref StoredFields f, RecoveryState? r)
     {
-        var (generation, at, by, isTold) = (Generation(ref f, r?.Generation), f.Time(r?.At), f.Text(r?.By), f.Flag(r?.IsTold));
+        var (generation, at, by, isTold) = (
+            Generation(ref f, r?.Generation),
+            f.Time(r?.At),
+            f.Text(r?.By),
+            f.Flag(r?.IsTold)
+        );
         // Node and identity of each, one after the other.
-        var spools = f.List<string>([.. r?.Discarded.SelectMany(d => new[] { d.Node.Value, d.Identity }) ?? []], RecoveryState.DiscardedMax * 2, static (ref f, s) => f.Name(s));
-        return new(generation, at, by, isTold, [.. Enumerable.Range(0, spools.Length / 2).Select(i => new DiscardedSpool(new NodeId(spools[i * 2]), spools[i * 2 + 1]))]);
+        var spools = f.List<string>(
+            [.. r?.Discarded.SelectMany(d => new[] { d.Node.Value, d.Identity }) ?? []],
+            RecoveryState.DiscardedMax * 2,
+            static (ref f, s) => f.Name(s)
+        );
+        return new(
+            generation,
+            at,
+            by,
+            isTold,
+            [
+                .. Enumerable
+                    .Range(0, spools.Length / 2)
+                    .Select(i => new DiscardedSpool(new NodeId(spools[i * 2]), spools[i * 2 + 1])),
+            ]
+        );
     }
 
     private static AlertState Alerts(ref StoredFields f, AlertState? state)
@@ -199,20 +253,32 @@ internal static class StateFields
         return new(
             f.Rows(alerts.Incidents, static (ref f, i) => new(f.Name(i.Key), Incident(ref f, i.Value))),
             f.Rows(alerts.Failing, static (ref f, r) => new(f.Name(r.Key), Failing(ref f, r.Value))),
-            f.Rows(alerts.Silences, static (ref f, s) => new(f.Name(s.Key), Silence(ref f, s.Value))));
+            f.Rows(alerts.Silences, static (ref f, s) => new(f.Name(s.Key), Silence(ref f, s.Value)))
+        );
     }
 
-    private static Silence Silence(ref StoredFields f, Silence? s) => new(f.Time(s?.Until), f.Text(s?.By))
-    {
-        Since = f.HasMore(s?.Since is not null) ? f.Time(s?.Since) : null,
-    };
+    private static Silence Silence(ref StoredFields f, Silence? s) =>
+        new(f.Time(s?.Until), f.Text(s?.By)) { Since = f.HasMore(s?.Since is not null) ? f.Time(s?.Since) : null };
 
-    private static IncidentRecord Incident(ref StoredFields f, IncidentRecord? i) => new(
-        f.Member(i?.Step), f.Number(i?.Number), f.Member(i?.Severity), f.Time(i?.Since), f.Text(i?.What), f.Text(i?.Why), f.Index(i?.RaisedAt), f.Time(i?.At), f.Node(i?.By),
-        f.Run(i?.Incarnation), f.Labels(i?.Owed).ToImmutableSortedSet(StringComparer.Ordinal), f.Labels(i?.Told).ToImmutableSortedSet(StringComparer.Ordinal));
+    private static IncidentRecord Incident(ref StoredFields f, IncidentRecord? i) =>
+        new(
+            f.Member(i?.Step),
+            f.Number(i?.Number),
+            f.Member(i?.Severity),
+            f.Time(i?.Since),
+            f.Text(i?.What),
+            f.Text(i?.Why),
+            f.Index(i?.RaisedAt),
+            f.Time(i?.At),
+            f.Node(i?.By),
+            f.Run(i?.Incarnation),
+            f.Labels(i?.Owed).ToImmutableSortedSet(StringComparer.Ordinal),
+            f.Labels(i?.Told).ToImmutableSortedSet(StringComparer.Ordinal)
+        );
 
-    private static FailingRow Failing(ref StoredFields f, FailingRow? r) => new(f.Time(r?.Since), f.Text(r?.Detail), f.Node(r?.By))
-    {
-        IsDisabled = f.HasMore(r?.IsDisabled == true) && f.Flag(r?.IsDisabled),
-    };
+    private static FailingRow Failing(ref StoredFields f, FailingRow? r) =>
+        new(f.Time(r?.Since), f.Text(r?.Detail), f.Node(r?.By))
+        {
+            IsDisabled = f.HasMore(r?.IsDisabled == true) && f.Flag(r?.IsDisabled),
+        };
 }

@@ -37,7 +37,10 @@ public static class StateSnapshot
             var inside = new MessagePackReader(body);
             var state = StoredFields.Read<ClusterState>(ref inside, StateFields.State);
             // If this release dropped or reordered a field of a later release, the state would differ from that of the other nodes.
-            if (!Body(state).Span.SequenceEqual(body)) throw new StateSnapshotException("it has something that this release does not know: install the release that wrote it");
+            if (!Body(state).Span.SequenceEqual(body))
+                throw new StateSnapshotException(
+                    "it has something that this release does not know: install the release that wrote it"
+                );
             return Derived(state);
         }
         catch (UnknownEventException e)
@@ -66,13 +69,20 @@ public static class StateSnapshot
     private static byte[] CheckedBody(ref MessagePackReader reader)
     {
         var parts = reader.ReadArrayHeader();
-        if (parts != Parts) throw new StateSnapshotException($"{parts} parts instead of {Parts}");
+        if (parts != Parts)
+            throw new StateSnapshotException($"{parts} parts instead of {Parts}");
         var version = reader.ReadInt32();
-        if (version != FormatVersion) throw new StateSnapshotException($"format {version}; this release reads {FormatVersion}: install the release that wrote it");
+        if (version != FormatVersion)
+            throw new StateSnapshotException(
+                $"format {version}; this release reads {FormatVersion}: install the release that wrote it"
+            );
         var digest = reader.ReadBytes()?.ToArray() ?? throw new StateSnapshotException("its digest is missing");
         var body = reader.ReadBytes()?.ToArray() ?? throw new StateSnapshotException("its body is missing");
-        if (!reader.End) throw new StateSnapshotException("bytes follow its end");
-        return SHA256.HashData(body).SequenceEqual(digest) ? body : throw new StateSnapshotException("its digest does not match");
+        if (!reader.End)
+            throw new StateSnapshotException("bytes follow its end");
+        return SHA256.HashData(body).SequenceEqual(digest)
+            ? body
+            : throw new StateSnapshotException("its digest does not match");
     }
 
     /// <summary>Adds the parts that the encoding leaves out because they follow from the rest.</summary>
@@ -82,11 +92,15 @@ public static class StateSnapshot
         foreach (var slot in state.Slots.Values)
         {
             if (slot.HeldIdentity.Length > 0 && !holders.TryAdd(slot.HeldIdentity, slot.Id))
-                throw new StateSnapshotException($"{slot.HeldIdentity} is held by {holders[slot.HeldIdentity]} and by {slot.Id}");
+                throw new StateSnapshotException(
+                    $"{slot.HeldIdentity} is held by {holders[slot.HeldIdentity]} and by {slot.Id}"
+                );
         }
-        var definition = state.DefinitionText.Length == 0
-            ? null
-            : DefinitionText.Read(state.DefinitionText, out var whyNot) ?? throw new StateSnapshotException($"its definition cannot be read: {whyNot}");
+        var definition =
+            state.DefinitionText.Length == 0
+                ? null
+                : DefinitionText.Read(state.DefinitionText, out var whyNot)
+                    ?? throw new StateSnapshotException($"its definition cannot be read: {whyNot}");
         return state with { Holders = holders.ToImmutable(), Definition = definition };
     }
 }
@@ -100,5 +114,6 @@ public sealed class StateSnapshotException(string what, Exception? inner = null)
 public static class StateDigest
 {
     /// <summary>SHA-256 in lower-case hex over the canonical encoding of everything that is not derived.</summary>
-    public static string Of(ClusterState state) => Convert.ToHexStringLower(SHA256.HashData(StateSnapshot.Body(state).Span));
+    public static string Of(ClusterState state) =>
+        Convert.ToHexStringLower(SHA256.HashData(StateSnapshot.Body(state).Span));
 }

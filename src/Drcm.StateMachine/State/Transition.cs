@@ -30,7 +30,11 @@ public static class Transition
         var applied = ImmutableArray.CreateBuilder<AppliedEvent>(batch.Events.Length);
         foreach (var entry in batch.Events)
         {
-            var outcome = ApplyOne(state, new EventContext(index, batch.At, entry.Reason) { Actor = batch.Actor }, entry.Event);
+            var outcome = ApplyOne(
+                state,
+                new EventContext(index, batch.At, entry.Reason) { Actor = batch.Actor },
+                entry.Event
+            );
             state = outcome.Next ?? state;
             applied.Add(new AppliedEvent(entry, outcome.WhyNot));
         }

@@ -20,8 +20,15 @@ public sealed record WishNote(string By, DateTimeOffset Since)
 
     /// <param name="known">The note of the same wish, if only its end changes; null: the wish is new.</param>
     internal static WishNote? Of(
-        ClusterState state, EventContext context, DateTimeOffset? until, WishNote? known = null) =>
+        ClusterState state,
+        EventContext context,
+        DateTimeOffset? until,
+        WishNote? known = null
+    ) =>
         state.Level >= FeatureLevel.Third
-            ? (known ?? new WishNote(context.Actor.Replace(':', ' '), context.At)) with { Until = until }
+            ? (known ?? new WishNote(context.Actor.Replace(':', ' '), context.At)) with
+            {
+                Until = until,
+            }
             : null;
 }

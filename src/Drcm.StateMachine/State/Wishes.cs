@@ -48,8 +48,14 @@ public static class Wishes
     public static ImmutableArray<Wish> Of(ClusterState state)
     {
         var wanted = state.NotAtRest.Where(s => s.MoveTarget is not null || s.Stop is not null).ToArray();
-        return [.. Standbys(state), .. Moves(state, wanted), .. Stops(state, wanted), .. Maintenances(state),
-            .. Silences(state)];
+        return
+        [
+            .. Standbys(state),
+            .. Moves(state, wanted),
+            .. Stops(state, wanted),
+            .. Maintenances(state),
+            .. Silences(state),
+        ];
     }
 
     private static IEnumerable<Wish> Standbys(ClusterState state) =>
@@ -74,28 +80,42 @@ public static class Wishes
         if (state.StopNote is { } note)
         {
             var slots = wanted.Where(s => s.StopNote?.IsOfCluster == true).Select(s => s.Id);
-            yield return Wish.Of(WishKind.Stop, "", note) with { Slots = [.. slots] };
+            yield return Wish.Of(WishKind.Stop, "", note) with
+            {
+                Slots = [.. slots],
+            };
         }
         foreach (var group in stopped.GroupBy(s => GroupOf(state, s.Id)))
         {
-            var isWhole = group.Key is { } whole && group.Select(s => s.StopNote).Distinct().Count() == 1
+            var isWhole =
+                group.Key is { } whole
+                && group.Select(s => s.StopNote).Distinct().Count() == 1
                 && state.Slots.Keys.Count(s => GroupOf(state, s) == whole) == group.Count();
-            if (isWhole) yield return Stop(group.Key!.Name, [.. group]);
-            else foreach (var slot in group) yield return Stop(slot.Id.ToString(), [slot]);
+            if (isWhole)
+                yield return Stop(group.Key!.Name, [.. group]);
+            else
+                foreach (var slot in group)
+                    yield return Stop(slot.Id.ToString(), [slot]);
         }
     }
 
     private static Wish Stop(string subject, SlotState[] slots) =>
-        Wish.Of(WishKind.Stop, subject, slots[0].StopNote) with { Slots = [.. slots.Select(s => s.Id)] };
+        Wish.Of(WishKind.Stop, subject, slots[0].StopNote) with
+        {
+            Slots = [.. slots.Select(s => s.Id)],
+        };
 
     private static IEnumerable<Wish> Maintenances(ClusterState state) =>
-        state.Maintained.Select(part => Wish.Of(WishKind.Maintenance, part.Key, part.Value))
-            .Concat(state.InMaintenance ? [Wish.Of(WishKind.Maintenance, "", state.MaintenanceNote)] : []).OrderBy(w => w.Subject, StringComparer.Ordinal);
+        state
+            .Maintained.Select(part => Wish.Of(WishKind.Maintenance, part.Key, part.Value))
+            .Concat(state.InMaintenance ? [Wish.Of(WishKind.Maintenance, "", state.MaintenanceNote)] : [])
+            .OrderBy(w => w.Subject, StringComparer.Ordinal);
 
-    private static IEnumerable<Wish> Silences(ClusterState state) => AlertState.Of(state).Silences
-        .Select(s => new Wish(WishKind.Silence, s.Key, s.Value.By, s.Value.Since, s.Value.Until));
+    private static IEnumerable<Wish> Silences(ClusterState state) =>
+        AlertState
+            .Of(state)
+            .Silences.Select(s => new Wish(WishKind.Silence, s.Key, s.Value.By, s.Value.Since, s.Value.Until));
 
-    private static GroupDefinition? GroupOf(ClusterState state, SlotId slot) => state.Definition is { } definition
-        ? Topology.Of(definition).Groups.GetValueOrDefault(slot.Resource)
-        : null;
+    private static GroupDefinition? GroupOf(ClusterState state, SlotId slot) =>
+        state.Definition is { } definition ? Topology.Of(definition).Groups.GetValueOrDefault(slot.Resource) : null;
 }

@@ -37,35 +37,54 @@ internal static class Administrator
         """;
 
     /// <summary>What each script begins with. drcm may start the next server before pg_ctl does, or before it has seen the end of the former one.</summary>
-    private static string Tools => $$"""
-        cd /
-        export PATH={{PostgresProgram.Directory}}:$PATH LC_ALL=C PGDATA={{CopiedDatabase.Data}} PGHOST={{Path.GetDirectoryName(CopiedDatabase.Data)}}
-        export PGPORT={{PostgresConnection.Port}}
-        server() { head -n 1 "$PGDATA/postmaster.pid" 2>/dev/null; }
-        sql() { psql -XAtc "$1" postgres; }
-        signal() { main=$(server); kill "-$1" "$main"; for child in $(pgrep -P "$main"); do kill "-$1" "$child" || :; done; }
-        start() { pg_ctl start -t 10 -l "$PGDATA.log" || server; }
-        end() { former=$(server); pg_ctl "$@" -t 10 -l "$PGDATA.log" || [ "$(server)" != "$former" ]; }
-        """;
+    private static string Tools =>
+        $$"""
+            cd /
+            export PATH={{PostgresProgram.Directory}}:$PATH LC_ALL=C PGDATA={{CopiedDatabase.Data}} PGHOST={{Path.GetDirectoryName(
+                CopiedDatabase.Data
+            )}}
+            export PGPORT={{PostgresConnection.Port}}
+            server() { head -n 1 "$PGDATA/postmaster.pid" 2>/dev/null; }
+            sql() { psql -XAtc "$1" postgres; }
+            signal() { main=$(server); kill "-$1" "$main"; for child in $(pgrep -P "$main"); do kill "-$1" "$child" || :; done; }
+            start() { pg_ctl start -t 10 -l "$PGDATA.log" || server; }
+            end() { former=$(server); pg_ctl "$@" -t 10 -l "$PGDATA.log" || [ "$(server)" != "$former" ]; }
+            """;
 
     /// <returns>Why the mistake was not made; null: it was.</returns>
-    public static Task<string?> MakeAsync(Mistake mistake, string way, TestHost host, CancellationToken cancellationToken) =>
-        RunAsync(host, mistake.IsOnStandby ? $"{OnlyOnStandby}\n{mistake.Script}" : mistake.Script, way, cancellationToken);
+    public static Task<string?> MakeAsync(
+        Mistake mistake,
+        string way,
+        TestHost host,
+        CancellationToken cancellationToken
+    ) =>
+        RunAsync(
+            host,
+            mistake.IsOnStandby ? $"{OnlyOnStandby}\n{mistake.Script}" : mistake.Script,
+            way,
+            cancellationToken
+        );
 
     /// <summary>Replaces the backup of the host.</summary>
     /// <returns>Why the former one stays; null: it is replaced.</returns>
     public static Task<string?> BackUpAsync(TestHost host, bool isSnapshot, CancellationToken cancellationToken) =>
         RunAsync(host, Backup, isSnapshot ? "snapshot" : "base", cancellationToken);
 
-    public static Task MakeRoomAsync(TestHost host, CancellationToken cancellationToken) => RunAsync(host, MakeRoom, "", cancellationToken);
+    public static Task MakeRoomAsync(TestHost host, CancellationToken cancellationToken) =>
+        RunAsync(host, MakeRoom, "", cancellationToken);
 
     /// <summary>To be called repeatedly.</summary>
     /// <returns>Whether each daemon that runs has the maintenance as wanted.</returns>
-    public static async Task<bool> SwitchMaintenanceAsync(ClusterOfHosts cluster, bool isOn, CancellationToken cancellationToken)
+    public static async Task<bool> SwitchMaintenanceAsync(
+        ClusterOfHosts cluster,
+        bool isOn,
+        CancellationToken cancellationToken
+    )
     {
         foreach (var daemon in cluster.Daemons.Where(d => d.Host.IsOn))
         {
-            if ((await ClusterOfHosts.TryStatusAsync(daemon, cancellationToken))?.Cluster.InMaintenance == isOn) continue;
+            if ((await ClusterOfHosts.TryStatusAsync(daemon, cancellationToken))?.Cluster.InMaintenance == isOn)
+                continue;
             await TryAsync(daemon, isOn ? new MaintenanceOnRequest() : new MaintenanceOffRequest(), cancellationToken);
             return false;
         }
@@ -76,7 +95,8 @@ internal static class Administrator
     /// <returns>Whether the node has the primary.</returns>
     public static async Task<bool> MoveAsync(string slot, HostDaemon target, CancellationToken cancellationToken)
     {
-        if (await ClusterOfHosts.TryStatusAsync(target, cancellationToken) is not { Databases: [var line] }) return false;
+        if (await ClusterOfHosts.TryStatusAsync(target, cancellationToken) is not { Databases: [var line] })
+            return false;
         if (line.Successors.Contains(target.Name))
         {
             // Planned moves avoid a node whose primary has failed.
@@ -98,10 +118,27 @@ internal static class Administrator
         }
     }
 
-    private static async Task<string?> RunAsync(TestHost host, string script, string way, CancellationToken cancellationToken)
+    private static async Task<string?> RunAsync(
+        TestHost host,
+        string script,
+        string way,
+        CancellationToken cancellationToken
+    )
     {
         var ran = await host.RunAsync(
-            ["timeout", "--foreground", $"{TimeoutSeconds}", .. CopiedDatabase.AsOwner.Split(' '), "bash", "-euc", $"{Tools}\n{script}", "by-hand", way], cancellationToken);
+            [
+                "timeout",
+                "--foreground",
+                $"{TimeoutSeconds}",
+                .. CopiedDatabase.AsOwner.Split(' '),
+                "bash",
+                "-euc",
+                $"{Tools}\n{script}",
+                "by-hand",
+                way,
+            ],
+            cancellationToken
+        );
         return ran.ExitCode == 0 ? null : $"exit {ran.ExitCode}: {ran.Output.Trim().ReplaceLineEndings("; ")}";
     }
 }

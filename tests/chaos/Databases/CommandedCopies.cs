@@ -29,13 +29,29 @@ public static class CommandedCopies
         {
             await ReadyAsync(cluster, cancellationToken);
             var said = await OwnersAsync(cluster, $"{command} --dry-run --json", cancellationToken);
-            var imagined = simulated.Length == 0 ? said : await OwnersAsync(cluster, $"simulate {simulated} --json", cancellationToken);
+            var imagined =
+                simulated.Length == 0
+                    ? said
+                    : await OwnersAsync(cluster, $"simulate {simulated} --json", cancellationToken);
             var given = await DrcmAsync(cluster, $"{command} --wait", cancellationToken);
-            moves.Add(new CommandedMove(command, said, imagined, OwnersIn(await cluster.StatusAsync(cluster.Daemons[1], cancellationToken)), given.ExitCode, given.Output));
+            moves.Add(
+                new CommandedMove(
+                    command,
+                    said,
+                    imagined,
+                    OwnersIn(await cluster.StatusAsync(cluster.Daemons[1], cancellationToken)),
+                    given.ExitCode,
+                    given.Output
+                )
+            );
         }
         moves.Add(await DrillAsync(cluster, cancellationToken));
         // The address stays on the backup node with its primary, and nobody has to mend that.
-        await cluster.UntilAllAsync("the cluster is healthy", s => Health.Of(s).Level == HealthLevel.Good, cancellationToken);
+        await cluster.UntilAllAsync(
+            "the cluster is healthy",
+            s => Health.Of(s).Level == HealthLevel.Good,
+            cancellationToken
+        );
         var events = await ClusterOfHosts.EventsAsync(cluster.Daemons[1], cancellationToken);
         var failures = string.Join("; ", events.Where(e => e.Event == "resource.failed").Select(e => e.Reason));
         moves.Add(new CommandedMove("failures that all these have caused", "", "", failures, 0, ""));
@@ -60,30 +76,66 @@ public static class CommandedCopies
         var stopped = cluster.DaemonOf(before.Databases[0].Primary!);
         var other = cluster.Daemons.First(d => d != stopped);
         var exit = await stopped.TerminateAsync(cancellationToken);
-        var after = await cluster.UntilAsync(other, "another node serves", s => s.Databases is [{ Primary: { } primary }] && primary != stopped.Name, cancellationToken);
+        var after = await cluster.UntilAsync(
+            other,
+            "another node serves",
+            s => s.Databases is [{ Primary: { } primary }] && primary != stopped.Name,
+            cancellationToken
+        );
         var events = await ClusterOfHosts.EventsAsync(other, cancellationToken);
         // The stopped node is declared down in any case, after the takeover has begun.
-        var way = events.Reverse().SkipWhile(e => e.Event != "database.takeover_begun")
-            .First(e => e.Event is "database.move_ordered" or "node.down").Event;
-        return new CommandedMove("stop", "database.move_ordered", "database.move_ordered", way, exit, $"{after.Databases[0].Primary} serves");
+        var way = events
+            .Reverse()
+            .SkipWhile(e => e.Event != "database.takeover_begun")
+            .First(e => e.Event is "database.move_ordered" or "node.down")
+            .Event;
+        return new CommandedMove(
+            "stop",
+            "database.move_ordered",
+            "database.move_ordered",
+            way,
+            exit,
+            $"{after.Databases[0].Primary} serves"
+        );
     }
 
     /// <summary>Waits until each replica may take over.</summary>
-    private static Task<ClusterStatus> ReadyAsync(ClusterOfHosts cluster, CancellationToken cancellationToken) => cluster.UntilAllAsync(
-        "each replica may take over", s => s.Databases is [{ Primary: not null } line] && line.Successors.Length == cluster.Daemons.Length - 1
-            && s.Slots.All(slot => slot is { IsRunning: true }), cancellationToken);
+    private static Task<ClusterStatus> ReadyAsync(ClusterOfHosts cluster, CancellationToken cancellationToken) =>
+        cluster.UntilAllAsync(
+            "each replica may take over",
+            s =>
+                s.Databases is [{ Primary: not null } line]
+                && line.Successors.Length == cluster.Daemons.Length - 1
+                && s.Slots.All(slot => slot is { IsRunning: true }),
+            cancellationToken
+        );
 
-    private static async Task<string> OwnersAsync(ClusterOfHosts cluster, string words, CancellationToken cancellationToken)
+    private static async Task<string> OwnersAsync(
+        ClusterOfHosts cluster,
+        string words,
+        CancellationToken cancellationToken
+    )
     {
         var result = await DrcmAsync(cluster, words, cancellationToken);
-        var answer = result.ExitCode == 0 ? JsonSerializer.Deserialize(result.Output, ControlJson.Default.ForecastAnswer) : null;
+        var answer =
+            result.ExitCode == 0 ? JsonSerializer.Deserialize(result.Output, ControlJson.Default.ForecastAnswer) : null;
         return answer is null ? result.Output : string.Join(' ', answer.Owners.Select(o => $"{o.Slot}={o.After}"));
     }
 
-    private static string OwnersIn(ClusterStatus status) => string.Join(' ', status.Slots.Select(s => $"{s.Slot}={s.Owner}"));
+    private static string OwnersIn(ClusterStatus status) =>
+        string.Join(' ', status.Slots.Select(s => $"{s.Slot}={s.Owner}"));
 
-    private static Task<ToolResult> DrcmAsync(ClusterOfHosts cluster, string words, CancellationToken cancellationToken) => cluster.Daemons[1].Host.RunAsync(
-        ["env", $"DOTNET_ROOT={HostDaemon.DotnetRoot}", TestPrograms.Cli, .. words.Split(' ')], cancellationToken);
+    private static Task<ToolResult> DrcmAsync(
+        ClusterOfHosts cluster,
+        string words,
+        CancellationToken cancellationToken
+    ) =>
+        cluster
+            .Daemons[1]
+            .Host.RunAsync(
+                ["env", $"DOTNET_ROOT={HostDaemon.DotnetRoot}", TestPrograms.Cli, .. words.Split(' ')],
+                cancellationToken
+            );
 }
 
 /// <param name="Command">The words of the command.</param>
@@ -91,4 +143,11 @@ public static class CommandedCopies
 /// <param name="Simulated">The same according to <c>drcm simulate</c>.</param>
 /// <param name="Happened">Where everything ran when the command returned.</param>
 /// <param name="Exit">Exit code of the command with <c>--wait</c>.</param>
-public sealed record CommandedMove(string Command, string Forecast, string Simulated, string Happened, int Exit, string Output);
+public sealed record CommandedMove(
+    string Command,
+    string Forecast,
+    string Simulated,
+    string Happened,
+    int Exit,
+    string Output
+);

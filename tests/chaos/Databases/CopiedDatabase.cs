@@ -5,7 +5,8 @@ internal static class CopiedDatabase
 {
     public const string Data = "/var/copied/data";
 
-    public const string AsOwner = $"setpriv --reuid={PostgresProgram.Account} --regid={PostgresProgram.Account} --init-groups";
+    public const string AsOwner =
+        $"setpriv --reuid={PostgresProgram.Account} --regid={PostgresProgram.Account} --init-groups";
 
     /// <summary>Prints what the processes of PostgreSQL do, and the end of its logs.</summary>
     public const string Look = """
@@ -14,28 +15,29 @@ internal static class CopiedDatabase
         """;
 
     /// <summary>Run on each host after it has booted. Each host has a PostgreSQL of its own at first, which runs; only that of the first host has a table.</summary>
-    public static string Site => $$"""
-        cd /
-        mkdir -p /var/copied /var/spool/drcm/copied
-        mount --bind /var/spool/drcm/copied /var/copied
-        [ ! -e {{Data}} ] || exit 0
-        chown {{PostgresProgram.Account}} /var/copied
-        {{AsOwner}} {{PostgresProgram.Directory}}/initdb --no-sync --auth=peer --locale=C --encoding=UTF8 --username=postgres {{Data}}
-        echo 'host all postgres 10.88.0.0/24 trust' >>{{Data}}/pg_hba.conf
-        cat >>{{Data}}/postgresql.conf <<.
-        port = {{PostgresConnection.Port}}
-        unix_socket_directories = '/var/copied'
-        shared_buffers = 16MB
-        # The disk is small, and each promotion begins a file of WAL.
-        wal_keep_size = 96MB
-        max_wal_size = 96MB
-        dynamic_shared_memory_type = mmap
-        log_line_prefix = '%m [%p] '
-        cluster_name = 'node$1'
-        .
-        if [ "$1" = 1 ]; then
-            echo 'CREATE TABLE {{RowWriter.Table}} (number integer PRIMARY KEY)' | {{AsOwner}} {{PostgresProgram.Directory}}/postgres --single -D {{Data}} postgres
-        fi
-        {{AsOwner}} {{PostgresProgram.Directory}}/pg_ctl start -w -D {{Data}} -l /var/copied/data.log
-        """;
+    public static string Site =>
+        $$"""
+            cd /
+            mkdir -p /var/copied /var/spool/drcm/copied
+            mount --bind /var/spool/drcm/copied /var/copied
+            [ ! -e {{Data}} ] || exit 0
+            chown {{PostgresProgram.Account}} /var/copied
+            {{AsOwner}} {{PostgresProgram.Directory}}/initdb --no-sync --auth=peer --locale=C --encoding=UTF8 --username=postgres {{Data}}
+            echo 'host all postgres 10.88.0.0/24 trust' >>{{Data}}/pg_hba.conf
+            cat >>{{Data}}/postgresql.conf <<.
+            port = {{PostgresConnection.Port}}
+            unix_socket_directories = '/var/copied'
+            shared_buffers = 16MB
+            # The disk is small, and each promotion begins a file of WAL.
+            wal_keep_size = 96MB
+            max_wal_size = 96MB
+            dynamic_shared_memory_type = mmap
+            log_line_prefix = '%m [%p] '
+            cluster_name = 'node$1'
+            .
+            if [ "$1" = 1 ]; then
+                echo 'CREATE TABLE {{RowWriter.Table}} (number integer PRIMARY KEY)' | {{AsOwner}} {{PostgresProgram.Directory}}/postgres --single -D {{Data}} postgres
+            fi
+            {{AsOwner}} {{PostgresProgram.Directory}}/pg_ctl start -w -D {{Data}} -l /var/copied/data.log
+            """;
 }

@@ -40,24 +40,48 @@ internal static class CopiesProgram
         }
         for (var i = 0; i < args.Length; i++)
         {
-            if (args.Span[i] == "--minutes" && ++i < args.Length && double.TryParse(args.Span[i], CultureInfo.InvariantCulture, out var minutes) && minutes is > 0 and <= MinutesMax)
+            if (
+                args.Span[i] == "--minutes"
+                && ++i < args.Length
+                && double.TryParse(args.Span[i], CultureInfo.InvariantCulture, out var minutes)
+                && minutes is > 0 and <= MinutesMax
+            )
                 time = TimeSpan.FromMinutes(minutes);
-            else if (args.Span[i] == "--seed" && ++i < args.Length && int.TryParse(args.Span[i], NumberStyles.None, CultureInfo.InvariantCulture, out var given))
+            else if (
+                args.Span[i] == "--seed"
+                && ++i < args.Length
+                && int.TryParse(args.Span[i], NumberStyles.None, CultureInfo.InvariantCulture, out var given)
+            )
                 seed = given;
-            else if (args.Span[i] == "--cuts" && ++i < args.Length && int.TryParse(args.Span[i], NumberStyles.None, CultureInfo.InvariantCulture, out var many) && many > 0)
+            else if (
+                args.Span[i] == "--cuts"
+                && ++i < args.Length
+                && int.TryParse(args.Span[i], NumberStyles.None, CultureInfo.InvariantCulture, out var many)
+                && many > 0
+            )
                 cuts = many;
             else if (args.Span[i] == "--only" && ++i < args.Length && FaultsRun.Kinds.Contains(args.Span[i]))
                 only.Add(args.Span[i]);
-            else return await RefuseAsync(Usage);
+            else
+                return await RefuseAsync(Usage);
         }
-        if (TestNetwork.WhyUnavailable + PostgresProgram.WhyUnavailable is { Length: > 0 } why) return await RefuseAsync(why);
+        if (TestNetwork.WhyUnavailable + PostgresProgram.WhyUnavailable is { Length: > 0 } why)
+            return await RefuseAsync(why);
         await using var run = await TestRun.BeginAsync(cancellationToken);
-        if (cuts == 0) await Console.Error.WriteLineAsync($"seed {seed}");
+        if (cuts == 0)
+            await Console.Error.WriteLineAsync($"seed {seed}");
         try
         {
-            if (cuts > 0) return await CutAsync(cuts, cancellationToken);
+            if (cuts > 0)
+                return await CutAsync(cuts, cancellationToken);
             string[] kinds = [.. FaultsRun.Kinds.Where(k => only.Count == 0 || only.Contains(k))];
-            var report = await FaultsRun.RunAsync(time, kinds, new Random(seed), Console.Error.WriteLine, cancellationToken);
+            var report = await FaultsRun.RunAsync(
+                time,
+                kinds,
+                new Random(seed),
+                Console.Error.WriteLine,
+                cancellationToken
+            );
             Console.WriteLine(report);
             return report.IsGood ? 0 : 1;
         }

@@ -49,7 +49,11 @@ public sealed class CopiesRun : IAsyncDisposable
     /// <exception cref="TimeoutException">The database or a copy did not come back. The message has the logs.</exception>
     public static async Task<IReadOnlyList<int>> GiveUpAsync(CancellationToken cancellationToken)
     {
-        await using var cluster = await StartAsync(Configuration("available", "witness = 1"), CopiedDatabase.Site, cancellationToken);
+        await using var cluster = await StartAsync(
+            Configuration("available", "witness = 1"),
+            CopiedDatabase.Site,
+            cancellationToken
+        );
         await using var run = new CopiesRun(cluster);
         return await run.GiveUpOnAsync(cancellationToken);
     }
@@ -60,14 +64,32 @@ public sealed class CopiesRun : IAsyncDisposable
         StartAsync(Configuration("available"), CopiedDatabase.Site, cancellationToken);
 
     internal static async Task<ClusterOfHosts> StartAsync(
-        string configuration, string site, CancellationToken cancellationToken, int spoolMiB = 0, bool mayEnd = false)
+        string configuration,
+        string site,
+        CancellationToken cancellationToken,
+        int spoolMiB = 0,
+        bool mayEnd = false
+    )
     {
-        var cluster = await ClusterOfHosts.StartAsync(ClusterTiming.Story, configuration, _ => { }, cancellationToken, site: site, spoolMiB: spoolMiB, mayEnd: mayEnd);
+        var cluster = await ClusterOfHosts.StartAsync(
+            ClusterTiming.Story,
+            configuration,
+            _ => { },
+            cancellationToken,
+            site: site,
+            spoolMiB: spoolMiB,
+            mayEnd: mayEnd
+        );
         return await cluster.ReadyAsync(async () =>
         {
-            await cluster.UntilAllAsync("all nodes are up", s => !s.Nodes.IsEmpty && s.Nodes.All(n => n.Status == NodeStatus.Up), cancellationToken);
+            await cluster.UntilAllAsync(
+                "all nodes are up",
+                s => !s.Nodes.IsEmpty && s.Nodes.All(n => n.Status == NodeStatus.Up),
+                cancellationToken
+            );
             var begun = await cluster.DaemonOf("node1").Control.InitPostgresAsync(Database, cancellationToken);
-            if (begun.Outcome != CommandOutcome.Committed) throw new InvalidOperationException(string.Join('\n', begun.Lines));
+            if (begun.Outcome != CommandOutcome.Committed)
+                throw new InvalidOperationException(string.Join('\n', begun.Lines));
         });
     }
 
@@ -78,21 +100,46 @@ public sealed class CopiesRun : IAsyncDisposable
         await UntilAsync("a replica may take over", MayBeReplacedAsync, cancellationToken);
         var before = _writer.Written.ToArray();
         await next.PowerOffAsync(cancellationToken);
-        await UntilAsync("the primary is alone", async () => (await LineOfAsync(lost, cancellationToken))?.Needed == 0, cancellationToken);
+        await UntilAsync(
+            "the primary is alone",
+            async () => (await LineOfAsync(lost, cancellationToken))?.Needed == 0,
+            cancellationToken
+        );
         var alone = _writer.Newest!.Number;
-        await UntilAsync("a row of the primary alone", () => Task.FromResult(_writer.Newest.Number > alone), cancellationToken);
+        await UntilAsync(
+            "a row of the primary alone",
+            () => Task.FromResult(_writer.Newest.Number > alone),
+            cancellationToken
+        );
         await lost.PowerOffAsync(cancellationToken);
         await BootAsync(next, cancellationToken);
 
         await UntilAsync(
-            "the status names the command", async () => (await LineOfAsync(next, cancellationToken))?.WhyNoPrimary?.Contains("accept-loss shop node2", StringComparison.Ordinal) == true,
-            cancellationToken);
+            "the status names the command",
+            async () =>
+                (await LineOfAsync(next, cancellationToken))?.WhyNoPrimary?.Contains(
+                    "accept-loss shop node2",
+                    StringComparison.Ordinal
+                ) == true,
+            cancellationToken
+        );
         var answer = await next.Control.CommandAsync(
-            new PostgresAcceptLossRequest(Database, next.Name), cancellationToken);
-        if (answer.Outcome != CommandOutcome.Committed) throw new InvalidOperationException(string.Join('\n', answer.Lines));
-        await UntilAsync("a row on the older copy", () => Task.FromResult(_writer.Newest.Host == next.Name), cancellationToken);
+            new PostgresAcceptLossRequest(Database, next.Name),
+            cancellationToken
+        );
+        if (answer.Outcome != CommandOutcome.Committed)
+            throw new InvalidOperationException(string.Join('\n', answer.Lines));
+        await UntilAsync(
+            "a row on the older copy",
+            () => Task.FromResult(_writer.Newest.Host == next.Name),
+            cancellationToken
+        );
         await BootAsync(lost, cancellationToken);
-        await UntilAsync("the lost host has a new copy", async () => (await LineOfAsync(next, cancellationToken))?.Successors is [var only] && only == lost.Name, cancellationToken);
+        await UntilAsync(
+            "the lost host has a new copy",
+            async () => (await LineOfAsync(next, cancellationToken))?.Successors is [var only] && only == lost.Name,
+            cancellationToken
+        );
         await _writer.EndAsync();
         var there = await _writer.ReadAsync(cancellationToken);
         return [.. before.Select(r => r.Number).Where(n => !there.Contains(n))];
@@ -111,14 +158,19 @@ public sealed class CopiesRun : IAsyncDisposable
     private async Task<CopiesReport> RunOnAsync(int cuts, int moves, CancellationToken cancellationToken)
     {
         await UntilAsync("the first row", () => Task.FromResult(_writer.Newest is not null), cancellationToken);
-        for (var move = 0; move < moves; move++) await MoveAsync($"node{2 - (move % 2)}", cancellationToken);
+        for (var move = 0; move < moves; move++)
+            await MoveAsync($"node{2 - (move % 2)}", cancellationToken);
         for (var cut = 0; cut < cuts; cut++)
         {
             await UntilAsync("a replica may take over", MayBeReplacedAsync, cancellationToken);
             var owner = _cluster.DaemonOf(_writer.Newest!.Host);
             var since = _cluster.Network.Now;
             await owner.PowerOffAsync(cancellationToken);
-            await UntilAsync($"a row on another host than {owner.Name}", () => Task.FromResult(_writer.Newest.Host != owner.Name), cancellationToken);
+            await UntilAsync(
+                $"a row on another host than {owner.Name}",
+                () => Task.FromResult(_writer.Newest.Host != owner.Name),
+                cancellationToken
+            );
             _takeovers.Add((_writer.Written.First(r => r.At > since && r.Host != owner.Name).At - since).TotalSeconds);
             await BootAsync(owner, cancellationToken);
         }
@@ -126,11 +178,21 @@ public sealed class CopiesRun : IAsyncDisposable
         var primary = _cluster.DaemonOf(_writer.Newest!.Host);
         await UntilAsync(
             "each replica knows how old its data are",
-            async () => (await LineOfAsync(primary, cancellationToken))?.Copies.All(c => c.Node == primary.Name || c.DelayMs is not null) == true, cancellationToken);
+            async () =>
+                (await LineOfAsync(primary, cancellationToken))?.Copies.All(c =>
+                    c.Node == primary.Name || c.DelayMs is not null
+                ) == true,
+            cancellationToken
+        );
         var metrics = await ScrapeAsync(primary.Host, cancellationToken);
         await _writer.EndAsync();
         var there = await _writer.ReadAsync(cancellationToken);
-        return new CopiesReport(_takeovers, _pauses, _writer.Written.Count, [.. _writer.Written.Select(r => r.Number).Where(n => !there.Contains(n))])
+        return new CopiesReport(
+            _takeovers,
+            _pauses,
+            _writer.Written.Count,
+            [.. _writer.Written.Select(r => r.Number).Where(n => !there.Contains(n))]
+        )
         {
             Metrics = metrics,
         };
@@ -142,7 +204,11 @@ public sealed class CopiesRun : IAsyncDisposable
         {
             ConnectCallback = async (context, connecting) =>
             {
-                var socket = _cluster.Network.Client.OpenSocket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+                var socket = _cluster.Network.Client.OpenSocket(
+                    AddressFamily.InterNetwork,
+                    SocketType.Stream,
+                    ProtocolType.Tcp
+                );
                 await socket.ConnectAsync(context.DnsEndPoint, connecting);
                 return new NetworkStream(socket, ownsSocket: true);
             },
@@ -156,7 +222,10 @@ public sealed class CopiesRun : IAsyncDisposable
         var move = new ResourceMoveRequest("ip:shop@node1", target);
         var control = _cluster.DaemonOf(_writer.Newest!.Host).Control;
         await UntilAsync(
-            $"{target} can take over", async () => (await control.CommandAsync(move, cancellationToken)).Outcome == CommandOutcome.Committed, cancellationToken);
+            $"{target} can take over",
+            async () => (await control.CommandAsync(move, cancellationToken)).Outcome == CommandOutcome.Committed,
+            cancellationToken
+        );
         await UntilAsync($"a row on {target}", () => Task.FromResult(_writer.Newest.Host == target), cancellationToken);
         var written = _writer.Written.ToArray();
         var last = Array.FindLastIndex(written, r => r.Host != target);
@@ -167,7 +236,8 @@ public sealed class CopiesRun : IAsyncDisposable
     private async Task<bool> MayBeReplacedAsync()
     {
         var primary = _cluster.DaemonOf(_writer.Newest!.Host);
-        return await LineOfAsync(primary, CancellationToken.None) is { WhyNoSuccessor: null } line && line.Primary == primary.Name;
+        return await LineOfAsync(primary, CancellationToken.None) is { WhyNoSuccessor: null } line
+            && line.Primary == primary.Name;
     }
 
     private Task UntilAsync(string what, Func<Task<bool>> condition, CancellationToken cancellationToken) =>
@@ -177,43 +247,54 @@ public sealed class CopiesRun : IAsyncDisposable
     {
         var text = await cluster.TellAsync("", cancellationToken);
         foreach (var daemon in cluster.Daemons.Where(d => d.Host.IsOn))
-            text += $"== PostgreSQL on {daemon.Name}\n{(await daemon.Host.RunAsync(["sh", "-c", CopiedDatabase.Look], cancellationToken)).Output}";
+            text +=
+                $"== PostgreSQL on {daemon.Name}\n{(await daemon.Host.RunAsync(["sh", "-c", CopiedDatabase.Look], cancellationToken)).Output}";
         return text;
     }
 
-    internal static string Configuration(string sync, string lastNode = Backup) => $"""
-        [CM_SERVER]
-        http_port = {HttpPort}
-        keep_alive_interval_ms = {ClusterTiming.Story.IntervalMs}
-        dead_node_count = {ClusterTiming.Story.DeadCount}
-        election_timeout_ms = {ClusterTiming.Story.ElectionMs}
-        [CM_POSTGRES]
-        {Database}, {CopiedDatabase.Data}
-        [CM_IPADDRS]
-        shop, {Address}, 24, eth0, /etc/drcm/resources/ipv4addr.sh
-        [CM_GROUPS]
-        shop, postgres:{Database}, ip:shop
-        [CM_OPTIONS]
-        postgres:{Database}, sync={sync}
-        {Node(1, "node_groups = shop")}
-        {Node(2, Backup)}
-        {Node(3, lastNode)}
-        """;
+    internal static string Configuration(string sync, string lastNode = Backup) =>
+        $"""
+            [CM_SERVER]
+            http_port = {HttpPort}
+            keep_alive_interval_ms = {ClusterTiming.Story.IntervalMs}
+            dead_node_count = {ClusterTiming.Story.DeadCount}
+            election_timeout_ms = {ClusterTiming.Story.ElectionMs}
+            [CM_POSTGRES]
+            {Database}, {CopiedDatabase.Data}
+            [CM_IPADDRS]
+            shop, {Address}, 24, eth0, /etc/drcm/resources/ipv4addr.sh
+            [CM_GROUPS]
+            shop, postgres:{Database}, ip:shop
+            [CM_OPTIONS]
+            postgres:{Database}, sync={sync}
+            {Node(1, "node_groups = shop")}
+            {Node(2, Backup)}
+            {Node(3, lastNode)}
+            """;
 
-    private static string Node(int number, string lists) => $"[CM_NODE]\nnodename = node{number}\nhostname = node{number}\nkeep_alive_ip = 10.88.0.{10 + number}\n{lists}\n";
+    private static string Node(int number, string lists) =>
+        $"[CM_NODE]\nnodename = node{number}\nhostname = node{number}\nkeep_alive_ip = 10.88.0.{10 + number}\n{lists}\n";
 }
 
 /// <param name="Takeovers">Seconds from each power cut to the next acknowledged row.</param>
 /// <param name="Pauses">Seconds between two acknowledged rows during each planned move.</param>
 /// <param name="Acknowledged">Rows whose commit the client has seen.</param>
 /// <param name="Lost">Those of them that are not in the table at the end.</param>
-public sealed record CopiesReport(IReadOnlyList<double> Takeovers, IReadOnlyList<double> Pauses, int Acknowledged, IReadOnlyList<int> Lost)
+public sealed record CopiesReport(
+    IReadOnlyList<double> Takeovers,
+    IReadOnlyList<double> Pauses,
+    int Acknowledged,
+    IReadOnlyList<int> Lost
+)
 {
     /// <summary>A scrape of the primary's host at the end.</summary>
     public string Metrics { get; init; } = "";
 
-    public override string ToString() => FormattableString.Invariant(
-        $"takeovers after {Of(Takeovers)} s; moves without a row for {Of(Pauses)} s; {Acknowledged} rows acknowledged, {Lost.Count} of them lost");
+    public override string ToString() =>
+        FormattableString.Invariant(
+            $"takeovers after {Of(Takeovers)} s; moves without a row for {Of(Pauses)} s; {Acknowledged} rows acknowledged, {Lost.Count} of them lost"
+        );
 
-    private static string Of(IEnumerable<double> seconds) => string.Join(", ", seconds.Select(s => s.ToString("0.00", CultureInfo.InvariantCulture)));
+    private static string Of(IEnumerable<double> seconds) =>
+        string.Join(", ", seconds.Select(s => s.ToString("0.00", CultureInfo.InvariantCulture)));
 }

@@ -12,28 +12,49 @@ internal sealed class CopyFaults(ClusterOfHosts cluster, string database, Func<s
     private const string Server = "[p]ostgres";
 
     /// <summary>Choices for the row of the database, in turn.</summary>
-    private static readonly string[] Choices = ["available", "always", "available, sync_copies=2", "always, sync_copies=2"];
+    private static readonly string[] Choices =
+    [
+        "available",
+        "always",
+        "available, sync_copies=2",
+        "always, sync_copies=2",
+    ];
 
     private int _choice;
 
     /// <summary>The names of all faults.</summary>
-    public static ImmutableArray<string> All { get; } = ["power", "cable", "frozen host", "frozen PostgreSQL", "killed PostgreSQL", "killed daemon", "full disk", "move", "sync"];
+    public static ImmutableArray<string> All { get; } =
+    [
+        "power",
+        "cable",
+        "frozen host",
+        "frozen PostgreSQL",
+        "killed PostgreSQL",
+        "killed daemon",
+        "full disk",
+        "move",
+        "sync",
+    ];
 
     public string Slot => $"postgres:{database}@node1";
 
-    public Task InjectAsync(string fault, HostDaemon daemon, CancellationToken cancellationToken) => fault switch
-    {
-        "power" => daemon.PowerOffAsync(cancellationToken),
-        "cable" => daemon.Host.UnplugAsync(cancellationToken),
-        "frozen host" => SignalAsync(daemon, "STOP", Everything, cancellationToken),
-        "frozen PostgreSQL" => SignalAsync(daemon, "STOP", Server, cancellationToken),
-        "killed PostgreSQL" => SignalAsync(daemon, "KILL", Server, cancellationToken),
-        "killed daemon" => daemon.KillAsync(cancellationToken),
-        "full disk" => daemon.Host.RunAsync(["sh", "-c", $"cat /dev/zero >{CopiedDatabase.Data}/../ballast"], cancellationToken),
-        "move" => MoveAsync(cancellationToken),
-        "sync" => ConfigureAsync(cancellationToken),
-        _ => throw new ArgumentOutOfRangeException(nameof(fault), fault, null),
-    };
+    public Task InjectAsync(string fault, HostDaemon daemon, CancellationToken cancellationToken) =>
+        fault switch
+        {
+            "power" => daemon.PowerOffAsync(cancellationToken),
+            "cable" => daemon.Host.UnplugAsync(cancellationToken),
+            "frozen host" => SignalAsync(daemon, "STOP", Everything, cancellationToken),
+            "frozen PostgreSQL" => SignalAsync(daemon, "STOP", Server, cancellationToken),
+            "killed PostgreSQL" => SignalAsync(daemon, "KILL", Server, cancellationToken),
+            "killed daemon" => daemon.KillAsync(cancellationToken),
+            "full disk" => daemon.Host.RunAsync(
+                ["sh", "-c", $"cat /dev/zero >{CopiedDatabase.Data}/../ballast"],
+                cancellationToken
+            ),
+            "move" => MoveAsync(cancellationToken),
+            "sync" => ConfigureAsync(cancellationToken),
+            _ => throw new ArgumentOutOfRangeException(nameof(fault), fault, null),
+        };
 
     /// <summary>Ends every fault, and starts what has ended, as a service manager does.</summary>
     public async Task HealAsync(HostDaemon daemon, CancellationToken cancellationToken)
@@ -53,27 +74,33 @@ internal sealed class CopyFaults(ClusterOfHosts cluster, string database, Func<s
     {
         foreach (var daemon in cluster.Daemons.Where(d => d.Host.IsOn))
         {
-            if (daemon.IsRunning) daemon.Thaw();
-            else await daemon.StartAsync(cancellationToken);
+            if (daemon.IsRunning)
+                daemon.Thaw();
+            else
+                await daemon.StartAsync(cancellationToken);
         }
     }
 
     /// <summary>It is not an error if there is no such process.</summary>
-    private static Task SignalAsync(HostDaemon daemon, string signal, string pattern, CancellationToken cancellationToken) =>
-        daemon.Host.RunAsync(["pkill", $"-{signal}", "-f", pattern], cancellationToken);
+    private static Task SignalAsync(
+        HostDaemon daemon,
+        string signal,
+        string pattern,
+        CancellationToken cancellationToken
+    ) => daemon.Host.RunAsync(["pkill", $"-{signal}", "-f", pattern], cancellationToken);
 
     private async Task MoveAsync(CancellationToken cancellationToken)
     {
         var control = cluster.Daemons[0].Control;
         var line = (await control.StatusAsync(cancellationToken)).Databases.Single();
-        await control.CommandAsync(
-            new ResourceMoveRequest(Slot, line.Successors[0]), cancellationToken);
+        await control.CommandAsync(new ResourceMoveRequest(Slot, line.Successors[0]), cancellationToken);
     }
 
     private async Task ConfigureAsync(CancellationToken cancellationToken)
     {
         _choice = (_choice + 1) % Choices.Length;
-        await cluster.Daemons[0].Control.CommandAsync(
-            new ConfigApplyRequest(configurationWith(Choices[_choice])), cancellationToken);
+        await cluster
+            .Daemons[0]
+            .Control.CommandAsync(new ConfigApplyRequest(configurationWith(Choices[_choice])), cancellationToken);
     }
 }

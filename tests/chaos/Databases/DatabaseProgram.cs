@@ -32,10 +32,16 @@ internal static class DatabaseProgram
         {
             switch (args.Span[i])
             {
-                case "--moves" when ++i < args.Length && int.TryParse(args.Span[i], NumberStyles.None, CultureInfo.InvariantCulture, out var moves) && moves is > 0 and <= MovesMax:
+                case "--moves"
+                    when ++i < args.Length
+                        && int.TryParse(args.Span[i], NumberStyles.None, CultureInfo.InvariantCulture, out var moves)
+                        && moves is > 0 and <= MovesMax:
                     options = options with { Moves = moves };
                     break;
-                case "--mount-seconds" when ++i < args.Length && int.TryParse(args.Span[i], NumberStyles.None, CultureInfo.InvariantCulture, out var seconds) && seconds <= MountSecondsMax:
+                case "--mount-seconds"
+                    when ++i < args.Length
+                        && int.TryParse(args.Span[i], NumberStyles.None, CultureInfo.InvariantCulture, out var seconds)
+                        && seconds <= MountSecondsMax:
                     options = options with { Mount = TimeSpan.FromSeconds(seconds) };
                     break;
                 default:

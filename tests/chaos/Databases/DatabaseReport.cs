@@ -11,25 +11,51 @@ public sealed record MoveLine(string Kind, IReadOnlyList<double> Seconds);
 /// <param name="Unsure">Rows in the table whose acknowledgement did not arrive.</param>
 /// <param name="Problems">Empty: all is well.</param>
 public sealed record DatabaseReport(
-    double Seconds, double MountSeconds, IReadOnlyList<MoveLine> Moves, int Fenced, int Confirmed, int Acknowledged, int Lost, int Unsure, long Samples, double LongestGapMs,
-    IReadOnlyList<string> Problems, IReadOnlyList<string> Story)
+    double Seconds,
+    double MountSeconds,
+    IReadOnlyList<MoveLine> Moves,
+    int Fenced,
+    int Confirmed,
+    int Acknowledged,
+    int Lost,
+    int Unsure,
+    long Samples,
+    double LongestGapMs,
+    IReadOnlyList<string> Problems,
+    IReadOnlyList<string> Story
+)
 {
     public bool IsGood => Problems.Count == 0;
 
     public override string ToString()
     {
         var text = new StringBuilder();
-        text.AppendLine(Line($"{Moves.Sum(m => m.Seconds.Count)} moves in {Seconds:0} s, of a database on a disk that takes {MountSeconds:0} s to mount; {Fenced} hosts fenced, {Confirmed} confirmed by hand"));
-        text.AppendLine($"{"seconds until the next row",-30}{"moves",7}{"least",9}{"median",9}{"most",9}");
+        text.AppendLine(
+            Line(
+                $"{Moves.Sum(m => m.Seconds.Count)} moves in {Seconds:0} s, of a database on a disk that takes {MountSeconds:0} s to mount; {Fenced} hosts fenced, {Confirmed} confirmed by hand"
+            )
+        );
+        text.AppendLine($"{"seconds until the next row", -30}{"moves", 7}{"least", 9}{"median", 9}{"most", 9}");
         foreach (var (kind, seconds) in Moves.Where(m => m.Seconds.Count > 0))
-            text.AppendLine(Line($"{kind,-30}{seconds.Count,7}{seconds.Min(),9:0.0}{seconds.Order().ElementAt(seconds.Count / 2),9:0.0}{seconds.Max(),9:0.0}"));
-        text.AppendLine(Line($"{Acknowledged} rows acknowledged, {Lost} of them lost; {Unsure} in the table without an acknowledgement"));
+            text.AppendLine(
+                Line(
+                    $"{kind, -30}{seconds.Count, 7}{seconds.Min(), 9:0.0}{seconds.Order().ElementAt(seconds.Count / 2), 9:0.0}{seconds.Max(), 9:0.0}"
+                )
+            );
+        text.AppendLine(
+            Line(
+                $"{Acknowledged} rows acknowledged, {Lost} of them lost; {Unsure} in the table without an acknowledgement"
+            )
+        );
         text.AppendLine(Line($"{Samples} samples, longest gap {LongestGapMs:0.0} ms"));
-        if (IsGood) return text.Append("the database ran on one host at a time, always on its disk").ToString();
+        if (IsGood)
+            return text.Append("the database ran on one host at a time, always on its disk").ToString();
         text.AppendLine("what is wrong:");
-        foreach (var problem in Problems) text.Append("  ").AppendLine(problem);
+        foreach (var problem in Problems)
+            text.Append("  ").AppendLine(problem);
         text.AppendLine("the last that happened:");
-        foreach (var line in Story) text.Append("  ").AppendLine(line);
+        foreach (var line in Story)
+            text.Append("  ").AppendLine(line);
         return text.ToString();
     }
 

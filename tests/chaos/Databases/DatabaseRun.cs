@@ -44,12 +44,20 @@ public sealed class DatabaseRun : IAsyncDisposable
         [
             ("planned move", MoveAsync, []),
             ("daemon killed", (owner, cancellationToken) => owner.KillAsync(cancellationToken), []),
-            ("network of the host cut", (owner, cancellationToken) => owner.Host.CutLinkAsync(LinkDirection.Both, cancellationToken), []),
+            (
+                "network of the host cut",
+                (owner, cancellationToken) => owner.Host.CutLinkAsync(LinkDirection.Both, cancellationToken),
+                []
+            ),
             ("host dead", (owner, cancellationToken) => _board!.CutPowerAsync(owner, cancellationToken), []),
         ];
         _board = new PlugBoard(cluster, directory, files.Image, Tell);
         _watch = new ResourceObserver(
-            cluster.Network, _story, [DatabaseFiles.Server, DatabaseFiles.Disk, .. Sight.Address(DatabaseFiles.Address, "address")], DatabaseFiles.ServerNeedsDisk);
+            cluster.Network,
+            _story,
+            [DatabaseFiles.Server, DatabaseFiles.Disk, .. Sight.Address(DatabaseFiles.Address, "address")],
+            DatabaseFiles.ServerNeedsDisk
+        );
         _events = new EventFollower(cluster, _story);
         _writer = new RowWriter(cluster.Network, DatabaseFiles.Address);
     }
@@ -63,7 +71,14 @@ public sealed class DatabaseRun : IAsyncDisposable
         {
             var files = new DatabaseFiles(directory.FullName, options.Mount);
             var timing = ClusterTiming.Story;
-            await using var cluster = await ClusterOfHosts.StartAsync(timing, files.Text(timing, Hosts), files.Prepare, cancellationToken, Hosts, site: files.Site);
+            await using var cluster = await ClusterOfHosts.StartAsync(
+                timing,
+                files.Text(timing, Hosts),
+                files.Prepare,
+                cancellationToken,
+                Hosts,
+                site: files.Site
+            );
             await using var run = new DatabaseRun(options, cluster, directory.FullName, files);
             return await run.RunAsync(cancellationToken);
         }
@@ -98,20 +113,41 @@ public sealed class DatabaseRun : IAsyncDisposable
         await _writer.EndAsync();
         var there = _problems.Count > 0 ? [] : await _writer.ReadAsync(cancellationToken);
         var lost = there.Count == 0 ? [] : _writer.Written.Where(r => !there.Contains(r.Number)).ToArray();
-        if (lost.Length > 0) _problems.Add($"{lost.Length} acknowledged rows are not in the table, the first one {lost[0]}");
+        if (lost.Length > 0)
+            _problems.Add($"{lost.Length} acknowledged rows are not in the table, the first one {lost[0]}");
         return new DatabaseReport(
-            seconds, _options.Mount.TotalSeconds, [.. _kinds.Select(k => new MoveLine(k.Kind, k.Seconds))], _board.Fenced, _confirmed,
-            _writer.Written.Count, lost.Length, Math.Max(0, there.Count - _writer.Written.Count + lost.Length), _watch.Samples, _watch.LongestGap.TotalMilliseconds, _problems, _story.Tail(StoryLines));
+            seconds,
+            _options.Mount.TotalSeconds,
+            [.. _kinds.Select(k => new MoveLine(k.Kind, k.Seconds))],
+            _board.Fenced,
+            _confirmed,
+            _writer.Written.Count,
+            lost.Length,
+            Math.Max(0, there.Count - _writer.Written.Count + lost.Length),
+            _watch.Samples,
+            _watch.LongestGap.TotalMilliseconds,
+            _problems,
+            _story.Tail(StoryLines)
+        );
     }
 
-    private async Task MoveOnceAsync(int number, (string Kind, Func<HostDaemon, CancellationToken, Task> Begin, List<double> Seconds) kind, CancellationToken cancellationToken)
+    private async Task MoveOnceAsync(
+        int number,
+        (string Kind, Func<HostDaemon, CancellationToken, Task> Begin, List<double> Seconds) kind,
+        CancellationToken cancellationToken
+    )
     {
         var owner = _cluster.DaemonOf(_writer.Newest!.Host);
         var since = _cluster.Network.Now;
         Tell($"-- move {number}: {kind.Kind}, from {owner.Name}");
         await kind.Begin(owner, cancellationToken);
-        await UntilAsync("a row on another host", async () => _writer.Newest.Host != owner.Name || await HelpAsync(owner, since, cancellationToken), cancellationToken);
-        if (_problems.Count > 0) return;
+        await UntilAsync(
+            "a row on another host",
+            async () => _writer.Newest.Host != owner.Name || await HelpAsync(owner, since, cancellationToken),
+            cancellationToken
+        );
+        if (_problems.Count > 0)
+            return;
         var taken = (_writer.Written.First(r => r.At > since && r.Host != owner.Name).At - since).TotalSeconds;
         kind.Seconds.Add(taken);
         Tell(FormattableString.Invariant($"-- {_writer.Newest.Host} has it after {taken:0.0} s"));
@@ -122,14 +158,21 @@ public sealed class DatabaseRun : IAsyncDisposable
     private async Task<bool> HelpAsync(HostDaemon owner, TimeSpan since, CancellationToken cancellationToken)
     {
         var other = _cluster.Daemons[owner.Host.Number % Hosts];
-        if (_cluster.Network.Now - since < FenceTimeout || await ClusterOfHosts.TryStatusAsync(other, cancellationToken) is not { } status
-            || !status.Slots.Any(s => s.Phase == SlotPhase.Unknown && s.Owner == owner.Name)) return false;
+        if (
+            _cluster.Network.Now - since < FenceTimeout
+            || await ClusterOfHosts.TryStatusAsync(other, cancellationToken) is not { } status
+            || !status.Slots.Any(s => s.Phase == SlotPhase.Unknown && s.Owner == owner.Name)
+        )
+            return false;
         await _board.CutPowerAsync(owner, cancellationToken);
         try
         {
             var answer = await other.Control.CommandAsync(
-                new ConfirmDownRequest(owner.Name, "its plug is out"), cancellationToken);
-            if (answer.Outcome == CommandOutcome.Committed) _confirmed++;
+                new ConfirmDownRequest(owner.Name, "its plug is out"),
+                cancellationToken
+            );
+            if (answer.Outcome == CommandOutcome.Committed)
+                _confirmed++;
             Tell($"{owner.Name} was switched off by hand: {answer.Outcome} {string.Join("; ", answer.Lines)}");
         }
         catch (ControlException e)
@@ -146,8 +189,11 @@ public sealed class DatabaseRun : IAsyncDisposable
         try
         {
             var answer = await owner.Control.CommandAsync(
-                new ResourceMoveRequest(DatabaseFiles.Slot, target), cancellationToken);
-            if (answer.Outcome != CommandOutcome.Committed) _problems.Add($"the move to {target} was refused: {string.Join("; ", answer.Lines)}");
+                new ResourceMoveRequest(DatabaseFiles.Slot, target),
+                cancellationToken
+            );
+            if (answer.Outcome != CommandOutcome.Committed)
+                _problems.Add($"the move to {target} was refused: {string.Join("; ", answer.Lines)}");
         }
         catch (ControlException e)
         {
@@ -159,8 +205,13 @@ public sealed class DatabaseRun : IAsyncDisposable
     {
         foreach (var daemon in _cluster.Daemons)
         {
-            if (await Operator.AttendAsync(daemon, CancellationToken.None) is not { } status || status.Slots.IsEmpty
-                || status.Nodes.Any(n => n.Status != NodeStatus.Up) || status.Slots.Any(s => s.Phase != SlotPhase.Started)) return false;
+            if (
+                await Operator.AttendAsync(daemon, CancellationToken.None) is not { } status
+                || status.Slots.IsEmpty
+                || status.Nodes.Any(n => n.Status != NodeStatus.Up)
+                || status.Slots.Any(s => s.Phase != SlotPhase.Started)
+            )
+                return false;
         }
         return true;
     }
@@ -170,7 +221,8 @@ public sealed class DatabaseRun : IAsyncDisposable
         var since = _cluster.Network.Now;
         while (_problems.Count == 0 && !await condition())
         {
-            if (_cluster.Network.Now - since > _options.Mount + MoveTimeout) _problems.Add(await _cluster.TellAsync($"not in time: {what}", cancellationToken));
+            if (_cluster.Network.Now - since > _options.Mount + MoveTimeout)
+                _problems.Add(await _cluster.TellAsync($"not in time: {what}", cancellationToken));
             await Task.Delay(PollInterval, cancellationToken);
         }
     }
@@ -178,6 +230,6 @@ public sealed class DatabaseRun : IAsyncDisposable
     private void Tell(string what)
     {
         _story.Tell(_cluster.Network.Now, what);
-        _options.Progress?.Invoke(FormattableString.Invariant($"{_cluster.Network.Now.TotalSeconds,8:0.0}  {what}"));
+        _options.Progress?.Invoke(FormattableString.Invariant($"{_cluster.Network.Now.TotalSeconds, 8:0.0}  {what}"));
     }
 }

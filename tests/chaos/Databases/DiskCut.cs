@@ -21,15 +21,22 @@ internal sealed partial class DiskCut : IDisposable
     /// <summary>To be called before the host's processes die: the disk stays mounted until this is disposed. Null: the host has not mounted it.</summary>
     public static DiskCut? Hold(TestHost host, string mountPoint)
     {
-        if (!File.ReadAllText(Path.Combine(host.FirstProcess, "mountinfo"), Encoding.UTF8).Contains($" {mountPoint} ", StringComparison.Ordinal)) return null;
+        if (
+            !File.ReadAllText(Path.Combine(host.FirstProcess, "mountinfo"), Encoding.UTF8)
+                .Contains($" {mountPoint} ", StringComparison.Ordinal)
+        )
+            return null;
         var directory = Open($"{host.FirstProcess}/root{mountPoint}", DirectoryCloseOnExec);
-        return directory == -1 ? throw new IOException($"{mountPoint} of {host.Name}: {Marshal.GetLastPInvokeErrorMessage()}") : new DiskCut(directory);
+        return directory == -1
+            ? throw new IOException($"{mountPoint} of {host.Name}: {Marshal.GetLastPInvokeErrorMessage()}")
+            : new DiskCut(directory);
     }
 
     public void Cut()
     {
         var how = NoLogFlush;
-        if (Control(_directory, Shutdown, ref how) == -1) throw new IOException($"the disk cannot be cut off: {Marshal.GetLastPInvokeErrorMessage()}");
+        if (Control(_directory, Shutdown, ref how) == -1)
+            throw new IOException($"the disk cannot be cut off: {Marshal.GetLastPInvokeErrorMessage()}");
     }
 
     public void Dispose() => _ = Close(_directory);

@@ -28,7 +28,11 @@ internal sealed class FaultsRun : IAsyncDisposable
         var step = cluster.Daemons.Length + 1;
         _writer = new RowWriter(cluster.Network, CopiesRun.Address, first: 1, step);
         // Each of the others clings to its host, so a row that a former primary acknowledges is noticed, because its successor lacks it.
-        _writers = [_writer, .. cluster.Daemons.Select((d, i) => new RowWriter(cluster.Network, d.Host.Address, i + 2, step))];
+        _writers =
+        [
+            _writer,
+            .. cluster.Daemons.Select((d, i) => new RowWriter(cluster.Network, d.Host.Address, i + 2, step)),
+        ];
     }
 
     /// <summary>The names of all faults and mistakes.</summary>
@@ -38,41 +42,67 @@ internal sealed class FaultsRun : IAsyncDisposable
     /// <param name="progress">Receives a line for each fault.</param>
     /// <exception cref="TimeoutException">The database or a copy did not come back. The message has the logs.</exception>
     public static async Task<FaultsReport> RunAsync(
-        TimeSpan time, IReadOnlyList<string> kinds, Random random, Action<string> progress, CancellationToken cancellationToken)
+        TimeSpan time,
+        IReadOnlyList<string> kinds,
+        Random random,
+        Action<string> progress,
+        CancellationToken cancellationToken
+    )
     {
         await using var cluster = await CopiesRun.StartAsync(
-            CopiesRun.Configuration("available"), $"{CopiedDatabase.Site}\n{SiteFolders.Make}", cancellationToken, SpoolMiB, mayEnd: true);
+            CopiesRun.Configuration("available"),
+            $"{CopiedDatabase.Site}\n{SiteFolders.Make}",
+            cancellationToken,
+            SpoolMiB,
+            mayEnd: true
+        );
         await using var run = new FaultsRun(cluster, random, progress);
         return await run.RunAsync(time, kinds, cancellationToken);
     }
 
     public async ValueTask DisposeAsync()
     {
-        foreach (var writer in _writers) await writer.DisposeAsync();
+        foreach (var writer in _writers)
+            await writer.DisposeAsync();
     }
 
-    private async Task<FaultsReport> RunAsync(TimeSpan time, IReadOnlyList<string> kinds, CancellationToken cancellationToken)
+    private async Task<FaultsReport> RunAsync(
+        TimeSpan time,
+        IReadOnlyList<string> kinds,
+        CancellationToken cancellationToken
+    )
     {
         await UntilAsync("the first row", () => Task.FromResult(_writer.Newest is not null), cancellationToken);
         var primary = await UntilAllAreBackAsync(cancellationToken);
-        foreach (var daemon in _cluster.Daemons) await BackUpAsync(daemon, cancellationToken);
+        foreach (var daemon in _cluster.Daemons)
+            await BackUpAsync(daemon, cancellationToken);
         var end = _cluster.Network.Now + time;
         var damaged = await DamagedAsync(cancellationToken);
         foreach (var kind in Shuffled(kinds).TakeWhile(_ => _cluster.Network.Now < end && damaged.Count == 0))
         {
-            if (Mistake.All.FirstOrDefault(m => m.Name == kind) is { } mistake) await MakeAsync(mistake, primary, cancellationToken);
-            else await InjectAsync(kind, primary, cancellationToken);
+            if (Mistake.All.FirstOrDefault(m => m.Name == kind) is { } mistake)
+                await MakeAsync(mistake, primary, cancellationToken);
+            else
+                await InjectAsync(kind, primary, cancellationToken);
             await UntilAsync($"the next row after {kind}", IsWrittenToAsync, cancellationToken);
             primary = await UntilAllAreBackAsync(cancellationToken);
             damaged = await DamagedAsync(cancellationToken);
-            foreach (var daemon in _cluster.Daemons) await Administrator.MakeRoomAsync(daemon.Host, cancellationToken);
+            foreach (var daemon in _cluster.Daemons)
+                await Administrator.MakeRoomAsync(daemon.Host, cancellationToken);
             await BackUpAsync(Any(_cluster.Daemons), cancellationToken);
         }
         await UntilAsync("the last row", IsWrittenToAsync, cancellationToken);
-        foreach (var writer in _writers) await writer.EndAsync();
+        foreach (var writer in _writers)
+            await writer.EndAsync();
         var there = await _writer.ReadAsync(cancellationToken);
         var acknowledged = _writers.SelectMany(w => w.Written).ToArray();
-        return new FaultsReport(kinds, _drawn, acknowledged.Length, [.. acknowledged.Where(r => !there.Contains(r.Number)).OrderBy(r => r.At)], damaged);
+        return new FaultsReport(
+            kinds,
+            _drawn,
+            acknowledged.Length,
+            [.. acknowledged.Where(r => !there.Contains(r.Number)).OrderBy(r => r.At)],
+            damaged
+        );
     }
 
     /// <summary>Without end. Each round has each kind once, so that a short run leaves none out.</summary>
@@ -82,7 +112,8 @@ internal sealed class FaultsRun : IAsyncDisposable
         {
             string[] round = [.. kinds];
             _random.Shuffle(round);
-            foreach (var kind in round) yield return kind;
+            foreach (var kind in round)
+                yield return kind;
         }
     }
 
@@ -103,47 +134,69 @@ internal sealed class FaultsRun : IAsyncDisposable
         var daemon = !mistake.IsOnStandby && _random.Next(2) == 0 ? primary : Any(_cluster.Daemons.Remove(primary));
         var (way, hasCut) = (mistake.Ways.IsEmpty ? "" : Any(mistake.Ways), _random.Next(2) == 0);
         Tell($"{mistake.Name}{(way.Length > 0 ? $" ({way})" : "")} on {daemon.Name}; {primary.Name} has the primary");
-        if (mistake.IsInMaintenance) await SwitchMaintenanceAsync(isOn: true, cancellationToken);
+        if (mistake.IsInMaintenance)
+            await SwitchMaintenanceAsync(isOn: true, cancellationToken);
         var failure = await Administrator.MakeAsync(mistake, way, daemon.Host, cancellationToken);
-        if (failure is not null) Tell($"  not made: {failure}");
-        if (mistake.BecomesPrimary) primary = await MoveAsync(daemon, cancellationToken);
+        if (failure is not null)
+            Tell($"  not made: {failure}");
+        if (mistake.BecomesPrimary)
+            primary = await MoveAsync(daemon, cancellationToken);
         await PauseAsync(0, mistake.IsHang ? HangSeconds : 3, cancellationToken);
         if (hasCut)
         {
             Tell($"  {primary.Name} loses its power");
             await primary.PowerOffAsync(cancellationToken);
         }
-        if (mistake.IsInMaintenance) await SwitchMaintenanceAsync(isOn: false, cancellationToken);
-        if (hasCut) await PauseAsync(_cluster.Timing.DeadAfter.TotalSeconds + 1, _cluster.Timing.DeadAfter.TotalSeconds + 4, cancellationToken);
-        foreach (var hit in new[] { daemon, primary }.Distinct()) await _faults.HealAsync(hit, cancellationToken);
+        if (mistake.IsInMaintenance)
+            await SwitchMaintenanceAsync(isOn: false, cancellationToken);
+        if (hasCut)
+            await PauseAsync(
+                _cluster.Timing.DeadAfter.TotalSeconds + 1,
+                _cluster.Timing.DeadAfter.TotalSeconds + 4,
+                cancellationToken
+            );
+        foreach (var hit in new[] { daemon, primary }.Distinct())
+            await _faults.HealAsync(hit, cancellationToken);
         _drawn.Add(new DrawnFault(mistake.Name, failure is null, hasCut));
     }
 
     private async Task<HostDaemon> MoveAsync(HostDaemon target, CancellationToken cancellationToken)
     {
-        await UntilAsync($"{target.Name} has the primary", () => Administrator.MoveAsync(_faults.Slot, target, cancellationToken), cancellationToken);
+        await UntilAsync(
+            $"{target.Name} has the primary",
+            () => Administrator.MoveAsync(_faults.Slot, target, cancellationToken),
+            cancellationToken
+        );
         Tell($"  the primary has moved to {target.Name}");
         return target;
     }
 
-    private Task SwitchMaintenanceAsync(bool isOn, CancellationToken cancellationToken) => UntilAsync(
-        $"maintenance is {(isOn ? "on" : "off")}", () => Administrator.SwitchMaintenanceAsync(_cluster, isOn, cancellationToken), cancellationToken);
+    private Task SwitchMaintenanceAsync(bool isOn, CancellationToken cancellationToken) =>
+        UntilAsync(
+            $"maintenance is {(isOn ? "on" : "off")}",
+            () => Administrator.SwitchMaintenanceAsync(_cluster, isOn, cancellationToken),
+            cancellationToken
+        );
 
     private async Task BackUpAsync(HostDaemon daemon, CancellationToken cancellationToken)
     {
         var isSnapshot = _random.Next(2) == 0;
         var failure = await Administrator.BackUpAsync(daemon.Host, isSnapshot, cancellationToken);
-        Tell($"  {(isSnapshot ? "snapshot" : "base backup")} of {daemon.Name}{(failure is null ? "" : $" not made: {failure}")}");
+        Tell(
+            $"  {(isSnapshot ? "snapshot" : "base backup")} of {daemon.Name}{(failure is null ? "" : $" not made: {failure}")}"
+        );
     }
 
     private async Task<List<string>> DamagedAsync(CancellationToken cancellationToken)
     {
         var damaged = new List<string>();
-        foreach (var daemon in _cluster.Daemons) damaged.AddRange(await SiteFolders.DamagedAsync(daemon.Host, cancellationToken));
+        foreach (var daemon in _cluster.Daemons)
+            damaged.AddRange(await SiteFolders.DamagedAsync(daemon.Host, cancellationToken));
         return damaged;
     }
 
-    private Task<bool> IsWrittenToAsync() => Task.FromResult(_writer.Newest!.At > _cluster.Network.Now - TimeSpan.FromSeconds(1));
+    private Task<bool> IsWrittenToAsync() =>
+        Task.FromResult(_writer.Newest!.At > _cluster.Network.Now - TimeSpan.FromSeconds(1));
 
     /// <returns>The daemon beside the primary.</returns>
     private async Task<HostDaemon> UntilAllAreBackAsync(CancellationToken cancellationToken)
@@ -153,28 +206,40 @@ internal sealed class FaultsRun : IAsyncDisposable
             "all copies are back",
             async () =>
             {
-                var line = (await Operator.AttendAsync(_cluster.Daemons[0], cancellationToken))?.Databases.SingleOrDefault();
+                var line = (
+                    await Operator.AttendAsync(_cluster.Daemons[0], cancellationToken)
+                )?.Databases.SingleOrDefault();
                 return (primary = line?.Primary) is not null && line!.Successors.Length == _cluster.Daemons.Length - 1;
             },
-            cancellationToken);
+            cancellationToken
+        );
         return _cluster.DaemonOf(primary!);
     }
 
     /// <summary>Meanwhile, daemons that have ended are started again: with <c>sync=always</c>, commits may wait for their replicas.</summary>
-    private Task UntilAsync(string what, Func<Task<bool>> condition, CancellationToken cancellationToken) => Wait.UntilAsync(
-        what,
-        async _ =>
-        {
-            await _faults.KeepRunningAsync(cancellationToken);
-            return await condition();
-        },
-        cancellationToken, () => CopiesRun.TellAsync(_cluster, cancellationToken));
+    private Task UntilAsync(string what, Func<Task<bool>> condition, CancellationToken cancellationToken) =>
+        Wait.UntilAsync(
+            what,
+            async _ =>
+            {
+                await _faults.KeepRunningAsync(cancellationToken);
+                return await condition();
+            },
+            cancellationToken,
+            () => CopiesRun.TellAsync(_cluster, cancellationToken)
+        );
 
     private T Any<T>(ImmutableArray<T> choices) => choices[_random.Next(choices.Length)];
 
     private Task PauseAsync(double fromSeconds, double toSeconds, CancellationToken cancellationToken) =>
-        Task.Delay(TimeSpan.FromSeconds(fromSeconds + ((toSeconds - fromSeconds) * _random.NextDouble())), cancellationToken);
+        Task.Delay(
+            TimeSpan.FromSeconds(fromSeconds + ((toSeconds - fromSeconds) * _random.NextDouble())),
+            cancellationToken
+        );
 
     /// <summary>With the time of day, as the logs have it.</summary>
-    private void Tell(string what) => _progress(FormattableString.Invariant($"{DateTime.Now:HH:mm:ss.f} {_cluster.Network.Now.TotalSeconds,5:0} s  {what}"));
+    private void Tell(string what) =>
+        _progress(
+            FormattableString.Invariant($"{DateTime.Now:HH:mm:ss.f} {_cluster.Network.Now.TotalSeconds, 5:0} s  {what}")
+        );
 }

@@ -43,7 +43,10 @@ internal sealed record Mistake(string Name, string Script, params ImmutableArray
     private static readonly Mistake[] AtAnyTime =
     [
         new("promoted", "pg_ctl promote -W") { IsOnStandby = true },
-        new("no standby.signal", $"rm \"$PGDATA/standby.signal\"\n{Restart}", "restart", "start") { IsOnStandby = true },
+        new("no standby.signal", $"rm \"$PGDATA/standby.signal\"\n{Restart}", "restart", "start")
+        {
+            IsOnStandby = true,
+        },
         new("stopped", "end stop -m \"$1\"", "fast", "immediate"),
         new("restarted", Restart, "restart", "start"),
     ];
@@ -56,8 +59,20 @@ internal sealed record Mistake(string Name, string Script, params ImmutableArray
         new("recovery_target_time", RecoveryTarget, "pause", "promote"),
         new("restore_command", RestoreCommand, "reload", "restart"),
         new("max_connections", MoreConnections) { IsOnStandby = true, BecomesPrimary = true },
-        new("hung server", "if [ \"$1\" = all ]; then signal STOP; else kill -STOP \"$(server)\"; fi", "all", "postmaster") { IsHang = true },
-        new("hung WAL receiver", "kill -STOP \"$(sql 'select pid from pg_stat_wal_receiver')\"") { IsOnStandby = true, IsHang = true },
+        new(
+            "hung server",
+            "if [ \"$1\" = all ]; then signal STOP; else kill -STOP \"$(server)\"; fi",
+            "all",
+            "postmaster"
+        )
+        {
+            IsHang = true,
+        },
+        new("hung WAL receiver", "kill -STOP \"$(sql 'select pid from pg_stat_wal_receiver')\"")
+        {
+            IsOnStandby = true,
+            IsHang = true,
+        },
     ];
 
     /// <summary>False: it is made on any server.</summary>

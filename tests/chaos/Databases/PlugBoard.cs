@@ -34,15 +34,18 @@ internal sealed class PlugBoard : IAsyncDisposable
         await _turn.WaitAsync(cancellationToken);
         try
         {
-            if (!daemon.Host.IsOn) return;
+            if (!daemon.Host.IsOn)
+                return;
             using (var disk = DiskCut.Hold(daemon.Host, DatabaseFiles.MountPoint))
             {
                 await daemon.PowerOffAsync(cancellationToken);
                 disk?.Cut();
-                if (disk is null) return;
+                if (disk is null)
+                    return;
             }
             // All hosts share one kernel, so the next mount would reuse the one that was cut off.
-            while (IsInUse()) await Task.Delay(PollInterval, cancellationToken);
+            while (IsInUse())
+                await Task.Delay(PollInterval, cancellationToken);
         }
         finally
         {
@@ -60,8 +63,10 @@ internal sealed class PlugBoard : IAsyncDisposable
             foreach (var daemon in _cluster.Daemons)
             {
                 File.Delete(PlugOf(daemon, "off"));
-                if (!daemon.Host.IsOn) await daemon.Host.PowerOnAsync(cancellationToken);
-                if (!daemon.IsRunning) await daemon.StartAsync(cancellationToken);
+                if (!daemon.Host.IsOn)
+                    await daemon.Host.PowerOnAsync(cancellationToken);
+                if (!daemon.IsRunning)
+                    await daemon.StartAsync(cancellationToken);
             }
         }
         finally
@@ -86,7 +91,8 @@ internal sealed class PlugBoard : IAsyncDisposable
             {
                 foreach (var daemon in _cluster.Daemons)
                 {
-                    if (!File.Exists(PlugOf(daemon, "wanted"))) continue;
+                    if (!File.Exists(PlugOf(daemon, "wanted")))
+                        continue;
                     await CutPowerAsync(daemon, _end.Token);
                     File.Move(PlugOf(daemon, "wanted"), PlugOf(daemon, "off"), overwrite: true);
                     Fenced++;
@@ -103,6 +109,9 @@ internal sealed class PlugBoard : IAsyncDisposable
 
     private string PlugOf(HostDaemon daemon, string state) => Path.Combine(_directory, $"{daemon.Name}.{state}");
 
-    private bool IsInUse() => Directory.GetDirectories("/sys/block", "loop*").Select(d => Path.Combine(d, "loop/backing_file"))
-        .Any(f => File.Exists(f) && File.ReadAllText(f).TrimEnd() == _image);
+    private bool IsInUse() =>
+        Directory
+            .GetDirectories("/sys/block", "loop*")
+            .Select(d => Path.Combine(d, "loop/backing_file"))
+            .Any(f => File.Exists(f) && File.ReadAllText(f).TrimEnd() == _image);
 }

@@ -29,7 +29,11 @@ internal sealed class PostgresConnection : IDisposable
     /// <exception cref="IOException">The server is unreachable, or refused the connection.</exception>
     /// <exception cref="OperationCanceledException">The server did not answer in time.</exception>
     public static async Task<PostgresConnection> OpenAsync(
-        Socket socket, IPAddress address, CancellationToken cancellationToken, int port = Port)
+        Socket socket,
+        IPAddress address,
+        CancellationToken cancellationToken,
+        int port = Port
+    )
     {
         try
         {
@@ -76,7 +80,8 @@ internal sealed class PostgresConnection : IDisposable
         {
             await _input.ReadExactlyAsync(header, cancellationToken);
             var length = BinaryPrimitives.ReadInt32BigEndian(header.AsSpan(1)) - sizeof(int);
-            if (length is < 0 or > MessageBytesMax) throw new IOException($"a message of {length} bytes");
+            if (length is < 0 or > MessageBytesMax)
+                throw new IOException($"a message of {length} bytes");
             var body = new byte[length];
             await _input.ReadExactlyAsync(body, cancellationToken);
             switch ((char)header[0])

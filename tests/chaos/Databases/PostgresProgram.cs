@@ -14,11 +14,20 @@ public static class PostgresProgram
     /// <summary>Empty if PostgreSQL is installed. For <c>Assert.SkipUnless</c>.</summary>
     public static string WhyUnavailable => Directory is null ? "needs PostgreSQL: install postgresql" : "";
 
-    private static string? Find() => (
-        from place in Places
-        where System.IO.Directory.Exists(place.Parent)
-        from folder in System.IO.Directory.GetDirectories(place.Parent, $"{place.Prefix}*")
-        where File.Exists(Path.Combine(folder, "bin", "postgres"))
-        orderby double.TryParse(Path.GetFileName(folder)[place.Prefix.Length..], NumberStyles.Float, CultureInfo.InvariantCulture, out var version) ? version : 0
-        select Path.Combine(folder, "bin")).LastOrDefault();
+    private static string? Find() =>
+        (
+            from place in Places
+            where System.IO.Directory.Exists(place.Parent)
+            from folder in System.IO.Directory.GetDirectories(place.Parent, $"{place.Prefix}*")
+            where File.Exists(Path.Combine(folder, "bin", "postgres"))
+            orderby double.TryParse(
+                Path.GetFileName(folder)[place.Prefix.Length..],
+                NumberStyles.Float,
+                CultureInfo.InvariantCulture,
+                out var version
+            )
+                ? version
+                : 0
+            select Path.Combine(folder, "bin")
+        ).LastOrDefault();
 }

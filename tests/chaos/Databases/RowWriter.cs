@@ -67,7 +67,11 @@ internal sealed class RowWriter : IAsyncDisposable
     }
 
     private Task<PostgresConnection> ConnectAsync(CancellationToken cancellationToken) =>
-        PostgresConnection.OpenAsync(_network.Client.OpenSocket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp), _address, cancellationToken);
+        PostgresConnection.OpenAsync(
+            _network.Client.OpenSocket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp),
+            _address,
+            cancellationToken
+        );
 
     private async Task WriteAsync()
     {
@@ -79,7 +83,10 @@ internal sealed class RowWriter : IAsyncDisposable
             try
             {
                 connection ??= await ConnectAsync(timeout.Token);
-                var host = await connection.AskAsync($"INSERT INTO {Table} VALUES ({number}) RETURNING current_setting('cluster_name')", timeout.Token);
+                var host = await connection.AskAsync(
+                    $"INSERT INTO {Table} VALUES ({number}) RETURNING current_setting('cluster_name')",
+                    timeout.Token
+                );
                 _newest = new WrittenRow(number, _network.Now, host.Single());
                 _written.Enqueue(_newest);
             }

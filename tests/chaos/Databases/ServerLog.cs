@@ -11,13 +11,25 @@ internal static partial class ServerLog
     public static IEnumerable<string> Complaints(TestHost host)
     {
         var log = DatabaseFiles.LogOf(host);
-        return !File.Exists(log) ? [] : File.ReadLines(log).Where(l => Complaint().IsMatch(l) && !Ordinary().IsMatch(l)).Select(l => $"PostgreSQL on {host.Name}: {l}");
+        return !File.Exists(log)
+            ? []
+            : File.ReadLines(log)
+                .Where(l => Complaint().IsMatch(l) && !Ordinary().IsMatch(l))
+                .Select(l => $"PostgreSQL on {host.Name}: {l}");
     }
 
-    [GeneratedRegex("FATAL|PANIC|lock file|shared memory block|checkpoint record|invalid page|could not (open|read|write|access|fsync)", RegexOptions.ExplicitCapture, TimeoutMilliseconds)]
+    [GeneratedRegex(
+        "FATAL|PANIC|lock file|shared memory block|checkpoint record|invalid page|could not (open|read|write|access|fsync)",
+        RegexOptions.ExplicitCapture,
+        TimeoutMilliseconds
+    )]
     private static partial Regex Complaint();
 
     /// <summary>Ordinary messages to clients that connect too early, or that are connected when the server stops.</summary>
-    [GeneratedRegex("the database system is |terminating connection due to administrator command|terminating background worker", RegexOptions.None, TimeoutMilliseconds)]
+    [GeneratedRegex(
+        "the database system is |terminating connection due to administrator command|terminating background worker",
+        RegexOptions.None,
+        TimeoutMilliseconds
+    )]
     private static partial Regex Ordinary();
 }

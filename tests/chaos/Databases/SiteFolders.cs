@@ -30,5 +30,7 @@ internal static class SiteFolders
 
     /// <returns>The folders that are missing or have other files, each with the name of the host.</returns>
     public static async Task<IEnumerable<string>> DamagedAsync(TestHost host, CancellationToken cancellationToken) =>
-        (await host.RunAsync(["sh", "-c", Check], cancellationToken)).Output.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(f => $"{host.Name}:{f}");
+        (await host.RunAsync(["sh", "-c", Check], cancellationToken))
+            .Output.Split('\n', StringSplitOptions.RemoveEmptyEntries)
+            .Select(f => $"{host.Name}:{f}");
 }

@@ -16,7 +16,8 @@ internal sealed class FaultInjector(ClusterOfHosts cluster)
     {
         var daemon = cluster.Daemons[fault.Host - 1];
         // An earlier fault may have switched the host off.
-        if (!daemon.Host.IsOn) return;
+        if (!daemon.Host.IsOn)
+            return;
         switch (fault.Kind)
         {
             case FaultKind.KillDaemon:
@@ -53,7 +54,8 @@ internal sealed class FaultInjector(ClusterOfHosts cluster)
                 await File.WriteAllTextAsync(HostScripts.SlowFile(daemon.Host), SlowSeconds, cancellationToken);
                 break;
         }
-        if (fault.IsRestarted) await daemon.RestartAsync(cancellationToken);
+        if (fault.IsRestarted)
+            await daemon.RestartAsync(cancellationToken);
     }
 
     /// <summary>Connects, switches on and thaws all hosts, and frees their disks. <see cref="KeepRunningAsync"/> starts daemons that have ended.</summary>
@@ -64,8 +66,10 @@ internal sealed class FaultInjector(ClusterOfHosts cluster)
         {
             File.Delete(Ballast(daemon));
             File.Delete(HostScripts.SlowFile(daemon.Host));
-            if (!daemon.Host.IsOn) await daemon.Host.PowerOnAsync(cancellationToken);
-            else await SignalAsync(daemon, "CONT", BothPattern, cancellationToken);
+            if (!daemon.Host.IsOn)
+                await daemon.Host.PowerOnAsync(cancellationToken);
+            else
+                await SignalAsync(daemon, "CONT", BothPattern, cancellationToken);
         }
     }
 
@@ -74,8 +78,10 @@ internal sealed class FaultInjector(ClusterOfHosts cluster)
     {
         foreach (var daemon in cluster.Daemons)
         {
-            if (daemon.IsRunning) daemon.Thaw();
-            else await daemon.StartAsync(cancellationToken);
+            if (daemon.IsRunning)
+                daemon.Thaw();
+            else
+                await daemon.StartAsync(cancellationToken);
         }
     }
 
@@ -99,11 +105,21 @@ internal sealed class FaultInjector(ClusterOfHosts cluster)
     }
 
     /// <summary>Signals all matching processes of the host at almost the same moment. It is not an error if there are none.</summary>
-    private static async Task SignalAsync(HostDaemon daemon, string signal, string pattern, CancellationToken cancellationToken)
+    private static async Task SignalAsync(
+        HostDaemon daemon,
+        string signal,
+        string pattern,
+        CancellationToken cancellationToken
+    )
     {
         var result = await daemon.Host.RunAsync(["pkill", "-" + signal, "-f", pattern], cancellationToken);
         if (result.ExitCode > 1)
-            throw new InvalidOperationException(string.Create(CultureInfo.InvariantCulture, $"pkill in {daemon.Name}: exit {result.ExitCode}: {result.Output}"));
+            throw new InvalidOperationException(
+                string.Create(
+                    CultureInfo.InvariantCulture,
+                    $"pkill in {daemon.Name}: exit {result.ExitCode}: {result.Output}"
+                )
+            );
     }
 
     private static void Fill(string path)
@@ -112,7 +128,8 @@ internal sealed class FaultInjector(ClusterOfHosts cluster)
         try
         {
             using var file = new FileStream(path, FileMode.Append, FileAccess.Write, FileShare.Read, bufferSize: 0);
-            while (true) file.Write(block);
+            while (true)
+                file.Write(block);
         }
         catch (IOException)
         {

@@ -41,23 +41,28 @@ internal sealed record Fault(FaultKind Kind, int Host, int[] Peers, bool IsResta
     /// <summary>The node stays owner, voter and member of the log.</summary>
     public bool IsHarmless => Kind is FaultKind.KillGuard or FaultKind.SlowScripts;
 
-    public static string Words(FaultKind kind) => kind switch
-    {
-        FaultKind.KillDaemon => "kill daemon",
-        FaultKind.KillGuard => "kill guard",
-        FaultKind.KillBoth => "kill both",
-        FaultKind.StopDaemon => "stop daemon",
-        FaultKind.StopBoth => "stop both",
-        FaultKind.HostGone => "host gone",
-        FaultKind.CutToSome => "cut to some peers",
-        FaultKind.CutOneWay => "one-way cut",
-        FaultKind.Loss => "30 % loss",
-        FaultKind.DiskFull => "disk full",
-        FaultKind.SlowScripts => "slow scripts",
-    };
+    public static string Words(FaultKind kind) =>
+        kind switch
+        {
+            FaultKind.KillDaemon => "kill daemon",
+            FaultKind.KillGuard => "kill guard",
+            FaultKind.KillBoth => "kill both",
+            FaultKind.StopDaemon => "stop daemon",
+            FaultKind.StopBoth => "stop both",
+            FaultKind.HostGone => "host gone",
+            FaultKind.CutToSome => "cut to some peers",
+            FaultKind.CutOneWay => "one-way cut",
+            FaultKind.Loss => "30 % loss",
+            FaultKind.DiskFull => "disk full",
+            FaultKind.SlowScripts => "slow scripts",
+        };
 
     public override string ToString() =>
         $"{Words(Kind)} on node{Host}"
-        + (Peers.Length > 0 ? $" {(Direction == LinkDirection.ToHost ? "from" : "to")} {string.Join('+', Peers.Select(p => $"node{p}"))}" : "")
+        + (
+            Peers.Length > 0
+                ? $" {(Direction == LinkDirection.ToHost ? "from" : "to")} {string.Join('+', Peers.Select(p => $"node{p}"))}"
+                : ""
+        )
         + (IsRestarted ? ", started again at once" : "");
 }

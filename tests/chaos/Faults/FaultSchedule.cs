@@ -9,10 +9,14 @@ internal sealed record FaultStep(int Number, Fault[] Faults, TimeSpan Hold, bool
 {
     /// <summary>Name of this kind of step in the report.</summary>
     public string Kind =>
-        !HasMajority ? "no majority" : Faults.Length > 1 ? "two at once" : Fault.Words(Faults[0].Kind);
+        !HasMajority ? "no majority"
+        : Faults.Length > 1 ? "two at once"
+        : Fault.Words(Faults[0].Kind);
 
     public override string ToString() =>
-        FormattableString.Invariant($"{string.Join(" and ", (object[])Faults)}, for {Hold.TotalMilliseconds:0} ms{(HasMajority ? "" : ", no majority")}");
+        FormattableString.Invariant(
+            $"{string.Join(" and ", (object[])Faults)}, for {Hold.TotalMilliseconds:0} ms{(HasMajority ? "" : ", no majority")}"
+        );
 }
 
 /// <summary>Chooses steps from a seed alone. Every kind of fault occurs once, in random order, before any kind is repeated.</summary>
@@ -36,7 +40,10 @@ internal sealed class FaultSchedule(int seed, int hosts, TimeSpan deadAfter)
         var hold = deadAfter * (HoldLeast + (_random.NextDouble() * (HoldMost - HoldLeast)));
         var losesMajority = _random.NextDouble() < MinorityShare;
         var first = Choose(OwnerOrAny());
-        Fault[] faults = losesMajority ? Majority(first) : _random.NextDouble() < PairShare ? Pair(first) : [first];
+        Fault[] faults =
+            losesMajority ? Majority(first)
+            : _random.NextDouble() < PairShare ? Pair(first)
+            : [first];
         return new FaultStep(++_number, faults, hold, !losesMajority);
     }
 
@@ -49,7 +56,8 @@ internal sealed class FaultSchedule(int seed, int hosts, TimeSpan deadAfter)
         {
             var kinds = Enum.GetValues<FaultKind>();
             _random.Shuffle(kinds);
-            foreach (var kind in kinds) _kinds.Enqueue(kind);
+            foreach (var kind in kinds)
+                _kinds.Enqueue(kind);
         }
         return Make(_kinds.Dequeue(), host);
     }
@@ -65,8 +73,12 @@ internal sealed class FaultSchedule(int seed, int hosts, TimeSpan deadAfter)
             _ => [],
         };
         return new Fault(
-            kind, host, [.. peers.Order()], kind is FaultKind.KillDaemon or FaultKind.KillBoth && _random.Next(2) == 0,
-            _random.Next(2) == 0 ? LinkDirection.FromHost : LinkDirection.ToHost);
+            kind,
+            host,
+            [.. peers.Order()],
+            kind is FaultKind.KillDaemon or FaultKind.KillBoth && _random.Next(2) == 0,
+            _random.Next(2) == 0 ? LinkDirection.FromHost : LinkDirection.ToHost
+        );
     }
 
     /// <summary>Adds a second fault: on another host if a majority remains, else on the same host.</summary>
@@ -74,9 +86,12 @@ internal sealed class FaultSchedule(int seed, int hosts, TimeSpan deadAfter)
     {
         var host = hosts > 3 ? OwnerOrAny() : first.Host;
         var second = Choose(host);
-        if (second.Kind == first.Kind && second.Host == first.Host) return [first];
+        if (second.Kind == first.Kind && second.Host == first.Host)
+            return [first];
         // A host without power cannot have another fault, so the loss of power comes last.
-        return second.Kind == FaultKind.HostGone || first.Kind != FaultKind.HostGone || second.Host != first.Host ? [first, second] : [second, first];
+        return second.Kind == FaultKind.HostGone || first.Kind != FaultKind.HostGone || second.Host != first.Host
+            ? [first, second]
+            : [second, first];
     }
 
     /// <summary>Switches off or freezes so many hosts that no majority is left.</summary>
@@ -87,7 +102,10 @@ internal sealed class FaultSchedule(int seed, int hosts, TimeSpan deadAfter)
         FaultKind[] kinds = [FaultKind.StopDaemon, FaultKind.StopBoth, FaultKind.HostGone, FaultKind.KillDaemon];
         return
         [
-            .. victims.Where(v => v != first.Host).Take(hosts / 2).Prepend(first.Host)
+            .. victims
+                .Where(v => v != first.Host)
+                .Take(hosts / 2)
+                .Prepend(first.Host)
                 .Select(v => Make(kinds[_random.Next(kinds.Length)], v) with { IsRestarted = false }),
         ];
     }

@@ -17,7 +17,8 @@ internal sealed class FileApplier(ClusterOfHosts cluster, Action<string> tell)
         var request = new ConfigApplyRequest(text);
         for (var node = through; ; node = (node % cluster.Daemons.Length) + 1)
         {
-            if (node != away && await TryAsync(cluster.Daemons[node - 1], request, cancellationToken)) return;
+            if (node != away && await TryAsync(cluster.Daemons[node - 1], request, cancellationToken))
+                return;
             await Task.Delay(AskAgain, cancellationToken);
         }
     }
@@ -27,9 +28,14 @@ internal sealed class FileApplier(ClusterOfHosts cluster, Action<string> tell)
         try
         {
             var answer = await daemon.Control.CommandAsync(request, cancellationToken);
-            tell($"-- cm.cfg by {daemon.Name}: {answer.Outcome}, index {answer.Index}{(answer.Outcome == CommandOutcome.Committed ? "" : $": {string.Join("; ", answer.Lines)}")}");
+            tell(
+                $"-- cm.cfg by {daemon.Name}: {answer.Outcome}, index {answer.Index}{(answer.Outcome == CommandOutcome.Committed ? "" : $": {string.Join("; ", answer.Lines)}")}"
+            );
             // An earlier try may have been committed, although its node could not report that.
-            return answer.Outcome == CommandOutcome.Committed || answer.Lines.Any(l => l.Contains("this configuration is in force already", StringComparison.Ordinal));
+            return answer.Outcome == CommandOutcome.Committed
+                || answer.Lines.Any(l =>
+                    l.Contains("this configuration is in force already", StringComparison.Ordinal)
+                );
         }
         catch (ControlException)
         {

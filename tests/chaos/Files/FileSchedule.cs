@@ -23,7 +23,8 @@ internal sealed class FileSchedule(int seed, ClusterFile first)
     /// <returns>Null: this step has no new file.</returns>
     public FileChange? Next()
     {
-        if (_random.NextDouble() >= Share) return null;
+        if (_random.NextDouble() >= Share)
+            return null;
         var groups = _newest.Groups;
         int[] changing = [.. Enumerable.Range(0, groups.Length).Where(g => groups[g].Choices.Length > 1)];
         _random.Shuffle(changing);
@@ -34,7 +35,8 @@ internal sealed class FileSchedule(int seed, ClusterFile first)
             chosen = chosen.SetItem(group, (chosen[group] + _random.Next(1, others + 1)) % (others + 1));
         }
         var away = _newest.Away;
-        if (_random.NextDouble() < (away == 0 ? LeavingShare : ReturnShare)) away = away == 0 ? _random.Next(1, _newest.Hosts + 1) : 0;
+        if (_random.NextDouble() < (away == 0 ? LeavingShare : ReturnShare))
+            away = away == 0 ? _random.Next(1, _newest.Hosts + 1) : 0;
         _newest = _newest with { Chosen = chosen, Away = away };
         return new FileChange(_newest, _random.NextDouble(), _random.Next(1, _newest.Hosts + 1));
     }

@@ -15,14 +15,25 @@ internal static class HostScripts
         foreach (var sight in RowGroups.SightsOf(RowGroups.All))
         {
             if (sight.Kind == SightKind.CrontabFile)
-                File.WriteAllText(Path.Combine(host.ConfigurationDirectory, "crontabs", sight.Value), "# minutes do not matter here: no cron runs\n*/5 * * * * root true\n");
+                File.WriteAllText(
+                    Path.Combine(host.ConfigurationDirectory, "crontabs", sight.Value),
+                    "# minutes do not matter here: no cron runs\n*/5 * * * * root true\n"
+                );
             else if (sight.Kind == SightKind.Program)
                 File.WriteAllText(Path.Combine(host.SharedDirectory, sight.Value), "");
         }
         var slow = $"[ ! -e {SlowFile(host)} ] || sleep \"$(<{SlowFile(host)})\"";
         var ours = File.ReadAllText(Path.Combine(RepositoryScripts.Directory, "ipv4addr.sh"));
-        HostFiles.WriteScript(host, "custom-ip.sh", ours.Replace("# drcm-builtin: ip\n", "", StringComparison.Ordinal).Replace("set -u\n", $"set -u\n{slow}\n", StringComparison.Ordinal));
-        HostFiles.WriteScript(host, "disk.sh", $$"""
+        HostFiles.WriteScript(
+            host,
+            "custom-ip.sh",
+            ours.Replace("# drcm-builtin: ip\n", "", StringComparison.Ordinal)
+                .Replace("set -u\n", $"set -u\n{slow}\n", StringComparison.Ordinal)
+        );
+        HostFiles.WriteScript(
+            host,
+            "disk.sh",
+            $$"""
             #!/bin/bash
             # usage: disk.sh SOURCE TARGET mount|unmount|watch|status
             set -u
@@ -33,8 +44,12 @@ internal static class HostScripts
                 status) mountpoint -q "$2" || exit 3 ;;
             esac
 
-            """);
-        HostFiles.WriteScript(host, "stand-in.sh", $$"""
+            """
+        );
+        HostFiles.WriteScript(
+            host,
+            "stand-in.sh",
+            $$"""
             #!/bin/bash
             # usage: stand-in.sh NAME start|stop|watch|status
             # A program that holds a lock on the file of its name for as long as it runs.
@@ -56,6 +71,7 @@ internal static class HostScripts
                 status) alive || exit 3 ;;
             esac
 
-            """);
+            """
+        );
     }
 }

@@ -30,7 +30,8 @@ internal static class RowGroups
     /// <summary>The disk, on whatever directory it is mounted.</summary>
     private static Sight AnyDisk { get; } = Sight.MountOf("tmpfs", "disk", "disk");
 
-    private static Sight[] DiskOn { get; } = [Sight.MountOn("/var/one", "disk on /var/one"), Sight.MountOn("/var/two", "disk on /var/two")];
+    private static Sight[] DiskOn { get; } =
+    [Sight.MountOn("/var/one", "disk on /var/one"), Sight.MountOn("/var/two", "disk on /var/two")];
 
     public static MountNeed DatabaseNeedsDisk { get; } = new(Database, DiskOn);
 
@@ -45,16 +46,38 @@ internal static class RowGroups
     ];
 
     /// <summary>An exclusive file system and the service that uses it, tied to each other or as a group.</summary>
-    public static RowGroup Disk { get; } = new("disk", 3, [OfDisk(0), OnDisk], [OfDisk(1), OnDisk], [Member(OfDisk(1)), Member(OnDisk with { Options = "stop_timeout=5" })], [OfDisk(0)], []);
+    public static RowGroup Disk { get; } =
+        new(
+            "disk",
+            3,
+            [OfDisk(0), OnDisk],
+            [OfDisk(1), OnDisk],
+            [Member(OfDisk(1)), Member(OnDisk with { Options = "stop_timeout=5" })],
+            [OfDisk(0)],
+            []
+        );
 
     /// <summary>Rows that change: another value under the same nickname, the same value under another nickname, another section, or no row at all.</summary>
     public static ImmutableArray<RowGroup> Changing { get; } =
     [
         new("side", 2, [Side(3, "ipv4addr.sh")], [Side(4, "ipv4addr.sh")], [Side(5, "custom-ip.sh")], []),
-        new("tab", 2, [OfCrontab("tab", Sight.Crontab("tab1", "crontab tab1"))], [OfCrontab("tab", Sight.Crontab("tab2", "crontab tab2"))], []),
+        new(
+            "tab",
+            2,
+            [OfCrontab("tab", Sight.Crontab("tab1", "crontab tab1"))],
+            [OfCrontab("tab", Sight.Crontab("tab2", "crontab tab2"))],
+            []
+        ),
         new("unit", 1, [Unit("unit", "red")], [Unit("unit", "blue")], [Unit("renamed", "red")], []),
         new("free", 3, [Free("left")], [Free("right")], []),
-        new("worker", 2, [Service("worker", Worker("worker1"), Exclusive)], [Application("worker1")], [Application("worker2")], []),
+        new(
+            "worker",
+            2,
+            [Service("worker", Worker("worker1"), Exclusive)],
+            [Application("worker1")],
+            [Application("worker2")],
+            []
+        ),
         Disk,
     ];
 
@@ -66,7 +89,14 @@ internal static class RowGroups
 
     /// <summary>All sights of these groups.</summary>
     public static ImmutableArray<Sight> SightsOf(IEnumerable<RowGroup> groups) =>
-        [.. groups.SelectMany(g => g.Choices).SelectMany(c => c).SelectMany(r => r.Sights).Distinct().OrderByDescending(s => s.IsExclusive)];
+        [
+            .. groups
+                .SelectMany(g => g.Choices)
+                .SelectMany(c => c)
+                .SelectMany(r => r.Sights)
+                .Distinct()
+                .OrderByDescending(s => s.IsExclusive),
+        ];
 
     private static Row OfAddress(string nickname, IPAddress address, string script, Sight[] sights) =>
         new("ip", nickname, $"{address}, 24, eth0, /etc/drcm/resources/{script}", "", sights);
@@ -78,19 +108,41 @@ internal static class RowGroups
     }
 
     private static Row OfCrontab(string nickname, Sight[] sights) =>
-        new("cron", nickname, $"/etc/drcm/crontabs/{sights[0].Value}, /etc/cron.d, /etc/drcm/resources/crontab.sh", NoFilesystem, sights);
+        new(
+            "cron",
+            nickname,
+            $"/etc/drcm/crontabs/{sights[0].Value}, /etc/cron.d, /etc/drcm/resources/crontab.sh",
+            NoFilesystem,
+            sights
+        );
 
-    private static Row Service(string nickname, Sight program, string options) => new("service", nickname, $"{program.Value}, {StandIn}", options, program);
+    private static Row Service(string nickname, Sight program, string options) =>
+        new("service", nickname, $"{program.Value}, {StandIn}", options, program);
 
-    private static Row Unit(string nickname, string name) => Service(nickname, Sight.Program(name, $"exclusive service {name}"), Exclusive);
+    private static Row Unit(string nickname, string name) =>
+        Service(nickname, Sight.Program(name, $"exclusive service {name}"), Exclusive);
 
-    private static Row Free(string name) => Service("free", Sight.Program(name, $"service {name}", isExclusive: false), NoFilesystem);
+    private static Row Free(string name) =>
+        Service("free", Sight.Program(name, $"service {name}", isExclusive: false), NoFilesystem);
 
     private static Sight Worker(string name) => Sight.Program(name, $"exclusive application {name}");
 
     private static Row Application(string name) =>
-        new("application", "worker", $"root:root, {StandIn} {name} start, {StandIn} {name} stop, {StandIn} {name} status", Exclusive, Worker(name));
+        new(
+            "application",
+            "worker",
+            $"root:root, {StandIn} {name} start, {StandIn} {name} stop, {StandIn} {name} status",
+            Exclusive,
+            Worker(name)
+        );
 
     private static Row OfDisk(int target) =>
-        new("filesystem", "disk", $"disk, {DiskOn[target].Value.Trim()}, /etc/drcm/resources/disk.sh", "exclusive=yes, stop_timeout=5", AnyDisk, DiskOn[target]);
+        new(
+            "filesystem",
+            "disk",
+            $"disk, {DiskOn[target].Value.Trim()}, /etc/drcm/resources/disk.sh",
+            "exclusive=yes, stop_timeout=5",
+            AnyDisk,
+            DiskOn[target]
+        );
 }

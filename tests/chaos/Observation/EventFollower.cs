@@ -35,7 +35,8 @@ internal sealed class EventFollower : IAsyncDisposable
         foreach (var daemon in _cluster.Daemons)
         {
             var lines = await ClusterOfHosts.EventsAsync(daemon, cancellationToken);
-            foreach (var line in lines) Keep(daemon.Name, line);
+            foreach (var line in lines)
+                Keep(daemon.Name, line);
             all.Add((daemon.Name, lines));
         }
         return [.. _contradictions, .. all.SelectMany(node => Compare(node.Node, node.Lines, applied))];
@@ -79,23 +80,33 @@ internal sealed class EventFollower : IAsyncDisposable
     {
         foreach (var (earlier, later) in lines.Zip(lines.Skip(1)))
         {
-            if ((later.Index, later.Ordinal).CompareTo((earlier.Index, earlier.Ordinal)) <= 0) yield return $"{node} has {Show(later)} behind {Show(earlier)}";
+            if ((later.Index, later.Ordinal).CompareTo((earlier.Index, earlier.Ordinal)) <= 0)
+                yield return $"{node} has {Show(later)} behind {Show(earlier)}";
         }
         var has = lines.ToLookup(l => (l.Index, l.Ordinal));
         // A node that was restored from a snapshot does not have the events before it.
         var first = lines.Count == 0 ? 0 : lines[0].Index;
-        foreach (var line in _reported.Values.Where(l => l.Index >= first && l.Index <= applied).OrderBy(l => (l.Index, l.Ordinal)))
+        foreach (
+            var line in _reported
+                .Values.Where(l => l.Index >= first && l.Index <= applied)
+                .OrderBy(l => (l.Index, l.Ordinal))
+        )
         {
-            if (!has[(line.Index, line.Ordinal)].Any()) yield return $"{node} lacks {Show(line)}";
+            if (!has[(line.Index, line.Ordinal)].Any())
+                yield return $"{node} lacks {Show(line)}";
         }
     }
 
     private void Keep(string node, EventLine line)
     {
-        if (_reported.TryAdd((line.Index, line.Ordinal), line)) _story.Tell(_cluster.Network.Now, Show(line));
-        else if (_reported[(line.Index, line.Ordinal)] is var known && known != line) _contradictions.Enqueue($"{node} reported {Show(line)}, another {Show(known)}");
+        if (_reported.TryAdd((line.Index, line.Ordinal), line))
+            _story.Tell(_cluster.Network.Now, Show(line));
+        else if (_reported[(line.Index, line.Ordinal)] is var known && known != line)
+            _contradictions.Enqueue($"{node} reported {Show(line)}, another {Show(known)}");
     }
 
     private static string Show(EventLine line) =>
-        FormattableString.Invariant($"event {line.Index}.{line.Ordinal} {line.Event} {line.Slot ?? line.Node} ({line.Reason})");
+        FormattableString.Invariant(
+            $"event {line.Index}.{line.Ordinal} {line.Event} {line.Slot ?? line.Node} ({line.Reason})"
+        );
 }

@@ -14,7 +14,8 @@ internal sealed partial class GateReader : IDisposable
     public GateReader(TestHost host)
     {
         _context = host.Within(() => New(0));
-        if (_context == 0) throw new InvalidOperationException("libnftables gives no context");
+        if (_context == 0)
+            throw new InvalidOperationException("libnftables gives no context");
         _ = BufferOutput(_context);
         _ = BufferErrors(_context);
     }
@@ -52,7 +53,11 @@ internal sealed partial class GateReader : IDisposable
     /// <summary>Limit for one match, far more than nft's output needs. It keeps a pattern that does not fit from delaying the observer.</summary>
     private const int TimeoutMilliseconds = 1000;
 
-    [GeneratedRegex(@"set (?<name>gated4|open4|lease) \{[^{}]*?(elements = \{(?<elements>[^}]*)\}\s*)?\}", RegexOptions.ExplicitCapture, TimeoutMilliseconds)]
+    [GeneratedRegex(
+        @"set (?<name>gated4|open4|lease) \{[^{}]*?(elements = \{(?<elements>[^}]*)\}\s*)?\}",
+        RegexOptions.ExplicitCapture,
+        TimeoutMilliseconds
+    )]
     private static partial Regex Set();
 
     [GeneratedRegex(@"\d+\.\d+\.\d+\.\d+", RegexOptions.ExplicitCapture, TimeoutMilliseconds)]

@@ -34,12 +34,17 @@ internal sealed class HostEye : IDisposable
         _lease = Path.Combine(host.RunDirectory, LeaseFile.Name);
         _addresses = [.. sights.Where(s => s.Kind == SightKind.AddressPlaced).Select(s => IPAddress.Parse(s.Value))];
         _placed = [.. sights.Select(s => Array.FindIndex(_addresses, a => a.ToString() == s.Value))];
-        _places = [.. sights.Select(s => s.Kind switch
-        {
-            SightKind.Crontab or SightKind.CrontabFile => Path.Combine(host.CronDirectory, s.Value),
-            SightKind.Program => LockTable.NumberOf(Path.Combine(host.SharedDirectory, s.Value)),
-            _ => s.Value,
-        })];
+        _places =
+        [
+            .. sights.Select(s =>
+                s.Kind switch
+                {
+                    SightKind.Crontab or SightKind.CrontabFile => Path.Combine(host.CronDirectory, s.Value),
+                    SightKind.Program => LockTable.NumberOf(Path.Combine(host.SharedDirectory, s.Value)),
+                    _ => s.Value,
+                }
+            ),
+        ];
         _mounts = [.. sights.Select(s => s.Kind == SightKind.Mount ? Encoding.UTF8.GetBytes(s.Value) : [])];
     }
 
@@ -68,7 +73,8 @@ internal sealed class HostEye : IDisposable
     }
 
     /// <summary>Checks the gate for an address. This takes longer than all other checks, so it is used only to decide whether two hosts hold the address.</summary>
-    public void AskGate(int sight, bool[] seen) => seen[sight] = seen[sight] && _gate.Passes(IPAddress.Parse(_sights[sight].Value));
+    public void AskGate(int sight, bool[] seen) =>
+        seen[sight] = seen[sight] && _gate.Passes(IPAddress.Parse(_sights[sight].Value));
 
     public void Dispose()
     {
@@ -79,13 +85,20 @@ internal sealed class HostEye : IDisposable
     private ReadOnlySpan<byte> ReadMounts()
     {
         KnowsMounts = false;
-        if (!_mounts.Any(m => m.Length > 0)) return [];
+        if (!_mounts.Any(m => m.Length > 0))
+            return [];
         try
         {
-            using var file = File.OpenHandle(Path.Combine(_host.FirstProcess, "mountinfo"), FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
+            using var file = File.OpenHandle(
+                Path.Combine(_host.FirstProcess, "mountinfo"),
+                FileMode.Open,
+                FileAccess.Read,
+                FileShare.ReadWrite | FileShare.Delete
+            );
             var count = 0;
             // The kernel returns the table in pieces, and accepts only the offset of the next piece.
-            for (int read; (read = RandomAccess.Read(file, _table.AsSpan(count), count)) > 0;) count += read;
+            for (int read; (read = RandomAccess.Read(file, _table.AsSpan(count), count)) > 0; )
+                count += read;
             KnowsMounts = count > 0;
             return _table.AsSpan(0, count);
         }
@@ -100,7 +113,12 @@ internal sealed class HostEye : IDisposable
     {
         try
         {
-            using var file = File.OpenHandle(_lease, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
+            using var file = File.OpenHandle(
+                _lease,
+                FileMode.Open,
+                FileAccess.Read,
+                FileShare.ReadWrite | FileShare.Delete
+            );
             return RandomAccess.Read(file, _leaseBytes, 0) == _leaseBytes.Length
                 && BitConverter.ToInt64(_leaseBytes, _leaseBytes.Length - sizeof(long)) > MonotonicClock.Now.Ticks;
         }

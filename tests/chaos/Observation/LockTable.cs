@@ -5,7 +5,13 @@ namespace Drcm.Chaos.Observation;
 /// <summary>Reads from the kernel's own table which files are locked with flock(2): one read for all hosts.</summary>
 internal sealed partial class LockTable : IDisposable
 {
-    private readonly FileStream _table = new("/proc/locks", FileMode.Open, FileAccess.Read, FileShare.ReadWrite, bufferSize: 0);
+    private readonly FileStream _table = new(
+        "/proc/locks",
+        FileMode.Open,
+        FileAccess.Read,
+        FileShare.ReadWrite,
+        bufferSize: 0
+    );
     private readonly byte[] _bytes = new byte[64 * 1024];
     private string _text = "";
 
@@ -13,7 +19,8 @@ internal sealed partial class LockTable : IDisposable
     {
         _table.Seek(0, SeekOrigin.Begin);
         var count = 0;
-        for (int read; (read = _table.Read(_bytes, count, _bytes.Length - count)) > 0;) count += read;
+        for (int read; (read = _table.Read(_bytes, count, _bytes.Length - count)) > 0; )
+            count += read;
         _text = Encoding.ASCII.GetString(_bytes, 0, count);
     }
 
@@ -24,7 +31,8 @@ internal sealed partial class LockTable : IDisposable
     public static string NumberOf(string path)
     {
         var buffer = new byte[256];
-        if (Stat(AtCurrent, path, 0, InodeWanted, buffer) != 0) throw new IOException($"{path}: {Marshal.GetLastPInvokeErrorMessage()}");
+        if (Stat(AtCurrent, path, 0, InodeWanted, buffer) != 0)
+            throw new IOException($"{path}: {Marshal.GetLastPInvokeErrorMessage()}");
         return string.Create(CultureInfo.InvariantCulture, $":{BitConverter.ToUInt64(buffer, InodeAt)} 0 EOF");
     }
 

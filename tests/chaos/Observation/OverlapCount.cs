@@ -24,26 +24,36 @@ internal sealed class OverlapCount
     public void BeginStep(TimeSpan now)
     {
         LongestNone = TimeSpan.Zero;
-        if (_noneSince is not null) _noneSince = now;
+        if (_noneSince is not null)
+            _noneSince = now;
     }
 
     /// <returns>True: the holders have changed.</returns>
     public bool Add(TimeSpan now, uint holders)
     {
         var count = BitOperations.PopCount(holders);
-        if (count > 1) DoubleSamples++;
-        if (count > 1) _doubleSince ??= now;
-        if (_doubleSince is { } start && now - start > Longest) Longest = now - start;
-        if (count <= 1) _doubleSince = null;
-        if (count == 0) _noneSince ??= now;
-        if (_noneSince is { } none && now - none > LongestNone) LongestNone = now - none;
-        if (count > 0) _noneSince = null;
+        if (count > 1)
+            DoubleSamples++;
+        if (count > 1)
+            _doubleSince ??= now;
+        if (_doubleSince is { } start && now - start > Longest)
+            Longest = now - start;
+        if (count <= 1)
+            _doubleSince = null;
+        if (count == 0)
+            _noneSince ??= now;
+        if (_noneSince is { } none && now - none > LongestNone)
+            LongestNone = now - none;
+        if (count > 0)
+            _noneSince = null;
         if (count == 1 && holders != _lastOwner)
         {
-            if (_lastOwner != 0) Moves++;
+            if (_lastOwner != 0)
+                Moves++;
             _lastOwner = holders;
         }
-        if (holders == Holders) return false;
+        if (holders == Holders)
+            return false;
         Holders = holders;
         return true;
     }

@@ -60,9 +60,19 @@ internal sealed class ResourceObserver : IDisposable
             {
                 return
                 [
-                    .. Sights.Where(s => s.IsExclusive && this[s].DoubleSamples > 0)
-                        .Select(s => FormattableString.Invariant($"{s.Words} on two hosts for {this[s].Longest.TotalMilliseconds:0.0} ms")),
-                    .. _needs.Zip(_broken).Where(n => n.Second.Samples > 0).Select(n => $"{n.First.User.Words} ran without its file system, in {n.Second.Samples} samples"),
+                    .. Sights
+                        .Where(s => s.IsExclusive && this[s].DoubleSamples > 0)
+                        .Select(s =>
+                            FormattableString.Invariant(
+                                $"{s.Words} on two hosts for {this[s].Longest.TotalMilliseconds:0.0} ms"
+                            )
+                        ),
+                    .. _needs
+                        .Zip(_broken)
+                        .Where(n => n.Second.Samples > 0)
+                        .Select(n =>
+                            $"{n.First.User.Words} ran without its file system, in {n.Second.Samples} samples"
+                        ),
                 ];
             }
         }
@@ -72,7 +82,8 @@ internal sealed class ResourceObserver : IDisposable
     /// restarts those that it still owns.</summary>
     public bool AreHeld(IEnumerable<Sight> sights)
     {
-        lock (_lock) return Samples > 0 && sights.All(s => this[s].Holders != 0);
+        lock (_lock)
+            return Samples > 0 && sights.All(s => this[s].Holders != 0);
     }
 
     /// <summary>Resources that run on a wrong host in the newest sample.</summary>
@@ -84,10 +95,10 @@ internal sealed class ResourceObserver : IDisposable
             return
             [
                 .. from sight in Sights
-                   where sight.IsPlain
-                   from host in _network.Hosts
-                   where (this[sight].Holders & Bit(host.Number - 1)) != 0 && homes.GetValueOrDefault(sight) != host.Number
-                   select $"{sight.Words} on {host.Name}",
+                where sight.IsPlain
+                from host in _network.Hosts
+                where (this[sight].Holders & Bit(host.Number - 1)) != 0 && homes.GetValueOrDefault(sight) != host.Number
+                select $"{sight.Words} on {host.Name}",
             ];
         }
     }
@@ -96,30 +107,42 @@ internal sealed class ResourceObserver : IDisposable
     {
         lock (_lock)
         {
-            foreach (var count in _counts) count.BeginStep(_network.Now);
+            foreach (var count in _counts)
+                count.BeginStep(_network.Now);
         }
     }
 
     /// <summary>The hosts that ran the resource in the newest sample, or "nobody".</summary>
     public string Owner(Sight sight)
     {
-        lock (_lock) return string.Join(" and ", _network.Hosts.Where((_, h) => (this[sight].Holders & Bit(h)) != 0).Select(h => $"host {h.Number}").DefaultIfEmpty("nobody"));
+        lock (_lock)
+            return string.Join(
+                " and ",
+                _network
+                    .Hosts.Where((_, h) => (this[sight].Holders & Bit(h)) != 0)
+                    .Select(h => $"host {h.Number}")
+                    .DefaultIfEmpty("nobody")
+            );
     }
 
     /// <summary>Longest time since <see cref="BeginStep"/> in which no host ran the resource.</summary>
     public TimeSpan Ownerless(Sight sight)
     {
-        lock (_lock) return this[sight].LongestNone;
+        lock (_lock)
+            return this[sight].LongestNone;
     }
 
     public void Dispose()
     {
         _isStopping = true;
         _thread.Join();
-        foreach (var eye in _eyes) eye.Dispose();
+        foreach (var eye in _eyes)
+            eye.Dispose();
         _locks.Dispose();
-        if (Violations.Count > 0 || TestHosts.Observation.Doubt(LongestGap) is not { } doubt) return;
-        if (TestRecord.Current is not { } record) throw new InvalidOperationException($"not judged: {doubt}");
+        if (Violations.Count > 0 || TestHosts.Observation.Doubt(LongestGap) is not { } doubt)
+            return;
+        if (TestRecord.Current is not { } record)
+            throw new InvalidOperationException($"not judged: {doubt}");
         record.Doubt(doubt);
     }
 
@@ -130,13 +153,18 @@ internal sealed class ResourceObserver : IDisposable
         while (true)
         {
             var now = _network.Now;
-            if (now - last > LongestGap) LongestGap = now - last;
-            if (_isStopping) return;
-            if (now - last > 2 * Interval) LateSamples++;
+            if (now - last > LongestGap)
+                LongestGap = now - last;
+            if (_isStopping)
+                return;
+            if (now - last > 2 * Interval)
+                LateSamples++;
             last = now;
-            lock (_lock) Sample(now);
+            lock (_lock)
+                Sample(now);
             var rest = now + Interval - _network.Now;
-            if (rest > TimeSpan.Zero) Thread.Sleep(rest);
+            if (rest > TimeSpan.Zero)
+                Thread.Sleep(rest);
         }
     }
 
@@ -144,17 +172,24 @@ internal sealed class ResourceObserver : IDisposable
     {
         Samples++;
         _locks.Read();
-        for (var h = 0; h < _eyes.Length; h++) _eyes[h].Look(_locks, _seen[h]);
-        for (var n = 0; n < _needs.Length; n++) CheckMounts(now, n);
+        for (var h = 0; h < _eyes.Length; h++)
+            _eyes[h].Look(_locks, _seen[h]);
+        for (var n = 0; n < _needs.Length; n++)
+            CheckMounts(now, n);
         for (var s = 0; s < Sights.Length; s++)
         {
             if (Sights[s].Kind == SightKind.Address && HoldersOf(s) is var placed && (placed & (placed - 1)) != 0)
             {
-                for (var h = 0; h < _eyes.Length; h++) _eyes[h].AskGate(s, _seen[h]);
+                for (var h = 0; h < _eyes.Length; h++)
+                    _eyes[h].AskGate(s, _seen[h]);
             }
             var holders = HoldersOf(s);
-            if (!_counts[s].Add(now, holders)) continue;
-            _story.Tell(now, $"{Sights[s].Words}: {Names(holders)}{(Sights[s].IsExclusive && (holders & (holders - 1)) != 0 ? "  OVERLAP" : "")}");
+            if (!_counts[s].Add(now, holders))
+                continue;
+            _story.Tell(
+                now,
+                $"{Sights[s].Words}: {Names(holders)}{(Sights[s].IsExclusive && (holders & (holders - 1)) != 0 ? "  OVERLAP" : "")}"
+            );
         }
     }
 
@@ -164,26 +199,38 @@ internal sealed class ResourceObserver : IDisposable
         var breaking = 0u;
         for (var h = 0; h < _eyes.Length; h++)
         {
-            if (!IsWithoutMount(_needs[need], h)) continue;
+            if (!IsWithoutMount(_needs[need], h))
+                continue;
             _locks.Read();
             _eyes[h].Look(_locks, _seen[h]);
-            if (IsWithoutMount(_needs[need], h)) breaking |= Bit(h);
+            if (IsWithoutMount(_needs[need], h))
+                breaking |= Bit(h);
         }
-        if (breaking != _broken[need].Hosts) _story.Tell(now, $"{_needs[need].User.Words} without its file system: {Names(breaking)}{(breaking != 0 ? "  ORDER" : "")}");
+        if (breaking != _broken[need].Hosts)
+            _story.Tell(
+                now,
+                $"{_needs[need].User.Words} without its file system: {Names(breaking)}{(breaking != 0 ? "  ORDER" : "")}"
+            );
         _broken[need] = (breaking, _broken[need].Samples + (breaking != 0 ? 1 : 0));
     }
 
     private bool IsWithoutMount(MountNeed need, int host) =>
-        _seen[host][Sights.IndexOf(need.User)] && _eyes[host].KnowsMounts && !need.Mounts.Any(m => _seen[host][Sights.IndexOf(m)]);
+        _seen[host][Sights.IndexOf(need.User)]
+        && _eyes[host].KnowsMounts
+        && !need.Mounts.Any(m => _seen[host][Sights.IndexOf(m)]);
 
     private uint HoldersOf(int sight)
     {
         var holders = 0u;
-        for (var h = 0; h < _seen.Length; h++) holders |= _seen[h][sight] ? Bit(h) : 0;
+        for (var h = 0; h < _seen.Length; h++)
+            holders |= _seen[h][sight] ? Bit(h) : 0;
         return holders;
     }
 
     private static uint Bit(int host) => 1u << host;
 
-    private string Names(uint holders) => holders == 0 ? "nowhere" : string.Join('+', _network.Hosts.Where((_, h) => (holders & Bit(h)) != 0).Select(h => h.Name));
+    private string Names(uint holders) =>
+        holders == 0
+            ? "nowhere"
+            : string.Join('+', _network.Hosts.Where((_, h) => (holders & Bit(h)) != 0).Select(h => h.Name));
 }

@@ -31,24 +31,27 @@ internal sealed record Sight(SightKind Kind, string Value, string Words, bool Is
     public bool IsPlain => Kind is not (SightKind.Address or SightKind.Crontab);
 
     public static Sight[] Address(IPAddress address, string words) =>
-    [
-        new(SightKind.Address, address.ToString(), words, IsExclusive: true),
-        new(SightKind.AddressPlaced, address.ToString(), words + ", gate aside", IsExclusive: false),
-    ];
+        [
+            new(SightKind.Address, address.ToString(), words, IsExclusive: true),
+            new(SightKind.AddressPlaced, address.ToString(), words + ", gate aside", IsExclusive: false),
+        ];
 
     public static Sight[] Crontab(string file, string words) =>
-    [
-        new(SightKind.Crontab, file, words, IsExclusive: true),
-        new(SightKind.CrontabFile, file, words + ", lease aside", IsExclusive: false),
-    ];
+        [
+            new(SightKind.Crontab, file, words, IsExclusive: true),
+            new(SightKind.CrontabFile, file, words + ", lease aside", IsExclusive: false),
+        ];
 
     /// <param name="lockFile">See <see cref="LockTable"/>.</param>
-    public static Sight Program(string lockFile, string words, bool isExclusive = true) => new(SightKind.Program, lockFile, words, isExclusive);
+    public static Sight Program(string lockFile, string words, bool isExclusive = true) =>
+        new(SightKind.Program, lockFile, words, isExclusive);
 
-    public static Sight MountOn(string target, string words) => new(SightKind.Mount, $" {target} ", words, IsExclusive: true);
+    public static Sight MountOn(string target, string words) =>
+        new(SightKind.Mount, $" {target} ", words, IsExclusive: true);
 
     /// <param name="type">As the kernel calls it.</param>
-    public static Sight MountOf(string type, string source, string words) => new(SightKind.Mount, $" - {type} {source} ", words, IsExclusive: true);
+    public static Sight MountOf(string type, string source, string words) =>
+        new(SightKind.Mount, $" - {type} {source} ", words, IsExclusive: true);
 }
 
 /// <summary>A program that needs a file system on the same host.</summary>

@@ -35,21 +35,32 @@ internal sealed class StatementCheck(ClusterOfHosts cluster, AddressAsker client
         var now = cluster.Network.Now;
         var from = DateTimeOffset.UtcNow - (now - since);
         TimeSpan[] answered = [since, .. client.Answers.Select(a => a.ReceivedAt).Where(at => at >= since), now];
-        var down = answered.Zip(answered.Skip(1), (one, next) => next - one).Where(gap => gap > Interval)
+        var down = answered
+            .Zip(answered.Skip(1), (one, next) => next - one)
+            .Where(gap => gap > Interval)
             .Sum(gap => gap.TotalSeconds);
         var report = await daemon.Host.RunAsync(
             [
-                "env", $"DOTNET_ROOT={HostDaemon.DotnetRoot}", TestPrograms.Cli,
-                "audit", "--outages", "--json", "--since=1h", $"--resource={resource}",
+                "env",
+                $"DOTNET_ROOT={HostDaemon.DotnetRoot}",
+                TestPrograms.Cli,
+                "audit",
+                "--outages",
+                "--json",
+                "--since=1h",
+                $"--resource={resource}",
             ],
-            cancellationToken);
+            cancellationToken
+        );
         if (report.ExitCode != 0)
         {
             _untruths.Enqueue($"drcm audit fails on {daemon.Name}: {report.Output}");
             return;
         }
-        var outages = JsonNode.Parse(report.Output)!["outages"]!.AsArray()
-            .Where(outage => !((DateTimeOffset?)outage!["until"] < from)).ToArray();
+        var outages = JsonNode.Parse(report.Output)!["outages"]!
+            .AsArray()
+            .Where(outage => !((DateTimeOffset?)outage!["until"] < from))
+            .ToArray();
         var said = outages.Sum(outage => (double)outage!["seconds"]!);
         var isExact = outages.All(outage => (bool?)outage!["is_exact"] != false);
         _outages += outages.Length;
@@ -68,18 +79,24 @@ internal sealed class StatementCheck(ClusterOfHosts cluster, AddressAsker client
             // A daemon that has just started or resumed needs the same time to detect a fault.
             if (status is null || process != daemon.ProcessId || cluster.Network.Now - asked > Interval)
                 (awakeSince, process) = (cluster.Network.Now, daemon.ProcessId);
-            else if (asked - awakeSince > Tolerance) Compare(status, asked);
+            else if (asked - awakeSince > Tolerance)
+                Compare(status, asked);
         }
     }
 
     private void Compare(ClusterStatus status, TimeSpan asked)
     {
-        if (status.IsRemoved || status.Slots.FirstOrDefault(s => s.Resource == resource) is not { } slot) return;
-        if (!slot.IsRunning && Health.Of(status).Level != HealthLevel.Good) return;
+        if (status.IsRemoved || status.Slots.FirstOrDefault(s => s.Resource == resource) is not { } slot)
+            return;
+        if (!slot.IsRunning && Health.Of(status).Level != HealthLevel.Good)
+            return;
         // The client learns of a new owner a moment after the log.
-        if (status.At - slot.Since < Tolerance) return;
+        if (status.At - slot.Since < Tolerance)
+            return;
         Interlocked.Increment(ref _statuses);
         if (!client.Answers.Any(answer => answer.Host == slot.Owner && answer.ReceivedAt >= asked - Tolerance))
-            _untruths.Enqueue($"{status.Cluster.Node} says that {resource} runs on {slot.Owner}, which does not answer");
+            _untruths.Enqueue(
+                $"{status.Cluster.Node} says that {resource} runs on {slot.Owner}, which does not answer"
+            );
     }
 }

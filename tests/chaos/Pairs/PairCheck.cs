@@ -10,5 +10,14 @@ public static class PairCheck
     /// <returns>Longest time that anything exclusive was on both hosts.</returns>
     /// <exception cref="TimeoutException">The pair did not start, or did not recover.</exception>
     public static async Task<TimeSpan> OverlapAsync(CancellationToken cancellationToken) =>
-        (await PairTable.RunAsync(ClusterTiming.Default, PairCase.All.Where(c => c.Name == Name), _ => { }, cancellationToken)).Single().LongestOverlap;
+        (
+            await PairTable.RunAsync(
+                ClusterTiming.Default,
+                PairCase.All.Where(c => c.Name == Name),
+                _ => { },
+                cancellationToken
+            )
+        )
+            .Single()
+            .LongestOverlap;
 }

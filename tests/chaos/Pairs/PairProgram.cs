@@ -51,12 +51,15 @@ internal static class PairProgram
             await Console.Error.WriteLineAsync(TestNetwork.WhyUnavailable.AsMemory(), cancellationToken);
             return 2;
         }
-        var cases = PairCase.All.Where(c => only.Count == 0 || only.Exists(o => c.Name.Contains(o, StringComparison.Ordinal)));
+        var cases = PairCase.All.Where(c =>
+            only.Count == 0 || only.Exists(o => c.Name.Contains(o, StringComparison.Ordinal))
+        );
         await using var run = await TestRun.BeginAsync(cancellationToken);
         var lines = await PairTable.RunAsync(timing, cases, Console.Error.WriteLine, cancellationToken);
         var table = PairTable.Markdown(lines);
         await Console.Out.WriteLineAsync(table.AsMemory(), cancellationToken);
-        if (file is not null) await WriteAsync(file, table, cancellationToken);
+        if (file is not null)
+            await WriteAsync(file, table, cancellationToken);
         return lines.All(l => l is { IsSettled: true, LongestOverlap.Ticks: 0 }) ? 0 : 1;
     }
 
@@ -65,7 +68,12 @@ internal static class PairProgram
     {
         var text = await File.ReadAllTextAsync(file, cancellationToken);
         var (begin, end) = (text.IndexOf(Begin, StringComparison.Ordinal), text.IndexOf(End, StringComparison.Ordinal));
-        if (begin < 0 || end < begin) throw new InvalidOperationException($"{file} has no lines {Begin} and {End}");
-        await File.WriteAllTextAsync(file, $"{text[..(begin + Begin.Length)]}\n\n{table}\n{text[end..]}", cancellationToken);
+        if (begin < 0 || end < begin)
+            throw new InvalidOperationException($"{file} has no lines {Begin} and {End}");
+        await File.WriteAllTextAsync(
+            file,
+            $"{text[..(begin + Begin.Length)]}\n\n{table}\n{text[end..]}",
+            cancellationToken
+        );
     }
 }

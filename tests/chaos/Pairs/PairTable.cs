@@ -10,7 +10,13 @@ namespace Drcm.Chaos.Pairs;
 /// <param name="LongestOverlap">The longest overlap of any exclusive sight.</param>
 /// <param name="Ownerless">For each exclusive sight, the longest time without an owner from the fault to the end of the case.</param>
 /// <param name="IsSettled">Everything was at home again after the fault was healed.</param>
-internal sealed record PairLine(PairCase Case, IReadOnlyList<string> Owners, TimeSpan LongestOverlap, IReadOnlyList<TimeSpan> Ownerless, bool IsSettled);
+internal sealed record PairLine(
+    PairCase Case,
+    IReadOnlyList<string> Owners,
+    TimeSpan LongestOverlap,
+    IReadOnlyList<TimeSpan> Ownerless,
+    bool IsSettled
+);
 
 /// <summary>Runs real daemons on two hosts, with every combination of cuts between the hosts and their gateway.</summary>
 internal sealed class PairTable : IAsyncDisposable
@@ -43,20 +49,36 @@ internal sealed class PairTable : IAsyncDisposable
 
     /// <param name="told">Receives one line for each case when it ends.</param>
     /// <exception cref="TimeoutException">The pair does not come up.</exception>
-    public static async Task<IReadOnlyList<PairLine>> RunAsync(ClusterTiming timing, IEnumerable<PairCase> cases, Action<string> told, CancellationToken cancellationToken)
+    public static async Task<IReadOnlyList<PairLine>> RunAsync(
+        ClusterTiming timing,
+        IEnumerable<PairCase> cases,
+        Action<string> told,
+        CancellationToken cancellationToken
+    )
     {
         await using var cluster = await ClusterOfHosts.StartAsync(
-            timing, ClusterFile.First(timing, hosts: 2, RowGroups.Fixed).Text(), HostScripts.Prepare, cancellationToken, hosts: 2, isPair: true);
+            timing,
+            ClusterFile.First(timing, hosts: 2, RowGroups.Fixed).Text(),
+            HostScripts.Prepare,
+            cancellationToken,
+            hosts: 2,
+            isPair: true
+        );
         await using var table = new PairTable(cluster);
-        if (!await table.TrySettleAsync(cancellationToken)) throw new TimeoutException(await cluster.TellAsync("the pair does not come up", cancellationToken));
+        if (!await table.TrySettleAsync(cancellationToken))
+            throw new TimeoutException(await cluster.TellAsync("the pair does not come up", cancellationToken));
         var lines = new List<PairLine>();
         foreach (var one in cases)
         {
             var line = await table.RunAsync(one, cancellationToken);
             lines.Add(line);
             told(Row(line));
-            if (line.LongestOverlap > TimeSpan.Zero || !line.IsSettled) told(string.Join('\n', table._story.Tail(StoryLines)));
-            if (!line.IsSettled) throw new TimeoutException(await cluster.TellAsync($"not at home after: {one.Name}", cancellationToken));
+            if (line.LongestOverlap > TimeSpan.Zero || !line.IsSettled)
+                told(string.Join('\n', table._story.Tail(StoryLines)));
+            if (!line.IsSettled)
+                throw new TimeoutException(
+                    await cluster.TellAsync($"not at home after: {one.Name}", cancellationToken)
+                );
         }
         return lines;
     }
@@ -64,8 +86,11 @@ internal sealed class PairTable : IAsyncDisposable
     /// <summary>The table in the format of docs/internals/two-nodes.md.</summary>
     public static string Markdown(IEnumerable<PairLine> lines)
     {
-        var text = new StringBuilder("| case | address of 1 | address of 2 | crontab of 1 | longest overlap | without an owner, at most |\n| --- | --- | --- | --- | --- | --- |\n");
-        foreach (var line in lines) text.Append(Row(line)).Append('\n');
+        var text = new StringBuilder(
+            "| case | address of 1 | address of 2 | crontab of 1 | longest overlap | without an owner, at most |\n| --- | --- | --- | --- | --- | --- |\n"
+        );
+        foreach (var line in lines)
+            text.Append(Row(line)).Append('\n');
         return text.ToString();
     }
 
@@ -81,7 +106,8 @@ internal sealed class PairTable : IAsyncDisposable
         var isLeft = line.Owners[index] == "nobody";
         return string.Create(
             CultureInfo.InvariantCulture,
-            $"| {line.Case.Name} | {string.Join(" | ", line.Owners)} | {line.LongestOverlap.TotalMilliseconds:0} ms | {(isLeft ? "as long as it lasts" : $"{most.TotalSeconds:0.0} s")} |");
+            $"| {line.Case.Name} | {string.Join(" | ", line.Owners)} | {line.LongestOverlap.TotalMilliseconds:0} ms | {(isLeft ? "as long as it lasts" : $"{most.TotalSeconds:0.0} s")} |"
+        );
     }
 
     private async Task<PairLine> RunAsync(PairCase one, CancellationToken cancellationToken)
@@ -104,18 +130,29 @@ internal sealed class PairTable : IAsyncDisposable
         await _injector.HealAsync(cancellationToken);
         await _cluster.Network.SetGatewayAsync(isOn: true, cancellationToken);
         var isSettled = await TrySettleAsync(cancellationToken);
-        return new PairLine(one, owners, DoubleSamples() > doubleBefore ? Overlap() : TimeSpan.Zero, ownerless, isSettled);
+        return new PairLine(
+            one,
+            owners,
+            DoubleSamples() > doubleBefore ? Overlap() : TimeSpan.Zero,
+            ownerless,
+            isSettled
+        );
     }
 
     /// <summary>Cuts the links first, so that the other node learns nothing of a killed daemon before the cut.</summary>
     private async Task InjectAsync(PairCase one, CancellationToken cancellationToken)
     {
-        if (!one.Cuts.IsEmpty) await _cluster.Network.DropAsync(one.Cuts, cancellationToken);
-        if (one.IsGatewayDead) await _cluster.Network.SetGatewayAsync(isOn: false, cancellationToken);
+        if (!one.Cuts.IsEmpty)
+            await _cluster.Network.DropAsync(one.Cuts, cancellationToken);
+        if (one.IsGatewayDead)
+            await _cluster.Network.SetGatewayAsync(isOn: false, cancellationToken);
         var first = _cluster.Daemons[0];
-        if (one.IsHostDead) await first.PowerOffAsync(cancellationToken);
-        if (one.Daemon == DaemonFate.Killed) first.Signal(HostDaemon.SigKill);
-        if (one.Daemon == DaemonFate.Frozen) first.Freeze();
+        if (one.IsHostDead)
+            await first.PowerOffAsync(cancellationToken);
+        if (one.Daemon == DaemonFate.Killed)
+            first.Signal(HostDaemon.SigKill);
+        if (one.Daemon == DaemonFate.Frozen)
+            first.Freeze();
     }
 
     private long DoubleSamples() => _watch.Sights.Where(s => s.IsExclusive).Sum(s => _watch[s].DoubleSamples);
@@ -127,11 +164,15 @@ internal sealed class PairTable : IAsyncDisposable
         var since = _cluster.Network.Now;
         while (!await IsAtHomeAsync(cancellationToken))
         {
-            if (_cluster.Network.Now - since > SettleTimeout) return false;
+            if (_cluster.Network.Now - since > SettleTimeout)
+                return false;
             await _injector.KeepRunningAsync(cancellationToken);
             await Task.Delay(PollInterval, cancellationToken);
         }
-        _story.Tell(_cluster.Network.Now, FormattableString.Invariant($"-- at home after {(_cluster.Network.Now - since).TotalSeconds:0.0} s"));
+        _story.Tell(
+            _cluster.Network.Now,
+            FormattableString.Invariant($"-- at home after {(_cluster.Network.Now - since).TotalSeconds:0.0} s")
+        );
         return true;
     }
 
@@ -140,8 +181,13 @@ internal sealed class PairTable : IAsyncDisposable
     {
         foreach (var daemon in _cluster.Daemons)
         {
-            if (!daemon.IsRunning || await Operator.AttendAsync(daemon, cancellationToken) is not { } status || !ClusterOfHosts.IsAtHome(status)
-                || status.Cluster.Pair is not { MayGoAlone: true, IsAlone: false }) return false;
+            if (
+                !daemon.IsRunning
+                || await Operator.AttendAsync(daemon, cancellationToken) is not { } status
+                || !ClusterOfHosts.IsAtHome(status)
+                || status.Cluster.Pair is not { MayGoAlone: true, IsAlone: false }
+            )
+                return false;
         }
         return _watch.AreHeld(_watch.Sights);
     }

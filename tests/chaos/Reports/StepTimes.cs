@@ -24,8 +24,10 @@ internal sealed class StepTimes(TimeSpan deadAfter)
     /// cost of the fault.</param>
     public void Add(FaultStep step, bool isComparable, ResourceObserver watch, TimeSpan client)
     {
-        foreach (var fault in step.Faults) _faults[Fault.Words(fault.Kind)] = _faults.GetValueOrDefault(Fault.Words(fault.Kind)) + 1;
-        if (!isComparable) return;
+        foreach (var fault in step.Faults)
+            _faults[Fault.Words(fault.Kind)] = _faults.GetValueOrDefault(Fault.Words(fault.Kind)) + 1;
+        if (!isComparable)
+            return;
         var so = _lines.GetValueOrDefault(step.Kind) ?? new OwnerlessLine(step.Kind, 0, 0, 0, 0, 0, 0, 0, 0);
         double Longer(double ms, Sight sight) => Math.Max(ms, watch.Ownerless(sight).TotalMilliseconds);
         _lines[step.Kind] = so with
@@ -45,13 +47,16 @@ internal sealed class StepTimes(TimeSpan deadAfter)
     {
         var takeover = deadAfter.TotalMilliseconds + TakeoverMarginMs;
         // Without a majority no node may own anything while the fault lasts. After that, a death may still have to be detected.
-        if (!step.HasMajority) return step.Hold.TotalMilliseconds + takeover;
-        return step.Faults.Max(f => f.Kind switch
-        {
-            FaultKind.KillGuard or FaultKind.SlowScripts => 0,
-            // A node whose log stands still is no longer acknowledged after 2 D (O7).
-            FaultKind.DiskFull => (2 * deadAfter.TotalMilliseconds) + takeover,
-            _ => takeover,
-        });
+        if (!step.HasMajority)
+            return step.Hold.TotalMilliseconds + takeover;
+        return step.Faults.Max(f =>
+            f.Kind switch
+            {
+                FaultKind.KillGuard or FaultKind.SlowScripts => 0,
+                // A node whose log stands still is no longer acknowledged after 2 D (O7).
+                FaultKind.DiskFull => (2 * deadAfter.TotalMilliseconds) + takeover,
+                _ => takeover,
+            }
+        );
     }
 }

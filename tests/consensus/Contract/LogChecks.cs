@@ -75,7 +75,10 @@ internal static class LogChecks
         Assert.Equal(AppendStatus.Committed, second.Status);
         foreach (var name in cluster.Running)
         {
-            Assert.Equal(["first", "second"], (await cluster[name].ReadUpToAsync(second.Index, cancellationToken)).Select(e => e.Text()));
+            Assert.Equal(
+                ["first", "second"],
+                (await cluster[name].ReadUpToAsync(second.Index, cancellationToken)).Select(e => e.Text())
+            );
         }
     }
 
@@ -128,7 +131,10 @@ internal static class LogChecks
             await cluster.RestartAsync(name, cancellationToken);
             await cluster[name].ReadBarrierAsync(cancellationToken);
             var after = await cluster[name].ReadUpToAsync(last, cancellationToken);
-            Assert.Equal(before.Select(e => (e.Index, e.Term, e.Text())), after.Select(e => (e.Index, e.Term, e.Text())));
+            Assert.Equal(
+                before.Select(e => (e.Index, e.Term, e.Text())),
+                after.Select(e => (e.Index, e.Term, e.Text()))
+            );
         }
     }
 
@@ -141,7 +147,9 @@ internal static class LogChecks
             version = await leader.AppendNextAsync(version, $"before {name}", cancellationToken);
             await cluster[name].ReadBarrierAsync(cancellationToken);
             using var atOnce = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-            await using var reader = cluster[name].ReadCommittedAsync(version - 1, atOnce.Token).GetAsyncEnumerator(atOnce.Token);
+            await using var reader = cluster[name]
+                .ReadCommittedAsync(version - 1, atOnce.Token)
+                .GetAsyncEnumerator(atOnce.Token);
             Assert.True(await reader.MoveNextAsync());
             Assert.Equal(version, reader.Current.Index);
         }
@@ -155,7 +163,12 @@ internal static class LogChecks
         using var impatient = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var append = leader.AppendAsync(version, Bytes("uncertain"), impatient.Token).AsTask();
         await impatient.CancelAsync();
-        await append.ContinueWith(_ => { }, CancellationToken.None, TaskContinuationOptions.None, TaskScheduler.Default);
+        await append.ContinueWith(
+            _ => { },
+            CancellationToken.None,
+            TaskContinuationOptions.None,
+            TaskScheduler.Default
+        );
         var mark = await leader.AppendNextAsync(version, "mark", cancellationToken);
         var read = (await leader.ReadUpToAsync(mark, cancellationToken)).Select(e => e.Text()).ToList();
         if (append.IsCompletedSuccessfully && (await append).Status == AppendStatus.Committed)
@@ -190,12 +203,19 @@ internal static class LogChecks
         }
 
         leader = await cluster.LeaderAsync(cancellationToken);
-        Assert.Equal(AppendStatus.Rejected, (await cluster[leader].RemoveMemberAsync(leader, cancellationToken)).Status);
+        Assert.Equal(
+            AppendStatus.Rejected,
+            (await cluster[leader].RemoveMemberAsync(leader, cancellationToken)).Status
+        );
         Assert.Contains(cluster[leader].Members, m => m.Name == leader);
     }
 
     /// <summary>Repeats a change until it is committed. If a leader was deposed in the meantime, the next one is asked.</summary>
-    private static async Task ChangeAsync(ILogCluster cluster, Func<IReplicatedLog, ValueTask<AppendOutcome>> change, CancellationToken cancellationToken)
+    private static async Task ChangeAsync(
+        ILogCluster cluster,
+        Func<IReplicatedLog, ValueTask<AppendOutcome>> change,
+        CancellationToken cancellationToken
+    )
     {
         while ((await change(cluster[await cluster.LeaderAsync(cancellationToken)])).Status != AppendStatus.Committed)
         {
@@ -206,7 +226,12 @@ internal static class LogChecks
     private static async Task<long> AppendAsync(ILogCluster cluster, string text, CancellationToken cancellationToken)
     {
         AppendOutcome outcome;
-        while ((outcome = await cluster[await cluster.LeaderAsync(cancellationToken)].AppendAsync(LogVersion.Any, Bytes(text), cancellationToken)).Status != AppendStatus.Committed)
+        while (
+            (
+                outcome = await cluster[await cluster.LeaderAsync(cancellationToken)]
+                    .AppendAsync(LogVersion.Any, Bytes(text), cancellationToken)
+            ).Status != AppendStatus.Committed
+        )
         {
             await Task.Delay(10, cancellationToken);
         }
@@ -222,8 +247,14 @@ internal static class LogChecks
         await cluster[follower].ResignAsync(cancellationToken);
         Assert.True(cluster[leader].Leadership.IsSelf, "resigning on a follower does nothing");
         await cluster[leader].ResignAsync(cancellationToken);
-        Assert.Equal(AppendStatus.Rejected, (await cluster[leader].AppendAsync(0, Bytes("too late"), cancellationToken)).Status);
+        Assert.Equal(
+            AppendStatus.Rejected,
+            (await cluster[leader].AppendAsync(0, Bytes("too late"), cancellationToken)).Status
+        );
         var left = cluster[leader].Leadership;
-        Assert.True(!left.IsSelf && (left.Term == term || left.Leader is not null), "only another leader begins a new term");
+        Assert.True(
+            !left.IsSelf && (left.Term == term || left.Leader is not null),
+            "only another leader begins a new term"
+        );
     }
 }

@@ -11,7 +11,8 @@ public abstract class LogContractTests
     public Task Read_AfterAppends_OrderedOnceEverywhere() => RunAsync(LogChecks.OrderedOnceEverywhere);
 
     [Fact]
-    public Task LeaderStops_AfterAcknowledging_AnotherLeadsAndNothingIsLost() => RunAsync(LogChecks.AcknowledgedSurvivesItsLeader);
+    public Task LeaderStops_AfterAcknowledging_AnotherLeadsAndNothingIsLost() =>
+        RunAsync(LogChecks.AcknowledgedSurvivesItsLeader);
 
     [Fact]
     public Task Append_StaleVersion_HasNoEffect() => RunAsync(LogChecks.StaleVersionHasNoEffect);
@@ -44,8 +45,14 @@ public abstract class LogContractTests
         await using var cluster = await StartClusterAsync(limit.Token);
         var leader = cluster[await cluster.LeaderAsync(limit.Token)];
         Assert.Equal(AppendStatus.Rejected, (await leader.AppendAsync(0, default, limit.Token)).Status);
-        Assert.Equal(AppendStatus.Rejected, (await leader.AppendAsync(0, new byte[LogLimits.EntryBytesMax + 1], limit.Token)).Status);
-        Assert.Equal(AppendStatus.Committed, (await leader.AppendAsync(0, new byte[LogLimits.EntryBytesMax], limit.Token)).Status);
+        Assert.Equal(
+            AppendStatus.Rejected,
+            (await leader.AppendAsync(0, new byte[LogLimits.EntryBytesMax + 1], limit.Token)).Status
+        );
+        Assert.Equal(
+            AppendStatus.Committed,
+            (await leader.AppendAsync(0, new byte[LogLimits.EntryBytesMax], limit.Token)).Status
+        );
     }
 
     private async Task RunAsync(Func<ILogCluster, CancellationToken, Task> check)

@@ -18,7 +18,17 @@ public sealed class CommitNewsTests
         using var limit = new Limit();
         await using var cluster = new DotNextLogCluster("a", "b", "c")
         {
-            Adjust = o => o with { Times = new ElectionTimes(TimeSpan.FromSeconds(2.5), TimeSpan.FromSeconds(3), Heartbeat, TimeSpan.FromSeconds(0.8), TimeSpan.FromSeconds(0.8)) },
+            Adjust = o =>
+                o with
+                {
+                    Times = new ElectionTimes(
+                        TimeSpan.FromSeconds(2.5),
+                        TimeSpan.FromSeconds(3),
+                        Heartbeat,
+                        TimeSpan.FromSeconds(0.8),
+                        TimeSpan.FromSeconds(0.8)
+                    ),
+                },
         };
         await Task.WhenAll(cluster.Members.Keys.Select(n => cluster.RestartAsync(n, limit.Token)));
         var leader = cluster[await cluster.LeaderAsync(limit.Token)];
@@ -28,11 +38,15 @@ public sealed class CommitNewsTests
             var appended = await leader.AppendAsync(LogVersion.Any, new byte[] { (byte)i }, limit.Token);
             Assert.Equal(AppendStatus.Committed, appended.Status);
             var committed = Stopwatch.GetTimestamp();
-            foreach (var name in cluster.Running) await cluster[name].ReadUpToAsync(appended.Index, limit.Token);
+            foreach (var name in cluster.Running)
+                await cluster[name].ReadUpToAsync(appended.Index, limit.Token);
             delays.Add(Stopwatch.GetElapsedTime(committed));
         }
 
         var median = delays.Order().ElementAt(Appends / 2);
-        Assert.True(median < Heartbeat / 4, $"median {median.TotalMilliseconds} ms after the commit, with a heartbeat every {Heartbeat.TotalMilliseconds} ms");
+        Assert.True(
+            median < Heartbeat / 4,
+            $"median {median.TotalMilliseconds} ms after the commit, with a heartbeat every {Heartbeat.TotalMilliseconds} ms"
+        );
     }
 }

@@ -33,11 +33,15 @@ public sealed class DamagedLogTests
             await later.StartAsync(limit.Token);
             await later.UntilAsync(l => l.IsSelf, limit.Token);
             // The log stops at once, because it cannot decode these bytes.
-            await Assert.ThrowsAnyAsync<Exception>(async () => await later.ReplicateAsync(new(Guid.NewGuid()), later.Leadership.Term, [9, 9, 9], limit.Token));
+            await Assert.ThrowsAnyAsync<Exception>(async () =>
+                await later.ReplicateAsync(new(Guid.NewGuid()), later.Leadership.Term, [9, 9, 9], limit.Token)
+            );
             await Assert.ThrowsAsync<LogDamagedException>(async () => await later.TakeAsync(0, 2, limit.Token));
             // A member that cannot go on does not lead.
             await later.UntilAsync(l => !l.IsSelf, limit.Token);
-            await Assert.ThrowsAsync<LogDamagedException>(async () => await later.AppendAsync(0, Bytes("more"), limit.Token));
+            await Assert.ThrowsAsync<LogDamagedException>(async () =>
+                await later.AppendAsync(0, Bytes("more"), limit.Token)
+            );
         }
 
         await AssertRefusedAsync(cluster, "format that this release does not know", limit.Token);
@@ -48,7 +52,11 @@ public sealed class DamagedLogTests
     {
         using var limit = new Limit();
         await using var cluster = await StoppedWithOneEntryAsync(limit.Token);
-        await File.WriteAllTextAsync(Path.Combine(cluster.DirectoryOf("only"), "raft", "format"), "drcm-log 99\n", limit.Token);
+        await File.WriteAllTextAsync(
+            Path.Combine(cluster.DirectoryOf("only"), "raft", "format"),
+            "drcm-log 99\n",
+            limit.Token
+        );
         await AssertRefusedAsync(cluster, "drcm-log 99", limit.Token);
     }
 
@@ -81,7 +89,11 @@ public sealed class DamagedLogTests
         return cluster;
     }
 
-    private static async Task AssertRefusedAsync(DotNextLogCluster cluster, string expected, CancellationToken cancellationToken)
+    private static async Task AssertRefusedAsync(
+        DotNextLogCluster cluster,
+        string expected,
+        CancellationToken cancellationToken
+    )
     {
         await using var log = new DotNextLog(cluster.OptionsOf("only"), NullLogger.Instance);
         var e = await Assert.ThrowsAsync<LogDamagedException>(() => log.StartAsync(cancellationToken));

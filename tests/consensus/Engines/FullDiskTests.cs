@@ -7,7 +7,12 @@ namespace Drcm.Consensus.Tests.Engines;
 [Timed]
 public sealed class FullDiskTests
 {
-    private readonly Dictionary<string, WatchedFiles> _files = new(StringComparer.Ordinal) { ["a"] = new(), ["b"] = new(), ["c"] = new() };
+    private readonly Dictionary<string, WatchedFiles> _files = new(StringComparer.Ordinal)
+    {
+        ["a"] = new(),
+        ["b"] = new(),
+        ["c"] = new(),
+    };
 
     [Fact]
     public async Task Elect_EveryDiskIsFull_OneLeadsWhenThereIsRoom()
@@ -80,7 +85,11 @@ public sealed class FullDiskTests
     private static async Task OneInTroubleAsync(DotNextLogCluster cluster, CancellationToken cancellationToken) =>
         await await Task.WhenAny(cluster.Running.Select(n => InTroubleAsync(cluster, n, cancellationToken)));
 
-    private static async Task InTroubleAsync(DotNextLogCluster cluster, string name, CancellationToken cancellationToken)
+    private static async Task InTroubleAsync(
+        DotNextLogCluster cluster,
+        string name,
+        CancellationToken cancellationToken
+    )
     {
         var inTrouble = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         cluster.Log(name).HealthChanged = () => inTrouble.TrySetResult();

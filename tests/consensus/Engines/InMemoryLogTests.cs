@@ -30,7 +30,10 @@ public sealed class InMemoryLogTests
         var first = await cluster["a"].AppendAsync(0, Bytes("first"), limit.Token);
         cluster.Shared.CommitHeld();
         var second = await cluster["a"].AppendAsync(first.Index, Bytes("second"), limit.Token);
-        Assert.Equal(["first", "second"], (await cluster["c"].ReadUpToAsync(second.Index, limit.Token)).Select(e => e.Text()));
+        Assert.Equal(
+            ["first", "second"],
+            (await cluster["c"].ReadUpToAsync(second.Index, limit.Token)).Select(e => e.Text())
+        );
     }
 
     [Fact]

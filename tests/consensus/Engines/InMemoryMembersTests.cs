@@ -39,7 +39,10 @@ public sealed class InMemoryMembersTests
         var (_, a) = await StartAsync("a");
         Assert.Equal(AppendStatus.Rejected, (await a.RemoveMemberAsync("a", Token)).Status);
         Assert.Equal(AppendStatus.Rejected, (await a.AddMemberAsync(InMemoryCluster.Voter("nobody"), Token)).Status);
-        Assert.Equal(AppendStatus.Rejected, (await a.AddMemberAsync(InMemoryCluster.Voter("a") with { Name = "b" }, Token)).Status);
+        Assert.Equal(
+            AppendStatus.Rejected,
+            (await a.AddMemberAsync(InMemoryCluster.Voter("a") with { Name = "b" }, Token)).Status
+        );
         Assert.Equal(AppendStatus.Committed, (await a.RemoveMemberAsync("nobody", Token)).Status);
     }
 

@@ -25,17 +25,24 @@ public sealed class KilledProcessTests
         await using var cluster = new DotNextLogCluster("a", "b", "c");
         var acknowledged = await AppendThenKillAsync(cluster, limit.Token);
         var leader = acknowledged[^1].Split('-')[0];
-        await Task.WhenAll(cluster.Members.Keys.Where(n => n != leader).Select(n => cluster.RestartAsync(n, limit.Token)));
+        await Task.WhenAll(
+            cluster.Members.Keys.Where(n => n != leader).Select(n => cluster.RestartAsync(n, limit.Token))
+        );
         await AssertHoldsAsync(cluster, acknowledged, limit.Token);
     }
 
-    private static async Task<List<string>> AppendThenKillAsync(DotNextLogCluster cluster, CancellationToken cancellationToken)
+    private static async Task<List<string>> AppendThenKillAsync(
+        DotNextLogCluster cluster,
+        CancellationToken cancellationToken
+    )
     {
         var members = cluster.Members.Keys.Select(n => new AppendingMember(n, cluster)).ToList();
         List<string> acknowledged = [];
         try
         {
-            var first = await await Task.WhenAny(members.Select(async m => (Member: m, Text: await m.NextAcknowledgedAsync(cancellationToken))));
+            var first = await await Task.WhenAny(
+                members.Select(async m => (Member: m, Text: await m.NextAcknowledgedAsync(cancellationToken)))
+            );
             acknowledged.Add(first.Text!);
             while (await first.Member.NextAcknowledgedAsync(cancellationToken) is { } text)
             {
@@ -55,7 +62,11 @@ public sealed class KilledProcessTests
         return acknowledged;
     }
 
-    private static async Task AssertHoldsAsync(DotNextLogCluster cluster, List<string> acknowledged, CancellationToken cancellationToken)
+    private static async Task AssertHoldsAsync(
+        DotNextLogCluster cluster,
+        List<string> acknowledged,
+        CancellationToken cancellationToken
+    )
     {
         var leader = await cluster.LeaderAsync(cancellationToken);
         var mark = await cluster[leader].AppendNextAsync(0, "mark", cancellationToken);

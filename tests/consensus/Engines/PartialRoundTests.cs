@@ -25,7 +25,12 @@ public sealed class PartialRoundTests
         }
 
         await using var log = new EngineLog(Directory.CreateTempSubdirectory("drcm-log-").FullName, store, new(""));
-        var answer = await ((IAuditTrail<IRaftLogEntry>)log).ReadAsync(new Sender(), from, to, TestContext.Current.CancellationToken);
+        var answer = await ((IAuditTrail<IRaftLogEntry>)log).ReadAsync(
+            new Sender(),
+            from,
+            to,
+            TestContext.Current.CancellationToken
+        );
         Assert.Equal(expected, answer.Value.Result);
     }
 
@@ -38,17 +43,33 @@ public sealed class PartialRoundTests
         var store = directory.Open();
         store.Install(new(10, 1, new byte[] { 1 }));
         await using var log = new EngineLog(Directory.CreateTempSubdirectory("drcm-log-").FullName, store, new(""));
-        var answer = await ((IAuditTrail<IRaftLogEntry>)log).ReadAsync(new Sender(HeartbeatResult.Rejected), 1, 10, TestContext.Current.CancellationToken);
+        var answer = await ((IAuditTrail<IRaftLogEntry>)log).ReadAsync(
+            new Sender(HeartbeatResult.Rejected),
+            1,
+            10,
+            TestContext.Current.CancellationToken
+        );
         Assert.Equal(HeartbeatResult.Replicated, answer.Value.Result);
     }
 
-    private sealed class Sender(HeartbeatResult answer = HeartbeatResult.ReplicatedWithLeaderTerm) : ILogEntryConsumer<IRaftLogEntry, Result<ReplicationStatus>>
+    private sealed class Sender(HeartbeatResult answer = HeartbeatResult.ReplicatedWithLeaderTerm)
+        : ILogEntryConsumer<IRaftLogEntry, Result<ReplicationStatus>>
     {
         public bool LogEntryMetadataOnly => false;
 
-        public ValueTask<Result<ReplicationStatus>> ReadAsync<TEntry, TList>(TList entries, long? snapshotIndex, CancellationToken token)
+        public ValueTask<Result<ReplicationStatus>> ReadAsync<TEntry, TList>(
+            TList entries,
+            long? snapshotIndex,
+            CancellationToken token
+        )
             where TEntry : notnull, IRaftLogEntry
             where TList : notnull, IReadOnlyList<TEntry> =>
-            ValueTask.FromResult(new Result<ReplicationStatus> { Term = 0, Value = new() { Result = answer, LastIndex = entries.Count } });
+            ValueTask.FromResult(
+                new Result<ReplicationStatus>
+                {
+                    Term = 0,
+                    Value = new() { Result = answer, LastIndex = entries.Count },
+                }
+            );
     }
 }

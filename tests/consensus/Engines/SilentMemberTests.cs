@@ -42,14 +42,19 @@ public sealed class SilentMemberTests
         using var limit = new Limit();
         await using var cluster = new DotNextLogCluster("a", "b", "c", "d", "e")
         {
-            Adjust = o => o with
-            {
-                Witnesses = new HashSet<string> { "b" },
-                // Each of the five turns takes 2 s, which a busy machine does not miss.
-                Times = new ElectionTimes(
-                    Lower: TimeSpan.FromSeconds(0.8), Upper: TimeSpan.FromSeconds(10.8), Heartbeat: TimeSpan.FromSeconds(0.2),
-                    Request: TimeSpan.FromSeconds(0.5), Connect: TimeSpan.FromSeconds(0.4)),
-            },
+            Adjust = o =>
+                o with
+                {
+                    Witnesses = new HashSet<string> { "b" },
+                    // Each of the five turns takes 2 s, which a busy machine does not miss.
+                    Times = new ElectionTimes(
+                        Lower: TimeSpan.FromSeconds(0.8),
+                        Upper: TimeSpan.FromSeconds(10.8),
+                        Heartbeat: TimeSpan.FromSeconds(0.2),
+                        Request: TimeSpan.FromSeconds(0.5),
+                        Connect: TimeSpan.FromSeconds(0.4)
+                    ),
+                },
         };
         await Task.WhenAll(cluster.Members.Keys.Select(n => cluster.RestartAsync(n, limit.Token)));
         List<string> leaders = [];
@@ -64,7 +69,8 @@ public sealed class SilentMemberTests
 
             // A member with a shorter log than the others would not be elected in its turn.
             var appended = await cluster[leader].AppendAsync(LogVersion.Any, new byte[] { 1 }, limit.Token);
-            foreach (var name in cluster.Running) await cluster[name].ReadUpToAsync(appended.Index, limit.Token);
+            foreach (var name in cluster.Running)
+                await cluster[name].ReadUpToAsync(appended.Index, limit.Token);
             await cluster.StopAsync(leader);
         }
 
@@ -76,9 +82,14 @@ public sealed class SilentMemberTests
     public async Task Elect_ProcessOfTheLeaderEnds_NobodyWaitsForATimeout()
     {
         using var limit = new Limit();
-        static ElectionTimes After(int seconds) => new(
-            TimeSpan.FromSeconds(seconds), TimeSpan.FromSeconds(seconds + 3), Heartbeat: TimeSpan.FromSeconds(0.2),
-            Request: TimeSpan.FromSeconds(2), Connect: TimeSpan.FromSeconds(1));
+        static ElectionTimes After(int seconds) =>
+            new(
+                TimeSpan.FromSeconds(seconds),
+                TimeSpan.FromSeconds(seconds + 3),
+                Heartbeat: TimeSpan.FromSeconds(0.2),
+                Request: TimeSpan.FromSeconds(2),
+                Connect: TimeSpan.FromSeconds(1)
+            );
         await using var cluster = new DotNextLogCluster("a", "b", "c")
         {
             Adjust = o => o with { Times = After(o.Self == "a" ? 3 : 60) },
@@ -86,7 +97,8 @@ public sealed class SilentMemberTests
         await Task.WhenAll(cluster.Members.Keys.Select(n => cluster.RestartAsync(n, limit.Token)));
         Assert.Equal("a", await cluster.LeaderAsync(limit.Token));
         var appended = await cluster["a"].AppendAsync(LogVersion.Any, new byte[] { 1 }, limit.Token);
-        foreach (var name in cluster.Running) await cluster[name].ReadUpToAsync(appended.Index, limit.Token);
+        foreach (var name in cluster.Running)
+            await cluster[name].ReadUpToAsync(appended.Index, limit.Token);
 
         using var beforeTimeouts = new CancellationTokenSource(TimeSpan.FromSeconds(50));
         await cluster.StopAsync("a");
@@ -106,14 +118,20 @@ public sealed class SilentMemberTests
     }
 
     /// <summary>Starts members a and b in this process, and c in a process of its own. Member c leads and appends.</summary>
-    internal static async Task<AppendingMember> StartWithLeaderInChildAsync(DotNextLogCluster cluster, CancellationToken cancellationToken)
+    internal static async Task<AppendingMember> StartWithLeaderInChildAsync(
+        DotNextLogCluster cluster,
+        CancellationToken cancellationToken
+    )
     {
         await Task.WhenAll(cluster.RestartAsync("a", cancellationToken), cluster.RestartAsync("b", cancellationToken));
         var child = new AppendingMember("c", cluster);
         using var waiting = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         try
         {
-            var others = Task.WhenAll(KeepResigningAsync(cluster["a"], waiting.Token), KeepResigningAsync(cluster["b"], waiting.Token));
+            var others = Task.WhenAll(
+                KeepResigningAsync(cluster["a"], waiting.Token),
+                KeepResigningAsync(cluster["b"], waiting.Token)
+            );
             Assert.NotNull(await child.NextAcknowledgedAsync(cancellationToken));
             await waiting.CancelAsync();
             await others;

@@ -17,8 +17,14 @@ public sealed class SingleMemberTests
         await cluster.RestartAsync("only", limit.Token);
         var second = await cluster["only"].UntilAsync(l => l.IsSelf, limit.Token);
         Assert.True(second.Term > first.Term);
-        Assert.Equal(("kept", entry.Index), (await cluster["only"].TakeAsync(0, 1, limit.Token)) is [var e] ? (e.Text(), e.Index) : default);
-        Assert.Equal(AppendStatus.Committed, (await cluster["only"].AppendAsync(entry.Index, Bytes("more"), limit.Token)).Status);
+        Assert.Equal(
+            ("kept", entry.Index),
+            (await cluster["only"].TakeAsync(0, 1, limit.Token)) is [var e] ? (e.Text(), e.Index) : default
+        );
+        Assert.Equal(
+            AppendStatus.Committed,
+            (await cluster["only"].AppendAsync(entry.Index, Bytes("more"), limit.Token)).Status
+        );
     }
 
     /// <summary>If the caller stops waiting for a resignation, the member must still become a candidate in later elections.</summary>
@@ -29,7 +35,9 @@ public sealed class SingleMemberTests
         await using var cluster = await DotNextLogCluster.StartAsync(limit.Token, "only");
         var log = cluster["only"];
         await log.UntilAsync(l => l.IsSelf, limit.Token);
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(async () => await log.ResignAsync(new CancellationToken(canceled: true)));
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(async () =>
+            await log.ResignAsync(new CancellationToken(canceled: true))
+        );
         await log.UntilAsync(l => !l.IsSelf, limit.Token);
         await log.UntilAsync(l => l.IsSelf, limit.Token);
     }

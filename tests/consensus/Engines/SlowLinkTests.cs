@@ -18,7 +18,12 @@ public sealed class SlowLinkTests
 
     private static readonly StoreOptions Storage = new()
     {
-        Directory = "", SegmentBytes = 64 * 1024, ZeroedBytes = 16 * 1024, TailBytes = 1, TailEntries = 1, KeptEntries = 0,
+        Directory = "",
+        SegmentBytes = 64 * 1024,
+        ZeroedBytes = 16 * 1024,
+        TailBytes = 1,
+        TailEntries = 1,
+        KeptEntries = 0,
     };
 
     [Theory]
@@ -30,12 +35,14 @@ public sealed class SlowLinkTests
         SlowLink? link = null;
         await using DotNextLogCluster cluster = new("a", "b", "c")
         {
-            Adjust = o => o with
-            {
-                Times = ElectionTimes.Within(ElectionTimes.Default.Lower * 2 * Slower),
-                Storage = stateBytes > 0 ? Storage : o.Storage,
-                Transport = options => link!.Of(options.Self, options.Self == "c", new TcpTransport(options, new(), new())),
-            },
+            Adjust = o =>
+                o with
+                {
+                    Times = ElectionTimes.Within(ElectionTimes.Default.Lower * 2 * Slower),
+                    Storage = stateBytes > 0 ? Storage : o.Storage,
+                    Transport = options =>
+                        link!.Of(options.Self, options.Self == "c", new TcpTransport(options, new(), new())),
+                },
         };
         link = new(TenMegabits / Slower, cluster.Members["c"]);
         await Task.WhenAll(cluster.RestartAsync("a", limit.Token), cluster.RestartAsync("b", limit.Token));

@@ -15,7 +15,12 @@ public sealed class SnapshotSourceTests
     /// <summary>Small segments, and no entries kept after compaction, so that the data is only in the snapshot.</summary>
     private static readonly StoreOptions Storage = new()
     {
-        Directory = "", SegmentBytes = 64 * 1024, ZeroedBytes = 16 * 1024, TailBytes = 1, TailEntries = 1, KeptEntries = 0,
+        Directory = "",
+        SegmentBytes = 64 * 1024,
+        ZeroedBytes = 16 * 1024,
+        TailBytes = 1,
+        TailEntries = 1,
+        KeptEntries = 0,
     };
 
     [Theory]
@@ -61,21 +66,29 @@ public sealed class SnapshotSourceTests
         }
 
         await cluster.RestartAsync(source, limit.Token);
-        await cluster[source].ReadUpToAsync(await AppendAsync(cluster, ["c", other], "all are back", limit.Token), limit.Token);
+        await cluster[source]
+            .ReadUpToAsync(await AppendAsync(cluster, ["c", other], "all are back", limit.Token), limit.Token);
     }
 
-    private static DotNextLogCluster Cluster(Dictionary<string, DyingTransport> transports) => new("a", "b", "c")
-    {
-        Adjust = o => o with
+    private static DotNextLogCluster Cluster(Dictionary<string, DyingTransport> transports) =>
+        new("a", "b", "c")
         {
-            Storage = Storage,
-            Times = ElectionTimes.Within(TimeSpan.FromSeconds(3)),
-            Transport = options => transports[options.Self] = new(options.Self, new TcpTransport(options, new(), new())),
-        },
-    };
+            Adjust = o =>
+                o with
+                {
+                    Storage = Storage,
+                    Times = ElectionTimes.Within(TimeSpan.FromSeconds(3)),
+                    Transport = options =>
+                        transports[options.Self] = new(options.Self, new TcpTransport(options, new(), new())),
+                },
+        };
 
     /// <summary>Starts two members that have compacted everything. The third one has no data and is down.</summary>
-    private static async Task<byte[]> BeginAsync(DotNextLogCluster cluster, Random random, CancellationToken cancellationToken)
+    private static async Task<byte[]> BeginAsync(
+        DotNextLogCluster cluster,
+        Random random,
+        CancellationToken cancellationToken
+    )
     {
         await Task.WhenAll(cluster.RestartAsync("a", cancellationToken), cluster.RestartAsync("b", cancellationToken));
         var leader = cluster[await cluster.LeaderAsync(cancellationToken)];
@@ -96,11 +109,17 @@ public sealed class SnapshotSourceTests
         return state;
     }
 
-    private static async Task<long> AppendAsync(DotNextLogCluster cluster, string[] members, string text, CancellationToken cancellationToken)
+    private static async Task<long> AppendAsync(
+        DotNextLogCluster cluster,
+        string[] members,
+        string text,
+        CancellationToken cancellationToken
+    )
     {
         for (var i = 0; ; i++)
         {
-            var outcome = await cluster[members[i % members.Length]].AppendAsync(LogVersion.Any, Bytes(text), cancellationToken);
+            var outcome = await cluster[members[i % members.Length]]
+                .AppendAsync(LogVersion.Any, Bytes(text), cancellationToken);
             if (outcome.Status == AppendStatus.Committed)
             {
                 return outcome.Index;
@@ -110,7 +129,12 @@ public sealed class SnapshotSourceTests
         }
     }
 
-    private static async Task HasAllAsync(IReplicatedLog log, byte[] state, long mark, CancellationToken cancellationToken)
+    private static async Task HasAllAsync(
+        IReplicatedLog log,
+        byte[] state,
+        long mark,
+        CancellationToken cancellationToken
+    )
     {
         var seen = await log.ReadUpToAsync(mark, cancellationToken);
         Assert.True(seen[0].IsSnapshot && seen[0].Payload.Span.SequenceEqual(state));

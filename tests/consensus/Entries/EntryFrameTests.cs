@@ -29,10 +29,12 @@ public sealed class EntryFrameTests
     [InlineData(new byte[] { 1, 2, 3 })]
     [InlineData(new byte[] { 2, 2, 3 })]
     [InlineData(new byte[] { 3, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0 })]
-    public void TryRead_UnknownFormatOrCutShort_False(byte[] frame) => Assert.False(EntryFrame.TryRead(new(frame), out _));
+    public void TryRead_UnknownFormatOrCutShort_False(byte[] frame) =>
+        Assert.False(EntryFrame.TryRead(new(frame), out _));
 
     [Property]
-    public void TryRead_AnyBytes_NeverThrows(byte[] bytes) => EntryFrame.TryRead(new ReadOnlySequence<byte>(bytes), out _);
+    public void TryRead_AnyBytes_NeverThrows(byte[] bytes) =>
+        EntryFrame.TryRead(new ReadOnlySequence<byte>(bytes), out _);
 
     /// <summary>Every later release must be able to read this sample.</summary>
     [Fact]

@@ -7,7 +7,8 @@ public sealed partial class InMemoryCluster
     private readonly List<(long Index, IReadOnlyList<LogMember> Members)> _voters = [];
 
     /// <summary>Returns a node as a member, with an address that is derived from its name.</summary>
-    public static LogMember Voter(string name) => new(name, new IPEndPoint(IPAddress.Loopback, 1 + name.Aggregate(0, (h, c) => (h * 31 + c) % 65_000)));
+    public static LogMember Voter(string name) =>
+        new(name, new IPEndPoint(IPAddress.Loopback, 1 + name.Aggregate(0, (h, c) => (h * 31 + c) % 65_000)));
 
     /// <summary>Adds a node that follows the log. Its own log is not started.</summary>
     public InMemoryLog AddLearner(string name)

@@ -182,7 +182,11 @@ public sealed partial class InMemoryCluster
 
             return Commit(expectedVersion, payload) is { } index
                 ? new(AppendStatus.Committed, index, "")
-                : new(AppendStatus.Stale, _gate.Version, $"decided on version {expectedVersion}, but version {_gate.Version} came first");
+                : new(
+                    AppendStatus.Stale,
+                    _gate.Version,
+                    $"decided on version {expectedVersion}, but version {_gate.Version} came first"
+                );
         }
     }
 

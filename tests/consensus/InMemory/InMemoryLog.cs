@@ -28,19 +28,36 @@ public sealed class InMemoryLog : IReplicatedLog
     public IAsyncEnumerable<Leadership> WatchLeadershipAsync(CancellationToken cancellationToken) =>
         _leadership.WatchAsync(cancellationToken);
 
-    public ValueTask<AppendOutcome> AppendAsync(long expectedVersion, ReadOnlyMemory<byte> payload, CancellationToken cancellationToken)
+    public ValueTask<AppendOutcome> AppendAsync(
+        long expectedVersion,
+        ReadOnlyMemory<byte> payload,
+        CancellationToken cancellationToken
+    )
     {
         cancellationToken.ThrowIfCancellationRequested();
-        var outcome = _stop.IsCancellationRequested || !Leadership.IsSelf
-            ? new(AppendStatus.Rejected, 0, Leadership.Leader is { } leader ? $"not the leader; {leader} leads" : "not the leader; no leader is known")
+        var outcome =
+            _stop.IsCancellationRequested || !Leadership.IsSelf
+                ? new(
+                    AppendStatus.Rejected,
+                    0,
+                    Leadership.Leader is { } leader
+                        ? $"not the leader; {leader} leads"
+                        : "not the leader; no leader is known"
+                )
             : payload.Length is 0 or > LogLimits.EntryBytesMax
-                ? new(AppendStatus.Rejected, 0, $"an entry has 1 to {LogLimits.EntryBytesMax} bytes, this one {payload.Length}")
-                : _cluster.Append(Name, expectedVersion, payload.ToArray());
+                ? new(
+                    AppendStatus.Rejected,
+                    0,
+                    $"an entry has 1 to {LogLimits.EntryBytesMax} bytes, this one {payload.Length}"
+                )
+            : _cluster.Append(Name, expectedVersion, payload.ToArray());
         return ValueTask.FromResult(outcome);
     }
 
     public async IAsyncEnumerable<CommittedEntry> ReadCommittedAsync(
-        long afterIndex, [EnumeratorCancellation] CancellationToken cancellationToken)
+        long afterIndex,
+        [EnumeratorCancellation] CancellationToken cancellationToken
+    )
     {
         ArgumentOutOfRangeException.ThrowIfNegative(afterIndex);
         if (!_isStarted)
@@ -115,9 +132,17 @@ public sealed class InMemoryLog : IReplicatedLog
     private ValueTask<AppendOutcome> ChangeMembersAsync(Func<AppendOutcome> change, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
-        return ValueTask.FromResult(_stop.IsCancellationRequested || !Leadership.IsSelf
-            ? new(AppendStatus.Rejected, 0, Leadership.Leader is { } leader ? $"not the leader; {leader} leads" : "not the leader; no leader is known")
-            : change());
+        return ValueTask.FromResult(
+            _stop.IsCancellationRequested || !Leadership.IsSelf
+                ? new(
+                    AppendStatus.Rejected,
+                    0,
+                    Leadership.Leader is { } leader
+                        ? $"not the leader; {leader} leads"
+                        : "not the leader; no leader is known"
+                )
+                : change()
+        );
     }
 
     internal void Hear(Leadership leadership)

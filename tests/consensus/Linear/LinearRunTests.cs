@@ -13,14 +13,21 @@ public sealed class LinearRunTests
     public async Task History_ProcessesUnderFaults_IsLinearizable()
     {
         var run = await RunAsync(seconds: 8, "none");
-        Assert.True(run.Violations.Count == 0, string.Join('\n', run.Violations.Concat(run.Recorder.Story).Concat(run.LastWords)));
-        Assert.True(run.Recorder.Appends(AppendStatus.Committed) > 10 && run.Recorder.Faults.Count > 0, "hardly anything happened");
+        Assert.True(
+            run.Violations.Count == 0,
+            string.Join('\n', run.Violations.Concat(run.Recorder.Story).Concat(run.LastWords))
+        );
+        Assert.True(
+            run.Recorder.Appends(AppendStatus.Committed) > 10 && run.Recorder.Faults.Count > 0,
+            "hardly anything happened"
+        );
     }
 
     [Theory]
     [InlineData("serve-a-stale-read")]
     [InlineData("refuse-what-was-written")]
-    public async Task History_MembersThatMisbehave_IsNot(string breakName) => Assert.NotEmpty((await RunAsync(seconds: 3, breakName)).Violations);
+    public async Task History_MembersThatMisbehave_IsNot(string breakName) =>
+        Assert.NotEmpty((await RunAsync(seconds: 3, breakName)).Violations);
 
     private static async Task<LinearRun> RunAsync(int seconds, string breakName)
     {

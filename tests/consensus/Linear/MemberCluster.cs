@@ -12,9 +12,13 @@ internal sealed class MemberCluster : IAsyncDisposable
     private readonly List<MemberHost> _members;
     private readonly Recorder _recorder = new();
 
-    private MemberCluster(TestNetwork network) => (_network, _members) = (network, [.. network.Hosts.Select(h => new MemberHost(h))]);
+    private MemberCluster(TestNetwork network) =>
+        (_network, _members) = (network, [.. network.Hosts.Select(h => new MemberHost(h))]);
 
-    public static async Task<MemberCluster> StartAsync(Func<MemberHost, Task> mount, CancellationToken cancellationToken)
+    public static async Task<MemberCluster> StartAsync(
+        Func<MemberHost, Task> mount,
+        CancellationToken cancellationToken
+    )
     {
         var cluster = new MemberCluster(await TestNetwork.CreateAsync(3, cancellationToken));
         try
@@ -35,12 +39,17 @@ internal sealed class MemberCluster : IAsyncDisposable
         }
     }
 
-    public Task StartAsync(MemberHost member, CancellationToken cancellationToken) => member.StartAsync(_members, "none", cancellationToken);
+    public Task StartAsync(MemberHost member, CancellationToken cancellationToken) =>
+        member.StartAsync(_members, "none", cancellationToken);
 
     public async Task<MemberHost> LeaderAsync(CancellationToken cancellationToken)
     {
         MemberHost? leader = null;
-        await UntilAsync(() => (leader = _members.Find(m => m.IsRunning && m.SaysThatItLeads)) is not null, "a leader", cancellationToken);
+        await UntilAsync(
+            () => (leader = _members.Find(m => m.IsRunning && m.SaysThatItLeads)) is not null,
+            "a leader",
+            cancellationToken
+        );
         return leader!;
     }
 
@@ -56,7 +65,11 @@ internal sealed class MemberCluster : IAsyncDisposable
     }
 
     /// <summary>Appends through any member until the condition is met.</summary>
-    public async Task AppendUntilAsync(MemberHost member, Func<MemberHost, bool> condition, CancellationToken cancellationToken)
+    public async Task AppendUntilAsync(
+        MemberHost member,
+        Func<MemberHost, bool> condition,
+        CancellationToken cancellationToken
+    )
     {
         await using var client = new LinearClient(_members, _recorder, seed: 2);
         using var deadline = Deadline(cancellationToken);

@@ -17,19 +17,34 @@ internal static class RandomHistory
             // The operation takes effect at this moment. It starts before and ends after it, so that neighbouring operations overlap.
             moment += 10;
             var (start, end) = (moment - 1 - random.Next(25), moment + 1 + random.Next(25));
-            history.Add(random.Next(3) == 0 ? new ReadOperation(start, end, list.ToArray()) : Append(random, value, start, end, list));
+            history.Add(
+                random.Next(3) == 0
+                    ? new ReadOperation(start, end, list.ToArray())
+                    : Append(random, value, start, end, list)
+            );
         }
 
         // After the changes, a much later read is added. It sees the final list, but in one of ten histories without the last entry.
         Change(random, history);
-        history.Add(new ReadOperation(10_000, 10_001, random.Next(10) == 0 ? list.Take(Math.Max(0, list.Count - 1)).ToArray() : list.ToArray()));
+        history.Add(
+            new ReadOperation(
+                10_000,
+                10_001,
+                random.Next(10) == 0 ? list.Take(Math.Max(0, list.Count - 1)).ToArray() : list.ToArray()
+            )
+        );
         return history;
     }
 
     private static AppendOperation Append(Random random, int value, int start, int end, List<Entry> list)
     {
         var version = list.Count == 0 ? 0 : list[^1].Index;
-        var expected = random.Next(3) switch { 0 => LogVersion.Any, 1 => version, _ => random.Next((int)version + 3) };
+        var expected = random.Next(3) switch
+        {
+            0 => LogVersion.Any,
+            1 => version,
+            _ => random.Next((int)version + 3),
+        };
         if (expected != LogVersion.Any && expected != version)
         {
             var named = list.Where(e => e.Index != expected).Select(e => e.Index).Append(version).ToArray();
@@ -64,8 +79,16 @@ internal static class RandomHistory
                 (ReadOperation r, 1) => r with { Start = r.Start + 30, End = r.End + 30 },
                 (ReadOperation r, 2) when r.Seen.Length > 0 => r with { Seen = r.Seen[..^1] },
                 (ReadOperation r, 3) when r.Seen.Length > 1 => r with { Seen = r.Seen[1..] },
-                (AppendOperation { Status: not AppendStatus.Unknown } a, 1) => a with { Start = a.Start - 40, End = a.Start - 20 },
-                (AppendOperation { Status: not AppendStatus.Unknown } a, 2) => a with { Start = a.End + 20, End = a.End + 40 },
+                (AppendOperation { Status: not AppendStatus.Unknown } a, 1) => a with
+                {
+                    Start = a.Start - 40,
+                    End = a.Start - 20,
+                },
+                (AppendOperation { Status: not AppendStatus.Unknown } a, 2) => a with
+                {
+                    Start = a.End + 20,
+                    End = a.End + 40,
+                },
                 (AppendOperation a, 3) => a with { Index = a.Index + 1 },
                 (AppendOperation a, 4) => a with { Expected = random.Next(4) },
                 var (o, _) => o,

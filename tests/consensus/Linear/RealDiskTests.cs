@@ -21,12 +21,20 @@ public sealed class RealDiskTests
         await using var cluster = await StartAsync(m => m.MountAsync(DiskMegabytes, Test));
         var victim = await cluster.LeaderAsync(Test);
         await victim.FillDiskAsync(Test);
-        await cluster.AppendUntilAsync(victim, m => m.Output.Contains("the disk refuses writes (No space left on device", StringComparison.Ordinal), Test);
+        await cluster.AppendUntilAsync(
+            victim,
+            m => m.Output.Contains("the disk refuses writes (No space left on device", StringComparison.Ordinal),
+            Test
+        );
         await cluster.AppendAsync(Appends, victim, Test);
         Assert.False(victim.SaysThatItLeads);
         Assert.True(victim.IsRunning);
         await victim.EmptyDiskAsync(Test);
-        await cluster.UntilAsync(victim, m => m.Output.Contains("the disk takes writes again", StringComparison.Ordinal), Test);
+        await cluster.UntilAsync(
+            victim,
+            m => m.Output.Contains("the disk takes writes again", StringComparison.Ordinal),
+            Test
+        );
         await cluster.AssertWholeAsync(Test);
     }
 
@@ -53,13 +61,20 @@ public sealed class RealDiskTests
     [Fact(Explicit = true)]
     public async Task BrokenDisk_FlushFails_ProcessEndsAndTheOthersGoOn()
     {
-        Assert.SkipUnless(File.Exists("/dev/loop-control") && File.Exists("/sbin/mkfs.ext4"), "needs loop devices and mkfs.ext4");
+        Assert.SkipUnless(
+            File.Exists("/dev/loop-control") && File.Exists("/sbin/mkfs.ext4"),
+            "needs loop devices and mkfs.ext4"
+        );
         await using var cluster = await StartAsync(m => m.MountLoopAsync(DiskMegabytes, Test));
         var victim = await cluster.LeaderAsync(Test);
         await victim.BreakLoopAsync(Test);
         await cluster.AppendUntilAsync(victim, m => !m.IsRunning, Test);
         await victim.ReadOutAsync(Test);
-        Assert.True(victim.Output.Contains("Critical: a flush failed (", StringComparison.Ordinal) && victim.Output.Contains("ends: ", StringComparison.Ordinal), victim.Output);
+        Assert.True(
+            victim.Output.Contains("Critical: a flush failed (", StringComparison.Ordinal)
+                && victim.Output.Contains("ends: ", StringComparison.Ordinal),
+            victim.Output
+        );
         await cluster.AppendAsync(Appends, victim, Test);
     }
 

@@ -9,9 +9,20 @@ internal static class SearchingChecker
     public static bool IsLinearizable(IReadOnlyList<Operation> history)
     {
         // An append without an answer took effect at the index where a read has seen it. If no read has seen it, it had no effect before the last read.
-        var places = history.OfType<ReadOperation>().SelectMany(r => r.Seen.ToArray()).DistinctBy(e => e.Value).ToDictionary(e => e.Value, e => e.Index);
-        var relevant = history.Where(o => o is not AppendOperation { Status: AppendStatus.Rejected }
-            && (o is not AppendOperation { Status: AppendStatus.Unknown } unknown || places.ContainsKey(unknown.Value))).ToList();
+        var places = history
+            .OfType<ReadOperation>()
+            .SelectMany(r => r.Seen.ToArray())
+            .DistinctBy(e => e.Value)
+            .ToDictionary(e => e.Value, e => e.Index);
+        var relevant = history
+            .Where(o =>
+                o is not AppendOperation { Status: AppendStatus.Rejected }
+                && (
+                    o is not AppendOperation { Status: AppendStatus.Unknown } unknown
+                    || places.ContainsKey(unknown.Value)
+                )
+            )
+            .ToList();
         return Search(relevant, 0, [], places);
     }
 
@@ -60,7 +71,9 @@ internal static class SearchingChecker
             case ReadOperation read:
                 return read.Seen.Span.SequenceEqual(list.ToArray());
             case AppendOperation { Status: AppendStatus.Stale } stale:
-                return stale.Expected != LogVersion.Any && stale.Expected != version && stale.Index != stale.Expected
+                return stale.Expected != LogVersion.Any
+                    && stale.Expected != version
+                    && stale.Index != stale.Expected
                     && (stale.Index == 0 || list.Exists(e => e.Index == stale.Index));
             case AppendOperation append:
                 var index = append.Status == AppendStatus.Committed ? append.Index : places[append.Value];
@@ -76,5 +89,6 @@ internal static class SearchingChecker
         }
     }
 
-    private static long EndOf(Operation operation) => operation is AppendOperation append ? append.Deadline : operation.End;
+    private static long EndOf(Operation operation) =>
+        operation is AppendOperation append ? append.Deadline : operation.End;
 }

@@ -22,7 +22,11 @@ public sealed class EngineMeasurements(ITestOutputHelper output)
         for (var i = 0; i < Appends; i++)
         {
             var start = Stopwatch.GetTimestamp();
-            version = await leader.AppendNextAsync(version, "a payload of some forty characters, more or less", limit.Token);
+            version = await leader.AppendNextAsync(
+                version,
+                "a payload of some forty characters, more or less",
+                limit.Token
+            );
             milliseconds.Add(Stopwatch.GetElapsedTime(start).TotalMilliseconds);
         }
 
@@ -49,7 +53,8 @@ public sealed class EngineMeasurements(ITestOutputHelper output)
     public Task Kill_LeadingProcess_TimeToLeader() => MeasureLossAsync("leader killed to new leader", m => m.Kill());
 
     [Fact(Explicit = true)]
-    public Task Freeze_LeadingProcess_TimeToLeader() => MeasureLossAsync("leader frozen to new leader", m => m.Freeze());
+    public Task Freeze_LeadingProcess_TimeToLeader() =>
+        MeasureLossAsync("leader frozen to new leader", m => m.Freeze());
 
     private async Task MeasureLossAsync(string what, Action<AppendingMember> lose)
     {
@@ -84,6 +89,7 @@ public sealed class EngineMeasurements(ITestOutputHelper output)
         var p99 = milliseconds[(int)(milliseconds.Count * 0.99)];
         output.WriteLine(
             $"{what}: {milliseconds.Count} runs, min {milliseconds[0]:F1} ms, median {milliseconds[milliseconds.Count / 2]:F1} ms, "
-            + $"p99 {p99:F1} ms, max {milliseconds[^1]:F1} ms");
+                + $"p99 {p99:F1} ms, max {milliseconds[^1]:F1} ms"
+        );
     }
 }

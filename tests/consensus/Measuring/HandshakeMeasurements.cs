@@ -17,7 +17,14 @@ public sealed class HandshakeMeasurements(ITestOutputHelper output)
     {
         using var limit = new Limit();
         var start = Stopwatch.GetTimestamp();
-        await TlsWarming.RunAsync(new TransportKeys(new byte[TransportKeys.SeedBytes].Select(_ => (byte)7).ToArray()), limit.Token);
+        await TlsWarming.RunAsync(
+            new TransportKeys(
+                new byte[TransportKeys.SeedBytes]
+                    .Select(_ => (byte)7)
+                    .ToArray()
+            ),
+            limit.Token
+        );
         output.WriteLine($"warming: {Stopwatch.GetElapsedTime(start).TotalMilliseconds:0.0} ms");
         await PrintAsync("warmed");
     }
@@ -25,7 +32,11 @@ public sealed class HandshakeMeasurements(ITestOutputHelper output)
     private async Task PrintAsync(string name)
     {
         using var limit = new Limit();
-        var keys = new TransportKeys(new byte[TransportKeys.SeedBytes].Select(_ => (byte)7).ToArray());
+        var keys = new TransportKeys(
+            new byte[TransportKeys.SeedBytes]
+                .Select(_ => (byte)7)
+                .ToArray()
+        );
         using var listener = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
         listener.Bind(new IPEndPoint(IPAddress.Loopback, 0));
         listener.Listen(1);

@@ -20,7 +20,10 @@ public sealed class BeginningTests
         await using (var asker = AskerOf(cluster))
         {
             var empty = await HelloAsync(asker, HelloState.Empty, "", limit.Token);
-            Assert.Equal(HelloState.Cluster, (await HelloAsync(asker, HelloState.Begin, empty.Digest, limit.Token)).State);
+            Assert.Equal(
+                HelloState.Cluster,
+                (await HelloAsync(asker, HelloState.Begin, empty.Digest, limit.Token)).State
+            );
         }
 
         await cluster.StartAsync(limit.Token, "b");
@@ -57,7 +60,10 @@ public sealed class BeginningTests
 
         await cluster.StartAsync(limit.Token, "e");
 
-        await Wait.UntilAsync(() => cluster["e"].Waiting?.EndsWith("waits for the answer of d", StringComparison.Ordinal) == true, limit.Token);
+        await Wait.UntilAsync(
+            () => cluster["e"].Waiting?.EndsWith("waits for the answer of d", StringComparison.Ordinal) == true,
+            limit.Token
+        );
         Assert.Equal(5, cluster["a"].Members.Count);
         cluster.Clock.Advance(TimeSpan.FromMinutes(1));
         await Wait.UntilAsync(() => cluster["a"].Members.All(m => m.Name != "e"), limit.Token);
@@ -75,13 +81,18 @@ public sealed class BeginningTests
         await cluster.StopAsync("b");
         await cluster.StopAsync("a");
         using var files = new SlowFiles();
-        var starting = Task.Run(() => cluster.StartAsync("a", "", LogGeneration.First, files, limit.Token), limit.Token);
+        var starting = Task.Run(
+            () => cluster.StartAsync("a", "", LogGeneration.First, files, limit.Token),
+            limit.Token
+        );
         await files.Reached.WaitAsync(limit.Token);
         await using var asker = AskerOf(cluster);
 
         try
         {
-            await Assert.ThrowsAsync<PeerUnreachableException>(() => HelloAsync(asker, HelloState.Empty, "", limit.Token));
+            await Assert.ThrowsAsync<PeerUnreachableException>(() =>
+                HelloAsync(asker, HelloState.Empty, "", limit.Token)
+            );
         }
         finally
         {
@@ -140,7 +151,9 @@ public sealed class BeginningTests
         await cluster.StartAsync(limit.Token, "a");
 
         await Wait.UntilAsync(
-            () => askedAgain.All(asked => asked.IsCompleted) || cluster["a"].Role != LogRole.Voter, limit.Token);
+            () => askedAgain.All(asked => asked.IsCompleted) || cluster["a"].Role != LogRole.Voter,
+            limit.Token
+        );
         Assert.Equal(LogRole.Voter, cluster["a"].Role);
     }
 
@@ -171,7 +184,10 @@ public sealed class BeginningTests
         await cluster.StopAsync("a");
         await LoseSpoolAsync(cluster, "b");
         await cluster.StartAsync(limit.Token, "b", "c");
-        while (cluster["c"].Waiting?.EndsWith("a new start waits for a, which may have one", StringComparison.Ordinal) != true)
+        while (
+            cluster["c"].Waiting?.EndsWith("a new start waits for a, which may have one", StringComparison.Ordinal)
+            != true
+        )
         {
             Assert.Equal(LogRole.Voter, cluster["c"].Role);
             await Task.Delay(10, limit.Token);
@@ -243,7 +259,16 @@ public sealed class BeginningTests
     private static TcpTransport AskerOf(NodeCluster cluster, string self = "b")
     {
         var members = cluster.Names.ToDictionary(n => n, n => cluster.Member(n).EndPoint, StringComparer.Ordinal);
-        return new(new TransportOptions { Self = self, Members = members, Keys = Secret.Keys() }, new(), new());
+        return new(
+            new TransportOptions
+            {
+                Self = self,
+                Members = members,
+                Keys = Secret.Keys(),
+            },
+            new(),
+            new()
+        );
     }
 
     /// <summary>Completes at the second question for a log without entries.</summary>
@@ -269,7 +294,12 @@ public sealed class BeginningTests
         return askedAgain.Task;
     }
 
-    private static async Task<Hello> HelloAsync(TcpTransport asker, HelloState state, string digest, CancellationToken cancellationToken)
+    private static async Task<Hello> HelloAsync(
+        TcpTransport asker,
+        HelloState state,
+        string digest,
+        CancellationToken cancellationToken
+    )
     {
         var question = new Hello(state, HasMet: false, 0, digest, MemberList.Empty).ToBytes();
         return Hello.Read((await asker.Requests.AskAsync("a", RequestKinds.Hello, question, cancellationToken)).Span)!;

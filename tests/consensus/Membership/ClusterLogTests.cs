@@ -33,7 +33,10 @@ public sealed class ClusterLogTests
         await SaysAsync(cluster["b"], "none answered", limit.Token);
         await cluster.StartAsync("c", "one", limit.Token);
         await cluster.LeaderAsync(limit.Token);
-        Assert.Equal((LogRole.Voter, LogRole.Learner, LogRole.Voter), (cluster["a"].Role, cluster["b"].Role, cluster["c"].Role));
+        Assert.Equal(
+            (LogRole.Voter, LogRole.Learner, LogRole.Voter),
+            (cluster["a"].Role, cluster["b"].Role, cluster["c"].Role)
+        );
     }
 
     [Fact]
@@ -239,7 +242,10 @@ public sealed class ClusterLogTests
         }
     }
 
-    private static async Task<List<CommittedEntry>> ReadUntilMarkAsync(IReplicatedLog log, CancellationToken cancellationToken)
+    private static async Task<List<CommittedEntry>> ReadUntilMarkAsync(
+        IReplicatedLog log,
+        CancellationToken cancellationToken
+    )
     {
         List<CommittedEntry> entries = [];
         await foreach (var entry in log.ReadCommittedAsync(0, cancellationToken))
@@ -257,7 +263,11 @@ public sealed class ClusterLogTests
     private static Task SaysAsync(ClusterLog log, string words, CancellationToken cancellationToken) =>
         UntilAsync(log, l => l.Waiting?.Contains(words, StringComparison.Ordinal) == true, cancellationToken);
 
-    private static async Task UntilAsync(ClusterLog log, Func<ClusterLog, bool> condition, CancellationToken cancellationToken)
+    private static async Task UntilAsync(
+        ClusterLog log,
+        Func<ClusterLog, bool> condition,
+        CancellationToken cancellationToken
+    )
     {
         while (!condition(log))
         {

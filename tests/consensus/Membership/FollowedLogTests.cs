@@ -20,25 +20,42 @@ public sealed class FollowedLogTests : IPeerRequests
         await using var log = new FollowedLog("learner", this, () => ["voter"]);
         using var leaving = new CancellationTokenSource();
         var first = log.ReadCommittedAsync(6, leaving.Token).FirstAsync(leaving.Token).AsTask();
-        Task<CommittedEntry>[] others = [.. Enumerable.Range(0, 2).Select(_ => log.ReadCommittedAsync(6, Test).FirstAsync(Test).AsTask())];
+        Task<CommittedEntry>[] others =
+        [
+            .. Enumerable.Range(0, 2).Select(_ => log.ReadCommittedAsync(6, Test).FirstAsync(Test).AsTask()),
+        ];
         Assert.Equal(6, (await _asked.Reader.ReadAsync(Test)).After);
         await leaving.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => first);
 
-        var answer = new FollowAnswer(1, "voter", 7, MemberList.Empty, [new CommittedEntry(7, 1, new byte[] { 42 })], null);
-        for (var reader = 0; reader <= others.Length; reader++) await _answers.Writer.WriteAsync(answer.ToBytes(), Test);
+        var answer = new FollowAnswer(
+            1,
+            "voter",
+            7,
+            MemberList.Empty,
+            [new CommittedEntry(7, 1, new byte[] { 42 })],
+            null
+        );
+        for (var reader = 0; reader <= others.Length; reader++)
+            await _answers.Writer.WriteAsync(answer.ToBytes(), Test);
 
         Assert.All(await Task.WhenAll(others), entry => Assert.Equal(7, entry.Index));
         Assert.Equal(0, _asked.Reader.Count);
     }
 
     async ValueTask<ReadOnlyMemory<byte>> IPeerRequests.AskAsync(
-        string member, byte kind, ReadOnlyMemory<byte> request, CancellationToken cancellationToken)
+        string member,
+        byte kind,
+        ReadOnlyMemory<byte> request,
+        CancellationToken cancellationToken
+    )
     {
         await _asked.Writer.WriteAsync(FollowRequest.Read(request.Span)!.Value, cancellationToken);
         return await _answers.Reader.ReadAsync(cancellationToken);
     }
 
-    void IPeerRequests.Serve(byte kind, Func<PeerRequest, CancellationToken, ValueTask<ReadOnlyMemory<byte>>> handler) =>
-        Assert.Fail("a learner serves nothing");
+    void IPeerRequests.Serve(
+        byte kind,
+        Func<PeerRequest, CancellationToken, ValueTask<ReadOnlyMemory<byte>>> handler
+    ) => Assert.Fail("a learner serves nothing");
 }

@@ -73,7 +73,11 @@ public sealed class GenerationTests
         await cluster["a"].UntilAsync(l => l.IsSelf, limit.Token);
         await cluster.StartAsync(limit.Token, "b");
         var refused = cluster["a"].RefusedPeers;
-        while (!refused.Newest.Any(r => r.Reason.Contains("it lives in generation 0 of the log, this node in 1 a 17", StringComparison.Ordinal)))
+        while (
+            !refused.Newest.Any(r =>
+                r.Reason.Contains("it lives in generation 0 of the log, this node in 1 a 17", StringComparison.Ordinal)
+            )
+        )
         {
             await Task.Delay(10, limit.Token);
         }
@@ -107,12 +111,21 @@ public sealed class GenerationTests
         Assert.Equal(cluster["a"].Tip.Term, cluster["b"].Tip.Term);
         await cluster.StopAsync("b");
         await cluster.StopAsync("c");
-        await Assert.ThrowsAsync<IOException>(() => cluster["a"].BeginGenerationAsync(new(Next, 0, _ => default, () => { }), limit.Token));
+        await Assert.ThrowsAsync<IOException>(() =>
+            cluster["a"].BeginGenerationAsync(new(Next, 0, _ => default, () => { }), limit.Token)
+        );
 
-        await cluster["a"].BeginGenerationAsync(new(Next, index, _ => new FirstState(index + 1, LogClusterExtensions.Bytes("its state")), () => { }), limit.Token);
+        await cluster["a"]
+            .BeginGenerationAsync(
+                new(Next, index, _ => new FirstState(index + 1, LogClusterExtensions.Bytes("its state")), () => { }),
+                limit.Token
+            );
 
         await cluster["a"].UntilAsync(l => l.IsSelf, limit.Token);
-        Assert.Equal(AppendStatus.Committed, (await cluster["a"].AppendAsync(index + 1, LogClusterExtensions.Bytes("alone"), limit.Token)).Status);
+        Assert.Equal(
+            AppendStatus.Committed,
+            (await cluster["a"].AppendAsync(index + 1, LogClusterExtensions.Bytes("alone"), limit.Token)).Status
+        );
         Assert.Equal(["a"], cluster["a"].Members.Select(m => m.Name));
     }
 
@@ -124,11 +137,17 @@ public sealed class GenerationTests
         var files = new WatchedFiles();
         await cluster.StartAsync("a", "", LogGeneration.First, files, limit.Token);
         await cluster.AppendAsync("before", limit.Token);
-        files.Refuses = what => what.StartsWith("write snapshot", StringComparison.Ordinal) ? new IOException("no space left") : null;
+        files.Refuses = what =>
+            what.StartsWith("write snapshot", StringComparison.Ordinal) ? new IOException("no space left") : null;
         await Assert.ThrowsAsync<IOException>(() => BeginAsync(cluster["a"], 0, limit));
         files.Refuses = null;
-        await Assert.ThrowsAsync<IOException>(() => cluster["a"].BeginGenerationAsync(
-            new(Next, 0, First, () => throw new IOException("the promise file cannot be written")), limit.Token));
+        await Assert.ThrowsAsync<IOException>(() =>
+            cluster["a"]
+                .BeginGenerationAsync(
+                    new(Next, 0, First, () => throw new IOException("the promise file cannot be written")),
+                    limit.Token
+                )
+        );
         var index = await cluster.AppendAsync("after", limit.Token);
         Assert.Equal(["before", "after"], (await cluster["a"].ReadUpToAsync(index, limit.Token)).Select(e => e.Text()));
         Assert.Equal(["before", "after"], (await BeginAsync(cluster["a"], 0, limit)).Select(e => e.Text()));
@@ -162,7 +181,8 @@ public sealed class GenerationTests
 
             await cluster.StopAsync("a");
             await cluster.StartAsync("a", "", kept, new DiskFiles(), limit.Token);
-            var entries = await cluster["a"].ReadUpToAsync(await cluster.AppendAsync("after", limit.Token), limit.Token);
+            var entries = await cluster["a"]
+                .ReadUpToAsync(await cluster.AppendAsync("after", limit.Token), limit.Token);
             Assert.Equal([kept.IsFirst ? "before" : "before+", "after"], entries.Select(e => e.Text()));
             Assert.Equal(kept, cluster["a"].Generation);
             outcomes.Add(kept);
@@ -196,7 +216,12 @@ public sealed class GenerationTests
         return cluster;
     }
 
-    private static async Task<IReadOnlyList<CommittedEntry>> BeginAsync(ClusterLog log, long after, Limit limit, LogGeneration? next = null)
+    private static async Task<IReadOnlyList<CommittedEntry>> BeginAsync(
+        ClusterLog log,
+        long after,
+        Limit limit,
+        LogGeneration? next = null
+    )
     {
         IReadOnlyList<CommittedEntry> seen = [];
         await log.BeginGenerationAsync(new(next ?? Next, after, e => First(seen = e), () => { }), limit.Token);

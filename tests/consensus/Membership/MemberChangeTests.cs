@@ -31,7 +31,10 @@ public sealed class MemberChangeTests
         leader = await cluster.LeaderAsync(limit.Token);
         version = await leader.AppendNextAsync(version, "of three", limit.Token);
         await cluster.AllHaveAsync(version, limit.Token);
-        Assert.Equal(["alone", "with b", "with c", "with d", "with e", "of three"], (await cluster["e"].ReadUpToAsync(version, limit.Token)).Select(e => e.Text()));
+        Assert.Equal(
+            ["alone", "with b", "with c", "with d", "with e", "of three"],
+            (await cluster["e"].ReadUpToAsync(version, limit.Token)).Select(e => e.Text())
+        );
     }
 
     [Fact]
@@ -129,8 +132,10 @@ public sealed class MemberChangeTests
         using var limit = new Limit();
         var times = DotNextLogCluster.Steady with
         {
-            Lower = TimeSpan.FromHours(1), Upper = TimeSpan.FromHours(2),
-            Request = TimeSpan.FromMinutes(1), Connect = TimeSpan.FromMinutes(1),
+            Lower = TimeSpan.FromHours(1),
+            Upper = TimeSpan.FromHours(2),
+            Request = TimeSpan.FromMinutes(1),
+            Connect = TimeSpan.FromMinutes(1),
         };
         await using var cluster = new GrowingCluster("a", "b") { Times = times };
         await cluster.StartAsync(limit.Token, "a");
@@ -224,8 +229,14 @@ public sealed class MemberChangeTests
         await cluster.StartAsync(limit.Token, "a", "b");
         var leader = await cluster.LeaderAsync(limit.Token);
         var follower = cluster.Running.First(l => l != leader);
-        Assert.Equal(AppendStatus.Rejected, (await follower.AddMemberAsync(cluster.Member("nobody"), limit.Token)).Status);
-        Assert.Equal(AppendStatus.Rejected, (await leader.AddMemberAsync(cluster.Member("a") with { Name = "nobody" }, limit.Token)).Status);
+        Assert.Equal(
+            AppendStatus.Rejected,
+            (await follower.AddMemberAsync(cluster.Member("nobody"), limit.Token)).Status
+        );
+        Assert.Equal(
+            AppendStatus.Rejected,
+            (await leader.AddMemberAsync(cluster.Member("a") with { Name = "nobody" }, limit.Token)).Status
+        );
         Assert.Equal(AppendStatus.Committed, (await leader.AddMemberAsync(cluster.Member("a"), limit.Token)).Status);
         Assert.Equal(AppendStatus.Committed, (await leader.RemoveMemberAsync("nobody", limit.Token)).Status);
         var silent = leader.AddMemberAsync(cluster.Member("nobody"), limit.Token).AsTask();
@@ -241,7 +252,11 @@ public sealed class MemberChangeTests
         {
             while (true)
             {
-                await (await cluster.LeaderAsync(cancellationToken)).AppendAsync(LogVersion.Any, Bytes("load"), cancellationToken);
+                await (await cluster.LeaderAsync(cancellationToken)).AppendAsync(
+                    LogVersion.Any,
+                    Bytes("load"),
+                    cancellationToken
+                );
             }
         }
         catch (OperationCanceledException)

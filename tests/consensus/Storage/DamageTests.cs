@@ -80,7 +80,16 @@ public sealed class DamageTests
                 var write = new byte[4 * 512];
                 for (var i = 0; i < 4; i++)
                 {
-                    Record.Write(write.AsSpan(i * Record.SizeOf(480)), new(Entries + 1 + i, 1, EntryKind.Ordinary, null, StoreDirectory.Payload(i).Concat(new byte[380]).Select(b => (byte)(b | 1)).ToArray()));
+                    Record.Write(
+                        write.AsSpan(i * Record.SizeOf(480)),
+                        new(
+                            Entries + 1 + i,
+                            1,
+                            EntryKind.Ordinary,
+                            null,
+                            StoreDirectory.Payload(i).Concat(new byte[380]).Select(b => (byte)(b | 1)).ToArray()
+                        )
+                    );
                 }
 
                 for (var sector = 0; sector < 4; sector++)

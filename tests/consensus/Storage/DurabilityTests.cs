@@ -37,7 +37,9 @@ public sealed class DurabilityTests : IDisposable
         using var limit = new Limit();
         await using var log = Open(out var state);
         var index = await state.AppendAsync(Entry(0), limit.Token);
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(async () => await state.CommitAsync(index, new CancellationToken(canceled: true)));
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(async () =>
+            await state.CommitAsync(index, new CancellationToken(canceled: true))
+        );
         await state.CommitAsync(index, limit.Token);
         await state.WaitForApplyAsync(index, limit.Token);
     }
@@ -66,7 +68,9 @@ public sealed class DurabilityTests : IDisposable
     {
         await using var log = Open(out var state);
         _directory.Files.FlushesLie = flushesLie;
-        var member = DotNext.Net.Cluster.ClusterMemberId.FromEndPoint(new System.Net.IPEndPoint(System.Net.IPAddress.Loopback, 1));
+        var member = DotNext.Net.Cluster.ClusterMemberId.FromEndPoint(
+            new System.Net.IPEndPoint(System.Net.IPAddress.Loopback, 1)
+        );
         for (var term = 1; term <= 20; term++)
         {
             switch (term % 3)
@@ -94,7 +98,9 @@ public sealed class DurabilityTests : IDisposable
         await using var log = Open(out var state);
         await state.UpdateTermAsync(5, true, TestContext.Current.CancellationToken);
         await state.AppendAsync(new OneEntry(Entry(5)), 1, true, TestContext.Current.CancellationToken);
-        await Assert.ThrowsAsync<NotLeaderException>(async () => await state.AppendAsync(Entry(4), TestContext.Current.CancellationToken));
+        await Assert.ThrowsAsync<NotLeaderException>(async () =>
+            await state.AppendAsync(Entry(4), TestContext.Current.CancellationToken)
+        );
         Assert.Equal(1, state.LastEntryIndex);
     }
 
@@ -105,13 +111,22 @@ public sealed class DurabilityTests : IDisposable
         using var limit = new Limit();
         using var store = _directory.Open();
         const int count = 2000;
-        var indexes = Enumerable.Range(0, count).Select(_ => store.Append(1, EntryKind.Ordinary, null, new byte[8])).ToArray();
-        await Task.WhenAll(indexes.Select(async index =>
-        {
-            await store.FlushedAsync(index).WaitAsync(limit.Token);
-            Assert.True(store.FlushedIndex >= index);
-        }));
-        Assert.InRange(_directory.Files.Notes.Count(n => n.StartsWith("flush 0", StringComparison.Ordinal)), 1, count - 1);
+        var indexes = Enumerable
+            .Range(0, count)
+            .Select(_ => store.Append(1, EntryKind.Ordinary, null, new byte[8]))
+            .ToArray();
+        await Task.WhenAll(
+            indexes.Select(async index =>
+            {
+                await store.FlushedAsync(index).WaitAsync(limit.Token);
+                Assert.True(store.FlushedIndex >= index);
+            })
+        );
+        Assert.InRange(
+            _directory.Files.Notes.Count(n => n.StartsWith("flush 0", StringComparison.Ordinal)),
+            1,
+            count - 1
+        );
     }
 
     [Fact]
@@ -125,21 +140,30 @@ public sealed class DurabilityTests : IDisposable
         var (flushed, renamed, named) = (
             notes.FindIndex(n => n.StartsWith("flush snapshot", StringComparison.Ordinal)),
             notes.FindIndex(n => n.StartsWith("rename snapshot", StringComparison.Ordinal)),
-            notes.FindLastIndex(n => n == "flush directory"));
+            notes.FindLastIndex(n => n == "flush directory")
+        );
         var gone = notes.FindIndex(n => n.StartsWith("delete 0", StringComparison.Ordinal));
-        Assert.True(flushed >= 0 && flushed < renamed && renamed < named && named < gone, string.Join('\n', notes.TakeLast(12)));
+        Assert.True(
+            flushed >= 0 && flushed < renamed && renamed < named && named < gone,
+            string.Join('\n', notes.TakeLast(12))
+        );
     }
 
     public void Dispose() => _directory.Dispose();
 
     private EngineLog Open(out IPersistentState state)
     {
-        var log = new EngineLog(_directory.Path, EntryStore.Open(new() { Directory = _directory.Path }, _directory.Files), new(_directory.Path));
+        var log = new EngineLog(
+            _directory.Path,
+            EntryStore.Open(new() { Directory = _directory.Path }, _directory.Files),
+            new(_directory.Path)
+        );
         state = log;
         return log;
     }
 
-    private static BinaryLogEntry Entry(long term) => new() { Term = term, Content = EntryFrame.Write(LogVersion.Any, Guid.NewGuid(), "payload"u8) };
+    private static BinaryLogEntry Entry(long term) =>
+        new() { Term = term, Content = EntryFrame.Write(LogVersion.Any, Guid.NewGuid(), "payload"u8) };
 
     private bool EveryAnswerFollowsAFlush(string file)
     {

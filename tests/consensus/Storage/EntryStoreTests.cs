@@ -25,7 +25,8 @@ public sealed class EntryStoreTests : IDisposable
     [Fact]
     public async Task TryRead_StoreIsClosed_ThrowsInsteadOfTryingAgain()
     {
-        using (var filled = _directory.Open()) await StoreDirectory.FillAsync(filled, 100);
+        using (var filled = _directory.Open())
+            await StoreDirectory.FillAsync(filled, 100);
         var store = _directory.Open();
         store.Dispose();
 
@@ -134,5 +135,6 @@ public sealed class EntryStoreTests : IDisposable
 
     public void Dispose() => _directory.Dispose();
 
-    private static StoredEntry Entry(long index, long term) => new(index, term, EntryKind.Ordinary, null, StoreDirectory.Payload(index));
+    private static StoredEntry Entry(long index, long term) =>
+        new(index, term, EntryKind.Ordinary, null, StoreDirectory.Payload(index));
 }

@@ -16,16 +16,17 @@ internal sealed class StoreDirectory : IDisposable
 
     public WatchedFiles Files { get; } = new();
 
-    public StoreOptions Options => new()
-    {
-        Directory = Path,
-        SegmentBytes = 4096,
-        ZeroedBytes = 2048,
-        TailBytes = 1024,
-        KeptEntries = 10,
-        RetryFirst = TimeSpan.FromMilliseconds(5),
-        RetryMax = TimeSpan.FromMilliseconds(20),
-    };
+    public StoreOptions Options =>
+        new()
+        {
+            Directory = Path,
+            SegmentBytes = 4096,
+            ZeroedBytes = 2048,
+            TailBytes = 1024,
+            KeptEntries = 10,
+            RetryFirst = TimeSpan.FromMilliseconds(5),
+            RetryMax = TimeSpan.FromMilliseconds(20),
+        };
 
     public EntryStore Open() => EntryStore.Open(Options, Files);
 
@@ -60,7 +61,8 @@ internal sealed class StoreDirectory : IDisposable
 
     public static List<StoredEntry> ReadAll(EntryStore store)
     {
-        List<StoredEntry> all = [], batch = [];
+        List<StoredEntry> all = [],
+            batch = [];
         for (var next = Math.Max(store.FirstIndex, 1); next <= store.LastIndex; next += batch.Count)
         {
             batch.Clear();

@@ -69,7 +69,9 @@ public sealed class TroubleTests : IDisposable
         var before = _directory.Files.Notes.Count;
         using var again = _directory.Open();
         StoreDirectory.AssertWhole(again, 21);
-        var segment = Path.GetFileName(Directory.EnumerateFiles(_directory.Path, "*.log").Order(StringComparer.Ordinal).Last());
+        var segment = Path.GetFileName(
+            Directory.EnumerateFiles(_directory.Path, "*.log").Order(StringComparer.Ordinal).Last()
+        );
         var did = _directory.Files.Notes.Skip(before).ToList();
         var written = did.IndexOf($"write {segment}");
         var flushed = did.IndexOf($"flush {segment}", Math.Max(written, 0));
@@ -96,21 +98,23 @@ public sealed class TroubleTests : IDisposable
     /// <summary>Writes a batch over several new segments, with each step refused in turn. Entries that were acknowledged before have to stay, and the log continues
     /// after them.</summary>
     [Fact]
-    public Task Append_RefusedAtAnyStepOfALongBatch_GoesOnBehindWhatWasFlushed() => RefuseAtEachStepAsync(store =>
-        store.AppendFromLeader([.. Enumerable.Range(61, 100).Select(i => Entry(i, 1))]));
+    public Task Append_RefusedAtAnyStepOfALongBatch_GoesOnBehindWhatWasFlushed() =>
+        RefuseAtEachStepAsync(store => store.AppendFromLeader([.. Enumerable.Range(61, 100).Select(i => Entry(i, 1))]));
 
     /// <summary>Entries of another term replace the end of the log over several segments, with each step refused in turn.</summary>
     [Fact]
-    public Task AppendFromLeader_RefusedAtAnyStepOfACut_GoesOnBehindWhatStays() => RefuseAtEachStepAsync(store =>
-        store.AppendFromLeader([Entry(5, 2), Entry(6, 2)]));
+    public Task AppendFromLeader_RefusedAtAnyStepOfACut_GoesOnBehindWhatStays() =>
+        RefuseAtEachStepAsync(store => store.AppendFromLeader([Entry(5, 2), Entry(6, 2)]));
 
     /// <summary>A leader's snapshot replaces everything, with each step refused in turn.</summary>
     [Fact]
-    public Task Install_RefusedAtAnyStep_GoesOn() => RefuseAtEachStepAsync(store => store.Install(new(500, 3, new byte[10])));
+    public Task Install_RefusedAtAnyStep_GoesOn() =>
+        RefuseAtEachStepAsync(store => store.Install(new(500, 3, new byte[10])));
 
     public void Dispose() => _directory.Dispose();
 
-    private static StoredEntry Entry(long index, long term) => new(index, term, EntryKind.Ordinary, null, StoreDirectory.Payload(index));
+    private static StoredEntry Entry(long index, long term) =>
+        new(index, term, EntryKind.Ordinary, null, StoreDirectory.Payload(index));
 
     /// <summary>Stores 60 entries, of which 4 are committed, and runs the action. Repeats this for every n, with the n-th change of a file refused.</summary>
     private static async Task RefuseAtEachStepAsync(Action<EntryStore> act)
@@ -126,7 +130,13 @@ public sealed class TroubleTests : IDisposable
                 await StoreDirectory.FillAsync(store, 60);
                 store.Commit(4);
                 var recovered = Signal();
-                store.HealthChanged = () => { if (store.Trouble is null) { recovered.TrySetResult(); } };
+                store.HealthChanged = () =>
+                {
+                    if (store.Trouble is null)
+                    {
+                        recovered.TrySetResult();
+                    }
+                };
                 var step = 0;
                 directory.Files.Refuses = what =>
                 {

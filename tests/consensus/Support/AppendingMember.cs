@@ -12,13 +12,27 @@ internal sealed class AppendingMember : IDisposable
 
     public AppendingMember(string name, DotNextLogCluster cluster)
     {
-        var start = new ProcessStartInfo(Environment.ProcessPath!) { RedirectStandardOutput = true, RedirectStandardInput = true, UseShellExecute = false };
+        var start = new ProcessStartInfo(Environment.ProcessPath!)
+        {
+            RedirectStandardOutput = true,
+            RedirectStandardInput = true,
+            UseShellExecute = false,
+        };
         if (Path.GetFileNameWithoutExtension(Environment.ProcessPath!) == "dotnet")
         {
             start.ArgumentList.Add(typeof(AppendingMember).Assembly.Location);
         }
 
-        foreach (var argument in (string[])[Verb, name, cluster.DirectoryOf(name), Text(cluster.Times), .. cluster.Members.Select(m => $"{m.Key}={m.Value}")])
+        foreach (
+            var argument in (string[])
+                [
+                    Verb,
+                    name,
+                    cluster.DirectoryOf(name),
+                    Text(cluster.Times),
+                    .. cluster.Members.Select(m => $"{m.Key}={m.Value}"),
+                ]
+        )
         {
             start.ArgumentList.Add(argument);
         }
@@ -52,10 +66,22 @@ internal sealed class AppendingMember : IDisposable
 
     public static async Task<int> RunAsync(string[] args)
     {
-        var members = args[3..].Select(a => a.Split('=')).ToDictionary(m => m[0], m => IPEndPoint.Parse(m[1]), StringComparer.Ordinal);
+        var members = args[3..]
+            .Select(a => a.Split('='))
+            .ToDictionary(m => m[0], m => IPEndPoint.Parse(m[1]), StringComparer.Ordinal);
         var abandoned = new Thread(EndWithTheParent) { IsBackground = true };
         abandoned.Start();
-        await using var log = new DotNextLog(new() { Self = args[0], Directory = args[1], Members = members, Keys = Secret.Keys(), Times = TimesOf(args[2]) }, NullLogger.Instance);
+        await using var log = new DotNextLog(
+            new()
+            {
+                Self = args[0],
+                Directory = args[1],
+                Members = members,
+                Keys = Secret.Keys(),
+                Times = TimesOf(args[2]),
+            },
+            NullLogger.Instance
+        );
         await log.StartAsync(CancellationToken.None);
         await foreach (var leadership in log.WatchLeadershipAsync(CancellationToken.None))
         {
@@ -69,20 +95,23 @@ internal sealed class AppendingMember : IDisposable
     }
 
     private static string Text(ElectionTimes times) =>
-        string.Join(',', ((TimeSpan[])[times.Lower, times.Upper, times.Heartbeat, times.Request, times.Connect]).Select(t => t.Ticks));
+        string.Join(
+            ',',
+            ((TimeSpan[])[times.Lower, times.Upper, times.Heartbeat, times.Request, times.Connect]).Select(t => t.Ticks)
+        );
 
     private static ElectionTimes TimesOf(string text)
     {
-        var times = text.Split(',').Select(t => TimeSpan.FromTicks(long.Parse(t, CultureInfo.InvariantCulture))).ToArray();
+        var times = text.Split(',')
+            .Select(t => TimeSpan.FromTicks(long.Parse(t, CultureInfo.InvariantCulture)))
+            .ToArray();
         return new(times[0], times[1], times[2], times[3], times[4]);
     }
 
     /// <summary>Ends this process when its standard input closes, which happens at any end of the parent.</summary>
     private static void EndWithTheParent()
     {
-        while (Console.In.Read() >= 0)
-        {
-        }
+        while (Console.In.Read() >= 0) { }
 
         Environment.Exit(1);
     }

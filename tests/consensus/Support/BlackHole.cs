@@ -15,7 +15,10 @@ internal sealed class BlackHole : IDisposable
         _listener.Listen(0);
         for (var i = 0; i < Fillers; i++)
         {
-            var filler = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp) { Blocking = false };
+            var filler = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp)
+            {
+                Blocking = false,
+            };
             try
             {
                 filler.Connect(endPoint);

@@ -17,8 +17,14 @@ internal sealed class DotNextLogCluster : ILogCluster
     public IReadOnlyDictionary<string, IPEndPoint> Members { get; }
 
     /// <summary>With these times, a leader also stays on a machine that does not run its process for a second. Tests hold on to the leader that they have found.</summary>
-    public static ElectionTimes Steady { get; } = new(
-        Lower: TimeSpan.FromSeconds(1.5), Upper: TimeSpan.FromSeconds(2.1), Heartbeat: TimeSpan.FromSeconds(0.3), Request: TimeSpan.FromSeconds(1), Connect: TimeSpan.FromSeconds(0.5));
+    public static ElectionTimes Steady { get; } =
+        new(
+            Lower: TimeSpan.FromSeconds(1.5),
+            Upper: TimeSpan.FromSeconds(2.1),
+            Heartbeat: TimeSpan.FromSeconds(0.3),
+            Request: TimeSpan.FromSeconds(1),
+            Connect: TimeSpan.FromSeconds(0.5)
+        );
 
     public ElectionTimes Times { get; init; } = Steady;
 
@@ -47,20 +53,22 @@ internal sealed class DotNextLogCluster : ILogCluster
         return names.ToDictionary(n => n, _ => FreeEndPoint(++number), StringComparer.Ordinal);
     }
 
-    public Dictionary<string, IPEndPoint> Only(params string[] names) => Members.Where(m => names.Contains(m.Key)).ToDictionary(StringComparer.Ordinal);
+    public Dictionary<string, IPEndPoint> Only(params string[] names) =>
+        Members.Where(m => names.Contains(m.Key)).ToDictionary(StringComparer.Ordinal);
 
     public string DirectoryOf(string name) => Path.Combine(_root.FullName, name);
 
-    public DotNextLogOptions OptionsOf(string name) => new()
-    {
-        Self = name,
-        Members = Members,
-        Keys = Secret.Keys(),
-        Directory = DirectoryOf(name),
-        PreambleTimeout = Limit.TestMax,
-        Times = Members.Count == 1 ? ElectionTimes.Default : Times,
-        Files = Files(name),
-    };
+    public DotNextLogOptions OptionsOf(string name) =>
+        new()
+        {
+            Self = name,
+            Members = Members,
+            Keys = Secret.Keys(),
+            Directory = DirectoryOf(name),
+            PreambleTimeout = Limit.TestMax,
+            Times = Members.Count == 1 ? ElectionTimes.Default : Times,
+            Files = Files(name),
+        };
 
     public async Task StopAsync(string name)
     {
@@ -83,8 +91,17 @@ internal sealed class DotNextLogCluster : ILogCluster
     {
         var floor = Log(await this.LeaderAsync(cancellationToken)).LastIndex;
         var endPoint = FreeEndPoint(Members.Count + 1);
-        DotNextLog log = new(OptionsOf(name) with { Members = new Dictionary<string, IPEndPoint> { [name] = endPoint }, JoinFloor = floor }, NullLogger.Instance);
-        log.Requests.Serve(RequestKinds.Join, (_, _) => ValueTask.FromResult<ReadOnlyMemory<byte>>(JoinRequest.WriteAnswer(log.LastIndex)));
+        DotNextLog log = new(
+            OptionsOf(name) with
+            {
+                Members = new Dictionary<string, IPEndPoint> { [name] = endPoint },
+                JoinFloor = floor,
+            },
+            NullLogger.Instance
+        );
+        log.Requests.Serve(RequestKinds.Join, (_, _) =>
+            ValueTask.FromResult<ReadOnlyMemory<byte>>(JoinRequest.WriteAnswer(log.LastIndex))
+        );
         await log.StartAsync(cancellationToken);
         _logs[name] = log;
         return new(name, endPoint);
@@ -105,5 +122,6 @@ internal sealed class DotNextLogCluster : ILogCluster
         _root.Delete(recursive: true);
     }
 
-    private static IPEndPoint FreeEndPoint(int number) => new(new IPAddress([127, 0, 0, (byte)number]), FreePort.Next());
+    private static IPEndPoint FreeEndPoint(int number) =>
+        new(new IPAddress([127, 0, 0, (byte)number]), FreePort.Next());
 }

@@ -38,7 +38,12 @@ internal sealed class DyingTransport : WatchedTransport
         }
     }
 
-    protected override async ValueTask SendAsync(Stream target, ReadOnlyMemory<byte> bytes, EndPoint? remote, CancellationToken cancellationToken)
+    protected override async ValueTask SendAsync(
+        Stream target,
+        ReadOnlyMemory<byte> bytes,
+        EndPoint? remote,
+        CancellationToken cancellationToken
+    )
     {
         var passed = Pass(_watched?.EndPoint.Equals(remote) == true, bytes.Length);
         await target.WriteAsync(bytes[..passed], cancellationToken);
@@ -89,19 +94,24 @@ internal sealed class DyingTransport : WatchedTransport
     /// <summary>A dead host answers no request.</summary>
     private sealed class AnsweredRequests(DyingTransport owner, IPeerRequests inner) : IPeerRequests
     {
-        public ValueTask<ReadOnlyMemory<byte>> AskAsync(string member, byte kind, ReadOnlyMemory<byte> request, CancellationToken cancellationToken) =>
-            inner.AskAsync(member, kind, request, cancellationToken);
+        public ValueTask<ReadOnlyMemory<byte>> AskAsync(
+            string member,
+            byte kind,
+            ReadOnlyMemory<byte> request,
+            CancellationToken cancellationToken
+        ) => inner.AskAsync(member, kind, request, cancellationToken);
 
-        public void Serve(byte kind, Func<PeerRequest, CancellationToken, ValueTask<ReadOnlyMemory<byte>>> handler) => inner.Serve(kind, async (request, cancellationToken) =>
-        {
-            var answer = await handler(request, cancellationToken);
-            if (owner.Pass(request.From == owner._watched?.Name, answer.Length) < answer.Length)
+        public void Serve(byte kind, Func<PeerRequest, CancellationToken, ValueTask<ReadOnlyMemory<byte>>> handler) =>
+            inner.Serve(kind, async (request, cancellationToken) =>
             {
-                owner.EndConnections();
-                await Task.Delay(Timeout.Infinite, cancellationToken);
-            }
+                var answer = await handler(request, cancellationToken);
+                if (owner.Pass(request.From == owner._watched?.Name, answer.Length) < answer.Length)
+                {
+                    owner.EndConnections();
+                    await Task.Delay(Timeout.Infinite, cancellationToken);
+                }
 
-            return answer;
-        });
+                return answer;
+            });
     }
 }

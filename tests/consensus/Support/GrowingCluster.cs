@@ -14,7 +14,8 @@ internal sealed class GrowingCluster(params string[] names) : LogNodes<DotNextLo
         Task.WhenAll(initial.Select(n => StartAsync(n, initial, null, cancellationToken)));
 
     /// <summary>Starts a node with an empty store, as a node does when the leader asks it to join.</summary>
-    public Task StartToJoinAsync(string name, long floor, CancellationToken cancellationToken) => StartAsync(name, [name], floor, cancellationToken);
+    public Task StartToJoinAsync(string name, long floor, CancellationToken cancellationToken) =>
+        StartAsync(name, [name], floor, cancellationToken);
 
     /// <summary>The same, where the leader has been the only member so far.</summary>
     public Task StartToJoinAsync(string name, string only, CancellationToken cancellationToken) =>
@@ -36,10 +37,11 @@ internal sealed class GrowingCluster(params string[] names) : LogNodes<DotNextLo
                 Times = Times,
                 Directory = DirectoryOf(name),
             },
-            NullLogger.Instance);
-        log.Requests.Serve(
-            RequestKinds.Join,
-            (_, _) => ValueTask.FromResult<ReadOnlyMemory<byte>>(JoinRequest.WriteAnswer(log.JoinedIndex)));
+            NullLogger.Instance
+        );
+        log.Requests.Serve(RequestKinds.Join, (_, _) =>
+            ValueTask.FromResult<ReadOnlyMemory<byte>>(JoinRequest.WriteAnswer(log.JoinedIndex))
+        );
         return StartAsync(name, log, cancellationToken);
     }
 }

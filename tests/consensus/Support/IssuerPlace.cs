@@ -25,13 +25,37 @@ internal sealed class IssuerPlace : IAsyncDisposable
     {
         using var authorityKey = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var request = new CertificateRequest("CN=authority", authorityKey, HashAlgorithmName.SHA256);
-        request.CertificateExtensions.Add(new X509BasicConstraintsExtension(certificateAuthority: true, hasPathLengthConstraint: false, 0, critical: true));
-        using var authority = request.CreateSelfSigned(DateTimeOffset.UtcNow.AddDays(-1), DateTimeOffset.UtcNow.AddDays(1));
+        request.CertificateExtensions.Add(
+            new X509BasicConstraintsExtension(
+                certificateAuthority: true,
+                hasPathLengthConstraint: false,
+                0,
+                critical: true
+            )
+        );
+        using var authority = request.CreateSelfSigned(
+            DateTimeOffset.UtcNow.AddDays(-1),
+            DateTimeOffset.UtcNow.AddDays(1)
+        );
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var leaf = new CertificateRequest("CN=drcm", key, HashAlgorithmName.SHA256);
-        leaf.CertificateExtensions.Add(new X509AuthorityInformationAccessExtension(ocspUris: null, caIssuersUris: [$"http://{_listener.LocalEndpoint}/issuer.cer"]));
-        using var signed = leaf.Create(authority, new DateTimeOffset(authority.NotBefore), new DateTimeOffset(authority.NotAfter), [1, 2, 3]);
-        return SslStreamCertificateContext.Create(signed.CopyWithPrivateKey(key), additionalCertificates: null, offline: true);
+        leaf.CertificateExtensions.Add(
+            new X509AuthorityInformationAccessExtension(
+                ocspUris: null,
+                caIssuersUris: [$"http://{_listener.LocalEndpoint}/issuer.cer"]
+            )
+        );
+        using var signed = leaf.Create(
+            authority,
+            new DateTimeOffset(authority.NotBefore),
+            new DateTimeOffset(authority.NotAfter),
+            [1, 2, 3]
+        );
+        return SslStreamCertificateContext.Create(
+            signed.CopyWithPrivateKey(key),
+            additionalCertificates: null,
+            offline: true
+        );
     }
 
     public async ValueTask DisposeAsync()

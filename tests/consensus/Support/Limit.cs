@@ -4,7 +4,9 @@ namespace Drcm.Consensus.Tests.Support;
 internal sealed class Limit : IDisposable
 {
     public static readonly TimeSpan TestMax = TimeSpan.FromMinutes(5);
-    private readonly CancellationTokenSource _source = CancellationTokenSource.CreateLinkedTokenSource(TestContext.Current.CancellationToken);
+    private readonly CancellationTokenSource _source = CancellationTokenSource.CreateLinkedTokenSource(
+        TestContext.Current.CancellationToken
+    );
 
     public Limit() => _source.CancelAfter(TestMax);
 

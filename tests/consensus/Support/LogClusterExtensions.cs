@@ -23,7 +23,10 @@ internal static class LogClusterExtensions
     }
 
     public static async Task<Leadership> UntilAsync(
-        this IReplicatedLog log, Func<Leadership, bool> condition, CancellationToken cancellationToken)
+        this IReplicatedLog log,
+        Func<Leadership, bool> condition,
+        CancellationToken cancellationToken
+    )
     {
         await foreach (var leadership in log.WatchLeadershipAsync(cancellationToken))
         {
@@ -37,7 +40,11 @@ internal static class LogClusterExtensions
     }
 
     public static async Task<List<CommittedEntry>> TakeAsync(
-        this IReplicatedLog log, long afterIndex, int count, CancellationToken cancellationToken)
+        this IReplicatedLog log,
+        long afterIndex,
+        int count,
+        CancellationToken cancellationToken
+    )
     {
         List<CommittedEntry> entries = [];
         await foreach (var entry in log.ReadCommittedAsync(afterIndex, cancellationToken))
@@ -53,7 +60,11 @@ internal static class LogClusterExtensions
     }
 
     /// <summary>Reads all effective entries up to an index. The caller usually passes the index of an entry that it has appended last.</summary>
-    public static async Task<List<CommittedEntry>> ReadUpToAsync(this IReplicatedLog log, long index, CancellationToken cancellationToken)
+    public static async Task<List<CommittedEntry>> ReadUpToAsync(
+        this IReplicatedLog log,
+        long index,
+        CancellationToken cancellationToken
+    )
     {
         List<CommittedEntry> entries = [];
         await foreach (var entry in log.ReadCommittedAsync(0, cancellationToken))
@@ -70,7 +81,12 @@ internal static class LogClusterExtensions
 
     /// <summary>Appends an entry after the newest effective one, and returns its index. Like a daemon, it starts with a guess of the version and repeats the append
     /// while that is stale.</summary>
-    public static async Task<long> AppendNextAsync(this IReplicatedLog log, long version, string text, CancellationToken cancellationToken)
+    public static async Task<long> AppendNextAsync(
+        this IReplicatedLog log,
+        long version,
+        string text,
+        CancellationToken cancellationToken
+    )
     {
         while (true)
         {

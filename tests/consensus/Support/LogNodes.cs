@@ -39,11 +39,13 @@ internal abstract class LogNodes<TLog>(IEnumerable<string> names) : IAsyncDispos
         }
 
         using var found = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        var leader = await await Task.WhenAny(running.Select(async l =>
-        {
-            await l.UntilAsync(s => s.IsSelf, found.Token);
-            return l;
-        }));
+        var leader = await await Task.WhenAny(
+            running.Select(async l =>
+            {
+                await l.UntilAsync(s => s.IsSelf, found.Token);
+                return l;
+            })
+        );
         await found.CancelAsync();
         return leader;
     }

@@ -7,7 +7,8 @@ internal sealed class ShiftedClock : TimeProvider
 
     public void Advance(TimeSpan by) => Interlocked.Add(ref _shift, (long)(by.TotalSeconds * TimestampFrequency));
 
-    public override DateTimeOffset GetUtcNow() => System.GetUtcNow() + TimeSpan.FromSeconds((double)Interlocked.Read(ref _shift) / TimestampFrequency);
+    public override DateTimeOffset GetUtcNow() =>
+        System.GetUtcNow() + TimeSpan.FromSeconds((double)Interlocked.Read(ref _shift) / TimestampFrequency);
 
     public override long GetTimestamp() => System.GetTimestamp() + Interlocked.Read(ref _shift);
 }

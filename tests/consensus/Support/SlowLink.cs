@@ -30,12 +30,19 @@ internal sealed class SlowLink(double bytesPerSecond, IPEndPoint member)
         return wait > TimeSpan.Zero ? Task.Delay(wait, cancellationToken) : Task.CompletedTask;
     }
 
-    private sealed class Transport(SlowLink link, string name, bool isSlow, ILogTransport inner) : WatchedTransport(inner)
+    private sealed class Transport(SlowLink link, string name, bool isSlow, ILogTransport inner)
+        : WatchedTransport(inner)
     {
         /// <summary>Answers to the slow member also use its link.</summary>
-        public override IPeerRequests Requests { get; } = isSlow ? new SlowRequests(link, name, inner.Requests) : inner.Requests;
+        public override IPeerRequests Requests { get; } =
+            isSlow ? new SlowRequests(link, name, inner.Requests) : inner.Requests;
 
-        protected override async ValueTask SendAsync(Stream target, ReadOnlyMemory<byte> bytes, EndPoint? remote, CancellationToken cancellationToken)
+        protected override async ValueTask SendAsync(
+            Stream target,
+            ReadOnlyMemory<byte> bytes,
+            EndPoint? remote,
+            CancellationToken cancellationToken
+        )
         {
             if (link._member.Equals(remote))
             {
@@ -49,7 +56,12 @@ internal sealed class SlowLink(double bytesPerSecond, IPEndPoint member)
 
     private sealed class SlowRequests(SlowLink link, string self, IPeerRequests inner) : IPeerRequests
     {
-        public async ValueTask<ReadOnlyMemory<byte>> AskAsync(string member, byte kind, ReadOnlyMemory<byte> request, CancellationToken cancellationToken)
+        public async ValueTask<ReadOnlyMemory<byte>> AskAsync(
+            string member,
+            byte kind,
+            ReadOnlyMemory<byte> request,
+            CancellationToken cancellationToken
+        )
         {
             var answer = await inner.AskAsync(member, kind, request, cancellationToken);
             if (member != self)
@@ -60,6 +72,7 @@ internal sealed class SlowLink(double bytesPerSecond, IPEndPoint member)
             return answer;
         }
 
-        public void Serve(byte kind, Func<PeerRequest, CancellationToken, ValueTask<ReadOnlyMemory<byte>>> handler) => inner.Serve(kind, handler);
+        public void Serve(byte kind, Func<PeerRequest, CancellationToken, ValueTask<ReadOnlyMemory<byte>>> handler) =>
+            inner.Serve(kind, handler);
     }
 }

@@ -11,9 +11,7 @@ internal sealed class TransportPair : IAsyncDisposable
     private readonly TransportKeys _keysOfB;
 
     public TransportPair()
-        : this(Secret.Keys(), Secret.Keys())
-    {
-    }
+        : this(Secret.Keys(), Secret.Keys()) { }
 
     public TransportPair(TransportKeys keysOfA, TransportKeys keysOfB)
     {
@@ -46,7 +44,18 @@ internal sealed class TransportPair : IAsyncDisposable
 
     private TcpTransport Open(string self, TransportKeys keys, TransportCounters counters, RefusedPeers refused)
     {
-        TcpTransport transport = new(new TransportOptions { Self = self, Members = Members, Keys = keys, Times = Patient, PreambleTimeout = Limit.TestMax }, refused, counters);
+        TcpTransport transport = new(
+            new TransportOptions
+            {
+                Self = self,
+                Members = Members,
+                Keys = keys,
+                Times = Patient,
+                PreambleTimeout = Limit.TestMax,
+            },
+            refused,
+            counters
+        );
         transport.Listen();
         transport.StartSending();
         return transport;

@@ -5,7 +5,10 @@ using Microsoft.AspNetCore.Connections;
 namespace Drcm.Consensus.Tests.Support;
 
 /// <summary>The transport of one member, in which a test can drop, delay or change the bytes that the engine sends.</summary>
-internal abstract class WatchedTransport(ILogTransport inner) : ILogTransport, IConnectionFactory, IConnectionListenerFactory
+internal abstract class WatchedTransport(ILogTransport inner)
+    : ILogTransport,
+        IConnectionFactory,
+        IConnectionListenerFactory
 {
     public IConnectionListenerFactory Incoming => this;
 
@@ -51,25 +54,35 @@ internal abstract class WatchedTransport(ILogTransport inner) : ILogTransport, I
 
     public void Send(string member, byte kind, ReadOnlySpan<byte> frame) => inner.Send(member, kind, frame);
 
-    public async ValueTask<ConnectionContext> ConnectAsync(EndPoint endpoint, CancellationToken cancellationToken = default) =>
-        Watch(await inner.Outgoing.ConnectAsync(endpoint, cancellationToken), endpoint);
+    public async ValueTask<ConnectionContext> ConnectAsync(
+        EndPoint endpoint,
+        CancellationToken cancellationToken = default
+    ) => Watch(await inner.Outgoing.ConnectAsync(endpoint, cancellationToken), endpoint);
 
-    public async ValueTask<IConnectionListener> BindAsync(EndPoint endpoint, CancellationToken cancellationToken = default) =>
-        new Listener(await inner.Incoming.BindAsync(endpoint, cancellationToken), this);
+    public async ValueTask<IConnectionListener> BindAsync(
+        EndPoint endpoint,
+        CancellationToken cancellationToken = default
+    ) => new Listener(await inner.Incoming.BindAsync(endpoint, cancellationToken), this);
 
     public ValueTask DisposeAsync() => inner.DisposeAsync();
 
-    protected virtual void Opened(ConnectionContext connection)
-    {
-    }
+    protected virtual void Opened(ConnectionContext connection) { }
 
     /// <param name="remote">The member to which this one has connected; null if the other side opened the connection.</param>
-    protected abstract ValueTask SendAsync(Stream target, ReadOnlyMemory<byte> bytes, EndPoint? remote, CancellationToken cancellationToken);
+    protected abstract ValueTask SendAsync(
+        Stream target,
+        ReadOnlyMemory<byte> bytes,
+        EndPoint? remote,
+        CancellationToken cancellationToken
+    );
 
     private ConnectionContext Watch(ConnectionContext connection, EndPoint? remote)
     {
         Opened(connection);
-        connection.Transport = new Pipes(connection.Transport.Input, PipeWriter.Create(new Mouth(this, connection.Transport.Output.AsStream(), remote)));
+        connection.Transport = new Pipes(
+            connection.Transport.Input,
+            PipeWriter.Create(new Mouth(this, connection.Transport.Output.AsStream(), remote))
+        );
         return connection;
     }
 
@@ -77,7 +90,10 @@ internal abstract class WatchedTransport(ILogTransport inner) : ILogTransport, I
 
     private sealed class Mouth(WatchedTransport owner, Stream target, EndPoint? remote) : MemoryStream
     {
-        public override ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default) => owner.SendAsync(target, buffer, remote, cancellationToken);
+        public override ValueTask WriteAsync(
+            ReadOnlyMemory<byte> buffer,
+            CancellationToken cancellationToken = default
+        ) => owner.SendAsync(target, buffer, remote, cancellationToken);
 
         public override Task FlushAsync(CancellationToken cancellationToken) => Task.CompletedTask;
     }
@@ -89,7 +105,8 @@ internal abstract class WatchedTransport(ILogTransport inner) : ILogTransport, I
         public async ValueTask<ConnectionContext?> AcceptAsync(CancellationToken cancellationToken = default) =>
             await inner.AcceptAsync(cancellationToken) is { } connection ? owner.Watch(connection, null) : null;
 
-        public ValueTask UnbindAsync(CancellationToken cancellationToken = default) => inner.UnbindAsync(cancellationToken);
+        public ValueTask UnbindAsync(CancellationToken cancellationToken = default) =>
+            inner.UnbindAsync(cancellationToken);
 
         public ValueTask DisposeAsync() => inner.DisposeAsync();
     }

@@ -25,7 +25,10 @@ public sealed class GarbageWithKeyTests
     public async Task BadConnections_OfAllKindsAtOnce_CommitsGoOnAndNothingIsLeft()
     {
         using var limit = new Limit();
-        await using var cluster = new DotNextLogCluster("a", "b", "c") { Adjust = o => o with { PreambleTimeout = TimeSpan.FromMilliseconds(500) } };
+        await using var cluster = new DotNextLogCluster("a", "b", "c")
+        {
+            Adjust = o => o with { PreambleTimeout = TimeSpan.FromMilliseconds(500) },
+        };
         await Task.WhenAll(cluster.Members.Keys.Select(n => cluster.RestartAsync(n, limit.Token)));
         await AppendAsync(cluster, 1, limit.Token);
         var (descriptors, memory) = (Descriptors(), GC.GetTotalMemory(forceFullCollection: true));
@@ -65,7 +68,10 @@ public sealed class GarbageWithKeyTests
             await Task.Yield();
         }
 
-        Assert.True(GC.GetTotalMemory(forceFullCollection: true) < memory + SpareBytes, "what bad connections cost is not given back");
+        Assert.True(
+            GC.GetTotalMemory(forceFullCollection: true) < memory + SpareBytes,
+            "what bad connections cost is not given back"
+        );
         Assert.All(cluster.Running, name => Assert.Null(cluster.Log(name).Trouble));
     }
 
@@ -86,7 +92,13 @@ public sealed class GarbageWithKeyTests
             await tls.WriteAsync(Nonsense(kind, how), end);
             _ = await tls.ReadAtLeastAsync(new byte[1], 1, throwOnEndOfStream: false, end);
         }
-        catch (Exception e) when (e is IOException or SocketException or OperationCanceledException or System.Security.Authentication.AuthenticationException)
+        catch (Exception e)
+            when (e
+                    is IOException
+                        or SocketException
+                        or OperationCanceledException
+                        or System.Security.Authentication.AuthenticationException
+            )
         {
             // The connection was refused because there were too many, closed because of its content, or the test is over.
         }
@@ -102,7 +114,10 @@ public sealed class GarbageWithKeyTests
             case 0:
                 return Enumerable.Repeat((byte)0xEE, GarbageBytes).ToArray();
             case 1 when kind != Preamble.Raft:
-                BinaryPrimitives.WriteInt32LittleEndian(head.AsSpan(kind == Preamble.Peer ? 0 : 1), how % 2 == 0 ? int.MaxValue : -1);
+                BinaryPrimitives.WriteInt32LittleEndian(
+                    head.AsSpan(kind == Preamble.Peer ? 0 : 1),
+                    how % 2 == 0 ? int.MaxValue : -1
+                );
                 return head;
             case 1:
                 // A message type that the engine does not know. With a known type, the random bytes could be a valid message with a very high term.
@@ -137,7 +152,11 @@ public sealed class GarbageWithKeyTests
         while (count > 0)
         {
             var leader = await cluster.LeaderAsync(cancellationToken);
-            count -= (await cluster[leader].AppendAsync(LogVersion.Any, Bytes("goes on"), cancellationToken)).Status == AppendStatus.Committed ? 1 : 0;
+            count -=
+                (await cluster[leader].AppendAsync(LogVersion.Any, Bytes("goes on"), cancellationToken)).Status
+                == AppendStatus.Committed
+                    ? 1
+                    : 0;
         }
     }
 

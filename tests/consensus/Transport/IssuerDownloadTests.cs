@@ -23,7 +23,11 @@ public sealed class IssuerDownloadTests
         await using var stranger = new SslStream(new NetworkStream(theirs, ownsSocket: true));
 
         var proving = isServer ? own.ProveAsServerAsync(limit.Token) : own.ProveAsClientAsync(limit.Token);
-        await IgnoringRefusalAsync(isServer ? AsClientAsync(stranger, place, limit.Token) : AsServerAsync(stranger, place, downloads: false, limit.Token));
+        await IgnoringRefusalAsync(
+            isServer
+                ? AsClientAsync(stranger, place, limit.Token)
+                : AsServerAsync(stranger, place, downloads: false, limit.Token)
+        );
 
         await Assert.ThrowsAsync<AuthenticationException>(() => proving);
         Assert.Equal(0, place.Visits);
@@ -40,27 +44,51 @@ public sealed class IssuerDownloadTests
         await using var server = new SslStream(new NetworkStream(ours, ownsSocket: true));
         await using var stranger = new SslStream(new NetworkStream(theirs, ownsSocket: true));
 
-        await Task.WhenAll(IgnoringRefusalAsync(AsServerAsync(server, other, downloads: true, limit.Token)), IgnoringRefusalAsync(AsClientAsync(stranger, place, limit.Token)));
+        await Task.WhenAll(
+            IgnoringRefusalAsync(AsServerAsync(server, other, downloads: true, limit.Token)),
+            IgnoringRefusalAsync(AsClientAsync(stranger, place, limit.Token))
+        );
 
         Assert.NotEqual(0, place.Visits);
     }
 
 #pragma warning disable CA5359 // The test's client accepts any certificate.
-    private static Task AsClientAsync(SslStream stranger, IssuerPlace place, CancellationToken cancellationToken) => stranger.AuthenticateAsClientAsync(
-        new SslClientAuthenticationOptions
-        {
-            TargetHost = "drcm", ClientCertificateContext = place.Certificate(), RemoteCertificateValidationCallback = (_, _, _, _) => true,
-            CertificateChainPolicy = new X509ChainPolicy { DisableCertificateDownloads = true, RevocationMode = X509RevocationMode.NoCheck },
-        },
-        cancellationToken);
+    private static Task AsClientAsync(SslStream stranger, IssuerPlace place, CancellationToken cancellationToken) =>
+        stranger.AuthenticateAsClientAsync(
+            new SslClientAuthenticationOptions
+            {
+                TargetHost = "drcm",
+                ClientCertificateContext = place.Certificate(),
+                RemoteCertificateValidationCallback = (_, _, _, _) => true,
+                CertificateChainPolicy = new X509ChainPolicy
+                {
+                    DisableCertificateDownloads = true,
+                    RevocationMode = X509RevocationMode.NoCheck,
+                },
+            },
+            cancellationToken
+        );
 
-    private static Task AsServerAsync(SslStream stranger, IssuerPlace place, bool downloads, CancellationToken cancellationToken) => stranger.AuthenticateAsServerAsync(
-        new SslServerAuthenticationOptions
-        {
-            ServerCertificateContext = place.Certificate(), ClientCertificateRequired = true, RemoteCertificateValidationCallback = (_, _, _, _) => true,
-            CertificateChainPolicy = new X509ChainPolicy { DisableCertificateDownloads = !downloads, RevocationMode = X509RevocationMode.NoCheck },
-        },
-        cancellationToken);
+    private static Task AsServerAsync(
+        SslStream stranger,
+        IssuerPlace place,
+        bool downloads,
+        CancellationToken cancellationToken
+    ) =>
+        stranger.AuthenticateAsServerAsync(
+            new SslServerAuthenticationOptions
+            {
+                ServerCertificateContext = place.Certificate(),
+                ClientCertificateRequired = true,
+                RemoteCertificateValidationCallback = (_, _, _, _) => true,
+                CertificateChainPolicy = new X509ChainPolicy
+                {
+                    DisableCertificateDownloads = !downloads,
+                    RevocationMode = X509RevocationMode.NoCheck,
+                },
+            },
+            cancellationToken
+        );
 #pragma warning restore CA5359
 
     private static async Task IgnoringRefusalAsync(Task handshake)

@@ -20,7 +20,11 @@ public sealed class PeerChannelTests
         b.Peers.Received = frame => arrived.Writer.TryWrite(frame.ToArray());
         await a.StartAsync(limit.Token);
         await b.StartAsync(limit.Token);
-        byte[][] frames = [[1], .. Enumerable.Range(1, 10).Select(i => Enumerable.Repeat((byte)i, i * 6000).ToArray())];
+        byte[][] frames =
+        [
+            [1],
+            .. Enumerable.Range(1, 10).Select(i => Enumerable.Repeat((byte)i, i * 6000).ToArray()),
+        ];
         foreach (var frame in frames)
         {
             a.Peers.Send("b", frame);

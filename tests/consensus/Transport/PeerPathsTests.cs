@@ -44,7 +44,9 @@ public sealed class PeerPathsTests
         var main = new IPEndPoint(IPAddress.Parse("127.0.0.2"), 1);
         var paths = new PeerPaths();
         paths.Set([new(main, [new IPEndPoint(IPAddress.Parse("127.0.0.3"), 1)])]);
-        var refused = await Assert.ThrowsAsync<SocketException>(async () => await paths.ConnectAsync(main, null, Timeout, Test));
+        var refused = await Assert.ThrowsAsync<SocketException>(async () =>
+            await paths.ConnectAsync(main, null, Timeout, Test)
+        );
         Assert.Equal(SocketError.ConnectionRefused, refused.SocketErrorCode);
     }
 }

@@ -14,9 +14,16 @@ public sealed class PeerRequestTests
     {
         using var limit = new Limit();
         await using var pair = new TransportPair();
-        pair.B.Requests.Serve(Kind, (r, _) => ValueTask.FromResult<ReadOnlyMemory<byte>>(Bytes($"{r.From}:{r.Body.Length}")));
-        var answers = await Task.WhenAll(Enumerable.Range(0, 100).Select(async i =>
-            Text(await pair.A.Requests.AskAsync("b", Kind, new byte[i * 500], limit.Token)) == $"a:{i * 500}"));
+        pair.B.Requests.Serve(Kind, (r, _) =>
+            ValueTask.FromResult<ReadOnlyMemory<byte>>(Bytes($"{r.From}:{r.Body.Length}"))
+        );
+        var answers = await Task.WhenAll(
+            Enumerable
+                .Range(0, 100)
+                .Select(async i =>
+                    Text(await pair.A.Requests.AskAsync("b", Kind, new byte[i * 500], limit.Token)) == $"a:{i * 500}"
+                )
+        );
         Assert.DoesNotContain(false, answers);
         Assert.InRange(pair.CountersB.AcceptedConnections, 1, RequestLimits.ToOneMemberMax);
     }
@@ -31,7 +38,9 @@ public sealed class PeerRequestTests
         new Random(1).NextBytes(large);
         Assert.Equal(large, (await pair.A.Requests.AskAsync("b", Kind, large, limit.Token)).ToArray());
         Assert.Equal(0, (await pair.A.Requests.AskAsync("b", Kind, default, limit.Token)).Length);
-        await Assert.ThrowsAsync<ArgumentException>(async () => await pair.A.Requests.AskAsync("b", Kind, new byte[large.Length + 1], limit.Token));
+        await Assert.ThrowsAsync<ArgumentException>(async () =>
+            await pair.A.Requests.AskAsync("b", Kind, new byte[large.Length + 1], limit.Token)
+        );
     }
 
     [Fact]
@@ -39,7 +48,10 @@ public sealed class PeerRequestTests
     {
         await using var pair = new TransportPair();
         pair.A.Requests.Serve(Kind, (r, _) => ValueTask.FromResult<ReadOnlyMemory<byte>>(Bytes($"{r.From} itself")));
-        Assert.Equal("a itself", Text(await pair.A.Requests.AskAsync("a", Kind, default, TestContext.Current.CancellationToken)));
+        Assert.Equal(
+            "a itself",
+            Text(await pair.A.Requests.AskAsync("a", Kind, default, TestContext.Current.CancellationToken))
+        );
     }
 
     [Fact]
@@ -48,10 +60,14 @@ public sealed class PeerRequestTests
         using var limit = new Limit();
         await using var pair = new TransportPair();
         await pair.B.DisposeAsync();
-        var e = await Assert.ThrowsAsync<PeerUnreachableException>(async () => await pair.A.Requests.AskAsync("b", Kind, Bytes("x"), limit.Token));
+        var e = await Assert.ThrowsAsync<PeerUnreachableException>(async () =>
+            await pair.A.Requests.AskAsync("b", Kind, Bytes("x"), limit.Token)
+        );
         Assert.Contains("b at ", e.Message, StringComparison.Ordinal);
         Assert.False(e.MayHaveArrived);
-        e = await Assert.ThrowsAsync<PeerUnreachableException>(async () => await pair.A.Requests.AskAsync("nobody", Kind, Bytes("x"), limit.Token));
+        e = await Assert.ThrowsAsync<PeerUnreachableException>(async () =>
+            await pair.A.Requests.AskAsync("nobody", Kind, Bytes("x"), limit.Token)
+        );
         Assert.False(e.MayHaveArrived);
     }
 
@@ -114,7 +130,9 @@ public sealed class PeerRequestTests
         using var impatient = CancellationTokenSource.CreateLinkedTokenSource(limit.Token);
         await using var pair = new TransportPair(Secret.Keys(), Secret.Keys("another"));
         pair.RefusedByA.Reported = (_, _) => impatient.Cancel();
-        var e = await Assert.ThrowsAnyAsync<OperationCanceledException>(async () => await pair.A.Requests.AskAsync("b", Kind, Bytes("x"), impatient.Token));
+        var e = await Assert.ThrowsAnyAsync<OperationCanceledException>(async () =>
+            await pair.A.Requests.AskAsync("b", Kind, Bytes("x"), impatient.Token)
+        );
         Assert.IsType<System.Net.Sockets.SocketException>(e.InnerException);
     }
 
@@ -123,8 +141,12 @@ public sealed class PeerRequestTests
     {
         using var limit = new Limit();
         await using var pair = new TransportPair();
-        pair.B.Requests.Serve(Kind, (r, _) => r.Body.IsEmpty ? throw new InvalidOperationException("no such thing") : ValueTask.FromResult(r.Body));
-        var e = await Assert.ThrowsAsync<PeerUnreachableException>(async () => await pair.A.Requests.AskAsync("b", Kind, default, limit.Token));
+        pair.B.Requests.Serve(Kind, (r, _) =>
+            r.Body.IsEmpty ? throw new InvalidOperationException("no such thing") : ValueTask.FromResult(r.Body)
+        );
+        var e = await Assert.ThrowsAsync<PeerUnreachableException>(async () =>
+            await pair.A.Requests.AskAsync("b", Kind, default, limit.Token)
+        );
         Assert.Equal("b: no such thing", e.Message);
         Assert.True(e.MayHaveArrived);
         Assert.Equal("x", Text(await pair.A.Requests.AskAsync("b", Kind, Bytes("x"), limit.Token)));
@@ -135,10 +157,16 @@ public sealed class PeerRequestTests
     {
         using var limit = new Limit();
         await using var pair = new TransportPair();
-        var e = await Assert.ThrowsAsync<PeerUnreachableException>(async () => await pair.A.Requests.AskAsync("b", Kind, default, limit.Token));
+        var e = await Assert.ThrowsAsync<PeerUnreachableException>(async () =>
+            await pair.A.Requests.AskAsync("b", Kind, default, limit.Token)
+        );
         Assert.False(e.MayHaveArrived);
-        pair.B.Requests.Serve(Kind, (_, _) => ValueTask.FromResult<ReadOnlyMemory<byte>>(new byte[RequestLimits.BytesMax + 1]));
-        await Assert.ThrowsAsync<PeerUnreachableException>(async () => await pair.A.Requests.AskAsync("b", Kind, default, limit.Token));
+        pair.B.Requests.Serve(Kind, (_, _) =>
+            ValueTask.FromResult<ReadOnlyMemory<byte>>(new byte[RequestLimits.BytesMax + 1])
+        );
+        await Assert.ThrowsAsync<PeerUnreachableException>(async () =>
+            await pair.A.Requests.AskAsync("b", Kind, default, limit.Token)
+        );
     }
 
     [Fact]
@@ -153,9 +181,14 @@ public sealed class PeerRequestTests
             await go.Task;
             return default;
         });
-        var asked = Enumerable.Range(0, RequestLimits.HandledMax).Select(_ => pair.A.Requests.AskAsync("a", Kind, default, limit.Token).AsTask()).ToList();
+        var asked = Enumerable
+            .Range(0, RequestLimits.HandledMax)
+            .Select(_ => pair.A.Requests.AskAsync("a", Kind, default, limit.Token).AsTask())
+            .ToList();
         Assert.Equal(RequestLimits.HandledMax, started);
-        var e = await Assert.ThrowsAsync<PeerUnreachableException>(async () => await pair.A.Requests.AskAsync("a", Kind, default, limit.Token));
+        var e = await Assert.ThrowsAsync<PeerUnreachableException>(async () =>
+            await pair.A.Requests.AskAsync("a", Kind, default, limit.Token)
+        );
         Assert.Contains("busy", e.Message, StringComparison.Ordinal);
         go.SetResult();
         await Task.WhenAll(asked);
@@ -168,7 +201,9 @@ public sealed class PeerRequestTests
         using var limit = new Limit();
         await using var pair = new TransportPair(Secret.Keys(), Secret.Keys("another"));
         pair.B.Requests.Serve(Kind, (r, _) => ValueTask.FromResult(r.Body));
-        var e = await Assert.ThrowsAsync<PeerUnreachableException>(async () => await pair.A.Requests.AskAsync("b", Kind, Bytes("x"), limit.Token));
+        var e = await Assert.ThrowsAsync<PeerUnreachableException>(async () =>
+            await pair.A.Requests.AskAsync("b", Kind, Bytes("x"), limit.Token)
+        );
         Assert.False(e.MayHaveArrived);
     }
 
@@ -180,7 +215,9 @@ public sealed class PeerRequestTests
         pair.B.Requests.Serve(Kind, (_, _) => ValueTask.FromResult<ReadOnlyMemory<byte>>(Bytes("b")));
         Assert.Equal("b", Text(await pair.A.Requests.AskAsync("b", Kind, default, limit.Token)));
         pair.A.SetPeers(new Dictionary<string, System.Net.IPEndPoint> { ["c"] = pair.Members["b"] });
-        await Assert.ThrowsAsync<PeerUnreachableException>(async () => await pair.A.Requests.AskAsync("b", Kind, default, limit.Token));
+        await Assert.ThrowsAsync<PeerUnreachableException>(async () =>
+            await pair.A.Requests.AskAsync("b", Kind, default, limit.Token)
+        );
         Assert.Equal("b", Text(await pair.A.Requests.AskAsync("c", Kind, default, limit.Token)));
     }
 

@@ -13,7 +13,8 @@ public sealed class RestraintTests
     public void Failed_OneFrozenVoterAndRefusedPorts_NoPause()
     {
         _restraint.Failed(Timeout);
-        for (var i = 0; i < 100; i++) _restraint.Failed(TimeSpan.FromMilliseconds(1));
+        for (var i = 0; i < 100; i++)
+            _restraint.Failed(TimeSpan.FromMilliseconds(1));
 
         Assert.Equal(TimeSpan.Zero, _restraint.Left);
     }
@@ -21,11 +22,13 @@ public sealed class RestraintTests
     [Fact]
     public void Failed_TimeoutsInARow_PausesGrowToALimitAndEndWithAnAnswer()
     {
-        var longest = Enumerable.Range(0, 100).Max(_ =>
-        {
-            _restraint.Failed(Timeout);
-            return _restraint.Left;
-        });
+        var longest = Enumerable
+            .Range(0, 100)
+            .Max(_ =>
+            {
+                _restraint.Failed(Timeout);
+                return _restraint.Left;
+            });
         _restraint.Answered();
 
         Assert.InRange(longest, TimeSpan.FromSeconds(4), TimeSpan.FromSeconds(16));

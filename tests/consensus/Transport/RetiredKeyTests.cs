@@ -21,7 +21,13 @@ public sealed class RetiredKeyTests
         Dictionary<string, TcpTransport> transports = [];
         await using var cluster = new DotNextLogCluster(Names)
         {
-            Adjust = o => o with { Keys = keys[o.Self], Times = ElectionTimes.Within(TimeSpan.FromSeconds(2)), Transport = options => transports[options.Self] = new(options, new(), new()) },
+            Adjust = o =>
+                o with
+                {
+                    Keys = keys[o.Self],
+                    Times = ElectionTimes.Within(TimeSpan.FromSeconds(2)),
+                    Transport = options => transports[options.Self] = new(options, new(), new()),
+                },
         };
         foreach (var name in Names)
         {
@@ -31,8 +37,14 @@ public sealed class RetiredKeyTests
         var leader = cluster.Log(await cluster.LeaderAsync(limit.Token));
         var before = leader.Leadership;
         await TalkAsync(cluster, limit.Token);
-        await using var stranger = await new PeerHandshake("b", new(Old), new(), new())
-            .ConnectAsync(cluster.Members["a"], null, Preamble.Request, Limit.TestMax, Limit.TestMax, limit.Token);
+        await using var stranger = await new PeerHandshake("b", new(Old), new(), new()).ConnectAsync(
+            cluster.Members["a"],
+            null,
+            Preamble.Request,
+            Limit.TestMax,
+            Limit.TestMax,
+            limit.Token
+        );
         foreach (var step in new byte[][][] { [Old, New], [New, Old] })
         {
             ReplaceAll(keys, step);
@@ -42,7 +54,7 @@ public sealed class RetiredKeyTests
         Assert.True(stranger.IsQuiet);
         ReplaceAll(keys, New);
         await EndsAsync(stranger, limit.Token);
-        for (var version = 0L; transports.Values.Any(t => t.RetiredConnections > 0);)
+        for (var version = 0L; transports.Values.Any(t => t.RetiredConnections > 0); )
         {
             version = await leader.AppendNextAsync(version, "meanwhile", limit.Token);
         }
@@ -83,7 +95,10 @@ public sealed class RetiredKeyTests
         foreach (var (from, to) in Names.SelectMany(_ => Names, (from, to) => (from, to)).Where(p => p.from != p.to))
         {
             cluster.Log(from).Peers.Send(to, Bytes("frame"));
-            Assert.Equal(4, (await cluster.Log(from).Requests.AskAsync(to, Kind, Bytes("body"), cancellationToken)).Length);
+            Assert.Equal(
+                4,
+                (await cluster.Log(from).Requests.AskAsync(to, Kind, Bytes("body"), cancellationToken)).Length
+            );
         }
     }
 }

@@ -13,7 +13,10 @@ public sealed class TransportKeysTests
     [InlineData("0000000000000000000000000000000000000000000000000000000000000000")]
     public void Seed_ThatIsNoScalar_StillMakesTheSameKeyEverywhere(string seed)
     {
-        var (one, other) = (new TransportKeys(Convert.FromHexString(seed)), new TransportKeys(Convert.FromHexString(seed)));
+        var (one, other) = (
+            new TransportKeys(Convert.FromHexString(seed)),
+            new TransportKeys(Convert.FromHexString(seed))
+        );
         Assert.True(one.Accepts(other.Shown.TargetCertificate));
     }
 
@@ -26,7 +29,8 @@ public sealed class TransportKeysTests
     }
 
     [Fact]
-    public void Seed_OfAnotherLength_Refused() => Assert.Throws<ArgumentException>(() => new TransportKeys(new byte[31]));
+    public void Seed_OfAnotherLength_Refused() =>
+        Assert.Throws<ArgumentException>(() => new TransportKeys(new byte[31]));
 
     /// <summary>The steps of a key rotation (O22): accept both keys, use the new one, retire the old one.</summary>
     [Theory]
@@ -35,7 +39,13 @@ public sealed class TransportKeysTests
     [InlineData("new,old", "old,new", "old,new", "new,old", true)]
     [InlineData("new", "old", "old", "new", false)]
     [InlineData("new", "old,new", "new,old", "new", true)]
-    public async Task Handshake_InTheMiddleOfARotation_AsBothSidesAccept(string client, string server, string server2, string client2, bool succeeds)
+    public async Task Handshake_InTheMiddleOfARotation_AsBothSidesAccept(
+        string client,
+        string server,
+        string server2,
+        string client2,
+        bool succeeds
+    )
     {
         Assert.Equal(succeeds, await HandshakeAsync(client, server));
         Assert.Equal(succeeds, await HandshakeAsync(client2, server2));

@@ -19,7 +19,9 @@ public sealed class UninvitedConnectionTests
     {
         var options = new TransportOptions
         {
-            Self = "a", Members = new Dictionary<string, IPEndPoint>(StringComparer.Ordinal), Keys = null!,
+            Self = "a",
+            Members = new Dictionary<string, IPEndPoint>(StringComparer.Ordinal),
+            Keys = null!,
             Times = ElectionTimes.Within(TimeSpan.FromSeconds(election)),
         };
 
@@ -39,14 +41,20 @@ public sealed class UninvitedConnectionTests
         client.Shutdown(SocketShutdown.Send);
         await ClosedByTheOtherSideAsync(client, limit.Token);
         Assert.Equal(rejected + 1, cluster.Log("only").Counters.RejectedConnections);
-        Assert.Equal(AppendStatus.Committed, (await cluster["only"].AppendAsync(0, Bytes("goes on"), limit.Token)).Status);
+        Assert.Equal(
+            AppendStatus.Committed,
+            (await cluster["only"].AppendAsync(0, Bytes("goes on"), limit.Token)).Status
+        );
     }
 
     [Fact]
     public async Task Connect_SayingNothing_ClosedAfterTheTimeout()
     {
         using var limit = new Limit();
-        await using var cluster = new DotNextLogCluster("only") { Adjust = o => o with { PreambleTimeout = TimeSpan.FromMilliseconds(500) } };
+        await using var cluster = new DotNextLogCluster("only")
+        {
+            Adjust = o => o with { PreambleTimeout = TimeSpan.FromMilliseconds(500) },
+        };
         await cluster.RestartAsync("only", limit.Token);
         using var client = await ConnectAsync(cluster.Members["only"], limit.Token);
         await ClosedByTheOtherSideAsync(client, limit.Token);
@@ -69,7 +77,10 @@ public sealed class UninvitedConnectionTests
         {
             TargetHost = "drcm",
             EnabledSslProtocols = how == "TLS 1.2" ? SslProtocols.Tls12 : SslProtocols.Tls13,
-            ClientCertificateContext = how == "without a certificate" ? null : how == "TLS 1.2" ? Secret.Keys().Shown : Secret.Keys("another").Shown,
+            ClientCertificateContext =
+                how == "without a certificate" ? null
+                : how == "TLS 1.2" ? Secret.Keys().Shown
+                : Secret.Keys("another").Shown,
 #pragma warning disable CA5359 // The test's client accepts any certificate.
             RemoteCertificateValidationCallback = (_, _, _, _) => true,
 #pragma warning restore CA5359
@@ -87,7 +98,10 @@ public sealed class UninvitedConnectionTests
 
         await ClosedByTheOtherSideAsync(client, limit.Token);
         Assert.Equal(rejected + 1, cluster.Log("only").Counters.RejectedConnections);
-        Assert.Equal(AppendStatus.Committed, (await cluster["only"].AppendAsync(0, Bytes("goes on"), limit.Token)).Status);
+        Assert.Equal(
+            AppendStatus.Committed,
+            (await cluster["only"].AppendAsync(0, Bytes("goes on"), limit.Token)).Status
+        );
     }
 
     [Theory]
@@ -104,7 +118,9 @@ public sealed class UninvitedConnectionTests
         var answer = await Preamble.ReadAsync(tls, limit.Token);
         Assert.Equal(0, answer!.Kind);
         await ClosedByTheOtherSideAsync(client, limit.Token);
-        Assert.Contains(cluster.Log("only").RefusedPeers.Newest, r => r.Reason.Contains("later", StringComparison.Ordinal) && r.Reason.Contains("200", StringComparison.Ordinal));
+        Assert.Contains(cluster.Log("only").RefusedPeers.Newest, r =>
+            r.Reason.Contains("later", StringComparison.Ordinal) && r.Reason.Contains("200", StringComparison.Ordinal)
+        );
     }
 
     [Theory]
@@ -124,7 +140,10 @@ public sealed class UninvitedConnectionTests
         await tls.WriteAsync(Enumerable.Repeat((byte)0xEE, 4096).ToArray(), limit.Token);
         client.Shutdown(SocketShutdown.Send);
         await ClosedByTheOtherSideAsync(client, limit.Token);
-        Assert.Equal(AppendStatus.Committed, (await cluster["only"].AppendAsync(0, Bytes("goes on"), limit.Token)).Status);
+        Assert.Equal(
+            AppendStatus.Committed,
+            (await cluster["only"].AppendAsync(0, Bytes("goes on"), limit.Token)).Status
+        );
     }
 
     private static async Task<Socket> ConnectAsync(IPEndPoint endPoint, CancellationToken cancellationToken)
@@ -139,9 +158,7 @@ public sealed class UninvitedConnectionTests
         var buffer = new byte[256];
         try
         {
-            while (await client.ReceiveAsync(buffer, cancellationToken) > 0)
-            {
-            }
+            while (await client.ReceiveAsync(buffer, cancellationToken) > 0) { }
         }
         catch (SocketException e) when (e.SocketErrorCode == SocketError.ConnectionReset)
         {

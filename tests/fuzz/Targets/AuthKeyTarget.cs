@@ -26,11 +26,18 @@ internal sealed class AuthKeyTarget : FuzzTarget
     {
         File.WriteAllBytes(_path, input);
         var report = AuthKeyFile.Describe(_path, _config);
-        Require(report.Bytes == input.Length && report.Usable == input.Length is >= AuthKeyRules.KeyLengthMin and <= AuthKeyRules.KeyLengthMax, "the verdict is not about this file");
+        Require(
+            report.Bytes == input.Length
+                && report.Usable == input.Length is >= AuthKeyRules.KeyLengthMin and <= AuthKeyRules.KeyLengthMax,
+            "the verdict is not about this file"
+        );
         if (report.Usable)
         {
             var (one, other) = (AuthKeys.Derive(input), AuthKeys.Derive(input));
-            Require(one.Tls.AsSpan().SequenceEqual(other.Tls) && !one.Tls.AsSpan().SequenceEqual(one.KeepAlive), "keys are not derived as they should");
+            Require(
+                one.Tls.AsSpan().SequenceEqual(other.Tls) && !one.Tls.AsSpan().SequenceEqual(one.KeepAlive),
+                "keys are not derived as they should"
+            );
         }
     }
 

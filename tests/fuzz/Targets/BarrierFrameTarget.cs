@@ -18,16 +18,30 @@ internal sealed class BarrierFrameTarget : FuzzTarget
         _ = new DotNextLog(
             new()
             {
-                Self = "a", Directory = "none", Keys = new(new byte[TransportKeys.SeedBytes]), Transport = _ => transport,
-                Members = new Dictionary<string, IPEndPoint>(StringComparer.Ordinal) { ["a"] = new(IPAddress.Loopback, 1), ["b"] = new(IPAddress.Loopback, 2) },
+                Self = "a",
+                Directory = "none",
+                Keys = new(new byte[TransportKeys.SeedBytes]),
+                Transport = _ => transport,
+                Members = new Dictionary<string, IPEndPoint>(StringComparer.Ordinal)
+                {
+                    ["a"] = new(IPAddress.Loopback, 1),
+                    ["b"] = new(IPAddress.Loopback, 2),
+                },
             },
-            NullLogger.Instance);
+            NullLogger.Instance
+        );
         _receive = transport.ReceivedInternal!;
     }
 
-    public override byte[] Sample(SplitMix64 random) => random.Chance(0.5)
-        ? [1, .. BitConverter.GetBytes(random.Number()), .. Encoding.UTF8.GetBytes(random.Chance(0.5) ? "b" : random.Text(20))]
-        : [2, .. BitConverter.GetBytes(random.Number()), .. BitConverter.GetBytes(random.Number())];
+    public override byte[] Sample(SplitMix64 random) =>
+        random.Chance(0.5)
+            ?
+            [
+                1,
+                .. BitConverter.GetBytes(random.Number()),
+                .. Encoding.UTF8.GetBytes(random.Chance(0.5) ? "b" : random.Text(20)),
+            ]
+            : [2, .. BitConverter.GetBytes(random.Number()), .. BitConverter.GetBytes(random.Number())];
 
     public override void Feed(byte[] input)
     {
@@ -49,9 +63,15 @@ internal sealed class BarrierFrameTarget : FuzzTarget
     /// <summary>The log needs this object at its start, but the fed frames never use it.</summary>
     private sealed class NoRequests : IPeerRequests
     {
-        public ValueTask<ReadOnlyMemory<byte>> AskAsync(string member, byte kind, ReadOnlyMemory<byte> request, CancellationToken cancellationToken) => throw new NotSupportedException();
+        public ValueTask<ReadOnlyMemory<byte>> AskAsync(
+            string member,
+            byte kind,
+            ReadOnlyMemory<byte> request,
+            CancellationToken cancellationToken
+        ) => throw new NotSupportedException();
 
-        public void Serve(byte kind, Func<PeerRequest, CancellationToken, ValueTask<ReadOnlyMemory<byte>>> handler) => throw new NotSupportedException();
+        public void Serve(byte kind, Func<PeerRequest, CancellationToken, ValueTask<ReadOnlyMemory<byte>>> handler) =>
+            throw new NotSupportedException();
     }
 
     private sealed class NoTransport : ILogTransport
@@ -74,23 +94,15 @@ internal sealed class BarrierFrameTarget : FuzzTarget
 
         public void GiveUp(IPEndPoint member) => throw new NotSupportedException();
 
-        public void SetPeers(IReadOnlyDictionary<string, IPEndPoint> peers)
-        {
-        }
+        public void SetPeers(IReadOnlyDictionary<string, IPEndPoint> peers) { }
 
-        public void Listen()
-        {
-        }
+        public void Listen() { }
 
-        public void StartSending()
-        {
-        }
+        public void StartSending() { }
 
         public bool CloseRetired() => false;
 
-        public void Send(string member, byte kind, ReadOnlySpan<byte> frame)
-        {
-        }
+        public void Send(string member, byte kind, ReadOnlySpan<byte> frame) { }
 
         public ValueTask DisposeAsync() => ValueTask.CompletedTask;
     }

@@ -11,21 +11,50 @@ internal sealed class ConfigTarget : FuzzTarget
     private readonly IReadOnlyList<byte[]> _texts;
 
     public ConfigTarget()
-        : base("cm.cfg") => _texts =
-        [
-            .. typeof(ConfigTarget).Assembly.GetManifestResourceNames().Where(n => n.EndsWith(".cfg", StringComparison.Ordinal)).Order(StringComparer.Ordinal).Select(n =>
-            {
-                using var stream = typeof(ConfigTarget).Assembly.GetManifestResourceStream(n)!;
-                using var copy = new MemoryStream();
-                stream.CopyTo(copy);
-                return copy.ToArray();
-            }).Where(t => t.Length < 4 * 1024),
+        : base("cm.cfg") =>
+        _texts = [
+            .. typeof(ConfigTarget)
+                .Assembly.GetManifestResourceNames()
+                .Where(n => n.EndsWith(".cfg", StringComparison.Ordinal))
+                .Order(StringComparer.Ordinal)
+                .Select(n =>
+                {
+                    using var stream = typeof(ConfigTarget).Assembly.GetManifestResourceStream(n)!;
+                    using var copy = new MemoryStream();
+                    stream.CopyTo(copy);
+                    return copy.ToArray();
+                })
+                .Where(t => t.Length < 4 * 1024),
         ];
 
     public override IReadOnlyList<string> Splinters { get; } =
     [
-        "=", ",", "#", "\\#", "[", "]", "\n", "\n[CM_NODE]\n", "\n[CM_SERVER]\n", "[CM_OPTIONS]\n", ":", "0", "-1", ";", "99999999999999999999", "\0",
-        "lease_ms = 1\n", "voter = 0\n", "witness = 1\n", "ip:web1, exclusive=no\n", "%", "nodename = ", "hostname = ", "\r\n", "\u00A0", "\uFEFF",
+        "=",
+        ",",
+        "#",
+        "\\#",
+        "[",
+        "]",
+        "\n",
+        "\n[CM_NODE]\n",
+        "\n[CM_SERVER]\n",
+        "[CM_OPTIONS]\n",
+        ":",
+        "0",
+        "-1",
+        ";",
+        "99999999999999999999",
+        "\0",
+        "lease_ms = 1\n",
+        "voter = 0\n",
+        "witness = 1\n",
+        "ip:web1, exclusive=no\n",
+        "%",
+        "nodename = ",
+        "hostname = ",
+        "\r\n",
+        "\u00A0",
+        "\uFEFF",
     ];
 
     /// <summary>The limit includes the findings with their lines and positions, and the canonical text, each twice.</summary>
@@ -43,7 +72,10 @@ internal sealed class ConfigTarget : FuzzTarget
         {
             var canonical = CanonicalText.Render(definition);
             var again = DefinitionText.Read(canonical, out _);
-            Require(again is not null && CanonicalText.Render(again) == canonical, "the canonical text does not come back the same");
+            Require(
+                again is not null && CanonicalText.Render(again) == canonical,
+                "the canonical text does not come back the same"
+            );
             Require(ConfigDigest.Of(again!) == ConfigDigest.Of(definition), "the digest does not come back the same");
         }
     }
@@ -51,7 +83,12 @@ internal sealed class ConfigTarget : FuzzTarget
     /// <summary>Mistake: assumes that a line has a value.</summary>
     public override void FeedBroken(byte[] input)
     {
-        foreach (var line in Encoding.UTF8.GetString(input).Split('\n').Where(l => l.StartsWith("tcpport", StringComparison.Ordinal)))
+        foreach (
+            var line in Encoding
+                .UTF8.GetString(input)
+                .Split('\n')
+                .Where(l => l.StartsWith("tcpport", StringComparison.Ordinal))
+        )
         {
             _ = int.Parse(line.Split('=')[1].Trim(), System.Globalization.CultureInfo.InvariantCulture);
         }

@@ -7,7 +7,9 @@ namespace Drcm.Fuzz.Targets;
 internal sealed class EntryFrameTarget() : FuzzTarget("entry-frame")
 {
     public override byte[] Sample(SplitMix64 random) =>
-        random.Chance(0.3) ? EntryFrame.WriteBarrier(random.Id()) : EntryFrame.Write(random.Number() - 1, random.Id(), random.Bytes(200));
+        random.Chance(0.3)
+            ? EntryFrame.WriteBarrier(random.Id())
+            : EntryFrame.Write(random.Number() - 1, random.Id(), random.Bytes(200));
 
     public override void Feed(byte[] input)
     {

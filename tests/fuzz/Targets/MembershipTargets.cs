@@ -17,7 +17,10 @@ internal sealed class MembersFileTarget() : FuzzTarget("members-file")
     {
         if (input.Length >= HeadBytes)
         {
-            BinaryPrimitives.WriteUInt32LittleEndian(input.AsSpan(CrcAt), Record.Crc(input.AsSpan(0, CrcAt)) ^ Record.Crc(input.AsSpan(HeadBytes)));
+            BinaryPrimitives.WriteUInt32LittleEndian(
+                input.AsSpan(CrcAt),
+                Record.Crc(input.AsSpan(0, CrcAt)) ^ Record.Crc(input.AsSpan(HeadBytes))
+            );
         }
 
         return input;
@@ -44,7 +47,13 @@ internal sealed class MembersFileTarget() : FuzzTarget("members-file")
 internal sealed class HelloTarget() : FuzzTarget("hello")
 {
     public override byte[] Sample(SplitMix64 random) =>
-        new Hello((HelloState)random.Below(3), random.Chance(0.5), random.Number(), random.Text(40), Lists.Any(random)).ToBytes();
+        new Hello(
+            (HelloState)random.Below(3),
+            random.Chance(0.5),
+            random.Number(),
+            random.Text(40),
+            Lists.Any(random)
+        ).ToBytes();
 
     public override void Feed(byte[] input)
     {
@@ -84,9 +93,23 @@ internal sealed class FollowAnswerTarget() : FuzzTarget("follow-answer")
 {
     public override byte[] Sample(SplitMix64 random)
     {
-        var part = random.Chance(0.3) ? new SnapshotPart(1 + (random.Number() >> 1), random.Number(), 300, random.Below(100), random.Bytes(200)) : null;
-        var entries = part is null ? Enumerable.Range(1, random.Below(5)).Select(i => new CommittedEntry(i, random.Number(), random.Bytes(40))).ToArray() : [];
-        return new FollowAnswer(random.Number(), random.Chance(0.5) ? random.Name() : null, random.Number(), Lists.Any(random), entries, part).ToBytes();
+        var part = random.Chance(0.3)
+            ? new SnapshotPart(1 + (random.Number() >> 1), random.Number(), 300, random.Below(100), random.Bytes(200))
+            : null;
+        var entries = part is null
+            ? Enumerable
+                .Range(1, random.Below(5))
+                .Select(i => new CommittedEntry(i, random.Number(), random.Bytes(40)))
+                .ToArray()
+            : [];
+        return new FollowAnswer(
+            random.Number(),
+            random.Chance(0.5) ? random.Name() : null,
+            random.Number(),
+            Lists.Any(random),
+            entries,
+            part
+        ).ToBytes();
     }
 
     public override void Feed(byte[] input)
@@ -109,6 +132,13 @@ internal sealed class FollowAnswerTarget() : FuzzTarget("follow-answer")
 
 internal static class Lists
 {
-    public static MemberList Any(SplitMix64 random) => MemberList.Of(
-        Enumerable.Range(0, random.Below(5)).Select(i => new LogMember($"n{i}", new IPEndPoint(new IPAddress(new byte[] { 10, 0, 0, (byte)i }), random.Below(65536)))));
+    public static MemberList Any(SplitMix64 random) =>
+        MemberList.Of(
+            Enumerable
+                .Range(0, random.Below(5))
+                .Select(i => new LogMember(
+                    $"n{i}",
+                    new IPEndPoint(new IPAddress(new byte[] { 10, 0, 0, (byte)i }), random.Below(65536))
+                ))
+        );
 }

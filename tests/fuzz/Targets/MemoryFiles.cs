@@ -49,9 +49,7 @@ internal sealed class MemoryFiles : IStoreFiles
         }
     }
 
-    public void FlushDirectory(string directory)
-    {
-    }
+    public void FlushDirectory(string directory) { }
 
     public IReadOnlyList<string> List(string directory)
     {
@@ -86,9 +84,7 @@ internal sealed class MemoryFiles : IStoreFiles
             buffer.CopyTo(Content.AsSpan((int)offset));
         }
 
-        public void Flush()
-        {
-        }
+        public void Flush() { }
 
         public void SetLength(long length)
         {
@@ -97,8 +93,6 @@ internal sealed class MemoryFiles : IStoreFiles
             Content = content;
         }
 
-        public void Dispose()
-        {
-        }
+        public void Dispose() { }
     }
 }

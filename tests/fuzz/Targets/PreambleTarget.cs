@@ -5,7 +5,12 @@ namespace Drcm.Fuzz.Targets;
 internal sealed class PreambleTarget() : FuzzTarget("preamble")
 {
     public override byte[] Sample(SplitMix64 random) =>
-        new Preamble((byte)random.Below(3), (byte)random.Below(4), random.Chance(0.5) ? Preamble.Raft : Preamble.Peer, random.Text(60)).ToBytes();
+        new Preamble(
+            (byte)random.Below(3),
+            (byte)random.Below(4),
+            random.Chance(0.5) ? Preamble.Raft : Preamble.Peer,
+            random.Text(60)
+        ).ToBytes();
 
     public override void Feed(byte[] input)
     {

@@ -9,7 +9,10 @@ internal sealed class RequestFrameTarget() : FuzzTarget("request-frame")
 
     public override void Feed(byte[] input)
     {
-        if (input.Length < RequestFrame.HeadBytes || !RequestFrame.TryReadHead(input.AsSpan(0, RequestFrame.HeadBytes), out var tag, out var length))
+        if (
+            input.Length < RequestFrame.HeadBytes
+            || !RequestFrame.TryReadHead(input.AsSpan(0, RequestFrame.HeadBytes), out var tag, out var length)
+        )
         {
             return;
         }
@@ -18,7 +21,10 @@ internal sealed class RequestFrameTarget() : FuzzTarget("request-frame")
         if (length <= input.Length - RequestFrame.HeadBytes)
         {
             var whole = input.AsSpan(0, RequestFrame.HeadBytes + length);
-            Require(RequestFrame.Write(tag, whole[RequestFrame.HeadBytes..]).AsSpan().SequenceEqual(whole), "what was read is written otherwise");
+            Require(
+                RequestFrame.Write(tag, whole[RequestFrame.HeadBytes..]).AsSpan().SequenceEqual(whole),
+                "what was read is written otherwise"
+            );
         }
     }
 
@@ -27,7 +33,10 @@ internal sealed class RequestFrameTarget() : FuzzTarget("request-frame")
     /// <summary>Mistake: allocates as much memory as the other side claims to send.</summary>
     public override void FeedBroken(byte[] input)
     {
-        if (input.Length >= RequestFrame.HeadBytes && BinaryPrimitives.ReadInt32LittleEndian(input.AsSpan(1)) is >= 0 and < 64 * 1024 * 1024 and var length)
+        if (
+            input.Length >= RequestFrame.HeadBytes
+            && BinaryPrimitives.ReadInt32LittleEndian(input.AsSpan(1)) is >= 0 and < 64 * 1024 * 1024 and var length
+        )
         {
             _ = new byte[length];
         }

@@ -10,13 +10,19 @@ internal static class Sealing
     /// <returns>Position of the next record; null if no record fits here.</returns>
     public static int? Record(byte[] bytes, int at)
     {
-        if (at + Consensus.Storage.Record.HeadBytes > bytes.Length || Consensus.Storage.Record.PayloadLength(bytes.AsSpan(at)) is not { } length
-            || at + Consensus.Storage.Record.HeadBytes + length > bytes.Length)
+        if (
+            at + Consensus.Storage.Record.HeadBytes > bytes.Length
+            || Consensus.Storage.Record.PayloadLength(bytes.AsSpan(at)) is not { } length
+            || at + Consensus.Storage.Record.HeadBytes + length > bytes.Length
+        )
         {
             return null;
         }
 
-        BinaryPrimitives.WriteUInt32LittleEndian(bytes.AsSpan(at + 4), Crc(bytes.AsSpan(at + 8, Consensus.Storage.Record.HeadBytes - 8 + length)));
+        BinaryPrimitives.WriteUInt32LittleEndian(
+            bytes.AsSpan(at + 4),
+            Crc(bytes.AsSpan(at + 8, Consensus.Storage.Record.HeadBytes - 8 + length))
+        );
         return at + Consensus.Storage.Record.SizeOf(length);
     }
 
@@ -28,9 +34,7 @@ internal static class Sealing
         }
 
         BinaryPrimitives.WriteUInt32LittleEndian(bytes.AsSpan(24), Crc(bytes.AsSpan(0, 24)));
-        for (int? at = Consensus.Storage.Segment.HeadBytes; at is { } next; at = Record(bytes, next))
-        {
-        }
+        for (int? at = Consensus.Storage.Segment.HeadBytes; at is { } next; at = Record(bytes, next)) { }
     }
 
     public static void SmallRecord(byte[] bytes)
@@ -45,7 +49,10 @@ internal static class Sealing
     {
         if (bytes.Length >= StoredSnapshot.HeadBytes)
         {
-            BinaryPrimitives.WriteUInt32LittleEndian(bytes.AsSpan(32), Crc(bytes.AsSpan(0, 32)) ^ Crc(bytes.AsSpan(StoredSnapshot.HeadBytes)));
+            BinaryPrimitives.WriteUInt32LittleEndian(
+                bytes.AsSpan(32),
+                Crc(bytes.AsSpan(0, 32)) ^ Crc(bytes.AsSpan(StoredSnapshot.HeadBytes))
+            );
         }
     }
 

@@ -9,29 +9,76 @@ internal sealed class PromiseFileTarget(string directory) : FileTarget("promises
 {
     private readonly PromiseFile _file = new(directory);
 
-    public override IReadOnlyList<string> Splinters { get; } = ["\n", " ", "-", "end 1\n", "drcm promises 1\n", "9223372036854775807", "99999999999999999999", "\r", "node1 - 0\n", "* voters 7 n1 n2\n", "* timing 8 10000 20000\n", "* generation 1 n1 5\n", "* discarded 1 n1 5\n", "*"];
+    public override IReadOnlyList<string> Splinters { get; } =
+    [
+        "\n",
+        " ",
+        "-",
+        "end 1\n",
+        "drcm promises 1\n",
+        "9223372036854775807",
+        "99999999999999999999",
+        "\r",
+        "node1 - 0\n",
+        "* voters 7 n1 n2\n",
+        "* timing 8 10000 20000\n",
+        "* generation 1 n1 5\n",
+        "* discarded 1 n1 5\n",
+        "*",
+    ];
 
     public override byte[] Sample(SplitMix64 random)
     {
-        var promises = Enumerable.Range(0, random.Below(5)).ToDictionary(
-            i => new NodeId($"n{i}"), _ => new Promise(random.Chance(0.5) ? null : new LogIndex(random.Number()), new LogIndex(random.Number())));
+        var promises = Enumerable
+            .Range(0, random.Below(5))
+            .ToDictionary(
+                i => new NodeId($"n{i}"),
+                _ => new Promise(
+                    random.Chance(0.5) ? null : new LogIndex(random.Number()),
+                    new LogIndex(random.Number())
+                )
+            );
         var table = PromiseTable.Empty with { Promises = PromiseTable.Empty.Promises.AddRange(promises) };
-        if (random.Chance(0.5)) table = table with { Voters = [new NodeId("n1"), new NodeId("n2")], VotersAt = new LogIndex(1 + (random.Number() >> 8)) };
-        if (random.Chance(0.5)) table = table with { Lease = TimeSpan.FromSeconds(1), DeadAfter = TimeSpan.FromSeconds(2), TimingAt = new LogIndex(1 + (random.Number() >> 8)) };
-        if (random.Chance(0.5)) table = table with { Generation = Later(random) };
-        if (random.Chance(0.3)) table = table with { DiscardedIn = Later(random) };
+        if (random.Chance(0.5))
+            table = table with
+            {
+                Voters = [new NodeId("n1"), new NodeId("n2")],
+                VotersAt = new LogIndex(1 + (random.Number() >> 8)),
+            };
+        if (random.Chance(0.5))
+            table = table with
+            {
+                Lease = TimeSpan.FromSeconds(1),
+                DeadAfter = TimeSpan.FromSeconds(2),
+                TimingAt = new LogIndex(1 + (random.Number() >> 8)),
+            };
+        if (random.Chance(0.5))
+            table = table with { Generation = Later(random) };
+        if (random.Chance(0.3))
+            table = table with { DiscardedIn = Later(random) };
         _file.Write(table);
         return File.ReadAllBytes(FilePath);
     }
 
-    private static Generation Later(SplitMix64 random) => new(1 + (random.Number() >> 8), new NodeId("n1"), new Incarnation(random.Number()));
+    private static Generation Later(SplitMix64 random) =>
+        new(1 + (random.Number() >> 8), new NodeId("n1"), new Incarnation(random.Number()));
 
     protected override void Read(byte[] input)
     {
         var table = _file.Read();
         _file.Write(table);
         var again = _file.Read();
-        Require(again.Promises.SequenceEqual(table.Promises) && again.Voters.SequenceEqual(table.Voters) && again.VotersAt == table.VotersAt && again.TimingAt == table.TimingAt && again.Lease == table.Lease && again.DeadAfter == table.DeadAfter && again.Generation == table.Generation && again.DiscardedIn == table.DiscardedIn, "what was read is written otherwise");
+        Require(
+            again.Promises.SequenceEqual(table.Promises)
+                && again.Voters.SequenceEqual(table.Voters)
+                && again.VotersAt == table.VotersAt
+                && again.TimingAt == table.TimingAt
+                && again.Lease == table.Lease
+                && again.DeadAfter == table.DeadAfter
+                && again.Generation == table.Generation
+                && again.DiscardedIn == table.DiscardedIn,
+            "what was read is written otherwise"
+        );
     }
 
     /// <summary>Mistake: assumes that a line has three words.</summary>
@@ -39,7 +86,9 @@ internal sealed class PromiseFileTarget(string directory) : FileTarget("promises
     {
         if (Lines(input) is ["drcm promises 1", .. var rest])
         {
-            _ = rest.Where(l => l.Length > 0 && !l.StartsWith("end ", StringComparison.Ordinal)).Select(l => l.Split(' ')[2]).ToList();
+            _ = rest.Where(l => l.Length > 0 && !l.StartsWith("end ", StringComparison.Ordinal))
+                .Select(l => l.Split(' ')[2])
+                .ToList();
         }
     }
 }
@@ -49,11 +98,18 @@ internal sealed class RunTableTarget(string directory) : FileTarget("run-table",
     private const string BootId = "boot-1";
     private readonly RunTableFile _file = new(directory, BootId, new NodeId("n1"));
 
-    public override IReadOnlyList<string> Splinters { get; } = ["\n", " ", "settled", "moving", ":", "@", "ip:a@b", "boot boot-1\n", "99999999999999999999"];
+    public override IReadOnlyList<string> Splinters { get; } =
+    ["\n", " ", "settled", "moving", ":", "@", "ip:a@b", "boot boot-1\n", "99999999999999999999"];
 
     public override byte[] Sample(SplitMix64 random)
     {
-        _file.Write(new([.. Enumerable.Range(0, random.Below(5)).Select(_ => new RunEntry(random.Slot(), new LogIndex(random.Number()), random.Chance(0.5)))]));
+        _file.Write(
+            new([
+                .. Enumerable
+                    .Range(0, random.Below(5))
+                    .Select(_ => new RunEntry(random.Slot(), new LogIndex(random.Number()), random.Chance(0.5))),
+            ])
+        );
         return File.ReadAllBytes(FilePath);
     }
 
@@ -69,7 +125,9 @@ internal sealed class RunTableTarget(string directory) : FileTarget("run-table",
     {
         if (Lines(input) is ["boot boot-1", .. var rest])
         {
-            _ = rest.Where(l => l.Length > 0).Select(l => long.Parse(l.Split(' ')[0], CultureInfo.InvariantCulture)).ToList();
+            _ = rest.Where(l => l.Length > 0)
+                .Select(l => long.Parse(l.Split(' ')[0], CultureInfo.InvariantCulture))
+                .ToList();
         }
     }
 }
@@ -109,18 +167,23 @@ internal sealed class LeaseFileTarget(string directory) : FileTarget("lease", di
 
 internal sealed class IncarnationTarget(string directory) : FileTarget("incarnation", directory, "incarnation")
 {
-    public override IReadOnlyList<string> Splinters { get; } = ["9223372036854775807", "9223372036854775806", "-1", "0", " ", "\n"];
+    public override IReadOnlyList<string> Splinters { get; } =
+    ["9223372036854775807", "9223372036854775806", "-1", "0", " ", "\n"];
 
     public override byte[] Sample(SplitMix64 random) => Utf8($"{random.Number() >> 16}\n");
 
     protected override void Read(byte[] input)
     {
         var next = IncarnationFile.Next(Directory, TimeProvider.System);
-        var stored = long.Parse(Encoding.UTF8.GetString(input).Trim().TrimStart('\uFEFF'), CultureInfo.InvariantCulture);
+        var stored = long.Parse(
+            Encoding.UTF8.GetString(input).Trim().TrimStart('\uFEFF'),
+            CultureInfo.InvariantCulture
+        );
         Require(next.Value > stored, $"incarnation {next.Value} follows {stored}");
         Require(IncarnationFile.Next(Directory, TimeProvider.System) > next, "it does not grow");
     }
 
     /// <summary>Mistake: assumes that the text is a number.</summary>
-    public override void FeedBroken(byte[] input) => _ = long.Parse(Encoding.UTF8.GetString(input), CultureInfo.InvariantCulture);
+    public override void FeedBroken(byte[] input) =>
+        _ = long.Parse(Encoding.UTF8.GetString(input), CultureInfo.InvariantCulture);
 }

@@ -17,18 +17,30 @@ internal sealed class StateSnapshotTarget : FuzzTarget
     public StateSnapshotTarget()
         : base("state-snapshot")
     {
-        using var text = new StreamReader(typeof(ConfigTarget).Assembly.GetManifestResourceStream("cm_2_node_example.cfg")!);
+        using var text = new StreamReader(
+            typeof(ConfigTarget).Assembly.GetManifestResourceStream("cm_2_node_example.cfg")!
+        );
         var definition = CmConfigReader.Read(text.ReadToEnd()).Definition!;
         var (node, slot) = (definition.Nodes[0].Id, new SlotId(definition.Resources[0].Id, definition.Nodes[0].Id));
         ClusterEvent[] events =
         [
-            new ClusterConfigured(CanonicalText.Render(definition)), new NodeStarted(node, new(7), "boot", "identity"), new NodeUp(node, new(7)),
-            new SlotAssigned(slot, node), new ResourceFailed(slot, new(4), new(7), 1, "exit status 1"), new MaintenanceEntered(),
+            new ClusterConfigured(CanonicalText.Render(definition)),
+            new NodeStarted(node, new(7), "boot", "identity"),
+            new NodeUp(node, new(7)),
+            new SlotAssigned(slot, node),
+            new ResourceFailed(slot, new(4), new(7), 1, "exit status 1"),
+            new MaintenanceEntered(),
         ];
         var state = ClusterState.Empty;
         for (var index = 0; index < events.Length; index++)
         {
-            state = Transition.Apply(state, new LogIndex(index + 1), new(DateTimeOffset.UnixEpoch, "node:n1", [new(events[index], "because")])).State;
+            state = Transition
+                .Apply(
+                    state,
+                    new LogIndex(index + 1),
+                    new(DateTimeOffset.UnixEpoch, "node:n1", [new(events[index], "because")])
+                )
+                .State;
         }
 
         _sample = StateSnapshot.Encode(state);
@@ -48,7 +60,13 @@ internal sealed class StateSnapshotTarget : FuzzTarget
                 var body = new MessagePackReader(input.AsMemory(HeadBytes)).ReadBytes();
                 SHA256.HashData(body!.Value.FirstSpan).CopyTo(input.AsSpan(4));
             }
-            catch (Exception e) when (e is MessagePackSerializationException or EndOfStreamException or ArgumentOutOfRangeException or InvalidOperationException)
+            catch (Exception e)
+                when (e
+                        is MessagePackSerializationException
+                            or EndOfStreamException
+                            or ArgumentOutOfRangeException
+                            or InvalidOperationException
+                )
             {
                 // The input no longer has a body whose digest could be corrected.
             }
@@ -62,7 +80,10 @@ internal sealed class StateSnapshotTarget : FuzzTarget
         try
         {
             var again = StateSnapshot.Encode(StateSnapshot.Decode(input));
-            Require(StateSnapshot.Encode(StateSnapshot.Decode(again)).AsSpan().SequenceEqual(again), "what was read is written otherwise");
+            Require(
+                StateSnapshot.Encode(StateSnapshot.Decode(again)).AsSpan().SequenceEqual(again),
+                "what was read is written otherwise"
+            );
         }
         catch (StateSnapshotException)
         {

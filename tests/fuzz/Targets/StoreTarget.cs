@@ -13,7 +13,14 @@ internal sealed class StoreTarget() : FuzzTarget("store")
 
     /// <summary>Each sample is created only once, because it needs its own store with a thread.</summary>
     private readonly byte[]?[] _samples = new byte[SamplesKept][];
-    private static readonly StoreOptions Options = new() { Directory = "", SegmentBytes = 600, ZeroedBytes = 64, TailBytes = 1024, KeptEntries = 4 };
+    private static readonly StoreOptions Options = new()
+    {
+        Directory = "",
+        SegmentBytes = 600,
+        ZeroedBytes = 64,
+        TailBytes = 1024,
+        KeptEntries = 4,
+    };
 
     /// <summary>Opening a store starts a thread and allocates a few buffers. A snapshot or segment that only claims to be large must not need more.</summary>
     public override long AllocationMax(int inputBytes) => 4 * 1024 * 1024;
@@ -80,8 +87,14 @@ internal sealed class StoreTarget() : FuzzTarget("store")
         {
             using var store = EntryStore.Open(Options, files);
             all = ReadAll(store);
-            Require(store.CommitIndex <= store.LastIndex && store.FlushedIndex == store.LastIndex, "more is committed or flushed than is there");
-            if (store.LastIndex < long.MaxValue - 2 && store.TermAt(store.LastIndex) is >= 0 and < long.MaxValue and var term)
+            Require(
+                store.CommitIndex <= store.LastIndex && store.FlushedIndex == store.LastIndex,
+                "more is committed or flushed than is there"
+            );
+            if (
+                store.LastIndex < long.MaxValue - 2
+                && store.TermAt(store.LastIndex) is >= 0 and < long.MaxValue and var term
+            )
             {
                 store.Append(term, EntryKind.Ordinary, null, new byte[] { 1, 2, 3 });
                 Wait(store.FlushedAsync(store.LastIndex));
@@ -96,8 +109,17 @@ internal sealed class StoreTarget() : FuzzTarget("store")
 
         using var again = EntryStore.Open(Options, files);
         var second = ReadAll(again);
-        Require(second.Count == all.Count && second.Zip(all).All(p => p.First.Index == p.Second.Index && p.First.Term == p.Second.Term && p.First.Payload.Span.SequenceEqual(p.Second.Payload.Span)),
-            "the second opening shows something else than the first");
+        Require(
+            second.Count == all.Count
+                && second
+                    .Zip(all)
+                    .All(p =>
+                        p.First.Index == p.Second.Index
+                        && p.First.Term == p.Second.Term
+                        && p.First.Payload.Span.SequenceEqual(p.Second.Payload.Span)
+                    ),
+            "the second opening shows something else than the first"
+        );
     }
 
     /// <summary>Mistake: assumes that every file is complete.</summary>
@@ -112,11 +134,15 @@ internal sealed class StoreTarget() : FuzzTarget("store")
 
     private static List<StoredEntry> ReadAll(EntryStore store)
     {
-        List<StoredEntry> all = [], batch = [];
+        List<StoredEntry> all = [],
+            batch = [];
         for (var next = store.FirstIndex; next <= store.LastIndex; next += batch.Count)
         {
             batch.Clear();
-            Require(store.TryRead(next, store.LastIndex, 5, 400, batch) && batch.Count > 0 && batch[0].Index == next, $"entry {next} of {store.FirstIndex} to {store.LastIndex} cannot be read");
+            Require(
+                store.TryRead(next, store.LastIndex, 5, 400, batch) && batch.Count > 0 && batch[0].Index == next,
+                $"entry {next} of {store.FirstIndex} to {store.LastIndex} cannot be read"
+            );
             all.AddRange(batch.Select(e => e with { Payload = e.Payload.ToArray() }));
         }
 
@@ -150,7 +176,11 @@ internal sealed class StoreTarget() : FuzzTarget("store")
         {
             var name = Encoding.ASCII.GetString(Take(ref rest, 1) is [var length] ? Take(ref rest, length) : []);
             var size = Take(ref rest, sizeof(int));
-            files[name.Length == 0 ? "x" : name] = Take(ref rest, size.Length == sizeof(int) ? BinaryPrimitives.ReadInt32LittleEndian(size) & 0xFFFFFF : 0).ToArray();
+            files[name.Length == 0 ? "x" : name] = Take(
+                    ref rest,
+                    size.Length == sizeof(int) ? BinaryPrimitives.ReadInt32LittleEndian(size) & 0xFFFFFF : 0
+                )
+                .ToArray();
         }
 
         files[LogFormat.FileName] = Encoding.ASCII.GetBytes(LogFormat.Plain);

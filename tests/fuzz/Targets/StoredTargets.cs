@@ -20,7 +20,11 @@ internal sealed class RecordTarget() : FuzzTarget("record")
         if (Record.TryRead(input, out var entry))
         {
             Require(Record.TryRead(Bytes(entry), out var again), "what was read cannot be read again");
-            Require(entry with { Payload = default } == again with { Payload = default } && entry.Payload.Span.SequenceEqual(again.Payload.Span), "what was read is written otherwise");
+            Require(
+                entry with { Payload = default } == again with { Payload = default }
+                    && entry.Payload.Span.SequenceEqual(again.Payload.Span),
+                "what was read is written otherwise"
+            );
         }
     }
 
@@ -34,7 +38,13 @@ internal sealed class RecordTarget() : FuzzTarget("record")
     }
 
     public static StoredEntry Entry(SplitMix64 random, long index, long term) =>
-        new(index, term, random.Chance(0.2) ? EntryKind.Configuration : EntryKind.Ordinary, random.Chance(0.2) ? random.Below(9) : null, random.Bytes(120));
+        new(
+            index,
+            term,
+            random.Chance(0.2) ? EntryKind.Configuration : EntryKind.Ordinary,
+            random.Chance(0.2) ? random.Below(9) : null,
+            random.Bytes(120)
+        );
 
     public static byte[] Bytes(in StoredEntry entry)
     {
@@ -46,7 +56,8 @@ internal sealed class RecordTarget() : FuzzTarget("record")
 
 internal sealed class SegmentTarget() : FuzzTarget("segment")
 {
-    public override byte[] Sample(SplitMix64 random) => Make(random, 1 + random.Below(50), random.Below(9), random.Below(8));
+    public override byte[] Sample(SplitMix64 random) =>
+        Make(random, 1 + random.Below(50), random.Below(9), random.Below(8));
 
     public override byte[] Seal(byte[] input)
     {
@@ -62,15 +73,22 @@ internal sealed class SegmentTarget() : FuzzTarget("segment")
         Require(read.Select(r => r.Position).SequenceEqual(scan.Positions), "positions and entries disagree");
         for (var i = 0; i < read.Count; i++)
         {
-            Require(read[i].Entry.Index == scan.FirstIndex + i && (i == 0 || read[i].Entry.Term >= read[i - 1].Entry.Term), "entries out of order");
-            Require(Record.TryRead(input.AsMemory(read[i].Position), out var again) && again.Payload.Span.SequenceEqual(read[i].Entry.Payload.Span), "an entry is not where it is said to be");
+            Require(
+                read[i].Entry.Index == scan.FirstIndex + i && (i == 0 || read[i].Entry.Term >= read[i - 1].Entry.Term),
+                "entries out of order"
+            );
+            Require(
+                Record.TryRead(input.AsMemory(read[i].Position), out var again)
+                    && again.Payload.Span.SequenceEqual(read[i].Entry.Payload.Span),
+                "an entry is not where it is said to be"
+            );
         }
     }
 
     /// <summary>Mistake: continues after a record without checking that there are more bytes.</summary>
     public override void FeedBroken(byte[] input)
     {
-        for (var at = Segment.HeadBytes; at < input.Length && Record.TryRead(input.AsMemory(at), out var entry);)
+        for (var at = Segment.HeadBytes; at < input.Length && Record.TryRead(input.AsMemory(at), out var entry); )
         {
             at += Record.SizeOf(entry.Payload.Length);
             _ = input.AsMemory(at, 4);
@@ -96,7 +114,10 @@ internal sealed class VoteFileTarget() : FuzzTarget("vote-file")
     public override byte[] Sample(SplitMix64 random)
     {
         var files = new MemoryFiles();
-        new VoteFile(files.Open("v")).Save(random.Number(), random.Chance(0.3) ? null : random.Bytes(VoteFile.IdBytesMax));
+        new VoteFile(files.Open("v")).Save(
+            random.Number(),
+            random.Chance(0.3) ? null : random.Bytes(VoteFile.IdBytesMax)
+        );
         return files["v"];
     }
 
@@ -115,7 +136,10 @@ internal sealed class VoteFileTarget() : FuzzTarget("vote-file")
             var (term, votedFor) = (vote.Term, vote.VotedFor);
             vote.Save(term, votedFor);
             var again = new VoteFile(files.Open("v"));
-            Require(again.Term == term && again.VotedFor.AsSpan().SequenceEqual(votedFor), "what was read is written otherwise");
+            Require(
+                again.Term == term && again.VotedFor.AsSpan().SequenceEqual(votedFor),
+                "what was read is written otherwise"
+            );
         }
         catch (LogDamagedException)
         {
@@ -157,7 +181,10 @@ internal sealed class MarkFileTarget() : FuzzTarget("mark-file")
             var (flushed, term, commit) = (mark.FlushedIndex, mark.FlushedTerm, mark.CommitIndex);
             mark.Save(flushed, term, commit);
             var again = new MarkFile(files.Open("m"));
-            Require((again.FlushedIndex, again.FlushedTerm, again.CommitIndex) == (flushed, term, commit), "what was read is written otherwise");
+            Require(
+                (again.FlushedIndex, again.FlushedTerm, again.CommitIndex) == (flushed, term, commit),
+                "what was read is written otherwise"
+            );
         }
         catch (LogDamagedException)
         {
@@ -177,7 +204,8 @@ internal sealed class MarkFileTarget() : FuzzTarget("mark-file")
 
 internal sealed class SnapshotTarget() : FuzzTarget("snapshot")
 {
-    public override byte[] Sample(SplitMix64 random) => new StoredSnapshot(1 + random.Number() / 2, random.Number(), random.Bytes(200)).ToBytes();
+    public override byte[] Sample(SplitMix64 random) =>
+        new StoredSnapshot(1 + random.Number() / 2, random.Number(), random.Bytes(200)).ToBytes();
 
     public override byte[] Seal(byte[] input)
     {
@@ -191,7 +219,11 @@ internal sealed class SnapshotTarget() : FuzzTarget("snapshot")
         {
             var again = StoredSnapshot.Read(snapshot.ToBytes());
             Require(again is not null, "what was read cannot be read again");
-            Require((again!.Index, again.Term) == (snapshot.Index, snapshot.Term) && again.State.Span.SequenceEqual(snapshot.State.Span), "what was read is written otherwise");
+            Require(
+                (again!.Index, again.Term) == (snapshot.Index, snapshot.Term)
+                    && again.State.Span.SequenceEqual(snapshot.State.Span),
+                "what was read is written otherwise"
+            );
             Require(StoredSnapshot.IsFileName(snapshot.FileName), "its file would not be found again");
         }
     }

@@ -15,30 +15,36 @@ public sealed class ApplyTests : IDisposable
 
     private readonly string _file = Path.GetTempFileName();
 
-    public ApplyTests() => File.WriteAllText(_file, """
-        [CM_SERVER]
-        self_fence = watchdog
-        [CM_FILESYSTEMS]
-        a, /dev/sda1, /srv/a, /bin/true
-        [CM_SERVICES]
-        db, postgresql, /bin/true
-        web, nginx, /bin/true
-        [CM_GROUPS]
-        a, filesystem:a, service:db
-        [CM_NODE]
-        nodename = n1
-        hostname = n1
-        keep_alive_ip = 192.0.2.1
-        node_groups = a
-        node_services = web
-        """);
+    public ApplyTests() =>
+        File.WriteAllText(
+            _file,
+            """
+            [CM_SERVER]
+            self_fence = watchdog
+            [CM_FILESYSTEMS]
+            a, /dev/sda1, /srv/a, /bin/true
+            [CM_SERVICES]
+            db, postgresql, /bin/true
+            web, nginx, /bin/true
+            [CM_GROUPS]
+            a, filesystem:a, service:db
+            [CM_NODE]
+            nodename = n1
+            hostname = n1
+            keep_alive_ip = 192.0.2.1
+            node_groups = a
+            node_services = web
+            """
+        );
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
     public void Unproven_HostnamesChange_NamesOnlyTheNodeThatIsDown()
     {
-        var nodes = Enumerable.Range(1, 3).Select(n => $"[CM_NODE]\nnodename = n{n}\nhostname = typo{n}\nkeep_alive_ip = 192.0.2.{n}\n");
+        var nodes = Enumerable
+            .Range(1, 3)
+            .Select(n => $"[CM_NODE]\nnodename = n{n}\nhostname = typo{n}\nkeep_alive_ip = 192.0.2.{n}\n");
         var next = CmConfigReader.Read($"[CM_SERVER]\n{string.Concat(nodes)}").Definition!;
 
         var line = Assert.Single(Drcm.Cli.Configuration.ClusterCheck.Unproven(next, FakeDaemon.Status.Nodes));
@@ -51,13 +57,27 @@ public sealed class ApplyTests : IDisposable
     [Fact]
     public async Task Apply_UseThatWouldEnd_IsARowOfTheFileThatIsSent()
     {
-        await using var served = await ServeAsync(new ConfigPreview([new UseLine("service:web", ["filesystem:a"])], []));
+        await using var served = await ServeAsync(
+            new ConfigPreview([new UseLine("service:web", ["filesystem:a"])], [])
+        );
 
-        var result = await RunProgram.ToEndAsync(RunProgram.Drcm, ["config", "apply", _file, "--socket", served.Path], Token);
+        var result = await RunProgram.ToEndAsync(
+            RunProgram.Drcm,
+            ["config", "apply", _file, "--socket", served.Path],
+            Token
+        );
 
         Assert.True(result.Exit == 0, result.Errors);
-        Assert.Contains("added to [CM_OPTIONS] on every node: service:web, with=filesystem:a (assumed until now, because both have the same nodes)", result.Output, StringComparison.Ordinal);
-        Assert.Contains("If service:web can run without these file systems, delete the rows and apply the file again", result.Output, StringComparison.Ordinal);
+        Assert.Contains(
+            "added to [CM_OPTIONS] on every node: service:web, with=filesystem:a (assumed until now, because both have the same nodes)",
+            result.Output,
+            StringComparison.Ordinal
+        );
+        Assert.Contains(
+            "If service:web can run without these file systems, delete the rows and apply the file again",
+            result.Output,
+            StringComparison.Ordinal
+        );
         var sent = served.Source.Commands.Select(c => c.Request).OfType<ConfigApplyRequest>().Single();
         Assert.EndsWith("\nservice:web, with=filesystem:a\n", sent.ConfigText, StringComparison.Ordinal);
     }
@@ -65,12 +85,22 @@ public sealed class ApplyTests : IDisposable
     [Fact]
     public async Task Apply_GroupWillRunNowhereAndThereIsNoTerminal_IsListedAndApplied()
     {
-        await using var served = await ServeAsync(new ConfigPreview([], [new DroppedLine("group:web", ["n2"], "no node has it at home")]));
+        await using var served = await ServeAsync(
+            new ConfigPreview([], [new DroppedLine("group:web", ["n2"], "no node has it at home")])
+        );
 
-        var result = await RunProgram.ToEndAsync(RunProgram.Drcm, ["config", "apply", _file, "--socket", served.Path], Token);
+        var result = await RunProgram.ToEndAsync(
+            RunProgram.Drcm,
+            ["config", "apply", _file, "--socket", served.Path],
+            Token
+        );
 
         Assert.True(result.Exit == 0, result.Errors);
-        Assert.Contains("no node runs these any more:\n  group:web, now on n2: no node has it at home\n", result.Errors, StringComparison.Ordinal);
+        Assert.Contains(
+            "no node runs these any more:\n  group:web, now on n2: no node has it at home\n",
+            result.Errors,
+            StringComparison.Ordinal
+        );
     }
 
     [Theory]
@@ -79,9 +109,18 @@ public sealed class ApplyTests : IDisposable
     public async Task Apply_GroupWillRunNowhereOnATerminal_Asks(string answer, bool isApplied)
     {
         Assert.SkipUnless(File.Exists(Terminal), $"{Terminal} is missing: install util-linux");
-        await using var served = await ServeAsync(new ConfigPreview([], [new DroppedLine("group:web", ["n2"], "no node has it at home")]));
+        await using var served = await ServeAsync(
+            new ConfigPreview([], [new DroppedLine("group:web", ["n2"], "no node has it at home")])
+        );
 
-        var result = await RunProgram.ToEndAsync("/bin/sh", ["-c", $"echo {answer} | {Terminal} -qec '{RunProgram.Drcm} config apply {_file} --socket {served.Path}' /dev/null"], Token);
+        var result = await RunProgram.ToEndAsync(
+            "/bin/sh",
+            [
+                "-c",
+                $"echo {answer} | {Terminal} -qec '{RunProgram.Drcm} config apply {_file} --socket {served.Path}' /dev/null",
+            ],
+            Token
+        );
 
         Assert.Contains("Type yes to confirm that they are to stop", result.Output, StringComparison.Ordinal);
         Assert.Equal(isApplied, served.Source.Commands.Any(c => c.Request.Command == ControlProtocol.ConfigApply));
@@ -100,7 +139,10 @@ public sealed class ApplyTests : IDisposable
         var apply = $"{RunProgram.Drcm} config apply {_file} --socket {served.Path}";
 
         var result = await RunProgram.ToEndAsync(
-            "/bin/sh", ["-c", string.Format(CultureInfo.InvariantCulture, line, Terminal, apply)], Token);
+            "/bin/sh",
+            ["-c", string.Format(CultureInfo.InvariantCulture, line, Terminal, apply)],
+            Token
+        );
 
         Assert.Contains("use drcm node remove n2", result.Output, StringComparison.Ordinal);
         Assert.Equal(asks, result.Output.Contains("confirm that n2, n3 leave the cluster", StringComparison.Ordinal));

@@ -74,7 +74,14 @@ public sealed class CommandTests
     [Fact]
     public async Task EventsTail_SinceSenseless_IsUsage()
     {
-        var result = await DrcmAsync("events", "tail", "--since", "yesterday-ish", "--socket", "/nonexistent/drcm.sock");
+        var result = await DrcmAsync(
+            "events",
+            "tail",
+            "--since",
+            "yesterday-ish",
+            "--socket",
+            "/nonexistent/drcm.sock"
+        );
 
         Assert.Equal(2, result.Exit);
         Assert.Contains("2026-11-22 10:00", result.Errors, StringComparison.Ordinal);
@@ -98,7 +105,10 @@ public sealed class CommandTests
         await using var served = await ServedSocket.StartAsync();
 
         var result = await RunProgram.ToEndAsync(
-            "/bin/sh", ["-c", "exec \"$0\" node confirm-down n3 --socket \"$1\" < /dev/null", RunProgram.Drcm, served.Path], Token);
+            "/bin/sh",
+            ["-c", "exec \"$0\" node confirm-down n3 --socket \"$1\" < /dev/null", RunProgram.Drcm, served.Path],
+            Token
+        );
 
         Assert.Equal(2, result.Exit);
         Assert.Contains("give --yes when you have seen that the host is off", result.Errors, StringComparison.Ordinal);
@@ -115,10 +125,22 @@ public sealed class CommandTests
 
         Assert.Equal(0, result.Exit);
         Assert.StartsWith("Missing: n2, not heard since ", result.Output, StringComparison.Ordinal);
-        Assert.Contains("\nMissing: n3, which is reachable with a new spool, and joins again by itself\nContinues: n1\n", result.Output, StringComparison.Ordinal);
+        Assert.Contains(
+            "\nMissing: n3, which is reachable with a new spool, and joins again by itself\nContinues: n1\n",
+            result.Output,
+            StringComparison.Ordinal
+        );
         Assert.Contains("Runs there from now on: ip:web@n1", result.Output, StringComparison.Ordinal);
-        Assert.Contains("\nLost: rows of postgres:shop that only the missing hosts have, also acknowledged ones.", result.Output, StringComparison.Ordinal);
-        Assert.Contains("Keep n2 off the network until its spool is erased (/var/spool/drcm)", result.Output, StringComparison.Ordinal);
+        Assert.Contains(
+            "\nLost: rows of postgres:shop that only the missing hosts have, also acknowledged ones.",
+            result.Output,
+            StringComparison.Ordinal
+        );
+        Assert.Contains(
+            "Keep n2 off the network until its spool is erased (/var/spool/drcm)",
+            result.Output,
+            StringComparison.Ordinal
+        );
         Assert.Empty(served.Source.Commands);
     }
 
@@ -140,10 +162,18 @@ public sealed class CommandTests
         await using var served = await ServedSocket.StartAsync();
         served.Source.Recovery = Possible;
 
-        var result = await RunProgram.ToEndAsync("/bin/sh", ["-c", "exec \"$0\" cluster recover --socket \"$1\" < /dev/null", RunProgram.Drcm, served.Path], Token);
+        var result = await RunProgram.ToEndAsync(
+            "/bin/sh",
+            ["-c", "exec \"$0\" cluster recover --socket \"$1\" < /dev/null", RunProgram.Drcm, served.Path],
+            Token
+        );
 
         Assert.Equal(2, result.Exit);
-        Assert.Contains("give --yes when you have seen that the missing hosts are off", result.Errors, StringComparison.Ordinal);
+        Assert.Contains(
+            "give --yes when you have seen that the missing hosts are off",
+            result.Errors,
+            StringComparison.Ordinal
+        );
         Assert.Empty(served.Source.Commands);
     }
 
@@ -154,7 +184,15 @@ public sealed class CommandTests
         served.Source.Recovery = Possible;
         served.Source.Answer = new CommandAnswer(CommandOutcome.Committed, 58, ["the cluster continues on n1"]);
 
-        var result = await DrcmAsync("cluster", "recover", "--yes", "--reason", "the rack burnt", "--socket", served.Path);
+        var result = await DrcmAsync(
+            "cluster",
+            "recover",
+            "--yes",
+            "--reason",
+            "the rack burnt",
+            "--socket",
+            served.Path
+        );
 
         Assert.Equal(0, result.Exit);
         var asked = Assert.Single(served.Source.Commands).Request;
@@ -167,7 +205,11 @@ public sealed class CommandTests
     public async Task ResourceMove_ShortNameOfOneSlot_AsksForThatSlotAndSaysTheAnswerWordForWord()
     {
         await using var served = await ServedSocket.StartAsync();
-        served.Source.Answer = new CommandAnswer(CommandOutcome.Refused, 0, ["ip:web@n1 is unknown: n2 may still run it"]);
+        served.Source.Answer = new CommandAnswer(
+            CommandOutcome.Refused,
+            0,
+            ["ip:web@n1 is unknown: n2 may still run it"]
+        );
 
         var result = await DrcmAsync("resource", "move", "web", "n2", "--socket", served.Path);
 
@@ -181,7 +223,12 @@ public sealed class CommandTests
     [InlineData("stop", ControlProtocol.ResourceStop, "web", "ip:web@n1")]
     [InlineData("start", ControlProtocol.ResourceStart, "ip:web", "ip:web@n1")]
     [InlineData("restart", ControlProtocol.ResourceRestart, "group:pg", "group:pg")]
-    public async Task ResourceSwitch_NameOfASlotOrGroup_AsksForThat(string word, string command, string name, string resource)
+    public async Task ResourceSwitch_NameOfASlotOrGroup_AsksForThat(
+        string word,
+        string command,
+        string name,
+        string resource
+    )
     {
         await using var served = await ServedSocket.StartAsync();
 
@@ -245,8 +292,10 @@ public sealed class CommandTests
         var result = await DrcmAsync("resource", "move", name, "n2", "--json", "--socket", served.Path);
 
         var answer = JsonDocument.Parse(result.Output).RootElement;
-        Assert.Equal((exit, "refused", refusal),
-            (result.Exit, answer.GetProperty("outcome").GetString(), answer.GetProperty("refusal").GetString()));
+        Assert.Equal(
+            (exit, "refused", refusal),
+            (result.Exit, answer.GetProperty("outcome").GetString(), answer.GetProperty("refusal").GetString())
+        );
         Assert.Equal($"drcm: {answer.GetProperty("lines")[0]}\n", result.Errors);
     }
 
@@ -261,8 +310,22 @@ public sealed class CommandTests
         Assert.Equal("""{"outcome":"refused","index":0,"lines":["n1 stands by already"]}""", result.Output.Trim());
     }
 
-    private static RecoveryPlan Possible { get; } = new(
-        "n1", "", "", [new MissingLine("n2", 90_000, null, HasNewSpool: false), new MissingLine("n3", 20, null, HasNewSpool: true)], ["n1"], ["ip:web@n1"], 57, DateTimeOffset.UnixEpoch, "/var/spool/drcm");
+    private static RecoveryPlan Possible { get; } =
+        new(
+            "n1",
+            "",
+            "",
+            [
+                new MissingLine("n2", 90_000, null, HasNewSpool: false),
+                new MissingLine("n3", 20, null, HasNewSpool: true),
+            ],
+            ["n1"],
+            ["ip:web@n1"],
+            57,
+            DateTimeOffset.UnixEpoch,
+            "/var/spool/drcm"
+        );
 
-    private static Task<ProgramResult> DrcmAsync(params string[] arguments) => RunProgram.ToEndAsync(RunProgram.Drcm, arguments, Token);
+    private static Task<ProgramResult> DrcmAsync(params string[] arguments) =>
+        RunProgram.ToEndAsync(RunProgram.Drcm, arguments, Token);
 }

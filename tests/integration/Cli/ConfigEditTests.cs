@@ -95,7 +95,9 @@ public sealed class ConfigEditTests : IDisposable
         var typed = await RunProgram.ToEndAsync(
             "/bin/sh",
             ["-c", $"printf 'y\\n{answer}\\n' | {Terminal} -qec '{RunProgram.Drcm} config edit {Daemon}' /dev/null"],
-            Test, ("VISUAL", editor));
+            Test,
+            ("VISUAL", editor)
+        );
 
         Assert.Matches(@"(?s)Edit it again\?.*\+failback = manual.*Type yes to confirm this change", typed.Output);
         Assert.Equal((exit, exit), (typed.Exit, Drafts.Length));
@@ -128,11 +130,20 @@ public sealed class ConfigEditTests : IDisposable
         await _cluster.UntilAtHomeAsync(1, [1], Test);
     }
 
-    private Task UntilWrittenAsync(string line) => Wait.UntilAsync(
-        $"cm.cfg has {line}", async limit => (await File.ReadAllTextAsync(Config, limit)).Contains(line), Test);
+    private Task UntilWrittenAsync(string line) =>
+        Wait.UntilAsync(
+            $"cm.cfg has {line}",
+            async limit => (await File.ReadAllTextAsync(Config, limit)).Contains(line),
+            Test
+        );
 
     private string Editor(string script) => $"sh {_files.Write("editor", script)}";
 
-    private Task<ProgramResult> EditAsync(string script, params string[] words) => RunProgram.ToEndAsync(
-        RunProgram.Drcm, ["config", "edit", .. words, .. Daemon.Split(' ')], Test, ("VISUAL", Editor(script)));
+    private Task<ProgramResult> EditAsync(string script, params string[] words) =>
+        RunProgram.ToEndAsync(
+            RunProgram.Drcm,
+            ["config", "edit", .. words, .. Daemon.Split(' ')],
+            Test,
+            ("VISUAL", Editor(script))
+        );
 }

@@ -27,7 +27,12 @@ public sealed class ConfigHistoryTests : IDisposable
         await daemon.UntilSaidAsync("node.started", Test);
         var first = await System.IO.File.ReadAllTextAsync(File, Test);
         var next = _directory["next.cfg"];
-        await System.IO.File.WriteAllTextAsync(next, first.Replace("[CM_NODE]\n", Mail, StringComparison.Ordinal) + "fence = fence_ipmi, ip=192.0.2.1, password=very hidden\n", Test);
+        await System.IO.File.WriteAllTextAsync(
+            next,
+            first.Replace("[CM_NODE]\n", Mail, StringComparison.Ordinal)
+                + "fence = fence_ipmi, ip=192.0.2.1, password=very hidden\n",
+            Test
+        );
         await HistoryAsync(1);
         var applied = await AskAsync("apply", next, "--yes");
         Assert.Equal(0, applied.Exit);
@@ -39,7 +44,8 @@ public sealed class ConfigHistoryTests : IDisposable
         Assert.False(System.IO.File.GetUnixFileMode(File).HasFlag(UnixFileMode.OtherRead));
         Assert.Equal(
             UnixFileMode.UserRead | UnixFileMode.UserWrite,
-            System.IO.File.GetUnixFileMode(_directory[$"spool/configurations/{versions[0].Index:D12}.cfg"]));
+            System.IO.File.GetUnixFileMode(_directory[$"spool/configurations/{versions[0].Index:D12}.cfg"])
+        );
         Assert.Contains("+ service:mail", versions[0].Changes);
         Assert.EndsWith(" on node-a", versions[0].By, StringComparison.Ordinal);
         var difference = await AskAsync("diff", $"{versions[1].Index}");
@@ -111,7 +117,14 @@ public sealed class ConfigHistoryTests : IDisposable
         _directory.Write(nodes);
         var text = await System.IO.File.ReadAllTextAsync(File, Test);
         await System.IO.File.WriteAllTextAsync(
-            File, text.Replace("http_port = 0", $"http_port = 0\nspool_dir = {_directory["spool"]}\nrun_dir = {_directory["run"]}", StringComparison.Ordinal), Test);
+            File,
+            text.Replace(
+                "http_port = 0",
+                $"http_port = 0\nspool_dir = {_directory["spool"]}\nrun_dir = {_directory["run"]}",
+                StringComparison.Ordinal
+            ),
+            Test
+        );
     }
 
     /// <summary>The daemon writes a version shortly after it has come into force.</summary>
@@ -120,8 +133,12 @@ public sealed class ConfigHistoryTests : IDisposable
         Line[] lines = [];
         await Wait.UntilAsync(
             $"the history has {count} versions",
-            async _ => await AskAsync("history", "--json") is { Exit: 0 } told
-                && (lines = JsonSerializer.Deserialize<List>(told.Output, JsonSerializerOptions.Web)!.Versions).Length == count, Test);
+            async _ =>
+                await AskAsync("history", "--json") is { Exit: 0 } told
+                && (lines = JsonSerializer.Deserialize<List>(told.Output, JsonSerializerOptions.Web)!.Versions).Length
+                    == count,
+            Test
+        );
         return lines;
     }
 

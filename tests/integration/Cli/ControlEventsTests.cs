@@ -15,8 +15,11 @@ public sealed class ControlEventsTests
     {
         await using var served = await ServedSocket.StartAsync();
         served.Source.Past(
-            FakeDaemon.Event(1, "node.up", "n1"), FakeDaemon.Event(2, "slot.assigned", "n1", "ip:web@n1"),
-            FakeDaemon.Event(3, "node.up", "n2"), FakeDaemon.Event(4, "resource.started", null, "ip:web@n1"));
+            FakeDaemon.Event(1, "node.up", "n1"),
+            FakeDaemon.Event(2, "slot.assigned", "n1", "ip:web@n1"),
+            FakeDaemon.Event(3, "node.up", "n2"),
+            FakeDaemon.Event(4, "resource.started", null, "ip:web@n1")
+        );
 
         Assert.Equal("3, 4", await IndexesAsync(served, All with { Last = 2 }));
         Assert.Equal("2, 4", await IndexesAsync(served, All with { Last = 5, Resource = "web" }));
@@ -31,7 +34,9 @@ public sealed class ControlEventsTests
     {
         await using var served = await ServedSocket.StartAsync();
         served.Source.Past(FakeDaemon.Event(1, "node.up", "n1"), FakeDaemon.Event(2, "node.up", "n2"));
-        await using var events = served.Client.EventsAsync(All with { Follow = true, Last = 1 }, Token).GetAsyncEnumerator(Token);
+        await using var events = served
+            .Client.EventsAsync(All with { Follow = true, Last = 1 }, Token)
+            .GetAsyncEnumerator(Token);
 
         Assert.True(await events.MoveNextAsync());
         Assert.Equal(2, events.Current.Index);
@@ -47,7 +52,9 @@ public sealed class ControlEventsTests
     {
         await using var served = await ServedSocket.StartAsync();
         served.Source.Past(FakeDaemon.Event(1, "node.up", "n1"));
-        await using (var events = served.Client.EventsAsync(All with { Follow = true }, Token).GetAsyncEnumerator(Token))
+        await using (
+            var events = served.Client.EventsAsync(All with { Follow = true }, Token).GetAsyncEnumerator(Token)
+        )
         {
             Assert.True(await events.MoveNextAsync());
             await served.Source.Follows.WaitAsync(Token);
@@ -73,7 +80,12 @@ public sealed class ControlEventsTests
     [Fact]
     public async Task Events_ReaderThatStopsReading_IsDropped()
     {
-        await using var served = await ServedSocket.StartAsync(o => o with { AnswerTimeout = TimeSpan.FromMilliseconds(200) });
+        await using var served = await ServedSocket.StartAsync(o =>
+            o with
+            {
+                AnswerTimeout = TimeSpan.FromMilliseconds(200),
+            }
+        );
         using var client = served.Connect();
         await client.SendAsync("{\"protocol\":1,\"command\":\"events\",\"follow\":true}\n"u8.ToArray(), Token);
         await served.Source.Follows.WaitAsync(Token);
@@ -92,14 +104,28 @@ public sealed class ControlEventsTests
         await using var served = await ServedSocket.StartAsync();
         served.Source.Past(FakeDaemon.Event(1, "node.up", "n1"), FakeDaemon.Event(3, "node.up", "n2"));
 
-        Assert.Equal("1", await IndexesAsync(served, All with { Follow = true, Until = DateTimeOffset.UnixEpoch.AddHours(2) }));
-        Assert.Equal("1, 3", await IndexesAsync(served, All with { Follow = true, Until = TimeProvider.System.GetUtcNow() + TimeSpan.FromMilliseconds(500) }));
+        Assert.Equal(
+            "1",
+            await IndexesAsync(served, All with { Follow = true, Until = DateTimeOffset.UnixEpoch.AddHours(2) })
+        );
+        Assert.Equal(
+            "1, 3",
+            await IndexesAsync(
+                served,
+                All with
+                {
+                    Follow = true,
+                    Until = TimeProvider.System.GetUtcNow() + TimeSpan.FromMilliseconds(500),
+                }
+            )
+        );
     }
 
     private static async Task<string> IndexesAsync(ServedSocket served, EventsRequest request)
     {
         var seen = new List<long>();
-        await foreach (var line in served.Client.EventsAsync(request, Token)) seen.Add(line.Index);
+        await foreach (var line in served.Client.EventsAsync(request, Token))
+            seen.Add(line.Index);
         return string.Join(", ", seen);
     }
 }

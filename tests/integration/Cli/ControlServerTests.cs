@@ -63,7 +63,10 @@ public sealed class ControlServerTests
 
         var answer = await served.RawAsync("{\"protocol\":1,\"command\":\"why\",\"name\":\"interrupted\"}\n", Token);
 
-        Assert.Equal("the daemon could not finish its answer: the log is closed", JsonSerializer.Deserialize(answer, ControlJson.Default.ControlAnswer)!.Error);
+        Assert.Equal(
+            "the daemon could not finish its answer: the log is closed",
+            JsonSerializer.Deserialize(answer, ControlJson.Default.ControlAnswer)!.Error
+        );
     }
 
     [Fact]
@@ -109,7 +112,10 @@ public sealed class ControlServerTests
     {
         await using var served = await ServedSocket.StartAsync();
         using var second = new ControlServer(
-            new ControlOptions(served.Path, "root"), new ControlRoutes(), NullLogger<ControlServer>.Instance);
+            new ControlOptions(served.Path, "root"),
+            new ControlRoutes(),
+            NullLogger<ControlServer>.Instance
+        );
 
         var refused = await Assert.ThrowsAsync<StartupException>(() => second.StartAsync(Token));
 
@@ -126,7 +132,8 @@ public sealed class ControlServerTests
         // A program that another test starts holds a copy of the socket until it runs, as if the daemon still lived.
         await Wait.UntilAsync(() => !IsListening(path), TestContext.Current.CancellationToken);
 
-        using (var fresh = ControlSocket.Open(path, group: null)) Assert.True(fresh.IsBound);
+        using (var fresh = ControlSocket.Open(path, group: null))
+            Assert.True(fresh.IsBound);
 
         Directory.Delete(directory, recursive: true);
     }
@@ -134,7 +141,9 @@ public sealed class ControlServerTests
     [Fact]
     public void Open_PathBeyondTheKernelsBound_NamesTheRemedy()
     {
-        var refused = Assert.Throws<StartupException>(() => ControlSocket.Open("/tmp/" + new string('d', 120), group: null));
+        var refused = Assert.Throws<StartupException>(() =>
+            ControlSocket.Open("/tmp/" + new string('d', 120), group: null)
+        );
 
         Assert.Contains("choose a shorter run_dir", refused.Message, StringComparison.Ordinal);
     }
@@ -146,7 +155,10 @@ public sealed class ControlServerTests
 
         var mode = File.GetUnixFileMode(served.Path);
 
-        Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead | UnixFileMode.GroupWrite, mode);
+        Assert.Equal(
+            UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead | UnixFileMode.GroupWrite,
+            mode
+        );
     }
 
     private static bool IsListening(string path)
@@ -172,5 +184,6 @@ public sealed class ControlServerTests
         return Encoding.UTF8.GetString(buffer, 0, length);
     }
 
-    private static string Json(ClusterStatus status) => JsonSerializer.Serialize(status, ControlJson.Default.ClusterStatus);
+    private static string Json(ClusterStatus status) =>
+        JsonSerializer.Serialize(status, ControlJson.Default.ClusterStatus);
 }

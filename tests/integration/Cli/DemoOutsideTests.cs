@@ -26,32 +26,35 @@ public sealed class DemoOutsideTests : IDisposable
     /// <summary>In production, the owner of an exclusive application without a watchdog is fenced when it dies, and an alert is sent. The name of this application has characters
     /// that are special in paths and in a shell.</summary>
     [Fact]
-    public Task Demo_FileWithFenceAgentsAndAlerts_CallsNeither() => PlayAsync($"""
-        [CM_SERVER]
-        [CM_APPLICATIONS]
-        my 'db/1', root:root, true, true
-        [CM_OPTIONS]
-        application:my 'db/1', exclusive=yes
-        [CM_ALERTS]
-        exec, program={Program}
-        [CM_NODE]
-        nodename = alpha
-        hostname = alpha.example.com
-        keep_alive_ip = 127.0.0.11
-        fence = {Program}, ip=127.0.0.7
-        node_applications = my 'db/1'
-        [CM_NODE]
-        nodename = beta
-        hostname = beta.example.com
-        keep_alive_ip = 127.0.0.12
-        fence = {Program}, ip=127.0.0.7
-        node_backup_applications = alpha:my 'db/1'
-        [CM_NODE]
-        nodename = gamma
-        hostname = gamma.example.com
-        keep_alive_ip = 127.0.0.13
-        witness = 1
-        """);
+    public Task Demo_FileWithFenceAgentsAndAlerts_CallsNeither() =>
+        PlayAsync(
+            $"""
+            [CM_SERVER]
+            [CM_APPLICATIONS]
+            my 'db/1', root:root, true, true
+            [CM_OPTIONS]
+            application:my 'db/1', exclusive=yes
+            [CM_ALERTS]
+            exec, program={Program}
+            [CM_NODE]
+            nodename = alpha
+            hostname = alpha.example.com
+            keep_alive_ip = 127.0.0.11
+            fence = {Program}, ip=127.0.0.7
+            node_applications = my 'db/1'
+            [CM_NODE]
+            nodename = beta
+            hostname = beta.example.com
+            keep_alive_ip = 127.0.0.12
+            fence = {Program}, ip=127.0.0.7
+            node_backup_applications = alpha:my 'db/1'
+            [CM_NODE]
+            nodename = gamma
+            hostname = gamma.example.com
+            keep_alive_ip = 127.0.0.13
+            witness = 1
+            """
+        );
 
     private string Program => _outside["program"];
 
@@ -60,12 +63,18 @@ public sealed class DemoOutsideTests : IDisposable
     private async Task PlayAsync(string text)
     {
         _outside.Write("program", $"#!/bin/sh\necho \"$0 $*\" >>{_outside["called"]}\n", isProgram: true);
-        foreach (var name in new[] { "watchdog", "template", "password", "secret", "key" }) _outside.Write(name, "as before");
-        foreach (var name in new[] { "source", "mount", "cron.d", "files", "other" }) _outside.Make(name);
+        foreach (var name in new[] { "watchdog", "template", "password", "secret", "key" })
+            _outside.Write(name, "as before");
+        foreach (var name in new[] { "source", "mount", "cron.d", "files", "other" })
+            _outside.Make(name);
         var config = _outside.Write("cm.cfg", text);
         var before = Files();
 
-        var result = await RunProgram.ToEndAsync(RunProgram.Drcm, ["demo", "--json", "--config", config], TestContext.Current.CancellationToken);
+        var result = await RunProgram.ToEndAsync(
+            RunProgram.Drcm,
+            ["demo", "--json", "--config", config],
+            TestContext.Current.CancellationToken
+        );
 
         Assert.Equal(before, Files());
         Assert.False(_server.Pending(), "a webhook, a mail relay or a collector of the file was called");
@@ -73,6 +82,12 @@ public sealed class DemoOutsideTests : IDisposable
     }
 
     /// <summary>Every path, with the text of each file.</summary>
-    private string Files() => string.Join('\n', Directory.EnumerateFileSystemEntries(_outside.Root, "*", SearchOption.AllDirectories)
-        .Order(StringComparer.Ordinal).Select(path => File.Exists(path) ? $"{path}: {File.ReadAllText(path)}" : path));
+    private string Files() =>
+        string.Join(
+            '\n',
+            Directory
+                .EnumerateFileSystemEntries(_outside.Root, "*", SearchOption.AllDirectories)
+                .Order(StringComparer.Ordinal)
+                .Select(path => File.Exists(path) ? $"{path}: {File.ReadAllText(path)}" : path)
+        );
 }

@@ -48,7 +48,8 @@ public sealed partial class DemoTests : IDisposable
         while (!said.Contains("in a browser", StringComparison.Ordinal))
         {
             var line = await demo.StandardOutput.ReadLineAsync(Token);
-            if (line is null) Assert.Fail(await demo.StandardError.ReadToEndAsync(Token));
+            if (line is null)
+                Assert.Fail(await demo.StandardError.ReadToEndAsync(Token));
             said += line + "\n";
         }
         var page = await PageAsync(new Uri(PageAddress().Match(said).Value));
@@ -63,13 +64,22 @@ public sealed partial class DemoTests : IDisposable
     [Fact]
     public async Task Demo_Interrupted_LeavesNothingBehind()
     {
-        var config = _directory.Write("cm.cfg", TwoNodes.Replace("dead_node_count = 60;", "keep_alive_interval_ms = 100\ndead_node_count = 600\nelection_timeout_ms = 750", StringComparison.Ordinal));
+        var config = _directory.Write(
+            "cm.cfg",
+            TwoNodes.Replace(
+                "dead_node_count = 60;",
+                "keep_alive_interval_ms = 100\ndead_node_count = 600\nelection_timeout_ms = 750",
+                StringComparison.Ordinal
+            )
+        );
         using var demo = RunProgram.StartInterruptible("demo", "--config", config);
         string? directory = null;
         while (await demo.StandardOutput.ReadLineAsync(Token) is { } line)
         {
-            if (DirectoryName().Match(line) is { Success: true } match) directory = match.Value;
-            if (line.Contains("healthy after", StringComparison.Ordinal)) break;
+            if (DirectoryName().Match(line) is { Success: true } match)
+                directory = match.Value;
+            if (line.Contains("healthy after", StringComparison.Ordinal))
+                break;
         }
         Assert.NotNull(directory);
         Assert.NotEmpty(ProcessesOf(directory));
@@ -84,7 +94,12 @@ public sealed partial class DemoTests : IDisposable
     [Fact]
     public async Task Demo_DaemonThatEndsAtOnce_FailsWithASentence()
     {
-        var result = await RunProgram.ToEndAsync(RunProgram.Drcm, ["demo", "--json"], Token, ("DRCM_DRCMD", "/bin/false"));
+        var result = await RunProgram.ToEndAsync(
+            RunProgram.Drcm,
+            ["demo", "--json"],
+            Token,
+            ("DRCM_DRCMD", "/bin/false")
+        );
 
         Assert.Equal(1, result.Exit);
         Assert.Contains("ended by itself", result.Errors, StringComparison.Ordinal);
@@ -111,7 +126,8 @@ public sealed partial class DemoTests : IDisposable
                     return false;
                 }
             },
-            Token);
+            Token
+        );
         return page;
     }
 
@@ -122,7 +138,8 @@ public sealed partial class DemoTests : IDisposable
         {
             try
             {
-                if (File.ReadAllText($"{process}/environ").Contains($"DRCM_DEMO={directory}", StringComparison.Ordinal)) found.Add(process);
+                if (File.ReadAllText($"{process}/environ").Contains($"DRCM_DEMO={directory}", StringComparison.Ordinal))
+                    found.Add(process);
             }
             catch (Exception e) when (e is IOException or UnauthorizedAccessException)
             {

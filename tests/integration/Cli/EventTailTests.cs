@@ -45,7 +45,8 @@ public sealed class EventTailTests
 
         var e = await Assert.ThrowsAsync<ControlException>(async () =>
         {
-            await foreach (var _ in tail.ReadAsync(All with { Follow = true }, Token)) Assert.Fail("nothing can come");
+            await foreach (var _ in tail.ReadAsync(All with { Follow = true }, Token))
+                Assert.Fail("nothing can come");
         });
         Assert.Equal(ExitCodes.Unavailable, e.Code);
     }
@@ -83,7 +84,10 @@ public sealed class EventTailTests
     {
         await using var served = await ServedSocket.StartAsync();
         served.Source.Past(
-            FakeDaemon.Event(1, "node.up", "n1"), FakeDaemon.Event(2, "slot.assigned", "n1", "ip:web@n1"), FakeDaemon.Event(3, "node.down", "n1"));
+            FakeDaemon.Event(1, "node.up", "n1"),
+            FakeDaemon.Event(2, "slot.assigned", "n1", "ip:web@n1"),
+            FakeDaemon.Event(3, "node.down", "n1")
+        );
 
         Assert.Equal([1L, 3L], await IndexesAsync(served, All with { Type = "node" }));
         Assert.Equal([3L], await IndexesAsync(served, All with { Type = "node.down" }));
@@ -95,12 +99,14 @@ public sealed class EventTailTests
     {
         await using var served = await ServedSocket.StartAsync();
         var answers = new List<string>();
-        await foreach (var answer in served.Client.WhyAsync("web", null, Token)) answers.Add($"{answer.Subject} {answer.Nodes[0].Rule}");
+        await foreach (var answer in served.Client.WhyAsync("web", null, Token))
+            answers.Add($"{answer.Subject} {answer.Nodes[0].Rule}");
         Assert.Equal("ip:web@n1 down", Assert.Single(answers));
 
         var e = await Assert.ThrowsAsync<ControlException>(async () =>
         {
-            await foreach (var _ in served.Client.WhyAsync("wbe", null, Token)) Assert.Fail("no answer is due");
+            await foreach (var _ in served.Client.WhyAsync("wbe", null, Token))
+                Assert.Fail("no answer is due");
         });
         Assert.Contains("did you mean web?", e.Message, StringComparison.Ordinal);
     }
@@ -108,7 +114,8 @@ public sealed class EventTailTests
     private static async Task<List<long>> IndexesAsync(ServedSocket served, EventsRequest request)
     {
         var seen = new List<long>();
-        await foreach (var line in served.Client.EventsAsync(request, Token)) seen.Add(line.Index);
+        await foreach (var line in served.Client.EventsAsync(request, Token))
+            seen.Add(line.Index);
         return seen;
     }
 }

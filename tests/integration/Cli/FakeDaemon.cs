@@ -31,19 +31,62 @@ internal sealed class FakeDaemon : INodeView
     /// <summary>Completes when the server no longer reads new events for that reader.</summary>
     public Task FollowerLeft => _left.Task;
 
-    public static ClusterStatus Status { get; } = new(
-        DateTimeOffset.UnixEpoch,
-        new ClusterLine("n1", "2.0.0", HasQuorum: true, "n2", 3, 1, 57, "abc", ConfigMatches: true, InMaintenance: false, 940, 1500),
-        [Node("n1", null), Node("n2", 40), Node("n3", null) with { Status = NodeStatus.Down, HeardMs = 9000, Reason = "silent" }],
-        [
-            new SlotLine(
-                "ip:web@n1", "ip", "web", "n1", "n2", SlotPhase.Started, 41, DateTimeOffset.UnixEpoch, "n1 was down", [new FailureLine("n1", 2)],
-                "no such device", IsExclusive: true, IsRetired: false, null, ["n2"], "eth0 192.0.2.1/24"),
-        ],
-        [new CounterLine("datagrams_rejected", "bad_mac", 4)])
-    {
-        Protection = [ProtectionLine.InForce(Protector.Guard), ProtectionLine.Missing(Protector.Gate, "no libnftables", "install it")],
-    };
+    public static ClusterStatus Status { get; } =
+        new(
+            DateTimeOffset.UnixEpoch,
+            new ClusterLine(
+                "n1",
+                "2.0.0",
+                HasQuorum: true,
+                "n2",
+                3,
+                1,
+                57,
+                "abc",
+                ConfigMatches: true,
+                InMaintenance: false,
+                940,
+                1500
+            ),
+            [
+                Node("n1", null),
+                Node("n2", 40),
+                Node("n3", null) with
+                {
+                    Status = NodeStatus.Down,
+                    HeardMs = 9000,
+                    Reason = "silent",
+                },
+            ],
+            [
+                new SlotLine(
+                    "ip:web@n1",
+                    "ip",
+                    "web",
+                    "n1",
+                    "n2",
+                    SlotPhase.Started,
+                    41,
+                    DateTimeOffset.UnixEpoch,
+                    "n1 was down",
+                    [new FailureLine("n1", 2)],
+                    "no such device",
+                    IsExclusive: true,
+                    IsRetired: false,
+                    null,
+                    ["n2"],
+                    "eth0 192.0.2.1/24"
+                ),
+            ],
+            [new CounterLine("datagrams_rejected", "bad_mac", 4)]
+        )
+        {
+            Protection =
+            [
+                ProtectionLine.InForce(Protector.Guard),
+                ProtectionLine.Missing(Protector.Gate, "no libnftables", "install it"),
+            ],
+        };
 
     /// <summary>The status that the fake daemon reports.</summary>
     public ClusterStatus Shown { get; set; } = Status;
@@ -75,7 +118,18 @@ internal sealed class FakeDaemon : INodeView
     public Func<string, DiskOrder, DiskHost> Disks { get; set; } = (node, _) => new DiskHost(node, "");
 
     /// <summary>The plan that the fake daemon reports for a recovery.</summary>
-    public RecoveryPlan Recovery { get; set; } = new("n1", "2 of 3 voters are reachable, which is a majority", "wait", [], ["n1", "n2"], [], 57, null, "/var/spool/drcm");
+    public RecoveryPlan Recovery { get; set; } =
+        new(
+            "n1",
+            "2 of 3 voters are reachable, which is a majority",
+            "wait",
+            [],
+            ["n1", "n2"],
+            [],
+            57,
+            null,
+            "/var/spool/drcm"
+        );
 
     /// <summary>Reports of the fake daemon's audit history; null: it has no history.</summary>
     public ReportGenerator? Reports { get; set; }
@@ -89,10 +143,15 @@ internal sealed class FakeDaemon : INodeView
         new ViewRoutes(this).AddTo(routes);
         string[] commands =
         [
-            .. OperatorCommands.Words, ControlProtocol.ResourceStopped, ControlProtocol.ResourceStopByNewRow,
-            ControlProtocol.DiskFence, ControlProtocol.PostgresInit, ControlProtocol.ClusterRecover,
+            .. OperatorCommands.Words,
+            ControlProtocol.ResourceStopped,
+            ControlProtocol.ResourceStopByNewRow,
+            ControlProtocol.DiskFence,
+            ControlProtocol.PostgresInit,
+            ControlProtocol.ClusterRecover,
         ];
-        foreach (var word in commands) routes.AddCommand(word, (call, _) => Task.FromResult(Noted(call, Answer)));
+        foreach (var word in commands)
+            routes.AddCommand(word, (call, _) => Task.FromResult(Noted(call, Answer)));
         routes.AddCommand(ControlProtocol.PostgresRestart, (_, _) => Task.FromResult(Answer));
         Add(ControlProtocol.ConfigPreview, _ => new(Preview: Preview));
         Add(ControlProtocol.Forecast, call => new(Forecast: Noted(call, Forecast)));
@@ -102,7 +161,8 @@ internal sealed class FakeDaemon : INodeView
         Add(ControlProtocol.AuditVerify, _ => new(Audit: new AuditAnswer(true, [])));
         Add(ControlProtocol.AuditRebuild, _ => new(Audit: new AuditAnswer(true, [])));
         Take<AlertsTestRequest>(request =>
-            new(Command: new CommandAnswer(CommandOutcome.Refused, 0, [$"no row is called {request.Row}"])));
+            new(Command: new CommandAnswer(CommandOutcome.Refused, 0, [$"no row is called {request.Row}"]))
+        );
         Take<WhyRequest>(request => WhyOf(request.Subject ?? ""));
         Take<SyncStatusRequest>(NoReplication);
         Take<SyncRunRequest>(NoReplication);
@@ -124,14 +184,20 @@ internal sealed class FakeDaemon : INodeView
     public void Commit(EventLine line) => _coming.Writer.TryWrite(line);
 
     public async IAsyncEnumerable<EventLine> EventsAsync(
-        long afterIndex, bool follow, [EnumeratorCancellation] CancellationToken cancellationToken)
+        long afterIndex,
+        bool follow,
+        [EnumeratorCancellation] CancellationToken cancellationToken
+    )
     {
-        foreach (var line in _past.Where(line => line.Index > afterIndex)) yield return line;
-        if (!follow) yield break;
+        foreach (var line in _past.Where(line => line.Index > afterIndex))
+            yield return line;
+        if (!follow)
+            yield break;
         _follows.TrySetResult();
         try
         {
-            await foreach (var line in _coming.Reader.ReadAllAsync(cancellationToken)) yield return line;
+            await foreach (var line in _coming.Reader.ReadAllAsync(cancellationToken))
+                yield return line;
         }
         finally
         {
@@ -139,17 +205,39 @@ internal sealed class FakeDaemon : INodeView
         }
     }
 
-    public static EventLine Event(long index, string name, string? node = null, string? slot = null) => new(
-        index, 0, 1, DateTimeOffset.UnixEpoch.AddHours(index), "node:n2", name, node, slot?.Split('@')[0], slot, null, null, "because", IsEffective: true);
+    public static EventLine Event(long index, string name, string? node = null, string? slot = null) =>
+        new(
+            index,
+            0,
+            1,
+            DateTimeOffset.UnixEpoch.AddHours(index),
+            "node:n2",
+            name,
+            node,
+            slot?.Split('@')[0],
+            slot,
+            null,
+            null,
+            "because",
+            IsEffective: true
+        );
 
-    private static ControlAnswer WhyOf(string name) => name switch
-    {
-        "interrupted" => throw new IOException("the log is closed"),
-        "web" => new(Why: new Explanation(
-            "ip:web@n1", ["ip:web@n1 runs on n2"], [new Verdict("n1", "home", "down", "n1 is down")], [],
-            ["n1 comes back"], [])),
-        _ => ControlAnswer.Refused($"there is no resource and no node {name}; did you mean web?", "", 2),
-    };
+    private static ControlAnswer WhyOf(string name) =>
+        name switch
+        {
+            "interrupted" => throw new IOException("the log is closed"),
+            "web" => new(
+                Why: new Explanation(
+                    "ip:web@n1",
+                    ["ip:web@n1 runs on n2"],
+                    [new Verdict("n1", "home", "down", "n1 is down")],
+                    [],
+                    ["n1 comes back"],
+                    []
+                )
+            ),
+            _ => ControlAnswer.Refused($"there is no resource and no node {name}; did you mean web?", "", 2),
+        };
 
     private T Noted<T>(ControlCall call, T answer)
     {
@@ -157,7 +245,22 @@ internal sealed class FakeDaemon : INodeView
         return answer;
     }
 
-    private static NodeLine Node(string name, double? heard) => new(
-        name, $"{name}.example.com", "127.0.0.1", NodeStatus.Up, StandbyKind.None, IsActive: true, IsWitness: false, IsVoter: true,
-        DateTimeOffset.UnixEpoch, "heard by a majority", 1, 5, heard, 57, ConfigMatches: true);
+    private static NodeLine Node(string name, double? heard) =>
+        new(
+            name,
+            $"{name}.example.com",
+            "127.0.0.1",
+            NodeStatus.Up,
+            StandbyKind.None,
+            IsActive: true,
+            IsWitness: false,
+            IsVoter: true,
+            DateTimeOffset.UnixEpoch,
+            "heard by a majority",
+            1,
+            5,
+            heard,
+            57,
+            ConfigMatches: true
+        );
 }

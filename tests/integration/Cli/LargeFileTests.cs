@@ -26,12 +26,16 @@ public sealed class LargeFileTests : IDisposable
         var file = _files.Write(
             "cm.cfg",
             $"{string.Concat(comments)}[CM_SERVER]\n[CM_CHECKS]\nfine, /bin/true\n"
-            + "[CM_NODE]\nnodename = n1\nhostname = h1\nkeep_alive_ip = 192.0.2.1\n");
+                + "[CM_NODE]\nnodename = n1\nhostname = h1\nkeep_alive_ip = 192.0.2.1\n"
+        );
         await using var served = await ServedSocket.StartAsync();
 
         var check = await RunProgram.ToEndAsync(RunProgram.Drcm, ["config", "check", "--config", file], Test);
         var apply = await RunProgram.ToEndAsync(
-            RunProgram.Drcm, ["config", "apply", file, "--socket", served.Path], Test);
+            RunProgram.Drcm,
+            ["config", "apply", file, "--socket", served.Path],
+            Test
+        );
 
         Assert.Contains($"warning: {Reason}", check.Output, StringComparison.Ordinal);
         Assert.Equal(1, apply.Exit);

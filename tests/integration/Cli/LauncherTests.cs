@@ -12,14 +12,42 @@ public sealed class LauncherTests : IDisposable
     public LauncherTests()
     {
         _tools = $"{_root}/tools";
-        foreach (var part in (string[])["tools", "ops/launch", "src/Drcm.Cli", "elsewhere"]) Directory.CreateDirectory($"{_root}/{part}");
+        foreach (var part in (string[])["tools", "ops/launch", "src/Drcm.Cli", "elsewhere"])
+            Directory.CreateDirectory($"{_root}/{part}");
         var source = FindRoot();
-        foreach (var file in (string[])["drcm", "ops/launch/launch"]) ProgramFile.Copy($"{source}/{file}", $"{_root}/{file}");
-        foreach (var file in (string[])["Directory.Build.props", "Directory.Packages.props", "global.json", ".editorconfig", "src/Drcm.Cli/A.cs"])
+        foreach (var file in (string[])["drcm", "ops/launch/launch"])
+            ProgramFile.Copy($"{source}/{file}", $"{_root}/{file}");
+        foreach (
+            var file in (string[])
+                [
+                    "Directory.Build.props",
+                    "Directory.Packages.props",
+                    "global.json",
+                    ".editorconfig",
+                    "src/Drcm.Cli/A.cs",
+                ]
+        )
         {
             File.WriteAllText($"{_root}/{file}", "");
         }
-        foreach (var tool in (string[])["bash", "find", "dirname", "readlink", "flock", "mkdir", "touch", "mv", "grep", "sort", "head", "tail", "env"])
+        foreach (
+            var tool in (string[])
+                [
+                    "bash",
+                    "find",
+                    "dirname",
+                    "readlink",
+                    "flock",
+                    "mkdir",
+                    "touch",
+                    "mv",
+                    "grep",
+                    "sort",
+                    "head",
+                    "tail",
+                    "env",
+                ]
+        )
         {
             File.CreateSymbolicLink($"{_tools}/{tool}", Which(tool));
         }
@@ -61,7 +89,10 @@ public sealed class LauncherTests : IDisposable
     {
         Compiler(exit: 0);
         await LaunchAsync();
-        File.SetLastWriteTimeUtc($"{_root}/{changed}", File.GetLastWriteTimeUtc($"{_root}/artifacts/launch/built").AddSeconds(1));
+        File.SetLastWriteTimeUtc(
+            $"{_root}/{changed}",
+            File.GetLastWriteTimeUtc($"{_root}/artifacts/launch/built").AddSeconds(1)
+        );
 
         var result = await LaunchAsync();
 
@@ -75,7 +106,10 @@ public sealed class LauncherTests : IDisposable
         Directory.CreateDirectory($"{_root}/src/Drcm.Cli/obj");
         await LaunchAsync();
         await File.WriteAllTextAsync($"{_root}/src/Drcm.Cli/obj/new", "", Token);
-        File.SetLastWriteTimeUtc($"{_root}/src/Drcm.Cli/obj/new", File.GetLastWriteTimeUtc($"{_root}/artifacts/launch/built").AddSeconds(1));
+        File.SetLastWriteTimeUtc(
+            $"{_root}/src/Drcm.Cli/obj/new",
+            File.GetLastWriteTimeUtc($"{_root}/artifacts/launch/built").AddSeconds(1)
+        );
 
         Assert.Equal("", (await LaunchAsync()).Errors);
     }
@@ -142,8 +176,8 @@ public sealed class LauncherTests : IDisposable
 
     private Task<ProgramResult> LaunchAsync(params string[] arguments) => LaunchFromAsync($"{_root}/drcm", arguments);
 
-    private Task<ProgramResult> LaunchFromAsync(string program, params string[] arguments) => RunProgram.ToEndAsync(
-        program, arguments, Token, ("PATH", _tools), ("HOME", _root), ("DOTNET_ROOT", null));
+    private Task<ProgramResult> LaunchFromAsync(string program, params string[] arguments) =>
+        RunProgram.ToEndAsync(program, arguments, Token, ("PATH", _tools), ("HOME", _root), ("DOTNET_ROOT", null));
 
     private static string Which(string tool) =>
         ((string[])["/usr/bin", "/bin"]).Select(directory => $"{directory}/{tool}").First(File.Exists);
@@ -151,7 +185,9 @@ public sealed class LauncherTests : IDisposable
     private static string FindRoot()
     {
         var directory = AppContext.BaseDirectory;
-        while (!File.Exists($"{directory}/Drcm.sln")) directory = Path.GetDirectoryName(directory) ?? throw new InvalidOperationException("no Drcm.sln above the tests");
+        while (!File.Exists($"{directory}/Drcm.sln"))
+            directory = Path.GetDirectoryName(directory)
+                ?? throw new InvalidOperationException("no Drcm.sln above the tests");
         return directory;
     }
 }

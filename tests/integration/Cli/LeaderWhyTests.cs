@@ -13,8 +13,9 @@ public sealed class LeaderWhyTests
 
     [Fact]
     public async Task Ask_LeaderIsGone_GetsNothing() =>
-        Assert.Null(await AskAsync(_ =>
-            throw new PeerUnreachableException("connection refused", mayHaveArrived: false)));
+        Assert.Null(
+            await AskAsync(_ => throw new PeerUnreachableException("connection refused", mayHaveArrived: false))
+        );
 
     [Fact]
     public async Task Ask_LeaderAnswersSomethingElse_GetsNothing() =>
@@ -40,7 +41,8 @@ public sealed class LeaderWhyTests
 
         Assert.Equal(
             ["n1 comes back", "n2 answers itself, because n1, which leads and knows more, did not"],
-            Assert.Single(LeaderWhy.Instead([own], new NodeId("n2"), "n1")).Waits);
+            Assert.Single(LeaderWhy.Instead([own], new NodeId("n2"), "n1")).Waits
+        );
     }
 
     private static Task<WhyAnswer?> AskAsync(Func<CancellationToken, ValueTask<ReadOnlyMemory<byte>>> leader) =>
@@ -55,8 +57,11 @@ public sealed class LeaderWhyTests
     private sealed class Leader(Func<CancellationToken, ValueTask<ReadOnlyMemory<byte>>> answer) : IPeerRequests
     {
         public ValueTask<ReadOnlyMemory<byte>> AskAsync(
-            string member, byte kind, ReadOnlyMemory<byte> request, CancellationToken cancellationToken) =>
-                answer(cancellationToken);
+            string member,
+            byte kind,
+            ReadOnlyMemory<byte> request,
+            CancellationToken cancellationToken
+        ) => answer(cancellationToken);
 
         public void Serve(byte kind, Func<PeerRequest, CancellationToken, ValueTask<ReadOnlyMemory<byte>>> handler) =>
             throw new InvalidOperationException("it only asks");

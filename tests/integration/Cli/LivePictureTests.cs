@@ -57,7 +57,8 @@ public sealed class LivePictureTests
     {
         using var terminal = new StringWriter();
 
-        using (new LivePicture(terminal)) Assert.Contains("\e[?1049h", terminal.ToString(), StringComparison.Ordinal);
+        using (new LivePicture(terminal))
+            Assert.Contains("\e[?1049h", terminal.ToString(), StringComparison.Ordinal);
 
         Assert.EndsWith("\e[?25h\e[?1049l", terminal.ToString(), StringComparison.Ordinal);
     }

@@ -17,12 +17,17 @@ public sealed class OnlyCopiesTests
     {
         var shop = FakeDaemon.Status.Slots[0] with
         {
-            Kind = "postgres", Nickname = "shop", Home = "n1", Backups = ["n2"], StoppedWith = "postgres:shop@n1",
+            Kind = "postgres",
+            Nickname = "shop",
+            Home = "n1",
+            Backups = ["n2"],
+            StoppedWith = "postgres:shop@n1",
         };
 
         Assert.Equal(
             isKept ? "postgres:shop is stopped, so its copies cannot be compared" : null,
-            OnlyCopies.On(node, FakeDaemon.Status with { Slots = [shop] })?.Why);
+            OnlyCopies.On(node, FakeDaemon.Status with { Slots = [shop] })?.Why
+        );
     }
 
     [Theory]
@@ -37,12 +42,17 @@ public sealed class OnlyCopiesTests
         var next = CmConfigReader.Read($"[CM_SERVER]\n[CM_POSTGRES]\n{row}\n{string.Concat(nodes)}").Definition!;
         var shop = FakeDaemon.Status.Slots[0] with
         {
-            Slot = "postgres:shop@n1", Kind = "postgres", Nickname = "shop", Home = "n1", Backups = ["n2"],
+            Slot = "postgres:shop@n1",
+            Kind = "postgres",
+            Nickname = "shop",
+            Home = "n1",
+            Backups = ["n2"],
             StoppedWith = "postgres:shop@n1",
         };
         var status = FakeDaemon.Status with
         {
-            Slots = [shop], Nodes = [.. names.Select(name => FakeDaemon.Status.Nodes[0] with { Name = name })],
+            Slots = [shop],
+            Nodes = [.. names.Select(name => FakeDaemon.Status.Nodes[0] with { Name = name })],
         };
 
         Assert.Equal(expected, OnlyCopies.LeftBehind(next, status).SingleOrDefault()?.Split(' ')[0]);
@@ -55,7 +65,18 @@ public sealed class OnlyCopiesTests
     {
         var copy = new CopyLine("n1", null, null, false, "", null, 0, null, null, "");
         var shop = new DatabaseLine(
-            "postgres:shop", primary, SyncMode.Available, 1, 1, true, [], 0, null, null, [copy]);
+            "postgres:shop",
+            primary,
+            SyncMode.Available,
+            1,
+            1,
+            true,
+            [],
+            0,
+            null,
+            null,
+            [copy]
+        );
 
         Assert.Equal(expected, OnlyCopies.On("n1", FakeDaemon.Status with { Databases = [shop] })?.Why);
     }
@@ -69,7 +90,12 @@ public sealed class OnlyCopiesTests
     {
         var first = new DiskCopyLine("n1", "UpToDate", "Connecting", true, null, null, null);
         var disk = new DiskLine(
-            "r0", "filesystem:srv@n1", "n1", null, [first, first with { Node = "n2", WhyNot = whyNotSecond }]);
+            "r0",
+            "filesystem:srv@n1",
+            "n1",
+            null,
+            [first, first with { Node = "n2", WhyNot = whyNotSecond }]
+        );
 
         Assert.Equal(expected, OnlyCopies.On(node, FakeDaemon.Status with { Disks = [disk] })?.Why);
     }

@@ -17,7 +17,9 @@ public sealed class OutputTests
         served.Source.Past(FakeDaemon.Event(1, "node.up", "n1"));
 
         // The pipe is read by a program that ends after one line.
-        var result = await ShellAsync($"set -o pipefail; {RunProgram.Drcm} {command} --socket {served.Path} | head -n 1");
+        var result = await ShellAsync(
+            $"set -o pipefail; {RunProgram.Drcm} {command} --socket {served.Path} | head -n 1"
+        );
 
         Assert.Equal((0, 1, ""), (result.Exit, result.Output.Count(c => c == '\n'), result.Errors));
     }
@@ -30,7 +32,10 @@ public sealed class OutputTests
         var result = await ShellAsync($"{RunProgram.Drcm} {command} > /dev/full");
 
         Assert.Equal(1, result.Exit);
-        Assert.Equal("drcm: the output cannot be written: No space left on device", result.Errors.Split(" : ")[0].TrimEnd());
+        Assert.Equal(
+            "drcm: the output cannot be written: No space left on device",
+            result.Errors.Split(" : ")[0].TrimEnd()
+        );
     }
 
     /// <summary>The kernel starts DRBD's handler in this way. Without a resource, that is a usage error.</summary>
@@ -48,8 +53,13 @@ public sealed class OutputTests
         var result = await ShellAsync($"{RunProgram.Drcm} events tail -n 1,000");
 
         Assert.Equal(2, result.Exit);
-        Assert.StartsWith("drcm: -n 1,000 is not a whole number; see drcm events tail --help\n", result.Errors, StringComparison.Ordinal);
+        Assert.StartsWith(
+            "drcm: -n 1,000 is not a whole number; see drcm events tail --help\n",
+            result.Errors,
+            StringComparison.Ordinal
+        );
     }
 
-    private static Task<ProgramResult> ShellAsync(string script) => RunProgram.ToEndAsync("/bin/bash", ["-c", script], Token);
+    private static Task<ProgramResult> ShellAsync(string script) =>
+        RunProgram.ToEndAsync("/bin/bash", ["-c", script], Token);
 }

@@ -14,12 +14,18 @@ namespace Drcm.Integration.Tests.Cli;
 public sealed class PostgresInitTests
 {
     private static readonly PostgresPlan Possible = new(
-        "n1", "postgres:shop", [], 12L << 30, ["hba_file", "wal_log_hints"], "postgresql@17-main.service",
+        "n1",
+        "postgres:shop",
+        [],
+        12L << 30,
+        ["hba_file", "wal_log_hints"],
+        "postgresql@17-main.service",
         [
             new PostgresHost("n2", "", "/var/lib/postgresql/17/main", 3 << 20, HasUserData: true),
             new PostgresHost("n3", "", IsSilent: true),
             new PostgresHost("n4", "", "/var/lib/postgresql/17/main", 3 << 20, HasUserData: true) { WasPrimary = true },
-        ]);
+        ]
+    );
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
@@ -29,10 +35,18 @@ public sealed class PostgresInitTests
         await using var served = await ServedSocket.StartAsync();
         served.Source.Postgres = Possible;
 
-        var result = await RunProgram.ToEndAsync(RunProgram.Drcm, ["postgres", "init", "shop", "--dry-run", "--socket", served.Path], Token);
+        var result = await RunProgram.ToEndAsync(
+            RunProgram.Drcm,
+            ["postgres", "init", "shop", "--dry-run", "--socket", served.Path],
+            Token
+        );
 
         Assert.Equal(0, result.Exit);
-        Assert.Contains("OTHER DATABASES (3 MB) in /var/lib/postgresql/17/main", result.Output, StringComparison.Ordinal);
+        Assert.Contains(
+            "OTHER DATABASES (3 MB) in /var/lib/postgresql/17/main",
+            result.Output,
+            StringComparison.Ordinal
+        );
         Assert.Contains("n4 HAD A PRIMARY of this database", result.Output, StringComparison.Ordinal);
         Assert.Contains("systemctl unmask postgresql@17-main.service", result.Output, StringComparison.Ordinal);
         Assert.Empty(served.Source.Commands);
@@ -44,7 +58,11 @@ public sealed class PostgresInitTests
         await using var served = await ServedSocket.StartAsync();
         served.Source.Postgres = Possible;
 
-        var result = await RunProgram.ToEndAsync("/bin/sh", ["-c", "exec \"$0\" postgres init shop --socket \"$1\" < /dev/null", RunProgram.Drcm, served.Path], Token);
+        var result = await RunProgram.ToEndAsync(
+            "/bin/sh",
+            ["-c", "exec \"$0\" postgres init shop --socket \"$1\" < /dev/null", RunProgram.Drcm, served.Path],
+            Token
+        );
 
         Assert.Equal(2, result.Exit);
         Assert.Contains("give --yes", result.Errors, StringComparison.Ordinal);
@@ -58,7 +76,11 @@ public sealed class PostgresInitTests
         served.Source.Postgres = Possible with { WhyNot = ["n2 cannot copy the data: it lacks postgis"] };
         served.Source.Answer = CommandAnswer.Refused(RefusalCode.NotYet, "n2 cannot copy the data: it lacks postgis");
 
-        var result = await RunProgram.ToEndAsync(RunProgram.Drcm, ["postgres", "init", "shop", "--socket", served.Path], Token);
+        var result = await RunProgram.ToEndAsync(
+            RunProgram.Drcm,
+            ["postgres", "init", "shop", "--socket", served.Path],
+            Token
+        );
 
         Assert.Equal(1, result.Exit);
         Assert.Equal("drcm: refused: n2 cannot copy the data: it lacks postgis\n", result.Errors);
@@ -73,11 +95,18 @@ public sealed class PostgresInitTests
         served.Source.Coming.Enqueue(WithCopy(40));
         served.Source.Shown = WithCopy(null);
 
-        var result = await RunProgram.ToEndAsync(RunProgram.Drcm, ["postgres", "init", "shop", "--yes", "--socket", served.Path], Token);
+        var result = await RunProgram.ToEndAsync(
+            RunProgram.Drcm,
+            ["postgres", "init", "shop", "--yes", "--socket", served.Path],
+            Token
+        );
 
         Assert.Equal(0, result.Exit);
         Assert.Contains("drcm: warning: n4 HAD A PRIMARY of this database", result.Errors, StringComparison.Ordinal);
-        Assert.Equal("an operator began postgres:shop.\nn1 is the primary.\nn2 has the data, and receives all changes.\n", result.Output);
+        Assert.Equal(
+            "an operator began postgres:shop.\nn1 is the primary.\nn2 has the data, and receives all changes.\n",
+            result.Output
+        );
         Assert.Equal(new PostgresInitRequest("shop"), served.Source.Commands[0].Request);
     }
 
@@ -90,24 +119,48 @@ public sealed class PostgresInitTests
         var starting = WithCopy(40).Databases[0] with { Primary = null };
         served.Source.Shown = FakeDaemon.Status with { Databases = [starting with { IsNew = true }] };
         served.Source.Coming.Enqueue(served.Source.Shown);
-        served.Source.Coming.Enqueue(FakeDaemon.Status with { Databases = [starting], Unfit = [new("n1", "postgres:shop", "PostgreSQL does not start", default, [])] });
+        served.Source.Coming.Enqueue(
+            FakeDaemon.Status with
+            {
+                Databases = [starting],
+                Unfit = [new("n1", "postgres:shop", "PostgreSQL does not start", default, [])],
+            }
+        );
 
-        var result = await RunProgram.ToEndAsync(RunProgram.Drcm, ["postgres", "init", "shop", "--yes", "--socket", served.Path], Token);
+        var result = await RunProgram.ToEndAsync(
+            RunProgram.Drcm,
+            ["postgres", "init", "shop", "--yes", "--socket", served.Path],
+            Token
+        );
 
         Assert.Equal(1, result.Exit);
-        Assert.Contains("\ndrcm: postgres:shop did not get a primary on n1: PostgreSQL does not start\n", result.Errors, StringComparison.Ordinal);
+        Assert.Contains(
+            "\ndrcm: postgres:shop did not get a primary on n1: PostgreSQL does not start\n",
+            result.Errors,
+            StringComparison.Ordinal
+        );
     }
 
-    private static ClusterStatus WithCopy(int? copied) => FakeDaemon.Status with
-    {
-        Databases =
-        [
-            new DatabaseLine("postgres:shop", "n1", SyncMode.Available, 1, 1, true, [], null, null, null,
+    private static ClusterStatus WithCopy(int? copied) =>
+        FakeDaemon.Status with
+        {
+            Databases =
             [
-                Copy("n1", false, null), Copy("n2", copied is null, copied), Copy("n3", false, null),
-            ]),
-        ],
-    };
+                new DatabaseLine(
+                    "postgres:shop",
+                    "n1",
+                    SyncMode.Available,
+                    1,
+                    1,
+                    true,
+                    [],
+                    null,
+                    null,
+                    null,
+                    [Copy("n1", false, null), Copy("n2", copied is null, copied), Copy("n3", false, null)]
+                ),
+            ],
+        };
 
     private static CopyLine Copy(string node, bool isAwaited, int? copied) =>
         new(node, node, ReplicaRole.Standby, isAwaited, "", null, 0, null, copied, "");

@@ -1,5 +1,5 @@
-using Drcm.TestHosts;
 using System.Diagnostics;
+using Drcm.TestHosts;
 
 namespace Drcm.Integration.Tests.Cli;
 
@@ -13,7 +13,11 @@ internal static class RunProgram
 
     /// <param name="environment">Variables that are added to those of the test process; null removes a variable.</param>
     public static async Task<ProgramResult> ToEndAsync(
-        string program, IEnumerable<string> arguments, CancellationToken cancellationToken, params (string Name, string? Value)[] environment)
+        string program,
+        IEnumerable<string> arguments,
+        CancellationToken cancellationToken,
+        params (string Name, string? Value)[] environment
+    )
     {
         using var process = Start(program, arguments, environment);
         var output = process.StandardOutput.ReadToEndAsync(cancellationToken);
@@ -33,11 +37,23 @@ internal static class RunProgram
         await program.WaitForExitAsync(cancellationToken);
     }
 
-    public static Process Start(string program, IEnumerable<string> arguments, params (string Name, string? Value)[] environment)
+    public static Process Start(
+        string program,
+        IEnumerable<string> arguments,
+        params (string Name, string? Value)[] environment
+    )
     {
-        var start = new ProcessStartInfo(program) { UseShellExecute = false, RedirectStandardInput = true, RedirectStandardOutput = true, RedirectStandardError = true };
-        foreach (var argument in arguments) start.ArgumentList.Add(argument);
-        foreach (var (name, value) in environment) start.Environment[name] = value;
+        var start = new ProcessStartInfo(program)
+        {
+            UseShellExecute = false,
+            RedirectStandardInput = true,
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+        };
+        foreach (var argument in arguments)
+            start.ArgumentList.Add(argument);
+        foreach (var (name, value) in environment)
+            start.Environment[name] = value;
         var process = Process.Start(start)!;
         // A program that asks must not wait for somebody at the terminal of the tests.
         process.StandardInput.Close();

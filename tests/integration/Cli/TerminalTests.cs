@@ -26,14 +26,17 @@ public sealed class TerminalTests
         var result = await RunProgram.ToEndAsync(
             Script,
             ["-qec", $"stty cols 60 rows 24; {RunProgram.Drcm} {command} --socket {served.Path}", "/dev/null"],
-            TestContext.Current.CancellationToken, ("TERM", "xterm"), ("NO_COLOR", "1"));
+            TestContext.Current.CancellationToken,
+            ("TERM", "xterm"),
+            ("NO_COLOR", "1")
+        );
 
         Assert.Equal(0, result.Exit);
         Assert.Contains(text, result.Output, StringComparison.Ordinal);
         Assert.DoesNotContain("\e[?1h", result.Output, StringComparison.Ordinal);
-        Assert.All(
-            result.Output.Split("\r\n").Where(line => !line.Contains('\e', StringComparison.Ordinal)),
-            line => Assert.True(line.Length <= 60, line));
+        Assert.All(result.Output.Split("\r\n").Where(line => !line.Contains('\e', StringComparison.Ordinal)), line =>
+            Assert.True(line.Length <= 60, line)
+        );
     }
 
     [Fact]
@@ -47,7 +50,10 @@ public sealed class TerminalTests
         var result = await RunProgram.ToEndAsync(
             Script,
             ["-qec", $"stty cols 80; cd {folder}; {RunProgram.Drcm} config check --config cm.cfg", "/dev/null"],
-            TestContext.Current.CancellationToken, ("TERM", "xterm"), ("NO_COLOR", "1"));
+            TestContext.Current.CancellationToken,
+            ("TERM", "xterm"),
+            ("NO_COLOR", "1")
+        );
 
         Assert.Contains("no_such_key", result.Output, StringComparison.Ordinal);
         Assert.Contains($"\r\n{new string(' ', 16)}", result.Output, StringComparison.Ordinal);

@@ -86,8 +86,11 @@ public sealed class TimeTextTests
     }
 
     [Fact]
-    public void Read_NoTimeToCome_IsRefusedWithTimesToCome() => Assert.Equal(
-        "write 18:00, 2h, or 2026-12-24 08:00", TimeReader.Read("25:00", Now, TimeRange.ToCome, out _)?.Remedy);
+    public void Read_NoTimeToCome_IsRefusedWithTimesToCome() =>
+        Assert.Equal(
+            "write 18:00, 2h, or 2026-12-24 08:00",
+            TimeReader.Read("25:00", Now, TimeRange.ToCome, out _)?.Remedy
+        );
 
     [Theory]
     [InlineData("")]
@@ -103,5 +106,6 @@ public sealed class TimeTextTests
     [InlineData("@99999999999999999")]
     [InlineData("13:00 pm")]
     [InlineData("10:00 11:00")]
-    public void Read_Senseless_IsNoTime(string text) => Assert.Equal("is not a time", TimeReader.Read(text, Now, TimeRange.Past, out _)?.What);
+    public void Read_Senseless_IsNoTime(string text) =>
+        Assert.Equal("is not a time", TimeReader.Read(text, Now, TimeRange.Past, out _)?.What);
 }

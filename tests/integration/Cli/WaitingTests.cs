@@ -31,8 +31,18 @@ public sealed class WaitingTests
     [Fact]
     public async Task Restart_TheOldStartIsStillReported_WaitsForTheNewOne()
     {
-        var missed = await MissedAsync([Stop, Start], Running, Running with { Phase = SlotPhase.Revoked },
-            Running with { Token = 62 });
+        var missed = await MissedAsync(
+            [Stop, Start],
+            Running,
+            Running with
+            {
+                Phase = SlotPhase.Revoked,
+            },
+            Running with
+            {
+                Token = 62,
+            }
+        );
 
         Assert.Empty(missed);
     }
@@ -46,8 +56,12 @@ public sealed class WaitingTests
         served.Source.Forecast = served.Source.Forecast with { Steps = [Start with { InPlace = true }] };
         var waiting = await Waiting.BeginAsync(served.Client, Asked(), Test, new Hurry());
         served.Source.Coming.Enqueue(status with { Cluster = status.Cluster with { Applied = Index - 1 } });
-        served.Source.Coming.Enqueue(status with { Nodes = [.. status.Nodes.Select(n =>
-            n with { Applied = Index - 1 })] });
+        served.Source.Coming.Enqueue(
+            status with
+            {
+                Nodes = [.. status.Nodes.Select(n => n with { Applied = Index - 1 })],
+            }
+        );
         served.Source.Coming.Enqueue(status);
 
         Assert.Empty(await waiting.MissedAsync(Index, Test));
@@ -73,8 +87,12 @@ public sealed class WaitingTests
     {
         var starting = Running with { Phase = SlotPhase.Assigned, Token = 62 };
 
-        Assert.Empty(await MissedAsync([Stop, Start],
-            [.. Enumerable.Repeat(starting, 300), starting with { Phase = SlotPhase.Started }]));
+        Assert.Empty(
+            await MissedAsync(
+                [Stop, Start],
+                [.. Enumerable.Repeat(starting, 300), starting with { Phase = SlotPhase.Started }]
+            )
+        );
     }
 
     /// <summary>Ten seconds without any news end the waiting, not ten seconds in which it waits for something
@@ -85,24 +103,53 @@ public sealed class WaitingTests
         var waits = Running with { Phase = SlotPhase.Assigned, Token = 62, WaitsFor = "filesystem:srv" };
         var next = waits with { Failures = [new FailureLine("n2", 1)] };
 
-        Assert.Empty(await MissedAsync(
-            [Stop, Start], [.. Enumerable.Repeat(waits, 60), .. Enumerable.Repeat(next, 60),
-                waits with { Phase = SlotPhase.Started }]));
+        Assert.Empty(
+            await MissedAsync(
+                [Stop, Start],
+                [
+                    .. Enumerable.Repeat(waits, 60),
+                    .. Enumerable.Repeat(next, 60),
+                    waits with
+                    {
+                        Phase = SlotPhase.Started,
+                    },
+                ]
+            )
+        );
     }
 
     /// <summary>It was broken before, and the command is about something else.</summary>
     [Fact]
-    public async Task Start_ForecastKnowsThatItFails_IsNotWaitedFor() => Assert.Empty(await MissedAsync(
-        [Stop, Start with { Fails = true }], Running with { Phase = SlotPhase.Revoked },
-            Running with { Phase = SlotPhase.Free, Owner = null }));
+    public async Task Start_ForecastKnowsThatItFails_IsNotWaitedFor() =>
+        Assert.Empty(
+            await MissedAsync(
+                [Stop, Start with { Fails = true }],
+                Running with
+                {
+                    Phase = SlotPhase.Revoked,
+                },
+                Running with
+                {
+                    Phase = SlotPhase.Free,
+                    Owner = null,
+                }
+            )
+        );
 
     [Fact]
     public async Task Restart_ForecastKnowsThatItFails_IsMissed()
     {
-        var line = Assert.Single(await MissedAsync(
-            [Stop, Start with { Fails = true }],
+        var line = Assert.Single(
+            await MissedAsync(
+                [Stop, Start with { Fails = true }],
                 [.. Enumerable.Repeat(Running with { Phase = SlotPhase.Free, Owner = null }, 200)],
-            isToTheEnd: false, Asked() with { Resource = Web }));
+                isToTheEnd: false,
+                Asked() with
+                {
+                    Resource = Web,
+                }
+            )
+        );
 
         Assert.Equal($"{Web} does not run on n2: n1 was down; drcm why {Web} says more", line);
     }
@@ -110,11 +157,17 @@ public sealed class WaitingTests
     [Fact]
     public async Task Start_FailsAgainAndAgain_ReturnsWithTheFailure()
     {
-        var failing = Running with { Phase = SlotPhase.Assigned, Token = 62, IsFailing = true,
-            LastFailure = "no room" };
+        var failing = Running with
+        {
+            Phase = SlotPhase.Assigned,
+            Token = 62,
+            IsFailing = true,
+            LastFailure = "no room",
+        };
 
-        var line = Assert.Single(await MissedAsync([Stop, Start], [.. Enumerable.Repeat(failing, 200)],
-            isToTheEnd: false));
+        var line = Assert.Single(
+            await MissedAsync([Stop, Start], [.. Enumerable.Repeat(failing, 200)], isToTheEnd: false)
+        );
 
         Assert.Equal($"{Web} does not run on n2: no room; drcm why {Web} says more", line);
     }
@@ -136,7 +189,8 @@ public sealed class WaitingTests
         var waiting = await Waiting.BeginAsync(served.Client, Asked(), Test, new Hurry());
         var stopping = Showing(Running with { Phase = SlotPhase.Releasing });
         var alone = stopping with { Cluster = stopping.Cluster with { HasQuorum = false } };
-        foreach (var status in Enumerable.Repeat(alone, 200)) served.Source.Coming.Enqueue(status);
+        foreach (var status in Enumerable.Repeat(alone, 200))
+            served.Source.Coming.Enqueue(status);
 
         var line = Assert.Single(await waiting.MissedAsync(Index, Test));
 
@@ -147,8 +201,17 @@ public sealed class WaitingTests
     /// <summary>Otherwise a node on standby for an hour would be waited for until it is back.</summary>
     [Fact]
     public async Task Forecast_ContainsWhatEndsLater_IsNotWaitedFor() =>
-        Assert.Empty(await MissedAsync([Stop, Start with { AtMs = 3_600_000 }], Running,
-            Running with { Phase = SlotPhase.Free, Owner = null }));
+        Assert.Empty(
+            await MissedAsync(
+                [Stop, Start with { AtMs = 3_600_000 }],
+                Running,
+                Running with
+                {
+                    Phase = SlotPhase.Free,
+                    Owner = null,
+                }
+            )
+        );
 
     /// <summary>The forecast knows that the move fails, and what follows from that. The command asked for n3.</summary>
     [Theory]
@@ -158,14 +221,22 @@ public sealed class WaitingTests
     {
         await using var served = await ServedSocket.StartAsync();
         served.Source.Forecast = served.Source.Forecast with { Steps = [Stop, Start] };
-        served.Source.Shown = Showing(Running with { Token = 62, Group = "group:www",
-            Failures = [new FailureLine("n3", 1)] });
+        served.Source.Shown = Showing(
+            Running with
+            {
+                Token = 62,
+                Group = "group:www",
+                Failures = [new FailureLine("n3", 1)],
+            }
+        );
         var move = new ResourceMoveRequest(name, "n3");
 
         var waiting = await Waiting.BeginAsync(served.Client, move, Test, new Hurry());
 
-        Assert.Equal([$"{Web} does not run on n3: no such device; drcm why {Web} says more"],
-            await waiting.MissedAsync(Index, Test));
+        Assert.Equal(
+            [$"{Web} does not run on n3: no such device; drcm why {Web} says more"],
+            await waiting.MissedAsync(Index, Test)
+        );
     }
 
     /// <summary>The checkpoint of a large database takes minutes, and no slot changes meanwhile.</summary>
@@ -175,8 +246,14 @@ public sealed class WaitingTests
         await using var served = await ServedSocket.StartAsync();
         served.Source.Forecast = served.Source.Forecast with { Steps = [Stop, Start] };
         var waiting = await Waiting.BeginAsync(served.Client, Asked(), Test, new Hurry());
-        var shop = new DatabaseLine("postgres:shop", "n1", SyncMode.Available, 1, 1, true, [], 0, null, null, []) { MovesTo = "n2" };
-        foreach (var status in Enumerable.Repeat(Showing(Running with { Owner = "n1" }) with { Databases = [shop] }, 200)) served.Source.Coming.Enqueue(status);
+        var shop = new DatabaseLine("postgres:shop", "n1", SyncMode.Available, 1, 1, true, [], 0, null, null, [])
+        {
+            MovesTo = "n2",
+        };
+        foreach (
+            var status in Enumerable.Repeat(Showing(Running with { Owner = "n1" }) with { Databases = [shop] }, 200)
+        )
+            served.Source.Coming.Enqueue(status);
         served.Source.Coming.Enqueue(Showing(Running with { Token = 62 }));
 
         Assert.Empty(await waiting.MissedAsync(Index, Test));
@@ -201,7 +278,8 @@ public sealed class WaitingTests
 
         Assert.Equal(
             isMended ? [] : [$"{Web} does not run: no room; drcm why {Web} says more"],
-            await waiting.MissedAsync(Index, Test));
+            await waiting.MissedAsync(Index, Test)
+        );
     }
 
     [Theory]
@@ -215,8 +293,10 @@ public sealed class WaitingTests
         var stop = new WishLine(WishKind.Stop, "", null, "root", null, null);
         served.Source.Shown = Showing(stopped) with
         {
-            Wishes = command == ControlProtocol.ResourceStart ? [stop with { Subject = Web }]
-                : isKept ? [stop, stop with { Subject = Web }] : [stop],
+            Wishes =
+                command == ControlProtocol.ResourceStart ? [stop with { Subject = Web }]
+                : isKept ? [stop, stop with { Subject = Web }]
+                : [stop],
         };
         served.Source.Forecast = served.Source.Forecast with { Steps = [] };
         ControlRequest start =
@@ -226,7 +306,8 @@ public sealed class WaitingTests
 
         Assert.Equal(
             isKept ? [] : [$"{Web} does not run: postgres:shop has to run first; drcm why {Web} says more"],
-            await waiting.MissedAsync(Index, Test));
+            await waiting.MissedAsync(Index, Test)
+        );
     }
 
     [Fact]
@@ -262,7 +343,10 @@ public sealed class WaitingTests
         await using var served = await ServedSocket.StartAsync();
 
         var result = await RunProgram.ToEndAsync(
-            RunProgram.Drcm, ["resource", "clear", Web, "--stopped", "--yes", "--wait", "--socket", served.Path], Test);
+            RunProgram.Drcm,
+            ["resource", "clear", Web, "--stopped", "--yes", "--wait", "--socket", served.Path],
+            Test
+        );
 
         Assert.Equal(2, result.Exit);
         Assert.Contains("leave out --wait", result.Errors, StringComparison.Ordinal);
@@ -275,24 +359,32 @@ public sealed class WaitingTests
         var waiting = await Waiting.BeginAsync(served.Client, Asked(), Test, new Hurry());
         served.Source.Coming.Enqueue(FakeDaemon.Status);
 
-        Assert.Equal(7, await waiting.EndAsync(new CommandAnswer(CommandOutcome.Refused, 0, ["no"]), isJson: false,
-            _ => 7, Test));
+        Assert.Equal(
+            7,
+            await waiting.EndAsync(new CommandAnswer(CommandOutcome.Refused, 0, ["no"]), isJson: false, _ => 7, Test)
+        );
         Assert.Single(served.Source.Coming);
     }
 
-    private static Task<ImmutableArray<string>> MissedAsync(ImmutableArray<ForecastStepLine> steps,
-        params SlotLine[] shown) =>
-        MissedAsync(steps, shown, isToTheEnd: true);
+    private static Task<ImmutableArray<string>> MissedAsync(
+        ImmutableArray<ForecastStepLine> steps,
+        params SlotLine[] shown
+    ) => MissedAsync(steps, shown, isToTheEnd: true);
 
     /// <param name="shown">The slot in one status after the other.</param>
     /// <param name="isToTheEnd">The last of them ends the waiting.</param>
     private static async Task<ImmutableArray<string>> MissedAsync(
-        ImmutableArray<ForecastStepLine> steps, SlotLine[] shown, bool isToTheEnd, ControlRequest? request = null)
+        ImmutableArray<ForecastStepLine> steps,
+        SlotLine[] shown,
+        bool isToTheEnd,
+        ControlRequest? request = null
+    )
     {
         await using var served = await ServedSocket.StartAsync();
         served.Source.Forecast = served.Source.Forecast with { Steps = steps, EndsMs = 3_600_000 };
         var waiting = await Waiting.BeginAsync(served.Client, request ?? Asked(), Test, new Hurry());
-        foreach (var slot in shown) served.Source.Coming.Enqueue(Showing(slot));
+        foreach (var slot in shown)
+            served.Source.Coming.Enqueue(Showing(slot));
         var missed = await waiting.MissedAsync(Index, Test);
         Assert.Equal(isToTheEnd, served.Source.Coming.Count == 0);
         return missed;
@@ -300,12 +392,13 @@ public sealed class WaitingTests
 
     private static ResourceRestartRequest Asked() => new("service:other@n1");
 
-    private static ClusterStatus Showing(SlotLine slot) => FakeDaemon.Status with
-    {
-        Cluster = FakeDaemon.Status.Cluster with { Applied = Index },
-        Nodes = [.. FakeDaemon.Status.Nodes.Select(n => n with { Applied = Index })],
-        Slots = [slot],
-    };
+    private static ClusterStatus Showing(SlotLine slot) =>
+        FakeDaemon.Status with
+        {
+            Cluster = FakeDaemon.Status.Cluster with { Applied = Index },
+            Nodes = [.. FakeDaemon.Status.Nodes.Select(n => n with { Applied = Index })],
+            Slots = [slot],
+        };
 
     /// <summary>A clock on which every pause is over at once.</summary>
     private sealed class Hurry : TimeProvider

@@ -16,7 +16,11 @@ public sealed class WrongFileTests : IDisposable
     [InlineData("simulate", "--each", "--state")]
     public async Task Command_FileWithoutEnd_IsRefused(params string[] words)
     {
-        var result = await RunProgram.ToEndAsync(RunProgram.Drcm, [.. words, "/dev/zero"], TestContext.Current.CancellationToken);
+        var result = await RunProgram.ToEndAsync(
+            RunProgram.Drcm,
+            [.. words, "/dev/zero"],
+            TestContext.Current.CancellationToken
+        );
 
         Assert.NotEqual(0, result.Exit);
         Assert.Contains("is larger than", result.Output + result.Errors, StringComparison.Ordinal);
@@ -27,7 +31,11 @@ public sealed class WrongFileTests : IDisposable
     {
         var path = _files.Write("audit.db", new string('x', 4096));
 
-        var result = await RunProgram.ToEndAsync(RunProgram.Drcm, ["audit", "--db", path], TestContext.Current.CancellationToken);
+        var result = await RunProgram.ToEndAsync(
+            RunProgram.Drcm,
+            ["audit", "--db", path],
+            TestContext.Current.CancellationToken
+        );
 
         Assert.Equal(1, result.Exit);
         Assert.Contains($"{path} is neither an audit.db nor an archive", result.Errors, StringComparison.Ordinal);
@@ -37,11 +45,15 @@ public sealed class WrongFileTests : IDisposable
     [InlineData("{\"format\": 1, \"rel", "is no state of a cluster")]
     [InlineData(
         """{"format":1,"release":"2","at":"2026-01-01T00:00:00Z","state":"","starts_ms":{"ip:web":1e300},"stops_ms":{}}""",
-        "the state is damaged")]
+        "the state is damaged"
+    )]
     public async Task Simulate_DamagedState_SaysSoAndDoesNotAdviseToOverwriteIt(string content, string says)
     {
         var result = await RunProgram.ToEndAsync(
-            RunProgram.Drcm, ["simulate", "--each", "--state", _files.Write("state", content)], TestContext.Current.CancellationToken);
+            RunProgram.Drcm,
+            ["simulate", "--each", "--state", _files.Write("state", content)],
+            TestContext.Current.CancellationToken
+        );
 
         Assert.Equal(1, result.Exit);
         Assert.Contains(says, result.Errors, StringComparison.Ordinal);

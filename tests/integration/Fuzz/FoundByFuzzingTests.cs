@@ -20,7 +20,9 @@ public sealed class FoundByFuzzingTests : IDisposable
     public void Next_NumberWithoutSuccessor_Refused(string stored)
     {
         File.WriteAllText(Path.Combine(_directory.FullName, "incarnation"), stored);
-        var refusal = Assert.Throws<StartupException>(() => IncarnationFile.Next(_directory.FullName, TimeProvider.System));
+        var refusal = Assert.Throws<StartupException>(() =>
+            IncarnationFile.Next(_directory.FullName, TimeProvider.System)
+        );
         Assert.Contains("remove the file", refusal.Message, StringComparison.Ordinal);
     }
 
@@ -40,7 +42,9 @@ public sealed class FoundByFuzzingTests : IDisposable
     [Fact]
     public void Decode_TextThatClaimsMoreThanTwoGiB_RefusedAsDocumented()
     {
-        Assert.Throws<CorruptEventException>(() => EventCodec.Decode(new byte[] { 0x94, 1, 0, 0xDB, 0xFF, 0xFF, 0xFF, 0xFF, (byte)'n' }));
+        Assert.Throws<CorruptEventException>(() =>
+            EventCodec.Decode(new byte[] { 0x94, 1, 0, 0xDB, 0xFF, 0xFF, 0xFF, 0xFF, (byte)'n' })
+        );
         var target = new KeepAliveTarget();
         byte[] claims = [.. new byte[5], 0x97, 1, 0xDB, 0xFF, 0xFF, 0xFF, 0xFF, (byte)'n', .. new byte[32]];
         target.Feed(target.Seal(claims));

@@ -32,13 +32,20 @@ public sealed class FuzzTests : IDisposable
     [MemberData(nameof(Names))]
     public void Feed_ChangedAndRandomBytes_RefusedAsDocumentedOrTheSameAgain(string name)
     {
-        var finding = new FuzzRun(Target(name), Seed, isBroken: false).Run(0, name is "store" or "cm.cfg" ? CostlyInputs : Inputs);
-        Assert.True(finding is null, $"{finding?.What}\nagain with dotnet run -c Release --project tests/fuzz -- --target {name} --seed {Seed} --from {finding?.Number} --inputs 1");
+        var finding = new FuzzRun(Target(name), Seed, isBroken: false).Run(
+            0,
+            name is "store" or "cm.cfg" ? CostlyInputs : Inputs
+        );
+        Assert.True(
+            finding is null,
+            $"{finding?.What}\nagain with dotnet run -c Release --project tests/fuzz -- --target {name} --seed {Seed} --from {finding?.Number} --inputs 1"
+        );
     }
 
     [Theory]
     [MemberData(nameof(Names))]
-    public void FeedBroken_PlantedMistake_Found(string name) => Assert.NotNull(new FuzzRun(Target(name), Seed, isBroken: true).Run(0, BrokenInputs));
+    public void FeedBroken_PlantedMistake_Found(string name) =>
+        Assert.NotNull(new FuzzRun(Target(name), Seed, isBroken: true).Run(0, BrokenInputs));
 
     public void Dispose() => _root.Delete(recursive: true);
 

@@ -21,10 +21,18 @@ public sealed class AddressStories
         await using var cluster = await UsualCluster.StartAsync(ClusterTiming.Story, Test);
         var frozen = cluster.Daemons[0];
         using var asker = cluster.Network.Client.Ask(Front1);
-        await cluster.WithinTimeoutAsync("node1 answers", ct => asker.FirstAsync(h => h == "node1", TimeSpan.Zero, ct), Test);
+        await cluster.WithinTimeoutAsync(
+            "node1 answers",
+            ct => asker.FirstAsync(h => h == "node1", TimeSpan.Zero, ct),
+            Test
+        );
         var frozenAt = cluster.Network.Now;
         await FreezeAsync(frozen);
-        var first = await cluster.WithinTimeoutAsync("another answers", ct => asker.FirstAsync(h => h != "node1", frozenAt, ct), Test);
+        var first = await cluster.WithinTimeoutAsync(
+            "another answers",
+            ct => asker.FirstAsync(h => h != "node1", frozenAt, ct),
+            Test
+        );
         Assert.Contains(Front1, frozen.Host.Within(NetlinkAddresses.List).Select(a => a.Address));
         Assert.DoesNotContain(asker.Answers, a => a.Host == "node1" && a.ReceivedAt >= first.SentAt);
     }
@@ -41,10 +49,21 @@ public sealed class AddressStories
         await FreezeAsync(frozen);
         await frozen.Host.RunAsync(["nft", "flush", "ruleset"], Test);
         await cluster.UntilAsync(
-            survivor, "a start was refused",
-            s => s.Slots.Any(x => x.Slot == "ip:front1@node1" && x.LastFailure.Contains("is in use by another host (02:00:00:88:00:0b)", StringComparison.Ordinal)), Test);
+            survivor,
+            "a start was refused",
+            s =>
+                s.Slots.Any(x =>
+                    x.Slot == "ip:front1@node1"
+                    && x.LastFailure.Contains("is in use by another host (02:00:00:88:00:0b)", StringComparison.Ordinal)
+                ),
+            Test
+        );
         var now = cluster.Network.Now;
-        await cluster.WithinTimeoutAsync("node1 still answers", ct => asker.FirstAsync(h => h == "node1", now, ct), Test);
+        await cluster.WithinTimeoutAsync(
+            "node1 still answers",
+            ct => asker.FirstAsync(h => h == "node1", now, ct),
+            Test
+        );
         Assert.DoesNotContain(asker.Answers, a => a.Host != "node1");
     }
 
@@ -54,17 +73,35 @@ public sealed class AddressStories
         await using var cluster = await UsualCluster.StartAsync(ClusterTiming.Calm, Test);
         var owner = cluster.Daemons[0];
         using var observer = cluster.Observe();
-        await cluster.WithinTimeoutAsync("its home node has it", ct => observer.WaitForAsync(Front1, ct, "node1"), Test);
-        Assert.Equal(0, (await owner.Host.RunAsync(["ip", "addr", "del", $"{Front1}/24", "dev", "eth0"], Test)).ExitCode);
+        await cluster.WithinTimeoutAsync(
+            "its home node has it",
+            ct => observer.WaitForAsync(Front1, ct, "node1"),
+            Test
+        );
+        Assert.Equal(
+            0,
+            (await owner.Host.RunAsync(["ip", "addr", "del", $"{Front1}/24", "dev", "eth0"], Test)).ExitCode
+        );
         await cluster.UntilEventAsync(
-            owner, "an event names it",
-            e => e.Event == "address.disturbed" && e.Detail?.Contains($"{Front1} was removed from eth0, not by drcm", StringComparison.Ordinal) == true, Test);
+            owner,
+            "an event names it",
+            e =>
+                e.Event == "address.disturbed"
+                && e.Detail?.Contains($"{Front1} was removed from eth0, not by drcm", StringComparison.Ordinal) == true,
+            Test
+        );
         await cluster.WithinTimeoutAsync("it is back", ct => observer.WaitForAsync(Front1, ct, "node1"), Test);
         // On a busy machine, the observer may miss the moment in which the address is gone.
         var changes = observer.Changes.Where(c => c.Address.Equals(Front1)).ToArray();
-        if (changes is [_, var away, var back]) TestContext.Current.TestOutputHelper?.WriteLine($"put back after {(back.At - away.At).TotalMilliseconds:0} ms");
+        if (changes is [_, var away, var back])
+            TestContext.Current.TestOutputHelper?.WriteLine(
+                $"put back after {(back.At - away.At).TotalMilliseconds:0} ms"
+            );
         Assert.DoesNotContain(changes, c => c.Holders.Any(h => h != "node1"));
-        Assert.Equal("node1", (await cluster.StatusAsync(owner, Test)).Slots.First(s => s.Slot == "ip:front1@node1").Owner);
+        Assert.Equal(
+            "node1",
+            (await cluster.StatusAsync(owner, Test)).Slots.First(s => s.Slot == "ip:front1@node1").Owner
+        );
     }
 
     /// <summary>Another program or a person has added the address to another interface. drcm cannot know why, and leaves it there. The floating address works all
@@ -75,16 +112,42 @@ public sealed class AddressStories
     {
         await using var cluster = await UsualCluster.StartAsync(ClusterTiming.Story, Test);
         var (owner, other) = (cluster.Daemons[0], cluster.Daemons[1]);
-        foreach (var daemon in (HostDaemon[])[owner, other]) Assert.Equal(0, (await daemon.Host.RunAsync(["ip", "addr", "add", $"{Front1}/32", "dev", "lo"], Test)).ExitCode);
-        await cluster.UntilAsync(other, "status names both", s => s.Disturbances.Count(d => d.Detail.Contains($"this host has {Front1} as its own on lo", StringComparison.Ordinal)) == 2, Test);
+        foreach (var daemon in (HostDaemon[])[owner, other])
+            Assert.Equal(
+                0,
+                (await daemon.Host.RunAsync(["ip", "addr", "add", $"{Front1}/32", "dev", "lo"], Test)).ExitCode
+            );
+        await cluster.UntilAsync(
+            other,
+            "status names both",
+            s =>
+                s.Disturbances.Count(d =>
+                    d.Detail.Contains($"this host has {Front1} as its own on lo", StringComparison.Ordinal)
+                ) == 2,
+            Test
+        );
         using var asker = cluster.Network.Client.Ask(Front1);
-        await cluster.WithinTimeoutAsync("node1 answers", ct => asker.FirstAsync(h => h == "node1", TimeSpan.Zero, ct), Test);
+        await cluster.WithinTimeoutAsync(
+            "node1 answers",
+            ct => asker.FirstAsync(h => h == "node1", TimeSpan.Zero, ct),
+            Test
+        );
         await owner.PowerOffAsync(Test);
-        await cluster.WithinTimeoutAsync("node2 answers", ct => asker.FirstAsync(h => h == "node2", TimeSpan.Zero, ct), Test);
+        await cluster.WithinTimeoutAsync(
+            "node2 answers",
+            ct => asker.FirstAsync(h => h == "node2", TimeSpan.Zero, ct),
+            Test
+        );
         Assert.Contains(other.Host.Within(NetlinkAddresses.List), a => a.Interface == "lo" && a.Address.Equals(Front1));
         await cluster.RepairAsync(Test);
-        foreach (var daemon in (HostDaemon[])[owner, other]) await daemon.Host.RunAsync(["ip", "addr", "del", $"{Front1}/32", "dev", "lo"], Test);
-        await cluster.UntilAsync(other, "nothing is left of it", s => s.Disturbances.All(d => d.Trouble != AddressTrouble.OwnOfHost), Test);
+        foreach (var daemon in (HostDaemon[])[owner, other])
+            await daemon.Host.RunAsync(["ip", "addr", "del", $"{Front1}/32", "dev", "lo"], Test);
+        await cluster.UntilAsync(
+            other,
+            "nothing is left of it",
+            s => s.Disturbances.All(d => d.Trouble != AddressTrouble.OwnOfHost),
+            Test
+        );
     }
 
     /// <summary>A floating address is on the interface of a node that does not own it, which must not last.</summary>
@@ -95,7 +158,10 @@ public sealed class AddressStories
     public async Task AddressLeftByAnEarlierLife_SweptWhenTheDaemonStarts(string device, bool isBootedAnew)
     {
         // A host that has booted is admitted only after D.
-        await using var cluster = await UsualCluster.StartAsync(isBootedAnew ? ClusterTiming.Story : ClusterTiming.Calm, Test);
+        await using var cluster = await UsualCluster.StartAsync(
+            isBootedAnew ? ClusterTiming.Story : ClusterTiming.Calm,
+            Test
+        );
         var other = cluster.Daemons[1];
         await other.TerminateAsync(Test);
         if (isBootedAnew)
@@ -103,10 +169,29 @@ public sealed class AddressStories
             await other.PowerOffAsync(Test);
             await other.Host.PowerOnAsync(Test);
         }
-        Assert.Equal(0, (await other.Host.RunAsync(["ip", "addr", "add", $"{Front1}/32", "dev", device], Test)).ExitCode);
+        Assert.Equal(
+            0,
+            (await other.Host.RunAsync(["ip", "addr", "add", $"{Front1}/32", "dev", device], Test)).ExitCode
+        );
         await other.StartAsync(Test);
-        await cluster.UntilAsync(other, "status says why", s => s.Disturbances.Any(d => d.Node == other.Name && d.Detail.StartsWith($"{Front1}/32 is on eth0, not by drcm; only the owner of ip:front1 may have it there", StringComparison.Ordinal)), Test);
-        await cluster.UntilAsync("it was taken away", () => !other.Host.Within(NetlinkAddresses.List).Exists(a => a.Address.Equals(Front1)), Test);
+        await cluster.UntilAsync(
+            other,
+            "status says why",
+            s =>
+                s.Disturbances.Any(d =>
+                    d.Node == other.Name
+                    && d.Detail.StartsWith(
+                        $"{Front1}/32 is on eth0, not by drcm; only the owner of ip:front1 may have it there",
+                        StringComparison.Ordinal
+                    )
+                ),
+            Test
+        );
+        await cluster.UntilAsync(
+            "it was taken away",
+            () => !other.Host.Within(NetlinkAddresses.List).Exists(a => a.Address.Equals(Front1)),
+            Test
+        );
         await cluster.UntilAtHomeAsync(Test);
     }
 
@@ -117,10 +202,30 @@ public sealed class AddressStories
         await using var cluster = await UsualCluster.StartAsync(ClusterTiming.Calm, Test);
         var client = cluster.Network.Client;
         await client.IsAnsweredByAsync(Front1, TimeSpan.FromSeconds(2));
-        await client.RunAsync(["ip", "neigh", "replace", Front1.ToString(), "lladdr", "02:00:00:88:00:0c", "nud", "reachable", "dev", "eth0"], Test);
+        await client.RunAsync(
+            [
+                "ip",
+                "neigh",
+                "replace",
+                Front1.ToString(),
+                "lladdr",
+                "02:00:00:88:00:0c",
+                "nud",
+                "reachable",
+                "dev",
+                "eth0",
+            ],
+            Test
+        );
         await cluster.UntilAsync(
             "the client knows node1",
-            async ct => (await client.RunAsync(["ip", "neigh", "show", "to", Front1.ToString()], ct)).Output.Contains("02:00:00:88:00:0b", StringComparison.Ordinal), Test);
+            async ct =>
+                (await client.RunAsync(["ip", "neigh", "show", "to", Front1.ToString()], ct)).Output.Contains(
+                    "02:00:00:88:00:0b",
+                    StringComparison.Ordinal
+                ),
+            Test
+        );
     }
 
     /// <summary>Freezes all processes of drcm on the host. The address loses its lifetime, as if a custom script had added it. Otherwise the kernel would remove the address, and
@@ -130,6 +235,8 @@ public sealed class AddressStories
         daemon.ExpectEnd();
         await daemon.Host.RunAsync(["pkill", "-STOP", "-x", "drcmd"], Test);
         await daemon.Host.RunAsync(
-            ["ip", "addr", "change", $"{Front1}/24", "dev", "eth0", "valid_lft", "forever", "preferred_lft", "forever"], Test);
+            ["ip", "addr", "change", $"{Front1}/24", "dev", "eth0", "valid_lft", "forever", "preferred_lft", "forever"],
+            Test
+        );
     }
 }

@@ -16,7 +16,11 @@ public sealed class AdoptionStories
     {
         Assert.SkipUnless(TestNetwork.IsAvailable, TestNetwork.WhyUnavailable);
         await using var cluster = await ClusterOfHosts.StartAsync(
-            ClusterTiming.Calm, ClusterConfiguration.Text(ClusterTiming.Calm), _ => { }, Test);
+            ClusterTiming.Calm,
+            ClusterConfiguration.Text(ClusterTiming.Calm),
+            _ => { },
+            Test
+        );
         await cluster.UntilAtHomeAsync(Test);
         var daemon = cluster.Daemons[0];
         var before = await cluster.StatusAsync(daemon, Test);
@@ -26,9 +30,14 @@ public sealed class AdoptionStories
         await daemon.StartAsync(Test);
         var after = await cluster.UntilAllAsync(
             "the new daemon holds a lease of its own, all at home",
-            s => ClusterOfHosts.IsAtHome(s) && s.Cluster.LeaseRemainingMs > 0 && IncarnationOf(s) > IncarnationOf(before),
-            Test);
-        if (ClusterOfHosts.Tokens(before) != ClusterOfHosts.Tokens(after)) Assert.Fail(await cluster.TellAsync("something has moved", Test));
+            s =>
+                ClusterOfHosts.IsAtHome(s)
+                && s.Cluster.LeaseRemainingMs > 0
+                && IncarnationOf(s) > IncarnationOf(before),
+            Test
+        );
+        if (ClusterOfHosts.Tokens(before) != ClusterOfHosts.Tokens(after))
+            Assert.Fail(await cluster.TellAsync("something has moved", Test));
         var seenAfter = await HostView.OfAsync(daemon.Host, Test);
         Assert.Equal(seenBefore.Resources, seenAfter.Resources);
         Assert.Equal(seenBefore.Processes, seenAfter.Processes);

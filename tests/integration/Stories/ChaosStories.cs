@@ -29,7 +29,9 @@ public sealed class ChaosStories
     {
         Assert.SkipUnless(TestNetwork.IsAvailable, TestNetwork.WhyUnavailable);
         var report = await ChaosRun.RunAsync(new ChaosOptions(TimeSpan.FromMinutes(1), 3, Seed: 1, Broken: name), Test);
-        Assert.Contains(report.Problems, p => p.StartsWith("address, own script on two hosts", StringComparison.Ordinal));
+        Assert.Contains(report.Problems, p =>
+            p.StartsWith("address, own script on two hosts", StringComparison.Ordinal)
+        );
     }
 
     [Full]
@@ -37,8 +39,15 @@ public sealed class ChaosStories
     public async Task BrokenOnPurpose_WhatRunsIsForgotten_ItIsSeenWithoutItsDiskAndLeft()
     {
         Assert.SkipUnless(TestNetwork.IsAvailable, TestNetwork.WhyUnavailable);
-        var report = await ChaosRun.RunAsync(new ChaosOptions(TimeSpan.FromMinutes(1), 3, Seed: 1, Broken: "no-record"), Test);
-        Assert.Contains(report.Problems, p => p.StartsWith("left running though no row says so: service on the disk on node3", StringComparison.Ordinal));
-        Assert.Contains(report.Problems, p => p.StartsWith("service on the disk ran without its file system", StringComparison.Ordinal));
+        var report = await ChaosRun.RunAsync(
+            new ChaosOptions(TimeSpan.FromMinutes(1), 3, Seed: 1, Broken: "no-record"),
+            Test
+        );
+        Assert.Contains(report.Problems, p =>
+            p.StartsWith("left running though no row says so: service on the disk on node3", StringComparison.Ordinal)
+        );
+        Assert.Contains(report.Problems, p =>
+            p.StartsWith("service on the disk ran without its file system", StringComparison.Ordinal)
+        );
     }
 }

@@ -23,33 +23,81 @@ public sealed class EditedAddressStories
     {
         Assert.SkipUnless(TestNetwork.IsAvailable, TestNetwork.WhyUnavailable);
         var text = ClusterConfiguration.Text(ClusterTiming.Calm);
-        await using var cluster = await ClusterOfHosts.StartAsync(ClusterTiming.Calm, text, _ => { }, Test, isPair: true);
+        await using var cluster = await ClusterOfHosts.StartAsync(
+            ClusterTiming.Calm,
+            text,
+            _ => { },
+            Test,
+            isPair: true
+        );
         await cluster.UntilAllAsync("everything runs at home", ClusterOfHosts.IsAtHome, Test);
 
-        var edited = text.Replace("[CM_SERVER]", $"[CM_SERVER]\nudpport = {Port}\ntcpport = {Port}", StringComparison.Ordinal);
-        foreach (var host in cluster.Network.Hosts) edited = edited.Replace($"keep_alive_ip = {Old(host.Number)}\n", $"keep_alive_ip = {New(host.Number)}\n", StringComparison.Ordinal);
+        var edited = text.Replace(
+            "[CM_SERVER]",
+            $"[CM_SERVER]\nudpport = {Port}\ntcpport = {Port}",
+            StringComparison.Ordinal
+        );
+        foreach (var host in cluster.Network.Hosts)
+            edited = edited.Replace(
+                $"keep_alive_ip = {Old(host.Number)}\n",
+                $"keep_alive_ip = {New(host.Number)}\n",
+                StringComparison.Ordinal
+            );
         foreach (var daemon in cluster.Daemons)
         {
             Assert.Equal(0, await daemon.TerminateAsync(Test));
             await File.WriteAllTextAsync(Path.Combine(daemon.Host.ConfigurationDirectory, "cm.cfg"), edited, Test);
             await daemon.StartAsync(Test);
-            if (daemon == cluster.Daemons[^1]) break;
-            var between = await cluster.UntilAllAsync($"{daemon.Name} is back on its old address", ClusterOfHosts.IsAtHome, Test);
+            if (daemon == cluster.Daemons[^1])
+                break;
+            var between = await cluster.UntilAllAsync(
+                $"{daemon.Name} is back on its old address",
+                ClusterOfHosts.IsAtHome,
+                Test
+            );
             Assert.Equal(cluster.Network.Hosts.Select(h => Old(h.Number)), between.Nodes.Select(n => n.Address));
         }
-        await cluster.UntilAllAsync("the new file is in force", s => s.Cluster.ConfigMatches == true && Addresses(s).SequenceEqual(cluster.Network.Hosts.Select(h => New(h.Number))), Test);
-        await cluster.UntilAsync("every daemon has started again at its new address", limit => HaveMovedAsync(cluster.Daemons[0], limit), Test);
+        await cluster.UntilAllAsync(
+            "the new file is in force",
+            s =>
+                s.Cluster.ConfigMatches == true
+                && Addresses(s).SequenceEqual(cluster.Network.Hosts.Select(h => New(h.Number))),
+            Test
+        );
+        await cluster.UntilAsync(
+            "every daemon has started again at its new address",
+            limit => HaveMovedAsync(cluster.Daemons[0], limit),
+            Test
+        );
         var status = await cluster.UntilAllAsync("everything runs at home again", ClusterOfHosts.IsAtHome, Test);
-        var configured = (await ClusterOfHosts.EventsAsync(cluster.Daemons[0], Test)).Last(e => e.Event == "cluster.configured").Reason;
-        Assert.StartsWith("new configuration from the edited cm.cfg of node1, node2, node3: ", configured, StringComparison.Ordinal);
+        var configured = (await ClusterOfHosts.EventsAsync(cluster.Daemons[0], Test))
+            .Last(e => e.Event == "cluster.configured")
+            .Reason;
+        Assert.StartsWith(
+            "new configuration from the edited cm.cfg of node1, node2, node3: ",
+            configured,
+            StringComparison.Ordinal
+        );
         Assert.Contains($"; ~ node node1: keep_alive_ip {Old(1)} -> {New(1)}; ", configured, StringComparison.Ordinal);
-        Assert.Contains($"; ~ udpport: 53897 -> {Port}; ~ tcpport: 53897 -> {Port}", configured, StringComparison.Ordinal);
+        Assert.Contains(
+            $"; ~ udpport: 53897 -> {Port}; ~ tcpport: 53897 -> {Port}",
+            configured,
+            StringComparison.Ordinal
+        );
 
         // The old network is no longer needed.
         var before = ClusterOfHosts.Tokens(status);
-        foreach (var host in cluster.Network.Hosts) await cluster.Network.PartitionAsync([host], cluster.Network.Hosts.Where(h => h != host), Test);
+        foreach (var host in cluster.Network.Hosts)
+            await cluster.Network.PartitionAsync([host], cluster.Network.Hosts.Where(h => h != host), Test);
         var cut = Stopwatch.GetTimestamp();
-        await cluster.UntilAllAsync("all hear each other", s => s.Nodes.All(n => n.Name == s.Cluster.Node || n.HeardMs < Stopwatch.GetElapsedTime(cut).TotalMilliseconds), Test);
+        await cluster.UntilAllAsync(
+            "all hear each other",
+            s =>
+                s.Nodes.All(n =>
+                    n.Name == s.Cluster.Node || n.HeardMs < Stopwatch.GetElapsedTime(cut).TotalMilliseconds
+                ),
+            Test
+        );
         var answer = await cluster.Daemons[0].Control.CommandAsync(new MaintenanceOnRequest(), Test);
         Assert.True(answer.Outcome == CommandOutcome.Committed, string.Join('\n', answer.Lines));
         var after = await cluster.UntilAllAsync("the log has reached every node", s => s.Cluster.InMaintenance, Test);
@@ -69,18 +117,40 @@ public sealed class EditedAddressStories
         await using var cluster = await ClusterOfHosts.StartAsync(timing, text, _ => { }, Test);
         await cluster.UntilAllAsync("everything runs at home", ClusterOfHosts.IsAtHome, Test);
 
-        var edited = text.Replace($"keep_alive_ip = {Old(2)}\n", $"keep_alive_ip = {Moved}\n", StringComparison.Ordinal);
+        var edited = text.Replace(
+            $"keep_alive_ip = {Old(2)}\n",
+            $"keep_alive_ip = {Moved}\n",
+            StringComparison.Ordinal
+        );
         foreach (var number in new[] { 2, 1, 3 })
         {
             var daemon = cluster.Daemons[number - 1];
             Assert.Equal(0, await daemon.TerminateAsync(Test));
-            if (number == 2) Assert.Equal(0, (await daemon.Host.RunAsync(["sh", "-c", $"ip address del {Old(2)}/24 dev eth0; ip address add {Moved}/24 dev eth0"], Test)).ExitCode);
+            if (number == 2)
+                Assert.Equal(
+                    0,
+                    (
+                        await daemon.Host.RunAsync(
+                            ["sh", "-c", $"ip address del {Old(2)}/24 dev eth0; ip address add {Moved}/24 dev eth0"],
+                            Test
+                        )
+                    ).ExitCode
+                );
             await File.WriteAllTextAsync(Path.Combine(daemon.Host.ConfigurationDirectory, "cm.cfg"), edited, Test);
             await daemon.StartAsync(Test);
-            await cluster.UntilAsync(cluster.Daemons[0], "the others run everything", s => s.Cluster.HasQuorum && s.Slots.All(l => l.Phase == SlotPhase.Started), Test);
+            await cluster.UntilAsync(
+                cluster.Daemons[0],
+                "the others run everything",
+                s => s.Cluster.HasQuorum && s.Slots.All(l => l.Phase == SlotPhase.Started),
+                Test
+            );
         }
 
-        await cluster.UntilAllAsync("the new file is in force", s => s.Cluster.ConfigMatches == true && Addresses(s).Contains(Moved) && ClusterOfHosts.IsAtHome(s), Test);
+        await cluster.UntilAllAsync(
+            "the new file is in force",
+            s => s.Cluster.ConfigMatches == true && Addresses(s).Contains(Moved) && ClusterOfHosts.IsAtHome(s),
+            Test
+        );
     }
 
     /// <summary>Whether each node has reported a new daemon after the newest configuration.</summary>
@@ -88,8 +158,11 @@ public sealed class EditedAddressStories
     {
         try
         {
-            var after = (await ClusterOfHosts.EventsAsync(daemon, cancellationToken)).Reverse().TakeWhile(e => e.Event != "cluster.configured");
-            return after.Where(e => e.Event == "node.started").DistinctBy(e => e.Node).Count() == ClusterConfiguration.Nodes;
+            var after = (await ClusterOfHosts.EventsAsync(daemon, cancellationToken))
+                .Reverse()
+                .TakeWhile(e => e.Event != "cluster.configured");
+            return after.Where(e => e.Event == "node.started").DistinctBy(e => e.Node).Count()
+                == ClusterConfiguration.Nodes;
         }
         catch (ControlException)
         {

@@ -50,7 +50,8 @@ public sealed class FoundInterfaceStories
         await cluster.UntilAllAsync("node3 runs it, and node1 is known to lack the network", IsExplained, Test);
         Assert.Contains(" 10.99.0.50/25 ", await AddressesAsync(third, "eth0"), StringComparison.Ordinal);
 
-        static bool IsExplained(ClusterStatus status) => status.Slots is [{ IsRunning: true, Owner: "node3" }]
+        static bool IsExplained(ClusterStatus status) =>
+            status.Slots is [{ IsRunning: true, Owner: "node3" }]
             && status.Links.Any(l => l.Problem == "node1 has no address in the network of 10.99.0.50");
     }
 
@@ -65,7 +66,10 @@ public sealed class FoundInterfaceStories
         foreach (var daemon in cluster.Daemons)
         {
             await ClusterOfHosts.RunSiteAsync(
-                daemon.Host, $"ip link add own0 up type bridge; ip address add {Web}/32 dev {device}", Test);
+                daemon.Host,
+                $"ip link add own0 up type bridge; ip address add {Web}/32 dev {device}",
+                Test
+            );
         }
 
         var standby = new NodeStandbyRequest(home.Name);
@@ -104,10 +108,15 @@ public sealed class FoundInterfaceStories
         await ClusterOfHosts.RunSiteAsync(home.Host, "ip address add 10.99.0.1/24 dev eth0", Test);
         await cluster.UntilAllAsync("node1 runs it", s => s.Slots is [{ IsRunning: true }], Test);
 
-        if (isDaemonAway) await home.KillAsync(Test);
+        if (isDaemonAway)
+            await home.KillAsync(Test);
         await ClusterOfHosts.RunSiteAsync(
-            home.Host, "ip address del 10.99.0.1/24 dev eth0 && ip address add 10.99.0.1/24 dev eth0", Test);
-        if (isDaemonAway) await home.StartAsync(Test);
+            home.Host,
+            "ip address del 10.99.0.1/24 dev eth0 && ip address add 10.99.0.1/24 dev eth0",
+            Test
+        );
+        if (isDaemonAway)
+            await home.StartAsync(Test);
 
         await cluster.WithinTimeoutAsync("the floating address is the second one", UntilSecondAsync, Test);
         var route = await home.Host.RunAsync(["ip", "route", "get", "10.99.0.2"], Test);
@@ -127,7 +136,8 @@ public sealed class FoundInterfaceStories
     private static Task<ClusterOfHosts> StartAsync(string row)
     {
         Assert.SkipUnless(TestNetwork.IsAvailable, TestNetwork.WhyUnavailable);
-        var nodes = Enumerable.Range(1, ClusterConfiguration.Nodes)
+        var nodes = Enumerable
+            .Range(1, ClusterConfiguration.Nodes)
             .Select(n => $"[CM_NODE]\nnodename = node{n}\nhostname = node{n}\nkeep_alive_ip = 10.88.0.{10 + n}\n");
         var text = $"[CM_SERVER]\nhttp_port = 0\n{ClusterTiming.Story.Lines}\n[CM_IPADDRS]\n{row}\n";
         return ClusterOfHosts.StartAsync(ClusterTiming.Story, text + string.Concat(nodes), _ => { }, Test);

@@ -22,17 +22,23 @@ public sealed class GarbageStories
         var target = cluster.Daemons[0];
         var before = await cluster.StatusAsync(target, Test);
         var random = new Random(20261122);
-        using (var udp = cluster.Network.Client.OpenSocket(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp))
+        using (
+            var udp = cluster.Network.Client.OpenSocket(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp)
+        )
         {
             for (var i = 0; i < Datagrams; i++)
                 await udp.SendToAsync(Noise(random, 1400), new IPEndPoint(target.Host.Address, Port), Test);
         }
-        for (var i = 0; i < Connections; i++) await ConnectAsync(cluster, target, Noise(random, 4096));
+        for (var i = 0; i < Connections; i++)
+            await ConnectAsync(cluster, target, Noise(random, 4096));
         var after = await cluster.UntilAsync(
-            target, "every datagram and connection is counted",
-            s => Count(s, "datagrams_rejected") - Count(before, "datagrams_rejected") >= Datagrams
+            target,
+            "every datagram and connection is counted",
+            s =>
+                Count(s, "datagrams_rejected") - Count(before, "datagrams_rejected") >= Datagrams
                 && Count(s, "connections_rejected") - Count(before, "connections_rejected") >= Connections,
-            Test);
+            Test
+        );
         Assert.Equal(ClusterOfHosts.Tokens(before), ClusterOfHosts.Tokens(after));
         Assert.Equal((before.Cluster.Leader, before.Cluster.Term), (after.Cluster.Leader, after.Cluster.Term));
         Assert.True(ClusterOfHosts.IsAtHome(after));
@@ -41,7 +47,11 @@ public sealed class GarbageStories
     /// <summary>The daemon may close the connection before everything is written.</summary>
     private static async Task ConnectAsync(ClusterOfHosts cluster, HostDaemon target, byte[] bytes)
     {
-        using var tcp = cluster.Network.Client.OpenSocket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        using var tcp = cluster.Network.Client.OpenSocket(
+            AddressFamily.InterNetwork,
+            SocketType.Stream,
+            ProtocolType.Tcp
+        );
         await tcp.ConnectAsync(target.Host.Address, Port, Test);
         try
         {
@@ -61,5 +71,6 @@ public sealed class GarbageStories
         return bytes;
     }
 
-    private static long Count(ClusterStatus status, string counter) => status.Counters.Where(c => c.Name == counter).Sum(c => c.Count);
+    private static long Count(ClusterStatus status, string counter) =>
+        status.Counters.Where(c => c.Name == counter).Sum(c => c.Count);
 }

@@ -27,7 +27,11 @@ public sealed class GuardStories
         await daemon.KillAsync(Test);
         await cluster.UntilAllAsync("node1 owns nothing", s => ClusterOfHosts.IsWithout(s, "node1"), Test);
         await cluster.RepairAsync(Test);
-        await cluster.WithinTimeoutAsync("node1 alone has its address", ct => observer.WaitForAsync(Front1, ct, "node1"), Test);
+        await cluster.WithinTimeoutAsync(
+            "node1 alone has its address",
+            ct => observer.WaitForAsync(Front1, ct, "node1"),
+            Test
+        );
         Assert.Equal(0, observer.DoubleSamples);
     }
 
@@ -48,7 +52,11 @@ public sealed class GuardStories
     {
         await using var cluster = await UsualCluster.StartAsync(ClusterTiming.Story, Test);
         var daemon = cluster.Daemons[0];
-        await using (var other = new SqliteConnection($"Data Source={Path.Combine(daemon.Host.SpoolDirectory, "audit.db")};Pooling=False"))
+        await using (
+            var other = new SqliteConnection(
+                $"Data Source={Path.Combine(daemon.Host.SpoolDirectory, "audit.db")};Pooling=False"
+            )
+        )
         {
             await other.OpenAsync(Test);
             await using var transaction = other.BeginTransaction(deferred: false);
@@ -66,21 +74,35 @@ public sealed class GuardStories
         await using var cluster = await UsualCluster.StartAsync(ClusterTiming.Story, Test);
         var daemon = cluster.Daemons[0];
         using var asker = cluster.Network.Client.Ask(Front1);
-        await cluster.WithinTimeoutAsync("node1 answers", ct => asker.FirstAsync(h => h == "node1", TimeSpan.Zero, ct), Test);
+        await cluster.WithinTimeoutAsync(
+            "node1 answers",
+            ct => asker.FirstAsync(h => h == "node1", TimeSpan.Zero, ct),
+            Test
+        );
         await cluster.UntilAsync("it relies on the gate", () => Held().Any(a => !a.Expires), Test);
         var killedAt = cluster.Network.Now;
         daemon.ExpectEnd();
         // Killed one after the other, the guard might still release the address for the dead daemon.
         await daemon.Host.RunAsync(["sh", "-c", "pkill -STOP -x drcmd; pkill -KILL -x drcmd"], Test);
-        var answer = await cluster.WithinTimeoutAsync("another answers", ct => asker.FirstAsync(h => h != "node1", killedAt, ct), Test);
+        var answer = await cluster.WithinTimeoutAsync(
+            "another answers",
+            ct => asker.FirstAsync(h => h != "node1", killedAt, ct),
+            Test
+        );
         Assert.NotEmpty(Held());
         Assert.DoesNotContain(asker.Answers, a => a.Host == "node1" && a.ReceivedAt >= answer.SentAt);
-        if (first == "daemon") await daemon.StartAsync(Test);
-        else await daemon.Host.StartAsync(["env", $"DOTNET_ROOT={HostDaemon.DotnetRoot}", daemon.Program, "guard"], Test);
+        if (first == "daemon")
+            await daemon.StartAsync(Test);
+        else
+            await daemon.Host.StartAsync(
+                ["env", $"DOTNET_ROOT={HostDaemon.DotnetRoot}", daemon.Program, "guard"],
+                Test
+            );
         await cluster.UntilAsync("it is gone", () => Held().Count == 0, Test);
         await cluster.RepairAsync(Test);
 
-        List<InterfaceAddress> Held() => daemon.Host.Within(NetlinkAddresses.List).FindAll(a => a.Address.Equals(Front1));
+        List<InterfaceAddress> Held() =>
+            daemon.Host.Within(NetlinkAddresses.List).FindAll(a => a.Address.Equals(Front1));
     }
 
     /// <summary>Sends the signal, and waits until the daemon has a new guard.</summary>
@@ -89,7 +111,11 @@ public sealed class GuardStories
         var first = "";
         await cluster.UntilAsync("a guard", async _ => (first = await GuardOfAsync(daemon)) != "", Test);
         await daemon.Host.RunAsync(["sh", "-c", $"kill {signal} {first}"], Test);
-        await cluster.UntilAsync("another guard", async _ => await GuardOfAsync(daemon) is var now && now != "" && now != first, Test);
+        await cluster.UntilAsync(
+            "another guard",
+            async _ => await GuardOfAsync(daemon) is var now && now != "" && now != first,
+            Test
+        );
     }
 
     private static async Task<string> GuardOfAsync(HostDaemon daemon) =>

@@ -21,12 +21,17 @@ public sealed class HostnameStories
         await using var cluster = await ClusterOfHosts.StartAsync(ClusterTiming.Calm, file, _ => { }, Test);
         await cluster.UntilAllAsync(
             "all nodes are up and know the question",
-            s => s.Cluster.FeatureLevel >= FeatureLevel.Third && s.Nodes.All(n => n.Status == NodeStatus.Up), Test);
+            s => s.Cluster.FeatureLevel >= FeatureLevel.Third && s.Nodes.All(n => n.Status == NodeStatus.Up),
+            Test
+        );
 
-        var answer = await ShopCluster.RunAsync(cluster.Daemons[0], """
+        var answer = await ShopCluster.RunAsync(
+            cluster.Daemons[0],
+            """
             sed 's/hostname = node2/hostname = ndoe2/' /etc/drcm/cm.cfg >/etc/drcm/next.cfg
             ! drcm config apply /etc/drcm/next.cfg --yes
-            """);
+            """
+        );
 
         Assert.Contains("prints node2, and cm.cfg has ndoe2; nothing was changed", answer, StringComparison.Ordinal);
     }

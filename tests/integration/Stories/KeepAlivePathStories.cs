@@ -21,24 +21,51 @@ public sealed class KeepAlivePathStories
     {
         Assert.SkipUnless(TestNetwork.IsAvailable, TestNetwork.WhyUnavailable);
         await using var cluster = await ClusterOfHosts.StartAsync(
-            ClusterTiming.Story, Text(second: false), _ => { }, Test, isPair: true, site: $"[ $1 != 1 ] || ip addr del {First}/24 dev eth1");
+            ClusterTiming.Story,
+            Text(second: false),
+            _ => { },
+            Test,
+            isPair: true,
+            site: $"[ $1 != 1 ] || ip addr del {First}/24 dev eth1"
+        );
         await cluster.UntilAllAsync("everything runs at home", ClusterOfHosts.IsAtHome, Test);
         var status = await cluster.StatusAsync(cluster.Daemons[0], Test);
         Assert.Equal([First], status.MissingAddresses);
-        Assert.Contains(Health.Of(status).Sentences, s => s.StartsWith($"node1 has a keep_alive_ip that is on no interface: {First}; ", StringComparison.Ordinal));
+        Assert.Contains(Health.Of(status).Sentences, s =>
+            s.StartsWith($"node1 has a keep_alive_ip that is on no interface: {First}; ", StringComparison.Ordinal)
+        );
 
-        Assert.Equal(0, (await cluster.Daemons[0].Host.RunAsync(["ip", "addr", "add", $"{First}/24", "dev", "eth1"], Test)).ExitCode);
+        Assert.Equal(
+            0,
+            (await cluster.Daemons[0].Host.RunAsync(["ip", "addr", "add", $"{First}/24", "dev", "eth1"], Test)).ExitCode
+        );
         await cluster.UntilAsync(cluster.Daemons[0], "it is there", s => s.MissingAddresses.IsEmpty, Test);
         var answer = await cluster.Daemons[0].Control.CommandAsync(new ConfigApplyRequest(Text(second: true)), Test);
         Assert.True(answer.Outcome == CommandOutcome.Committed, string.Join('\n', answer.Lines));
-        await cluster.UntilAllAsync("every further address is heard", s => s.Nodes.All(n => n.Paths.All(p => p.IsAlive)) && s.Nodes.Count(n => n.Paths.Length == 2) == 2, Test);
+        await cluster.UntilAllAsync(
+            "every further address is heard",
+            s => s.Nodes.All(n => n.Paths.All(p => p.IsAlive)) && s.Nodes.Count(n => n.Paths.Length == 2) == 2,
+            Test
+        );
 
         // Keep-alives and the log continue over the new addresses alone.
         var before = ClusterOfHosts.Tokens(await cluster.StatusAsync(cluster.Daemons[0], Test));
         await cluster.Network.PartitionAsync(cluster.Network.Hosts.Take(1), cluster.Network.Hosts.Skip(1), Test);
-        await cluster.Network.PartitionAsync(cluster.Network.Hosts.Skip(1).Take(1), cluster.Network.Hosts.Skip(2), Test);
-        await cluster.UntilAllAsync("the first network is seen to be dead", s => s.Nodes.Any(n => n.Paths.Any(p => !p.IsAlive)), Test);
-        await cluster.UntilAsync("the log has a leader again", ct => EnterMaintenanceAsync(cluster.Daemons[0], ct), Test);
+        await cluster.Network.PartitionAsync(
+            cluster.Network.Hosts.Skip(1).Take(1),
+            cluster.Network.Hosts.Skip(2),
+            Test
+        );
+        await cluster.UntilAllAsync(
+            "the first network is seen to be dead",
+            s => s.Nodes.Any(n => n.Paths.Any(p => !p.IsAlive)),
+            Test
+        );
+        await cluster.UntilAsync(
+            "the log has a leader again",
+            ct => EnterMaintenanceAsync(cluster.Daemons[0], ct),
+            Test
+        );
         await cluster.UntilAllAsync("all have read it", s => s.Cluster.InMaintenance, Test);
         await cluster.NothingHasMovedAsync(before, cluster.Daemons[0], Test);
     }
@@ -59,18 +86,24 @@ public sealed class KeepAlivePathStories
     }
 
     /// <param name="second">Whether node2 and node3 also have an address in the second network.</param>
-    private static string Text(bool second) => $"""
-        [CM_SERVER]
-        http_port = 0
-        keep_alive_interval_ms = {ClusterTiming.Story.IntervalMs}
-        dead_node_count = {ClusterTiming.Story.DeadCount}
-        election_timeout_ms = {ClusterTiming.Story.ElectionMs}
-        [CM_IPADDRS]
-        front, {TestNetwork.FloatingAddress(1)}, 24, eth0, /etc/drcm/resources/ipv4addr.sh
-        {Node(1, $"{First}, 10.88.0.11", "node_floating_ip_addrs = front")}
-        {Node(2, second ? $"10.88.0.12, {TestNetwork.KeepAliveAddress(2)}" : "10.88.0.12", "node_backup_floating_ip_addrs = node1:front")}
-        {Node(3, second ? $"10.88.0.13, {TestNetwork.KeepAliveAddress(3)}" : "10.88.0.13", "")}
-        """;
+    private static string Text(bool second) =>
+        $"""
+            [CM_SERVER]
+            http_port = 0
+            keep_alive_interval_ms = {ClusterTiming.Story.IntervalMs}
+            dead_node_count = {ClusterTiming.Story.DeadCount}
+            election_timeout_ms = {ClusterTiming.Story.ElectionMs}
+            [CM_IPADDRS]
+            front, {TestNetwork.FloatingAddress(1)}, 24, eth0, /etc/drcm/resources/ipv4addr.sh
+            {Node(1, $"{First}, 10.88.0.11", "node_floating_ip_addrs = front")}
+            {Node(
+                2,
+                second ? $"10.88.0.12, {TestNetwork.KeepAliveAddress(2)}" : "10.88.0.12",
+                "node_backup_floating_ip_addrs = node1:front"
+            )}
+            {Node(3, second ? $"10.88.0.13, {TestNetwork.KeepAliveAddress(3)}" : "10.88.0.13", "")}
+            """;
 
-    private static string Node(int number, string addresses, string lists) => $"[CM_NODE]\nnodename = node{number}\nhostname = node{number}\nkeep_alive_ip = {addresses}\n{lists}\n";
+    private static string Node(int number, string addresses, string lists) =>
+        $"[CM_NODE]\nnodename = node{number}\nhostname = node{number}\nkeep_alive_ip = {addresses}\n{lists}\n";
 }

@@ -32,21 +32,41 @@ public sealed class OldPairStories
     {
         Assert.SkipUnless(TestNetwork.IsAvailable, TestNetwork.WhyUnavailable);
         await using var cluster = await ClusterOfHosts.StartAsync(
-            ClusterTiming.Default, Example(), Prepare, Test, hosts: 2, isPair: true, site: Site);
-        await cluster.UntilAllAsync("everything runs at home, and either may go on alone", s => ClusterOfHosts.IsAtHome(s) && s.Cluster.Pair is { MayGoAlone: true }, Test);
+            ClusterTiming.Default,
+            Example(),
+            Prepare,
+            Test,
+            hosts: 2,
+            isPair: true,
+            site: Site
+        );
+        await cluster.UntilAllAsync(
+            "everything runs at home, and either may go on alone",
+            s => ClusterOfHosts.IsAtHome(s) && s.Cluster.Pair is { MayGoAlone: true },
+            Test
+        );
 
         await cluster.Daemons[0].PowerOffAsync(Test);
 
         await cluster.UntilAsync(cluster.Daemons[1], "cmnode2 has everything that it backs up", HasFailedOver, Test);
-        Assert.Contains("192.168.122.25/24", (await cluster.Daemons[1].Host.RunAsync(["ip", "address", "show", "dev", "eth0"], Test)).Output, StringComparison.Ordinal);
+        Assert.Contains(
+            "192.168.122.25/24",
+            (await cluster.Daemons[1].Host.RunAsync(["ip", "address", "show", "dev", "eth0"], Test)).Output,
+            StringComparison.Ordinal
+        );
     }
 
     private static string Example() =>
-        Captured.Example("cm_2_node_example.cfg").Replace(", /data,", ", /run/data,", StringComparison.Ordinal).Replace(", /archive,", ", /run/archive,", StringComparison.Ordinal);
+        Captured
+            .Example("cm_2_node_example.cfg")
+            .Replace(", /data,", ", /run/data,", StringComparison.Ordinal)
+            .Replace(", /archive,", ", /run/archive,", StringComparison.Ordinal);
 
     private static bool HasFailedOver(ClusterStatus status) =>
         status.Cluster.Pair is { IsAlone: true }
-        && status.Slots.All(s => s.Slot == OnlyAtHome ? s.Phase == SlotPhase.Free : s is { Phase: SlotPhase.Started, Owner: "cmnode2" });
+        && status.Slots.All(s =>
+            s.Slot == OnlyAtHome ? s.Phase == SlotPhase.Free : s is { Phase: SlotPhase.Started, Owner: "cmnode2" }
+        );
 
     private static void Prepare(TestHost host)
     {

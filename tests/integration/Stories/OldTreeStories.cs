@@ -20,7 +20,13 @@ public sealed class OldTreeStories
     public async Task OldTree_FourNodes_StartsFailsOverAndIsReportedAsOfOldAlsoWhereTheDaemonIsStopped()
     {
         Assert.SkipUnless(TestNetwork.IsAvailable, TestNetwork.WhyUnavailable);
-        await using var cluster = await ClusterOfHosts.StartAsync(ClusterTiming.Default, Configuration(), Prepare, Test, Nodes);
+        await using var cluster = await ClusterOfHosts.StartAsync(
+            ClusterTiming.Default,
+            Configuration(),
+            Prepare,
+            Test,
+            Nodes
+        );
         await cluster.UntilAllAsync("everything runs at home", ClusterOfHosts.IsAtHome, Test);
 
         var healthy = await ServerAsync(cluster.Daemons[1], "cm_stat");
@@ -29,20 +35,36 @@ public sealed class OldTreeStories
         Assert.Contains("     Resouce: eth0:1 10.88.0.101/255.255.255.0\n", healthy.Output, StringComparison.Ordinal);
 
         await cluster.Daemons[0].PowerOffAsync(Test);
-        await cluster.UntilAsync(cluster.Daemons[1], "cmnode1 owns nothing", s => ClusterOfHosts.IsWithout(s, "cmnode1"), Test);
+        await cluster.UntilAsync(
+            cluster.Daemons[1],
+            "cmnode1 owns nothing",
+            s => ClusterOfHosts.IsWithout(s, "cmnode1"),
+            Test
+        );
         var failedOver = await ServerAsync(cluster.Daemons[1], "cm_stat");
         Assert.Contains("  cmnode1\tnode1\tDown\t10.88.0.11\n", failedOver.Output, StringComparison.Ordinal);
-        Assert.Contains("  Cluster status: DOWN nodes FAILEDOVER resources\n", failedOver.Output, StringComparison.Ordinal);
+        Assert.Contains(
+            "  Cluster status: DOWN nodes FAILEDOVER resources\n",
+            failedOver.Output,
+            StringComparison.Ordinal
+        );
 
         await cluster.Daemons[2].TerminateAsync(Test);
         var elsewhere = await ServerAsync(cluster.Daemons[2], "cm_stat");
-        Assert.Contains("  cmnode2\tnode2\tUp  \t10.88.0.12\n  cmnode3\tnode3\tDown\t10.88.0.13\n  cmnode4\tnode4\tUp  \t10.88.0.14\n", elsewhere.Output, StringComparison.Ordinal);
+        Assert.Contains(
+            "  cmnode2\tnode2\tUp  \t10.88.0.12\n  cmnode3\tnode3\tDown\t10.88.0.13\n  cmnode4\tnode4\tUp  \t10.88.0.14\n",
+            elsewhere.Output,
+            StringComparison.Ordinal
+        );
         Assert.Equal(1, (await ServerAsync(cluster.Daemons[2], "ping")).ExitCode);
     }
 
     private static string Configuration()
     {
-        var text = Captured.Example("cm_4_node_example.cfg").Replace("~/test_apps", "/etc/drcm/test_apps", StringComparison.Ordinal).Replace("/apps_data", "/run/apps_data", StringComparison.Ordinal);
+        var text = Captured
+            .Example("cm_4_node_example.cfg")
+            .Replace("~/test_apps", "/etc/drcm/test_apps", StringComparison.Ordinal)
+            .Replace("/apps_data", "/run/apps_data", StringComparison.Ordinal);
         for (var node = 1; node <= Nodes; node++)
         {
             text = text.Replace($"vm{node}.example.com", $"node{node}", StringComparison.Ordinal)
@@ -57,7 +79,10 @@ public sealed class OldTreeStories
         var apps = Directory.CreateDirectory(Path.Combine(host.ConfigurationDirectory, "test_apps")).FullName;
         for (var node = 1; node <= Nodes; node++)
         {
-            File.WriteAllText(Path.Combine(host.ConfigurationDirectory, "crontabs", $"apps_package{node}"), "# jobs\n0 3 * * * root true\n");
+            File.WriteAllText(
+                Path.Combine(host.ConfigurationDirectory, "crontabs", $"apps_package{node}"),
+                "# jobs\n0 3 * * * root true\n"
+            );
             foreach (var (verb, command) in new[] { ("start", "touch"), ("ensure", "test -e"), ("stop", "rm -f") })
                 ProgramFile.Write($"{apps}/{verb}_app{node}.sh", $"#!/bin/bash\n{command} /run/app{node}\n");
         }
@@ -67,7 +92,8 @@ public sealed class OldTreeStories
     private static Task<ToolResult> ServerAsync(HostDaemon on, string command)
     {
         var server = Path.Combine(on.Host.SharedDirectory, "drcm_server");
-        if (!File.Exists(server)) File.CreateSymbolicLink(server, RunProgram.Drcm);
+        if (!File.Exists(server))
+            File.CreateSymbolicLink(server, RunProgram.Drcm);
         var root = Path.GetFullPath(Path.Combine(RuntimeEnvironment.GetRuntimeDirectory(), "../../.."));
         return on.Host.RunAsync(["env", $"DOTNET_ROOT={root}", server, "--client", $"--command={command}"], Test);
     }

@@ -24,8 +24,11 @@ public sealed class ReadinessStories
         var followers = cluster.Network.Hosts.Where(h => h != leader).ToArray();
         var (a, b) = (followers[0], followers[1]);
         var definition = CmConfigReader.Read(text).Definition!;
-        var mac = (await ShellAsync(leader, "ip -br link show eth0")).Split(' ', StringSplitOptions.RemoveEmptyEntries)[2];
-        foreach (var host in followers) await ShellAsync(host, $"ip neigh replace {leader.Address} lladdr {mac} dev eth0 nud permanent");
+        var mac = (await ShellAsync(leader, "ip -br link show eth0")).Split(' ', StringSplitOptions.RemoveEmptyEntries)[
+            2
+        ];
+        foreach (var host in followers)
+            await ShellAsync(host, $"ip neigh replace {leader.Address} lladdr {mac} dev eth0 nud permanent");
 
         await CloseAsync(b, $"ip saddr {a.Address} tcp dport {definition.TcpPort} reject with tcp reset");
         await CloseAsync(a, $"ip saddr {b.Address} udp dport {definition.UdpPort} drop");
@@ -44,33 +47,51 @@ public sealed class ReadinessStories
             $"/etc/drcm/resources/init.sh differs between the nodes: {a.Name} has another text than",
         ];
         Assert.All(expected, finding => Assert.Contains(finding, found, StringComparison.Ordinal));
-        var status = await cluster.UntilAllAsync("the log has the findings", s => s.Unfit.Count(u => u.Node == a.Name) == 4, Test);
+        var status = await cluster.UntilAllAsync(
+            "the log has the findings",
+            s => s.Unfit.Count(u => u.Node == a.Name) == 4,
+            Test
+        );
         Assert.Contains(Health.Of(status).Sentences, s => s.StartsWith(expected[0], StringComparison.Ordinal));
         Assert.DoesNotContain(status.Counters, c => c is { Name: "datagrams_rejected", Count: > 0 });
 
-        foreach (var host in followers) await ShellAsync(host, "nft delete table ip closed");
+        foreach (var host in followers)
+            await ShellAsync(host, "nft delete table ip closed");
         await ShellAsync(a, "ip link set eth0 mtu 1500; chmod 600 /etc/drcm/.auth/authkey");
         HostFiles.WriteScript(a, "init.sh", HostFiles.InitScript);
         await ClientAsync(cluster, "del", leader);
         await cluster.RepairAsync(Test);
-        Assert.DoesNotContain("was not checked", await DrcmAsync(leader, "config check --cluster"), StringComparison.Ordinal);
+        Assert.DoesNotContain(
+            "was not checked",
+            await DrcmAsync(leader, "config check --cluster"),
+            StringComparison.Ordinal
+        );
         await cluster.UntilAllAsync("no finding is left", s => s.Unfit.IsEmpty, Test);
 
         // Only node2 gets the script of a new service, and node3 is its backup.
         HostFiles.WriteScript(cluster.Network.Hosts[1], "shop.sh", HostFiles.InitScript);
         await File.WriteAllTextAsync(
-            Path.Combine(leader.ConfigurationDirectory, "next.cfg"), ClusterConfiguration.Text(ClusterTiming.Calm, "shop"), Test);
+            Path.Combine(leader.ConfigurationDirectory, "next.cfg"),
+            ClusterConfiguration.Text(ClusterTiming.Calm, "shop"),
+            Test
+        );
         var plan = await DrcmAsync(leader, "config apply --dry-run /etc/drcm/next.cfg");
         Assert.Equal(
             "  node3 could not take over service:shop: the script /etc/drcm/resources/shop.sh of service:shop is missing or cannot be read",
-            Assert.Single(plan.Split('\n'), line => line.Contains("could not take over", StringComparison.Ordinal)));
+            Assert.Single(plan.Split('\n'), line => line.Contains("could not take over", StringComparison.Ordinal))
+        );
     }
 
-    private static Task<string> CloseAsync(TestHost host, string rule) => ShellAsync(
-        host, $"nft 'table ip closed {{ chain in {{ type filter hook input priority 0; {rule}; }}; }}'");
+    private static Task<string> CloseAsync(TestHost host, string rule) =>
+        ShellAsync(host, $"nft 'table ip closed {{ chain in {{ type filter hook input priority 0; {rule}; }}; }}'");
 
-    private static async Task ClientAsync(ClusterOfHosts cluster, string verb, TestHost of) => Assert.Equal(
-        0, (await cluster.Network.Client.RunAsync(["ip", "address", verb, $"{of.Address}/32", "dev", "eth0"], Test)).ExitCode);
+    private static async Task ClientAsync(ClusterOfHosts cluster, string verb, TestHost of) =>
+        Assert.Equal(
+            0,
+            (
+                await cluster.Network.Client.RunAsync(["ip", "address", verb, $"{of.Address}/32", "dev", "eth0"], Test)
+            ).ExitCode
+        );
 
     private static Task<string> DrcmAsync(TestHost host, string words) =>
         ShellAsync(host, $"DOTNET_ROOT={HostDaemon.DotnetRoot} {TestPrograms.Cli} {words} 2>&1 </dev/null || true");

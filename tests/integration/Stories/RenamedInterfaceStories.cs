@@ -17,40 +17,68 @@ public sealed class RenamedInterfaceStories
     [Theory]
     [InlineData(false, "lo")]
     [InlineData(true)]
-    public async Task InterfaceOfTheOwner_Renamed_AddressIsRemovedThereAndTheNextNodeServes(bool isDaemonKilled, params string[] own)
+    public async Task InterfaceOfTheOwner_Renamed_AddressIsRemovedThereAndTheNextNodeServes(
+        bool isDaemonKilled,
+        params string[] own
+    )
     {
         Assert.SkipUnless(TestNetwork.IsAvailable, TestNetwork.WhyUnavailable);
-        await using var cluster = await ClusterOfHosts.StartAsync(ClusterTiming.Story, Configuration, _ => { }, Test, hosts: 3, isPair: true);
+        await using var cluster = await ClusterOfHosts.StartAsync(
+            ClusterTiming.Story,
+            Configuration,
+            _ => { },
+            Test,
+            hosts: 3,
+            isPair: true
+        );
         await cluster.UntilAtHomeAsync(Test);
         var owner = cluster.Daemons[0];
         using var asker = cluster.Network.Client.Ask(Web);
-        await cluster.WithinTimeoutAsync("node1 answers", ct => asker.FirstAsync(h => h == "node1", TimeSpan.Zero, ct), Test);
+        await cluster.WithinTimeoutAsync(
+            "node1 answers",
+            ct => asker.FirstAsync(h => h == "node1", TimeSpan.Zero, ct),
+            Test
+        );
 
-        await RunAsync(owner, $"for i in {string.Join(' ', own)}; do ip addr add {Web}/32 dev $i; done; ip link set eth0 down; ip link set eth0 name lan0; ip link set lan0 up");
-        if (isDaemonKilled) await owner.KillAsync(Test);
+        await RunAsync(
+            owner,
+            $"for i in {string.Join(' ', own)}; do ip addr add {Web}/32 dev $i; done; ip link set eth0 down; ip link set eth0 name lan0; ip link set lan0 up"
+        );
+        if (isDaemonKilled)
+            await owner.KillAsync(Test);
         var renamedAt = cluster.Network.Now;
 
-        await cluster.WithinTimeoutAsync("node2 answers", ct => asker.FirstAsync(h => h == "node2", renamedAt, ct), Test);
-        Assert.Equal(own, owner.Host.Within(NetlinkAddresses.List).Where(a => a.Address.Equals(Web)).Select(a => a.Interface));
+        await cluster.WithinTimeoutAsync(
+            "node2 answers",
+            ct => asker.FirstAsync(h => h == "node2", renamedAt, ct),
+            Test
+        );
+        Assert.Equal(
+            own,
+            owner.Host.Within(NetlinkAddresses.List).Where(a => a.Address.Equals(Web)).Select(a => a.Interface)
+        );
 
         await RunAsync(owner, "ip link set lan0 down; ip link set lan0 name eth0; ip link set eth0 up");
         await cluster.RepairAsync(Test);
     }
 
-    private static async Task RunAsync(HostDaemon daemon, string text) => Assert.Equal(0, (await daemon.Host.RunAsync(["bash", "-euc", text], Test)).ExitCode);
+    private static async Task RunAsync(HostDaemon daemon, string text) =>
+        Assert.Equal(0, (await daemon.Host.RunAsync(["bash", "-euc", text], Test)).ExitCode);
 
-    private static string Configuration => $"""
-        [CM_SERVER]
-        http_port = 0
-        keep_alive_interval_ms = {ClusterTiming.Story.IntervalMs}
-        dead_node_count = {ClusterTiming.Story.DeadCount}
-        election_timeout_ms = {ClusterTiming.Story.ElectionMs}
-        [CM_IPADDRS]
-        web, {Web}, 24, eth0, /etc/drcm/resources/ipv4addr.sh
-        {Node(1, "node_floating_ip_addrs = web")}
-        {Node(2, "node_backup_floating_ip_addrs = node1:web")}
-        {Node(3, "witness = 1")}
-        """;
+    private static string Configuration =>
+        $"""
+            [CM_SERVER]
+            http_port = 0
+            keep_alive_interval_ms = {ClusterTiming.Story.IntervalMs}
+            dead_node_count = {ClusterTiming.Story.DeadCount}
+            election_timeout_ms = {ClusterTiming.Story.ElectionMs}
+            [CM_IPADDRS]
+            web, {Web}, 24, eth0, /etc/drcm/resources/ipv4addr.sh
+            {Node(1, "node_floating_ip_addrs = web")}
+            {Node(2, "node_backup_floating_ip_addrs = node1:web")}
+            {Node(3, "witness = 1")}
+            """;
 
-    private static string Node(int number, string lists) => $"[CM_NODE]\nnodename = node{number}\nhostname = node{number}\nkeep_alive_ip = {TestNetwork.KeepAliveAddress(number)}\n{lists}\n";
+    private static string Node(int number, string lists) =>
+        $"[CM_NODE]\nnodename = node{number}\nhostname = node{number}\nkeep_alive_ip = {TestNetwork.KeepAliveAddress(number)}\n{lists}\n";
 }

@@ -26,20 +26,27 @@ public sealed class RouteStories
         TestHost[] nodes = [.. cluster.Network.Hosts.SkipLast(1)];
         var router = cluster.Network.Hosts[^1];
         await BirdProgram.LearnAsync(router, nodes, Test);
-        foreach (var node in nodes) await BirdProgram.AnnounceAsync(node, router, Test);
+        foreach (var node in nodes)
+            await BirdProgram.AnnounceAsync(node, router, Test);
         await UntilRoutedAsync(nodes[0]);
 
         var lost = cluster.Network.Now;
         cluster.Daemons[0].ExpectEnd();
-        if (isFrozen) await nodes[0].RunAsync(["pkill", "-STOP", "-x", "drcmd"], Test);
-        else await nodes[0].PowerOffAsync(Test);
+        if (isFrozen)
+            await nodes[0].RunAsync(["pkill", "-STOP", "-x", "drcmd"], Test);
+        else
+            await nodes[0].PowerOffAsync(Test);
         await UntilRoutedAsync(nodes[1]);
         Assert.True(await router.IsAnsweredByAsync(IPAddress.Parse(Address), TimeSpan.FromSeconds(10)));
         var silence = cluster.Network.Now - lost;
         TestContext.Current.TestOutputHelper?.WriteLine($"answered again after {silence.TotalMilliseconds:0} ms");
 
-        Task UntilRoutedAsync(TestHost to) => cluster.UntilAsync(
-            $"the route leads to {to.Name}", async ct => (await RouteAsync(ct)).Contains($"via {to.Address} ", StringComparison.Ordinal), Test);
+        Task UntilRoutedAsync(TestHost to) =>
+            cluster.UntilAsync(
+                $"the route leads to {to.Name}",
+                async ct => (await RouteAsync(ct)).Contains($"via {to.Address} ", StringComparison.Ordinal),
+                Test
+            );
 
         async Task<string> RouteAsync(CancellationToken ct) =>
             (await router.RunAsync(["ip", "route", "show", Address], ct)).Output;
@@ -55,7 +62,8 @@ public sealed class RouteStories
         await cluster.UntilAllAsync("the address is on node1", ClusterOfHosts.IsAtHome, Test);
 
         var end = cluster.Network.Now + TimeSpan.FromSeconds(1 + await LifetimeAsync());
-        while (cluster.Network.Now < end) await LifetimeAsync();
+        while (cluster.Network.Now < end)
+            await LifetimeAsync();
 
         async Task<int> LifetimeAsync()
         {
@@ -66,24 +74,26 @@ public sealed class RouteStories
         }
     }
 
-    private static string Configuration => $"""
-        [CM_SERVER]
-        http_port = 0
-        keep_alive_interval_ms = {ClusterTiming.Story.IntervalMs}
-        dead_node_count = {ClusterTiming.Story.DeadCount}
-        election_timeout_ms = {ClusterTiming.Story.ElectionMs}
-        [CM_IPADDRS]
-        web, {Address}, 32, lo, /etc/drcm/resources/ipv4addr.sh
-        {Node(1, "node_floating_ip_addrs = web")}
-        {Node(2, "node_backup_floating_ip_addrs = node1:web")}
-        {Node(3, "witness = 1")}
-        """;
+    private static string Configuration =>
+        $"""
+            [CM_SERVER]
+            http_port = 0
+            keep_alive_interval_ms = {ClusterTiming.Story.IntervalMs}
+            dead_node_count = {ClusterTiming.Story.DeadCount}
+            election_timeout_ms = {ClusterTiming.Story.ElectionMs}
+            [CM_IPADDRS]
+            web, {Address}, 32, lo, /etc/drcm/resources/ipv4addr.sh
+            {Node(1, "node_floating_ip_addrs = web")}
+            {Node(2, "node_backup_floating_ip_addrs = node1:web")}
+            {Node(3, "witness = 1")}
+            """;
 
-    private static string Node(int number, string lists) => $"""
-        [CM_NODE]
-        nodename = node{number}
-        hostname = node{number}
-        keep_alive_ip = 10.88.0.{10 + number}
-        {lists}
-        """;
+    private static string Node(int number, string lists) =>
+        $"""
+            [CM_NODE]
+            nodename = node{number}
+            hostname = node{number}
+            keep_alive_ip = 10.88.0.{10 + number}
+            {lists}
+            """;
 }

@@ -26,34 +26,62 @@ public sealed class ScriptStories
     {
         Assert.SkipUnless(TestNetwork.IsAvailable, TestNetwork.WhyUnavailable);
         await using var cluster = await ClusterOfHosts.StartAsync(
-            ClusterTiming.Story, ClusterConfiguration.Text(ClusterTiming.Story, Hangs, Fails, Missing), Break, Test);
+            ClusterTiming.Story,
+            ClusterConfiguration.Text(ClusterTiming.Story, Hangs, Fails, Missing),
+            Break,
+            Test
+        );
         await cluster.UntilAllAsync(
             "the broken services run on node3, all others at home",
-            s => !s.Slots.IsEmpty && s.Slots.All(slot => slot.Phase == SlotPhase.Started && slot.Owner == (IsBroken(slot.Nickname) ? Backup : slot.Home)),
-            Test);
+            s =>
+                !s.Slots.IsEmpty
+                && s.Slots.All(slot =>
+                    slot.Phase == SlotPhase.Started && slot.Owner == (IsBroken(slot.Nickname) ? Backup : slot.Home)
+                ),
+            Test
+        );
         var events = await ClusterOfHosts.EventsAsync(cluster.Daemons[0], Test);
         AssertFailed(events, Hangs, "timed out");
         AssertFailed(events, Fails, "was told to fail");
         AssertFailed(events, Missing, "script not found", tries: 1);
         AssertOthersFirst(events);
-        Assert.Equal(ClusterConfiguration.AtHome(2), (await HostView.OfAsync(cluster.DaemonOf(Home).Host, Test)).Resources);
+        Assert.Equal(
+            ClusterConfiguration.AtHome(2),
+            (await HostView.OfAsync(cluster.DaemonOf(Home).Host, Test)).Resources
+        );
         Assert.Equal(
             [$"service:{Fails}", $"service:{Hangs}", $"service:{Missing}"],
-            (await HostView.OfAsync(cluster.DaemonOf(Backup).Host, Test)).Processes.Keys);
+            (await HostView.OfAsync(cluster.DaemonOf(Backup).Host, Test)).Processes.Keys
+        );
     }
 
     private static void Break(TestHost host)
     {
         var isHome = host.Name == Home;
-        HostFiles.WriteScript(host, $"{Hangs}.sh", isHome ? "#!/bin/bash\n[ $2 = stop ] || sleep infinity\n" : HostFiles.InitScript);
         HostFiles.WriteScript(
-            host, $"{Fails}.sh", isHome ? "#!/bin/bash\n[ $2 != stop ] || exit 0\necho $1 was told to fail >&2\nexit 7\n" : HostFiles.InitScript);
-        if (!isHome) HostFiles.WriteScript(host, $"{Missing}.sh", HostFiles.InitScript);
+            host,
+            $"{Hangs}.sh",
+            isHome ? "#!/bin/bash\n[ $2 = stop ] || sleep infinity\n" : HostFiles.InitScript
+        );
+        HostFiles.WriteScript(
+            host,
+            $"{Fails}.sh",
+            isHome
+                ? "#!/bin/bash\n[ $2 != stop ] || exit 0\necho $1 was told to fail >&2\nexit 7\n"
+                : HostFiles.InitScript
+        );
+        if (!isHome)
+            HostFiles.WriteScript(host, $"{Missing}.sh", HostFiles.InitScript);
     }
 
     private static bool IsBroken(string nickname) => nickname is Hangs or Fails or Missing;
 
-    private static void AssertFailed(IReadOnlyList<EventLine> events, string service, string because, int tries = Threshold)
+    private static void AssertFailed(
+        IReadOnlyList<EventLine> events,
+        string service,
+        string because,
+        int tries = Threshold
+    )
     {
         var slot = $"service:{service}@{Home}";
         var failures = events.Where(e => e.Event == "resource.failed" && e.Slot == slot).ToArray();
@@ -66,9 +94,14 @@ public sealed class ScriptStories
     /// <summary>Checks that all other resources had started before the hanging service had used up its attempts.</summary>
     private static void AssertOthersFirst(IReadOnlyList<EventLine> events)
     {
-        var moved = events.First(e => e.Event == "slot.assigned" && e.Slot == $"service:{Hangs}@{Home}" && e.Node == Backup).Index;
+        var moved = events
+            .First(e => e.Event == "slot.assigned" && e.Slot == $"service:{Hangs}@{Home}" && e.Node == Backup)
+            .Index;
         var others = events.Where(e => e.Event == "resource.started" && !IsBroken(e.Resource!.Split(':')[1])).ToArray();
-        Assert.Equal(Enumerable.Range(1, ClusterConfiguration.Nodes).SelectMany(ClusterConfiguration.AtHome).Count(), others.Length);
+        Assert.Equal(
+            Enumerable.Range(1, ClusterConfiguration.Nodes).SelectMany(ClusterConfiguration.AtHome).Count(),
+            others.Length
+        );
         Assert.All(others, e => Assert.True(e.Index < moved, $"{e.Slot} was started after {Hangs} had moved"));
     }
 }

@@ -33,7 +33,12 @@ public sealed class SlowStopStories
     {
         Assert.SkipUnless(TestNetwork.IsAvailable, TestNetwork.WhyUnavailable);
         await using var cluster = await ClusterOfHosts.StartAsync(
-            ClusterTiming.Calm, Configuration(Unrelated), host => HostFiles.WriteScript(host, "systemctl", Systemctl), Test, site: Site);
+            ClusterTiming.Calm,
+            Configuration(Unrelated),
+            host => HostFiles.WriteScript(host, "systemctl", Systemctl),
+            Test,
+            site: Site
+        );
         await cluster.UntilAllAsync("all run at home", ClusterOfHosts.IsAtHome, Test);
 
         await CommandAsync(cluster, new NodeStandbyRequest("node1"));
@@ -49,12 +54,21 @@ public sealed class SlowStopStories
     {
         Assert.SkipUnless(TestNetwork.IsAvailable, TestNetwork.WhyUnavailable);
         await using var cluster = await ClusterOfHosts.StartAsync(
-            ClusterTiming.Calm, Configuration(), host => HostFiles.WriteScript(host, "systemctl", Systemctl), Test, site: Site);
+            ClusterTiming.Calm,
+            Configuration(),
+            host => HostFiles.WriteScript(host, "systemctl", Systemctl),
+            Test,
+            site: Site
+        );
         await cluster.UntilAllAsync("all run at home", ClusterOfHosts.IsAtHome, Test);
 
         await CommandAsync(cluster, new NodeStandbyRequest("node1"));
         await EndSlowStopAsync(cluster, "node1");
-        await cluster.UntilAllAsync("all run on node2", s => s.Slots.All(o => o.Phase == SlotPhase.Started && o.Owner == "node2"), Test);
+        await cluster.UntilAllAsync(
+            "all run on node2",
+            s => s.Slots.All(o => o.Phase == SlotPhase.Started && o.Owner == "node2"),
+            Test
+        );
 
         var stops = await cluster.DaemonOf("node1").Host.RunAsync(["cat", "/run/stops"], Test);
         Assert.Equal("slow\nnginx\n", stops.Output);
@@ -82,7 +96,8 @@ public sealed class SlowStopStories
         Assert.Equal(CommandOutcome.Committed, result.Outcome);
     }
 
-    private static bool IsOn(ClusterStatus status, string slot, string node) => status.Slots.Any(s => s.Slot == slot && s.Phase == SlotPhase.Started && s.Owner == node);
+    private static bool IsOn(ClusterStatus status, string slot, string node) =>
+        status.Slots.Any(s => s.Slot == slot && s.Phase == SlotPhase.Started && s.Owner == node);
 
     /// <summary>Rows that say that the web server and the application do not use the disk. Without them, they move with it.</summary>
     private const string Unrelated = "service:web, with=none\napplication:job, with=none\n";
@@ -94,11 +109,11 @@ public sealed class SlowStopStories
         string[] names = ["alpha", "beta", "gamma"];
         for (var i = 0; i < names.Length; i++)
         {
-            text = text.Replace($"{names[i]}.example.com", $"node{i + 1}", StringComparison.Ordinal).Replace(names[i], $"node{i + 1}", StringComparison.Ordinal)
+            text = text.Replace($"{names[i]}.example.com", $"node{i + 1}", StringComparison.Ordinal)
+                .Replace(names[i], $"node{i + 1}", StringComparison.Ordinal)
                 .Replace($"192.0.2.{11 + i}", $"10.88.0.{11 + i}", StringComparison.Ordinal);
         }
-        return text
-            .Replace("[CM_SERVER]\n", $"[CM_SERVER]\n{ClusterTiming.Calm.Lines}\n", StringComparison.Ordinal)
+        return text.Replace("[CM_SERVER]\n", $"[CM_SERVER]\n{ClusterTiming.Calm.Lines}\n", StringComparison.Ordinal)
             .Replace("[CM_OPTIONS]\n", $"[CM_OPTIONS]\n{options}", StringComparison.Ordinal);
     }
 

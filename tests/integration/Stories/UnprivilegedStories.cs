@@ -25,6 +25,11 @@ public sealed class UnprivilegedStories
         Assert.Equal(ClusterConfiguration.AtHome(2), (await HostView.OfAsync(daemon.Host, Test)).Resources);
         var status = await cluster.StatusAsync(daemon, Test);
         Assert.Empty(Refused.Except(status.Without.Select(w => w.Capability)));
-        Assert.Contains(Health.Of(status).Sentences, s => s.Contains("node2 runs without real-time priority, locked memory: its guard may be late", StringComparison.Ordinal));
+        Assert.Contains(Health.Of(status).Sentences, s =>
+            s.Contains(
+                "node2 runs without real-time priority, locked memory: its guard may be late",
+                StringComparison.Ordinal
+            )
+        );
     }
 }

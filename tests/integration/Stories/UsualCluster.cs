@@ -11,7 +11,12 @@ internal static class UsualCluster
     public static async Task<ClusterOfHosts> StartAsync(ClusterTiming timing, CancellationToken cancellationToken)
     {
         Assert.SkipUnless(TestNetwork.IsAvailable, TestNetwork.WhyUnavailable);
-        var cluster = await ClusterOfHosts.StartAsync(timing, ClusterConfiguration.Text(timing), _ => { }, cancellationToken);
+        var cluster = await ClusterOfHosts.StartAsync(
+            timing,
+            ClusterConfiguration.Text(timing),
+            _ => { },
+            cancellationToken
+        );
         return await cluster.ReadyAsync(() => cluster.UntilAtHomeAsync(cancellationToken));
     }
 }

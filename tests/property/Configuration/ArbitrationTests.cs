@@ -13,7 +13,10 @@ public sealed class ArbitrationTests
         var file = CmConfigReader.Read(Sample.Text(server: "arbitration_ip = 192.0.2.77, 192.0.2.78, 192.0.2.77"));
 
         Assert.Equal(["192.0.2.77", "192.0.2.78"], file.Definition!.ArbitrationAddresses);
-        Assert.Equal(file.Definition.ArbitrationAddresses, CmConfigReader.Read(CanonicalText.Render(file.Definition)).Definition!.ArbitrationAddresses);
+        Assert.Equal(
+            file.Definition.ArbitrationAddresses,
+            CmConfigReader.Read(CanonicalText.Render(file.Definition)).Definition!.ArbitrationAddresses
+        );
     }
 
     [Theory]

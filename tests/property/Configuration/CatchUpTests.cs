@@ -29,8 +29,13 @@ public sealed class CatchUpTests
         var file = CmConfigReader.Read(Sample.Text(server: "cron_guard = 0", options: Row));
 
         var finding = Assert.Single(file.Diagnostics, d => d.Severity == Severity.Error);
-        Assert.StartsWith("catch_up of cron:apps has no effect with cron_guard = 0", finding.What, StringComparison.Ordinal);
+        Assert.StartsWith(
+            "catch_up of cron:apps has no effect with cron_guard = 0",
+            finding.What,
+            StringComparison.Ordinal
+        );
     }
 
-    private static CatchUp Of(ClusterDefinition definition) => Assert.Single(definition.Resources.OfType<CrontabDefinition>()).CatchUp;
+    private static CatchUp Of(ClusterDefinition definition) =>
+        Assert.Single(definition.Resources.OfType<CrontabDefinition>()).CatchUp;
 }

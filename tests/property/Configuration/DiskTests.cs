@@ -55,19 +55,45 @@ public sealed class DiskTests
     [InlineData("UUID=0c1f", "/dev/disk/by-uuid/0c1f", true)]
     [InlineData("server:/data", "/dev/sdb", false)]
     public void Releases_DiskInAnySpelling_IfTheAgentMayCutItOff(string source, string devices, bool isReleased) =>
-        Assert.Equal(isReleased, !StorageCut.Releases(Read($"data, {source}, /srv/data, {Agent}", "filesystem:data, exclusive=yes").Definition!, new FenceDefinition("fence_scsi", [$"devices={devices}"], false, TimeSpan.Zero)).IsEmpty);
+        Assert.Equal(
+            isReleased,
+            !StorageCut
+                .Releases(
+                    Read($"data, {source}, /srv/data, {Agent}", "filesystem:data, exclusive=yes").Definition!,
+                    new FenceDefinition("fence_scsi", [$"devices={devices}"], false, TimeSpan.Zero)
+                )
+                .IsEmpty
+        );
 
     /// <summary>The file may have worked so far, so this is no error.</summary>
     [Theory]
-    [InlineData("b, /dev/disk/by-uuid/0c1f, /srv//data/, /s", "", "filesystem:b is the same thing as filesystem:data on line 3, written in another way (filesystem:UUID=0c1f /srv/data): only one of them runs")]
-    [InlineData("b, -U 0C1F, /srv/b, /s", "", "filesystem:b is on the same disk as filesystem:data (UUID=0c1f): if two nodes mount it at the same time, its data is destroyed")]
+    [InlineData(
+        "b, /dev/disk/by-uuid/0c1f, /srv//data/, /s",
+        "",
+        "filesystem:b is the same thing as filesystem:data on line 3, written in another way (filesystem:UUID=0c1f /srv/data): only one of them runs"
+    )]
+    [InlineData(
+        "b, -U 0C1F, /srv/b, /s",
+        "",
+        "filesystem:b is on the same disk as filesystem:data (UUID=0c1f): if two nodes mount it at the same time, its data is destroyed"
+    )]
     [InlineData("b, -U 0C1F, /srv/b, /s", "[CM_GROUPS]\nall, filesystem:data, filesystem:b", null)]
     [InlineData("b, -U 0C1F, /srv/data/b, /s", "", null)]
     [InlineData("b, -U 9999, /srv/b, /s", "", null)]
     public void Read_TwoRowsWithOneDisk_Warns(string row, string groups, string? expected)
     {
-        var file = Read($"data, UUID=0c1f, /srv/data, /s\n{row}", "filesystem:data, exclusive=yes\nfilesystem:b, exclusive=yes", groups);
-        Assert.Equal(expected, file.Diagnostics.SingleOrDefault(d => d.What.StartsWith("filesystem:b is", StringComparison.Ordinal) && !d.What.Contains("nothing makes sure", StringComparison.Ordinal))?.What);
+        var file = Read(
+            $"data, UUID=0c1f, /srv/data, /s\n{row}",
+            "filesystem:data, exclusive=yes\nfilesystem:b, exclusive=yes",
+            groups
+        );
+        Assert.Equal(
+            expected,
+            file.Diagnostics.SingleOrDefault(d =>
+                d.What.StartsWith("filesystem:b is", StringComparison.Ordinal)
+                && !d.What.Contains("nothing makes sure", StringComparison.Ordinal)
+            )?.What
+        );
         Assert.False(file.HasErrors);
         Assert.Equal(2, file.Definition!.Resources.Length);
     }
@@ -82,41 +108,58 @@ public sealed class DiskTests
         Assert.False(StoredText.Read(CanonicalText.Render(stored)).Resources[0].IsExclusive);
         Assert.Contains(
             "~ filesystem:data (exclusive=yes): one node at a time has it from now on; "
-            + "where it runs, it is stopped and started again",
-            DefinitionChanges.Between(stored, file));
+                + "where it runs, it is stopped and started again",
+            DefinitionChanges.Between(stored, file)
+        );
     }
 
     /// <summary>Such a parameter overrides the column of its row.</summary>
     [Theory]
-    [InlineData("device=/dev/sdb1", "ocf:heartbeat:Filesystem of filesystem:data gets device=/dev/sdb1, and drcm looks for what the row has instead")]
-    [InlineData("directory=/srv/other", "ocf:heartbeat:Filesystem of filesystem:data gets directory=/srv/other, and drcm looks for what the row has instead")]
+    [InlineData(
+        "device=/dev/sdb1",
+        "ocf:heartbeat:Filesystem of filesystem:data gets device=/dev/sdb1, and drcm looks for what the row has instead"
+    )]
+    [InlineData(
+        "directory=/srv/other",
+        "ocf:heartbeat:Filesystem of filesystem:data gets directory=/srv/other, and drcm looks for what the row has instead"
+    )]
     [InlineData("device=-U0c1f directory=/srv/data/", null)]
     public void Check_AgentGetsAnotherDiskThanTheRow_Warns(string parameter, string? expected)
     {
         var file = Read($"data, UUID=0c1f, /srv/data, {Agent} {parameter}", "");
         var found = HostCheck.Check(file, FakeHost.ConfigPath, new NodeId("n1"), FakeHost.Complete());
-        Assert.Equal(expected, found.SingleOrDefault(d => d.What.Contains("looks for what the row has", StringComparison.Ordinal))?.What);
+        Assert.Equal(
+            expected,
+            found.SingleOrDefault(d => d.What.Contains("looks for what the row has", StringComparison.Ordinal))?.What
+        );
     }
 
     private static FilesystemDefinition Row(string source, string script) =>
         (FilesystemDefinition)Read($"data, {source}, /srv/data, {script}", "").Definition!.Resources.Single();
 
-    private static CmConfigFile Read(string rows, string options, string groups = "") => CmConfigReader.Read($"""
-        [CM_SERVER]
-        [CM_FILESYSTEMS]
-        {rows}
-        [CM_OPTIONS]
-        {options}
-        {groups}
-        [CM_NODE]
-        nodename = n1
-        hostname = n1
-        keep_alive_ip = 192.0.2.1
-        {(groups.Length > 0 ? "node_groups = all" : $"node_filesystems = data{(rows.Contains('\n') ? ", b" : "")}")}
-        [CM_NODE]
-        nodename = n2
-        hostname = n2
-        keep_alive_ip = 192.0.2.2
-        {(groups.Length > 0 ? "node_backup_groups = n1:all" : $"node_backup_filesystems = n1:data{(rows.Contains('\n') ? ", n1:b" : "")}")}
-        """);
+    private static CmConfigFile Read(string rows, string options, string groups = "") =>
+        CmConfigReader.Read(
+            $"""
+            [CM_SERVER]
+            [CM_FILESYSTEMS]
+            {rows}
+            [CM_OPTIONS]
+            {options}
+            {groups}
+            [CM_NODE]
+            nodename = n1
+            hostname = n1
+            keep_alive_ip = 192.0.2.1
+            {(groups.Length > 0 ? "node_groups = all" : $"node_filesystems = data{(rows.Contains('\n') ? ", b" : "")}")}
+            [CM_NODE]
+            nodename = n2
+            hostname = n2
+            keep_alive_ip = 192.0.2.2
+            {(
+                groups.Length > 0
+                    ? "node_backup_groups = n1:all"
+                    : $"node_backup_filesystems = n1:data{(rows.Contains('\n') ? ", n1:b" : "")}"
+            )}
+            """
+        );
 }

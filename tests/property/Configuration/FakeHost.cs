@@ -47,7 +47,8 @@ internal sealed class FakeHost : IHostFacts
     /// <summary>Metadata that each fence agent prints. An agent that is not listed prints none.</summary>
     public Dictionary<string, AgentMetadata> Agents { get; } = [];
 
-    public AgentMetadata AskAgent(string path) => Agents.GetValueOrDefault(path) ?? AgentMetadata.Read(path, exitCode: 0, "");
+    public AgentMetadata AskAgent(string path) =>
+        Agents.GetValueOrDefault(path) ?? AgentMetadata.Read(path, exitCode: 0, "");
 
     /// <summary>Metadata that each OCF agent prints, by its path.</summary>
     public Dictionary<string, string> OcfAgents { get; } = [];
@@ -56,7 +57,12 @@ internal sealed class FakeHost : IHostFacts
     public string? Invalid { get; set; }
 
     public ImmutableArray<string> Names(string directory) =>
-        [.. _paths.Keys.Where(p => p.StartsWith($"{directory}/", StringComparison.Ordinal)).Select(p => p[(directory.Length + 1)..]).Order(StringComparer.Ordinal)];
+        [
+            .. _paths
+                .Keys.Where(p => p.StartsWith($"{directory}/", StringComparison.Ordinal))
+                .Select(p => p[(directory.Length + 1)..])
+                .Order(StringComparer.Ordinal),
+        ];
 
     public OcfMetadata AskOcf(string path) => OcfMetadata.Read(exitCode: 0, OcfAgents.GetValueOrDefault(path, ""));
 
@@ -99,9 +105,12 @@ internal sealed class FakeHost : IHostFacts
     public static FakeHost Complete()
     {
         var host = new FakeHost();
-        foreach (var directory in (string[])["/etc/drcm", "/var/run/drcm", "/var/log/drcm", "/var/spool/drcm", "/etc/cron.d"])
+        foreach (
+            var directory in (string[])["/etc/drcm", "/var/run/drcm", "/var/log/drcm", "/var/spool/drcm", "/etc/cron.d"]
+        )
             host.WithDirectory(directory);
-        foreach (var script in (string[])["crontab", "ip", "service", "fs"]) host.With($"/etc/drcm/{script}.sh", 0b111_101_101);
+        foreach (var script in (string[])["crontab", "ip", "service", "fs"])
+            host.With($"/etc/drcm/{script}.sh", 0b111_101_101);
         return host.With("/etc/drcm/crontabs/apps", 0b110_100_100)
             .With("/usr/sbin/cron", 0b111_101_101)
             .WithDirectory("/etc/drcm/.auth", 0b111_000_000)

@@ -32,7 +32,10 @@ public sealed class FindingTests
     [InlineData("lease_ms = 1000\nstop_budget_ms = 498", "lease_ms + stop_budget_ms is 1498 ms")]
     [InlineData("lease_ms = 1500", "D = 1500 ms leaves no time to release")]
     [InlineData("keep_alive_interval_ms = 10\ndead_node_count = 3", "D = 30 ms leaves no time to release")]
-    [InlineData("keep_alive_interval_ms = 100000\ndead_node_count = 1000000", "dead_node_count x keep_alive_interval_ms")]
+    [InlineData(
+        "keep_alive_interval_ms = 100000\ndead_node_count = 1000000",
+        "dead_node_count x keep_alive_interval_ms"
+    )]
     public void Read_BadClusterSetting_ForbidsToRun(string server, string what)
     {
         var file = CmConfigReader.Read(Sample.Text(server: server));
@@ -75,17 +78,35 @@ public sealed class FindingTests
     [InlineData("dead_node_count = 60;", "dead_node_count ends in a semicolon", "write dead_node_count = 60")]
     [InlineData("colour = blue", "unknown key \"colour\"", "remove it; it has no effect")]
     [InlineData("UDPPort = 53897", "UDPPort is another spelling of udpport", "write udpport; it counts as that")]
-    [InlineData("[cm_Options]", "[cm_Options] is another spelling of [CM_OPTIONS]", "write [CM_OPTIONS]; it counts as that")]
+    [InlineData(
+        "[cm_Options]",
+        "[cm_Options] is another spelling of [CM_OPTIONS]",
+        "write [CM_OPTIONS]; it counts as that"
+    )]
     [InlineData("dead_node_cuont = 60", "unknown key \"dead_node_cuont\"", "did you mean dead_node_count?")]
-    [InlineData("logfile_name = x.log", "logfile_name is another spelling of logfile", "write logfile; it counts as that")]
-    [InlineData("logfile = /tmp/x.log", "logfile holds a path, which is ignored", "write logfile = x.log; its directory is log_dir")]
+    [InlineData(
+        "logfile_name = x.log",
+        "logfile_name is another spelling of logfile",
+        "write logfile; it counts as that"
+    )]
+    [InlineData(
+        "logfile = /tmp/x.log",
+        "logfile holds a path, which is ignored",
+        "write logfile = x.log; its directory is log_dir"
+    )]
     [InlineData("engine = etcd", "engine is accepted, without effect", "rely on nothing it asks for")]
-    [InlineData("cron_guard = 0",
+    [InlineData(
+        "cron_guard = 0",
         "cron_guard is off: cron begins jobs on a node that has lost its lease for as long as the crontab cannot be removed there, and missed runs are not reported",
-        "remove it, unless no shell of a crontab quotes as sh does")]
+        "remove it, unless no shell of a crontab quotes as sh does"
+    )]
     [InlineData("debug = 0\ndebug = 1", "debug is given twice (line 2)", "keep one of them; the last one counts")]
     [InlineData("[CM_CRONTABS] x", "text after a section header is ignored", "put it on a line of its own")]
-    [InlineData("[CM_CRONTABS]\n[CM_SERVER]", "[CM_SERVER] is given twice", "join the two; of each key the last one counts")]
+    [InlineData(
+        "[CM_CRONTABS]\n[CM_SERVER]",
+        "[CM_SERVER] is given twice",
+        "join the two; of each key the last one counts"
+    )]
     public void Read_OddSetting_Warns(string server, string what, string remedy)
     {
         var finding = Sample.Single(Sample.Text(server: server));

@@ -26,9 +26,15 @@ public sealed class GrammarTests
     [Fact]
     public void Read_EscapedHash_IsPartOfTheValue()
     {
-        var app = (ApplicationDefinition)Sample.Good(Sample.Text(
-                applications: "x, u:g, echo \\#1, echo two # remark", node1: "node_applications = app, x"))
-            .Resources.Single(r => r.Id.Nickname == "x");
+        var app = (ApplicationDefinition)
+            Sample
+                .Good(
+                    Sample.Text(
+                        applications: "x, u:g, echo \\#1, echo two # remark",
+                        node1: "node_applications = app, x"
+                    )
+                )
+                .Resources.Single(r => r.Id.Nickname == "x");
 
         Assert.Equal(("echo #1", "echo two"), (app.StartProgram, app.StopProgram));
     }
@@ -52,12 +58,19 @@ public sealed class GrammarTests
     [Fact]
     public void Read_SeveralKeepAliveAddresses_AreListedInOrderAndNormalized()
     {
-        var node = Sample.Good(Sample.Text(node2: "", rest: """
-            [CM_NODE]
-            nodename = c
-            hostname = c
-            keep_alive_ip = 10.0.0.3, FD00:0::3, ::ffff:10.1.0.3
-            """)).Nodes[2];
+        var node = Sample
+            .Good(
+                Sample.Text(
+                    node2: "",
+                    rest: """
+                    [CM_NODE]
+                    nodename = c
+                    hostname = c
+                    keep_alive_ip = 10.0.0.3, FD00:0::3, ::ffff:10.1.0.3
+                    """
+                )
+            )
+            .Nodes[2];
 
         Assert.Equal(["10.0.0.3", "fd00::3", "10.1.0.3"], node.KeepAliveAddresses);
     }
@@ -69,14 +82,26 @@ public sealed class GrammarTests
     [InlineData("lease_ms = 500", 100, 1500, 500, 977, 750)]
     [InlineData("stop_budget_ms = 100.5", 100, 1500, 1000, 100.5, 750)]
     public void Read_Timing_FollowsFromDeadTime(
-        string server, double interval, double dead, double lease, double stop, double election)
+        string server,
+        double interval,
+        double dead,
+        double lease,
+        double stop,
+        double election
+    )
     {
         var timing = Sample.Good(Sample.Text(server: server)).Timing;
 
         Assert.Equal(
             (interval, dead, lease, stop, election),
-            (timing.KeepAliveInterval.TotalMilliseconds, timing.DeadAfter.TotalMilliseconds,
-                timing.Lease.TotalMilliseconds, timing.StopBudget.TotalMilliseconds, timing.ElectionTimeout.TotalMilliseconds));
+            (
+                timing.KeepAliveInterval.TotalMilliseconds,
+                timing.DeadAfter.TotalMilliseconds,
+                timing.Lease.TotalMilliseconds,
+                timing.StopBudget.TotalMilliseconds,
+                timing.ElectionTimeout.TotalMilliseconds
+            )
+        );
     }
 
     [Fact]
@@ -94,7 +119,10 @@ public sealed class GrammarTests
         var sources = CmConfigReader.Read(Sample.Text(server: "run_dir = /run/x")).Sources;
 
         Assert.Equal(new SourcePosition(2, 11), sources.Of("run_dir"));
-        Assert.Equal(new SourcePosition(4, 45), sources.Of(new ResourceId(ResourceKind.Cron, "apps"), "resource_script"));
+        Assert.Equal(
+            new SourcePosition(4, 45),
+            sources.Of(new ResourceId(ResourceKind.Cron, "apps"), "resource_script")
+        );
         Assert.Equal(new SourcePosition(27, 12), sources.Of(new NodeId("a"), "nodename") with { Line = 27 });
         Assert.Equal(default, sources.Of("nothing"));
     }

@@ -29,33 +29,57 @@ public sealed class HandTypedTests
     {
         var read = CmConfigReader.Read(File);
         Assert.Empty(read.Diagnostics);
-        Assert.Equal(new TimeLimit(TimeSpan.FromSeconds(7)), read.Definition!.Resources.Single(r => r.Id.Nickname == "web").StopTimeout);
+        Assert.Equal(
+            new TimeLimit(TimeSpan.FromSeconds(7)),
+            read.Definition!.Resources.Single(r => r.Id.Nickname == "web").StopTimeout
+        );
     }
 
     [Theory]
     [InlineData("\r\n")]
     [InlineData("\r")]
     public void Read_LineEndsOfOtherSystems_MeansTheSame(string end) =>
-        Assert.Equal(CmConfigReader.Read(File).Definition?.Resources, CmConfigReader.Read(File.Replace("\n", end, StringComparison.Ordinal)).Definition?.Resources);
+        Assert.Equal(
+            CmConfigReader.Read(File).Definition?.Resources,
+            CmConfigReader.Read(File.Replace("\n", end, StringComparison.Ordinal)).Definition?.Resources
+        );
 
     [Theory]
     [InlineData("on", true)]
     [InlineData("Off", false)]
     public void Read_OnAndOff_AreFlags(string word, bool isOn) =>
-        Assert.Equal(isOn, CmConfigReader.Read(File.Replace("[CM_SERVER]", $"[CM_SERVER]\ncron_guard = {word}", StringComparison.Ordinal)).Local.GuardsCrontabs);
+        Assert.Equal(
+            isOn,
+            CmConfigReader
+                .Read(File.Replace("[CM_SERVER]", $"[CM_SERVER]\ncron_guard = {word}", StringComparison.Ordinal))
+                .Local.GuardsCrontabs
+        );
 
     [Theory]
     [InlineData("failback = manual", "failback = Manual")]
     [InlineData("failback = delay=30", "failback = DELAY=30")]
     [InlineData("self_fence = watchdog\nwatchdog = /dev/watchdog1", "self_fence = Watchdog\nwatchdog = /dev/watchdog1")]
-    [InlineData("[CM_OPTIONS]\nservice:web, foreign=stop, with=none", "[CM_OPTIONS]\nservice:web, foreign=STOP, with=None")]
+    [InlineData(
+        "[CM_OPTIONS]\nservice:web, foreign=stop, with=none",
+        "[CM_OPTIONS]\nservice:web, foreign=STOP, with=None"
+    )]
     [InlineData("arbitration_ip = none", "arbitration_ip = None")]
-    [InlineData("[CM_ALERTS]\nmail, to=a@example.com, severity=critical", "[CM_ALERTS]\nmail, to=a@example.com, severity=Critical")]
+    [InlineData(
+        "[CM_ALERTS]\nmail, to=a@example.com, severity=critical",
+        "[CM_ALERTS]\nmail, to=a@example.com, severity=Critical"
+    )]
     public void Read_WordInCapitals_MeansTheSame(string small, string capital)
     {
-        var expected = CmConfigReader.Read(File.Replace("[CM_SERVER]", $"[CM_SERVER]\n{small}", StringComparison.Ordinal));
-        var read = CmConfigReader.Read(File.Replace("[CM_SERVER]", $"[CM_SERVER]\n{capital}", StringComparison.Ordinal));
-        Assert.NotEqual(CanonicalText.Render(CmConfigReader.Read(File).Definition!), CanonicalText.Render(expected.Definition!));
+        var expected = CmConfigReader.Read(
+            File.Replace("[CM_SERVER]", $"[CM_SERVER]\n{small}", StringComparison.Ordinal)
+        );
+        var read = CmConfigReader.Read(
+            File.Replace("[CM_SERVER]", $"[CM_SERVER]\n{capital}", StringComparison.Ordinal)
+        );
+        Assert.NotEqual(
+            CanonicalText.Render(CmConfigReader.Read(File).Definition!),
+            CanonicalText.Render(expected.Definition!)
+        );
         Assert.Equal(CanonicalText.Render(expected.Definition!), CanonicalText.Render(read.Definition!));
         Assert.Equal(expected.Diagnostics.Select(d => d.What), read.Diagnostics.Select(d => d.What));
     }
@@ -84,7 +108,11 @@ public sealed class HandTypedTests
     [Fact]
     public void Read_MoreNodesThanAClusterTakes_IsRefused()
     {
-        var nodes = string.Concat(Enumerable.Range(1, 129).Select(n => $"[CM_NODE]\nnodename = n{n}\nhostname = n{n}\nkeep_alive_ip = 192.0.2.{n}\n"));
+        var nodes = string.Concat(
+            Enumerable
+                .Range(1, 129)
+                .Select(n => $"[CM_NODE]\nnodename = n{n}\nhostname = n{n}\nkeep_alive_ip = 192.0.2.{n}\n")
+        );
         var read = CmConfigReader.Read($"[CM_SERVER]\n{nodes}");
         Assert.Null(read.Definition);
         Assert.Contains(read.Diagnostics, d => d.What == "129 nodes are more than 128");
@@ -93,7 +121,13 @@ public sealed class HandTypedTests
     [Fact]
     public void Read_SecretThatShowHasHidden_IsRefused()
     {
-        var read = CmConfigReader.Read(File.Replace("node_services", "fence = fence_ipmilan, password=***\nnode_services", StringComparison.Ordinal));
+        var read = CmConfigReader.Read(
+            File.Replace(
+                "node_services",
+                "fence = fence_ipmilan, password=***\nnode_services",
+                StringComparison.Ordinal
+            )
+        );
         Assert.Contains(read.Diagnostics, d => d.What.StartsWith("password of fence is ***", StringComparison.Ordinal));
     }
 
@@ -103,17 +137,34 @@ public sealed class HandTypedTests
     [InlineData("a", "a.example.com", "a")]
     [InlineData("a.example.com", "a.example.org", null)]
     public void NodeOf_HostWithOrWithoutItsDomain_IsFoundIfOneFits(string hostname, string host, string? node) =>
-        Assert.Equal(node, CmConfigReader.Read(File.Replace("a.example.com", hostname, StringComparison.Ordinal)).Definition!.NodeOf(host)?.Id.Value);
+        Assert.Equal(
+            node,
+            CmConfigReader
+                .Read(File.Replace("a.example.com", hostname, StringComparison.Ordinal))
+                .Definition!.NodeOf(host)
+                ?.Id.Value
+        );
 
     [Fact]
     public void Check_NamesThatTheHostLacks_AreWarnedOf()
     {
-        var text = File.Replace("/etc/drcm/service.sh\ndb", "/etc/drcm/resources/service.sh\ndb", StringComparison.Ordinal)
-            .Replace("[CM_OPTIONS]", "[CM_APPLICATIONS]\nshop, ghost:ghost, /opt/shop/run, pkill shop\n[CM_OPTIONS]", StringComparison.Ordinal)
+        var text = File.Replace(
+                "/etc/drcm/service.sh\ndb",
+                "/etc/drcm/resources/service.sh\ndb",
+                StringComparison.Ordinal
+            )
+            .Replace(
+                "[CM_OPTIONS]",
+                "[CM_APPLICATIONS]\nshop, ghost:ghost, /opt/shop/run, pkill shop\n[CM_OPTIONS]",
+                StringComparison.Ordinal
+            )
             .Replace("node_services", "node_applications = shop\nnode_services", StringComparison.Ordinal);
         var host = FakeHost.Complete().WithText("/etc/passwd", "root:x:0:0::/root:/bin/sh\n");
         host.Units["nginx"] = "LoadState=not-found\n";
-        var found = HostCheck.Check(CmConfigReader.Read(text), FakeHost.ConfigPath, node: null, host).Select(d => d.What).ToArray();
+        var found = HostCheck
+            .Check(CmConfigReader.Read(text), FakeHost.ConfigPath, node: null, host)
+            .Select(d => d.What)
+            .ToArray();
         Assert.Contains("this host has no unit nginx", found);
         Assert.Contains("this host has no user ghost", found);
         Assert.Contains("this host has no /opt/shop/run, which starts application:shop", found);

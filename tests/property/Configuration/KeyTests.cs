@@ -18,7 +18,20 @@ public sealed class KeyTests
         Check(LocalKeys.All);
         Check(ReplicationKeys.All, "Name", "Follows", "Directory", "Mode");
         Check(AlertKeys.All, "Channel", "Only");
-        Check(NodeKeys.All, "Id", "Hostname", "KeepAliveAddresses", "IsActive", "IsWitness", "IsVoter", "Fence", "HomeResources", "Backups", "HomeGroups", "BackupGroups");
+        Check(
+            NodeKeys.All,
+            "Id",
+            "Hostname",
+            "KeepAliveAddresses",
+            "IsActive",
+            "IsWitness",
+            "IsVoter",
+            "Fence",
+            "HomeResources",
+            "Backups",
+            "HomeGroups",
+            "BackupGroups"
+        );
     }
 
     /// <summary>A node of an older release would refuse a configuration with a key that it does not know.</summary>
@@ -27,14 +40,49 @@ public sealed class KeyTests
     {
         string[] first =
         [
-            "udpport", "tcpport", "dead_node_count", "keep_alive_interval_ms", "lease_ms", "stop_budget_ms", "election_timeout_ms", "failback", "initdead", "self_fence", "arbitration_ip",
-            "nodename", "hostname", "keep_alive_ip", "node_is_active", "witness", "voter", "keep_services", "keep_filesystems", "keep_applications", "fence",
-            "exclusive", "start_timeout", "stop_timeout", "monitor_timeout", "migration_threshold", "probe", "catch_up",
-            .. KindLayout.All.Where(k => k.Level == FeatureLevel.First).SelectMany(k => new[] { k.HomeKey, k.BackupKey, k.CheckKey }),
+            "udpport",
+            "tcpport",
+            "dead_node_count",
+            "keep_alive_interval_ms",
+            "lease_ms",
+            "stop_budget_ms",
+            "election_timeout_ms",
+            "failback",
+            "initdead",
+            "self_fence",
+            "arbitration_ip",
+            "nodename",
+            "hostname",
+            "keep_alive_ip",
+            "node_is_active",
+            "witness",
+            "voter",
+            "keep_services",
+            "keep_filesystems",
+            "keep_applications",
+            "fence",
+            "exclusive",
+            "start_timeout",
+            "stop_timeout",
+            "monitor_timeout",
+            "migration_threshold",
+            "probe",
+            "catch_up",
+            .. KindLayout
+                .All.Where(k => k.Level == FeatureLevel.First)
+                .SelectMany(k => new[] { k.HomeKey, k.BackupKey, k.CheckKey }),
         ];
-        var shared = ClusterKeys.All.Select(k => (k.Name, k.Level)).Concat(NodeKeys.All.Select(k => (k.Name, k.Level))).Concat(OptionKeys.All.Select(k => (k.Name, k.Level)));
+        var shared = ClusterKeys
+            .All.Select(k => (k.Name, k.Level))
+            .Concat(NodeKeys.All.Select(k => (k.Name, k.Level)))
+            .Concat(OptionKeys.All.Select(k => (k.Name, k.Level)));
 
-        Assert.All(shared, k => Assert.True(k.Level > FeatureLevel.First || first.Contains(k.Name), $"{k.Name}: write the feature level of its release at the end of its row in Configuration/Keys"));
+        Assert.All(shared, k =>
+            Assert.True(
+                k.Level > FeatureLevel.First || first.Contains(k.Name),
+                $"{k.Name}: write the feature level of its release at the end of its row in Configuration/Keys"
+            )
+        );
     }
 
     /// <summary>Nodes read the configuration from the log: a key that <see cref="StoredText"/> does not know would stop them.</summary>
@@ -52,23 +100,41 @@ public sealed class KeyTests
     {
         var definition = CmConfigReader.Read(EveryKey.Text("/opt/program", "/opt", 9)).Definition!;
 
-        Assert.Equal(ClusterKeys.All.Select(k => k.Name).Order(StringComparer.Ordinal), ConfigValues.Of(definition).Keys);
-        Assert.All(definition.Resources, r => Assert.Equal([$"{r.MigrationThreshold}"], ConfigValues.Of(r)["migration_threshold"]));
-        Assert.Equal(NodeKeys.All.Select(k => k.Name).Order(StringComparer.Ordinal), ConfigValues.OfNodes(definition).SelectMany(n => n.Keys).Distinct().Order(StringComparer.Ordinal));
+        Assert.Equal(
+            ClusterKeys.All.Select(k => k.Name).Order(StringComparer.Ordinal),
+            ConfigValues.Of(definition).Keys
+        );
+        Assert.All(definition.Resources, r =>
+            Assert.Equal([$"{r.MigrationThreshold}"], ConfigValues.Of(r)["migration_threshold"])
+        );
+        Assert.Equal(
+            NodeKeys.All.Select(k => k.Name).Order(StringComparer.Ordinal),
+            ConfigValues.OfNodes(definition).SelectMany(n => n.Keys).Distinct().Order(StringComparer.Ordinal)
+        );
     }
 
     /// <param name="others">Fields with a reader of their own.</param>
     private static void Check<TOwner>(ImmutableArray<ConfigKey<TOwner>> keys, params string[] others)
     {
-        var fields = typeof(TOwner).GetProperties(BindingFlags.Public | BindingFlags.Instance).Where(p => p.CanWrite && !others.Contains(p.Name)).ToArray();
+        var fields = typeof(TOwner)
+            .GetProperties(BindingFlags.Public | BindingFlags.Instance)
+            .Where(p => p.CanWrite && !others.Contains(p.Name))
+            .ToArray();
         var copy = keys.Aggregate(Filled(0), (to, key) => key.Copy(Filled(1), to));
-        var forgotten = fields.Where(f => Structure.Of(f.GetValue(copy)) != Structure.Of(f.GetValue(Filled(1)))).Select(f => f.Name).ToArray();
-        Assert.True(forgotten.Length == 0, $"no key sets {string.Join(", ", forgotten)} of {typeof(TOwner).Name}: add a row to its table in Configuration/Keys");
+        var forgotten = fields
+            .Where(f => Structure.Of(f.GetValue(copy)) != Structure.Of(f.GetValue(Filled(1))))
+            .Select(f => f.Name)
+            .ToArray();
+        Assert.True(
+            forgotten.Length == 0,
+            $"no key sets {string.Join(", ", forgotten)} of {typeof(TOwner).Name}: add a row to its table in Configuration/Keys"
+        );
 
         TOwner Filled(int value)
         {
             var owner = (TOwner)System.Runtime.CompilerServices.RuntimeHelpers.GetUninitializedObject(typeof(TOwner));
-            foreach (var field in fields) field.SetValue(owner, Value(field.PropertyType, value));
+            foreach (var field in fields)
+                field.SetValue(owner, Value(field.PropertyType, value));
             return owner;
         }
     }
@@ -77,7 +143,8 @@ public sealed class KeyTests
         type == typeof(bool) ? value == 1
         : type == typeof(TimeSpan) ? TimeSpan.FromSeconds(value)
         : type == typeof(ImmutableArray<string>) ? ImmutableArray.Create($"{value}")
-        : type == typeof(ImmutableSortedDictionary<ResourceKind, TimeSpan>) ? KindLayout.All.ToImmutableSortedDictionary(k => k.Kind, _ => TimeSpan.FromSeconds(value))
+        : type == typeof(ImmutableSortedDictionary<ResourceKind, TimeSpan>)
+            ? KindLayout.All.ToImmutableSortedDictionary(k => k.Kind, _ => TimeSpan.FromSeconds(value))
         : type.IsEnum ? Enum.ToObject(type, value)
         : Convert.ChangeType(value, type, provider: null);
 }

@@ -12,9 +12,18 @@ public sealed class NodeFindingTests
     [InlineData("[CM_NODE]\nnodename = c\nkeep_alive_ip = 10.0.0.3", "this [CM_NODE] has no hostname")]
     [InlineData("[CM_NODE]\nnodename = c\nhostname = c", "this [CM_NODE] has no keep_alive_ip")]
     [InlineData("[CM_NODE]\nnodename = a\nhostname = c\nkeep_alive_ip = 10.0.0.3", "nodename a is given twice (line ")]
-    [InlineData("[CM_NODE]\nnodename = c\nhostname = A.example.com\nkeep_alive_ip = 10.0.0.3", "hostname A.example.com is given twice (line ")]
-    [InlineData("[CM_NODE]\nnodename = c\nhostname = c\nkeep_alive_ip = 10.0.0.1", "keep_alive_ip 10.0.0.1 is given twice (line ")]
-    [InlineData("[CM_NODE]\nnodename = c\nhostname = c\nkeep_alive_ip = c.example.com", "keep_alive_ip \"c.example.com\" is not an IP address")]
+    [InlineData(
+        "[CM_NODE]\nnodename = c\nhostname = A.example.com\nkeep_alive_ip = 10.0.0.3",
+        "hostname A.example.com is given twice (line "
+    )]
+    [InlineData(
+        "[CM_NODE]\nnodename = c\nhostname = c\nkeep_alive_ip = 10.0.0.1",
+        "keep_alive_ip 10.0.0.1 is given twice (line "
+    )]
+    [InlineData(
+        "[CM_NODE]\nnodename = c\nhostname = c\nkeep_alive_ip = c.example.com",
+        "keep_alive_ip \"c.example.com\" is not an IP address"
+    )]
     [InlineData("[CM_NODE]\nnodename = c:d\nhostname = c\nkeep_alive_ip = 10.0.0.3", "nodename \"c:d\" cannot be used")]
     [InlineData("[CM_NODE]\nnodename = c d\nhostname = c\nkeep_alive_ip = 10.0.0.3", "nodename \"c d\" cannot be used")]
     public void Read_NodeWithoutItsOwnIdentity_ForbidsToRun(string section, string what)
@@ -71,10 +80,20 @@ public sealed class NodeFindingTests
     [Fact]
     public void Read_ExclusiveResourceThatItsHomeKeeps_Warns()
     {
-        var finding = Sample.Single(Sample.Text(server: "self_fence = watchdog", options: "service:web, exclusive=yes", node1: "keep_services = 1"));
+        var finding = Sample.Single(
+            Sample.Text(
+                server: "self_fence = watchdog",
+                options: "service:web, exclusive=yes",
+                node1: "keep_services = 1"
+            )
+        );
 
         Assert.Equal(Severity.Warning, finding.Severity);
-        Assert.StartsWith("keep_services does not keep service:web, which is exclusive", finding.What, StringComparison.Ordinal);
+        Assert.StartsWith(
+            "keep_services does not keep service:web, which is exclusive",
+            finding.What,
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]

@@ -19,40 +19,77 @@ public sealed class QuotedValueTests
     private static readonly ResourceId ShopId = new(ResourceKind.Application, "shop");
 
     [Theory]
-    [InlineData("/opt/shop/run --ports 80,443, /opt/shop/halt", "stop_program \"443\" names no program", "\"/opt/shop/run --ports 80,443\"")]
-    [InlineData("/opt/shop/run --ports 80\\,443, /opt/shop/halt", "start_program \"/opt/shop/run --ports 80\\\" ends within quotes or after a backslash", "\"/opt/shop/run --ports 80\\,443\"")]
-    [InlineData("/opt/shop/run -x \"a,b\", /opt/shop/halt", "start_program \"/opt/shop/run -x \"a\" ends within quotes or after a backslash", "\"/opt/shop/run -x \"\"a,b\"\"\"")]
-    [InlineData("/opt/shop/run, /opt/shop/halt a,-b", "ensure_script \"-b\" names no program", "\"/opt/shop/halt a,-b\"")]
-    [InlineData("/opt/shop/run --ports 80,443, /opt/shop/halt, /opt/shop/look", "missing or extra values: the row has 6, not 4 or 5", "\"/opt/shop/run --ports 80,443\"")]
+    [InlineData(
+        "/opt/shop/run --ports 80,443, /opt/shop/halt",
+        "stop_program \"443\" names no program",
+        "\"/opt/shop/run --ports 80,443\""
+    )]
+    [InlineData(
+        "/opt/shop/run --ports 80\\,443, /opt/shop/halt",
+        "start_program \"/opt/shop/run --ports 80\\\" ends within quotes or after a backslash",
+        "\"/opt/shop/run --ports 80\\,443\""
+    )]
+    [InlineData(
+        "/opt/shop/run -x \"a,b\", /opt/shop/halt",
+        "start_program \"/opt/shop/run -x \"a\" ends within quotes or after a backslash",
+        "\"/opt/shop/run -x \"\"a,b\"\"\""
+    )]
+    [InlineData(
+        "/opt/shop/run, /opt/shop/halt a,-b",
+        "ensure_script \"-b\" names no program",
+        "\"/opt/shop/halt a,-b\""
+    )]
+    [InlineData(
+        "/opt/shop/run --ports 80,443, /opt/shop/halt, /opt/shop/look",
+        "missing or extra values: the row has 6, not 4 or 5",
+        "\"/opt/shop/run --ports 80,443\""
+    )]
     public void Read_CommaInACommand_IsAnErrorWhoseRemedyCanBePasted(string commands, string what, string quoted)
     {
         var file = CmConfigReader.Read(Sample.Text(applications: $"shop, root:root, {commands}"));
 
         var finding = Assert.Single(file.Diagnostics);
         Assert.Equal((Severity.Error, 14, what), (finding.Severity, finding.Line, finding.What));
-        Assert.EndsWith($"put a value with a comma in double quotes: {quoted}", finding.Remedy, StringComparison.Ordinal);
+        Assert.EndsWith(
+            $"put a value with a comma in double quotes: {quoted}",
+            finding.Remedy,
+            StringComparison.Ordinal
+        );
         Assert.DoesNotContain(file.Definition!.Resources, r => r.Id == ShopId);
 
         var bare = quoted[1..^1].Replace("\"\"", "\"", StringComparison.Ordinal);
-        var mended = CmConfigReader.Read(Sample.Text(applications: $"shop, root:root, {commands.Replace(bare, quoted, StringComparison.Ordinal)}"));
+        var mended = CmConfigReader.Read(
+            Sample.Text(applications: $"shop, root:root, {commands.Replace(bare, quoted, StringComparison.Ordinal)}")
+        );
         Assert.DoesNotContain(mended.Diagnostics, d => d.Severity == Severity.Error);
     }
 
     [Fact]
     public void Read_CommaInTheOptionsOfAScript_SaysHowToQuote()
     {
-        const string start = "share, 192.0.2.20:/srv/web, /mnt/web, ", script = "/etc/drcm/resources/nfs.sh --options rw,hard";
+        const string start = "share, 192.0.2.20:/srv/web, /mnt/web, ",
+            script = "/etc/drcm/resources/nfs.sh --options rw,hard";
 
         Assert.Equal(
             $"write nickname, source, target, resource_script; put a value with a comma in double quotes: \"{script}\"",
-            Sample.Single(Sample.Text(filesystems: start + script)).Remedy);
-        Assert.Equal(script, Sample.Good(Sample.Text(filesystems: $"{start}\"{script}\"", node2: "node_filesystems = share")).Resources.OfType<FilesystemDefinition>().Last().Script);
+            Sample.Single(Sample.Text(filesystems: start + script)).Remedy
+        );
+        Assert.Equal(
+            script,
+            Sample
+                .Good(Sample.Text(filesystems: $"{start}\"{script}\"", node2: "node_filesystems = share"))
+                .Resources.OfType<FilesystemDefinition>()
+                .Last()
+                .Script
+        );
     }
 
     [Fact]
     public void Read_BackslashesBeforeQuotes_SaysHowToWriteThem()
     {
-        var remedy = Sample.Single(Sample.Text(applications: "shop, root:root, \"/opt/run \\\"a, b\\\"\", /opt/stop")).Remedy;
+        var remedy = Sample
+            .Single(Sample.Text(applications: "shop, root:root, \"/opt/run \\\"a, b\\\"\", /opt/stop"))
+            .Remedy;
 
         Assert.Equal("write a double quote inside quotes twice: \"/opt/run \"\"a, b\"\"\"", remedy);
     }
@@ -66,10 +103,15 @@ public sealed class QuotedValueTests
     [InlineData("\"\"\"/opt/my app/run\"\"\"", "\"/opt/my app/run\"")]
     public void Read_Quotes_AreTakenOffWhereTheyStandAroundAWholeValue(string written, string expected)
     {
-        var definition = Sample.Good(Sample.Text(applications: $"shop, root:root, {written}, stop", node2: "node_applications = shop"));
+        var definition = Sample.Good(
+            Sample.Text(applications: $"shop, root:root, {written}, stop", node2: "node_applications = shop")
+        );
         var text = CanonicalText.Render(definition);
 
-        Assert.Equal(expected, definition.Resources.OfType<ApplicationDefinition>().Single(a => a.Id == ShopId).StartProgram);
+        Assert.Equal(
+            expected,
+            definition.Resources.OfType<ApplicationDefinition>().Single(a => a.Id == ShopId).StartProgram
+        );
         Assert.Equal(Structure.Of(definition), Structure.Of(StoredText.Read(text)));
         Assert.Equal(Structure.Of(definition), Structure.Of(CmConfigReader.Read(text).Definition));
     }
@@ -77,16 +119,27 @@ public sealed class QuotedValueTests
     [Fact]
     public void Read_QuotedValues_InEverySection()
     {
-        var file = CmConfigReader.Read(Sample.Text(
-            server: "log_dir = \"/var/log/a,b\" # remark", options: "\"service:web\", \"start_timeout=7\"",
-            node1: "fence = fence_any, \"passwd=a,b#c\", port=1", node2: "node_backup_services = \"a:web\"",
-            rest: "[CM_ALERTS]\nwebhook, \"url=https://example.com/?for=a,b\", secret_file=/s\n[CM_REPLICATION]\nwww, ip:web, \"/srv/a,b\", copy"));
+        var file = CmConfigReader.Read(
+            Sample.Text(
+                server: "log_dir = \"/var/log/a,b\" # remark",
+                options: "\"service:web\", \"start_timeout=7\"",
+                node1: "fence = fence_any, \"passwd=a,b#c\", port=1",
+                node2: "node_backup_services = \"a:web\"",
+                rest: "[CM_ALERTS]\nwebhook, \"url=https://example.com/?for=a,b\", secret_file=/s\n[CM_REPLICATION]\nwww, ip:web, \"/srv/a,b\", copy"
+            )
+        );
         var definition = file.Definition!;
 
         Assert.Equal("/var/log/a,b", file.Local.LogDir);
-        Assert.Equal(TimeSpan.FromSeconds(7), definition.Resources.Single(r => r.Id.ToString() == "service:web").StartTimeout.Time);
+        Assert.Equal(
+            TimeSpan.FromSeconds(7),
+            definition.Resources.Single(r => r.Id.ToString() == "service:web").StartTimeout.Time
+        );
         Assert.Equal(["passwd=a,b#c", "port=1"], definition.Nodes[0].Fence!.Options);
-        Assert.Equal("service:web@a", Assert.Single(definition.Nodes[1].Backups, b => b.Resource.Kind == ResourceKind.Service).ToString());
+        Assert.Equal(
+            "service:web@a",
+            Assert.Single(definition.Nodes[1].Backups, b => b.Resource.Kind == ResourceKind.Service).ToString()
+        );
         Assert.Equal("https://example.com/?for=a,b", Assert.Single(definition.Alerts).Url);
         Assert.Equal(Structure.Of(definition), Structure.Of(StoredText.Read(CanonicalText.Render(definition))));
     }
@@ -94,7 +147,8 @@ public sealed class QuotedValueTests
     [Theory]
     [InlineData("\"a,b\", u:g, start, stop", "the nickname \"a,b\" has a comma, which separates nicknames in lists")]
     [InlineData("x, u:g, start, stop, \"\"", "a value is empty")]
-    public void Read_QuotedValueThatCannotBe_IsAnError(string row, string what) => Assert.Equal(what, Sample.Single(Sample.Text(applications: row)).What);
+    public void Read_QuotedValueThatCannotBe_IsAnError(string row, string what) =>
+        Assert.Equal(what, Sample.Single(Sample.Text(applications: row)).What);
 
     /// <summary>The text after the # is lost, for example an option of fence.</summary>
     [Fact]
@@ -128,19 +182,34 @@ public sealed class QuotedValueTests
         Assert.Equal(shop, StoredText.ReadResource(CanonicalText.RenderResource(shop)));
         Assert.Null(CmConfigReader.Read(CanonicalText.RenderResource(shop)).Definition);
         Assert.Equal(quoted, StoredText.ReadResource(CanonicalText.RenderResource(quoted)));
-        Assert.Contains("\nshop, root:root, \"/opt/my shop/run\", stop\n", CanonicalText.RenderResource(quoted), StringComparison.Ordinal);
+        Assert.Contains(
+            "\nshop, root:root, \"/opt/my shop/run\", stop\n",
+            CanonicalText.RenderResource(quoted),
+            StringComparison.Ordinal
+        );
     }
 
     [Theory]
     [InlineData("\"a, b", "a quoted value without its end")]
     [InlineData("\"a\"b", "text after a quoted value")]
     public void ReadResource_DamagedQuotes_AreRefused(string value, string what) =>
-        Assert.Contains(what, Assert.Throws<StoredTextException>(() => StoredText.ReadResource($"{StoredSection.QuotedHead}[CM_SERVICES]\nx, {value}\n")).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            what,
+            Assert
+                .Throws<StoredTextException>(() =>
+                    StoredText.ReadResource($"{StoredSection.QuotedHead}[CM_SERVICES]\nx, {value}\n")
+                )
+                .Message,
+            StringComparison.Ordinal
+        );
 
     [Fact]
     public void Configure_WithAComma_NeedsTheNewReleaseOnEveryNode()
     {
-        var (comma, bare) = (Sample.Good(Sample.Text(applications: Shop, node2: "node_applications = shop")), Sample.Good(Sample.Text()));
+        var (comma, bare) = (
+            Sample.Good(Sample.Text(applications: Shop, node2: "node_applications = shop")),
+            Sample.Good(Sample.Text())
+        );
         NodeId older = comma.Nodes[1].Id;
         var cluster = new ModelCluster { Leader = comma.Nodes[0].Id };
         cluster.Ask(new Configure(CanonicalText.Render(bare)));
@@ -151,25 +220,49 @@ public sealed class QuotedValueTests
 
         Assert.Equal(
             $"a quoted comma in cm.cfg needs a newer drcm on {older} (1.0): upgrade drcm there, or take the node out of the configuration first",
-            Assert.Single(Decider.Decide(cluster.State, new Configure(text) { Reports = reports }).Refusals).Sentence);
-        Assert.Contains($"needs a newer drcm on {older} (1.0), which leads", Assert.Single(Upgrade.WhyNotReadBy(older, cluster.State, new Configure(text), reports)), StringComparison.Ordinal);
+            Assert.Single(Decider.Decide(cluster.State, new Configure(text) { Reports = reports }).Refusals).Sentence
+        );
+        Assert.Contains(
+            $"needs a newer drcm on {older} (1.0), which leads",
+            Assert.Single(Upgrade.WhyNotReadBy(older, cluster.State, new Configure(text), reports)),
+            StringComparison.Ordinal
+        );
         Assert.Empty(Upgrade.WhyNotReadBy(comma.Nodes[0].Id, cluster.State, new Configure(text), reports));
         Assert.Empty(Upgrade.WhyNotReadBy(older, cluster.State, new Configure(CanonicalText.Render(bare)), reports));
     }
 
     [Theory]
-    [InlineData("/opt/run --options rw,hard, /opt/stop", "stop_program of application:shop is hard, and this host has no such program")]
-    [InlineData("\"/opt/my shop/run\", /opt/stop", "start_program of application:shop runs /opt/my, and /opt/my shop/run is one file")]
+    [InlineData(
+        "/opt/run --options rw,hard, /opt/stop",
+        "stop_program of application:shop is hard, and this host has no such program"
+    )]
+    [InlineData(
+        "\"/opt/my shop/run\", /opt/stop",
+        "start_program of application:shop runs /opt/my, and /opt/my shop/run is one file"
+    )]
     [InlineData("ctl start, ctl stop, /opt/look", null)]
     public void Check_CommandThatIsProbablyQuotedWrongly_Warns(string commands, string? what)
     {
-        var file = CmConfigReader.Read(Sample.Text(applications: $"shop, root:root, {commands}", node2: "node_applications = shop"));
+        var file = CmConfigReader.Read(
+            Sample.Text(applications: $"shop, root:root, {commands}", node2: "node_applications = shop")
+        );
 
-        var findings = HostCheck.Check(file, "/etc/drcm/cm.cfg", new NodeId("b"), FakeHost.Complete().With("/opt/my shop/run", 0b111_101_101).With("/opt/run", 0b111_101_101));
+        var findings = HostCheck.Check(
+            file,
+            "/etc/drcm/cm.cfg",
+            new NodeId("b"),
+            FakeHost.Complete().With("/opt/my shop/run", 0b111_101_101).With("/opt/run", 0b111_101_101)
+        );
 
-        Assert.Equal(what is null ? [] : [(Severity.Warning, 14, what)], findings.Select(f => (f.Severity, f.Line, f.What)));
+        Assert.Equal(
+            what is null ? [] : [(Severity.Warning, 14, what)],
+            findings.Select(f => (f.Severity, f.Line, f.What))
+        );
     }
 
     private static ApplicationDefinition Application(string row) =>
-        Sample.Good(Sample.Text(applications: row, node2: "node_applications = shop")).Resources.OfType<ApplicationDefinition>().Single(a => a.Id == ShopId);
+        Sample
+            .Good(Sample.Text(applications: row, node2: "node_applications = shop"))
+            .Resources.OfType<ApplicationDefinition>()
+            .Single(a => a.Id == ShopId);
 }

@@ -33,7 +33,10 @@ public sealed class ResourceFindingTests
     [InlineData("x, 0.0.0.0, 24, eth0, /s", "0.0.0.0 means every address of a host")]
     [InlineData("x, 127.0.0.1, 8, lo, /s", "127.0.0.1 is reachable on its own host alone")]
     [InlineData("x, 10.0.1.0, 24, eth0, /s", "10.0.1.0 is the network itself, with the netmask 24")]
-    [InlineData("x, 10.0.1.255, 255.255.255.0, eth0, /s", "10.0.1.255 is the broadcast address of its network, with the netmask 24")]
+    [InlineData(
+        "x, 10.0.1.255, 255.255.255.0, eth0, /s",
+        "10.0.1.255 is the broadcast address of its network, with the netmask 24"
+    )]
     [InlineData("x, 10.0.0.3, 0, eth0, /s", "the netmask \"0\" makes every address a neighbour")]
     [InlineData("x, 10.0.0.100, 16, eth1, /s", "ip:x is the same thing as ip:web")]
     [InlineData("x, ::ffff:10.0.0.100, 64, eth1, /s", "\"64\" is not a netmask")]
@@ -45,11 +48,12 @@ public sealed class ResourceFindingTests
     public void Read_UnitWithAndWithoutItsSuffix_IsOneThing()
     {
         var file = CmConfigReader.Read(
-            Sample.Text(services: "x, httpd.service, /s", options: "service:web, exclusive=yes"));
+            Sample.Text(services: "x, httpd.service, /s", options: "service:web, exclusive=yes")
+        );
 
-        Assert.Contains(
-            file.Diagnostics,
-            d => d.What.StartsWith("service:x is the same thing as service:web", StringComparison.Ordinal));
+        Assert.Contains(file.Diagnostics, d =>
+            d.What.StartsWith("service:x is the same thing as service:web", StringComparison.Ordinal)
+        );
         Assert.False(file.HasErrors);
     }
 
@@ -60,9 +64,21 @@ public sealed class ResourceFindingTests
     [InlineData("eth0", "'eth1|eth0'", false)]
     public void Read_LinkLocalAddressTwice_AllowedOnDifferentInterfaces(string first, string second, bool isAllowed)
     {
-        var file = CmConfigReader.Read(Sample.Text(addresses: $"lan, fe80::1, 64, {first}, /s\ndmz, FE80:0::1, 64, {second}, /s", node1: "node_floating_ip_addrs = web, lan, dmz").Replace("node_floating_ip_addrs = web\n", "", StringComparison.Ordinal));
+        var file = CmConfigReader.Read(
+            Sample
+                .Text(
+                    addresses: $"lan, fe80::1, 64, {first}, /s\ndmz, FE80:0::1, 64, {second}, /s",
+                    node1: "node_floating_ip_addrs = web, lan, dmz"
+                )
+                .Replace("node_floating_ip_addrs = web\n", "", StringComparison.Ordinal)
+        );
 
-        Assert.Equal(isAllowed, !file.Diagnostics.Any(d => d.What.StartsWith("ip:dmz is the same thing as ip:lan", StringComparison.Ordinal)));
+        Assert.Equal(
+            isAllowed,
+            !file.Diagnostics.Any(d =>
+                d.What.StartsWith("ip:dmz is the same thing as ip:lan", StringComparison.Ordinal)
+            )
+        );
         Assert.Equal(isAllowed ? 3 : 2, file.Definition!.Resources.Count(r => r.Id.Kind == ResourceKind.Ip));
     }
 
@@ -76,7 +92,9 @@ public sealed class ResourceFindingTests
     [Fact]
     public void Read_FloatingAddressThatIsANodesOwn_ForbidsToRun()
     {
-        var file = CmConfigReader.Read(Sample.Text(addresses: "x, 10.0.0.2, 24, eth0, /s", node1: "node_floating_ip_addrs = x"));
+        var file = CmConfigReader.Read(
+            Sample.Text(addresses: "x, 10.0.0.2, 24, eth0, /s", node1: "node_floating_ip_addrs = x")
+        );
 
         Assert.Contains(file.Diagnostics, d => d.What == "ip:x has the keep_alive_ip of b");
         Assert.Null(file.Definition);
@@ -104,7 +122,10 @@ public sealed class ResourceFindingTests
     }
 
     [Theory]
-    [InlineData("service:web, exclusive=yes", "service:web is exclusive, and nothing makes sure that a node which is cut off has stopped it: when its owner goes down, its takeover waits for fencing")]
+    [InlineData(
+        "service:web, exclusive=yes",
+        "service:web is exclusive, and nothing makes sure that a node which is cut off has stopped it: when its owner goes down, its takeover waits for fencing"
+    )]
     [InlineData("service:web, prefer=n1", "prefer is accepted, without effect")]
     [InlineData("service:web, strat_timeout=3", "unknown key \"strat_timeout\"")]
     public void Read_OddOption_Warns(string row, string what)
@@ -118,9 +139,15 @@ public sealed class ResourceFindingTests
     public void Read_RestartBesideAnEnsureScript_Warns()
     {
         var finding = Sample.Single(
-            Sample.Text(options: "application:app, restart=always").Replace("start it, stop it", "start it, stop it, /look", StringComparison.Ordinal));
+            Sample
+                .Text(options: "application:app, restart=always")
+                .Replace("start it, stop it", "start it, stop it, /look", StringComparison.Ordinal)
+        );
 
-        Assert.Equal((Severity.Warning, "restart has no effect on application:app, whose ensure_script decides"), (finding.Severity, finding.What));
+        Assert.Equal(
+            (Severity.Warning, "restart has no effect on application:app, whose ensure_script decides"),
+            (finding.Severity, finding.What)
+        );
     }
 
     [Fact]

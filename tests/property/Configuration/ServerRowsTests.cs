@@ -11,7 +11,8 @@ namespace Drcm.Property.Tests.Configuration;
 /// <summary>Settings and lines of pg_hba.conf in cm.cfg.</summary>
 public sealed class ServerRowsTests
 {
-    private const string Settings = "[CM_POSTGRES_SETTINGS]\n", Access = "[CM_POSTGRES_HBA]\n";
+    private const string Settings = "[CM_POSTGRES_SETTINGS]\n",
+        Access = "[CM_POSTGRES_HBA]\n";
 
     [Theory]
     [InlineData("shop, Work_Mem=64MB  # more", "work_mem = '64MB'")]
@@ -27,10 +28,12 @@ public sealed class ServerRowsTests
         Assert.Empty(Errors(file));
         Assert.All(
             [
-                definition, StoredText.Read(CanonicalText.Render(definition)),
+                definition,
+                StoredText.Read(CanonicalText.Render(definition)),
                 CmConfigReader.Read(CanonicalText.Render(definition, file.Local)).Definition!,
             ],
-            d => Assert.Equal(line, PostgresSections.ForServer(Assert.Single(d.ServerLines).Text)));
+            d => Assert.Equal(line, PostgresSections.ForServer(Assert.Single(d.ServerLines).Text))
+        );
     }
 
     [Theory]
@@ -40,8 +43,10 @@ public sealed class ServerRowsTests
     [InlineData(Settings + "shop, a = 'b' include 'c'", "the quotes of a do not end with its value")]
     [InlineData(Settings + "shop, Hot_Standby = off", "drcm decides hot_standby")]
     [InlineData(Settings + "shop, port = 1", "port differs between hosts, or cannot change under drcm")]
-    [InlineData(Settings
-        + "shop, synchronous_commit = 'Local'", "with synchronous_commit = local, a takeover loses rows")]
+    [InlineData(
+        Settings + "shop, synchronous_commit = 'Local'",
+        "with synchronous_commit = local, a takeover loses rows"
+    )]
     [InlineData(Settings + "shop, fsync = fal", "with fsync = fal, a power cut destroys the data")]
     [InlineData(Settings + "shop, a = 1\nshop, A = 2", "shop has \"a\" twice (line 10)")]
     [InlineData(Access + "shop, include other", "\"include other\" is no whole line of pg_hba.conf")]
@@ -51,10 +56,12 @@ public sealed class ServerRowsTests
     [Fact]
     public void Between_LinesChange_NamesEachWithoutItsSecret()
     {
-        const string ldap = "shop, host all all ::/0 ldap ldapbindpasswd=hush\n", local = "shop, local all all peer\n";
+        const string ldap = "shop, host all all ::/0 ldap ldapbindpasswd=hush\n",
+            local = "shop, local all all peer\n";
         var from = Read($"{Settings}shop, a = 1\nshop, b = 1\n{Access}{local}{ldap}").Definition!;
-        var to =
-            Read($"{Settings}shop, a = 2\n{Access}{ldap}{local}{ldap.Replace("::", "::1", StringComparison.Ordinal)}");
+        var to = Read(
+            $"{Settings}shop, a = 2\n{Access}{ldap}{local}{ldap.Replace("::", "::1", StringComparison.Ordinal)}"
+        );
 
         Assert.Equal(
             """
@@ -63,27 +70,40 @@ public sealed class ServerRowsTests
             + postgres:shop: host all all ::1/0 ldap ldapbindpasswd=***
             ~ postgres:shop: another order in [CM_POSTGRES_HBA]
             """,
-            string.Join('\n', DefinitionChanges.Between(from, to.Definition!)));
+            string.Join('\n', DefinitionChanges.Between(from, to.Definition!))
+        );
     }
 
     [Fact]
-    public void Missing_ClusterHasAnEarlierRelease_NamesTheSection() => Assert.Equal(
-        "[CM_POSTGRES_SETTINGS]",
-        Assert.Single(FeatureTable.Missing(
-            FeatureTable.All, Read($"{Settings}shop, a = 1").Definition!, FeatureLevel.Third)).Name);
+    public void Missing_ClusterHasAnEarlierRelease_NamesTheSection() =>
+        Assert.Equal(
+            "[CM_POSTGRES_SETTINGS]",
+            Assert
+                .Single(
+                    FeatureTable.Missing(
+                        FeatureTable.All,
+                        Read($"{Settings}shop, a = 1").Definition!,
+                        FeatureLevel.Third
+                    )
+                )
+                .Name
+        );
 
     private static IEnumerable<string> Errors(CmConfigFile file) =>
         file.Diagnostics.Where(d => d.Severity == Severity.Error).Select(d => d.What);
 
-    private static CmConfigFile Read(string rows) => CmConfigReader.Read($"""
-        [CM_SERVER]
-        [CM_POSTGRES]
-        shop, 17/main
-        [CM_NODE]
-        nodename = n1
-        hostname = n1
-        keep_alive_ip = 192.0.2.1
-        node_postgres = shop
-        {rows}
-        """);
+    private static CmConfigFile Read(string rows) =>
+        CmConfigReader.Read(
+            $"""
+            [CM_SERVER]
+            [CM_POSTGRES]
+            shop, 17/main
+            [CM_NODE]
+            nodename = n1
+            hostname = n1
+            keep_alive_ip = 192.0.2.1
+            node_postgres = shop
+            {rows}
+            """
+        );
 }

@@ -16,8 +16,17 @@ public sealed class SingleResourceTests
         var definition = CmConfigReader.Read(TestData.Read(file)).Definition!;
 
         Assert.NotEmpty(definition.Resources);
-        Assert.All(definition.Resources, r => Assert.Equal(r, StoredText.ReadResource(CanonicalText.RenderResource(r))));
-        Assert.All(
-            definition.Resources, r => Assert.Equal(r with { IsExclusive = true }, StoredText.ReadResource(CanonicalText.RenderResource(r with { IsExclusive = true }))));
+        Assert.All(definition.Resources, r =>
+            Assert.Equal(r, StoredText.ReadResource(CanonicalText.RenderResource(r)))
+        );
+        Assert.All(definition.Resources, r =>
+            Assert.Equal(
+                r with
+                {
+                    IsExclusive = true,
+                },
+                StoredText.ReadResource(CanonicalText.RenderResource(r with { IsExclusive = true }))
+            )
+        );
     }
 }

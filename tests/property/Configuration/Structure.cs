@@ -12,10 +12,22 @@ internal static class Structure
 
     private static IEnumerable<string> Lines(string path, object? value)
     {
-        if (value is null or string || value.GetType() is { IsPrimitive: true } or { IsEnum: true } || value is TimeSpan)
+        if (
+            value is null or string
+            || value.GetType() is { IsPrimitive: true } or { IsEnum: true }
+            || value is TimeSpan
+        )
             return [$"{path} = {Convert.ToString(value, CultureInfo.InvariantCulture)}\n"];
-        if (value is IEnumerable items) return items.Cast<object>().SelectMany((item, i) => Lines($"{path}[{i}]", item)).Prepend($"{path}: {value.GetType().Name}\n");
-        return value.GetType().GetProperties(BindingFlags.Public | BindingFlags.Instance).Where(p => p.GetIndexParameters().Length == 0 && p.Name != nameof(ClusterDefinition.UseRule))
-            .SelectMany(p => Lines($"{path}.{p.Name}", p.GetValue(value))).Prepend($"{path}: {value.GetType().Name}\n");
+        if (value is IEnumerable items)
+            return items
+                .Cast<object>()
+                .SelectMany((item, i) => Lines($"{path}[{i}]", item))
+                .Prepend($"{path}: {value.GetType().Name}\n");
+        return value
+            .GetType()
+            .GetProperties(BindingFlags.Public | BindingFlags.Instance)
+            .Where(p => p.GetIndexParameters().Length == 0 && p.Name != nameof(ClusterDefinition.UseRule))
+            .SelectMany(p => Lines($"{path}.{p.Name}", p.GetValue(value)))
+            .Prepend($"{path}: {value.GetType().Name}\n");
     }
 }

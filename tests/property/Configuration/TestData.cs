@@ -1,5 +1,5 @@
-using Xunit;
 using System.Runtime.CompilerServices;
+using Xunit;
 
 namespace Drcm.Property.Tests.Configuration;
 
@@ -15,7 +15,8 @@ internal static class TestData
     public static void Golden(string name, string actual)
     {
         var path = Path.Combine(Folder(), name);
-        if (Environment.GetEnvironmentVariable("DRCM_REWRITE") == "1") File.WriteAllText(path, actual);
+        if (Environment.GetEnvironmentVariable("DRCM_REWRITE") == "1")
+            File.WriteAllText(path, actual);
         Assert.Equal(File.Exists(path) ? File.ReadAllText(path) : "", actual);
     }
 }

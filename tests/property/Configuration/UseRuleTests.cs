@@ -16,11 +16,21 @@ public sealed class UseRuleTests
 
     /// <summary>In a group, only rows count: those of the group, and <c>with</c>.</summary>
     [Theory]
-    [InlineData("", "service:db->filesystem:disk service:mail->filesystem:disk service:site->filesystem:disk cron:jobs->filesystem:disk")]
+    [InlineData(
+        "",
+        "service:db->filesystem:disk service:mail->filesystem:disk service:site->filesystem:disk cron:jobs->filesystem:disk"
+    )]
     [InlineData("pg, filesystem:disk, service:db", "service:db->filesystem:disk")]
-    [InlineData("pg, filesystem:disk, service:db\n[CM_OPTIONS]\nservice:site, with=filesystem:disk", "service:db->filesystem:disk service:site->filesystem:disk")]
-    [InlineData("pg, service:db", "service:mail->filesystem:disk service:site->filesystem:disk cron:jobs->filesystem:disk")]
-    public void Uses_WithGroups_AreThoseOfTheRows(string groups, string uses) => Assert.Equal(uses, Written(Read(groups)));
+    [InlineData(
+        "pg, filesystem:disk, service:db\n[CM_OPTIONS]\nservice:site, with=filesystem:disk",
+        "service:db->filesystem:disk service:site->filesystem:disk"
+    )]
+    [InlineData(
+        "pg, service:db",
+        "service:mail->filesystem:disk service:site->filesystem:disk cron:jobs->filesystem:disk"
+    )]
+    public void Uses_WithGroups_AreThoseOfTheRows(string groups, string uses) =>
+        Assert.Equal(uses, Written(Read(groups)));
 
     /// <summary>A resource that starts after the database, wherever that runs, is no part of it.</summary>
     [Theory]
@@ -34,7 +44,10 @@ public sealed class UseRuleTests
     {
         var file = Read($"\n[CM_OPTIONS]\n{options}");
         Assert.DoesNotContain(file.Diagnostics, d => d.Severity == Severity.Error);
-        var users = FilesystemUses.Of(file.Definition!).Where(u => u.Value.Contains(new ResourceId(ResourceKind.Filesystem, "disk"))).Select(u => u.Key.ToString());
+        var users = FilesystemUses
+            .Of(file.Definition!)
+            .Where(u => u.Value.Contains(new ResourceId(ResourceKind.Filesystem, "disk")))
+            .Select(u => u.Key.ToString());
         Assert.Equal(others, string.Join(' ', new[] { "service:db", "service:mail", "service:site" }.Except(users)));
     }
 
@@ -45,14 +58,22 @@ public sealed class UseRuleTests
         var definition = Read("pg, filesystem:disk, service:db").Definition!;
         var stored = CanonicalText.Render(definition);
 
-        Assert.Equal("service:db->filesystem:disk service:mail->filesystem:disk service:site->filesystem:disk cron:jobs->filesystem:disk", Written(StoredText.Read(stored)));
-        Assert.Equal("service:db->filesystem:disk", Written(StoredText.Read(CanonicalText.Under(UseRule.Second, stored))));
+        Assert.Equal(
+            "service:db->filesystem:disk service:mail->filesystem:disk service:site->filesystem:disk cron:jobs->filesystem:disk",
+            Written(StoredText.Read(stored))
+        );
+        Assert.Equal(
+            "service:db->filesystem:disk",
+            Written(StoredText.Read(CanonicalText.Under(UseRule.Second, stored)))
+        );
     }
 
     /// <summary>So <c>drcm status</c> does not report that a cm.cfg differs.</summary>
     [Theory]
     [InlineData("")]
-    [InlineData("\n[CM_OPTIONS]\nservice:db, with=none, status_program=x\n[CM_APPLICATIONS]\nquoted, root:root, \"a, b\", c")]
+    [InlineData(
+        "\n[CM_OPTIONS]\nservice:db, with=none, status_program=x\n[CM_APPLICATIONS]\nquoted, root:root, \"a, b\", c"
+    )]
     public void Digest_OfTheSameFileUnderAnotherRule_IsTheSame(string more)
     {
         var definition = Read(more).Definition!;
@@ -67,8 +88,14 @@ public sealed class UseRuleTests
 
     /// <summary>After an upgrade, the first <c>drcm config apply</c> writes down what belonged together until then.</summary>
     [Theory]
-    [InlineData("pg, filesystem:disk, service:db", "service:mail, with=filesystem:disk; service:site, with=filesystem:disk; cron:jobs, with=filesystem:disk")]
-    [InlineData("pg, filesystem:disk, service:db\n[CM_OPTIONS]\nservice:site, with=service:mail\nservice:mail, with=none\ncron:jobs, with=none", "service:site, with=filesystem:disk service:mail")]
+    [InlineData(
+        "pg, filesystem:disk, service:db",
+        "service:mail, with=filesystem:disk; service:site, with=filesystem:disk; cron:jobs, with=filesystem:disk"
+    )]
+    [InlineData(
+        "pg, filesystem:disk, service:db\n[CM_OPTIONS]\nservice:site, with=service:mail\nservice:mail, with=none\ncron:jobs, with=none",
+        "service:site, with=filesystem:disk service:mail"
+    )]
     [InlineData("pg, service:db, service:site", "service:db, with=filesystem:disk; service:site, with=filesystem:disk")]
     [InlineData("", "")]
     public void EndingUses_AsRows_KeepWhatBelongsTogether(string groups, string rows)
@@ -87,9 +114,13 @@ public sealed class UseRuleTests
 
     /// <summary>What the operator changes in the file ends because of that, and not because of the upgrade.</summary>
     [Theory]
-    [InlineData("pg, filesystem:disk, service:db\n[CM_OPTIONS]\nservice:site, with=none\nservice:mail, with=none\ncron:jobs, with=none")]
+    [InlineData(
+        "pg, filesystem:disk, service:db\n[CM_OPTIONS]\nservice:site, with=none\nservice:mail, with=none\ncron:jobs, with=none"
+    )]
     [InlineData("pg, filesystem:disk, service:db, service:site, service:mail, cron:jobs")]
-    [InlineData("pg, filesystem:disk, service:db\n[CM_OPTIONS]\nfilesystem:disk, with=service:site service:mail cron:jobs")]
+    [InlineData(
+        "pg, filesystem:disk, service:db\n[CM_OPTIONS]\nfilesystem:disk, with=service:site service:mail cron:jobs"
+    )]
     public void EndingUses_ThatTheNewRowsEnd_AreNone(string groups) =>
         Assert.Empty(EndingUses.Of(Read("").Definition! with { UseRule = UseRule.First }, Read(groups).Definition!));
 
@@ -106,7 +137,12 @@ public sealed class UseRuleTests
     private static string Written(CmConfigFile file) => Written(file.Definition!);
 
     private static string Written(ClusterDefinition definition) =>
-        string.Join(' ', FilesystemUses.Of(definition).SelectMany(u => u.Value.Where(v => v.Kind == ResourceKind.Filesystem).Select(v => $"{u.Key}->{v}")));
+        string.Join(
+            ' ',
+            FilesystemUses
+                .Of(definition)
+                .SelectMany(u => u.Value.Where(v => v.Kind == ResourceKind.Filesystem).Select(v => $"{u.Key}->{v}"))
+        );
 
     private static CmConfigFile Read(string groups) => CmConfigReader.Read(Text(groups));
 

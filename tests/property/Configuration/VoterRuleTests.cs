@@ -19,14 +19,23 @@ public sealed class VoterRuleTests
     [InlineData("a+off b c d e f g h", "b c d e f g h")]
     public void Read_Nodes_GivesTheseVoters(string nodes, string voters)
     {
-        var sections = nodes.Split(' ').Select((n, i) => Sample.Node(n[..1], i + 1, n[1..] switch
-        {
-            "+v" => "voter = 1",
-            "-v" => "voter = 0",
-            "+w" => "witness = 1",
-            "+off" => "node_is_active = 0",
-            _ => "",
-        }));
+        var sections = nodes
+            .Split(' ')
+            .Select(
+                (n, i) =>
+                    Sample.Node(
+                        n[..1],
+                        i + 1,
+                        n[1..] switch
+                        {
+                            "+v" => "voter = 1",
+                            "-v" => "voter = 0",
+                            "+w" => "witness = 1",
+                            "+off" => "node_is_active = 0",
+                            _ => "",
+                        }
+                    )
+            );
 
         var definition = Sample.Good("[CM_SERVER]\n" + string.Concat(sections));
 
@@ -45,7 +54,9 @@ public sealed class VoterRuleTests
     [Fact]
     public void Read_MoreThanSevenVoters_Warns()
     {
-        var text = "[CM_SERVER]\n" + string.Concat(Enumerable.Range(0, 9).Select(i => Sample.Node($"n{i}", i + 1, "voter = 1")));
+        var text =
+            "[CM_SERVER]\n"
+            + string.Concat(Enumerable.Range(0, 9).Select(i => Sample.Node($"n{i}", i + 1, "voter = 1")));
 
         Assert.Equal(Severity.Warning, Sample.Single(text).Severity);
     }

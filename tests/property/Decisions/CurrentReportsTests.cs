@@ -33,8 +33,10 @@ public sealed class CurrentReportsTests
         var (id, heard) = Assert.Single(cluster.View().Reports);
         var report = heard.Report with { Slots = [.. heard.Report.Slots.Select(s => s with { Phase = phase })] };
 
-        var listed = CurrentReports.OfSlots(cluster.State, ImmutableSortedDictionary<NodeId, HeardReport>.Empty
-            .Add(id, heard with { Report = report }));
+        var listed = CurrentReports.OfSlots(
+            cluster.State,
+            ImmutableSortedDictionary<NodeId, HeardReport>.Empty.Add(id, heard with { Report = report })
+        );
 
         Assert.Equal(SlotPhase.Started, Assert.Single(cluster.State.Slots.Values).Phase);
         Assert.Equal(isListed, listed.Count == 1);

@@ -36,7 +36,8 @@ public sealed class FailbackWaitTests
     [InlineData("command maintenance on n1", "command maintenance off n1")]
     public void Observe_ThreePlannedReboots_FailsBack(string before, string after)
     {
-        for (var i = 0; i < 3; i++) Play([before, "run", .. Death, after, "run"]);
+        for (var i = 0; i < 3; i++)
+            Play([before, "run", .. Death, after, "run"]);
 
         Assert.Null(_run.Cluster.State.Nodes[N1].Deaths);
         Assert.Equal("n1", Owner);
@@ -104,7 +105,8 @@ public sealed class FailbackWaitTests
     {
         var run = new StoryRun();
         string[] lines = ["install 2 n1 n2 n3", "config three", "boot n1 n2 n3", "leader n2", "run", .. Death];
-        foreach (var line in lines) Verbs.Run(run, line);
+        foreach (var line in lines)
+            Verbs.Run(run, line);
 
         Assert.Null(run.Cluster.State.Nodes[N1].Deaths);
     }
@@ -114,7 +116,8 @@ public sealed class FailbackWaitTests
     {
         Die(3);
         var (seen, flaps) = (LeaderSight.Of(_run), new FlapDetector());
-        foreach (var (_, batch, applied) in _run.Cluster.Log) flaps.Apply(batch, applied.Events, applied.State);
+        foreach (var (_, batch, applied) in _run.Cluster.Log)
+            flaps.Apply(batch, applied.Events, applied.State);
 
         var health = Health.Of(LeaderSight.Status(_run, seen) with { Flapping = flaps.At(_run.Cluster.Now) });
         var incidents = health.Incidents;
@@ -122,7 +125,9 @@ public sealed class FailbackWaitTests
         Assert.Equal(HealthLevel.Degraded, health.Level);
         Assert.Matches(
             @"^n1 died 3 times within an hour, so nothing fails back before it has been up for 30 minutes "
-            + @"\(until [\d: -]+\); drcm node activate n1 ends the wait\.$", health.Sentences[0]);
+                + @"\(until [\d: -]+\); drcm node activate n1 ends the wait\.$",
+            health.Sentences[0]
+        );
         Assert.Equal("flapping:n1", Assert.Single(incidents).Key);
         Assert.Contains("drcm node activate n1", incidents[0].Why, StringComparison.Ordinal);
     }
@@ -141,11 +146,13 @@ public sealed class FailbackWaitTests
 
     private void Die(int times, string before = "")
     {
-        for (var i = 0; i < times; i++) Play([before, .. Death]);
+        for (var i = 0; i < times; i++)
+            Play([before, .. Death]);
     }
 
     private void Play(params string[] lines)
     {
-        foreach (var line in lines.Where(l => l.Length > 0)) Verbs.Run(_run, line);
+        foreach (var line in lines.Where(l => l.Length > 0))
+            Verbs.Run(_run, line);
     }
 }

@@ -24,10 +24,16 @@ public sealed class LeftoversTests
     [InlineData(RunPhase.Stopping, "stop timed out", true, "n2")]
     [InlineData(RunPhase.Stopping, "", true, "n1")]
     [InlineData(RunPhase.Stopping, "stop timed out", false, "n1")]
-    public void Place_HomeReportsACopy_GoesElsewhereOnlyIfItsStopHasFailed(RunPhase phase, string problem, bool hasReadItsStart, string expected)
+    public void Place_HomeReportsACopy_GoesElsewhereOnlyIfItsStopHasFailed(
+        RunPhase phase,
+        string problem,
+        bool hasReadItsStart,
+        string expected
+    )
     {
         var run = new StoryRun();
-        foreach (var line in (string[])["config three", "boot n1 n2 n3", "upgrade n1 n2 n3", "quietly run"]) Verbs.Run(run, line);
+        foreach (var line in (string[])["config three", "boot n1 n2 n3", "upgrade n1 n2 n3", "quietly run"])
+            Verbs.Run(run, line);
         var (state, view) = (run.Cluster.State, run.Cluster.View());
         var slot = state.Slots[Slot];
         state = SlotChanges.Put(state, SlotChanges.Freed(slot, new EventContext(state.Version, default, "")));
@@ -37,8 +43,14 @@ public sealed class LeftoversTests
             Applied = hasReadItsStart ? state.Version : new LogIndex(state.Nodes[Home].StartedAt.Value - 1),
         };
 
-        var decision = Decider.Decide(state, new Observe(view with { Reports = view.Reports.SetItem(Home, new HeardReport(report, IsFresh: true)) }));
+        var decision = Decider.Decide(
+            state,
+            new Observe(view with { Reports = view.Reports.SetItem(Home, new HeardReport(report, IsFresh: true)) })
+        );
 
-        Assert.Equal(expected, Assert.Single(decision.Events.Select(e => e.Event).OfType<SlotAssigned>(), a => a.Slot == Slot).Node.Value);
+        Assert.Equal(
+            expected,
+            Assert.Single(decision.Events.Select(e => e.Event).OfType<SlotAssigned>(), a => a.Slot == Slot).Node.Value
+        );
     }
 }

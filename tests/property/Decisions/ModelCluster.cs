@@ -23,9 +23,8 @@ internal sealed class ModelCluster(ApplyRule apply, DecideRule decide)
     /// <summary>Measures the takeovers of databases by <see cref="Now"/>.</summary>
     private readonly LeaderClocks _clocks = new();
 
-    public ModelCluster() : this(Transition.Apply, Decider.Decide)
-    {
-    }
+    public ModelCluster()
+        : this(Transition.Apply, Decider.Decide) { }
 
     public ClusterState State { get; private set; } = ClusterState.Empty;
 
@@ -78,7 +77,8 @@ internal sealed class ModelCluster(ApplyRule apply, DecideRule decide)
 
     public ModelHost Host(NodeId id)
     {
-        if (!Hosts.TryGetValue(id, out var host)) Hosts[id] = host = new ModelHost(id);
+        if (!Hosts.TryGetValue(id, out var host))
+            Hosts[id] = host = new ModelHost(id);
         return host;
     }
 
@@ -87,15 +87,20 @@ internal sealed class ModelCluster(ApplyRule apply, DecideRule decide)
         foreach (var host in Hosts.Values)
         {
             host.Clock = Now + host.ClockError;
-            if (host.IsHeard) host.Refresh(State);
+            if (host.IsHeard)
+                host.Refresh(State);
         }
-        if (!State.Databases.IsEmpty) _clocks.Follow(Now - Epoch, State);
+        if (!State.Databases.IsEmpty)
+            _clocks.Follow(Now - Epoch, State);
         return new LeaderView
         {
-            Reports = Hosts.Values.Where(h => h.LastReport is not null)
+            Reports = Hosts
+                .Values.Where(h => h.LastReport is not null)
                 .ToImmutableSortedDictionary(h => h.Id, h => new HeardReport(h.LastReport!, h.IsHeard)),
             LeadingFor = LeadingFor,
-            ReleasingFor = State.Slots.Values.Where(s => s.Phase == SlotPhase.Releasing).ToImmutableSortedDictionary(s => s.Id, _ => ReleasingFor),
+            ReleasingFor = State
+                .Slots.Values.Where(s => s.Phase == SlotPhase.Releasing)
+                .ToImmutableSortedDictionary(s => s.Id, _ => ReleasingFor),
             TakeoverFor = _clocks.TakeoverFor(Now - Epoch),
             UpFor = UpFor.ToImmutableSortedDictionary(),
             GoodFor = GoodFor.ToImmutableSortedDictionary(),
@@ -105,7 +110,9 @@ internal sealed class ModelCluster(ApplyRule apply, DecideRule decide)
             LogMembers = LogMembers,
             KnowsSolo = Pair is not null,
             HasWatched = Pair is { HasWatched: true },
-            Gone = Pair is { ConfirmedBy.Length: > 0 } pair ? new ConfirmFenced(Hosts.Keys.First(h => h != Leader), pair.ConfirmedBy) : null,
+            Gone = Pair is { ConfirmedBy.Length: > 0 } pair
+                ? new ConfirmFenced(Hosts.Keys.First(h => h != Leader), pair.ConfirmedBy)
+                : null,
             LostGeneration = Pair?.Lost,
         };
     }
@@ -113,7 +120,15 @@ internal sealed class ModelCluster(ApplyRule apply, DecideRule decide)
     /// <summary>The node begins a generation (T5): a new log that has this node as its only member and begins with the present state.</summary>
     public void GoAlone(NodeId node)
     {
-        State = Pairs.Begin(State, new Generation((State.Pair ?? PairState.None).Generation.Number + 1, node, new Incarnation(Host(node).Incarnation)), Pair is not { HasWatched: false });
+        State = Pairs.Begin(
+            State,
+            new Generation(
+                (State.Pair ?? PairState.None).Generation.Number + 1,
+                node,
+                new Incarnation(Host(node).Incarnation)
+            ),
+            Pair is not { HasWatched: false }
+        );
         (Leader, LogMembers) = (node, [node]);
     }
 
@@ -127,13 +142,17 @@ internal sealed class ModelCluster(ApplyRule apply, DecideRule decide)
 
     public Decision Ask(Command command)
     {
-        var decision = decide(State, command switch
-        {
-            WishCommand wish => wish.By(State, View().Reports),
-            AcceptRowLoss loss => loss with { View = View() },
-            _ => command,
-        });
-        if (!decision.Events.IsEmpty) Append(decision.Events, command is Observe ? $"node:{Leader}" : "operator:ann");
+        var decision = decide(
+            State,
+            command switch
+            {
+                WishCommand wish => wish.By(State, View().Reports),
+                AcceptRowLoss loss => loss with { View = View() },
+                _ => command,
+            }
+        );
+        if (!decision.Events.IsEmpty)
+            Append(decision.Events, command is Observe ? $"node:{Leader}" : "operator:ann");
         return decision;
     }
 
@@ -141,7 +160,8 @@ internal sealed class ModelCluster(ApplyRule apply, DecideRule decide)
     {
         var decision = Ask(new Observe(View()));
         ExpiredFailures.Clear();
-        if (decision.LogStep is { } step && decision.Events.IsEmpty) Take(step);
+        if (decision.LogStep is { } step && decision.Events.IsEmpty)
+            Take(step);
         return decision;
     }
 
@@ -151,9 +171,15 @@ internal sealed class ModelCluster(ApplyRule apply, DecideRule decide)
         LogSteps.Add(step);
         switch (step.Kind)
         {
-            case LogStepKind.Add: LogMembers = LogMembers!.Add(step.Node); break;
-            case LogStepKind.Remove: LogMembers = LogMembers!.Remove(step.Node); break;
-            case LogStepKind.Resign: Leader = LogMembers!.First(m => m != Leader); break;
+            case LogStepKind.Add:
+                LogMembers = LogMembers!.Add(step.Node);
+                break;
+            case LogStepKind.Remove:
+                LogMembers = LogMembers!.Remove(step.Node);
+                break;
+            case LogStepKind.Resign:
+                Leader = LogMembers!.First(m => m != Leader);
+                break;
         }
     }
 
@@ -164,14 +190,16 @@ internal sealed class ModelCluster(ApplyRule apply, DecideRule decide)
         var applied = apply(State, index, batch);
         State = applied.State;
         Log.Add((index, batch, applied));
-        if (LogMembers is null && !State.Voters.IsEmpty) LogMembers = State.Voters;
+        if (LogMembers is null && !State.Voters.IsEmpty)
+            LogMembers = State.Voters;
         return applied;
     }
 
     public bool React()
     {
         var changed = false;
-        foreach (var host in Hosts.Values) changed |= host.React(State);
+        foreach (var host in Hosts.Values)
+            changed |= host.React(State);
         return changed;
     }
 
@@ -181,7 +209,8 @@ internal sealed class ModelCluster(ApplyRule apply, DecideRule decide)
         for (var round = 0; round < RoundsMax; round++)
         {
             var decision = Observe();
-            if (!React() && decision.Events.IsEmpty && decision.LogStep is null) return decision;
+            if (!React() && decision.Events.IsEmpty && decision.LogStep is null)
+                return decision;
         }
         throw new InvalidOperationException($"not settled after {RoundsMax} rounds");
     }

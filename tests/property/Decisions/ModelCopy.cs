@@ -38,14 +38,26 @@ internal sealed class ModelCopy(string database, NodeId node)
 
     public ReplicaReport Report(ClusterState state)
     {
-        if (IsSlow) return _last;
+        if (IsSlow)
+            return _last;
         var known = state.Databases.GetValueOrDefault(database);
         // A promotion that has failed has begun no timeline that a standby could have received.
-        if (known is { AwaitsPrimary: true, Last: var last } && last.Node != node && _last.End > last.From
-            && known.Failed.GetValueOrDefault(last.Node) == known.TakeoverAt && _last.Entry == last.At)
+        if (
+            known is { AwaitsPrimary: true, Last: var last }
+            && last.Node != node
+            && _last.End > last.From
+            && known.Failed.GetValueOrDefault(last.Node) == known.TakeoverAt
+            && _last.Entry == last.At
+        )
             _last = _last with { End = last.From };
-        return _last = IsWeak && ReplicaOrders.Of(known, node, _last) is Promote order
-            ? _last with { Entry = order.Entry, Used = order.Entry, Role = ReplicaRole.Down }
-            : PredictedReplica.After(_last, known, node);
+        return _last =
+            IsWeak && ReplicaOrders.Of(known, node, _last) is Promote order
+                ? _last with
+                {
+                    Entry = order.Entry,
+                    Used = order.Entry,
+                    Role = ReplicaRole.Down,
+                }
+                : PredictedReplica.After(_last, known, node);
     }
 }

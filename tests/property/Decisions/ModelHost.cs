@@ -24,7 +24,8 @@ internal sealed class ModelRun
     /// <summary>Why it does not run, although the host leaves it as it is.</summary>
     public Halt? Halt { get; set; }
 
-    public SlotReport ReportFor(SlotId slot) => new(slot, Token, Phase, Failures, Detail) { IsConflict = IsConflict, Halt = Halt };
+    public SlotReport ReportFor(SlotId slot) =>
+        new(slot, Token, Phase, Failures, Detail) { IsConflict = IsConflict, Halt = Halt };
 }
 
 /// <summary>A host that carries out what the log says, unless the test changes that.</summary>
@@ -137,7 +138,8 @@ internal sealed class ModelHost(NodeId id)
         Incarnation++;
         IsAlive = IsHeard = true;
         IsLeaving = IsHostLeaving = false;
-        foreach (var run in Runs.Values) run.Failures = 0;
+        foreach (var run in Runs.Values)
+            run.Failures = 0;
     }
 
     /// <summary>Restarts the daemon with a release of the given feature level.</summary>
@@ -156,50 +158,56 @@ internal sealed class ModelHost(NodeId id)
     /// <summary>The daemon ends. What it has not stopped keeps running.</summary>
     public void Exit() => IsAlive = IsHeard = IsLeaving = IsHostLeaving = false;
 
-    public void Refresh(ClusterState state) => LastReport = new NodeReport
-    {
-        Node = Id,
-        Incarnation = new Incarnation(Incarnation),
-        BootId = $"boot-{Boot}",
-        Identity = $"spool-{Spool}",
-        Applied = AppliedAt ?? state.Version,
-        Epoch = state.Nodes.GetValueOrDefault(Id)?.Epoch ?? default,
-        ConfigDigest = Edited?.Digest ?? "",
-        EditedAfter = Edited?.After ?? default,
-        IsLeaving = IsLeaving,
-        IsHostLeaving = IsHostLeaving,
-        Trouble = Trouble,
-        HoldsExclusive = HoldsExclusive,
-        Slots = [.. Runs.Select(r => r.Value.ReportFor(r.Key))],
-        Expiries = [.. Expiries.Values],
-        MountsSeenFor = IsBlind ? default : state.ConfiguredAt,
-        Mounts = MountReport.Bounded(Mounts.Select(m => new MountReport(m.Key.Nickname, m.Value))),
-        Originals = [.. Originals],
-        IsForeignOpen = IsBlind,
-        Foreign = [.. Foreign.Where(f => !Runs.Keys.Any(r => r.Resource == f))],
-        Triggers = [.. Triggers.Where(t => Foreign.Contains(t.Key)).Select(t => new TriggerReport(t.Key, t.Value))],
-        Links = [.. Links.Select(l => new LinkReport(l.Key, l.Value))],
-        Unfit = [.. Unfit.Select(u => new UnfitReport(u.Key, u.Value))],
-        Clock = state.Level >= FeatureLevel.Third ? Clock : null,
-        Databases = state.Level >= FeatureLevel.Third ? [.. Databases.Values.Select(d => d.Report(state))] : [],
-        Disks = state.Level >= FeatureLevel.Third ? [.. Disks.Values] : [],
-        Level = Level,
-        Release = $"{Level}.0",
-    };
+    public void Refresh(ClusterState state) =>
+        LastReport = new NodeReport
+        {
+            Node = Id,
+            Incarnation = new Incarnation(Incarnation),
+            BootId = $"boot-{Boot}",
+            Identity = $"spool-{Spool}",
+            Applied = AppliedAt ?? state.Version,
+            Epoch = state.Nodes.GetValueOrDefault(Id)?.Epoch ?? default,
+            ConfigDigest = Edited?.Digest ?? "",
+            EditedAfter = Edited?.After ?? default,
+            IsLeaving = IsLeaving,
+            IsHostLeaving = IsHostLeaving,
+            Trouble = Trouble,
+            HoldsExclusive = HoldsExclusive,
+            Slots = [.. Runs.Select(r => r.Value.ReportFor(r.Key))],
+            Expiries = [.. Expiries.Values],
+            MountsSeenFor = IsBlind ? default : state.ConfiguredAt,
+            Mounts = MountReport.Bounded(Mounts.Select(m => new MountReport(m.Key.Nickname, m.Value))),
+            Originals = [.. Originals],
+            IsForeignOpen = IsBlind,
+            Foreign = [.. Foreign.Where(f => !Runs.Keys.Any(r => r.Resource == f))],
+            Triggers = [.. Triggers.Where(t => Foreign.Contains(t.Key)).Select(t => new TriggerReport(t.Key, t.Value))],
+            Links = [.. Links.Select(l => new LinkReport(l.Key, l.Value))],
+            Unfit = [.. Unfit.Select(u => new UnfitReport(u.Key, u.Value))],
+            Clock = state.Level >= FeatureLevel.Third ? Clock : null,
+            Databases = state.Level >= FeatureLevel.Third ? [.. Databases.Values.Select(d => d.Report(state))] : [],
+            Disks = state.Level >= FeatureLevel.Third ? [.. Disks.Values] : [],
+            Level = Level,
+            Release = $"{Level}.0",
+        };
 
     /// <summary>Acts on the state of the log. Returns true if something changed.</summary>
     public bool React(ClusterState state)
     {
-        if (!IsAlive || IsStuck || AppliedAt is not null) return false;
+        if (!IsAlive || IsStuck || AppliedAt is not null)
+            return false;
         var changed = ForgetForeignRuns(state);
         foreach (var slot in state.Slots.Values)
         {
-            if (slot.Owner == Id) changed |= ReactTo(state, slot);
+            if (slot.Owner == Id)
+                changed |= ReactTo(state, slot);
         }
         foreach (var node in Expiries.Keys.ToArray())
         {
-            if (state.Nodes.TryGetValue(node, out var known)
-                && (known.Status != NodeStatus.Up || known.Round <= Expiries[node].Round)) continue;
+            if (
+                state.Nodes.TryGetValue(node, out var known)
+                && (known.Status != NodeStatus.Up || known.Round <= Expiries[node].Round)
+            )
+                continue;
             changed |= Expiries.Remove(node);
         }
         return changed;
@@ -216,7 +224,10 @@ internal sealed class ModelHost(NodeId id)
         }
         else if (slot.Phase is SlotPhase.Revoked or SlotPhase.Unknown or SlotPhase.Releasing)
         {
-            run.Phase = Unstoppable.Contains(slot.Id) ? RunPhase.Unknown : Stopping.Contains(slot.Id) ? RunPhase.Stopping : RunPhase.Stopped;
+            run.Phase =
+                Unstoppable.Contains(slot.Id) ? RunPhase.Unknown
+                : Stopping.Contains(slot.Id) ? RunPhase.Stopping
+                : RunPhase.Stopped;
             run.Detail = run.Phase == RunPhase.Unknown ? "stop timed out" : "";
         }
         else if (Unstartable.Contains(slot.Id) && run.Failures < FailuresMax)
@@ -232,14 +243,23 @@ internal sealed class ModelHost(NodeId id)
     }
 
     /// <summary>As in the reconciler, a resource starts after the file systems that it uses.</summary>
-    private bool HasFilesystems(ClusterState state, SlotId slot) => Topology.Of(state.Definition!).Uses.GetValueOrDefault(slot.Resource, [])
-        .All(f => Runs.Any(r => r.Key.Resource == f && r.Value.Phase == RunPhase.Started));
+    private bool HasFilesystems(ClusterState state, SlotId slot) =>
+        Topology
+            .Of(state.Definition!)
+            .Uses.GetValueOrDefault(slot.Resource, [])
+            .All(f => Runs.Any(r => r.Key.Resource == f && r.Value.Phase == RunPhase.Started));
 
     /// <summary>What could not be stopped is reported for as long as it is here.</summary>
     private bool ForgetForeignRuns(ClusterState state)
     {
-        var foreign = Runs.Keys.Where(s => state.Slots.GetValueOrDefault(s)?.Owner != Id && !(Unstoppable.Contains(s) && Runs[s].Phase == RunPhase.Unknown)).ToArray();
-        foreach (var slot in foreign) Runs.Remove(slot);
+        var foreign = Runs
+            .Keys.Where(s =>
+                state.Slots.GetValueOrDefault(s)?.Owner != Id
+                && !(Unstoppable.Contains(s) && Runs[s].Phase == RunPhase.Unknown)
+            )
+            .ToArray();
+        foreach (var slot in foreign)
+            Runs.Remove(slot);
         return foreign.Length > 0;
     }
 }

@@ -47,7 +47,10 @@ public sealed class RefusalTests
         var again = Decider.Decide(state, new Configure(state.DefinitionText, state.ConfigurationFile));
 
         Assert.Equal(RefusalCode.Unchanged, Assert.Single(again.Refusals).Code);
-        Assert.Equal(RefusalCode.Invalid, Assert.Single(Decider.Decide(state, new Configure("nonsense")).Refusals).Code);
+        Assert.Equal(
+            RefusalCode.Invalid,
+            Assert.Single(Decider.Decide(state, new Configure("nonsense")).Refusals).Code
+        );
     }
 
     [Fact]
@@ -64,10 +67,14 @@ public sealed class RefusalTests
     [Fact]
     public void Words_OnThePageOfTheProtocol_AreThoseOfTheCode()
     {
-        var page = File.ReadAllLines(Path.Combine(Path.GetDirectoryName(Here())!, "../../../docs/internals/control-protocol.md"));
+        var page = File.ReadAllLines(
+            Path.Combine(Path.GetDirectoryName(Here())!, "../../../docs/internals/control-protocol.md")
+        );
 
-        var words = page.SkipWhile(l => !l.StartsWith("| `refusal`", StringComparison.Ordinal)).Skip(2)
-            .TakeWhile(l => l.StartsWith('|')).Select(l => l.Split('`')[1]);
+        var words = page.SkipWhile(l => !l.StartsWith("| `refusal`", StringComparison.Ordinal))
+            .Skip(2)
+            .TakeWhile(l => l.StartsWith('|'))
+            .Select(l => l.Split('`')[1]);
 
         Assert.Equal(Enum.GetValues<RefusalCode>().Select(c => c.Word()).Order(), words.Order());
     }

@@ -19,48 +19,57 @@ public sealed class WishEndProperties
 
     /// <summary>Two equal clusters: in one, the wish ends by itself; in the other, an operator ends it.</summary>
     [Fact]
-    public void End_AnyWish_ComesInTimeAndDoesWhatTheOppositeCommandDoes() => ForEach((random, bench, twin, wish) =>
-    {
-        Assert.NotEmpty(twin.Cluster.Ask(wish).Events);
-        twin.Cluster.Settle();
-        twin.Cluster.Ask(Opposite(wish));
-        twin.Cluster.Settle();
+    public void End_AnyWish_ComesInTimeAndDoesWhatTheOppositeCommandDoes() =>
+        ForEach(
+            (random, bench, twin, wish) =>
+            {
+                Assert.NotEmpty(twin.Cluster.Ask(wish).Events);
+                twin.Cluster.Settle();
+                twin.Cluster.Ask(Opposite(wish));
+                twin.Cluster.Settle();
 
-        // A duration, or a time of day.
-        var until = new WishEnd(bench.Cluster.Now + Lasts);
-        bench.Cluster.Ask(random.Below(2) == 0 ? For(wish, Lasts) : wish with { End = until });
-        Pass(random, bench.Cluster, Lasts - Moment);
-        Assert.Contains(Wishes.Of(bench.Cluster.State), w => w.Until is not null);
-        Pass(random, bench.Cluster, Moment);
+                // A duration, or a time of day.
+                var until = new WishEnd(bench.Cluster.Now + Lasts);
+                bench.Cluster.Ask(random.Below(2) == 0 ? For(wish, Lasts) : wish with { End = until });
+                Pass(random, bench.Cluster, Lasts - Moment);
+                Assert.Contains(Wishes.Of(bench.Cluster.State), w => w.Until is not null);
+                Pass(random, bench.Cluster, Moment);
 
-        Assert.Empty(Wishes.Of(bench.Cluster.State));
-        Assert.Equal(Owners(twin.Cluster.State), Owners(bench.Cluster.State));
-    });
+                Assert.Empty(Wishes.Of(bench.Cluster.State));
+                Assert.Equal(Owners(twin.Cluster.State), Owners(bench.Cluster.State));
+            }
+        );
 
     [Fact]
-    public void End_WishThatWasRepeatedWithoutAnEnd_DoesNotCome() => ForEach((random, bench, _, wish) =>
-    {
-        bench.Cluster.Ask(For(wish, Lasts));
-        bench.Cluster.Settle();
-        Assert.Empty(bench.Cluster.Ask(wish with { End = new WishEnd(bench.Cluster.Now + Lasts) }).Events);
-        Assert.NotEmpty(bench.Cluster.Ask(wish).Events);
-        Pass(random, bench.Cluster, Lasts * 2);
+    public void End_WishThatWasRepeatedWithoutAnEnd_DoesNotCome() =>
+        ForEach(
+            (random, bench, _, wish) =>
+            {
+                bench.Cluster.Ask(For(wish, Lasts));
+                bench.Cluster.Settle();
+                Assert.Empty(bench.Cluster.Ask(wish with { End = new WishEnd(bench.Cluster.Now + Lasts) }).Events);
+                Assert.NotEmpty(bench.Cluster.Ask(wish).Events);
+                Pass(random, bench.Cluster, Lasts * 2);
 
-        Assert.NotEmpty(Wishes.Of(bench.Cluster.State));
-    });
+                Assert.NotEmpty(Wishes.Of(bench.Cluster.State));
+            }
+        );
 
     /// <summary>The forecast lets the same time pass.</summary>
     [Fact]
-    public void After_WishWithAnEnd_ResourcesEndWhereTheForecastSays() => ForEach((random, bench, _, wish) =>
-    {
-        var forecast = bench.Begin();
-        var result = forecast.After(new WhatIf.Commanded(For(wish, Lasts)));
-        bench.Cluster.Ask(For(wish, Lasts));
-        Pass(random, bench.Cluster, Lasts);
+    public void After_WishWithAnEnd_ResourcesEndWhereTheForecastSays() =>
+        ForEach(
+            (random, bench, _, wish) =>
+            {
+                var forecast = bench.Begin();
+                var result = forecast.After(new WhatIf.Commanded(For(wish, Lasts)));
+                bench.Cluster.Ask(For(wish, Lasts));
+                Pass(random, bench.Cluster, Lasts);
 
-        Assert.True(result.IsSettled);
-        Assert.Equal(Owners(bench.Cluster.State), Owners(forecast.State));
-    });
+                Assert.True(result.IsSettled);
+                Assert.Equal(Owners(bench.Cluster.State), Owners(forecast.State));
+            }
+        );
 
     private static void ForEach(Action<SplitMix64, ForecastBench, ForecastBench, WishCommand> check)
     {
@@ -71,7 +80,8 @@ public sealed class WishEndProperties
             var definition = RandomCluster.Of(random, random.Between(3, 6));
             var (bench, twin) = (new ForecastBench(definition), new ForecastBench(definition));
             var wish = Wish(random, bench.Cluster.State);
-            if (Decider.Decide(bench.Cluster.State, wish).Events.IsEmpty) continue;
+            if (Decider.Decide(bench.Cluster.State, wish).Events.IsEmpty)
+                continue;
             taken++;
             var wrong = bench.Cluster.Hosts.Values.ElementAt(random.Below(bench.Cluster.Hosts.Count));
             wrong.ClockError = TimeSpan.FromDays(random.Between(-3, 3));
@@ -97,7 +107,10 @@ public sealed class WishEndProperties
     }
 
     private static WishCommand For(WishCommand wish, TimeSpan lasts) =>
-        wish with { End = new WishEnd(DateTimeOffset.UnixEpoch + lasts, lasts) };
+        wish with
+        {
+            End = new WishEnd(DateTimeOffset.UnixEpoch + lasts, lasts),
+        };
 
     private static WishCommand Wish(SplitMix64 random, ClusterState state)
     {
@@ -114,14 +127,15 @@ public sealed class WishEndProperties
         };
     }
 
-    private static Command Opposite(WishCommand wish) => wish switch
-    {
-        SetStandby c => new Activate(c.Node),
-        RequestMove c => new RequestMove(c.Slot, null),
-        SwitchPartMaintenance c => new SwitchPartMaintenance(c.Names, IsOn: false),
-        SwitchSlot c => new SwitchSlot(c.Slot, SwitchKind.Start),
-        _ => new LeaveMaintenance(),
-    };
+    private static Command Opposite(WishCommand wish) =>
+        wish switch
+        {
+            SetStandby c => new Activate(c.Node),
+            RequestMove c => new RequestMove(c.Slot, null),
+            SwitchPartMaintenance c => new SwitchPartMaintenance(c.Names, IsOn: false),
+            SwitchSlot c => new SwitchSlot(c.Slot, SwitchKind.Start),
+            _ => new LeaveMaintenance(),
+        };
 
     private static string Owners(ClusterState state) =>
         string.Join(' ', state.Slots.Values.Select(s => $"{s.Id}={s.Owner}/{s.Phase}"));

@@ -15,7 +15,10 @@ public sealed class EventCodecTests
     [Fact]
     public void All_EveryEventType_HasOneStoredNameAndOneSample()
     {
-        var types = typeof(ClusterEvent).Assembly.GetTypes().Where(t => t.IsSubclassOf(typeof(ClusterEvent))).ToHashSet();
+        var types = typeof(ClusterEvent)
+            .Assembly.GetTypes()
+            .Where(t => t.IsSubclassOf(typeof(ClusterEvent)))
+            .ToHashSet();
 
         Assert.Equal(types, EventTable.All.Select(e => e.Record).ToHashSet());
         Assert.Equal(EventNames.All.Length, EventNames.All.Distinct().Count());
@@ -31,15 +34,20 @@ public sealed class EventCodecTests
     }
 
     [Fact]
-    public void All_EventsThatTheFirstReleaseLacks_HaveALevel() => Assert.All(
-        EventTable.All.SkipWhile(e => e != EventTable.FeaturesEnabled),
-        e => Assert.True(e.Level is > FeatureLevel.First and <= FeatureLevel.Newest, $"{e.Name}: write the feature level of its release at the end of its row in {nameof(EventTable)}"));
+    public void All_EventsThatTheFirstReleaseLacks_HaveALevel() =>
+        Assert.All(EventTable.All.SkipWhile(e => e != EventTable.FeaturesEnabled), e =>
+            Assert.True(
+                e.Level is > FeatureLevel.First and <= FeatureLevel.Newest,
+                $"{e.Name}: write the feature level of its release at the end of its row in {nameof(EventTable)}"
+            )
+        );
 
     [Theory]
     [MemberData(nameof(Names))]
     public void Decode_StoredByTheFirstRelease_GivesTheSampleForEver(string name)
     {
-        var sample = EventSamples.Grown.GetValueOrDefault(name) ?? EventSamples.All.Single(e => EventNames.Of(e) == name);
+        var sample = EventSamples.Grown.GetValueOrDefault(name)
+            ?? EventSamples.All.Single(e => EventNames.Of(e) == name);
         var encoded = EventCodec.Encode(EventSamples.Batch(sample));
         var path = Path.Combine(Folder(), $"{name}.hex");
         if (Environment.GetEnvironmentVariable("DRCM_REWRITE") == "1" && !File.Exists(path))
@@ -70,10 +78,16 @@ public sealed class EventCodecTests
     [Fact]
     public void Decode_FeaturesOfALaterRelease_AreRefusedWithBothLevels()
     {
-        var refusal = Assert.Throws<UnknownEventException>(() => EventCodec.Decode(EventCodec.Encode(EventSamples.Batch(new FeaturesEnabled(FeatureLevel.Newest + 1)))));
+        var refusal = Assert.Throws<UnknownEventException>(() =>
+            EventCodec.Decode(EventCodec.Encode(EventSamples.Batch(new FeaturesEnabled(FeatureLevel.Newest + 1))))
+        );
 
         Assert.Equal("features.enabled", refusal.EventName);
-        Assert.Contains($"level {FeatureLevel.Newest + 1}, and this release knows those up to level {FeatureLevel.Newest}", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains(
+            $"level {FeatureLevel.Newest + 1}, and this release knows those up to level {FeatureLevel.Newest}",
+            refusal.Message,
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]
@@ -82,12 +96,16 @@ public sealed class EventCodecTests
 
     [Fact]
     public void Encode_TextBeyondItsBound_IsRefused() =>
-        Assert.Throws<ArgumentException>(() => EventCodec.Encode(EventSamples.Batch(new AlertSent(new string('x', 5000)))));
+        Assert.Throws<ArgumentException>(() =>
+            EventCodec.Encode(EventSamples.Batch(new AlertSent(new string('x', 5000))))
+        );
 
     [Fact]
     public void Decode_DefinitionOfMegabytes_ComesBackFromOneEntry()
     {
-        var text = string.Concat(Enumerable.Range(0, 40_000).Select(i => $"a{i}, 10.0.{i / 256}.{i % 256}, 255.255.0.0, eth0, ip.sh\n"));
+        var text = string.Concat(
+            Enumerable.Range(0, 40_000).Select(i => $"a{i}, 10.0.{i / 256}.{i % 256}, 255.255.0.0, eth0, ip.sh\n")
+        );
 
         var stored = EventCodec.Encode(EventSamples.Batch(new ClusterConfigured(text)));
 
@@ -113,12 +131,8 @@ public sealed class EventCodecTests
         {
             EventCodec.Encode(EventCodec.Decode(bytes));
         }
-        catch (CorruptEventException)
-        {
-        }
-        catch (UnknownEventException)
-        {
-        }
+        catch (CorruptEventException) { }
+        catch (UnknownEventException) { }
     }
 
     private static byte[] Handmade(string name, int extra)
@@ -134,11 +148,14 @@ public sealed class EventCodecTests
         w.Write(name);
         w.WriteArrayHeader(1 + extra);
         w.Write("n1");
-        for (var i = 0; i < extra; i++) w.Write("later");
+        for (var i = 0; i < extra; i++)
+            w.Write("later");
         w.Write("because");
         w.WriteNil();
-        for (var i = 0; i < extra; i++) w.Write(12);
-        for (var i = 0; i < extra; i++) w.Write(true);
+        for (var i = 0; i < extra; i++)
+            w.Write(12);
+        for (var i = 0; i < extra; i++)
+            w.Write(true);
         w.Flush();
         return buffer.WrittenSpan.ToArray();
     }

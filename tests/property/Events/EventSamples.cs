@@ -45,7 +45,15 @@ internal static class EventSamples
         new VoterRemoved(Node, new LogIndex(91), [new NodeId("n2")]),
         new TimingSettled(new LogIndex(92), [new NodeId("n1"), new NodeId("n2")]),
         new KeyRotationAdvanced(KeyStep.SendNew, "5f70bf18", [new NodeId("n1"), new NodeId("n2")]),
-        new CronMissed(Jobs, Token, Run, new DateTimeOffset(2026, 1, 2, 3, 4, 5, TimeSpan.Zero), new DateTimeOffset(2026, 1, 2, 3, 6, 0, TimeSpan.Zero), 3, "line 2, 7"),
+        new CronMissed(
+            Jobs,
+            Token,
+            Run,
+            new DateTimeOffset(2026, 1, 2, 3, 4, 5, TimeSpan.Zero),
+            new DateTimeOffset(2026, 1, 2, 3, 6, 0, TimeSpan.Zero),
+            3,
+            "line 2, 7"
+        ),
         new CronInterrupted(Jobs, Token, Node, 1, "sh -c backup (process 4711)"),
         new CronCaughtUp(Jobs, Token, Node, 2, "line 2: exit 0; line 7: exit 3"),
         new SlotReleased(Slot, Token),
@@ -54,10 +62,26 @@ internal static class EventSamples
         new QuorumSoloConfirmed(Node, "operator ada: its plug is out"),
         new QuorumSoloDisarmed(),
         new SyncFinished("www", Slot, Token, Node, new NodeId("n2"), "3 files, 4711 bytes, 1 deleted"),
-        new SyncFailed("www", Slot, Token, Node, new NodeId("n2"), "no sshd answers for root@10.0.0.2; start it, or correct port"),
+        new SyncFailed(
+            "www",
+            Slot,
+            Token,
+            Node,
+            new NodeId("n2"),
+            "no sshd answers for root@10.0.0.2; start it, or correct port"
+        ),
         new AlertRaised(
-            "node-down:n1", AlertStep.Repeated, 2, AlertSeverity.Critical, new DateTimeOffset(2026, 1, 2, 3, 4, 5, TimeSpan.Zero), "n1 is down", "größer", ["exec:/bin/page", "mail:root"],
-            Node, Run),
+            "node-down:n1",
+            AlertStep.Repeated,
+            2,
+            AlertSeverity.Critical,
+            new DateTimeOffset(2026, 1, 2, 3, 4, 5, TimeSpan.Zero),
+            "n1 is down",
+            "größer",
+            ["exec:/bin/page", "mail:root"],
+            Node,
+            Run
+        ),
         new AlertFailed("mail:root", new LogIndex(94), Node, "no route to host", IsFinal: true),
         new AlertSilenced("n1", new DateTimeOffset(2026, 1, 2, 4, 0, 0, TimeSpan.Zero), "operator ada: new disk"),
         new FeaturesEnabled(FeatureLevel.Second),
@@ -70,34 +94,80 @@ internal static class EventSamples
 
     private static readonly object[] Values =
     [
-        Node, Slot, Token, Run, "größer", 3, 4L, true, new DateTimeOffset(2026, 1, 2, 3, 4, 5, TimeSpan.Zero), ImmutableArray.Create(new NodeId("n2"), new NodeId("n3")),
-        ImmutableArray.Create("mail:root"), LinkFault.NoCarrier, AddressTrouble.Claimed,
-        new WalEnd(2, 0x3000148), SyncList.Of(["n2.1", "n3.1"], 1), ReplacementGround.Confirmed,
+        Node,
+        Slot,
+        Token,
+        Run,
+        "größer",
+        3,
+        4L,
+        true,
+        new DateTimeOffset(2026, 1, 2, 3, 4, 5, TimeSpan.Zero),
+        ImmutableArray.Create(new NodeId("n2"), new NodeId("n3")),
+        ImmutableArray.Create("mail:root"),
+        LinkFault.NoCarrier,
+        AddressTrouble.Claimed,
+        new WalEnd(2, 0x3000148),
+        SyncList.Of(["n2.1", "n3.1"], 1),
+        ReplacementGround.Confirmed,
         new SetAsideData(
-            "www", "/srv/größer", 4711, "a push", DateTimeOffset.UnixEpoch, DateTimeOffset.UnixEpoch.AddDays(7)),
+            "www",
+            "/srv/größer",
+            4711,
+            "a push",
+            DateTimeOffset.UnixEpoch,
+            DateTimeOffset.UnixEpoch.AddDays(7)
+        ),
     ];
 
-    public static ClusterEvent[] All { get; } = [.. EventTable.All.Select(t => Written.SingleOrDefault(e => e.Type == t) ?? Made(t.Record))];
+    public static ClusterEvent[] All { get; } =
+    [.. EventTable.All.Select(t => Written.SingleOrDefault(e => e.Type == t) ?? Made(t.Record))];
 
     /// <summary>The same events with fields that were added later, by the name of their file.</summary>
-    public static SortedDictionary<string, ClusterEvent> Grown { get; } = new(StringComparer.Ordinal)
-    {
-        ["alert.failed+disabled"] = new AlertFailed("webhook:a", new LogIndex(95), Node, "it answered 410 Gone", IsFinal: true) { IsDisabled = true },
-        ["alert.sent+row"] = new AlertSent("n1 is down", "mail:root", new LogIndex(95), Node),
-        ["cluster.configured+file"] = new ClusterConfigured("[CM_SERVER]\nudpport = 53897\n", "# ours\n[CM_SERVER]\n"),
-        ["node.started+identity"] = new NodeStarted(Node, Run, "0e2f7a6c", "5f0c2a8e"),
-        ["resource.failed+conflict"] = new ResourceFailed(Slot, Token, Run, 3, "answered by 02:00:00:00:00:07") { IsConflict = true },
-        ["resource.stopped+runs"] = new ResourceStopped(Jobs, Token, Run) { RunsLeftFrom = new DateTimeOffset(2026, 1, 2, 3, 4, 0, TimeSpan.Zero) },
-        ["stop.requested+cluster"] = new StopRequested(Slot) { IsOfCluster = true },
-        ["stop.requested+job"] = new StopRequested(Slot) { Job = new("an upgrade", Node, Run) },
-    };
+    public static SortedDictionary<string, ClusterEvent> Grown { get; } =
+        new(StringComparer.Ordinal)
+        {
+            ["alert.failed+disabled"] = new AlertFailed(
+                "webhook:a",
+                new LogIndex(95),
+                Node,
+                "it answered 410 Gone",
+                IsFinal: true
+            )
+            {
+                IsDisabled = true,
+            },
+            ["alert.sent+row"] = new AlertSent("n1 is down", "mail:root", new LogIndex(95), Node),
+            ["cluster.configured+file"] = new ClusterConfigured(
+                "[CM_SERVER]\nudpport = 53897\n",
+                "# ours\n[CM_SERVER]\n"
+            ),
+            ["node.started+identity"] = new NodeStarted(Node, Run, "0e2f7a6c", "5f0c2a8e"),
+            ["resource.failed+conflict"] = new ResourceFailed(Slot, Token, Run, 3, "answered by 02:00:00:00:00:07")
+            {
+                IsConflict = true,
+            },
+            ["resource.stopped+runs"] = new ResourceStopped(Jobs, Token, Run)
+            {
+                RunsLeftFrom = new DateTimeOffset(2026, 1, 2, 3, 4, 0, TimeSpan.Zero),
+            },
+            ["stop.requested+cluster"] = new StopRequested(Slot) { IsOfCluster = true },
+            ["stop.requested+job"] = new StopRequested(Slot) { Job = new("an upgrade", Node, Run) },
+        };
 
-    public static EventBatch Batch(params ClusterEvent[] events) => new(
-        new DateTimeOffset(2026, 1, 2, 3, 4, 5, TimeSpan.Zero), "node:n1", [.. events.Select(e => new ReasonedEvent(e, "because"))]);
+    public static EventBatch Batch(params ClusterEvent[] events) =>
+        new(
+            new DateTimeOffset(2026, 1, 2, 3, 4, 5, TimeSpan.Zero),
+            "node:n1",
+            [.. events.Select(e => new ReasonedEvent(e, "because"))]
+        );
 
     private static ClusterEvent Made(Type record)
     {
         var constructor = record.GetConstructors().Single();
-        return (ClusterEvent)constructor.Invoke([.. constructor.GetParameters().Select(p => Values.Single(v => v.GetType() == p.ParameterType))]);
+        return (ClusterEvent)
+            constructor.Invoke([
+                .. constructor.GetParameters().Select(p => Values.Single(v => v.GetType() == p.ParameterType)),
+            ]);
     }
 }

@@ -14,7 +14,8 @@ public sealed class BrokenClusters
 
     public static TheoryData<string> Breaks => [.. ClusterBreaks.All.Keys];
 
-    public static TheoryData<string> Directed => [.. ClusterBreaks.All.Where(b => b.Value.Story is not null).Select(b => b.Key)];
+    public static TheoryData<string> Directed =>
+        [.. ClusterBreaks.All.Where(b => b.Value.Story is not null).Select(b => b.Key)];
 
     [Theory]
     [MemberData(nameof(Breaks))]
@@ -28,7 +29,9 @@ public sealed class BrokenClusters
         var broken = ClusterBreaks.All[name];
         for (ulong seed = 1; seed <= RunsSound; seed++)
         {
-            var run = new ClusterRun(ClusterBreak.StoryOf(broken.Story!) with { Seed = seed }, broken.Behind).Run(mustSettle: false);
+            var run = new ClusterRun(ClusterBreak.StoryOf(broken.Story!) with { Seed = seed }, broken.Behind).Run(
+                mustSettle: false
+            );
             Assert.True(run.Violation.Length == 0, $"seed {seed}: {run.Violation}\n{run.World.Story}");
         }
     }

@@ -97,13 +97,23 @@ public sealed class CheckRecordTests
     private int WaitAfterAFailure()
     {
         Take(Bad with { IsEnd = true });
-        while (_record.Report is not null) Take(CheckResult.Good);
+        while (_record.Report is not null)
+            Take(CheckResult.Good);
         var good = _now;
-        while (!_record.IsSettled) Take(CheckResult.Good);
+        while (!_record.IsSettled)
+            Take(CheckResult.Good);
         Assert.Null(_record.Unsteady);
         return (int)(_now - good).TotalSeconds;
     }
 
     private static CheckDefinition Row(int fall, int rise) =>
-        new() { Nickname = "answers", Target = "file /run/ready", Interval = TimeSpan.FromSeconds(1), Fall = fall, Rise = rise, Weight = 1 };
+        new()
+        {
+            Nickname = "answers",
+            Target = "file /run/ready",
+            Interval = TimeSpan.FromSeconds(1),
+            Fall = fall,
+            Rise = rise,
+            Weight = 1,
+        };
 }

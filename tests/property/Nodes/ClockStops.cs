@@ -23,15 +23,20 @@ public sealed class ClockStops
 
     /// <summary>O8: without refusals, the lease continues for the time that was left when the clock stopped.</summary>
     [Fact]
-    public void Wake_NobodyHeedsRefusals_OverlapsLongerThanWithThem() => Assert.True(
-        Longest(WorldRules.All with { Protocol = ProtocolRules.All with { RefusalReleases = false } }) > Longest(WorldRules.All));
+    public void Wake_NobodyHeedsRefusals_OverlapsLongerThanWithThem() =>
+        Assert.True(
+            Longest(WorldRules.All with { Protocol = ProtocolRules.All with { RefusalReleases = false } })
+                > Longest(WorldRules.All)
+        );
 
     private static TimeSpan Longest(WorldRules rules)
     {
         var longest = TimeSpan.Zero;
         for (ulong seed = 1; seed <= Seeds; seed++)
         {
-            var story = ClusterStory.Parse($"cluster seed={seed} nodes=3 snapshots=0 plain\n+100 lag n2 - 12000\n+100 stop-clock n2 - 4000\n+6000 wait n1 - 1");
+            var story = ClusterStory.Parse(
+                $"cluster seed={seed} nodes=3 snapshots=0 plain\n+100 lag n2 - 12000\n+100 stop-clock n2 - 4000\n+6000 wait n1 - 1"
+            );
             var run = new ClusterRun(story, rules).Run(mustSettle: false);
             Assert.Equal("", run.Violation);
             longest = run.World.NotCovered.Values.Append(longest).Max();

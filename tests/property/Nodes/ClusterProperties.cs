@@ -14,16 +14,20 @@ public sealed class ClusterProperties
     private const int Upgrades = 5;
     private const int Recoveries = 12;
 
-    private static Arbitrary<ClusterStory> Stories { get; } = Arb.From(
-        from seed in Gen.Choose(1, int.MaxValue)
-        from seconds in Gen.Choose(2, 15)
-        select ClusterStory.Of((ulong)seed, nodes: null, TimeSpan.FromSeconds(seconds)),
-        story => story.Smaller());
+    private static Arbitrary<ClusterStory> Stories { get; } =
+        Arb.From(
+            from seed in Gen.Choose(1, int.MaxValue)
+            from seconds in Gen.Choose(2, 15)
+            select ClusterStory.Of((ulong)seed, nodes: null, TimeSpan.FromSeconds(seconds)),
+            story => story.Smaller()
+        );
 
-    public static TheoryData<string> Kept => [.. Directory.EnumerateFiles(Folder(), "*.txt").Select(f => Path.GetFileName(f)).Order(StringComparer.Ordinal)];
+    public static TheoryData<string> Kept =>
+        [.. Directory.EnumerateFiles(Folder(), "*.txt").Select(f => Path.GetFileName(f)).Order(StringComparer.Ordinal)];
 
     [FsCheck.Xunit.Property(MaxTest = Histories)]
-    public FsCheck.Property AtMostOneOwnerPerResource_ThenEverySlotOwned() => Prop.ForAll(Stories, story => Violation(story).Length == 0);
+    public FsCheck.Property AtMostOneOwnerPerResource_ThenEverySlotOwned() =>
+        Prop.ForAll(Stories, story => Violation(story).Length == 0);
 
     /// <summary>Nodes are upgraded one by one while faults happen. The new features are enabled only after the last one.</summary>
     [Theory]
@@ -31,7 +35,11 @@ public sealed class ClusterProperties
     [InlineData(true)]
     public void Upgrade_NodeByNodeUnderFaults_NobodyMeetsWhatItDoesNotKnow(bool isPair)
     {
-        for (ulong seed = 1; seed <= Upgrades; seed++) Assert.Equal("", Violation(ClusterStory.Of(seed, nodes: null, TimeSpan.FromSeconds(12), isPair, isUpgraded: true)));
+        for (ulong seed = 1; seed <= Upgrades; seed++)
+            Assert.Equal(
+                "",
+                Violation(ClusterStory.Of(seed, nodes: null, TimeSpan.FromSeconds(12), isPair, isUpgraded: true))
+            );
     }
 
     [Theory]
@@ -42,7 +50,10 @@ public sealed class ClusterProperties
     {
         var options = new ClusterOptions
         {
-            IsUpgraded = true, HasDatabase = hasDatabase, HasDisk = hasDisk, Faulty = TimeSpan.FromSeconds(12),
+            IsUpgraded = true,
+            HasDatabase = hasDatabase,
+            HasDisk = hasDisk,
+            Faulty = TimeSpan.FromSeconds(12),
         };
         for (ulong seed = 1; seed <= 9; seed += 4)
         {
@@ -61,9 +72,12 @@ public sealed class ClusterProperties
         var recovered = 0;
         for (ulong seed = 1; seed <= Recoveries; seed++)
         {
-            var run = new ClusterRun(ClusterStory.OfLostMajority(seed, nodes: null), WorldRules.All).Run(mustSettle: true);
+            var run = new ClusterRun(ClusterStory.OfLostMajority(seed, nodes: null), WorldRules.All).Run(
+                mustSettle: true
+            );
             Assert.True(run.Violation.Length == 0, $"{run.Violation}\n{run.Story}");
-            if (run.World.Truth.Recovery is not null) recovered++;
+            if (run.World.Truth.Recovery is not null)
+                recovered++;
         }
         Assert.InRange(recovered, Recoveries / 2, Recoveries);
     }
@@ -74,7 +88,11 @@ public sealed class ClusterProperties
     {
         var rules = ClusterBreaks.All["stopped-before-it-is"].Rules;
         var story = ClusterBreaks.Catch("stopped-before-it-is", 5, out _)!.Story;
-        while (story.Smaller().FirstOrDefault(s => new ClusterRun(s, rules).Run(mustSettle: false).Violation.Length > 0) is { } smaller) story = smaller;
+        while (
+            story.Smaller().FirstOrDefault(s => new ClusterRun(s, rules).Run(mustSettle: false).Violation.Length > 0)
+                is { } smaller
+        )
+            story = smaller;
         Assert.InRange(story.Steps.Count, 0, 10);
         Assert.Equal(story.ToString(), ClusterStory.Parse(story.ToString()).ToString());
     }
@@ -84,7 +102,9 @@ public sealed class ClusterProperties
     public void Run_KeptStory_Holds(string file) =>
         Assert.Equal("", Violation(ClusterStory.Parse(File.ReadAllText(Path.Combine(Folder(), file)))));
 
-    private static string Folder([CallerFilePath] string here = "") => Path.GetFullPath(Path.Combine(Path.GetDirectoryName(here)!, "..", "testdata", "stories"));
+    private static string Folder([CallerFilePath] string here = "") =>
+        Path.GetFullPath(Path.Combine(Path.GetDirectoryName(here)!, "..", "testdata", "stories"));
 
-    private static string Violation(ClusterStory story) => new ClusterRun(story, WorldRules.All).Run(mustSettle: true).Violation;
+    private static string Violation(ClusterStory story) =>
+        new ClusterRun(story, WorldRules.All).Run(mustSettle: true).Violation;
 }

@@ -31,8 +31,14 @@ public sealed class ClusterStories
         world.Hosts[leader].PowerOff(TimeSpan.FromHours(1));
         Assert.True(world.RunUntil(() => OnlyReleasingOn(world, leader), deadAfter * 2), Failure(world));
         var app = world.Definition.Resources.First(r => r.Id.Kind == ResourceKind.Application);
-        var wait = ReleaseRules.HoldBack(ReleaseRules.BudgetOf(app, world.Definition.SelfFence), world.Definition.Timing.StopBudget);
-        Assert.True(world.RunUntil(() => NothingOn(world, leader) && world.IsSettled(), wait + deadAfter), Failure(world));
+        var wait = ReleaseRules.HoldBack(
+            ReleaseRules.BudgetOf(app, world.Definition.SelfFence),
+            world.Definition.Timing.StopBudget
+        );
+        Assert.True(
+            world.RunUntil(() => NothingOn(world, leader) && world.IsSettled(), wait + deadAfter),
+            Failure(world)
+        );
     }
 
     /// <summary>O19: an exclusive application may need time to stop. No other node starts it before that time is over, even if its host has no power.</summary>
@@ -42,7 +48,10 @@ public sealed class ClusterStories
         var world = Settled();
         var app = world.Definition.Resources.First(r => r.Id == new ResourceId(ResourceKind.Application, "app3"));
         var slot = new SlotId(app.Id, new NodeId("n3"));
-        var wait = ReleaseRules.HoldBack(ReleaseRules.BudgetOf(app, world.Definition.SelfFence), world.Definition.Timing.StopBudget);
+        var wait = ReleaseRules.HoldBack(
+            ReleaseRules.BudgetOf(app, world.Definition.SelfFence),
+            world.Definition.Timing.StopBudget
+        );
         world.Hosts[new NodeId("n3")].PowerOff(TimeSpan.FromHours(1));
         Assert.True(world.RunUntil(() => world.Truth.Slots[slot].Phase == SlotPhase.Releasing, Soon), Failure(world));
         var died = world.Now;
@@ -101,8 +110,7 @@ public sealed class ClusterStories
         world.Hosts[new NodeId("n2")].PowerOff(TimeSpan.FromHours(1));
         world.RunFor(TimeSpan.FromSeconds(5));
         var rest = world.Hosts[new NodeId("n3")];
-        Assert.All(
-            world.Definition.Resources, r => Assert.Equal(!r.IsExclusive, rest.Runs(r.Id)));
+        Assert.All(world.Definition.Resources, r => Assert.Equal(!r.IsExclusive, rest.Runs(r.Id)));
     }
 
     [Fact]
@@ -116,7 +124,8 @@ public sealed class ClusterStories
         var tokens = Tokens(world);
         host.Answers = r =>
         {
-            if (r.Resource.Id != address) return ActionOutcome.Succeeded;
+            if (r.Resource.Id != address)
+                return ActionOutcome.Succeeded;
             done.Add(r.Kind);
             return r.Kind == ActionKind.Monitor && done.Count == 1 ? ActionOutcome.Failed : ActionOutcome.Succeeded;
         };
@@ -136,7 +145,8 @@ public sealed class ClusterStories
         var isFirst = true;
         host.Answers = r =>
         {
-            if (r.Resource.Id != slot.Resource || r.Kind != ActionKind.Monitor || !isFirst) return ActionOutcome.Succeeded;
+            if (r.Resource.Id != slot.Resource || r.Kind != ActionKind.Monitor || !isFirst)
+                return ActionOutcome.Succeeded;
             isFirst = false;
             return ActionOutcome.Failed;
         };
@@ -144,7 +154,10 @@ public sealed class ClusterStories
         Assert.True(world.RunUntil(() => !world.Truth.Slots[slot].Failures.IsEmpty, Soon), Failure(world));
         world.RunFor(TimeSpan.FromMinutes(9));
         Assert.False(world.Truth.Slots[slot].Failures.IsEmpty, Failure(world));
-        Assert.True(world.RunUntil(() => world.Truth.Slots[slot].Failures.IsEmpty, TimeSpan.FromMinutes(2)), Failure(world));
+        Assert.True(
+            world.RunUntil(() => world.Truth.Slots[slot].Failures.IsEmpty, TimeSpan.FromMinutes(2)),
+            Failure(world)
+        );
     }
 
     /// <summary>The log has the address as started until it moves. Every node knows better.</summary>
@@ -154,18 +167,33 @@ public sealed class ClusterStories
         var world = Settled();
         var slot = new SlotId(new ResourceId(ResourceKind.Ip, "ip1"), new NodeId("n1"));
         var isBroken = true;
-        world.Hosts[slot.Home].Answers = r => isBroken && r.Resource.Id == slot.Resource && r.Kind is ActionKind.Start or ActionKind.Monitor ? ActionOutcome.Failed : ActionOutcome.Succeeded;
+        world.Hosts[slot.Home].Answers = r =>
+            isBroken && r.Resource.Id == slot.Resource && r.Kind is ActionKind.Start or ActionKind.Monitor
+                ? ActionOutcome.Failed
+                : ActionOutcome.Succeeded;
         world.Hosts[slot.Home].Disturb(slot.Resource);
 
         Assert.True(world.RunUntil(() => world.Hosts.Values.All(IsFailing), Soon), Failure(world));
-        Assert.Equal((SlotPhase.Started, slot.Home), (world.Truth.Slots[slot].Phase, world.Truth.Slots[slot].Owner!.Value));
+        Assert.Equal(
+            (SlotPhase.Started, slot.Home),
+            (world.Truth.Slots[slot].Phase, world.Truth.Slots[slot].Owner!.Value)
+        );
         var asked = world.Hosts[slot.Home];
-        var why = Assert.Single(Why.Of(world.Truth, new WhyFacts(asked.Core!.Seen(asked.Clock), HasQuorum: true, IsLeading: false), [], $"{slot}", out _));
+        var why = Assert.Single(
+            Why.Of(
+                world.Truth,
+                new WhyFacts(asked.Core!.Seen(asked.Clock), HasQuorum: true, IsLeading: false),
+                [],
+                $"{slot}",
+                out _
+            )
+        );
         Assert.Equal("ip:ip1@n1 does not run: it failed on n1, which tries to start it again", why.Now[0]);
         isBroken = false;
         Assert.True(world.RunUntil(() => !world.Hosts.Values.Any(IsFailing), Soon), Failure(world));
 
-        bool IsFailing(WorldHost host) => host.Core!.SnapshotAt(host.Clock).Reported.GetValueOrDefault(slot) is { IsFailing: true };
+        bool IsFailing(WorldHost host) =>
+            host.Core!.SnapshotAt(host.Clock).Reported.GetValueOrDefault(slot) is { IsFailing: true };
     }
 
     [Fact]
@@ -175,14 +203,19 @@ public sealed class ClusterStories
         var broken = new ResourceId(ResourceKind.Ip, "ip1");
         foreach (var host in world.Hosts.Values)
         {
-            host.Answers = r => r.Resource.Id == broken && host.Id.Value == "n1" && r.Kind is ActionKind.Start or ActionKind.Monitor
-                ? ActionOutcome.Failed
-                : ActionOutcome.Succeeded;
+            host.Answers = r =>
+                r.Resource.Id == broken && host.Id.Value == "n1" && r.Kind is ActionKind.Start or ActionKind.Monitor
+                    ? ActionOutcome.Failed
+                    : ActionOutcome.Succeeded;
         }
         var slot = new SlotId(broken, new NodeId("n1"));
         Assert.True(
-            world.RunUntil(() => world.Truth.Slots[slot] is { Phase: SlotPhase.Started, Owner.Value: not "n1" }, TimeSpan.FromMinutes(3)),
-            Failure(world));
+            world.RunUntil(
+                () => world.Truth.Slots[slot] is { Phase: SlotPhase.Started, Owner.Value: not "n1" },
+                TimeSpan.FromMinutes(3)
+            ),
+            Failure(world)
+        );
     }
 
     /// <summary>As <see cref="StartFails_PastTheThreshold_MovesToTheBackup"/>, but another host has the address, and all nodes detect it. This does not count as a failure of
@@ -193,19 +226,30 @@ public sealed class ClusterStories
         var world = Settled();
         var taken = new ResourceId(ResourceKind.Ip, "ip1");
         var (isThere, refusals) = (true, 0);
-        foreach (var host in world.Hosts.Values) host.Answers = Answer;
+        foreach (var host in world.Hosts.Values)
+            host.Answers = Answer;
         var slot = new SlotId(taken, new NodeId("n1"));
         world.Hosts[slot.Home].KillDaemon(TimeSpan.FromSeconds(5));
         Assert.True(world.RunUntil(() => refusals > 0, Soon), Failure(world));
         world.RunFor(TimeSpan.FromMinutes(3));
         Assert.InRange(refusals, 5, 20);
-        Assert.Equal((0, "start failed: as told"), (world.Truth.Slots[slot].Failures.Count, world.Truth.Slots[slot].LastFailure));
+        Assert.Equal(
+            (0, "start failed: as told"),
+            (world.Truth.Slots[slot].Failures.Count, world.Truth.Slots[slot].LastFailure)
+        );
         isThere = false;
-        Assert.True(world.RunUntil(() => world.Truth.Slots[slot] is { Phase: SlotPhase.Started, Owner: { } now } && now == slot.Home, TimeSpan.FromMinutes(1)), Failure(world));
+        Assert.True(
+            world.RunUntil(
+                () => world.Truth.Slots[slot] is { Phase: SlotPhase.Started, Owner: { } now } && now == slot.Home,
+                TimeSpan.FromMinutes(1)
+            ),
+            Failure(world)
+        );
 
         ActionOutcome Answer(ActionRequest request)
         {
-            if (!isThere || request.Resource.Id != taken || request.Kind != ActionKind.Start) return ActionOutcome.Succeeded;
+            if (!isThere || request.Resource.Id != taken || request.Kind != ActionKind.Start)
+                return ActionOutcome.Succeeded;
             refusals++;
             return ActionOutcome.Conflicted;
         }
@@ -216,9 +260,8 @@ public sealed class ClusterStories
     {
         var world = Settled();
         var stuck = new ResourceId(ResourceKind.Ip, "ip1");
-        world.Hosts[new NodeId("n1")].Answers = r => r.Resource.Id == stuck && r.Kind == ActionKind.Stop
-            ? ActionOutcome.TimedOut
-            : ActionOutcome.Succeeded;
+        world.Hosts[new NodeId("n1")].Answers = r =>
+            r.Resource.Id == stuck && r.Kind == ActionKind.Stop ? ActionOutcome.TimedOut : ActionOutcome.Succeeded;
         world.Hosts[new NodeId("n1")].Shutdown();
         world.RunFor(TimeSpan.FromSeconds(8));
         Assert.Equal("", world.Violation);
@@ -231,7 +274,8 @@ public sealed class ClusterStories
         var world = Loose();
         var loose = new ResourceId(ResourceKind.Application, "app1");
         foreach (var host in world.Hosts.Values)
-            host.Answers = r => r.Resource.Id == loose && r.Kind == ActionKind.Stop ? ActionOutcome.Failed : ActionOutcome.Succeeded;
+            host.Answers = r =>
+                r.Resource.Id == loose && r.Kind == ActionKind.Stop ? ActionOutcome.Failed : ActionOutcome.Succeeded;
         world.Hosts[new NodeId("n1")].KillDaemon(TimeSpan.FromSeconds(5));
         world.RunFor(TimeSpan.FromSeconds(60));
         var entries = world.Log.Count;
@@ -248,9 +292,15 @@ public sealed class ClusterStories
         var world = Loose();
         var slot = new SlotId(new ResourceId(ResourceKind.Application, "app1"), new NodeId("n1"));
         var (home, isStuck) = (world.Hosts[slot.Home], true);
-        home.Answers = r => isStuck && r.Resource.Id == slot.Resource && r.Kind == ActionKind.Stop ? ActionOutcome.TimedOut : ActionOutcome.Succeeded;
+        home.Answers = r =>
+            isStuck && r.Resource.Id == slot.Resource && r.Kind == ActionKind.Stop
+                ? ActionOutcome.TimedOut
+                : ActionOutcome.Succeeded;
         world.Hosts[world.Log.Leader!.Value].Submit(new SwitchSlot(slot, SwitchKind.Restart));
-        Assert.True(world.RunUntil(() => world.Truth.Slots[slot] is { Phase: SlotPhase.Started, Owner.Value: not "n1" }, Soon), Failure(world));
+        Assert.True(
+            world.RunUntil(() => world.Truth.Slots[slot] is { Phase: SlotPhase.Started, Owner.Value: not "n1" }, Soon),
+            Failure(world)
+        );
         var token = world.Truth.Slots[slot].Token;
 
         world.RunFor(TimeSpan.FromMinutes(2));
@@ -259,7 +309,13 @@ public sealed class ClusterStories
         Assert.Equal(token, world.Truth.Slots[slot].Token);
 
         isStuck = false;
-        Assert.True(world.RunUntil(() => world.Truth.Slots[slot] is { Phase: SlotPhase.Started, Owner: { } owner } && owner == slot.Home, TimeSpan.FromMinutes(1)), Failure(world));
+        Assert.True(
+            world.RunUntil(
+                () => world.Truth.Slots[slot] is { Phase: SlotPhase.Started, Owner: { } owner } && owner == slot.Home,
+                TimeSpan.FromMinutes(1)
+            ),
+            Failure(world)
+        );
     }
 
     [Fact]
@@ -269,13 +325,24 @@ public sealed class ClusterStories
         var troubled = world.Hosts[new NodeId("n2")];
         troubled.Trouble = "its run directory cannot be written: no space left";
         Assert.True(
-            world.RunUntil(() => world.Truth.Slots.Values.All(s => s.Owner != troubled.Id || s.Id.Resource.Kind == ResourceKind.Service), Soon), Failure(world));
+            world.RunUntil(
+                () =>
+                    world.Truth.Slots.Values.All(s =>
+                        s.Owner != troubled.Id || s.Id.Resource.Kind == ResourceKind.Service
+                    ),
+                Soon
+            ),
+            Failure(world)
+        );
         Assert.Equal(NodeStatus.Up, world.Truth.Nodes[troubled.Id].Status);
         Assert.Contains("no space left", world.Truth.Nodes[troubled.Id].Reason, StringComparison.Ordinal);
         troubled.Trouble = "";
         world.RunFor(World.TroubleMemory - TimeSpan.FromMilliseconds(500));
         Assert.False(AllAtHome(world), "it was believed too soon");
-        Assert.True(world.RunUntil(() => AllAtHome(world) && world.IsSettled(), TimeSpan.FromSeconds(40)), Failure(world));
+        Assert.True(
+            world.RunUntil(() => AllAtHome(world) && world.IsSettled(), TimeSpan.FromSeconds(40)),
+            Failure(world)
+        );
     }
 
     [Fact]
@@ -295,10 +362,18 @@ public sealed class ClusterStories
     {
         var world = Settled();
         var gone = new ResourceId(ResourceKind.Application, "app2");
-        world.Hosts[world.Log.Leader!.Value].Submit(WorldCluster.Configure(WorldCluster.Without(world.Definition, gone)));
+        world
+            .Hosts[world.Log.Leader!.Value]
+            .Submit(WorldCluster.Configure(WorldCluster.Without(world.Definition, gone)));
         Assert.True(
-            world.RunUntil(() => world.Hosts.Values.All(h => !h.Runs(gone)) && world.Truth.Slots.Values.All(s => s.Id.Resource != gone), Soon),
-            Failure(world));
+            world.RunUntil(
+                () =>
+                    world.Hosts.Values.All(h => !h.Runs(gone))
+                    && world.Truth.Slots.Values.All(s => s.Id.Resource != gone),
+                Soon
+            ),
+            Failure(world)
+        );
         Assert.True(world.RunUntil(world.IsSettled, Soon), Failure(world));
     }
 
@@ -320,7 +395,17 @@ public sealed class ClusterStories
     internal static World Loose()
     {
         var definition = WorldCluster.Of(3);
-        return Settled(definition with { Resources = [.. definition.Resources.Select(r => r.Id.Kind == ResourceKind.Application ? r with { IsExclusive = false } : r)] });
+        return Settled(
+            definition with
+            {
+                Resources =
+                [
+                    .. definition.Resources.Select(r =>
+                        r.Id.Kind == ResourceKind.Application ? r with { IsExclusive = false } : r
+                    ),
+                ],
+            }
+        );
     }
 
     internal static World Settled(ClusterDefinition definition)
@@ -330,8 +415,12 @@ public sealed class ClusterStories
         return world;
     }
 
-    private static bool OnlyReleasingOn(World world, NodeId node) => world.Truth.Slots.Values.All(s =>
-        s.Owner == node ? s.Phase == SlotPhase.Releasing : s.Phase == SlotPhase.Started || s.Id.Resource.Kind == ResourceKind.Service);
+    private static bool OnlyReleasingOn(World world, NodeId node) =>
+        world.Truth.Slots.Values.All(s =>
+            s.Owner == node
+                ? s.Phase == SlotPhase.Releasing
+                : s.Phase == SlotPhase.Started || s.Id.Resource.Kind == ResourceKind.Service
+        );
 
     private static bool NothingOn(World world, NodeId node) => world.Truth.Slots.Values.All(s => s.Owner != node);
 

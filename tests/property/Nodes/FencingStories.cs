@@ -40,11 +40,18 @@ public sealed class FencingStories
         var world = Settled("fence_test");
         world.Hosts[Owner].PowerOff(TimeSpan.FromHours(1));
         Assert.True(
-            world.RunUntil(() => world.Hosts.Values.Any(h => h.Core?.SnapshotAt(h.Clock).Fencing.ContainsKey(Owner) == true), Soon),
-            ClusterStories.Failure(world));
+            world.RunUntil(
+                () => world.Hosts.Values.Any(h => h.Core?.SnapshotAt(h.Clock).Fencing.ContainsKey(Owner) == true),
+                Soon
+            ),
+            ClusterStories.Failure(world)
+        );
         Assert.Equal(NodeStatus.Up, world.Truth.Nodes[Owner].Status);
         Assert.True(world.RunUntil(() => AwaitsPrimary(world), Soon), ClusterStories.Failure(world));
-        var entry = Enumerable.Range(0, world.Log.Count).Select(i => world.Log[i].Batch.Events).Single(e => e.Any(x => x.Event is NodeFenced));
+        var entry = Enumerable
+            .Range(0, world.Log.Count)
+            .Select(i => world.Log[i].Batch.Events)
+            .Single(e => e.Any(x => x.Event is NodeFenced));
         Assert.Contains(entry, e => e.Event is SlotAssigned assigned && assigned.Slot == App);
     }
 
@@ -63,7 +70,8 @@ public sealed class FencingStories
         Assert.True(world.RunUntil(() => AwaitsPrimary(world), Soon), ClusterStories.Failure(world));
         Assert.Equal([Owner], world.Fenced);
 
-        void Maintain(bool isOn) => world.Hosts[world.Log.Leader!.Value].Submit(new SwitchPartMaintenance([Owner.Value], isOn));
+        void Maintain(bool isOn) =>
+            world.Hosts[world.Log.Leader!.Value].Submit(new SwitchPartMaintenance([Owner.Value], isOn));
     }
 
     /// <summary>Two nodes without an arbitrator lose each other.</summary>
@@ -72,7 +80,9 @@ public sealed class FencingStories
     [InlineData("+500 maintain n1 - 1\n+500 maintain n2 - 1\n", false)]
     public void PairIsCut_NodesInMaintenanceAreNotFenced(string before, bool isFenced)
     {
-        var story = ClusterStory.Parse($"cluster seed=1 nodes=2 snapshots=0 fenced-pair\n{before}+2000 isolate n1 n1,n2 30000\n+24000 wait n1 - 1");
+        var story = ClusterStory.Parse(
+            $"cluster seed=1 nodes=2 snapshots=0 fenced-pair\n{before}+2000 isolate n1 n1,n2 30000\n+24000 wait n1 - 1"
+        );
         Assert.Equal(isFenced, new ClusterRun(story, WorldRules.All).Run(mustSettle: false).World.Fenced.Count > 0);
     }
 
@@ -98,7 +108,10 @@ public sealed class FencingStories
         Assert.InRange(world.Fenced.Count, 3, 6);
         Assert.Equal(SlotPhase.Unknown, world.Truth.Slots[App].Phase);
         world.FenceAgent = _ => FenceOutcome.Ended;
-        Assert.True(world.RunUntil(() => AwaitsPrimary(world), TimeSpan.FromMinutes(60)), ClusterStories.Failure(world));
+        Assert.True(
+            world.RunUntil(() => AwaitsPrimary(world), TimeSpan.FromMinutes(60)),
+            ClusterStories.Failure(world)
+        );
     }
 
     /// <summary>A node that goes down again and again uses up only its own attempts.</summary>
@@ -112,10 +125,18 @@ public sealed class FencingStories
             Assert.True(world.RunUntil(() => world.Fenced.Count == i, Soon), ClusterStories.Failure(world));
             if (world.Truth.Nodes[Owner].DelaysFailback)
             {
-                Assert.True(world.RunUntil(() => world.Truth.Nodes[Owner].Status == NodeStatus.Up, TimeSpan.FromMinutes(1)));
+                Assert.True(
+                    world.RunUntil(() => world.Truth.Nodes[Owner].Status == NodeStatus.Up, TimeSpan.FromMinutes(1))
+                );
                 world.Log.Ask(new Activate(Owner));
             }
-            Assert.True(world.RunUntil(() => world.Truth.Slots[App] is { Phase: SlotPhase.Started, Owner.Value: "n3" }, TimeSpan.FromMinutes(1)), ClusterStories.Failure(world));
+            Assert.True(
+                world.RunUntil(
+                    () => world.Truth.Slots[App] is { Phase: SlotPhase.Started, Owner.Value: "n3" },
+                    TimeSpan.FromMinutes(1)
+                ),
+                ClusterStories.Failure(world)
+            );
         }
         var other = world.Hosts.Keys.First(h => h != Owner && h != world.Log.Leader);
         world.Hosts[other].PowerOff(TimeSpan.FromHours(1));
@@ -150,8 +171,18 @@ public sealed class FencingStories
         Assert.Equal((2, "the outlet stays on"), (tries.Failed, tries.Why));
         Assert.True(tries.SinceFirst > tries.SinceLast);
 
-        var answer = Assert.Single(Why.Of(world.Truth, new WhyFacts(leader.Core.Seen(leader.Clock), HasQuorum: true, IsLeading: true), [], App.ToString(), out _));
-        Assert.Contains(answer.Waits, w => w.Contains("2 attempts failed, the last one: \"the outlet stays on\"", StringComparison.Ordinal));
+        var answer = Assert.Single(
+            Why.Of(
+                world.Truth,
+                new WhyFacts(leader.Core.Seen(leader.Clock), HasQuorum: true, IsLeading: true),
+                [],
+                App.ToString(),
+                out _
+            )
+        );
+        Assert.Contains(answer.Waits, w =>
+            w.Contains("2 attempts failed, the last one: \"the outlet stays on\"", StringComparison.Ordinal)
+        );
     }
 
     /// <summary>An operator may ask any node, and the leader may have changed, so the failed attempts are read from the log.</summary>
@@ -161,14 +192,30 @@ public sealed class FencingStories
         var world = Settled("fence_test");
         world.FenceAgent = _ => new FenceOutcome(FenceEnd.Failed, "the outlet stays on");
         world.Hosts[Owner].PowerOff(TimeSpan.FromHours(2));
-        Assert.True(world.RunUntil(() => world.Fenced.Count == 5, TimeSpan.FromMinutes(5)), ClusterStories.Failure(world));
+        Assert.True(
+            world.RunUntil(() => world.Fenced.Count == 5, TimeSpan.FromMinutes(5)),
+            ClusterStories.Failure(world)
+        );
         world.RunFor(TimeSpan.FromSeconds(1));
-        var events = Enumerable.Range(0, world.Log.Count).SelectMany(i => world.Log[i].Batch.Events.Select(e => (world.Log[i].Batch.At, e.Event))).ToArray();
-        var (first, last) = (events.First(e => e.Event is NodeFencingFailed).At, events.Last(e => e.Event is NodeFencingFailed).At);
+        var events = Enumerable
+            .Range(0, world.Log.Count)
+            .SelectMany(i => world.Log[i].Batch.Events.Select(e => (world.Log[i].Batch.At, e.Event)))
+            .ToArray();
+        var (first, last) = (
+            events.First(e => e.Event is NodeFencingFailed).At,
+            events.Last(e => e.Event is NodeFencingFailed).At
+        );
 
         var reported = FenceLine.Reported(world.Truth, events, last + TimeSpan.FromSeconds(9));
 
-        Assert.Equal(new FenceTries(false, 4, TimeSpan.FromSeconds(9)) { SinceFirst = last + TimeSpan.FromSeconds(9) - first, Why = "the outlet stays on" }, reported[Owner]);
+        Assert.Equal(
+            new FenceTries(false, 4, TimeSpan.FromSeconds(9))
+            {
+                SinceFirst = last + TimeSpan.FromSeconds(9) - first,
+                Why = "the outlet stays on",
+            },
+            reported[Owner]
+        );
         world.FenceAgent = null;
         Assert.True(world.RunUntil(() => AwaitsPrimary(world), TimeSpan.FromMinutes(6)), ClusterStories.Failure(world));
         Assert.Empty(FenceLine.Reported(world.Truth, events, last));
@@ -180,7 +227,8 @@ public sealed class FencingStories
         var world = Settled("fence_test");
         world.FenceAgent = _ => FenceOutcome.Ended;
         // The owner receives nothing, but all others receive its messages: its lease ends, and it is declared down.
-        foreach (var other in world.Hosts.Keys.Where(h => h != Owner)) world.Network.Cut(other, Owner, TimeSpan.FromMinutes(1));
+        foreach (var other in world.Hosts.Keys.Where(h => h != Owner))
+            world.Network.Cut(other, Owner, TimeSpan.FromMinutes(1));
         Assert.True(world.RunUntil(() => world.Fenced.Count > 0, Soon), ClusterStories.Failure(world));
         world.RunFor(TimeSpan.FromSeconds(5));
         Assert.Equal("", world.Violation);
@@ -193,7 +241,10 @@ public sealed class FencingStories
     {
         var world = Settled("fence_test, delay=10");
         world.Hosts[Owner].PowerOff(TimeSpan.FromHours(1));
-        Assert.True(world.RunUntil(() => world.Truth.Slots[App].Phase == SlotPhase.Unknown, Soon), ClusterStories.Failure(world));
+        Assert.True(
+            world.RunUntil(() => world.Truth.Slots[App].Phase == SlotPhase.Unknown, Soon),
+            ClusterStories.Failure(world)
+        );
         var since = world.Now;
         Assert.True(world.RunUntil(() => world.Fenced.Count > 0, Soon), ClusterStories.Failure(world));
         Assert.True(world.Now - since >= TimeSpan.FromSeconds(9.9), ClusterStories.Failure(world));
@@ -204,7 +255,10 @@ public sealed class FencingStories
     {
         var world = Settled("fence_test, delay=10");
         world.Hosts[Owner].PowerOff(TimeSpan.FromSeconds(5));
-        Assert.True(world.RunUntil(() => world.Truth.Slots[App].Phase == SlotPhase.Unknown, Soon), ClusterStories.Failure(world));
+        Assert.True(
+            world.RunUntil(() => world.Truth.Slots[App].Phase == SlotPhase.Unknown, Soon),
+            ClusterStories.Failure(world)
+        );
         Assert.True(world.RunUntil(world.IsSettled, Soon), ClusterStories.Failure(world));
         Assert.Empty(world.Fenced);
     }
@@ -216,8 +270,12 @@ public sealed class FencingStories
         var world = Settled(null);
         var confirm = new ConfirmFenced(Owner, "operator root");
         // The owner receives nothing, but all others receive its messages: its lease ends, and it is declared down.
-        foreach (var other in world.Hosts.Keys.Where(h => h != Owner)) world.Network.Cut(other, Owner, TimeSpan.FromMinutes(1));
-        Assert.True(world.RunUntil(() => world.Truth.Nodes[Owner].Status == NodeStatus.Down, Soon), ClusterStories.Failure(world));
+        foreach (var other in world.Hosts.Keys.Where(h => h != Owner))
+            world.Network.Cut(other, Owner, TimeSpan.FromMinutes(1));
+        Assert.True(
+            world.RunUntil(() => world.Truth.Nodes[Owner].Status == NodeStatus.Down, Soon),
+            ClusterStories.Failure(world)
+        );
         Assert.Contains("n3 is reachable from ", Ask(world, confirm), StringComparison.Ordinal);
         Assert.Equal(SlotPhase.Unknown, world.Truth.Slots[App].Phase);
         world.Hosts[Owner].PowerOff(TimeSpan.FromHours(1));
@@ -232,10 +290,17 @@ public sealed class FencingStories
     {
         var world = Settled("fence_scsi, devices=/dev/sdb", withDisk: true);
         var disk = new SlotId(new ResourceId(ResourceKind.Filesystem, "disk3"), Owner);
-        world.FenceAgent = step => step.OnStorage.IsEmpty ? new FenceOutcome(FenceEnd.NotReached, "its host runs on") : FenceOutcome.StorageCut;
-        foreach (var other in world.Hosts.Keys.Where(h => h != Owner)) world.Network.Cut(Owner, other, TimeSpan.FromHours(1));
+        world.FenceAgent = step =>
+            step.OnStorage.IsEmpty
+                ? new FenceOutcome(FenceEnd.NotReached, "its host runs on")
+                : FenceOutcome.StorageCut;
+        foreach (var other in world.Hosts.Keys.Where(h => h != Owner))
+            world.Network.Cut(Owner, other, TimeSpan.FromHours(1));
 
-        Assert.True(world.RunUntil(() => world.Truth.Slots[disk] is { Phase: SlotPhase.Started, Owner.Value: not "n3" }, Soon), ClusterStories.Failure(world));
+        Assert.True(
+            world.RunUntil(() => world.Truth.Slots[disk] is { Phase: SlotPhase.Started, Owner.Value: not "n3" }, Soon),
+            ClusterStories.Failure(world)
+        );
         world.RunFor(TimeSpan.FromMinutes(2));
 
         Assert.Equal((SlotPhase.Unknown, (NodeId?)Owner), (world.Truth.Slots[App].Phase, world.Truth.Slots[App].Owner));
@@ -252,7 +317,8 @@ public sealed class FencingStories
         return text;
     }
 
-    private static bool AwaitsPrimary(World world) => world.Truth.Slots[App] is { Phase: SlotPhase.Started, Owner.Value: not "n3" };
+    private static bool AwaitsPrimary(World world) =>
+        world.Truth.Slots[App] is { Phase: SlotPhase.Started, Owner.Value: not "n3" };
 
     /// <param name="isForAll">The line applies to all nodes, not only to <see cref="Owner"/>.</param>
     private static World Settled(string? fence, bool withDisk = false, bool isForAll = false)
@@ -260,11 +326,20 @@ public sealed class FencingStories
         var text = CanonicalText.Render(WorldCluster.Of(3) with { SelfFence = SelfFence.Off });
         if (withDisk)
         {
-            text = text.Replace("nodename = n1\n", "nodename = n1\nnode_backup_filesystems = n3:disk3\n", StringComparison.Ordinal).Replace("nodename = n3\n", "nodename = n3\nnode_filesystems = disk3\n", StringComparison.Ordinal)
+            text =
+                text.Replace(
+                        "nodename = n1\n",
+                        "nodename = n1\nnode_backup_filesystems = n3:disk3\n",
+                        StringComparison.Ordinal
+                    )
+                    .Replace("nodename = n3\n", "nodename = n3\nnode_filesystems = disk3\n", StringComparison.Ordinal)
                 + "\n[CM_FILESYSTEMS]\ndisk3, /dev/sdb1, /disk, /x/mount.sh\n[CM_OPTIONS]\nfilesystem:disk3, exclusive=yes\n";
         }
-        if (fence is not null) text = text.Replace("nodename = n3\n", $"nodename = n3\nfence = {fence}\n", StringComparison.Ordinal);
-        if (isForAll) text = text.Replace("nodename = n1\n", $"nodename = n1\nfence = {fence}\n", StringComparison.Ordinal).Replace("nodename = n2\n", $"nodename = n2\nfence = {fence}\n", StringComparison.Ordinal);
+        if (fence is not null)
+            text = text.Replace("nodename = n3\n", $"nodename = n3\nfence = {fence}\n", StringComparison.Ordinal);
+        if (isForAll)
+            text = text.Replace("nodename = n1\n", $"nodename = n1\nfence = {fence}\n", StringComparison.Ordinal)
+                .Replace("nodename = n2\n", $"nodename = n2\nfence = {fence}\n", StringComparison.Ordinal);
         var world = new World(seed: 11, WorldCluster.Read(text), WorldRules.All);
         Assert.True(world.RunUntil(world.IsSettled, Soon), ClusterStories.Failure(world));
         return world;

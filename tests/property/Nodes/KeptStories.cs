@@ -18,8 +18,7 @@ public sealed class KeptStories
     private static readonly ClusterDefinition Three = Of(Node(1, Home), Node(2, Backup), Node(3, Backup));
 
     /// <summary>The survivor continues alone, in a new generation of the log.</summary>
-    private static readonly ClusterDefinition Pair =
-        WorldCluster.WithArbitrator(Of(Node(1, Home), Node(2, Backup)));
+    private static readonly ClusterDefinition Pair = WorldCluster.WithArbitrator(Of(Node(1, Home), Node(2, Backup)));
 
     private const string Home = "node_services = site";
 
@@ -33,7 +32,7 @@ public sealed class KeptStories
         var world = Settled(seed, isPair ? Pair : Three);
         var time = TimeSpan.FromMilliseconds(duration * 50);
         world.Hosts[new NodeId($"n{(node % world.Hosts.Count) + 1}")].Shutdown(time);
-        for (var end = world.Now + time + Soon; world.Now < end;)
+        for (var end = world.Now + time + Soon; world.Now < end; )
         {
             Assert.Equal("n1", string.Join(' ', world.Hosts.Values.Where(h => h.Runs(Site)).Select(h => h.Id)));
             world.RunFor(TimeSpan.FromMilliseconds(10));
@@ -49,7 +48,8 @@ public sealed class KeptStories
         var site = new SlotId(Site, new NodeId("n1"));
         Assert.True(
             world.RunUntil(() => world.Truth.Slots[site] is { Phase: SlotPhase.Started, Owner.Value: "n2" }, Soon),
-            ClusterStories.Failure(world));
+            ClusterStories.Failure(world)
+        );
         Assert.Equal(NodeStatus.Up, world.Truth.Nodes[new NodeId("n1")].Status);
     }
 
@@ -58,11 +58,25 @@ public sealed class KeptStories
     public void Shutdown_KilledBeforeAGroupHasStopped_TheBackupTakesIt()
     {
         var (n1, slot) = (new NodeId("n1"), new SlotId(Site, new NodeId("n1")));
-        var world = Settled(1, Of("[CM_GROUPS]\nall, service:site", Node(1, "node_groups = all"), Node(2, "node_backup_groups = n1:all"), Node(3, "")));
+        var world = Settled(
+            1,
+            Of(
+                "[CM_GROUPS]\nall, service:site",
+                Node(1, "node_groups = all"),
+                Node(2, "node_backup_groups = n1:all"),
+                Node(3, "")
+            )
+        );
         world.Hosts[n1].Shutdown();
-        Assert.True(world.RunUntil(() => world.Truth.Nodes[n1].Standby == StandbyKind.Shutdown, Soon), ClusterStories.Failure(world));
+        Assert.True(
+            world.RunUntil(() => world.Truth.Nodes[n1].Standby == StandbyKind.Shutdown, Soon),
+            ClusterStories.Failure(world)
+        );
         world.Hosts[n1].KillDaemon(until: world.Now + (2 * Soon));
-        Assert.True(world.RunUntil(() => world.Truth.Slots[slot] is { Phase: SlotPhase.Started, Owner.Value: "n2" }, Soon), ClusterStories.Failure(world));
+        Assert.True(
+            world.RunUntil(() => world.Truth.Slots[slot] is { Phase: SlotPhase.Started, Owner.Value: "n2" }, Soon),
+            ClusterStories.Failure(world)
+        );
     }
 
     private static World Settled(ulong seed, ClusterDefinition definition)
@@ -74,7 +88,8 @@ public sealed class KeptStories
 
     private static ClusterDefinition Of(params string[] nodes) =>
         WorldCluster.Read(
-            $"[CM_SERVER]\ninitdead = 3\n[CM_SERVICES]\nsite, nginx, /x/service.sh\n{string.Join('\n', nodes)}");
+            $"[CM_SERVER]\ninitdead = 3\n[CM_SERVICES]\nsite, nginx, /x/service.sh\n{string.Join('\n', nodes)}"
+        );
 
     private static string Node(int number, string services) =>
         $"[CM_NODE]\nnodename = n{number}\nhostname = h{number}\nkeep_alive_ip = 10.0.0.{number}\n"

@@ -11,7 +11,9 @@ public sealed class LargeClusterStories
     [InlineData(2)]
     public void RandomFaults_TwelveNodes_NobodyOwnsTwiceAndEverythingRunsAgain(ulong seed)
     {
-        var run = new ClusterRun(ClusterStory.Of(seed, nodes: 12, TimeSpan.FromSeconds(6)), WorldRules.All).Run(mustSettle: true);
+        var run = new ClusterRun(ClusterStory.Of(seed, nodes: 12, TimeSpan.FromSeconds(6)), WorldRules.All).Run(
+            mustSettle: true
+        );
         Assert.True(run.Violation.Length == 0, $"{run.Violation}\n{run.Story}");
     }
 
@@ -24,10 +26,12 @@ public sealed class LargeClusterStories
         var isSettled = world.RunUntil(
             () =>
             {
-                if (world.Log.Count > commits.Count) commits.Add(world.Now);
+                if (world.Log.Count > commits.Count)
+                    commits.Add(world.Now);
                 return world.IsSettled();
             },
-            TimeSpan.FromSeconds(20));
+            TimeSpan.FromSeconds(20)
+        );
 
         Assert.True(isSettled, ClusterStories.Failure(world));
         var pauses = commits.Zip(commits.Skip(1), (former, next) => next - former).Order().ToArray();

@@ -31,9 +31,17 @@ public sealed class LeaderClocksTests
         Assert.Equal([(Slot, Node)], clocks.ExpiredFailures(Expiry * 1.5));
     }
 
-    private static ClusterState Failed(int times) => ClusterState.Empty with
-    {
-        Slots = ImmutableSortedDictionary<SlotId, SlotState>.Empty.Add(
-            Slot, new SlotState { Id = Slot, Phase = SlotPhase.Started, Failures = ImmutableSortedDictionary<NodeId, int>.Empty.Add(Node, times) }),
-    };
+    private static ClusterState Failed(int times) =>
+        ClusterState.Empty with
+        {
+            Slots = ImmutableSortedDictionary<SlotId, SlotState>.Empty.Add(
+                Slot,
+                new SlotState
+                {
+                    Id = Slot,
+                    Phase = SlotPhase.Started,
+                    Failures = ImmutableSortedDictionary<NodeId, int>.Empty.Add(Node, times),
+                }
+            ),
+        };
 }

@@ -20,7 +20,10 @@ public sealed class OrderStories
         var world = ClusterStories.Settled();
         var host = world.Hosts[N1];
         Assert.False(host.Order.IsAcknowledged);
-        Assert.Equal(ReleaseSchedule.Deadline(host.LeaseEnd!.Value, world.Definition.Timing.StopBudget), host.Order.Deadline);
+        Assert.Equal(
+            ReleaseSchedule.Deadline(host.LeaseEnd!.Value, world.Definition.Timing.StopBudget),
+            host.Order.Deadline
+        );
     }
 
     [Fact]
@@ -34,7 +37,10 @@ public sealed class OrderStories
             world.Network.Cut(other, N1, TimeSpan.FromHours(1));
         }
         var before = host.Order.Deadline;
-        Assert.True(world.RunUntil(() => host.Order.IsAcknowledged, world.Definition.Timing.DeadAfter), ClusterStories.Failure(world));
+        Assert.True(
+            world.RunUntil(() => host.Order.IsAcknowledged, world.Definition.Timing.DeadAfter),
+            ClusterStories.Failure(world)
+        );
         Assert.InRange(host.Order.Deadline!.Value, host.Clock, before!.Value + world.Definition.Timing.Lease);
     }
 
@@ -45,10 +51,19 @@ public sealed class OrderStories
         var world = ClusterStories.Settled();
         var host = world.Hosts[N1];
         world.Hosts[world.Log.Leader!.Value].Submit(new SetStandby(N1));
-        Assert.True(world.RunUntil(() => world.IsSettled() && !world.Definition.Resources.Any(r => r.IsExclusive && host.Runs(r.Id)), Long), ClusterStories.Failure(world));
+        Assert.True(
+            world.RunUntil(
+                () => world.IsSettled() && !world.Definition.Resources.Any(r => r.IsExclusive && host.Runs(r.Id)),
+                Long
+            ),
+            ClusterStories.Failure(world)
+        );
         host.CompactAll();
         host.KillDaemon(TimeSpan.FromMilliseconds(10));
-        Assert.True(world.RunUntil(() => host.HasDaemon, Long) && host.LeaseEnd > host.Clock, ClusterStories.Failure(world));
+        Assert.True(
+            world.RunUntil(() => host.HasDaemon, Long) && host.LeaseEnd > host.Clock,
+            ClusterStories.Failure(world)
+        );
         var life = host.Life;
         host.Pause(world.Definition.Timing.DeadAfter * 2);
         world.RunFor(world.Definition.Timing.DeadAfter * 3);
@@ -77,10 +92,24 @@ public sealed class OrderStories
         var owner = world.Hosts[N1];
         owner.Guard.Freeze(Long);
         owner.KillDaemon(fast.Timing.DeadAfter * 1.6);
-        Assert.True(world.RunUntil(() => world.Truth.Nodes[owner.Id].Status == NodeStatus.Down, Long), ClusterStories.Failure(world));
-        var slow = fast with { Timing = fast.Timing with { DeadAfter = fast.Timing.DeadAfter * 20, Lease = fast.Timing.Lease * 20, StopBudget = fast.Timing.StopBudget * 20 } };
+        Assert.True(
+            world.RunUntil(() => world.Truth.Nodes[owner.Id].Status == NodeStatus.Down, Long),
+            ClusterStories.Failure(world)
+        );
+        var slow = fast with
+        {
+            Timing = fast.Timing with
+            {
+                DeadAfter = fast.Timing.DeadAfter * 20,
+                Lease = fast.Timing.Lease * 20,
+                StopBudget = fast.Timing.StopBudget * 20,
+            },
+        };
         world.Hosts[world.Log.Leader!.Value].Submit(WorldCluster.Configure(slow));
-        Assert.True(world.RunUntil(() => world.InForce.Timing.StopBudget == slow.Timing.StopBudget, Long), ClusterStories.Failure(world));
+        Assert.True(
+            world.RunUntil(() => world.InForce.Timing.StopBudget == slow.Timing.StopBudget, Long),
+            ClusterStories.Failure(world)
+        );
         owner.CompactAll();
         Assert.True(world.RunUntil(() => owner.HasDaemon, Long), ClusterStories.Failure(world));
         Assert.True(owner.Order.Deadline <= owner.Clock, ClusterStories.Failure(world));

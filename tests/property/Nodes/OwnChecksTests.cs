@@ -40,10 +40,13 @@ public sealed class OwnChecksTests
         string? After(CheckResult look, int level = Level)
         {
             _ = record.Take(look, TimeSpan.Zero);
-            checks.See(new(record.Report is { } report ? [report] : [])
-            {
-                Made = made, Wavering = record.IsWavering ? [record.Check.Name] : [],
-            });
+            checks.See(
+                new(record.Report is { } report ? [report] : [])
+                {
+                    Made = made,
+                    Wavering = record.IsWavering ? [record.Check.Name] : [],
+                }
+            );
             return checks.Reports(definition, level).Select(u => u.Why).SingleOrDefault();
         }
 

@@ -15,10 +15,14 @@ public sealed class RandomFaults
     {
         var first = ulong.TryParse(Environment.GetEnvironmentVariable("DRCM_SEED"), out var one) ? one : 1;
         var count = int.TryParse(Environment.GetEnvironmentVariable("DRCM_SEEDS"), out var n) ? n : SeedsDefault;
-        if (one > 0) count = 1;
+        if (one > 0)
+            count = 1;
         for (var seed = first; seed < first + (ulong)count; seed++)
         {
-            var run = new ClusterRun(ClusterStory.Of(seed, nodes: null, new ClusterOptions().Faulty), WorldRules.All).Run(mustSettle: true);
+            var run = new ClusterRun(
+                ClusterStory.Of(seed, nodes: null, new ClusterOptions().Faulty),
+                WorldRules.All
+            ).Run(mustSettle: true);
             Assert.True(run.Violation.Length == 0, $"seed {seed}: {run.Violation}\n{run.World.Story}\n{run.Story}");
         }
     }

@@ -24,8 +24,10 @@ public sealed class ReadinessTests
     public void OfClock_OtherClocks_OnlyTheOddOneReports(string why, params double[] secondsAhead)
     {
         var now = DateTimeOffset.UnixEpoch;
-        var peers = secondsAhead.Select((ahead, i) =>
-            new PeerSight(new NodeId($"n{i + 2}")) { Clock = ClockOffset.Of(now, now.AddSeconds(-ahead), now) });
+        var peers = secondsAhead.Select(
+            (ahead, i) =>
+                new PeerSight(new NodeId($"n{i + 2}")) { Clock = ClockOffset.Of(now, now.AddSeconds(-ahead), now) }
+        );
 
         Assert.Equal(why, string.Concat(PeerSight.OfClock([.. peers]).Select(f => f.Why)));
     }
@@ -47,10 +49,15 @@ public sealed class ReadinessTests
     [InlineData("x-x", "")]
     public void OfFiles_TextOnEachNode_OnlyTheOddOneReports(string texts, string reported)
     {
-        var nodes = texts.Select((text, i) => new PeerSight(new NodeId($"n{i + 1}"))
-        {
-            Files = text == '-' ? [] : new Dictionary<string, string> { ["/etc/drcm/web.sh"] = $"{text}" },
-        }).ToArray();
+        var nodes = texts
+            .Select(
+                (text, i) =>
+                    new PeerSight(new NodeId($"n{i + 1}"))
+                    {
+                        Files = text == '-' ? [] : new Dictionary<string, string> { ["/etc/drcm/web.sh"] = $"{text}" },
+                    }
+            )
+            .ToArray();
 
         var found = nodes.SelectMany(n => PeerSight.OfFiles(n.Node, n.Files, [.. nodes.Where(o => o.Node != n.Node)]));
 
@@ -60,14 +67,20 @@ public sealed class ReadinessTests
     [Fact]
     public async Task LookAsync_FaultSeenOnce_IsNotReported()
     {
-        var looks = new Queue<ImmutableArray<UnfitReport>>([[Mtu, Web], [Web], [Mtu, Web], [Mtu]]);
+        var looks = new Queue<ImmutableArray<UnfitReport>>([
+            [Mtu, Web],
+            [Web],
+            [Mtu, Web],
+            [Mtu],
+        ]);
         var told = new List<string>();
         var monitor = new ReadinessMonitor(_ => Task.FromResult(looks.Dequeue()), _ => false)
         {
             Changed = found => told.Add(string.Join(' ', found.Select(f => f.What))),
         };
 
-        while (looks.Count > 0) await monitor.CheckAsync(isAsked: false, TestContext.Current.CancellationToken);
+        while (looks.Count > 0)
+            await monitor.CheckAsync(isAsked: false, TestContext.Current.CancellationToken);
 
         Assert.Equal(["", "service:web", "service:web", "mtu:n2"], told);
     }
@@ -100,7 +113,8 @@ public sealed class ReadinessTests
     {
         var run = new StoryRun();
         string[] lines = ["install 3 n1 n2 n3", "config three", "boot n1 n2 n3", "run", $"bad {what} on n2 so", "run"];
-        foreach (var line in lines) Verbs.Run(run, line);
+        foreach (var line in lines)
+            Verbs.Run(run, line);
         var seen = LeaderSight.Of(run);
 
         var health = Health.Of(LeaderSight.Status(run, seen));
@@ -109,12 +123,15 @@ public sealed class ReadinessTests
         Assert.Contains(health.Sentences, s => s.StartsWith(sentence, StringComparison.Ordinal));
         Assert.Equal(
             level == HealthLevel.Degraded,
-            LeaderSight.IncidentsOf(seen).Any(i => i.Why.Contains(sentence, StringComparison.OrdinalIgnoreCase)));
+            LeaderSight.IncidentsOf(seen).Any(i => i.Why.Contains(sentence, StringComparison.OrdinalIgnoreCase))
+        );
     }
 
-    private static NodeState Logged(params string[] names) => new()
-    {
-        Id = new NodeId("n1"), Status = NodeStatus.Up,
-        Unfit = Unfitness.None.AddRange(names.Select(n => KeyValuePair.Create(n, new Unfitness("so", default)))),
-    };
+    private static NodeState Logged(params string[] names) =>
+        new()
+        {
+            Id = new NodeId("n1"),
+            Status = NodeStatus.Up,
+            Unfit = Unfitness.None.AddRange(names.Select(n => KeyValuePair.Create(n, new Unfitness("so", default)))),
+        };
 }

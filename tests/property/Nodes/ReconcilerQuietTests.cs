@@ -74,20 +74,34 @@ public sealed class ReconcilerQuietTests : IReconcilerEffects
 
     void IReconcilerEffects.Kill(long actionId) => Assert.Fail("nothing is at work");
 
-    void IReconcilerEffects.SaveRunTable(RunTable table)
-    {
-    }
+    void IReconcilerEffects.SaveRunTable(RunTable table) { }
 
-    void IReconcilerEffects.Note(string text)
-    {
-    }
+    void IReconcilerEffects.Note(string text) { }
 
-    private static ClusterState Owning() => ClusterState.Empty with
-    {
-        Version = new LogIndex(5),
-        Definition = CmConfigReader.Read(Text).Definition,
-        ConfiguredAt = new LogIndex(1),
-        Nodes = ImmutableSortedDictionary<NodeId, NodeState>.Empty.Add(Self, new NodeState { Id = Self, Status = NodeStatus.Up, Incarnation = new Incarnation(1) }),
-        Slots = ImmutableSortedDictionary<SlotId, SlotState>.Empty.Add(Slot, new SlotState { Id = Slot, Phase = SlotPhase.Started, Owner = Self, Token = new LogIndex(4) }),
-    };
+    private static ClusterState Owning() =>
+        ClusterState.Empty with
+        {
+            Version = new LogIndex(5),
+            Definition = CmConfigReader.Read(Text).Definition,
+            ConfiguredAt = new LogIndex(1),
+            Nodes = ImmutableSortedDictionary<NodeId, NodeState>.Empty.Add(
+                Self,
+                new NodeState
+                {
+                    Id = Self,
+                    Status = NodeStatus.Up,
+                    Incarnation = new Incarnation(1),
+                }
+            ),
+            Slots = ImmutableSortedDictionary<SlotId, SlotState>.Empty.Add(
+                Slot,
+                new SlotState
+                {
+                    Id = Slot,
+                    Phase = SlotPhase.Started,
+                    Owner = Self,
+                    Token = new LogIndex(4),
+                }
+            ),
+        };
 }

@@ -33,9 +33,14 @@ public sealed class SnapshotStories
         var world = Settled(new ResourceId(ResourceKind.Ip, "none"));
         world.Snapshots = 100;
         world.Hosts[N2].Pause(TimeSpan.FromSeconds(8));
-        Assert.True(world.RunUntil(() => world.Truth.Nodes[N2].Status == NodeStatus.Down, Soon), ClusterStories.Failure(world));
         Assert.True(
-            world.RunUntil(() => world.Truth.Nodes[N2].Status == NodeStatus.Up && world.IsSettled(), Soon), ClusterStories.Failure(world));
+            world.RunUntil(() => world.Truth.Nodes[N2].Status == NodeStatus.Down, Soon),
+            ClusterStories.Failure(world)
+        );
+        Assert.True(
+            world.RunUntil(() => world.Truth.Nodes[N2].Status == NodeStatus.Up && world.IsSettled(), Soon),
+            ClusterStories.Failure(world)
+        );
         Assert.Contains("n2 restores a snapshot", world.Story, StringComparison.Ordinal);
     }
 
@@ -53,7 +58,9 @@ public sealed class SnapshotStories
         owner.CompactAll();
         Assert.True(owner.Runs(gone), "the story is about something that still runs");
         Assert.True(
-            world.RunUntil(() => !owner.Runs(gone) && world.Truth.Slots.Values.All(s => s.Id.Resource != gone), Soon), ClusterStories.Failure(world));
+            world.RunUntil(() => !owner.Runs(gone) && world.Truth.Slots.Values.All(s => s.Id.Resource != gone), Soon),
+            ClusterStories.Failure(world)
+        );
         Assert.Contains("n2 stopped application:app2", world.Story, StringComparison.Ordinal);
     }
 
@@ -62,8 +69,15 @@ public sealed class SnapshotStories
         var definition = WorldCluster.Of(3);
         var world = new World(
             seed: 7,
-            definition with { Resources = [.. definition.Resources.Select(r => r.Id == notExclusive ? r with { IsExclusive = false } : r)] },
-            WorldRules.All);
+            definition with
+            {
+                Resources =
+                [
+                    .. definition.Resources.Select(r => r.Id == notExclusive ? r with { IsExclusive = false } : r),
+                ],
+            },
+            WorldRules.All
+        );
         Assert.True(world.RunUntil(world.IsSettled, Soon), ClusterStories.Failure(world));
         return world;
     }

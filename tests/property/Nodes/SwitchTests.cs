@@ -10,10 +10,12 @@ namespace Drcm.Property.Tests.Nodes;
 public sealed class SwitchTests
 {
     public static TheoryData<string> Switches =>
-    [
-        .. new[] { typeof(ProtocolRules), typeof(ReconcilerRules), typeof(GuardRules), typeof(SoloRules) }
-            .SelectMany(t => t.GetProperties()).Where(p => p.PropertyType == typeof(bool)).Select(p => p.Name),
-    ];
+        [
+            .. new[] { typeof(ProtocolRules), typeof(ReconcilerRules), typeof(GuardRules), typeof(SoloRules) }
+                .SelectMany(t => t.GetProperties())
+                .Where(p => p.PropertyType == typeof(bool))
+                .Select(p => p.Name),
+        ];
 
     [Theory]
     [MemberData(nameof(Switches))]
@@ -26,6 +28,8 @@ public sealed class SwitchTests
     private static IEnumerable<string> Sources([CallerFilePath] string here = "")
     {
         var tests = Path.GetFullPath(Path.Combine(Path.GetDirectoryName(here)!, "../.."));
-        return new[] { "property", "simulation" }.SelectMany(p => Directory.EnumerateFiles(Path.Combine(tests, p), "*.cs", SearchOption.AllDirectories));
+        return new[] { "property", "simulation" }.SelectMany(p =>
+            Directory.EnumerateFiles(Path.Combine(tests, p), "*.cs", SearchOption.AllDirectories)
+        );
     }
 }

@@ -16,7 +16,8 @@ public sealed class RehearsalTests
     private static readonly string Everything = EveryKey.Text($"{Outside}/program", Outside, 9);
 
     /// <summary>The same cluster without the keys that a rehearsal must ignore.</summary>
-    private static readonly string Bare = EveryKey.WithEveryKind("""
+    private static readonly string Bare = EveryKey.WithEveryKind(
+        """
         [CM_SERVER]
         keep_alive_interval_ms = 100
         dead_node_count = 30
@@ -61,7 +62,9 @@ public sealed class RehearsalTests
         keep_alive_ip = 192.0.2.4
         witness = 1
 
-        """, new StandIn(2, "b", "/c", "d", "j:k"));
+        """,
+        new StandIn(2, "b", "/c", "d", "j:k")
+    );
 
     [Fact]
     public void Of_FileWithEveryKey_IsTheClusterOfAFileWithNone()
@@ -78,14 +81,36 @@ public sealed class RehearsalTests
         var left = Rehearsal.LeftOut(Everything);
 
         Assert.Superset(
-            new HashSet<string>(["fence", "self_fence", "watchdog", "arbitration_ip", "announce_interval", "otlp_endpoint", "catch_up", "[CM_ALERTS]", "[CM_CHECKS]", "[CM_POSTGRES]", "[CM_REPLICATION]"]), left.ToHashSet());
+            new HashSet<string>([
+                "fence",
+                "self_fence",
+                "watchdog",
+                "arbitration_ip",
+                "announce_interval",
+                "otlp_endpoint",
+                "catch_up",
+                "[CM_ALERTS]",
+                "[CM_CHECKS]",
+                "[CM_POSTGRES]",
+                "[CM_REPLICATION]",
+            ]),
+            left.ToHashSet()
+        );
         Assert.Empty(Rehearsal.LeftOut(Bare));
     }
 
     [Fact]
-    public void EveryKey_UsesEverySection() => Assert.All(
-        ConfigNames.All().Where(name => name.EndsWith(']')), section => Assert.Contains($"{section}\n", Everything, StringComparison.Ordinal));
+    public void EveryKey_UsesEverySection() =>
+        Assert.All(ConfigNames.All().Where(name => name.EndsWith(']')), section =>
+            Assert.Contains($"{section}\n", Everything, StringComparison.Ordinal)
+        );
 
-    private static string Played(string text) => CanonicalText.Render(
-        Rehearsal.Of(CmConfigReader.Read(text).Definition!, new LoopbackNetwork(["127.77.1.1", "127.77.1.2", "127.77.1.3"], 20_000), new DemoDirectory("/tmp/demo")));
+    private static string Played(string text) =>
+        CanonicalText.Render(
+            Rehearsal.Of(
+                CmConfigReader.Read(text).Definition!,
+                new LoopbackNetwork(["127.77.1.1", "127.77.1.2", "127.77.1.3"], 20_000),
+                new DemoDirectory("/tmp/demo")
+            )
+        );
 }

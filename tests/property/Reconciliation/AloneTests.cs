@@ -32,7 +32,8 @@ public sealed class AloneTests
         {
             Answer = asked =>
             {
-                if (asked.Kind == kind && asked.IsAlone) seen.Add(asked.Resource.Id.ToString());
+                if (asked.Kind == kind && asked.IsAlone)
+                    seen.Add(asked.Resource.Id.ToString());
                 return null;
             },
         };

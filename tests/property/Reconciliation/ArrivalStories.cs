@@ -37,7 +37,11 @@ public sealed class ArrivalStories
     [Fact]
     public void ServiceArrivesFirst_WaitsForItsAddress_ButNotLong()
     {
-        var node = Returning("[CM_IPADDRS]\nfront, 192.0.2.9, 24, eth0, /ip.sh\n[CM_SERVICES]\nweb, httpd, /service.sh", Front, Web);
+        var node = Returning(
+            "[CM_IPADDRS]\nfront, 192.0.2.9, 24, eth0, /ip.sh\n[CM_SERVICES]\nweb, httpd, /service.sh",
+            Front,
+            Web
+        );
         node.Assign(Web);
         Pass(node, TimeSpan.FromSeconds(4));
         Assert.Empty(node.Running);
@@ -92,7 +96,11 @@ public sealed class ArrivalStories
     [Fact]
     public void ExclusiveDiskArrivesLate_OnlyItsUsersWait()
     {
-        var node = Returning(Rows + "\n[CM_OPTIONS]\nfilesystem:www, exclusive=yes\nservice:web, with=none", Files, Web);
+        var node = Returning(
+            Rows + "\n[CM_OPTIONS]\nfilesystem:www, exclusive=yes\nservice:web, with=none",
+            Files,
+            Web
+        );
         node.Assign(Web);
         node.Run();
         Assert.Equal(["httpd"], node.Running);
@@ -102,7 +110,8 @@ public sealed class ArrivalStories
     private static PretendedNode Returning(string rows, params ResourceId[] away)
     {
         var node = new PretendedNode(rows, isRunning: false);
-        foreach (var resource in away) node.PutElsewhere(resource, SlotPhase.Revoked);
+        foreach (var resource in away)
+            node.PutElsewhere(resource, SlotPhase.Revoked);
         node.Run();
         node.Done.Clear();
         return node;
@@ -110,6 +119,7 @@ public sealed class ArrivalStories
 
     private static void Pass(PretendedNode node, TimeSpan time)
     {
-        for (var end = node.Now + time; node.Now < end; node.Now += TimeSpan.FromSeconds(1)) node.Run();
+        for (var end = node.Now + time; node.Now < end; node.Now += TimeSpan.FromSeconds(1))
+            node.Run();
     }
 }

@@ -20,10 +20,30 @@ public sealed class ChangedRowStories
     }
 
     [Theory]
-    [InlineData("[CM_IPADDRS]\nx, 192.0.2.9, 24, eth0, /ip.sh", "[CM_IPADDRS]\nx, 192.0.2.9, 25, eth0, /ip.sh", "192.0.2.9/24", "192.0.2.9/25")]
-    [InlineData("[CM_APPLICATIONS]\nx, root:root, run a, end a", "[CM_APPLICATIONS]\nx, root:root, run b, end b", "run a", "run b")]
-    [InlineData("[CM_FILESYSTEMS]\nx, tmp, /srv/a, /fs.sh", "[CM_FILESYSTEMS]\nx, tmp, /srv/b, /fs.sh", "/srv/a", "/srv/b")]
-    [InlineData("[CM_CRONTABS]\nx, /a/jobs, /etc/cron.d, /cron.sh", "[CM_CRONTABS]\nx, /b/jobs, /etc/cron.d, /cron.sh", "/a/jobs", "/b/jobs")]
+    [InlineData(
+        "[CM_IPADDRS]\nx, 192.0.2.9, 24, eth0, /ip.sh",
+        "[CM_IPADDRS]\nx, 192.0.2.9, 25, eth0, /ip.sh",
+        "192.0.2.9/24",
+        "192.0.2.9/25"
+    )]
+    [InlineData(
+        "[CM_APPLICATIONS]\nx, root:root, run a, end a",
+        "[CM_APPLICATIONS]\nx, root:root, run b, end b",
+        "run a",
+        "run b"
+    )]
+    [InlineData(
+        "[CM_FILESYSTEMS]\nx, tmp, /srv/a, /fs.sh",
+        "[CM_FILESYSTEMS]\nx, tmp, /srv/b, /fs.sh",
+        "/srv/a",
+        "/srv/b"
+    )]
+    [InlineData(
+        "[CM_CRONTABS]\nx, /a/jobs, /etc/cron.d, /cron.sh",
+        "[CM_CRONTABS]\nx, /b/jobs, /etc/cron.d, /cron.sh",
+        "/a/jobs",
+        "/b/jobs"
+    )]
     public void Apply_AnotherValue_TheOldOneDoesNotStay(string before, string after, string old, string now)
     {
         var node = new PretendedNode(before);
@@ -61,7 +81,10 @@ public sealed class ChangedRowStories
         node.Run();
         node.Apply(Nginx);
         node.Run();
-        Assert.Equal(["start nginx", "stop nginx", "start nginx -g daemon", "stop nginx -g daemon", "start nginx"], node.Done);
+        Assert.Equal(
+            ["start nginx", "stop nginx", "start nginx -g daemon", "stop nginx -g daemon", "start nginx"],
+            node.Done
+        );
     }
 
     [Fact]
@@ -99,7 +122,9 @@ public sealed class ChangedRowStories
     public void Apply_OnlyTheScriptAndTimes_NothingIsTouched()
     {
         var node = new PretendedNode(Nginx);
-        node.Apply("[CM_SERVICES]\nweb, nginx, /mine.sh --fast\n[CM_OPTIONS]\nservice:web, stop_timeout=2, start_timeout=3, migration_threshold=1");
+        node.Apply(
+            "[CM_SERVICES]\nweb, nginx, /mine.sh --fast\n[CM_OPTIONS]\nservice:web, stop_timeout=2, start_timeout=3, migration_threshold=1"
+        );
         node.Run();
         Assert.Equal(["start nginx"], node.Done);
     }

@@ -31,70 +31,232 @@ public sealed class ChangedRowTests
         (typeof(ResourceDefinition), nameof(ResourceDefinition.IsExclusive), true, false, Counts.FromTheNextStartOn),
         (typeof(ResourceDefinition), nameof(ResourceDefinition.IsExclusive), false, true, Counts.AtOnce),
         (typeof(ResourceDefinition), nameof(ResourceDefinition.StartTimeout), Seconds(10), Seconds(5), Counts.AtOnce),
-        (typeof(ResourceDefinition), nameof(ResourceDefinition.StopTimeout), Seconds(10), Seconds(5), Counts.FromTheNextStartOn),
+        (
+            typeof(ResourceDefinition),
+            nameof(ResourceDefinition.StopTimeout),
+            Seconds(10),
+            Seconds(5),
+            Counts.FromTheNextStartOn
+        ),
         (typeof(ResourceDefinition), nameof(ResourceDefinition.StopTimeout), Seconds(10), Seconds(20), Counts.AtOnce),
         (typeof(ResourceDefinition), nameof(ResourceDefinition.MonitorTimeout), Seconds(10), Seconds(5), Counts.AtOnce),
         (typeof(ResourceDefinition), nameof(ResourceDefinition.MigrationThreshold), 3, 1, Counts.AtOnce),
-        (typeof(ResourceDefinition), nameof(ResourceDefinition.Failback), FailbackPolicy.Auto, new FailbackPolicy(FailbackKind.Manual, default), Counts.AtOnce),
-        (typeof(ResourceDefinition), nameof(ResourceDefinition.Probe), ProbeKind.BuiltIn, ProbeKind.Script, Counts.FromTheNextStartOn),
+        (
+            typeof(ResourceDefinition),
+            nameof(ResourceDefinition.Failback),
+            FailbackPolicy.Auto,
+            new FailbackPolicy(FailbackKind.Manual, default),
+            Counts.AtOnce
+        ),
+        (
+            typeof(ResourceDefinition),
+            nameof(ResourceDefinition.Probe),
+            ProbeKind.BuiltIn,
+            ProbeKind.Script,
+            Counts.FromTheNextStartOn
+        ),
         (typeof(ResourceDefinition), nameof(ResourceDefinition.With), "", "filesystem:disk", Counts.AtOnce),
         (typeof(ResourceDefinition), nameof(ResourceDefinition.Checks), "", "haproxy", Counts.AtOnce),
         (typeof(ResourceDefinition), nameof(ResourceDefinition.Needs), "", "service:db", Counts.AtOnce),
         (typeof(ResourceDefinition), nameof(ResourceDefinition.Apart), "", "service:db", Counts.AtOnce),
-        (typeof(ResourceDefinition), nameof(ResourceDefinition.Foreign), ForeignPolicy.Report, ForeignPolicy.Stop, Counts.AtOnce),
-        (typeof(IpAddressDefinition), nameof(IpAddressDefinition.Address), "192.0.2.7", "192.0.2.8", Counts.AsAnotherResource),
+        (
+            typeof(ResourceDefinition),
+            nameof(ResourceDefinition.Foreign),
+            ForeignPolicy.Report,
+            ForeignPolicy.Stop,
+            Counts.AtOnce
+        ),
+        (
+            typeof(IpAddressDefinition),
+            nameof(IpAddressDefinition.Address),
+            "192.0.2.7",
+            "192.0.2.8",
+            Counts.AsAnotherResource
+        ),
         (typeof(IpAddressDefinition), nameof(IpAddressDefinition.Netmask), "24", "25", Counts.AsAnotherResource),
-        (typeof(IpAddressDefinition), nameof(IpAddressDefinition.Netmask), "24", "255.255.255.0", Counts.FromTheNextStartOn),
+        (
+            typeof(IpAddressDefinition),
+            nameof(IpAddressDefinition.Netmask),
+            "24",
+            "255.255.255.0",
+            Counts.FromTheNextStartOn
+        ),
         (typeof(IpAddressDefinition), nameof(IpAddressDefinition.Interface), "eth0", "eth1", Counts.AsAnotherResource),
-        (typeof(IpAddressDefinition), nameof(IpAddressDefinition.Interface), "'eth0|eth1'", "'eth1|eth0'", Counts.AsAnotherResource),
-        (typeof(IpAddressDefinition), nameof(IpAddressDefinition.Interface), "eth0", "'eth0|ens18'", Counts.FromTheNextStartOn),
+        (
+            typeof(IpAddressDefinition),
+            nameof(IpAddressDefinition.Interface),
+            "'eth0|eth1'",
+            "'eth1|eth0'",
+            Counts.AsAnotherResource
+        ),
+        (
+            typeof(IpAddressDefinition),
+            nameof(IpAddressDefinition.Interface),
+            "eth0",
+            "'eth0|ens18'",
+            Counts.FromTheNextStartOn
+        ),
         (typeof(IpAddressDefinition), nameof(IpAddressDefinition.Script), "/a.sh", "/b.sh", Counts.FromTheNextStartOn),
-        (typeof(CrontabDefinition), nameof(CrontabDefinition.TemplateFile), "/a/jobs", "/b/jobs", Counts.AsAnotherResource),
-        (typeof(CrontabDefinition), nameof(CrontabDefinition.InstallLocation), "/etc/cron.d", "/srv/cron.d", Counts.AsAnotherResource),
+        (
+            typeof(CrontabDefinition),
+            nameof(CrontabDefinition.TemplateFile),
+            "/a/jobs",
+            "/b/jobs",
+            Counts.AsAnotherResource
+        ),
+        (
+            typeof(CrontabDefinition),
+            nameof(CrontabDefinition.InstallLocation),
+            "/etc/cron.d",
+            "/srv/cron.d",
+            Counts.AsAnotherResource
+        ),
         (typeof(CrontabDefinition), nameof(CrontabDefinition.Script), "/a.sh", "/b.sh", Counts.FromTheNextStartOn),
         (typeof(CrontabDefinition), nameof(CrontabDefinition.CatchUp), CatchUp.None, CatchUp.Once, Counts.AtOnce),
-        (typeof(ServiceDefinition), nameof(ServiceDefinition.ServiceName), "nginx", "apache2", Counts.AsAnotherResource),
+        (
+            typeof(ServiceDefinition),
+            nameof(ServiceDefinition.ServiceName),
+            "nginx",
+            "apache2",
+            Counts.AsAnotherResource
+        ),
         (typeof(ServiceDefinition), nameof(ServiceDefinition.Script), "/a.sh", "/b.sh", Counts.FromTheNextStartOn),
         (typeof(ApplicationDefinition), nameof(ApplicationDefinition.StatusProgram), "", "ask", Counts.AtOnce),
-        (typeof(ApplicationDefinition), nameof(ApplicationDefinition.Restart), RestartPolicy.No, RestartPolicy.Always, Counts.AtOnce),
-        (typeof(PostgresDefinition), nameof(PostgresDefinition.Cluster), "17/main", "18/main", Counts.AsAnotherResource),
-        (typeof(PostgresDefinition), nameof(PostgresDefinition.Sync), SyncMode.Available, SyncMode.Always, Counts.AtOnce),
+        (
+            typeof(ApplicationDefinition),
+            nameof(ApplicationDefinition.Restart),
+            RestartPolicy.No,
+            RestartPolicy.Always,
+            Counts.AtOnce
+        ),
+        (
+            typeof(PostgresDefinition),
+            nameof(PostgresDefinition.Cluster),
+            "17/main",
+            "18/main",
+            Counts.AsAnotherResource
+        ),
+        (
+            typeof(PostgresDefinition),
+            nameof(PostgresDefinition.Sync),
+            SyncMode.Available,
+            SyncMode.Always,
+            Counts.AtOnce
+        ),
         (typeof(PostgresDefinition), nameof(PostgresDefinition.SyncCopies), 1, 2, Counts.AtOnce),
-        (typeof(PostgresDefinition), nameof(PostgresDefinition.HangTimeout),
-            TimeSpan.FromSeconds(7), TimeSpan.FromSeconds(9), Counts.AtOnce),
+        (
+            typeof(PostgresDefinition),
+            nameof(PostgresDefinition.HangTimeout),
+            TimeSpan.FromSeconds(7),
+            TimeSpan.FromSeconds(9),
+            Counts.AtOnce
+        ),
         (typeof(PostgresDefinition), nameof(PostgresDefinition.KeepsLogicalSlots), false, true, Counts.AtOnce),
         (typeof(PostgresDefinition), nameof(PostgresDefinition.PhysicalSlots), "", "barman", Counts.AtOnce),
         (typeof(PostgresDefinition), nameof(PostgresDefinition.Remote), "", "n2", Counts.AtOnce),
-        (typeof(PostgresDefinition), nameof(PostgresDefinition.RemoteDelay),
-            TimeSpan.FromSeconds(60), TimeSpan.FromSeconds(9), Counts.AtOnce),
-        (typeof(PostgresDefinition), nameof(PostgresDefinition.Tls),
-            ReplicationTls.Prefer, ReplicationTls.Require, Counts.AtOnce),
+        (
+            typeof(PostgresDefinition),
+            nameof(PostgresDefinition.RemoteDelay),
+            TimeSpan.FromSeconds(60),
+            TimeSpan.FromSeconds(9),
+            Counts.AtOnce
+        ),
+        (
+            typeof(PostgresDefinition),
+            nameof(PostgresDefinition.Tls),
+            ReplicationTls.Prefer,
+            ReplicationTls.Require,
+            Counts.AtOnce
+        ),
         (typeof(PostgresDefinition), nameof(PostgresDefinition.TlsAuthorities), "/a", "/b", Counts.AtOnce),
         (typeof(PostgresDefinition), nameof(PostgresDefinition.BeforeMove), "", "pause", Counts.AtOnce),
         (typeof(PostgresDefinition), nameof(PostgresDefinition.AfterMove), "", "resume", Counts.AtOnce),
-        (typeof(PostgresDefinition), nameof(PostgresDefinition.BeforeMoveTimeout),
-            TimeSpan.FromSeconds(2), TimeSpan.FromSeconds(9), Counts.AtOnce),
+        (
+            typeof(PostgresDefinition),
+            nameof(PostgresDefinition.BeforeMoveTimeout),
+            TimeSpan.FromSeconds(2),
+            TimeSpan.FromSeconds(9),
+            Counts.AtOnce
+        ),
         (typeof(ApplicationDefinition), nameof(ApplicationDefinition.User), "ann", "bob", Counts.AsAnotherResource),
         (typeof(ApplicationDefinition), nameof(ApplicationDefinition.Group), "ann", "bob", Counts.AsAnotherResource),
-        (typeof(ApplicationDefinition), nameof(ApplicationDefinition.StartProgram), "run --port 80", "run --port 81", Counts.AsAnotherResource),
-        (typeof(ApplicationDefinition), nameof(ApplicationDefinition.StopProgram), "pkill run", "pkill -x run", Counts.FromTheNextStartOn),
+        (
+            typeof(ApplicationDefinition),
+            nameof(ApplicationDefinition.StartProgram),
+            "run --port 80",
+            "run --port 81",
+            Counts.AsAnotherResource
+        ),
+        (
+            typeof(ApplicationDefinition),
+            nameof(ApplicationDefinition.StopProgram),
+            "pkill run",
+            "pkill -x run",
+            Counts.FromTheNextStartOn
+        ),
         (typeof(ApplicationDefinition), nameof(ApplicationDefinition.EnsureScript), "", "look", Counts.AtOnce),
-        (typeof(FilesystemDefinition), nameof(FilesystemDefinition.Source), "/dev/sdb1", "/dev/sdc1", Counts.AsAnotherResource),
-        (typeof(FilesystemDefinition), nameof(FilesystemDefinition.Source), "UUID=0c1f", "/dev/disk/by-uuid/0c1f", Counts.FromTheNextStartOn),
-        (typeof(FilesystemDefinition), nameof(FilesystemDefinition.Target), "/srv/a", "/srv/b", Counts.AsAnotherResource),
-        (typeof(FilesystemDefinition), nameof(FilesystemDefinition.Target), "/srv/a", "/srv//a/", Counts.FromTheNextStartOn),
-        (typeof(FilesystemDefinition), nameof(FilesystemDefinition.Script), "/a.sh --type ext4", "/a.sh --type xfs", Counts.FromTheNextStartOn),
+        (
+            typeof(FilesystemDefinition),
+            nameof(FilesystemDefinition.Source),
+            "/dev/sdb1",
+            "/dev/sdc1",
+            Counts.AsAnotherResource
+        ),
+        (
+            typeof(FilesystemDefinition),
+            nameof(FilesystemDefinition.Source),
+            "UUID=0c1f",
+            "/dev/disk/by-uuid/0c1f",
+            Counts.FromTheNextStartOn
+        ),
+        (
+            typeof(FilesystemDefinition),
+            nameof(FilesystemDefinition.Target),
+            "/srv/a",
+            "/srv/b",
+            Counts.AsAnotherResource
+        ),
+        (
+            typeof(FilesystemDefinition),
+            nameof(FilesystemDefinition.Target),
+            "/srv/a",
+            "/srv//a/",
+            Counts.FromTheNextStartOn
+        ),
+        (
+            typeof(FilesystemDefinition),
+            nameof(FilesystemDefinition.Script),
+            "/a.sh --type ext4",
+            "/a.sh --type xfs",
+            Counts.FromTheNextStartOn
+        ),
     ];
 
-    private static readonly ResourceDefinition[] Samples = [.. KindLayout.All.Select(k => new StandIn(1, "r", "/demo", "/a.sh", "ann:ann").Of(new ResourceId(k.Kind, "r")))];
+    private static readonly ResourceDefinition[] Samples =
+    [
+        .. KindLayout.All.Select(k => new StandIn(1, "r", "/demo", "/a.sh", "ann:ann").Of(new ResourceId(k.Kind, "r"))),
+    ];
 
     [Fact]
     public void EveryFieldOfEveryRow_IsDecided()
     {
-        var fields = Samples.Select(s => s.GetType()).SelectMany(t => t.GetProperties(BindingFlags.Public | BindingFlags.Instance)
-            .Where(p => p.CanWrite && p.Name != nameof(ResourceDefinition.Id)).Select(p => $"{(p.DeclaringType == typeof(ResourceDefinition) ? p.DeclaringType : t).Name}.{p.Name}"));
-        var undecided = fields.Except(Decided.Select(d => $"{d.Type.Name}.{d.Property}")).Except(SetByOptions()).ToArray();
-        Assert.True(undecided.Length == 0, $"decide in {nameof(ResourceDefinition.IsAnotherThan)} or {nameof(ChangedRow)}, and say here, what a change of {string.Join(", ", undecided)} means for a running resource");
+        var fields = Samples
+            .Select(s => s.GetType())
+            .SelectMany(t =>
+                t.GetProperties(BindingFlags.Public | BindingFlags.Instance)
+                    .Where(p => p.CanWrite && p.Name != nameof(ResourceDefinition.Id))
+                    .Select(p =>
+                        $"{(p.DeclaringType == typeof(ResourceDefinition) ? p.DeclaringType : t).Name}.{p.Name}"
+                    )
+            );
+        var undecided = fields
+            .Except(Decided.Select(d => $"{d.Type.Name}.{d.Property}"))
+            .Except(SetByOptions())
+            .ToArray();
+        Assert.True(
+            undecided.Length == 0,
+            $"decide in {nameof(ResourceDefinition.IsAnotherThan)} or {nameof(ChangedRow)}, and say here, what a change of {string.Join(", ", undecided)} means for a running resource"
+        );
     }
 
     [Fact]
@@ -120,17 +282,37 @@ public sealed class ChangedRowTests
     {
         string[] placement =
         [
-            "MigrationThreshold", "Failback", "Apart", "Foreign", "CatchUp", "Sync", "SyncCopies", "HangTimeout",
-            "BeforeMove", "AfterMove", "BeforeMoveTimeout", "Remote", "RemoteDelay", "Tls", "TlsAuthorities",
-            "KeepsLogicalSlots", "PhysicalSlots",
+            "MigrationThreshold",
+            "Failback",
+            "Apart",
+            "Foreign",
+            "CatchUp",
+            "Sync",
+            "SyncCopies",
+            "HangTimeout",
+            "BeforeMove",
+            "AfterMove",
+            "BeforeMoveTimeout",
+            "Remote",
+            "RemoteDelay",
+            "Tls",
+            "TlsAuthorities",
+            "KeepsLogicalSlots",
+            "PhysicalSlots",
         ];
         foreach (var (type, name, before, after, _) in Decided)
         {
             foreach (var sample in Samples.Where(type.IsInstanceOfType))
             {
                 var property = type.GetProperty(name)!;
-                var isAnother = ChangedRow.IsAnotherStart(With(sample, property, before), With(sample, property, after));
-                Assert.True(isAnother != placement.Contains(name), $"{sample.GetType().Name}.{name}: {before} -> {after}");
+                var isAnother = ChangedRow.IsAnotherStart(
+                    With(sample, property, before),
+                    With(sample, property, after)
+                );
+                Assert.True(
+                    isAnother != placement.Contains(name),
+                    $"{sample.GetType().Name}.{name}: {before} -> {after}"
+                );
             }
         }
     }

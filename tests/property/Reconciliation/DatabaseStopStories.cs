@@ -60,7 +60,8 @@ public sealed class DatabaseStopStories
 
     private static (PretendedNode Node, List<string> Stops) Revoked(string members, bool ends)
     {
-        var node = new PretendedNode($"""
+        var node = new PretendedNode(
+            $"""
             [CM_POSTGRES]
             shop, 17/main
             [CM_IPADDRS]
@@ -69,18 +70,22 @@ public sealed class DatabaseStopStories
             app, app, /service.sh
             [CM_GROUPS]
             shop, {members}
-            """);
+            """
+        );
         var stops = new List<string>();
         node.Answer = asked =>
         {
-            if (asked.Kind == ActionKind.Stop) stops.Add(asked.Resource.Id.Kind.Word());
+            if (asked.Kind == ActionKind.Stop)
+                stops.Add(asked.Resource.Id.Kind.Word());
             return null;
         };
         node.State = node.State with
         {
             Level = FeatureLevel.Newest,
             Slots = node.State.Slots.ToImmutableSortedDictionary(
-                slot => slot.Key, slot => slot.Value with { Stop = ends ? new StopOrder(null) : null }),
+                slot => slot.Key,
+                slot => slot.Value with { Stop = ends ? new StopOrder(null) : null }
+            ),
         };
         node.Revoke(resource: null);
         return (node, stops);

@@ -49,7 +49,8 @@ public sealed class EndStories
         for (var second = 0; second < 600; second++)
         {
             node.Run();
-            if (node.Running.Remove("/opt/shop")) node.EndProcess(Id);
+            if (node.Running.Remove("/opt/shop"))
+                node.EndProcess(Id);
             node.Now += TimeSpan.FromSeconds(1);
         }
         Assert.InRange(node.Done.Count(d => d == "start /opt/shop"), 10, 60);
@@ -97,7 +98,9 @@ public sealed class EndStories
 
     private static PretendedNode Running(string restart)
     {
-        var node = new PretendedNode(restart.Length == 0 ? Shop : $"{Shop}[CM_OPTIONS]\napplication:shop, restart={restart}\n");
+        var node = new PretendedNode(
+            restart.Length == 0 ? Shop : $"{Shop}[CM_OPTIONS]\napplication:shop, restart={restart}\n"
+        );
         node.Done.Clear();
         return node;
     }
@@ -113,6 +116,7 @@ public sealed class EndStories
 
     private static void Pass(PretendedNode node, TimeSpan time)
     {
-        for (var end = node.Now + time; node.Now < end; node.Now += TimeSpan.FromSeconds(1)) node.Run();
+        for (var end = node.Now + time; node.Now < end; node.Now += TimeSpan.FromSeconds(1))
+            node.Run();
     }
 }

@@ -14,7 +14,10 @@ public sealed class FailedStopStories
     public void Help_ItIsStopped_TheNewRowStartsAtOnce()
     {
         var node = Stuck();
-        Assert.Equal((Web, "failed: as told", true), (node.Unstopped.Resource, node.Unstopped.Detail, node.Unstopped.HasNewRow));
+        Assert.Equal(
+            (Web, "failed: as told", true),
+            (node.Unstopped.Resource, node.Unstopped.Detail, node.Unstopped.HasNewRow)
+        );
 
         Assert.Null(node.Help(Web, StopHelp.IsStopped));
 
@@ -28,7 +31,10 @@ public sealed class FailedStopStories
     public void Help_WithNewRow_IsStoppedByTheRowInForce()
     {
         var node = new PretendedNode("[CM_APPLICATIONS]\ntick, root:root, tick, pkil tick");
-        node.Answer = a => a is { Kind: ActionKind.Stop, Resource: ApplicationDefinition { StopProgram: "pkil tick" } } ? ActionOutcome.Failed : null;
+        node.Answer = a =>
+            a is { Kind: ActionKind.Stop, Resource: ApplicationDefinition { StopProgram: "pkil tick" } }
+                ? ActionOutcome.Failed
+                : null;
         node.Apply("[CM_APPLICATIONS]\ntick, root:root, tick, pkill tick");
         node.Run();
         Assert.Equal(["start tick"], node.Done);
@@ -55,7 +61,10 @@ public sealed class FailedStopStories
     [Fact]
     public void Help_WithNewRow_ThereIsNone_IsRefusedWithARemedy()
     {
-        var node = new PretendedNode("[CM_SERVICES]\nweb, nginx, /service.sh") { Answer = a => a.Kind == ActionKind.Stop ? ActionOutcome.Failed : null };
+        var node = new PretendedNode("[CM_SERVICES]\nweb, nginx, /service.sh")
+        {
+            Answer = a => a.Kind == ActionKind.Stop ? ActionOutcome.Failed : null,
+        };
         node.Revoke();
         node.Run();
         Assert.Contains("drcm config apply", node.Help(Web, StopHelp.WithNewRow), StringComparison.Ordinal);
@@ -64,7 +73,10 @@ public sealed class FailedStopStories
     /// <summary>A node on which a resource cannot be stopped. The row of the resource has changed since its start.</summary>
     private static PretendedNode Stuck()
     {
-        var node = new PretendedNode("[CM_SERVICES]\nweb, nginx, /service.sh") { Answer = a => a.Kind == ActionKind.Stop ? ActionOutcome.Failed : null };
+        var node = new PretendedNode("[CM_SERVICES]\nweb, nginx, /service.sh")
+        {
+            Answer = a => a.Kind == ActionKind.Stop ? ActionOutcome.Failed : null,
+        };
         node.Apply("[CM_SERVICES]\nweb, apache2, /service.sh");
         node.Run();
         Assert.Equal(["nginx"], node.Running);

@@ -20,7 +20,11 @@ public sealed class FilesystemStories
         """;
 
     /// <summary>The same rows, but without the information that the database uses the disk.</summary>
-    private static readonly string Unrelated = Rows.Replace("with=filesystem:disk", "with=none", StringComparison.Ordinal);
+    private static readonly string Unrelated = Rows.Replace(
+        "with=filesystem:disk",
+        "with=none",
+        StringComparison.Ordinal
+    );
 
     /// <summary>Three users of one disk. The stop of the database may take longer than the others.</summary>
     private const string Shared = """
@@ -59,7 +63,10 @@ public sealed class FilesystemStories
     [Fact]
     public void Start_MountFails_ItsUsersStayStoppedAndOthersStart()
     {
-        var node = new PretendedNode(Rows, isRunning: false) { Answer = a => a.Resource.Id == Disk ? ActionOutcome.Failed : null };
+        var node = new PretendedNode(Rows, isRunning: false)
+        {
+            Answer = a => a.Resource.Id == Disk ? ActionOutcome.Failed : null,
+        };
         for (var i = 0; i < 20; i++)
         {
             node.Run();
@@ -81,14 +88,21 @@ public sealed class FilesystemStories
         node.HasLease = true;
         Assert.True(node.Act());
         var slot = node.State.Slots.Values.Single(s => s.Id.Resource.Nickname == "db");
-        node.State = node.State with { Slots = node.State.Slots.SetItem(slot.Id, slot with { Token = new LogIndex(20) }), Version = new LogIndex(20) };
+        node.State = node.State with
+        {
+            Slots = node.State.Slots.SetItem(slot.Id, slot with { Token = new LogIndex(20) }),
+            Version = new LogIndex(20),
+        };
         for (var i = 0; i < 4; i++)
         {
             node.Run();
             node.Now += TimeSpan.FromSeconds(2);
         }
 
-        Assert.Equal(["stop postgresql", "start /srv/disk", "start postgresql"], node.Done.Where(d => !d.Contains("nginx", StringComparison.Ordinal)));
+        Assert.Equal(
+            ["stop postgresql", "start /srv/disk", "start postgresql"],
+            node.Done.Where(d => !d.Contains("nginx", StringComparison.Ordinal))
+        );
     }
 
     [Fact]
@@ -148,7 +162,10 @@ public sealed class FilesystemStories
     [Fact]
     public void Stop_UserWithLongStopTimeoutCannotBeStopped_TheOtherUsersStop()
     {
-        var node = new PretendedNode(Shared) { Answer = a => a.Kind == ActionKind.Stop && a.Resource.Id.Nickname == "db" ? ActionOutcome.Failed : null };
+        var node = new PretendedNode(Shared)
+        {
+            Answer = a => a.Kind == ActionKind.Stop && a.Resource.Id.Nickname == "db" ? ActionOutcome.Failed : null,
+        };
         node.Revoke();
         node.Run();
         Assert.Equal(["/srv/disk", "postgresql"], node.Running);
@@ -169,7 +186,9 @@ public sealed class FilesystemStories
     [Fact]
     public void AddressUsesTheFileSystem_NeitherWaitsForTheOther()
     {
-        var node = new PretendedNode($"[CM_IPADDRS]\nfront, 192.0.2.9, 24, eth0, /ip.sh\n{Rows}\nip:front, with=filesystem:disk");
+        var node = new PretendedNode(
+            $"[CM_IPADDRS]\nfront, 192.0.2.9, 24, eth0, /ip.sh\n{Rows}\nip:front, with=filesystem:disk"
+        );
         Assert.Equal(["start /srv/disk", "start 192.0.2.9/24"], node.Done.Take(2));
         node.Revoke();
         node.Run();
@@ -179,7 +198,10 @@ public sealed class FilesystemStories
     [Fact]
     public void Stop_UserCannotBeStopped_TheFileSystemStaysMounted()
     {
-        var node = new PretendedNode(Rows) { Answer = a => a.Kind == ActionKind.Stop && a.Resource.Id.Nickname == "db" ? ActionOutcome.Failed : null };
+        var node = new PretendedNode(Rows)
+        {
+            Answer = a => a.Kind == ActionKind.Stop && a.Resource.Id.Nickname == "db" ? ActionOutcome.Failed : null,
+        };
         node.Revoke();
         for (var i = 0; i < 20; i++)
         {
@@ -212,7 +234,10 @@ public sealed class FilesystemStories
     [Fact]
     public void Broken_UsersDoNotWait_RunOnTheDirectoryBelowTheMountPoint()
     {
-        var node = new PretendedNode(Unrelated, isRunning: false) { Answer = a => a.Resource.Id == Disk ? ActionOutcome.Failed : null };
+        var node = new PretendedNode(Unrelated, isRunning: false)
+        {
+            Answer = a => a.Resource.Id == Disk ? ActionOutcome.Failed : null,
+        };
         node.Run();
         Assert.Contains("postgresql", node.Running);
     }

@@ -8,7 +8,8 @@ namespace Drcm.Property.Tests.Reconciliation;
 /// <summary>A database that somebody starts on a node without drcm.</summary>
 public sealed class ForeignStories
 {
-    private const string Reported = "[CM_SERVICES]\ndb, postgresql, /service.sh\n[CM_OPTIONS]\nservice:db, exclusive=yes";
+    private const string Reported =
+        "[CM_SERVICES]\ndb, postgresql, /service.sh\n[CM_OPTIONS]\nservice:db, exclusive=yes";
     private const string Stopped = $"{Reported}, foreign=stop";
     private const string Ignored = $"{Reported}, foreign=ignore";
 
@@ -35,7 +36,9 @@ public sealed class ForeignStories
     [InlineData("", false)]
     public void ApplicationStartedByHand_IsReportedIfItHasAStatusProgram(string option, bool isReported)
     {
-        var node = Elsewhere($"[CM_APPLICATIONS]\nshop, root:root, /opt/shop, pkill shop\n[CM_OPTIONS]\napplication:shop, exclusive=yes{option}");
+        var node = Elsewhere(
+            $"[CM_APPLICATIONS]\nshop, root:root, /opt/shop, pkill shop\n[CM_OPTIONS]\napplication:shop, exclusive=yes{option}"
+        );
         node.Running.Add("/opt/shop");
         Pass(node);
         Assert.Equal(isReported ? [new ResourceId(ResourceKind.Application, "shop")] : [], node.Foreign);
@@ -70,7 +73,16 @@ public sealed class ForeignStories
         Assert.Equal([Database], node.Foreign);
 
         var slot = node.State.Slots.Values.Single();
-        node.State = node.State with { Slots = node.State.Slots.SetItem(slot.Id, slot with { Foreign = slot.Foreign.Add(PretendedNode.Self, DateTimeOffset.UnixEpoch) }) };
+        node.State = node.State with
+        {
+            Slots = node.State.Slots.SetItem(
+                slot.Id,
+                slot with
+                {
+                    Foreign = slot.Foreign.Add(PretendedNode.Self, DateTimeOffset.UnixEpoch),
+                }
+            ),
+        };
         node.Run();
 
         Assert.Empty(node.Foreign);
@@ -124,13 +136,35 @@ public sealed class ForeignStories
     {
         var node = Elsewhere(Reported);
         var slot = node.State.Slots.Values.Single();
-        node.State = node.State with { Slots = node.State.Slots.SetItem(slot.Id, slot with { Phase = SlotPhase.Started, Owner = new NodeId("b"), Token = new LogIndex(90) }) };
+        node.State = node.State with
+        {
+            Slots = node.State.Slots.SetItem(
+                slot.Id,
+                slot with
+                {
+                    Phase = SlotPhase.Started,
+                    Owner = new NodeId("b"),
+                    Token = new LogIndex(90),
+                }
+            ),
+        };
         Pass(node);
         node.Running.Add("postgresql");
         node.Run();
         Assert.Empty(node.Foreign);
 
-        node.State = node.State with { Slots = node.State.Slots.SetItem(slot.Id, slot with { Phase = SlotPhase.Releasing, Owner = new NodeId("b"), Token = new LogIndex(90) }) };
+        node.State = node.State with
+        {
+            Slots = node.State.Slots.SetItem(
+                slot.Id,
+                slot with
+                {
+                    Phase = SlotPhase.Releasing,
+                    Owner = new NodeId("b"),
+                    Token = new LogIndex(90),
+                }
+            ),
+        };
         node.Run();
 
         Assert.Equal([Database], node.Foreign);
@@ -153,7 +187,12 @@ public sealed class ForeignStories
         var node = new PretendedNode(rows);
         node.Revoke();
         node.Run();
-        node.State = node.State with { Slots = node.State.Slots.Values.Select(s => s with { Phase = SlotPhase.Free, Owner = null }).ToImmutableSortedDictionary(s => s.Id, s => s) };
+        node.State = node.State with
+        {
+            Slots = node
+                .State.Slots.Values.Select(s => s with { Phase = SlotPhase.Free, Owner = null })
+                .ToImmutableSortedDictionary(s => s.Id, s => s),
+        };
         node.Run();
         node.Done.Clear();
         return node;

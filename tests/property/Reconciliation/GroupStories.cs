@@ -49,7 +49,10 @@ public sealed class GroupStories
     public void Start_LaterMembersArePreparedMeanwhile_AnApplicationOnlyOnceItsDiskIsMounted()
     {
         var node = new PretendedNode(
-            Rows.Replace("service:db", "application:report", StringComparison.Ordinal) + "\n[CM_APPLICATIONS]\nreport, root:root, report.sh, true", isRunning: false);
+            Rows.Replace("service:db", "application:report", StringComparison.Ordinal)
+                + "\n[CM_APPLICATIONS]\nreport, root:root, report.sh, true",
+            isRunning: false
+        );
         while (!node.Prepared.Contains("192.0.2.9/24"))
         {
             node.Step();
@@ -96,11 +99,18 @@ public sealed class GroupStories
             [CM_GROUPS]
             site, service:db, service:web
             """,
-            isRunning: false) { Answer = asked => asked.Resource is FilesystemDefinition ? ActionOutcome.Failed : null };
+            isRunning: false
+        )
+        {
+            Answer = asked => asked.Resource is FilesystemDefinition ? ActionOutcome.Failed : null,
+        };
 
         node.Run();
 
-        Assert.Equal(new ResourceId(ResourceKind.Filesystem, "disk"), node.Reports.Single(r => r.Slot.Resource.Nickname == "web").WaitsFor);
+        Assert.Equal(
+            new ResourceId(ResourceKind.Filesystem, "disk"),
+            node.Reports.Single(r => r.Slot.Resource.Nickname == "web").WaitsFor
+        );
     }
 
     /// <summary>After several failures, the pause is long. An operator who has repaired the disk does not wait for its end.</summary>
@@ -149,7 +159,10 @@ public sealed class GroupStories
     [InlineData("jobs", "/srv/disk 192.0.2.9/24 postgresql")]
     public void Start_OneMemberFails_LaterOnesStayStopped(string failing, string running)
     {
-        var node = new PretendedNode(Rows, isRunning: false) { Answer = a => a.Kind == ActionKind.Start && a.Resource.Id.Nickname == failing ? ActionOutcome.Failed : null };
+        var node = new PretendedNode(Rows, isRunning: false)
+        {
+            Answer = a => a.Kind == ActionKind.Start && a.Resource.Id.Nickname == failing ? ActionOutcome.Failed : null,
+        };
         for (var i = 0; i < 20; i++)
         {
             node.Run();
@@ -162,7 +175,10 @@ public sealed class GroupStories
     [Fact]
     public void Stop_OneMemberCannotBeStopped_EarlierOnesStay()
     {
-        var node = new PretendedNode(Rows) { Answer = a => a.Kind == ActionKind.Stop && a.Resource.Id == Database ? ActionOutcome.Failed : null };
+        var node = new PretendedNode(Rows)
+        {
+            Answer = a => a.Kind == ActionKind.Stop && a.Resource.Id == Database ? ActionOutcome.Failed : null,
+        };
         node.Revoke();
         for (var i = 0; i < 20; i++)
         {
@@ -204,9 +220,14 @@ public sealed class GroupStories
     [Fact]
     public void LeaseComesBackWhileAServiceWaitsForADisk_BothStartAgain()
     {
-        var node = new PretendedNode(Rows
-            .Replace("pg, filesystem:disk, ip:front, service:db, cron:jobs", "pg, service:other, filesystem:disk, service:db", StringComparison.Ordinal)
-            .Replace("with=none", "with=none, exclusive=yes", StringComparison.Ordinal));
+        var node = new PretendedNode(
+            Rows.Replace(
+                    "pg, filesystem:disk, ip:front, service:db, cron:jobs",
+                    "pg, service:other, filesystem:disk, service:db",
+                    StringComparison.Ordinal
+                )
+                .Replace("with=none", "with=none, exclusive=yes", StringComparison.Ordinal)
+        );
         node.HasLease = false;
         node.Step();
         node.Running.Clear();
@@ -240,16 +261,25 @@ public sealed class GroupStories
     {
         var node = new PretendedNode(Rows);
         node.Done.Clear();
-        node.Apply(Rows.Replace("db, postgresql, /service.sh", "db, postgresql, /service.sh\npool, pgbouncer, /service.sh", StringComparison.Ordinal).Replace("service:db, cron", "service:db, service:pool, cron", StringComparison.Ordinal));
+        node.Apply(
+            Rows.Replace(
+                    "db, postgresql, /service.sh",
+                    "db, postgresql, /service.sh\npool, pgbouncer, /service.sh",
+                    StringComparison.Ordinal
+                )
+                .Replace("service:db, cron", "service:db, service:pool, cron", StringComparison.Ordinal)
+        );
         node.Run();
         Assert.Equal(["stop /jobs", "start pgbouncer", "start /jobs"], node.Done);
     }
 
     private static void Wait(PretendedNode node, TimeSpan time)
     {
-        for (var end = node.Now + time; node.Now < end; node.Now += TimeSpan.FromSeconds(1)) node.Run();
+        for (var end = node.Now + time; node.Now < end; node.Now += TimeSpan.FromSeconds(1))
+            node.Run();
     }
 
     /// <summary>Actions for members of the group.</summary>
-    private static IEnumerable<string> Actions(PretendedNode node) => node.Done.Where(d => !d.Contains("nginx", StringComparison.Ordinal));
+    private static IEnumerable<string> Actions(PretendedNode node) =>
+        node.Done.Where(d => !d.Contains("nginx", StringComparison.Ordinal));
 }

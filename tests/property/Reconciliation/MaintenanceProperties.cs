@@ -24,12 +24,16 @@ public sealed class MaintenanceProperties
 
     private static readonly (string Thing, ResourceId Id)[] Things =
     [
-        ("192.0.2.9/24", new(ResourceKind.Ip, "x")), ("postgresql", new(ResourceKind.Service, "db")), ("nginx", new(ResourceKind.Service, "web")),
-        ("postfix", new(ResourceKind.Service, "mail")), ("/opt/shop", new(ResourceKind.Application, "shop")),
+        ("192.0.2.9/24", new(ResourceKind.Ip, "x")),
+        ("postgresql", new(ResourceKind.Service, "db")),
+        ("nginx", new(ResourceKind.Service, "web")),
+        ("postfix", new(ResourceKind.Service, "mail")),
+        ("/opt/shop", new(ResourceKind.Application, "shop")),
     ];
 
     [Property]
-    public void WholeCluster_LeaseLasts_NothingIsDone(byte[] script) => Assert.Empty(Play(script, isWhole: true, mayLoseLease: false));
+    public void WholeCluster_LeaseLasts_NothingIsDone(byte[] script) =>
+        Assert.Empty(Play(script, isWhole: true, mayLoseLease: false));
 
     [Property]
     public void WholeCluster_LeaseIsLost_OnlyTheAddressIsStopped(byte[] script) =>
@@ -49,14 +53,20 @@ public sealed class MaintenanceProperties
         Assert.Contains(Play(stopByHand, isWhole, mayLoseLease: false, isBroken: true), IsOfGroup);
     }
 
-    private static bool IsOfGroup(string done) => done.EndsWith("postgresql", StringComparison.Ordinal) || done.EndsWith("nginx", StringComparison.Ordinal);
+    private static bool IsOfGroup(string done) =>
+        done.EndsWith("postgresql", StringComparison.Ordinal) || done.EndsWith("nginx", StringComparison.Ordinal);
 
     /// <param name="script">One step each: what happens, and to which resource.</param>
     /// <returns>Starts and stops.</returns>
     private static List<string> Play(byte[] script, bool isWhole, bool mayLoseLease, bool isBroken = false)
     {
         var node = new PretendedNode(Rows) { ForgetsMaintenance = isBroken, HasSharedThings = true };
-        node.State = isWhole ? node.State with { InMaintenance = true } : Parts.Switched(node.State, isOn: true, "service:db@a");
+        node.State = isWhole
+            ? node.State with
+            {
+                InMaintenance = true,
+            }
+            : Parts.Switched(node.State, isOn: true, "service:db@a");
         node.Done.Clear();
         foreach (var step in script)
         {
@@ -67,10 +77,18 @@ public sealed class MaintenanceProperties
                     node.Running.Remove(thing);
                     node.EndProcess(id);
                     break;
-                case 1: node.Running.Add(thing); break;
-                case 2: node.Now += TimeSpan.FromSeconds(step); break;
-                case 3: node.RestartDaemon(); break;
-                default: node.HasLease = !mayLoseLease || !node.HasLease; break;
+                case 1:
+                    node.Running.Add(thing);
+                    break;
+                case 2:
+                    node.Now += TimeSpan.FromSeconds(step);
+                    break;
+                case 3:
+                    node.RestartDaemon();
+                    break;
+                default:
+                    node.HasLease = !mayLoseLease || !node.HasLease;
+                    break;
             }
             node.Run();
         }

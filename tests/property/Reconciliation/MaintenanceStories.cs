@@ -92,7 +92,9 @@ public class MaintenanceStories
     [Fact]
     public void ProgramsThatMayStartSomething_AreNotCalled()
     {
-        var node = Maintained("[CM_SERVICES]\nweb, nginx, /service.sh\n[CM_APPLICATIONS]\nshop, root:root, /opt/shop, pkill shop, /opt/ensure");
+        var node = Maintained(
+            "[CM_SERVICES]\nweb, nginx, /service.sh\n[CM_APPLICATIONS]\nshop, root:root, /opt/shop, pkill shop, /opt/ensure"
+        );
         var called = new HashSet<ActionKind>();
         node.Answer = request =>
         {
@@ -214,7 +216,10 @@ public class MaintenanceStories
     [Fact]
     public void LeaseComesBackWhileADiskWaits_WhatTheGuardReleasedIsReportedAsStopped()
     {
-        var node = Maintained("[CM_FILESYSTEMS]\ndisk, /dev/sdb1, /srv/disk, /fs.sh\n[CM_OPTIONS]\nfilesystem:disk, exclusive=yes\n" + Group.Replace("site, ", "site, filesystem:disk, ", StringComparison.Ordinal));
+        var node = Maintained(
+            "[CM_FILESYSTEMS]\ndisk, /dev/sdb1, /srv/disk, /fs.sh\n[CM_OPTIONS]\nfilesystem:disk, exclusive=yes\n"
+                + Group.Replace("site, ", "site, filesystem:disk, ", StringComparison.Ordinal)
+        );
         node.HasLease = false;
         node.Step();
         node.Running.Clear();
@@ -228,8 +233,10 @@ public class MaintenanceStories
     [Fact]
     public void LeaseComesBackDuringALook_MembersBeforeTheAddressStay()
     {
-        var node = Maintained("[CM_APPLICATIONS]\nshop, root:root, /opt/shop, pkill shop\n[CM_IPADDRS]\nx, 192.0.2.9, 24, eth0, /ip.sh\n"
-            + "[CM_GROUPS]\ng, application:shop, ip:x\n[CM_OPTIONS]\napplication:shop, exclusive=yes");
+        var node = Maintained(
+            "[CM_APPLICATIONS]\nshop, root:root, /opt/shop, pkill shop\n[CM_IPADDRS]\nx, 192.0.2.9, 24, eth0, /ip.sh\n"
+                + "[CM_GROUPS]\ng, application:shop, ip:x\n[CM_OPTIONS]\napplication:shop, exclusive=yes"
+        );
         node.Now += TimeSpan.FromMinutes(2);
         node.Step();
         node.HasLease = false;
@@ -258,7 +265,10 @@ public class MaintenanceStories
     [Fact]
     public void DaemonIsShutDown_AddressOfAGroup_DoesNotWaitForTheServiceThatStays()
     {
-        var node = Maintained(Group.Replace("site, ", "site, ip:x, ", StringComparison.Ordinal) + "\n[CM_IPADDRS]\nx, 192.0.2.9, 24, eth0, /ip.sh");
+        var node = Maintained(
+            Group.Replace("site, ", "site, ip:x, ", StringComparison.Ordinal)
+                + "\n[CM_IPADDRS]\nx, 192.0.2.9, 24, eth0, /ip.sh"
+        );
         node.IsClosing = true;
         node.Run();
         Assert.Equal(["stop 192.0.2.9/24"], node.Done);
@@ -291,7 +301,11 @@ public class MaintenanceStories
         Assert.Equal(HaltCause.ByHand, node.Reports.Single(r => r.Slot.Resource == Database).Halt?.Cause);
     }
 
-    private protected virtual ClusterState Switched(ClusterState state, bool isOn) => state with { InMaintenance = isOn };
+    private protected virtual ClusterState Switched(ClusterState state, bool isOn) =>
+        state with
+        {
+            InMaintenance = isOn,
+        };
 
     /// <summary>All resources run, and maintenance has just begun.</summary>
     private PretendedNode Maintained(string rows)
@@ -307,20 +321,23 @@ public class MaintenanceStories
 
     private static void Pass(PretendedNode node, TimeSpan time)
     {
-        for (var end = node.Now + time; node.Now < end; node.Now += TimeSpan.FromSeconds(1)) node.Run();
+        for (var end = node.Now + time; node.Now < end; node.Now += TimeSpan.FromSeconds(1))
+            node.Run();
     }
 }
 
 /// <summary>The same for the maintenance of the node alone.</summary>
 public sealed class NodeMaintenanceStories : MaintenanceStories
 {
-    private protected override ClusterState Switched(ClusterState state, bool isOn) => Parts.Switched(state, isOn, PretendedNode.Self.Value);
+    private protected override ClusterState Switched(ClusterState state, bool isOn) =>
+        Parts.Switched(state, isOn, PretendedNode.Self.Value);
 }
 
 /// <summary>The same for the maintenance of each resource by its name.</summary>
 public sealed class SlotMaintenanceStories : MaintenanceStories
 {
-    private protected override ClusterState Switched(ClusterState state, bool isOn) => Parts.Switched(state, isOn, [.. state.Slots.Keys.Select(s => s.ToString())]);
+    private protected override ClusterState Switched(ClusterState state, bool isOn) =>
+        Parts.Switched(state, isOn, [.. state.Slots.Keys.Select(s => s.ToString())]);
 }
 
 internal static class Parts
@@ -328,7 +345,8 @@ internal static class Parts
     public static ClusterState Switched(ClusterState state, bool isOn, params ReadOnlySpan<string> names)
     {
         var parts = state.Maintained.Clear();
-        foreach (var name in names) parts = isOn ? parts.Add(name, new WishNote("operator ann", default)) : parts;
+        foreach (var name in names)
+            parts = isOn ? parts.Add(name, new WishNote("operator ann", default)) : parts;
         return state with { Maintained = parts, Version = new LogIndex(state.Version.Value + 1) };
     }
 }

@@ -8,7 +8,12 @@ public sealed class ManyResourcesTests
 {
     private const int Count = 300;
 
-    private static readonly string Rows = "[CM_IPADDRS]\n" + string.Join('\n', Enumerable.Range(0, Count).Select(i => $"v{i}, 198.51.{i / 250}.{1 + (i % 250)}, 32, eth0, ip.sh"));
+    private static readonly string Rows =
+        "[CM_IPADDRS]\n"
+        + string.Join(
+            '\n',
+            Enumerable.Range(0, Count).Select(i => $"v{i}, 198.51.{i / 250}.{1 + (i % 250)}, 32, eth0, ip.sh")
+        );
 
     [Fact]
     public void Step_HundredsStart_OneRunTableHasAllOfThem()
@@ -39,7 +44,10 @@ public sealed class ManyResourcesTests
     public void Step_AddressesStartedAtDifferentMoments_AreMonitoredTogether()
     {
         var failures = 1;
-        var node = new PretendedNode("[CM_IPADDRS]\nv0, 198.51.0.1, 32, eth0, ip.sh\nv1, 198.51.0.2, 32, eth0, ip.sh", isRunning: false)
+        var node = new PretendedNode(
+            "[CM_IPADDRS]\nv0, 198.51.0.1, 32, eth0, ip.sh\nv1, 198.51.0.2, 32, eth0, ip.sh",
+            isRunning: false
+        )
         {
             Answer = action => action.Kind == ActionKind.Start && failures-- > 0 ? ActionOutcome.Failed : null,
         };
@@ -48,7 +56,8 @@ public sealed class ManyResourcesTests
         while (node.Now < begun + TimeSpan.FromSeconds(30))
         {
             node.Step();
-            if (node.Asked > 0 && node.Now > begun + TimeSpan.FromSeconds(10)) together.Add(node.Asked);
+            if (node.Asked > 0 && node.Now > begun + TimeSpan.FromSeconds(10))
+                together.Add(node.Asked);
             Look(node);
             node.Now += TimeSpan.FromMilliseconds(100);
         }
@@ -58,8 +67,6 @@ public sealed class ManyResourcesTests
     /// <summary>Before it starts a resource for the first time, a daemon checks whether an earlier run has left it running. This answers all of these checks.</summary>
     private static void Look(PretendedNode node)
     {
-        while (node.Act())
-        {
-        }
+        while (node.Act()) { }
     }
 }

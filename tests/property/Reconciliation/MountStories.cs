@@ -18,7 +18,10 @@ public sealed class MountStories
         """;
 
     private static readonly ResourceId Disk = new(ResourceKind.Filesystem, "disk");
-    private static readonly SlotId Scratch = new(new ResourceId(ResourceKind.Filesystem, "scratch"), PretendedNode.Self);
+    private static readonly SlotId Scratch = new(
+        new ResourceId(ResourceKind.Filesystem, "scratch"),
+        PretendedNode.Self
+    );
 
     [Fact]
     public void Found_NotGivenToThisNode_IsLeftAlone()
@@ -52,7 +55,14 @@ public sealed class MountStories
         var node = FoundMounted(FeatureLevel.Second, isGiven: false);
         node.Mounted = [Disk];
         var slot = new SlotId(Disk, PretendedNode.Self);
-        var occupied = new SlotState { Id = slot, Phase = SlotPhase.Unknown, Owner = PretendedNode.Self, Token = new LogIndex(7), HeldIdentity = "filesystem:/dev/sdb1 /srv/disk" };
+        var occupied = new SlotState
+        {
+            Id = slot,
+            Phase = SlotPhase.Unknown,
+            Owner = PretendedNode.Self,
+            Token = new LogIndex(7),
+            HeldIdentity = "filesystem:/dev/sdb1 /srv/disk",
+        };
         node.State = node.State with { Version = new LogIndex(7), Slots = node.State.Slots.SetItem(slot, occupied) };
         node.Run();
         Assert.NotEqual(RunPhase.Stopped, node.Reports.Single(r => r.Slot == slot).Phase);
@@ -93,7 +103,11 @@ public sealed class MountStories
     {
         var node = new PretendedNode(Rows);
         var definition = node.State.Definition!;
-        node.State = node.State with { Definition = definition with { Nodes = [definition.Nodes[0] with { KeepFilesystems = true }] }, ConfiguredAt = new LogIndex(5) };
+        node.State = node.State with
+        {
+            Definition = definition with { Nodes = [definition.Nodes[0] with { KeepFilesystems = true }] },
+            ConfiguredAt = new LogIndex(5),
+        };
         node.Done.Clear();
         node.IsClosing = true;
         node.Run();
@@ -111,8 +125,10 @@ public sealed class MountStories
         {
             node.Step();
             // The script has mounted the file system, but its result is lost.
-            if (node.Table.Entries.Any(e => e.Slot == Scratch)) node.Running.Add("/srv/scratch");
-            else node.Act();
+            if (node.Table.Entries.Any(e => e.Slot == Scratch))
+                node.Running.Add("/srv/scratch");
+            else
+                node.Act();
         }
         node.RestartDaemon();
         node.Run();
@@ -150,7 +166,10 @@ public sealed class MountStories
     [Theory]
     [InlineData("/fs.sh", "/other.sh")]
     [InlineData("/srv/scratch,", "/srv/scratch/,")]
-    [InlineData("filesystem:disk, exclusive=yes", "filesystem:disk, exclusive=yes\nfilesystem:scratch, start_timeout=9, with=none")]
+    [InlineData(
+        "filesystem:disk, exclusive=yes",
+        "filesystem:disk, exclusive=yes\nfilesystem:scratch, start_timeout=9, with=none"
+    )]
     public void Apply_RowChangedInWhatIsNotTheFileSystem_StaysMounted(string before, string after)
     {
         var node = new PretendedNode(Rows);
@@ -164,13 +183,26 @@ public sealed class MountStories
     {
         var node = new PretendedNode(Rows, isRunning: false);
         node.Running.Add("/srv/disk");
-        node.State = node.State with { Level = level, Slots = isGiven ? node.State.Slots : node.State.Slots.Remove(new SlotId(Disk, PretendedNode.Self)) };
+        node.State = node.State with
+        {
+            Level = level,
+            Slots = isGiven ? node.State.Slots : node.State.Slots.Remove(new SlotId(Disk, PretendedNode.Self)),
+        };
         return node;
     }
 
-    private static void Give(PretendedNode node, string owner, long token) => node.State = node.State with
-    {
-        Version = new LogIndex(token),
-        Slots = node.State.Slots.SetItem(Scratch, node.State.Slots[Scratch] with { Phase = SlotPhase.Started, Owner = new NodeId(owner), Token = new LogIndex(token) }),
-    };
+    private static void Give(PretendedNode node, string owner, long token) =>
+        node.State = node.State with
+        {
+            Version = new LogIndex(token),
+            Slots = node.State.Slots.SetItem(
+                Scratch,
+                node.State.Slots[Scratch] with
+                {
+                    Phase = SlotPhase.Started,
+                    Owner = new NodeId(owner),
+                    Token = new LogIndex(token),
+                }
+            ),
+        };
 }

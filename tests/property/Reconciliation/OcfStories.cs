@@ -7,7 +7,8 @@ namespace Drcm.Property.Tests.Reconciliation;
 /// <summary>If an OCF agent fails to start a resource, the resource is stopped before the next attempt, whatever its kind.</summary>
 public sealed class OcfStories
 {
-    private const string Exclusive = "[CM_SERVICES]\ndb, db, ocf:heartbeat:pgsql\n[CM_OPTIONS]\nservice:db, exclusive=yes";
+    private const string Exclusive =
+        "[CM_SERVICES]\ndb, db, ocf:heartbeat:pgsql\n[CM_OPTIONS]\nservice:db, exclusive=yes";
 
     [Theory]
     [InlineData("ocf:heartbeat:IPaddr2", "start 192.0.2.9/24 fails; stop 192.0.2.9/24; start 192.0.2.9/24")]
@@ -29,7 +30,11 @@ public sealed class OcfStories
     [InlineData(false, 1)]
     public void StartFails_ForGood_CountsAsTheWholeThreshold(bool isFinal, int failures)
     {
-        var node = new PretendedNode("[CM_SERVICES]\ndb, db, ocf:heartbeat:pgsql", isRunning: false) { Answer = _ => ActionOutcome.Failed, IsFinal = isFinal };
+        var node = new PretendedNode("[CM_SERVICES]\ndb, db, ocf:heartbeat:pgsql", isRunning: false)
+        {
+            Answer = _ => ActionOutcome.Failed,
+            IsFinal = isFinal,
+        };
 
         node.Run();
 
@@ -40,7 +45,11 @@ public sealed class OcfStories
     [Fact]
     public void StopFails_LikeTheStartBefore_NothingRuns()
     {
-        var node = new PretendedNode(Exclusive, isRunning: false) { Answer = _ => ActionOutcome.Failed, IsFinal = true };
+        var node = new PretendedNode(Exclusive, isRunning: false)
+        {
+            Answer = _ => ActionOutcome.Failed,
+            IsFinal = true,
+        };
         node.Run();
         Assert.Equal(["start db fails", "stop db fails"], node.Done);
 

@@ -18,7 +18,10 @@ public sealed class OldLogTests
     [InlineData(OldCrontab, "/old", false)]
     [InlineData(OldCrontab, "/old", true)]
     public void Start_HostHasWhatARowOnceNamed_ItStaysAndThePresentRowIsLookedFor(
-        string former, string thing, bool hasOldFile)
+        string former,
+        string thing,
+        bool hasOldFile
+    )
     {
         var node = Host(thing, "192.0.2.9/24");
 

@@ -31,9 +31,13 @@ internal sealed class PretendedNode : IReconcilerEffects
         State = Under(rows);
         State = State with
         {
-            Slots = State.Definition!.Nodes[0].HomeResources.Select(r => Given(r, new LogIndex(4))).ToImmutableSortedDictionary(s => s.Id, s => s),
+            Slots = State
+                .Definition!.Nodes[0]
+                .HomeResources.Select(r => Given(r, new LogIndex(4)))
+                .ToImmutableSortedDictionary(s => s.Id, s => s),
         };
-        if (isRunning) Run();
+        if (isRunning)
+            Run();
     }
 
     public ClusterState State { get; set; }
@@ -107,11 +111,16 @@ internal sealed class PretendedNode : IReconcilerEffects
     public int Asked => _asked.Count;
 
     /// <summary>The log takes the resource away from this node; null: all resources.</summary>
-    public void Revoke(ResourceId? resource = null) => State = State with
-    {
-        Version = new LogIndex(++_version),
-        Slots = State.Slots.Values.Select(s => resource is null || s.Id.Resource == resource ? s with { Phase = SlotPhase.Revoked } : s).ToImmutableSortedDictionary(s => s.Id, s => s),
-    };
+    public void Revoke(ResourceId? resource = null) =>
+        State = State with
+        {
+            Version = new LogIndex(++_version),
+            Slots = State
+                .Slots.Values.Select(s =>
+                    resource is null || s.Id.Resource == resource ? s with { Phase = SlotPhase.Revoked } : s
+                )
+                .ToImmutableSortedDictionary(s => s.Id, s => s),
+        };
 
     /// <summary>The log has the resource on another node.</summary>
     public void PutElsewhere(ResourceId resource, SlotPhase phase) => Put(resource, new NodeId("b"), phase);
@@ -139,12 +148,19 @@ internal sealed class PretendedNode : IReconcilerEffects
     }
 
     /// <summary>The log counts this many failures against the node for each resource.</summary>
-    public void CountFailures(int count) => State = State with
-    {
-        Version = new LogIndex(++_version),
-        Slots = State.Slots.Values.Select(s => s with { Failures = count == 0 ? s.Failures.Clear() : s.Failures.SetItem(Self, count) })
-            .ToImmutableSortedDictionary(s => s.Id, s => s),
-    };
+    public void CountFailures(int count) =>
+        State = State with
+        {
+            Version = new LogIndex(++_version),
+            Slots = State
+                .Slots.Values.Select(s =>
+                    s with
+                    {
+                        Failures = count == 0 ? s.Failures.Clear() : s.Failures.SetItem(Self, count),
+                    }
+                )
+                .ToImmutableSortedDictionary(s => s.Id, s => s),
+        };
 
     /// <summary>Applies other rows, as <c>drcm config apply</c> does.</summary>
     public void Apply(string rows)
@@ -154,11 +170,20 @@ internal sealed class PretendedNode : IReconcilerEffects
         var listed = definition.Nodes[0].HomeResources;
         // Resources that an earlier change removed have left the log by now.
         var former = State.Slots.Values.Where(s => !s.IsRetired).ToArray();
-        var slots = former.Select(s => s with { IsRetired = !listed.Contains(s.Id.Resource) }).Select(s => s.IsRetired ? s with { Phase = SlotPhase.Revoked } : s)
-            .Concat(listed.Where(r => !former.Any(s => s.Id.Resource == r)).Select(r => Given(definition, r, new LogIndex(_version))));
+        var slots = former
+            .Select(s => s with { IsRetired = !listed.Contains(s.Id.Resource) })
+            .Select(s => s.IsRetired ? s with { Phase = SlotPhase.Revoked } : s)
+            .Concat(
+                listed
+                    .Where(r => !former.Any(s => s.Id.Resource == r))
+                    .Select(r => Given(definition, r, new LogIndex(_version)))
+            );
         State = State with
         {
-            Definition = definition, ConfiguredAt = new LogIndex(_version), Version = new LogIndex(_version), Slots = slots.ToImmutableSortedDictionary(s => s.Id, s => s),
+            Definition = definition,
+            ConfiguredAt = new LogIndex(_version),
+            Version = new LogIndex(_version),
+            Slots = slots.ToImmutableSortedDictionary(s => s.Id, s => s),
         };
     }
 
@@ -198,7 +223,12 @@ internal sealed class PretendedNode : IReconcilerEffects
 
     /// <summary>The leader revokes all resources.</summary>
     public void Revoke() =>
-        State = State with { Slots = State.Slots.Values.Select(s => s with { Phase = SlotPhase.Revoked }).ToImmutableSortedDictionary(s => s.Id, s => s) };
+        State = State with
+        {
+            Slots = State
+                .Slots.Values.Select(s => s with { Phase = SlotPhase.Revoked })
+                .ToImmutableSortedDictionary(s => s.Id, s => s),
+        };
 
     /// <summary>Steps until the reconciler requests no more actions.</summary>
     public void Run()
@@ -210,22 +240,56 @@ internal sealed class PretendedNode : IReconcilerEffects
     }
 
     public void Step() =>
-        _reconciler.Step(new ReconcilerInput(Now, ForgetsMaintenance ? State with { InMaintenance = false, Maintained = State.Maintained.Clear() } : State, HasLease ? Now + TimeSpan.FromSeconds(1) : null, HasLease, IsClosing) { Mounted = Mounted, MissingLinks = MissingLinks }, this);
+        _reconciler.Step(
+            new ReconcilerInput(
+                Now,
+                ForgetsMaintenance
+                    ? State with
+                    {
+                        InMaintenance = false,
+                        Maintained = State.Maintained.Clear(),
+                    }
+                    : State,
+                HasLease ? Now + TimeSpan.FromSeconds(1) : null,
+                HasLease,
+                IsClosing
+            )
+            {
+                Mounted = Mounted,
+                MissingLinks = MissingLinks,
+            },
+            this
+        );
 
     /// <summary>Carries out the oldest action that was requested. Returns false if there is none.</summary>
     public bool Act()
     {
-        if (!_asked.TryDequeue(out var asked)) return false;
+        if (!_asked.TryDequeue(out var asked))
+            return false;
         var outcome = IsScriptMissing ? ActionOutcome.Failed : Answer(asked) ?? ActionOutcome.Succeeded;
         var thing = Thing(asked.Resource);
-        if (asked.Kind is ActionKind.Look or ActionKind.Monitor && !Running.Contains(thing) && outcome != ActionOutcome.Removed) outcome = ActionOutcome.Failed;
-        var isAdopted = asked is { Kind: ActionKind.Start, IsFirstTry: true, Resource: FilesystemDefinition } && Running.Contains(thing);
-        if (asked.Kind is ActionKind.Start or ActionKind.Stop) Done.Add($"{(isAdopted ? "adopt" : asked.Kind.ToString().ToLowerInvariant())} {thing}{(outcome == ActionOutcome.Succeeded ? "" : " fails")}");
-        if (asked.Kind == ActionKind.Start && outcome == ActionOutcome.Succeeded && !isAdopted) Assert.True(Running.Add(thing) || HasSharedThings, $"{thing} is started twice");
-        if (asked.Kind == ActionKind.Stop && outcome == ActionOutcome.Succeeded) Running.Remove(thing);
+        if (
+            asked.Kind is ActionKind.Look or ActionKind.Monitor
+            && !Running.Contains(thing)
+            && outcome != ActionOutcome.Removed
+        )
+            outcome = ActionOutcome.Failed;
+        var isAdopted =
+            asked is { Kind: ActionKind.Start, IsFirstTry: true, Resource: FilesystemDefinition }
+            && Running.Contains(thing);
+        if (asked.Kind is ActionKind.Start or ActionKind.Stop)
+            Done.Add(
+                $"{(isAdopted ? "adopt" : asked.Kind.ToString().ToLowerInvariant())} {thing}{(outcome == ActionOutcome.Succeeded ? "" : " fails")}"
+            );
+        if (asked.Kind == ActionKind.Start && outcome == ActionOutcome.Succeeded && !isAdopted)
+            Assert.True(Running.Add(thing) || HasSharedThings, $"{thing} is started twice");
+        if (asked.Kind == ActionKind.Stop && outcome == ActionOutcome.Succeeded)
+            Running.Remove(thing);
         var result = new ActionResult(asked.Id, outcome, outcome == ActionOutcome.Succeeded ? "" : "as told")
         {
-            HasBegun = !IsScriptMissing, IsFinal = IsFinal || IsScriptMissing, IsFault = EndsByFault,
+            HasBegun = !IsScriptMissing,
+            IsFinal = IsFinal || IsScriptMissing,
+            IsFault = EndsByFault,
             HasCrashed = HasCrashed,
         };
         _reconciler.Finish(Now, result, this);
@@ -237,7 +301,10 @@ internal sealed class PretendedNode : IReconcilerEffects
     {
         _asked.Clear();
         _reconciler = new Reconciler(Self, new Incarnation(++_incarnation), _table);
-        State = State with { Nodes = State.Nodes.SetItem(Self, State.Nodes[Self] with { Incarnation = new Incarnation(_incarnation) }) };
+        State = State with
+        {
+            Nodes = State.Nodes.SetItem(Self, State.Nodes[Self] with { Incarnation = new Incarnation(_incarnation) }),
+        };
     }
 
     /// <summary>A new daemon reads a configuration of the old log, then the present one.</summary>
@@ -272,15 +339,16 @@ internal sealed class PretendedNode : IReconcilerEffects
 
     void IReconcilerEffects.Note(string text) => Notes.Add(text);
 
-    private static string Thing(ResourceDefinition resource) => resource switch
-    {
-        IpAddressDefinition ip => $"{ip.Address}/{ip.Netmask}",
-        CrontabDefinition cron => cron.TemplateFile,
-        ServiceDefinition service => service.ServiceName,
-        ApplicationDefinition application => application.StartProgram,
-        FilesystemDefinition filesystem => filesystem.Target,
-        _ => resource.Summary,
-    };
+    private static string Thing(ResourceDefinition resource) =>
+        resource switch
+        {
+            IpAddressDefinition ip => $"{ip.Address}/{ip.Netmask}",
+            CrontabDefinition cron => cron.TemplateFile,
+            ServiceDefinition service => service.ServiceName,
+            ApplicationDefinition application => application.StartProgram,
+            FilesystemDefinition filesystem => filesystem.Target,
+            _ => resource.Summary,
+        };
 
     /// <summary>The state of a cluster with one node, which is the home of every row.</summary>
     private static ClusterState Under(string rows)
@@ -289,28 +357,45 @@ internal sealed class PretendedNode : IReconcilerEffects
         var section = "";
         foreach (var line in rows.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries))
         {
-            if (line.StartsWith('[')) section = line;
-            else if (section != "[CM_OPTIONS]") (names.TryGetValue(section, out var list) ? list : names[section] = []).Add(line.Split(',')[0]);
+            if (line.StartsWith('['))
+                section = line;
+            else if (section != "[CM_OPTIONS]")
+                (names.TryGetValue(section, out var list) ? list : names[section] = []).Add(line.Split(',')[0]);
         }
         var lists = names.Select(n => $"{ListKey(n.Key)} = {string.Join(", ", n.Value)}");
-        var read = CmConfigReader.Read($"[CM_SERVER]\n{rows}\n[CM_NODE]\nnodename = a\nhostname = a\nkeep_alive_ip = 192.0.2.1\n{string.Join('\n', lists)}\n");
+        var read = CmConfigReader.Read(
+            $"[CM_SERVER]\n{rows}\n[CM_NODE]\nnodename = a\nhostname = a\nkeep_alive_ip = 192.0.2.1\n{string.Join('\n', lists)}\n"
+        );
         Assert.True(read.Definition is not null, string.Join('\n', read.Diagnostics.Select(d => d.Render("cm.cfg"))));
         return ClusterState.Empty with
         {
             Version = new LogIndex(5),
             Definition = read.Definition,
             ConfiguredAt = new LogIndex(1),
-            Nodes = ImmutableSortedDictionary<NodeId, NodeState>.Empty.Add(Self, new NodeState { Id = Self, Status = NodeStatus.Up, Incarnation = new Incarnation(1) }),
+            Nodes = ImmutableSortedDictionary<NodeId, NodeState>.Empty.Add(
+                Self,
+                new NodeState
+                {
+                    Id = Self,
+                    Status = NodeStatus.Up,
+                    Incarnation = new Incarnation(1),
+                }
+            ),
         };
     }
 
     private SlotState Given(ResourceId resource, LogIndex token) => Given(State.Definition!, resource, token);
 
-    private static SlotState Given(ClusterDefinition definition, ResourceId resource, LogIndex token) => new()
-    {
-        Id = new SlotId(resource, Self), Phase = SlotPhase.Assigned, Owner = Self, Token = token,
-        HeldIdentity = Topology.Of(definition).Slots[new SlotId(resource, Self)].Identity,
-    };
+    private static SlotState Given(ClusterDefinition definition, ResourceId resource, LogIndex token) =>
+        new()
+        {
+            Id = new SlotId(resource, Self),
+            Phase = SlotPhase.Assigned,
+            Owner = Self,
+            Token = token,
+            HeldIdentity = Topology.Of(definition).Slots[new SlotId(resource, Self)].Identity,
+        };
 
-    private static string ListKey(string section) => KindLayout.All.FirstOrDefault(k => $"[{k.Section}]" == section)?.HomeKey ?? "node_groups";
+    private static string ListKey(string section) =>
+        KindLayout.All.FirstOrDefault(k => $"[{k.Section}]" == section)?.HomeKey ?? "node_groups";
 }

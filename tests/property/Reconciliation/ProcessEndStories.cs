@@ -15,11 +15,13 @@ public sealed class ProcessEndStories
 
     private int _looks;
 
-    public ProcessEndStories() => _node.Answer = request =>
-    {
-        if (request.Kind == ActionKind.Monitor) _looks++;
-        return null;
-    };
+    public ProcessEndStories() =>
+        _node.Answer = request =>
+        {
+            if (request.Kind == ActionKind.Monitor)
+                _looks++;
+            return null;
+        };
 
     private int Failures => Assert.Single(_node.Reports).Failures;
 

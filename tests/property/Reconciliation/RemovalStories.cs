@@ -13,9 +13,15 @@ public sealed class RemovalStories
 
     private readonly PretendedNode _node = new("[CM_IPADDRS]\nweb, 192.0.2.9, 24, eth1, /ip.sh");
 
-    public RemovalStories() => _node.Answer = request => request.Kind == ActionKind.Monitor && !_node.Running.Contains(Thing) ? ActionOutcome.Removed : null;
+    public RemovalStories() =>
+        _node.Answer = request =>
+            request.Kind == ActionKind.Monitor && !_node.Running.Contains(Thing) ? ActionOutcome.Removed : null;
 
-    private (int Failures, AddressTrouble? Trouble) Told => (Assert.Single(_node.Reports).Failures, _node.Disturbed.Select(d => (AddressTrouble?)d.Trouble).SingleOrDefault());
+    private (int Failures, AddressTrouble? Trouble) Told =>
+        (
+            Assert.Single(_node.Reports).Failures,
+            _node.Disturbed.Select(d => (AddressTrouble?)d.Trouble).SingleOrDefault()
+        );
 
     /// <summary><c>netplan apply</c>, <c>networkctl reload</c> and the like, three times in a row.</summary>
     [Fact]
@@ -40,7 +46,8 @@ public sealed class RemovalStories
             _node.Now += TimeSpan.FromSeconds(1);
             _node.Remove(Web, Thing);
             var since = _node.Now;
-            for (_node.Run(); !_node.Running.Contains(Thing); _node.Run()) _node.Now += TimeSpan.FromMilliseconds(500);
+            for (_node.Run(); !_node.Running.Contains(Thing); _node.Run())
+                _node.Now += TimeSpan.FromMilliseconds(500);
             away.Add((_node.Now - since).TotalSeconds);
         }
         Assert.Equal([0, 0, 0, 0.5, 1, 2, 4, 8, 16, 30, 30, 30], away);

@@ -17,7 +17,8 @@ public sealed class RenamedDiskStories
         service:nfs, with=filesystem:disk
         """;
 
-    private static readonly string Renamed = Rows.Replace("disk, /dev", "data, /dev", StringComparison.Ordinal).Replace(":disk", ":data", StringComparison.Ordinal);
+    private static readonly string Renamed = Rows.Replace("disk, /dev", "data, /dev", StringComparison.Ordinal)
+        .Replace(":disk", ":data", StringComparison.Ordinal);
 
     private static readonly ResourceId Disk = new(ResourceKind.Filesystem, "disk");
 
@@ -32,7 +33,8 @@ public sealed class RenamedDiskStories
         node.Done.Clear();
 
         node.Rename(Disk, Data, Renamed);
-        if (isDaemonRestarted) node.RestartDaemon();
+        if (isDaemonRestarted)
+            node.RestartDaemon();
         node.Run();
 
         Assert.Empty(node.Done);

@@ -11,13 +11,19 @@ public sealed class RestartStories
     [Fact]
     public void StartFails_HalfDone_IsStoppedBeforeTheNextTry()
     {
-        var node = new PretendedNode("[CM_SERVICES]\nother, other, /service.sh") { Answer = a => a.Kind == ActionKind.Start ? ActionOutcome.TimedOut : null };
+        var node = new PretendedNode("[CM_SERVICES]\nother, other, /service.sh")
+        {
+            Answer = a => a.Kind == ActionKind.Start ? ActionOutcome.TimedOut : null,
+        };
         node.Apply(Tick);
         node.Run();
         node.Answer = _ => null;
         node.Now += TimeSpan.FromSeconds(2);
         node.Run();
-        Assert.Equal(["start tick fails", "stop tick", "start tick"], node.Done.Where(d => d.Contains("tick", StringComparison.Ordinal)));
+        Assert.Equal(
+            ["start tick fails", "stop tick", "start tick"],
+            node.Done.Where(d => d.Contains("tick", StringComparison.Ordinal))
+        );
     }
 
     [Fact]
@@ -87,7 +93,10 @@ public sealed class RestartStories
     [Fact]
     public void StartFails_TriedThreeTimesInTwoSeconds()
     {
-        var node = new PretendedNode(Tick, isRunning: false) { Answer = a => a.Kind == ActionKind.Start ? ActionOutcome.Failed : null };
+        var node = new PretendedNode(Tick, isRunning: false)
+        {
+            Answer = a => a.Kind == ActionKind.Start ? ActionOutcome.Failed : null,
+        };
         for (var second = 1; second <= 3; second++)
         {
             node.Run();

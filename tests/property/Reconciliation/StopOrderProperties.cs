@@ -13,7 +13,10 @@ public sealed class StopOrderProperties
         for (var seed = 0; seed < Seeds; seed++)
         {
             var site = new Random(seed);
-            var with = Enumerable.Range(0, 6).Select(i => Enumerable.Range(0, i).Where(_ => site.Next(3) == 0).ToArray()).ToArray();
+            var with = Enumerable
+                .Range(0, 6)
+                .Select(i => Enumerable.Range(0, i).Where(_ => site.Next(3) == 0).ToArray())
+                .ToArray();
             var node = new PretendedNode(Rows(site, with));
             var running = node.Running.Count;
             node.Revoke();
@@ -27,7 +30,10 @@ public sealed class StopOrderProperties
             Assert.Equal(8, running);
             Assert.True(node.Running.Count == 0, $"seed {seed}: {string.Join(", ", node.Running)} never stop");
             foreach (var (user, used) in with.SelectMany((all, user) => all.Select(used => (user, used))))
-                Assert.True(node.Done.IndexOf($"stop unit{user}") < node.Done.IndexOf($"stop unit{used}"), $"seed {seed}: unit{used} stops before unit{user}");
+                Assert.True(
+                    node.Done.IndexOf($"stop unit{user}") < node.Done.IndexOf($"stop unit{used}"),
+                    $"seed {seed}: unit{used} stops before unit{user}"
+                );
         }
     }
 
@@ -35,8 +41,10 @@ public sealed class StopOrderProperties
     private static string Rows(Random site, int[][] with)
     {
         var services = with.Select((_, i) => $"s{i}, unit{i}, /service.sh");
-        var options = with.Select((used, i) =>
-            $"service:s{i}, stop_timeout={site.Next(1, 5) * 10}, with={string.Join(' ', used.Select(u => $"service:s{u}").Append($"filesystem:disk{site.Next(2)}"))}");
+        var options = with.Select(
+            (used, i) =>
+                $"service:s{i}, stop_timeout={site.Next(1, 5) * 10}, with={string.Join(' ', used.Select(u => $"service:s{u}").Append($"filesystem:disk{site.Next(2)}"))}"
+        );
         return $"""
             [CM_FILESYSTEMS]
             disk0, /dev/sdb1, /srv/disk0, /fs.sh

@@ -32,12 +32,18 @@ public sealed class BrokenVariantTests(ITestOutputHelper output)
     [Theory]
     [MemberData(nameof(ApplyVariants))]
     public void Apply_WithOneRuleBroken_IsCaught(string variant) =>
-        Assert.StartsWith(BrokenVariants.CaughtBy[variant], FirstViolation(variant, BrokenVariants.OfApply[variant], Decider.Decide));
+        Assert.StartsWith(
+            BrokenVariants.CaughtBy[variant],
+            FirstViolation(variant, BrokenVariants.OfApply[variant], Decider.Decide)
+        );
 
     [Theory]
     [MemberData(nameof(DecideVariants))]
     public void Decide_WithOneRuleBroken_IsCaught(string variant) =>
-        Assert.StartsWith(BrokenVariants.CaughtBy[variant], FirstViolation(variant, Transition.Apply, BrokenVariants.OfDecide[variant]));
+        Assert.StartsWith(
+            BrokenVariants.CaughtBy[variant],
+            FirstViolation(variant, Transition.Apply, BrokenVariants.OfDecide[variant])
+        );
 
     [Fact]
     public void ApplyAndDecide_Unbroken_AreNotCaughtOnTheSameSeeds()
@@ -50,7 +56,8 @@ public sealed class BrokenVariantTests(ITestOutputHelper output)
     {
         foreach (var seed in Enumerable.Range(0, SeedsMax).Prepend(KnownSeeds.GetValueOrDefault(variant)).Distinct())
         {
-            if (new History(seed, apply, decide).Play(Script(seed)).Heal(seed).Violation is not { } violation) continue;
+            if (new History(seed, apply, decide).Play(Script(seed)).Heal(seed).Violation is not { } violation)
+                continue;
             output.WriteLine($"{variant}: found with seed {seed}");
             return violation;
         }
@@ -61,7 +68,8 @@ public sealed class BrokenVariantTests(ITestOutputHelper output)
     {
         var random = new SplitMix64((ulong)seed + 7);
         var script = new byte[3 * Steps];
-        for (var i = 0; i < script.Length; i++) script[i] = (byte)random.Below(256);
+        for (var i = 0; i < script.Length; i++)
+            script[i] = (byte)random.Below(256);
         return script;
     }
 }

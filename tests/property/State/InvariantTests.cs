@@ -71,7 +71,8 @@ public sealed class InvariantTests
     {
         var cluster = new ModelCluster();
         cluster.Ask(new Configure(StoryRun.Definition("three")));
-        foreach (var node in cluster.State.Nodes.Keys) cluster.Host(node).Install(FeatureLevel.Newest);
+        foreach (var node in cluster.State.Nodes.Keys)
+            cluster.Host(node).Install(FeatureLevel.Newest);
         cluster.Settle();
         return cluster.State;
     }

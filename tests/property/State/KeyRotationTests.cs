@@ -31,19 +31,24 @@ public sealed class KeyRotationTests
     [Fact]
     public void Rotation_RetiredBeforeAllConfirmed_IsCaught()
     {
-        var caught = Enumerable.Range(0, 200).Count(seed =>
-        {
-            var world = new RotationWorld(seed, waitsForAll: false);
-            world.Run();
-            return world.Violation is not null;
-        });
+        var caught = Enumerable
+            .Range(0, 200)
+            .Count(seed =>
+            {
+                var world = new RotationWorld(seed, waitsForAll: false);
+                world.Run();
+                return world.Violation is not null;
+            });
         Assert.True(caught > 50, $"caught in {caught} of 200 runs");
     }
 
     [Fact]
     public void Decide_ALiveNodeHasNotConfirmed_WaitsAndNamesIt()
     {
-        var decision = Decider.Decide(Up(), new AdvanceKeyRotation(KeyStep.AcceptBoth, New, Names, Names.Remove(new("n3"))));
+        var decision = Decider.Decide(
+            Up(),
+            new AdvanceKeyRotation(KeyStep.AcceptBoth, New, Names, Names.Remove(new("n3")))
+        );
         Assert.Empty(decision.Events);
         Assert.Contains("waits for n3", Assert.Single(decision.Refusals).Sentence, StringComparison.Ordinal);
     }
@@ -59,7 +64,9 @@ public sealed class KeyRotationTests
     public void Decide_ASecondRotation_IsRefusedUntilTheFirstIsOver()
     {
         var state = Apply(Up(), new KeyRotationAdvanced(KeyStep.AcceptBoth, New, [.. Names]));
-        var refusal = Assert.Single(Decider.Decide(state, new AdvanceKeyRotation(KeyStep.SendNew, "other", Names, Names)).Refusals).Sentence;
+        var refusal = Assert
+            .Single(Decider.Decide(state, new AdvanceKeyRotation(KeyStep.SendNew, "other", Names, Names)).Refusals)
+            .Sentence;
         Assert.Contains("under way", refusal, StringComparison.Ordinal);
     }
 
@@ -67,19 +74,40 @@ public sealed class KeyRotationTests
     public void Apply_ProposedWithoutALiveNodesWord_HasNoEffect()
     {
         var state = Up();
-        var applied = Transition.Apply(state, new LogIndex(100), Batch(new KeyRotationAdvanced(KeyStep.AcceptBoth, New, [.. Names.Remove(new("n2"))])));
-        Assert.Contains("n2 is up and has not confirmed", Assert.Single(applied.Events).WhyNot, StringComparison.Ordinal);
+        var applied = Transition.Apply(
+            state,
+            new LogIndex(100),
+            Batch(new KeyRotationAdvanced(KeyStep.AcceptBoth, New, [.. Names.Remove(new("n2"))]))
+        );
+        Assert.Contains(
+            "n2 is up and has not confirmed",
+            Assert.Single(applied.Events).WhyNot,
+            StringComparison.Ordinal
+        );
         Assert.Null(applied.State.KeyRotation);
     }
 
     [Fact]
     public void Codec_TwoKeys_SignsWithTheFirstAndAcceptsBoth()
     {
-        byte[] old = [.. Enumerable.Repeat((byte)1, 32)], next = [.. Enumerable.Repeat((byte)2, 32)];
-        var message = new KeepAliveMessage(new("n1"), new(1), new("n2"), new(0), 1, new NodeReport
-        {
-            Node = new("n1"), Incarnation = new(1), BootId = "b", Applied = default, Epoch = default, ConfigDigest = "",
-        });
+        byte[] old = [.. Enumerable.Repeat((byte)1, 32)],
+            next = [.. Enumerable.Repeat((byte)2, 32)];
+        var message = new KeepAliveMessage(
+            new("n1"),
+            new(1),
+            new("n2"),
+            new(0),
+            1,
+            new NodeReport
+            {
+                Node = new("n1"),
+                Incarnation = new(1),
+                BootId = "b",
+                Applied = default,
+                Epoch = default,
+                ConfigDigest = "",
+            }
+        );
         var codec = new MessageCodec(old);
         var others = new MessageCodec(next);
         Assert.False(codec.TryDecode(others.Encode(message), out _, out var reason));
@@ -91,11 +119,12 @@ public sealed class KeyRotationTests
         Assert.False(codec.TryDecode(new MessageCodec(old).Encode(message), out _, out _));
     }
 
-    internal static ClusterState Up() => ClusterState.Empty with
-    {
-        Version = new(1),
-        Nodes = Names.ToImmutableSortedDictionary(n => n, n => new NodeState { Id = n, Status = NodeStatus.Up }),
-    };
+    internal static ClusterState Up() =>
+        ClusterState.Empty with
+        {
+            Version = new(1),
+            Nodes = Names.ToImmutableSortedDictionary(n => n, n => new NodeState { Id = n, Status = NodeStatus.Up }),
+        };
 
     internal static EventBatch Batch(ClusterEvent @event) => new(default, "node:n1", [new ReasonedEvent(@event, "r")]);
 

@@ -17,9 +17,12 @@ public sealed class NotAtRestProperties
             state = Transition.Apply(state, index, batch).State;
 
             Assert.Equal((state with { Slots = state.Slots }).NotAtRest, state.NotAtRest);
-            Assert.All(state.Slots.Values.Except(state.NotAtRest), slot => Assert.Equal(
-                (SlotPhase.Started, slot.Id.Home, null, null, 0),
-                (slot.Phase, slot.Owner!.Value, slot.MoveTarget, slot.Stop, slot.Failures.Count)));
+            Assert.All(state.Slots.Values.Except(state.NotAtRest), slot =>
+                Assert.Equal(
+                    (SlotPhase.Started, slot.Id.Home, null, null, 0),
+                    (slot.Phase, slot.Owner!.Value, slot.MoveTarget, slot.Stop, slot.Failures.Count)
+                )
+            );
         }
     }
 }

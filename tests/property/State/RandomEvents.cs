@@ -29,7 +29,11 @@ internal static class RandomEvents
             4 or 5 => new ResourceStopped(slotId, token, incarnation),
             6 => new ResourceFailed(slotId, token, incarnation, choice, "exit status 1"),
             7 => new ResourceUnknown(slotId, token, incarnation, "stop timed out"),
-            8 => new NodeStarted(node, new Incarnation((known?.Incarnation.Value ?? 0) - (choice & 1)), $"boot-{choice % 3}"),
+            8 => new NodeStarted(
+                node,
+                new Incarnation((known?.Incarnation.Value ?? 0) - (choice & 1)),
+                $"boot-{choice % 3}"
+            ),
             9 => new NodeUp(node, known?.Incarnation ?? default),
             10 => new SuspicionClosed(node),
             11 => new NodeDown(node, (choice & 1) == 0 ? round : new LogIndex(round.Value - 1), [.. voters]),
@@ -40,9 +44,16 @@ internal static class RandomEvents
             16 => new VoterAdded(node, after, [.. up]),
             17 => new VoterRemoved(node, after, [.. up]),
             18 => new NodeDown(node, round, [.. wanted]),
-            19 => new NodeStarted(node, new Incarnation((known?.Incarnation.Value ?? 0) + 1), $"boot-{choice % 3}", $"spool-{choice % 2}"),
-            20 when (choice & 1) == 0 =>
-                new ForeignFound(slotId, node, "stop it there") { Triggers = choice % 3 == 0 ? "web.socket" : "" },
+            19 => new NodeStarted(
+                node,
+                new Incarnation((known?.Incarnation.Value ?? 0) + 1),
+                $"boot-{choice % 3}",
+                $"spool-{choice % 2}"
+            ),
+            20 when (choice & 1) == 0 => new ForeignFound(slotId, node, "stop it there")
+            {
+                Triggers = choice % 3 == 0 ? "web.socket" : "",
+            },
             20 when choice % 5 == 1 => new AddressDisturbed(slotId, node, AddressTrouble.Claimed, "somebody answers"),
             20 when choice % 3 == 0 => new LinkLost(node, "eth0", LinkFault.NoCarrier),
             20 => new NodeJoined(node),

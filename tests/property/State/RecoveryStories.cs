@@ -27,14 +27,20 @@ public sealed class RecoveryStories
         Assert.Equal(CommandOutcome.Committed, world.Hosts[N3].LastAnswer!.Value.Outcome);
         Assert.True(world.RunUntil(() => RunsAll(world, N3), Soon), world.Story);
         Assert.Equal([N3], world.Truth.Voters);
-        if (isKeyRotated) world.RotateKey();
+        if (isKeyRotated)
+            world.RotateKey();
 
         world.Hosts[N1].Return();
         world.Hosts[N2].Return();
         Assert.True(world.RunUntil(() => IsLeftBehind(world, N1) && IsLeftBehind(world, N2), Soon), world.Story);
         world.RunFor(Soon);
         Assert.Equal("", world.Violation);
-        Assert.True(RunsAll(world, N3) && world.Hosts[N1].Machine.Present.Count == 0 && world.Hosts[N2].Machine.Present.Count == 0, world.Story);
+        Assert.True(
+            RunsAll(world, N3)
+                && world.Hosts[N1].Machine.Present.Count == 0
+                && world.Hosts[N2].Machine.Present.Count == 0,
+            world.Story
+        );
         // n1 and n2 remember the refusal, whichever nodes they reach.
         world.Network.Cut(N3, N1, Soon);
         world.Network.Cut(N3, N2, Soon);
@@ -42,10 +48,19 @@ public sealed class RecoveryStories
         world.Hosts[N2].PowerOff(TimeSpan.FromSeconds(1));
         world.RunFor(Soon);
         Assert.Equal("", world.Violation);
-        Assert.True(IsLeftBehind(world, N1) && IsLeftBehind(world, N2) && world.Hosts[N1].Machine.Present.Count == 0, world.Story);
+        Assert.True(
+            IsLeftBehind(world, N1) && IsLeftBehind(world, N2) && world.Hosts[N1].Machine.Present.Count == 0,
+            world.Story
+        );
 
         world.Hosts[N1].Erase();
-        Assert.True(world.RunUntil(() => world.Truth.Nodes[N1].Status == NodeStatus.Up && world.Truth.Voters.Contains(N1), Soon), world.Story);
+        Assert.True(
+            world.RunUntil(
+                () => world.Truth.Nodes[N1].Status == NodeStatus.Up && world.Truth.Voters.Contains(N1),
+                Soon
+            ),
+            world.Story
+        );
         world.Hosts[N2].Erase();
         Assert.True(world.RunUntil(() => world.IsSettled() && world.Truth.Voters.Count == 3, Soon), world.Story);
         Assert.Empty(RecoveryState.StillLost(world.Truth));
@@ -62,7 +77,10 @@ public sealed class RecoveryStories
         var others = () => Served(world, N4).Where(s => s.Slot.Home != N5);
         Assert.True(world.RunUntil(() => others().Count() == 12, Soon), world.Story);
         var served = others().ToArray();
-        Assert.True(world.RunUntil(() => world.Truth.Voters.SetEquals([N4, N5]) && Served(world, N5).Any(), Soon), world.Story);
+        Assert.True(
+            world.RunUntil(() => world.Truth.Voters.SetEquals([N4, N5]) && Served(world, N5).Any(), Soon),
+            world.Story
+        );
         world.RunFor(Soon);
         // Nothing was stopped when n5 joined: its vote was there from the moment at which it counted.
         Assert.Equal(served, others());
@@ -86,7 +104,11 @@ public sealed class RecoveryStories
         // The order names one lost host, but there are two.
         world.Hosts[N3].Recover(new RecoveryOrder([N1], "operator ada", default));
         world.RunFor(TimeSpan.FromSeconds(1));
-        Assert.Contains("n1, n2 would be left behind", world.Hosts[N3].LastAnswer!.Value.Text, StringComparison.Ordinal);
+        Assert.Contains(
+            "n1, n2 would be left behind",
+            world.Hosts[N3].LastAnswer!.Value.Text,
+            StringComparison.Ordinal
+        );
         Recover(world, N3, N1, N2);
         Refused(world, N3, "the cluster was recovered already, without n1, n2");
     }
@@ -125,9 +147,14 @@ public sealed class RecoveryStories
     public void Recover_APair_IsToldOfConfirmDown()
     {
         var world = new World(1, new ClusterStory(1, 2, 0, [], "plain-pair").Definition, WorldRules.All);
-        Assert.True(world.RunUntil(() => world.IsSettled() && world.Truth.Pair is { ArmedAt.Value: > 0 }, Soon), world.Story);
-        Assert.Equal("once you have seen that n2 is off: drcm node confirm-down n2",
-            world.Hosts[N1].Outlook!.Refusal?.Remedy);
+        Assert.True(
+            world.RunUntil(() => world.IsSettled() && world.Truth.Pair is { ArmedAt.Value: > 0 }, Soon),
+            world.Story
+        );
+        Assert.Equal(
+            "once you have seen that n2 is off: drcm node confirm-down n2",
+            world.Hosts[N1].Outlook!.Refusal?.Remedy
+        );
     }
 
     /// <summary>Two hosts lost their disks and were reinstalled before the recovery. They are reachable, and run nothing of the old cluster.</summary>
@@ -138,9 +165,14 @@ public sealed class RecoveryStories
         Lose(world, N1, N2);
         world.Hosts[N1].Erase();
         world.Hosts[N2].Erase();
-        Assert.True(world.RunUntil(
-            () => world.Hosts[N3].Outlook is { Refusal: null, Lost: [{ HasNewSpool: true }, { HasNewSpool: true }] },
-            Soon), world.Hosts[N3].Outlook?.Refusal?.WhyNot);
+        Assert.True(
+            world.RunUntil(
+                () =>
+                    world.Hosts[N3].Outlook is { Refusal: null, Lost: [{ HasNewSpool: true }, { HasNewSpool: true }] },
+                Soon
+            ),
+            world.Hosts[N3].Outlook?.Refusal?.WhyNot
+        );
         Recover(world, N3, N1, N2);
         Assert.True(world.RunUntil(() => world.IsSettled() && world.Truth.Voters.Count == 3, Soon * 2), world.Story);
     }
@@ -154,14 +186,18 @@ public sealed class RecoveryStories
 
     private static void Lose(World world, params NodeId[] nodes)
     {
-        foreach (var node in nodes) world.Hosts[node].PowerOff(TimeSpan.FromDays(1));
+        foreach (var node in nodes)
+            world.Hosts[node].PowerOff(TimeSpan.FromDays(1));
         world.RunFor(Soon);
     }
 
     private static void Recover(World world, NodeId on, params ImmutableArray<NodeId> lost)
     {
         world.Hosts[on].Recover(new RecoveryOrder([.. lost], "operator ada: the rack burnt", DateTimeOffset.UnixEpoch));
-        Assert.True(world.RunUntil(() => world.Truth.Recovery is { IsTold: true }, Soon), $"{world.Hosts[on].LastAnswer}\n{world.Story}");
+        Assert.True(
+            world.RunUntil(() => world.Truth.Recovery is { IsTold: true }, Soon),
+            $"{world.Hosts[on].LastAnswer}\n{world.Story}"
+        );
     }
 
     private static void Refused(World world, NodeId on, string why)
@@ -172,9 +208,13 @@ public sealed class RecoveryStories
 
     /// <summary>Exclusive resources that run on the node, with their tokens.</summary>
     private static IEnumerable<(SlotId Slot, LogIndex Token)> Served(World world, NodeId node) =>
-        world.Truth.Slots.Values.Where(s => s.Owner == node && s.Phase == SlotPhase.Started && s.HeldIdentity.Length > 0).Select(s => (s.Id, s.Token));
+        world
+            .Truth.Slots.Values.Where(s => s.Owner == node && s.Phase == SlotPhase.Started && s.HeldIdentity.Length > 0)
+            .Select(s => (s.Id, s.Token));
 
-    private static bool IsLeftBehind(World world, NodeId node) => world.Hosts[node] is { Core: { } core, Clock: var now } && !core.SnapshotAt(now).DiscardedIn.IsFirst;
+    private static bool IsLeftBehind(World world, NodeId node) =>
+        world.Hosts[node] is { Core: { } core, Clock: var now } && !core.SnapshotAt(now).DiscardedIn.IsFirst;
 
-    private static bool RunsAll(World world, NodeId node) => world.Definition.Resources.All(r => world.Hosts[node].Runs(r.Id));
+    private static bool RunsAll(World world, NodeId node) =>
+        world.Definition.Resources.All(r => world.Hosts[node].Runs(r.Id));
 }

@@ -37,22 +37,32 @@ internal sealed class RotationWorld
             var node = Nodes.Values.ElementAt(_random.Next(Nodes.Count));
             switch (_random.Next(3))
             {
-                case 0 when State.KeyRotation is null: node.Take(); break;
-                case 0 or 1: node.Follow(State.KeyRotation?.Step ?? KeyStep.None); break;
-                default: Advance(); isStarted |= State.KeyRotation is not null; break;
+                case 0 when State.KeyRotation is null:
+                    node.Take();
+                    break;
+                case 0 or 1:
+                    node.Follow(State.KeyRotation?.Step ?? KeyStep.None);
+                    break;
+                default:
+                    Advance();
+                    isStarted |= State.KeyRotation is not null;
+                    break;
             }
             Check();
         }
-        foreach (var node in Nodes.Values) node.Follow(KeyStep.RetireOld);
+        foreach (var node in Nodes.Values)
+            node.Follow(KeyStep.RetireOld);
     }
 
     private void Advance()
     {
         var holds = State.KeyRotation?.Step ?? KeyStep.None;
         var confirmed = Nodes.Where(n => n.Value.Has(holds)).Select(n => n.Key).ToImmutableSortedSet();
-        if (!_waitsForAll && holds != KeyStep.None) confirmed = [.. Nodes.Keys];
+        if (!_waitsForAll && holds != KeyStep.None)
+            confirmed = [.. Nodes.Keys];
         var decision = Decider.Decide(State, new AdvanceKeyRotation(holds + 1, New, [.. Nodes.Keys], confirmed));
-        foreach (var @event in decision.Events) State = KeyRotationTests.Apply(State, @event.Event);
+        foreach (var @event in decision.Events)
+            State = KeyRotationTests.Apply(State, @event.Event);
     }
 
     private void Check()
@@ -62,7 +72,8 @@ internal sealed class RotationWorld
             foreach (var (to, receiver) in Nodes)
             {
                 if (!receiver.Accepts.Contains(sender.Sends))
-                    Violation ??= $"at step {State.KeyRotation?.Step}: {to} accepts {string.Join(" ", receiver.Accepts)}, {from} sends {sender.Sends}";
+                    Violation ??=
+                        $"at step {State.KeyRotation?.Step}: {to} accepts {string.Join(" ", receiver.Accepts)}, {from} sends {sender.Sends}";
             }
         }
     }
@@ -82,15 +93,18 @@ internal sealed class RotationWorld
 
         public void Follow(KeyStep step)
         {
-            if (step >= KeyStep.SendNew && _next is not null) (_previous, _key, _next) = (_key, _next, null);
-            if (step >= KeyStep.RetireOld && _key == New) _previous = null;
+            if (step >= KeyStep.SendNew && _next is not null)
+                (_previous, _key, _next) = (_key, _next, null);
+            if (step >= KeyStep.RetireOld && _key == New)
+                _previous = null;
         }
 
-        public bool Has(KeyStep step) => step switch
-        {
-            KeyStep.None or KeyStep.AcceptBoth => Accepts.Contains(New),
-            KeyStep.SendNew => _key == New,
-            _ => _key == New && _previous is null,
-        };
+        public bool Has(KeyStep step) =>
+            step switch
+            {
+                KeyStep.None or KeyStep.AcceptBoth => Accepts.Contains(New),
+                KeyStep.SendNew => _key == New,
+                _ => _key == New && _previous is null,
+            };
     }
 }

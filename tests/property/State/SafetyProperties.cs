@@ -14,8 +14,10 @@ public sealed class SafetyProperties
     private const int ScriptBytes = 450;
 
     [Property(MaxTest = Histories, EndSize = ScriptBytes)]
-    public void AtMostOneOwnerPerResource_NoStartBeforeStoppedDeathOrFencing_NoMoveWithoutCause(int seed, byte[] script) =>
-        Assert.Null(new History(seed).Play(script).Violation);
+    public void AtMostOneOwnerPerResource_NoStartBeforeStoppedDeathOrFencing_NoMoveWithoutCause(
+        int seed,
+        byte[] script
+    ) => Assert.Null(new History(seed).Play(script).Violation);
 
     [Property(MaxTest = Histories, EndSize = ScriptBytes)]
     public void EverySlotWithALivingEligibleNodeEndsUpOwned(int seed, byte[] script, byte lost) =>
@@ -32,11 +34,15 @@ public sealed class SafetyProperties
         while (positions.Any(p => p < cluster.Log.Count))
         {
             var replica = random.Below(replicas.Length);
-            if (positions[replica] == cluster.Log.Count) continue;
+            if (positions[replica] == cluster.Log.Count)
+                continue;
             var (index, batch, _) = cluster.Log[positions[replica]++];
-            replicas[replica] = Transition.Apply(replicas[replica], index, EventCodec.Decode(EventCodec.Encode(batch))).State;
+            replicas[replica] = Transition
+                .Apply(replicas[replica], index, EventCodec.Decode(EventCodec.Encode(batch)))
+                .State;
             var digest = StateDigest.Of(replicas[replica]);
-            if (!digests.TryAdd(index, digest)) Assert.Equal(digests[index], digest);
+            if (!digests.TryAdd(index, digest))
+                Assert.Equal(digests[index], digest);
         }
         Assert.All(replicas, r => Assert.Equal(StateDigest.Of(cluster.State), StateDigest.Of(r)));
     }

@@ -42,22 +42,34 @@ public sealed class SlotTrailProperties
 
             Assert.Equal(
                 Availability.Unavailable(state, new Dictionary<SlotId, SlotReport>()).Order(StringComparer.Ordinal),
-                timer.Read(now).Where(s => s.Value > before.GetValueOrDefault(s.Key)).Select(s => s.Key).Order(StringComparer.Ordinal));
+                timer
+                    .Read(now)
+                    .Where(s => s.Value > before.GetValueOrDefault(s.Key))
+                    .Select(s => s.Key)
+                    .Order(StringComparer.Ordinal)
+            );
         }
     }
 
     [Fact]
     public void ChangedSince_MoreChangesThanATrailHolds_NamesAllSlots()
     {
-        SlotState[] slots = [.. Enumerable.Range(0, 3).Select(i => new SlotState
-        {
-            Id = new SlotId(new ResourceId(ResourceKind.Ip, $"v{i}"), new NodeId("a")), Phase = SlotPhase.Free,
-        })];
+        SlotState[] slots =
+        [
+            .. Enumerable
+                .Range(0, 3)
+                .Select(i => new SlotState
+                {
+                    Id = new SlotId(new ResourceId(ResourceKind.Ip, $"v{i}"), new NodeId("a")),
+                    Phase = SlotPhase.Free,
+                }),
+        ];
         var first = SlotChanges.Put(ClusterState.Empty, slots);
         var state = SlotChanges.Put(first, slots[0]);
         Assert.Equal([slots[0].Id], state.Table.ChangedSince(first.Table));
 
-        for (var i = 0; i < 2 * SlotTrail.SlotsMax; i++) state = SlotChanges.Put(state, slots[1]);
+        for (var i = 0; i < 2 * SlotTrail.SlotsMax; i++)
+            state = SlotChanges.Put(state, slots[1]);
 
         Assert.Equal(slots.Select(s => s.Id), state.Table.ChangedSince(first.Table));
     }

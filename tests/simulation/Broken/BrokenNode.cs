@@ -14,16 +14,27 @@ internal sealed class BrokenNode : NodeCore
     private readonly WorldRules _rules;
 
     private BrokenNode(NodeCoreOptions options, TimeSpan now, INodeEffects effects, WorldRules rules, LeaseCore lease)
-        : base(options, now, effects, lease, rules.Reconciler.Core(options), new BrokenPair(options, lease, rules.Solo)) => _rules = rules;
+        : base(
+            options,
+            now,
+            effects,
+            lease,
+            rules.Reconciler.Core(options),
+            new BrokenPair(options, lease, rules.Solo)
+        ) => _rules = rules;
 
     public static NodeCore Of(NodeCoreOptions options, TimeSpan now, INodeEffects effects, WorldRules rules) =>
-        rules == WorldRules.All ? new NodeCore(options, now, effects) : new BrokenNode(options, now, effects, rules, rules.Protocol.Core(options, now));
+        rules == WorldRules.All
+            ? new NodeCore(options, now, effects)
+            : new BrokenNode(options, now, effects, rules, rules.Protocol.Core(options, now));
 
     private protected override bool HasNewLoss => _rules.RenewsGenerationAfterLoss && base.HasNewLoss;
 
-    private protected override Generation? NewerHistory => _rules.DecidesNothingAfterSteppingDown ? base.NewerHistory : null;
+    private protected override Generation? NewerHistory =>
+        _rules.DecidesNothingAfterSteppingDown ? base.NewerHistory : null;
 
-    private protected override Applied Apply(LogIndex index, EventBatch batch) => _rules.Decisions.Apply(State, index, batch);
+    private protected override Applied Apply(LogIndex index, EventBatch batch) =>
+        _rules.Decisions.Apply(State, index, batch);
 
     private protected override Decision Decide(Command command) => _rules.Decisions.Decide(State, command);
 }

@@ -5,7 +5,8 @@ using Drcm.StateMachine.Nodes;
 namespace Drcm.Simulation.Broken;
 
 /// <summary>A node of a pair that breaks the rules that are off.</summary>
-internal sealed class BrokenPair(NodeCoreOptions node, LeaseCore lease, SoloRules rules) : PairCore(node, lease, rules.Core())
+internal sealed class BrokenPair(NodeCoreOptions node, LeaseCore lease, SoloRules rules)
+    : PairCore(node, lease, rules.Core())
 {
     private readonly LeaseCore _lease = lease;
 
@@ -13,5 +14,6 @@ internal sealed class BrokenPair(NodeCoreOptions node, LeaseCore lease, SoloRule
 
     private protected override bool IsLastAlive => !rules.LastAliveOnly || base.IsLastAlive;
 
-    public override bool HearGuard(AnswerMessage word) => base.HearGuard(rules.WordOfNewestRun ? word : word with { FromIncarnation = _lease.View.RunOf(word.From) });
+    public override bool HearGuard(AnswerMessage word) =>
+        base.HearGuard(rules.WordOfNewestRun ? word : word with { FromIncarnation = _lease.View.RunOf(word.From) });
 }

@@ -12,14 +12,16 @@ internal sealed class BrokenSolo(SoloRules rules) : SoloCore
 
     public override void Voice(TimeSpan now, bool isLaterRun = false)
     {
-        if (rules.VoiceCounts) base.Voice(now, isLaterRun);
+        if (rules.VoiceCounts)
+            base.Voice(now, isLaterRun);
     }
 
     public override void Tick(TimeSpan now)
     {
         var hadTaken = HasTaken;
         base.Tick(now);
-        if (hadTaken && !HasTaken && !rules.LapsedStaysLapsed) Followed(TimeSpan.Zero);
+        if (hadTaken && !HasTaken && !rules.LapsedStaysLapsed)
+            Followed(TimeSpan.Zero);
     }
 
     public override void EndSample(long id, TimeSpan now, SampleAnswer answer, TimeSpan? leaseEnd, TimeSpan needed)
@@ -30,25 +32,34 @@ internal sealed class BrokenSolo(SoloRules rules) : SoloCore
         base.EndSample(
             id,
             now,
-            new SampleAnswer(answer.ArbitratorAnswered || !rules.ArbitratorCounts, answer.PeerAnswered && rules.PeerAnswerCounts, isProof),
+            new SampleAnswer(
+                answer.ArbitratorAnswered || !rules.ArbitratorCounts,
+                answer.PeerAnswered && rules.PeerAnswerCounts,
+                isProof
+            ),
             rules.LapsedStaysLapsed ? leaseEnd : TimeSpan.MaxValue,
-            needed);
+            needed
+        );
         _readAt = null;
-        if (wasConfirmed && !rules.WordEndsAtVoice) Confirm();
+        if (wasConfirmed && !rules.WordEndsAtVoice)
+            Confirm();
     }
 
     public override void Flushed(TimeSpan now)
     {
         base.Flushed(now);
-        if (!rules.OneMoreSample) Followed(now);
+        if (!rules.OneMoreSample)
+            Followed(now);
     }
 
     public override void EndWord()
     {
-        if (rules.WordEndsAtVoice) base.EndWord();
+        if (rules.WordEndsAtVoice)
+            base.EndWord();
     }
 
     private protected override void Keep(TimeSpan from) => base.Keep(rules.FromSendTime ? from : _readAt ?? from);
 
-    private protected override bool IsGap(TimeSpan time, int samples) => rules.OwnGapEndsRow && base.IsGap(time, samples);
+    private protected override bool IsGap(TimeSpan time, int samples) =>
+        rules.OwnGapEndsRow && base.IsGap(time, samples);
 }

@@ -20,8 +20,10 @@ internal sealed class BrokenVoter(LeaseView view, ProtocolRules rules) : Voter(v
 
     public override void NoticeOwnPause(TimeSpan now, TimeSpan last, TimeSpan longest, LeaseOutputs o)
     {
-        if (rules.OwnPauseRestartsCounts) base.NoticeOwnPause(now, last, longest, o);
+        if (rules.OwnPauseRestartsCounts)
+            base.NoticeOwnPause(now, last, longest, o);
     }
 
-    private protected override TimeSpan ExpiresAt(Peer peer) => !rules.LagSafe && peer.HeardAt is { } at && IsLagging(at, peer) ? at : base.ExpiresAt(peer);
+    private protected override TimeSpan ExpiresAt(Peer peer) =>
+        !rules.LagSafe && peer.HeardAt is { } at && IsLagging(at, peer) ? at : base.ExpiresAt(peer);
 }

@@ -87,5 +87,6 @@ internal sealed record ProtocolRules
     /// <summary>O20: after a pause of its own, a voter measures the silence of every node from the beginning.</summary>
     public bool OwnPauseRestartsCounts { get; init; } = true;
 
-    public LeaseCore Core(NodeCoreOptions node, TimeSpan now) => this == All ? new LeaseCore(node, now) : BrokenLease.Of(node, now, this);
+    public LeaseCore Core(NodeCoreOptions node, TimeSpan now) =>
+        this == All ? new LeaseCore(node, now) : BrokenLease.Of(node, now, this);
 }

@@ -42,5 +42,7 @@ internal sealed record ReconcilerRules
     public bool KeepsOrder { get; init; } = true;
 
     public Reconciler Core(NodeCoreOptions node) =>
-        this == All ? new Reconciler(node.Self, node.Incarnation, node.Adopted, node.Definition) : new BrokenReconciler(node, this);
+        this == All
+            ? new Reconciler(node.Self, node.Incarnation, node.Adopted, node.Definition)
+            : new BrokenReconciler(node, this);
 }

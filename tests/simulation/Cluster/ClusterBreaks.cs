@@ -18,106 +18,309 @@ internal static class ClusterBreaks
     private static WorldRules WithoutCronExec => WorldRules.All with { HasCronExec = false };
 
     /// <summary>One late acknowledgement is enough for a lease. Otherwise a message that is read before the release would do no harm.</summary>
-    private static WorldRules EasyLease => WorldRules.All with { Protocol = ProtocolRules.All with { LeaseFromSendTime = false, MajorityLease = false } };
+    private static WorldRules EasyLease =>
+        WorldRules.All with
+        {
+            Protocol = ProtocolRules.All with { LeaseFromSendTime = false, MajorityLease = false },
+        };
 
-    private static WorldRules WithoutOwnPause => WorldRules.All with { Protocol = ProtocolRules.All with { OwnPauseRestartsCounts = false } };
+    private static WorldRules WithoutOwnPause =>
+        WorldRules.All with
+        {
+            Protocol = ProtocolRules.All with { OwnPauseRestartsCounts = false },
+        };
 
     private static WorldRules CableAlone => WorldRules.All with { AnswersForCable = false };
 
     private static WorldRules WithoutTimerAndGate => WorldRules.All with { HasDeadlineTimer = false, HasGate = false };
 
-    public static SortedDictionary<string, ClusterBreak> All { get; } = new(StringComparer.Ordinal)
-    {
-        ["no-guard"] = new(WorldRules.All with { HasGuard = false }) { Story = "no-guard" },
-        ["guard-does-not-kill-the-daemon"] = new(WithoutTimerAndGate with { Guard = GuardRules.All with { KillsDaemonFirst = false } }) { Story = "frozen-daemon", Behind = WithoutTimerAndGate },
-        ["guard-does-not-kill-starts"] = new(WorldRules.All with { Guard = GuardRules.All with { KillsStarts = false } }, 10) { Story = "slow-start" },
-        ["guard-does-not-release"] = new(WorldRules.All with { Guard = GuardRules.All with { Releases = false } }) { Story = "no-guard" },
-        ["no-gate"] = new(WorldRules.All with { HasGate = false }, 18),
-        ["no-deadline-timer"] = new(WithoutTimerAndGate) { Story = "no-deadline-timer", Behind = WorldRules.All with { HasGate = false } },
-        ["no-cron-exec"] = new(WithoutCronExec, 12),
-        ["wall-clock"] = new(WorldRules.All with { IsMonotonic = false }) { Story = "clock-set-back" },
-        ["snapshot-forgets-revokes"] = new(WorldRules.All with { Snapshot = ForgetsRevokes }, 2),
-        ["starts-without-a-lease"] = Of(ReconcilerRules.All with { StartsUnderLease = false }, 1),
-        ["keeps-without-a-lease"] = new(WithoutGuard with { Reconciler = ReconcilerRules.All with { ReleasesAtLeaseEnd = false } }) { Story = "cut-off", Behind = WithoutGuard },
-        ["not-introduced"] = Of(ReconcilerRules.All with { IntroducesFirst = false }, 62),
-        ["starts-without-a-guard"] = new(WorldRules.All with { Reconciler = ReconcilerRules.All with { StartsUnderGuard = false } }) { Story = "guard-gone" },
-        ["stopped-is-not-final"] = new(WorldRules.All with { Reconciler = ReconcilerRules.All with { StoppedIsFinal = false } }) { Story = "short-cut" },
-        ["stops-by-the-new-row"] = new(WorldRules.All with { Reconciler = ReconcilerRules.All with { StopsByTheStart = false } }) { Story = "row-changed" },
-        ["begins-beside-what-is-left"] = new(WorldRules.All with { EndsUnfinished = false }) { Story = "killed-at-work" },
-        ["group-out-of-order"] = Of(ReconcilerRules.All with { KeepsOrder = false }, 2),
-        ["group-on-two-nodes"] = new(WorldRules.All with { Decisions = WrongTransitions.ForgetGroups }, 2),
-        ["neighbours-tied-together"] = new(WorldRules.All with { Decisions = WrongTransitions.TieNeighbours }, 5),
-        ["comes-before-what-it-needs"] = new(WorldRules.All with { Decisions = WrongTransitions.ForgetNeeds }, 5),
-        ["stopped-before-it-is"] = Of(ReconcilerRules.All with { ReportsAfterStop = false }, 3),
-        ["leader-alone-declares-death"] = new(WorldRules.All with { Decisions = LyingLeaders.DeclaresDeathAlone }) { Story = "leader-alone-declares-death" },
-        ["start-before-stop-is-confirmed"] = new(WorldRules.All with { Decisions = LyingLeaders.TakesRevokedForStopped }) { Story = "start-before-stop-is-confirmed" },
-        ["lease-longer-than-d"] = Of(ProtocolRules.All with { LeaseFits = false }, "cut-off"),
-        ["lease-of-one-voter"] = Of(ProtocolRules.All with { MajorityLease = false }, "cut-off"),
-        ["lease-from-arrival"] = Of(ProtocolRules.All with { LeaseFromSendTime = false }, "lease-from-arrival"),
-        ["acknowledges-the-expired"] = Of(ProtocolRules.All with { ExpiryWithholds = false }, "acknowledges-the-expired", 5),
-        ["lag-expired-at-once"] = Of(ProtocolRules.All with { LagSafe = false }, "lag"),
-        ["promise-not-kept"] = Of(ProtocolRules.All with { PromiseKept = false }, "promise-not-kept"),
-        ["promise-per-incarnation"] = Of(ProtocolRules.All with { PromisePerNode = false }, "promise-per-incarnation", 5),
-        ["readmits-holders"] = Of(LyingLeaders.ReadmitsHolders, "back-and-still-holding"),
-        ["every-start-is-a-boot"] = Of(WrongTransitions.EveryStartIsABoot, "started-again-while-stopping"),
-        ["replaced-spool-votes"] = new(WorldRules.All with { TellsSpools = false }) { Story = "spool-lost" },
-        ["removed-at-once"] = Of(WrongTransitions.RemovesAtOnce, "removed-and-back"),
-        ["keeps-in-maintenance"] = new(WithoutGuard with { Reconciler = ReconcilerRules.All with { ReleasesInMaintenance = false } }) { Story = "cut-off-in-maintenance", Behind = WithoutGuard },
-        ["moves-what-is-in-maintenance"] = Of(WrongTransitions.ForgetMaintenance, "node-in-maintenance"),
-        ["keeps-what-is-exclusive"] = new(KeptByTheLeader with { Reconciler = ReconcilerRules.All with { KeepsNothingExclusive = false } }) { Story = "shut-down-for-a-minute", Behind = KeptByTheLeader },
-        ["release-budget-not-awaited"] = Of(WrongTransitions.FreesAtDeath, "stop-fails"),
-        ["host-not-ended"] = new(WorldRules.All with { Guard = GuardRules.All with { EndsHost = false } }) { Story = "stop-fails" },
-        ["features-before-all-know-them"] = Of(LyingLeaders.EnablesFeaturesAlone, "half-upgraded"),
-        ["takes-over-from-the-original"] = Of(LyingLeaders.OverlooksOriginals, "half-migrated"),
-        ["agent-lies-to-a-pair"] = new(WorldRules.All with { AgentsAreTrue = false }) { Story = "solo-fenced" },
-        ["agent-lies"] = new(WorldRules.All with { AgentsAreTrue = false }) { Story = "fenced" },
-        ["asks-before-it-releases"] = new(EasyLease with { Reconciler = ReconcilerRules.All with { ReleasesAfterPause = false } }) { Story = "own-pause", Behind = EasyLease },
-        ["not-swept-at-boot"] = new(WithoutCronExec with { SweepsAtBoot = false }) { Story = "power-lost", Behind = WithoutCronExec },
-        ["returned-hosts-not-refused"] = Of(ProtocolRules.All with { DiscardedRefused = false }, "lost-and-returned"),
-        ["solo-without-an-arbitrator"] = Of(SoloRules.All with { ArbitratorCounts = false }, "solo-isolated"),
-        ["solo-though-the-peer-answers"] = Of(SoloRules.All with { PeerAnswerCounts = false }, "solo-muted"),
-        ["solo-by-a-probe-that-proves-nothing"] = Of(SoloRules.All with { ProbeIsProven = false }, "solo-unproven"),
-        ["solo-by-a-probe-of-the-cable"] = new(CableAlone with { Solo = SoloRules.All with { ProofIsOfTheWay = false } }) { Story = "solo-cable-alone", Behind = CableAlone },
-        ["solo-sample-from-arrival"] = Of(SoloRules.All with { FromSendTime = false }, "solo-from-arrival"),
-        ["solo-lapsed-lease-renewed"] = Of(SoloRules.All with { LapsedStaysLapsed = false }, "solo-lapsed"),
-        ["solo-at-the-first-sample"] = Of(SoloRules.All with { FullSilence = false }, "solo-expired-before"),
-        ["solo-over-a-pause"] = new(WithoutOwnPause with { Solo = SoloRules.All with { OwnGapEndsRow = false } }) { Story = "solo-own-gap", Behind = WithoutOwnPause },
-        ["solo-at-the-flush"] = Of(SoloRules.All with { OneMoreSample = false }, "solo-slow-flush"),
-        ["solo-by-an-old-word"] = Of(SoloRules.All with { WordEndsAtVoice = false }, "solo-old-word"),
-        ["solo-by-the-word-of-an-earlier-run"] = Of(SoloRules.All with { WordOfNewestRun = false }, "solo-late-word"),
-        ["guard-speaks-for-a-living-daemon"] = new(WorldRules.All with { GuardSpeaksForTheDeadAlone = false }) { Story = "solo-late-word" },
-        ["solo-from-an-old-state"] = Of(SoloRules.All with { LastAliveOnly = false, ProbeIsProven = false }, "solo-cold-start") with { Behind = WorldRules.All with { Solo = SoloRules.All with { ProbeIsProven = false } } },
-        ["watched-without-the-arbitrator"] = Of(SoloRules.All with { SilenceIsAGap = false }, "solo-both"),
-        ["watched-across-a-restart"] = Of(SoloRules.All with { RestartIsAGap = false }, "solo-confirmed-late"),
-        ["solo-follows-before-it-has-released"] = Of(ProtocolRules.All with { StepsDownFirst = false }, "solo-both"),
-        ["any-timeline-counts"] = new(OldDatabaseRules.AnyTimelineCounts) { Story = "promoted-by-hand" },
-        ["alone-without-doubt"] = new(OldDatabaseRules.AloneWithoutDoubt) { Story = "database-both-alone" },
-        ["recovery-keeps-successors"] = new(OldDatabaseRules.RecoveryKeepsSuccessors) { Story = "recovered-with-an-old-log" },
-        ["recovery-trusts-last-primary"] = new(OldDatabaseRules.RecoveryTrustsLastPrimary) { Story = "recovered-on-a-former-primary" },
-        ["discarded-host-serves"] = new(OldDatabaseRules.DiscardedHostServes, 24) { Story = "the-lost-primary-returns" },
-        ["loss-keeps-generation"] = new(OldDatabaseRules.LossKeepsGeneration) { Story = "pair-the-host-that-was-given-up-returns" },
-        ["older-history-decides"] = new(OldDatabaseRules.OlderHistoryDecides, 2686) { Story = "pair-loss-in-the-older-history" },
-        ["cut-off-primary-serves"] = new(OldDatabaseRules.CutOffPrimaryServes) { Story = "primary-cut-off" },
-        ["guard-leaves-primary"] =
-            new(WorldRules.All with { GuardEndsPrimary = false }) { Story = "primary-without-daemon" },
-        ["primary-ends-with-lease"] =
-            new(WorldRules.All with { ProbesStandbys = false }) { Story = "primary-without-quorum" },
-        ["push-keeps-nothing"] = DirectoryRules.KeepsNothing.CaughtFrom(1),
-        ["copy-without-record-is-old"] = DirectoryRules.TrustsUnrecorded.CaughtFrom(9),
-        ["last-push-is-the-last-write"] = DirectoryRules.IgnoresLateWrites.CaughtFrom(1),
-        ["copy-outlives-a-power-cut"] = (DirectoryRules.All with { KnowsBoots = false }).CaughtFrom(1),
-        ["only-the-first-push-keeps"] = new(WorldRules.All with { Directories = new() { KeepsUntilComplete = false } })
+    public static SortedDictionary<string, ClusterBreak> All { get; } =
+        new(StringComparer.Ordinal)
         {
-            Story = "first-push-is-interrupted",
-        },
-        ["pushes-are-not-counted"] = (DirectoryRules.All with { CountsPushes = false }).CaughtFrom(1),
-        ["copy-keeps-no-leftovers"] = (DirectoryRules.All with { KeepsLeftovers = false }).CaughtFrom(10),
-        ["only-the-handler-tells"] = new(OldDiskRules.OnlyTheHandlerTells) { Story = "disk-of-the-secondary-fails" },
-        ["own-copy-is-the-newest"] = new(OldDiskRules.OwnCopyIsTheNewest) { Story = "disk-of-the-primary-fails" },
-        ["look-is-used-again"] = new(OldDiskRules.LookIsUsedAgain) { Story = "disk-is-busy" },
-        ["doubt-ends-with-solo"] = new(OldDiskRules.DoubtEndsWithSolo) { Story = "disk-both-alone" },
-        ["recovery-trusts-its-log"] = new(OldDiskRules.RecoveryTrustsItsLog) { Story = "disk-recovered-with-an-old-log" },
-    };
+            ["no-guard"] = new(WorldRules.All with { HasGuard = false }) { Story = "no-guard" },
+            ["guard-does-not-kill-the-daemon"] = new(
+                WithoutTimerAndGate with
+                {
+                    Guard = GuardRules.All with { KillsDaemonFirst = false },
+                }
+            )
+            {
+                Story = "frozen-daemon",
+                Behind = WithoutTimerAndGate,
+            },
+            ["guard-does-not-kill-starts"] = new(
+                WorldRules.All with
+                {
+                    Guard = GuardRules.All with { KillsStarts = false },
+                },
+                10
+            )
+            {
+                Story = "slow-start",
+            },
+            ["guard-does-not-release"] = new(WorldRules.All with { Guard = GuardRules.All with { Releases = false } })
+            {
+                Story = "no-guard",
+            },
+            ["no-gate"] = new(WorldRules.All with { HasGate = false }, 18),
+            ["no-deadline-timer"] = new(WithoutTimerAndGate)
+            {
+                Story = "no-deadline-timer",
+                Behind = WorldRules.All with { HasGate = false },
+            },
+            ["no-cron-exec"] = new(WithoutCronExec, 12),
+            ["wall-clock"] = new(WorldRules.All with { IsMonotonic = false }) { Story = "clock-set-back" },
+            ["snapshot-forgets-revokes"] = new(WorldRules.All with { Snapshot = ForgetsRevokes }, 2),
+            ["starts-without-a-lease"] = Of(ReconcilerRules.All with { StartsUnderLease = false }, 1),
+            ["keeps-without-a-lease"] = new(
+                WithoutGuard with
+                {
+                    Reconciler = ReconcilerRules.All with { ReleasesAtLeaseEnd = false },
+                }
+            )
+            {
+                Story = "cut-off",
+                Behind = WithoutGuard,
+            },
+            ["not-introduced"] = Of(ReconcilerRules.All with { IntroducesFirst = false }, 62),
+            ["starts-without-a-guard"] = new(
+                WorldRules.All with
+                {
+                    Reconciler = ReconcilerRules.All with { StartsUnderGuard = false },
+                }
+            )
+            {
+                Story = "guard-gone",
+            },
+            ["stopped-is-not-final"] = new(
+                WorldRules.All with
+                {
+                    Reconciler = ReconcilerRules.All with { StoppedIsFinal = false },
+                }
+            )
+            {
+                Story = "short-cut",
+            },
+            ["stops-by-the-new-row"] = new(
+                WorldRules.All with
+                {
+                    Reconciler = ReconcilerRules.All with { StopsByTheStart = false },
+                }
+            )
+            {
+                Story = "row-changed",
+            },
+            ["begins-beside-what-is-left"] = new(WorldRules.All with { EndsUnfinished = false })
+            {
+                Story = "killed-at-work",
+            },
+            ["group-out-of-order"] = Of(ReconcilerRules.All with { KeepsOrder = false }, 2),
+            ["group-on-two-nodes"] = new(WorldRules.All with { Decisions = WrongTransitions.ForgetGroups }, 2),
+            ["neighbours-tied-together"] = new(WorldRules.All with { Decisions = WrongTransitions.TieNeighbours }, 5),
+            ["comes-before-what-it-needs"] = new(WorldRules.All with { Decisions = WrongTransitions.ForgetNeeds }, 5),
+            ["stopped-before-it-is"] = Of(ReconcilerRules.All with { ReportsAfterStop = false }, 3),
+            ["leader-alone-declares-death"] = new(WorldRules.All with { Decisions = LyingLeaders.DeclaresDeathAlone })
+            {
+                Story = "leader-alone-declares-death",
+            },
+            ["start-before-stop-is-confirmed"] = new(
+                WorldRules.All with
+                {
+                    Decisions = LyingLeaders.TakesRevokedForStopped,
+                }
+            )
+            {
+                Story = "start-before-stop-is-confirmed",
+            },
+            ["lease-longer-than-d"] = Of(ProtocolRules.All with { LeaseFits = false }, "cut-off"),
+            ["lease-of-one-voter"] = Of(ProtocolRules.All with { MajorityLease = false }, "cut-off"),
+            ["lease-from-arrival"] = Of(ProtocolRules.All with { LeaseFromSendTime = false }, "lease-from-arrival"),
+            ["acknowledges-the-expired"] = Of(
+                ProtocolRules.All with
+                {
+                    ExpiryWithholds = false,
+                },
+                "acknowledges-the-expired",
+                5
+            ),
+            ["lag-expired-at-once"] = Of(ProtocolRules.All with { LagSafe = false }, "lag"),
+            ["promise-not-kept"] = Of(ProtocolRules.All with { PromiseKept = false }, "promise-not-kept"),
+            ["promise-per-incarnation"] = Of(
+                ProtocolRules.All with
+                {
+                    PromisePerNode = false,
+                },
+                "promise-per-incarnation",
+                5
+            ),
+            ["readmits-holders"] = Of(LyingLeaders.ReadmitsHolders, "back-and-still-holding"),
+            ["every-start-is-a-boot"] = Of(WrongTransitions.EveryStartIsABoot, "started-again-while-stopping"),
+            ["replaced-spool-votes"] = new(WorldRules.All with { TellsSpools = false }) { Story = "spool-lost" },
+            ["removed-at-once"] = Of(WrongTransitions.RemovesAtOnce, "removed-and-back"),
+            ["keeps-in-maintenance"] = new(
+                WithoutGuard with
+                {
+                    Reconciler = ReconcilerRules.All with { ReleasesInMaintenance = false },
+                }
+            )
+            {
+                Story = "cut-off-in-maintenance",
+                Behind = WithoutGuard,
+            },
+            ["moves-what-is-in-maintenance"] = Of(WrongTransitions.ForgetMaintenance, "node-in-maintenance"),
+            ["keeps-what-is-exclusive"] = new(
+                KeptByTheLeader with
+                {
+                    Reconciler = ReconcilerRules.All with { KeepsNothingExclusive = false },
+                }
+            )
+            {
+                Story = "shut-down-for-a-minute",
+                Behind = KeptByTheLeader,
+            },
+            ["release-budget-not-awaited"] = Of(WrongTransitions.FreesAtDeath, "stop-fails"),
+            ["host-not-ended"] = new(WorldRules.All with { Guard = GuardRules.All with { EndsHost = false } })
+            {
+                Story = "stop-fails",
+            },
+            ["features-before-all-know-them"] = Of(LyingLeaders.EnablesFeaturesAlone, "half-upgraded"),
+            ["takes-over-from-the-original"] = Of(LyingLeaders.OverlooksOriginals, "half-migrated"),
+            ["agent-lies-to-a-pair"] = new(WorldRules.All with { AgentsAreTrue = false }) { Story = "solo-fenced" },
+            ["agent-lies"] = new(WorldRules.All with { AgentsAreTrue = false }) { Story = "fenced" },
+            ["asks-before-it-releases"] = new(
+                EasyLease with
+                {
+                    Reconciler = ReconcilerRules.All with { ReleasesAfterPause = false },
+                }
+            )
+            {
+                Story = "own-pause",
+                Behind = EasyLease,
+            },
+            ["not-swept-at-boot"] = new(WithoutCronExec with { SweepsAtBoot = false })
+            {
+                Story = "power-lost",
+                Behind = WithoutCronExec,
+            },
+            ["returned-hosts-not-refused"] = Of(
+                ProtocolRules.All with
+                {
+                    DiscardedRefused = false,
+                },
+                "lost-and-returned"
+            ),
+            ["solo-without-an-arbitrator"] = Of(SoloRules.All with { ArbitratorCounts = false }, "solo-isolated"),
+            ["solo-though-the-peer-answers"] = Of(SoloRules.All with { PeerAnswerCounts = false }, "solo-muted"),
+            ["solo-by-a-probe-that-proves-nothing"] = Of(SoloRules.All with { ProbeIsProven = false }, "solo-unproven"),
+            ["solo-by-a-probe-of-the-cable"] = new(
+                CableAlone with
+                {
+                    Solo = SoloRules.All with { ProofIsOfTheWay = false },
+                }
+            )
+            {
+                Story = "solo-cable-alone",
+                Behind = CableAlone,
+            },
+            ["solo-sample-from-arrival"] = Of(SoloRules.All with { FromSendTime = false }, "solo-from-arrival"),
+            ["solo-lapsed-lease-renewed"] = Of(SoloRules.All with { LapsedStaysLapsed = false }, "solo-lapsed"),
+            ["solo-at-the-first-sample"] = Of(SoloRules.All with { FullSilence = false }, "solo-expired-before"),
+            ["solo-over-a-pause"] = new(WithoutOwnPause with { Solo = SoloRules.All with { OwnGapEndsRow = false } })
+            {
+                Story = "solo-own-gap",
+                Behind = WithoutOwnPause,
+            },
+            ["solo-at-the-flush"] = Of(SoloRules.All with { OneMoreSample = false }, "solo-slow-flush"),
+            ["solo-by-an-old-word"] = Of(SoloRules.All with { WordEndsAtVoice = false }, "solo-old-word"),
+            ["solo-by-the-word-of-an-earlier-run"] = Of(
+                SoloRules.All with
+                {
+                    WordOfNewestRun = false,
+                },
+                "solo-late-word"
+            ),
+            ["guard-speaks-for-a-living-daemon"] = new(WorldRules.All with { GuardSpeaksForTheDeadAlone = false })
+            {
+                Story = "solo-late-word",
+            },
+            ["solo-from-an-old-state"] = Of(
+                SoloRules.All with
+                {
+                    LastAliveOnly = false,
+                    ProbeIsProven = false,
+                },
+                "solo-cold-start"
+            ) with
+            {
+                Behind = WorldRules.All with { Solo = SoloRules.All with { ProbeIsProven = false } },
+            },
+            ["watched-without-the-arbitrator"] = Of(SoloRules.All with { SilenceIsAGap = false }, "solo-both"),
+            ["watched-across-a-restart"] = Of(SoloRules.All with { RestartIsAGap = false }, "solo-confirmed-late"),
+            ["solo-follows-before-it-has-released"] = Of(
+                ProtocolRules.All with
+                {
+                    StepsDownFirst = false,
+                },
+                "solo-both"
+            ),
+            ["any-timeline-counts"] = new(OldDatabaseRules.AnyTimelineCounts) { Story = "promoted-by-hand" },
+            ["alone-without-doubt"] = new(OldDatabaseRules.AloneWithoutDoubt) { Story = "database-both-alone" },
+            ["recovery-keeps-successors"] = new(OldDatabaseRules.RecoveryKeepsSuccessors)
+            {
+                Story = "recovered-with-an-old-log",
+            },
+            ["recovery-trusts-last-primary"] = new(OldDatabaseRules.RecoveryTrustsLastPrimary)
+            {
+                Story = "recovered-on-a-former-primary",
+            },
+            ["discarded-host-serves"] = new(OldDatabaseRules.DiscardedHostServes, 24)
+            {
+                Story = "the-lost-primary-returns",
+            },
+            ["loss-keeps-generation"] = new(OldDatabaseRules.LossKeepsGeneration)
+            {
+                Story = "pair-the-host-that-was-given-up-returns",
+            },
+            ["older-history-decides"] = new(OldDatabaseRules.OlderHistoryDecides, 2686)
+            {
+                Story = "pair-loss-in-the-older-history",
+            },
+            ["cut-off-primary-serves"] = new(OldDatabaseRules.CutOffPrimaryServes) { Story = "primary-cut-off" },
+            ["guard-leaves-primary"] = new(WorldRules.All with { GuardEndsPrimary = false })
+            {
+                Story = "primary-without-daemon",
+            },
+            ["primary-ends-with-lease"] = new(WorldRules.All with { ProbesStandbys = false })
+            {
+                Story = "primary-without-quorum",
+            },
+            ["push-keeps-nothing"] = DirectoryRules.KeepsNothing.CaughtFrom(1),
+            ["copy-without-record-is-old"] = DirectoryRules.TrustsUnrecorded.CaughtFrom(9),
+            ["last-push-is-the-last-write"] = DirectoryRules.IgnoresLateWrites.CaughtFrom(1),
+            ["copy-outlives-a-power-cut"] = (DirectoryRules.All with { KnowsBoots = false }).CaughtFrom(1),
+            ["only-the-first-push-keeps"] = new(
+                WorldRules.All with
+                {
+                    Directories = new() { KeepsUntilComplete = false },
+                }
+            )
+            {
+                Story = "first-push-is-interrupted",
+            },
+            ["pushes-are-not-counted"] = (DirectoryRules.All with { CountsPushes = false }).CaughtFrom(1),
+            ["copy-keeps-no-leftovers"] = (DirectoryRules.All with { KeepsLeftovers = false }).CaughtFrom(10),
+            ["only-the-handler-tells"] = new(OldDiskRules.OnlyTheHandlerTells)
+            {
+                Story = "disk-of-the-secondary-fails",
+            },
+            ["own-copy-is-the-newest"] = new(OldDiskRules.OwnCopyIsTheNewest) { Story = "disk-of-the-primary-fails" },
+            ["look-is-used-again"] = new(OldDiskRules.LookIsUsedAgain) { Story = "disk-is-busy" },
+            ["doubt-ends-with-solo"] = new(OldDiskRules.DoubtEndsWithSolo) { Story = "disk-both-alone" },
+            ["recovery-trusts-its-log"] = new(OldDiskRules.RecoveryTrustsItsLog)
+            {
+                Story = "disk-recovered-with-an-old-log",
+            },
+        };
 
     /// <summary>Runs the variant's own story, or random stories from its known seed on, until there is a violation.</summary>
     /// <returns>The first run with a violation; null: there was none.</returns>
@@ -127,10 +330,14 @@ internal static class ClusterBreaks
         for (runs = 1; runs <= runsMax; runs++)
         {
             var story = broken.Story is { } directed
-                ? ClusterBreak.StoryOf(directed) with { Seed = broken.Seed + (ulong)runs - 1 }
+                ? ClusterBreak.StoryOf(directed) with
+                {
+                    Seed = broken.Seed + (ulong)runs - 1,
+                }
                 : broken.Random.StoryOf(broken.Seed + (ulong)runs - 1);
             var run = new ClusterRun(story, broken.Rules).Run(mustSettle: false);
-            if (run.Violation.Length > 0) return run;
+            if (run.Violation.Length > 0)
+                return run;
         }
         runs--;
         return null;
@@ -150,23 +357,35 @@ internal static class ClusterBreaks
             lock (sync)
             {
                 missed += caught is null ? 1 : 0;
-                Console.WriteLine(caught is null ? $"cluster: {name}: NOT CAUGHT in {runs} runs" : $"cluster: {name}: caught in {runs} runs, seed {caught.Story.Seed}: {caught.Violation}");
+                Console.WriteLine(
+                    caught is null
+                        ? $"cluster: {name}: NOT CAUGHT in {runs} runs"
+                        : $"cluster: {name}: caught in {runs} runs, seed {caught.Story.Seed}: {caught.Violation}"
+                );
             }
         });
         return missed == 0 ? 0 : 1;
     }
 
-    private static ClusterBreak Of(ReconcilerRules rules, ulong seed) => new(WorldRules.All with { Reconciler = rules }, seed);
+    private static ClusterBreak Of(ReconcilerRules rules, ulong seed) =>
+        new(WorldRules.All with { Reconciler = rules }, seed);
 
-    private static ClusterBreak Of(DecisionRules rules, string story) => new(WorldRules.All with { Decisions = rules }) { Story = story };
+    private static ClusterBreak Of(DecisionRules rules, string story) =>
+        new(WorldRules.All with { Decisions = rules }) { Story = story };
 
-    private static ClusterBreak Of(ProtocolRules rules, string story, ulong seed = 1) => new(WorldRules.All with { Protocol = rules }, seed) { Story = story };
+    private static ClusterBreak Of(ProtocolRules rules, string story, ulong seed = 1) =>
+        new(WorldRules.All with { Protocol = rules }, seed) { Story = story };
 
-    private static ClusterBreak Of(SoloRules rules, string story) => new(WorldRules.All with { Solo = rules }) { Story = story };
+    private static ClusterBreak Of(SoloRules rules, string story) =>
+        new(WorldRules.All with { Solo = rules }) { Story = story };
 
-    private static ClusterState ForgetsRevokes(ClusterState before, ClusterState restored) => restored with
-    {
-        Slots = restored.Slots.SetItems(
-            restored.Slots.Values.Where(s => s.Phase == SlotPhase.Revoked).Select(s => KeyValuePair.Create(s.Id, s with { Phase = SlotPhase.Started }))),
-    };
+    private static ClusterState ForgetsRevokes(ClusterState before, ClusterState restored) =>
+        restored with
+        {
+            Slots = restored.Slots.SetItems(
+                restored
+                    .Slots.Values.Where(s => s.Phase == SlotPhase.Revoked)
+                    .Select(s => KeyValuePair.Create(s.Id, s with { Phase = SlotPhase.Started }))
+            ),
+        };
 }

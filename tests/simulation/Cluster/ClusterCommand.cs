@@ -77,40 +77,64 @@ internal static class ClusterCommand
                 case "--brief":
                     options = options with { IsBrief = true };
                     break;
-                case "--seeds" when ++i < args.Length && args[i].Split("..") is [var a, var b] && TryRead(a, out var first) && TryRead(b, out var last) && first <= last:
+                case "--seeds"
+                    when ++i < args.Length
+                        && args[i].Split("..") is [var a, var b]
+                        && TryRead(a, out var first)
+                        && TryRead(b, out var last)
+                        && first <= last:
                     options = options with { First = first, Last = last };
                     break;
                 case "--nodes" when ++i < args.Length && TryRead(args[i], out var nodes) && nodes is >= 2 and <= 16:
                     options = options with { Nodes = (int)nodes };
                     break;
-                case "--minutes" when ++i < args.Length && double.TryParse(args[i], NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var minutes) && minutes is > 0 and <= 1000:
+                case "--minutes"
+                    when ++i < args.Length
+                        && double.TryParse(
+                            args[i],
+                            NumberStyles.AllowDecimalPoint,
+                            CultureInfo.InvariantCulture,
+                            out var minutes
+                        )
+                        && minutes is > 0 and <= 1000:
                     options = options with { Faulty = TimeSpan.FromMinutes(minutes) };
                     break;
-                case "--parallel" when ++i < args.Length && TryRead(args[i], out var parallel) && parallel is > 0 and <= 256:
+                case "--parallel"
+                    when ++i < args.Length && TryRead(args[i], out var parallel) && parallel is > 0 and <= 256:
                     options = options with { Parallel = (int)parallel };
                     break;
                 case "--story" when ++i < args.Length && File.Exists(args[i]):
                     story = args[i];
                     break;
-                case "--break" when ++i < args.Length && (args[i] is "list" or "all" || ClusterBreaks.All.ContainsKey(args[i])):
+                case "--break"
+                    when ++i < args.Length && (args[i] is "list" or "all" || ClusterBreaks.All.ContainsKey(args[i])):
                     options = options with { Break = args[i] };
                     break;
                 default:
                     return Refuse();
             }
         }
-        if (options is { HasDirectory: true } and not
-            { IsUpgraded: false, IsRecovered: false, HasDatabase: false, HasDisk: false }) return Refuse();
-        if (options is { IsLasting: true } and not { IsUpgraded: false, IsRecovered: false }) return Refuse();
+        if (
+            options
+            is { HasDirectory: true }
+                and not { IsUpgraded: false, IsRecovered: false, HasDatabase: false, HasDisk: false }
+        )
+            return Refuse();
+        if (options is { IsLasting: true } and not { IsUpgraded: false, IsRecovered: false })
+            return Refuse();
         if (options.Break == "list")
         {
             Console.WriteLine(string.Join('\n', ClusterBreaks.All.Keys));
             return 0;
         }
-        if (options.Break == "all" || (options is { Break: not null, Last: 0 } && story is null)) return ClusterBreaks.CatchAll(options);
-        if (options.Break is { } name) options = options with { Rules = ClusterBreaks.All[name].Rules };
-        if (story is not null) return Replay(story, options);
-        if (options.Last == 0) return Refuse();
+        if (options.Break == "all" || (options is { Break: not null, Last: 0 } && story is null))
+            return ClusterBreaks.CatchAll(options);
+        if (options.Break is { } name)
+            options = options with { Rules = ClusterBreaks.All[name].Rules };
+        if (story is not null)
+            return Replay(story, options);
+        if (options.Last == 0)
+            return Refuse();
         return printsDigests ? DecisionDigests.Run(options) : new ClusterSimulation(options).Run();
     }
 
@@ -122,7 +146,8 @@ internal static class ClusterCommand
         return run.Violation.Length == 0 ? 0 : 1;
     }
 
-    private static bool TryRead(string text, out ulong number) => ulong.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out number);
+    private static bool TryRead(string text, out ulong number) =>
+        ulong.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out number);
 
     private static int Refuse()
     {

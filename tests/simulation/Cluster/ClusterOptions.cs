@@ -56,12 +56,14 @@ internal sealed record ClusterOptions
     public ClusterStory StoryOf(ulong seed)
     {
         var story = FaultsOf(seed);
-        if (IsLasting) return LastingStories.Of(story);
+        if (IsLasting)
+            return LastingStories.Of(story);
         var isFromPrevious = IsUpgraded && !story.LosesMajority && (HasDatabase || HasDisk || seed % 2 == 1);
         return isFromPrevious ? story.FromPreviousRelease() : story;
     }
 
-    private ClusterStory FaultsOf(ulong seed) => HasDirectory ? DirectoryCluster.StoryOf(seed, this)
+    private ClusterStory FaultsOf(ulong seed) =>
+        HasDirectory ? DirectoryCluster.StoryOf(seed, this)
         : HasDisk ? DiskStories.Of(seed, this)
         : HasDatabase ? DatabaseStories.Of(seed, this)
         : IsRecovered ? ClusterStory.OfLostMajority(seed, Nodes)
@@ -70,5 +72,6 @@ internal sealed record ClusterOptions
     public bool MustSettle => Break is null;
 
     /// <summary>Further options for the command that repeats one seed.</summary>
-    public string Again => $"{(HasDatabase ? " --databases" : "")}{(HasDisk ? " --disks" : "")}{(IsPair ? " --pair" : "")}{(IsUpgraded ? " --upgraded" : "")}{(IsRecovered ? " --recovered" : "")}{(Nodes is { } n ? $" --nodes {n}" : "")}{(Faulty == new ClusterOptions().Faulty ? "" : $" --minutes {Faulty.TotalMinutes}")}{(Break is null ? "" : $" --break {Break}")}";
+    public string Again =>
+        $"{(HasDatabase ? " --databases" : "")}{(HasDisk ? " --disks" : "")}{(IsPair ? " --pair" : "")}{(IsUpgraded ? " --upgraded" : "")}{(IsRecovered ? " --recovered" : "")}{(Nodes is { } n ? $" --nodes {n}" : "")}{(Faulty == new ClusterOptions().Faulty ? "" : $" --minutes {Faulty.TotalMinutes}")}{(Break is null ? "" : $" --break {Break}")}";
 }

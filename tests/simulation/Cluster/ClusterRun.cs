@@ -31,9 +31,17 @@ internal sealed class ClusterRun(ClusterStory story, WorldRules rules)
     private static readonly TimeSpan PairMax = TimeSpan.FromSeconds(8);
 
     /// <summary>Text of the configuration that an operator applies after the upgrade; null: the cluster has no use for newer features.</summary>
-    private readonly string? _newer = CanonicalText.Render(story.DefinitionAfterUpgrade) is var text && text != CanonicalText.Render(story.Definition) ? text : null;
+    private readonly string? _newer =
+        CanonicalText.Render(story.DefinitionAfterUpgrade) is var text && text != CanonicalText.Render(story.Definition)
+            ? text
+            : null;
 
-    public World World { get; } = new(story.Seed, story.Definition, rules, story.FirstLevel) { Snapshots = story.Snapshots, LosesMajority = story.LosesMajority };
+    public World World { get; } =
+        new(story.Seed, story.Definition, rules, story.FirstLevel)
+        {
+            Snapshots = story.Snapshots,
+            LosesMajority = story.LosesMajority,
+        };
 
     public ClusterStory Story => story;
 
@@ -49,11 +57,14 @@ internal sealed class ClusterRun(ClusterStory story, WorldRules rules)
         foreach (var step in story.Steps)
         {
             World.RunFor(step.After);
-            if (World.Violation.Length > 0) return this;
+            if (World.Violation.Length > 0)
+                return this;
             FaultVerbs.Do(World, step);
         }
-        if (mustSettle) Settle();
-        else World.RunFor(CalmTime);
+        if (mustSettle)
+            Settle();
+        else
+            World.RunFor(CalmTime);
         return this;
     }
 
@@ -61,28 +72,47 @@ internal sealed class ClusterRun(ClusterStory story, WorldRules rules)
     {
         World.Heal();
         // A host that was left behind by a recovery may join only with an empty spool.
-        foreach (var lost in RecoveryState.StillLost(World.Truth).ToArray()) World.Hosts[lost].Erase();
+        foreach (var lost in RecoveryState.StillLost(World.Truth).ToArray())
+            World.Hosts[lost].Erase();
         // A node that was being removed is no longer among the lost ones.
         foreach (var host in World.Hosts.Values.Where(h => Recovering.IsDiscarded(World.Truth, h.Id, h.Identity)))
             host.Erase();
         World.Say("--- everything is healed");
         var healed = World.Now;
-        var isTroubled = World.Hosts.Values.Any(h => h.IsTroubled) || World.Truth.Nodes.Values.Any(n => n.Standby == StandbyKind.Trouble);
-        var budget = BackoffsMax + ElectionsMax + (World.Definition.Timing.DeadAfter * 4) + (isTroubled ? World.TroubleMemory * 2 : TimeSpan.Zero)
-            + (World.IsPair ? PairMax : TimeSpan.Zero) + (World.Hosts.Values.Any(h => h.HasLostLink) ? OwnLinks.GoodAfterMax : TimeSpan.Zero)
+        var isTroubled =
+            World.Hosts.Values.Any(h => h.IsTroubled)
+            || World.Truth.Nodes.Values.Any(n => n.Standby == StandbyKind.Trouble);
+        var budget =
+            BackoffsMax
+            + ElectionsMax
+            + (World.Definition.Timing.DeadAfter * 4)
+            + (isTroubled ? World.TroubleMemory * 2 : TimeSpan.Zero)
+            + (World.IsPair ? PairMax : TimeSpan.Zero)
+            + (World.Hosts.Values.Any(h => h.HasLostLink) ? OwnLinks.GoodAfterMax : TimeSpan.Zero)
             + (World.HasData ? DatabaseMax : TimeSpan.Zero);
         TimeSpan? since = null;
         // A node may have been given up wrongly just before, which takes up to 2 D to show. So the cluster must stay settled for that long.
         var isSettled = World.RunUntil(
-            () => (since = IsSettled() ? since ?? World.Now : null) is { } at && World.Now - at > World.InForce.Timing.DeadAfter * 2,
-            budget + (World.Definition.Timing.DeadAfter * 2));
-        if (!isSettled) World.Fail($"not every slot is owned {budget.TotalSeconds:0.0} s after everything was healed: {Unsettled()}");
-        if (World.Violation.Length > 0) return;
+            () =>
+                (since = IsSettled() ? since ?? World.Now : null) is { } at
+                && World.Now - at > World.InForce.Timing.DeadAfter * 2,
+            budget + (World.Definition.Timing.DeadAfter * 2)
+        );
+        if (!isSettled)
+            World.Fail(
+                $"not every slot is owned {budget.TotalSeconds:0.0} s after everything was healed: {Unsettled()}"
+            );
+        if (World.Violation.Length > 0)
+            return;
         Settled = since!.Value - healed;
         var slots = World.Truth.Slots;
         World.RunFor(CalmTime);
-        var moved = World.Truth.Slots.Values.Where(s => !slots.TryGetValue(s.Id, out var before) || before.Token != s.Token).Select(s => s.Id).ToArray();
-        if (moved.Length > 0) World.Fail($"settled, and yet moved: {string.Join(", ", moved)}");
+        var moved = World
+            .Truth.Slots.Values.Where(s => !slots.TryGetValue(s.Id, out var before) || before.Token != s.Token)
+            .Select(s => s.Id)
+            .ToArray();
+        if (moved.Length > 0)
+            World.Fail($"settled, and yet moved: {string.Join(", ", moved)}");
         World.Statements?.ExpectNoDoubt();
     }
 
@@ -113,23 +143,46 @@ internal sealed class ClusterRun(ClusterStory story, WorldRules rules)
     private void Undo()
     {
         var truth = World.Truth;
-        if (truth.Definition is null || World.Log.Leader is null) return;
-        if (truth.InMaintenance) World.Log.Ask(new LeaveMaintenance());
-        if (!truth.Maintained.IsEmpty) World.Log.Ask(new SwitchPartMaintenance([.. truth.Maintained.Keys], IsOn: false));
-        if (_newer is not null && truth.Level == FeatureLevel.Newest && !CanonicalText.AreOfSameFile(truth.DefinitionText, _newer)) World.Log.Ask(new Configure(_newer));
+        if (truth.Definition is null || World.Log.Leader is null)
+            return;
+        if (truth.InMaintenance)
+            World.Log.Ask(new LeaveMaintenance());
+        if (!truth.Maintained.IsEmpty)
+            World.Log.Ask(new SwitchPartMaintenance([.. truth.Maintained.Keys], IsOn: false));
+        if (
+            _newer is not null
+            && truth.Level == FeatureLevel.Newest
+            && !CanonicalText.AreOfSameFile(truth.DefinitionText, _newer)
+        )
+            World.Log.Ask(new Configure(_newer));
         foreach (var node in truth.Nodes.Values)
         {
-            if (node.Standby == StandbyKind.Operator || node.DelaysFailback) World.Log.Ask(new Activate(node.Id));
+            if (node.Standby == StandbyKind.Operator || node.DelaysFailback)
+                World.Log.Ask(new Activate(node.Id));
         }
         foreach (var slot in truth.Slots.Values)
         {
-            if (slot.MoveTarget is not null && !slot.IsRetired) World.Log.Ask(new RequestMove(slot.Id, null));
-            if (slot.Stop is { RestartOn: null } && !slot.IsRetired) World.Log.Ask(new SwitchSlot(slot.Id, SwitchKind.Start));
-            if (!slot.Failures.IsEmpty && !slot.IsRetired) World.Log.Ask(new ClearFailures(slot.Id));
+            if (slot.MoveTarget is not null && !slot.IsRetired)
+                World.Log.Ask(new RequestMove(slot.Id, null));
+            if (slot.Stop is { RestartOn: null } && !slot.IsRetired)
+                World.Log.Ask(new SwitchSlot(slot.Id, SwitchKind.Start));
+            if (!slot.Failures.IsEmpty && !slot.IsRetired)
+                World.Log.Ask(new ClearFailures(slot.Id));
         }
     }
 
-    private string Unsettled() => (World.Drbd?.Operator.Awaited ?? World.Database?.Operator.Awaited) is { } awaited ? $"the operator waits for {awaited}" : string.Join(", ", World.Truth.Slots.Values
-        .Where(s => s.Phase != SlotPhase.Started || s.Owner != s.Id.Home || !World.Hosts[s.Owner.Value].Runs(s.Id.Resource))
-        .Select(s => $"{s.Id} {s.Phase} on '{s.Owner}'").Concat(World.Hosts.Values.Select(h => $"{h.Id} has {string.Join(' ', h.Machine.Present.Keys)}")));
+    private string Unsettled() =>
+        (World.Drbd?.Operator.Awaited ?? World.Database?.Operator.Awaited) is { } awaited
+            ? $"the operator waits for {awaited}"
+            : string.Join(
+                ", ",
+                World
+                    .Truth.Slots.Values.Where(s =>
+                        s.Phase != SlotPhase.Started
+                        || s.Owner != s.Id.Home
+                        || !World.Hosts[s.Owner.Value].Runs(s.Id.Resource)
+                    )
+                    .Select(s => $"{s.Id} {s.Phase} on '{s.Owner}'")
+                    .Concat(World.Hosts.Values.Select(h => $"{h.Id} has {string.Join(' ', h.Machine.Present.Keys)}"))
+            );
 }

@@ -13,7 +13,8 @@ internal static class DecisionDigests
         var lines = new string[options.Last - options.First + 1];
         var parallel = new ParallelOptions { MaxDegreeOfParallelism = options.Parallel };
         Parallel.For(0, lines.Length, parallel, i => lines[i] = Of(options, options.First + (ulong)i));
-        foreach (var line in lines) Console.WriteLine(line);
+        foreach (var line in lines)
+            Console.WriteLine(line);
         return 0;
     }
 
@@ -31,16 +32,17 @@ internal static class DecisionDigests
                 return decision;
             },
         };
-        var run = new ClusterRun(options.StoryOf(seed), options.Rules with { Decisions = hashed }).Run(options.MustSettle);
-        return $"seed {seed}: {count} decisions, {Convert.ToHexStringLower(hash.GetHashAndReset())} {run.Violation}"
-            .TrimEnd();
+        var run = new ClusterRun(options.StoryOf(seed), options.Rules with { Decisions = hashed }).Run(
+            options.MustSettle
+        );
+        return $"seed {seed}: {count} decisions, {Convert.ToHexStringLower(hash.GetHashAndReset())} {run.Violation}".TrimEnd();
     }
 
     private static byte[] BytesOf(Decision decision) =>
-    [
-        .. decision.Events.IsEmpty ? [] : EventCodec.Encode(new EventBatch(default, "leader", Bare(decision))),
-        .. decision.Refusals.Select(refusal => (byte)refusal.Code),
-    ];
+        [
+            .. decision.Events.IsEmpty ? [] : EventCodec.Encode(new EventBatch(default, "leader", Bare(decision))),
+            .. decision.Refusals.Select(refusal => (byte)refusal.Code),
+        ];
 
     private static ImmutableArray<ReasonedEvent> Bare(Decision decision) =>
         [.. decision.Events.Select(e => e with { Reason = "-" })];

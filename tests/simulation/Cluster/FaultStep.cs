@@ -20,14 +20,19 @@ internal sealed record FaultStep(TimeSpan After, string Verb, NodeId Node, IRead
     /// <exception cref="FormatException">The line is invalid; the message contains it.</exception>
     public static FaultStep Parse(string line)
     {
-        if (line.Split(' ', StringSplitOptions.RemoveEmptyEntries) is [['+', .. var after], var verb, var node, var others, var number]
+        if (
+            line.Split(' ', StringSplitOptions.RemoveEmptyEntries)
+                is [['+', .. var after], var verb, var node, var others, var number]
             && int.TryParse(after, NumberStyles.None, CultureInfo.InvariantCulture, out var milliseconds)
             && int.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out var value)
-            && FaultVerbs.All.ContainsKey(verb))
+            && FaultVerbs.All.ContainsKey(verb)
+        )
         {
             IReadOnlyList<NodeId> with = others == NoOthers ? [] : [.. others.Split(',').Select(o => new NodeId(o))];
             return new FaultStep(TimeSpan.FromMilliseconds(milliseconds), verb, new NodeId(node), with, value);
         }
-        throw new FormatException($"'{line}' is no step of a story; one looks like '+450 cut n1 n2,n3 3000', with one of the verbs {string.Join(' ', FaultVerbs.All.Keys)}");
+        throw new FormatException(
+            $"'{line}' is no step of a story; one looks like '+450 cut n1 n2,n3 3000', with one of the verbs {string.Join(' ', FaultVerbs.All.Keys)}"
+        );
     }
 }

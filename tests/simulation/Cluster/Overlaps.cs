@@ -17,31 +17,46 @@ internal sealed class Overlaps(World world)
 
     public void Check(WorldHost[] hosts)
     {
-        foreach (var key in _open.Count == 0 ? [] : _open.Keys.ToArray()) Check(key, hosts);
+        foreach (var key in _open.Count == 0 ? [] : _open.Keys.ToArray())
+            Check(key, hosts);
         var mayBeSplit = _isGroupSplit || !ReferenceEquals(_checked, world.Truth) || hosts.Any(h => h.IsTouched);
         foreach (var host in hosts)
         {
-            if (!host.IsTouched) continue;
+            if (!host.IsTouched)
+                continue;
             host.IsTouched = false;
             foreach (var (thing, row) in host.Machine.Present)
             {
-                if (!row.IsExclusive || !host.IsActive(row)) continue;
+                if (!row.IsExclusive || !host.IsActive(row))
+                    continue;
                 Check(thing, hosts);
                 Check(row.Id.Nickname, hosts);
             }
         }
-        if (!mayBeSplit) return;
+        if (!mayBeSplit)
+            return;
         (_isGroupSplit, _checked) = (false, world.Truth);
-        foreach (var group in world.InForce.Groups) CheckGroup(group, hosts);
+        foreach (var group in world.InForce.Groups)
+            CheckGroup(group, hosts);
     }
 
     /// <summary>All exclusive members of a group must be active on one host. After a change of the configuration, they may need some time for that.</summary>
     private void CheckGroup(GroupDefinition group, WorldHost[] hosts)
     {
-        if (world.Truth.Slots.Values.Any(s => group.Members.Contains(s.Id.Resource) && s.Token <= world.Truth.ConfiguredAt)) return;
-        var holders = hosts.Where(h => h.Machine.Present.Values.Any(r => r.IsExclusive && group.Members.Contains(r.Id) && h.IsActive(r))).ToArray();
+        if (
+            world.Truth.Slots.Values.Any(s =>
+                group.Members.Contains(s.Id.Resource) && s.Token <= world.Truth.ConfiguredAt
+            )
+        )
+            return;
+        var holders = hosts
+            .Where(h =>
+                h.Machine.Present.Values.Any(r => r.IsExclusive && group.Members.Contains(r.Id) && h.IsActive(r))
+            )
+            .ToArray();
         _isGroupSplit |= holders.Length > 1;
-        if (holders.Length < 2 || holders.Any(h => group.Members.Any(m => h.WhyNotCovered(m) is not null))) return;
+        if (holders.Length < 2 || holders.Any(h => group.Members.Any(m => h.WhyNotCovered(m) is not null)))
+            return;
         world.Fail($"{group.Name} is on {string.Join(" and ", holders.Select(h => h.Id))}");
     }
 
@@ -52,7 +67,8 @@ internal sealed class Overlaps(World world)
         string? excuse = null;
         foreach (var host in hosts)
         {
-            if (ActiveOn(host, key) is not { } row) continue;
+            if (ActiveOn(host, key) is not { } row)
+                continue;
             holders++;
             excuse ??= host.WhyNotCovered(row.Id);
         }
@@ -63,19 +79,24 @@ internal sealed class Overlaps(World world)
         }
         if (excuse is null)
         {
-            world.Fail($"{key} is active on {string.Join(" and ", hosts.Where(h => ActiveOn(h, key) is not null).Select(h => h.Id))}");
+            world.Fail(
+                $"{key} is active on {string.Join(" and ", hosts.Where(h => ActiveOn(h, key) is not null).Select(h => h.Id))}"
+            );
             return;
         }
-        if (_open.TryAdd(key, world.Now)) world.Say($"!!! {key} is active twice: {excuse}");
+        if (_open.TryAdd(key, world.Now))
+            world.Say($"!!! {key} is active twice: {excuse}");
         var lasted = world.Now - _open[key] + World.Step;
-        if (!NotCovered.TryGetValue(excuse, out var longest) || lasted > longest) NotCovered[excuse] = lasted;
+        if (!NotCovered.TryGetValue(excuse, out var longest) || lasted > longest)
+            NotCovered[excuse] = lasted;
     }
 
     private static ResourceDefinition? ActiveOn(WorldHost host, string key)
     {
         foreach (var (thing, row) in host.Machine.Present)
         {
-            if ((thing == key || row.Id.Nickname == key) && host.IsActive(row)) return row;
+            if ((thing == key || row.Id.Nickname == key) && host.IsActive(row))
+                return row;
         }
         return null;
     }

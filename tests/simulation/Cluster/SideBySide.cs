@@ -12,16 +12,16 @@ internal sealed class SideBySide
     private string _groups = "";
     private string _groupNames = "";
 
-    private SideBySide()
-    {
-    }
+    private SideBySide() { }
 
     public static ClusterDefinition AddTo(ClusterDefinition cluster, SplitMix64 random)
     {
         var side = new SideBySide();
-        for (var i = 2 + random.Below(2); i > 0; i--) side.AddGroup(i, random);
+        for (var i = 2 + random.Below(2); i > 0; i--)
+            side.AddGroup(i, random);
         side.AddSingle(ResourceKind.Service, "alone", "alone, /x/service.sh");
-        if (random.Below(100) < 60) side.AddDiskWithUser(random);
+        if (random.Below(100) < 60)
+            side.AddDiskWithUser(random);
         var workers = cluster.Nodes.Where(n => !n.IsWitness).ToArray();
         return side.AddTo(cluster, workers[random.Below(workers.Length)].Id);
     }
@@ -30,9 +30,11 @@ internal sealed class SideBySide
     private void AddGroup(int number, SplitMix64 random)
     {
         var members = AddDisk($"disk{number}");
-        if (random.Below(100) < 70) members += Add(ResourceKind.Ip, $"ip{number}", $"10.0.2.{number}, 24, eth0, /x/ip.sh");
+        if (random.Below(100) < 70)
+            members += Add(ResourceKind.Ip, $"ip{number}", $"10.0.2.{number}, 24, eth0, /x/ip.sh");
         members += Add(ResourceKind.Service, $"db{number}", $"db{number}, /x/service.sh");
-        if (random.Below(100) < 30) members += Add(ResourceKind.Cron, $"jobs{number}", $"/x/jobs{number}, /etc/cron.d, /x/cron.sh");
+        if (random.Below(100) < 30)
+            members += Add(ResourceKind.Cron, $"jobs{number}", $"/x/jobs{number}, /etc/cron.d, /x/cron.sh");
         _groups += $"side{number}{members}\n";
         _groupNames += $",side{number}";
     }
@@ -81,11 +83,13 @@ internal sealed class SideBySide
             Resources = [.. cluster.Resources.Concat(added.Resources).OrderBy(r => r.Id.Kind)],
             Nodes =
             [
-                .. cluster.Nodes.Zip(added.Nodes, (n, more) => n with
-                {
-                    HomeResources = [.. n.HomeResources.Concat(more.HomeResources).OrderBy(r => r.Kind)],
-                    Backups = [.. n.Backups.Concat(more.Backups).OrderBy(b => b.Resource.Kind)],
-                }),
+                .. cluster.Nodes.Zip(added.Nodes, (n, more) =>
+                    n with
+                    {
+                        HomeResources = [.. n.HomeResources.Concat(more.HomeResources).OrderBy(r => r.Kind)],
+                        Backups = [.. n.Backups.Concat(more.Backups).OrderBy(b => b.Resource.Kind)],
+                    }
+                ),
             ],
         };
     }
@@ -94,17 +98,26 @@ internal sealed class SideBySide
     private string TextFor(ClusterDefinition cluster, NodeId home)
     {
         var text = new StringBuilder("[CM_SERVER]\nudpport = 53897\ntcpport = 53897\nself_fence = watchdog\n");
-        foreach (var (kind, rows) in _rows) text.Append($"[{KindLayout.Of(kind).Section}]\n{rows}");
+        foreach (var (kind, rows) in _rows)
+            text.Append($"[{KindLayout.Of(kind).Section}]\n{rows}");
         text.Append($"[CM_OPTIONS]\n{_options}[CM_GROUPS]\n{_groups}");
         foreach (var node in cluster.Nodes)
         {
-            text.Append($"[CM_NODE]\nnodename = {node.Id}\nhostname = {node.Hostname}\nkeep_alive_ip = {node.KeepAliveAddresses[0]}\n");
-            if (node.IsWitness) text.Append("witness = 1\n");
-            else if (node.Id == home) text.Append($"node_groups = {_groupNames[1..]}\n").AppendJoin("", _singles.Select(s => $"{KindLayout.Of(s.Key).HomeKey} = {s.Value[1..]}\n"));
-            else text.Append($"node_backup_groups = {At(home, _groupNames)}\n").AppendJoin("", _singles.Select(s => $"{KindLayout.Of(s.Key).BackupKey} = {At(home, s.Value)}\n"));
+            text.Append(
+                $"[CM_NODE]\nnodename = {node.Id}\nhostname = {node.Hostname}\nkeep_alive_ip = {node.KeepAliveAddresses[0]}\n"
+            );
+            if (node.IsWitness)
+                text.Append("witness = 1\n");
+            else if (node.Id == home)
+                text.Append($"node_groups = {_groupNames[1..]}\n")
+                    .AppendJoin("", _singles.Select(s => $"{KindLayout.Of(s.Key).HomeKey} = {s.Value[1..]}\n"));
+            else
+                text.Append($"node_backup_groups = {At(home, _groupNames)}\n")
+                    .AppendJoin("", _singles.Select(s => $"{KindLayout.Of(s.Key).BackupKey} = {At(home, s.Value)}\n"));
         }
         return text.ToString();
     }
 
-    private static string At(NodeId home, string names) => names[1..].Split(',').Select(n => $"{home}:{n}").Aggregate((a, b) => $"{a},{b}");
+    private static string At(NodeId home, string names) =>
+        names[1..].Split(',').Select(n => $"{home}:{n}").Aggregate((a, b) => $"{a},{b}");
 }

@@ -39,8 +39,14 @@ internal sealed class World
     /// <exception cref="ArgumentException">That release does not know a feature of the configuration, so no cluster could begin with both.</exception>
     public World(ulong seed, ClusterDefinition definition, WorldRules rules, int level = FeatureLevel.Newest)
     {
-        if (level > WorldHost.BeforeDrcm && FeatureTable.Missing(FeatureTable.All, definition, level) is [var missing, ..])
-            throw new ArgumentException($"the cluster begins with feature level {level}, and {missing.Name} needs {missing.Level}", nameof(definition));
+        if (
+            level > WorldHost.BeforeDrcm
+            && FeatureTable.Missing(FeatureTable.All, definition, level) is [var missing, ..]
+        )
+            throw new ArgumentException(
+                $"the cluster begins with feature level {level}, and {missing.Name} needs {missing.Level}",
+                nameof(definition)
+            );
         FirstLevel = level;
         Random = new SplitMix64(seed);
         SnapshotRandom = new SplitMix64(seed + 1_000_003);
@@ -50,15 +56,20 @@ internal sealed class World
         _logs.Add(Log);
         Network = new WorldNetwork(this);
         _overlaps = new Overlaps(this);
-        foreach (var node in definition.Nodes) Hosts.Add(node.Id, new WorldHost(this, node.Id));
+        foreach (var node in definition.Nodes)
+            Hosts.Add(node.Id, new WorldHost(this, node.Id));
         _hosts = [.. Hosts.Values];
-        if (definition.Resources.Any(r => r.Id == DatabaseCluster.Id)) Database = new WorldDatabase(this);
+        if (definition.Resources.Any(r => r.Id == DatabaseCluster.Id))
+            Database = new WorldDatabase(this);
         if (definition.Resources.Any(r => r is FilesystemDefinition { ReplicatedDisk: not null }))
             Drbd = new WorldDrbd(this);
-        if (!definition.Replications.IsEmpty) Directory = new WorldDirectory(this);
-        if (rules.Statements is { } statements) Statements = new StatusChecks(this, seed, statements);
+        if (!definition.Replications.IsEmpty)
+            Directory = new WorldDirectory(this);
+        if (rules.Statements is { } statements)
+            Statements = new StatusChecks(this, seed, statements);
         Log.Begin(definition.Nodes.Where(n => n.IsVoter).Select(n => Hosts[n.Id]));
-        foreach (var host in _hosts) host.StartDaemon();
+        foreach (var host in _hosts)
+            host.StartDaemon();
     }
 
     public int FirstLevel { get; }
@@ -85,7 +96,11 @@ internal sealed class World
     public bool IsPair => !Definition.ArbitrationAddresses.IsEmpty || Definition.IsFenced;
 
     /// <summary>The keep-alives of a pair use only a cable between the two nodes. The gateway is on another network.</summary>
-    public bool HasOnlyCable => IsPair && Definition.Nodes.All(n => n.KeepAliveAddresses.All(a => a.StartsWith(WorldCluster.Cable, StringComparison.Ordinal)));
+    public bool HasOnlyCable =>
+        IsPair
+        && Definition.Nodes.All(n =>
+            n.KeepAliveAddresses.All(a => a.StartsWith(WorldCluster.Cable, StringComparison.Ordinal))
+        );
 
     /// <summary>Hosts will be lost for good, so it matters which entries each host has on its own disk.</summary>
     public bool LosesMajority { get; set; }
@@ -124,7 +139,7 @@ internal sealed class World
     /// <summary>The longest overlap for each reason that is documented as not preventable.</summary>
     public SortedDictionary<string, TimeSpan> NotCovered => _overlaps.NotCovered;
 
-    public string Story => string.Join('\n', _story.Select(s => $"{s.At.TotalMilliseconds,7:0} {s.Text}"));
+    public string Story => string.Join('\n', _story.Select(s => $"{s.At.TotalMilliseconds, 7:0} {s.Text}"));
 
     /// <summary>What a fence agent does, and its result. Null: the agent switches the host off.</summary>
     public Func<FenceStep, FenceOutcome>? FenceAgent { get; set; }
@@ -135,11 +150,18 @@ internal sealed class World
     {
         Fenced.Add(step.Node);
         Say($"fence agent {step.Agent.Agent} for {step.Node}");
-        if (FenceAgent is { } agent) return agent(step);
-        if (Now < FenceFailsUntil) return new FenceOutcome(FenceEnd.NotReached, "no route to the management card");
-        if (!Rules.AgentsAreTrue) return FenceOutcome.Ended;
+        if (FenceAgent is { } agent)
+            return agent(step);
+        if (Now < FenceFailsUntil)
+            return new FenceOutcome(FenceEnd.NotReached, "no route to the management card");
+        if (!Rules.AgentsAreTrue)
+            return FenceOutcome.Ended;
         var host = Hosts[step.Node];
-        host.PowerOff(step.Agent.Reboots ? host.RestartDelay() : _isHealed ? SwitchedOnAfter : TimeSpan.FromHours(1));
+        host.PowerOff(
+            step.Agent.Reboots ? host.RestartDelay()
+            : _isHealed ? SwitchedOnAfter
+            : TimeSpan.FromHours(1)
+        );
         return FenceOutcome.Ended;
     }
 
@@ -153,14 +175,16 @@ internal sealed class World
 
     public void Say(string text)
     {
-        if (_story.Count == StoryLines) _story.Dequeue();
+        if (_story.Count == StoryLines)
+            _story.Dequeue();
         _story.Enqueue((Now, text));
     }
 
     /// <summary>Records a violation. Only the first one is kept.</summary>
     public void Fail(string violation)
     {
-        if (Violation.Length > 0) return;
+        if (Violation.Length > 0)
+            return;
         Violation = $"at {Now.TotalMilliseconds:0} ms {violation}";
         Say("*** " + Violation);
     }
@@ -168,25 +192,29 @@ internal sealed class World
     public void Heal()
     {
         Network.Heal();
-        foreach (var log in _logs) log.Heal();
+        foreach (var log in _logs)
+            log.Heal();
         FenceFailsUntil = TimeSpan.Zero;
         _isHealed = true;
         Database?.Heal();
         Drbd?.Heal();
-        foreach (var host in _hosts) host.Heal();
+        foreach (var host in _hosts)
+            host.Heal();
     }
 
     public void RunFor(TimeSpan duration)
     {
-        for (var end = Now + duration; Now < end && Violation.Length == 0;) StepOnce();
+        for (var end = Now + duration; Now < end && Violation.Length == 0; )
+            StepOnce();
     }
 
     /// <summary>Runs until the condition holds; false if it did not within the bound.</summary>
     public bool RunUntil(Func<bool> condition, TimeSpan bound)
     {
-        for (var end = Now + bound; Now < end && Violation.Length == 0;)
+        for (var end = Now + bound; Now < end && Violation.Length == 0; )
         {
-            if (condition()) return true;
+            if (condition())
+                return true;
             StepOnce();
         }
         return condition();
@@ -195,25 +223,39 @@ internal sealed class World
     /// <summary>Every slot that a node can run is started on such a node, at home if its home can run it. The others are free.</summary>
     public bool IsSettled()
     {
-        if (Truth.Definition is not { } definition) return false;
+        if (Truth.Definition is not { } definition)
+            return false;
         var topology = Topology.Of(definition);
         foreach (var slot in Truth.Slots.Values)
         {
-            if (!topology.Slots.TryGetValue(slot.Id, out var known)) return false;
+            if (!topology.Slots.TryGetValue(slot.Id, out var known))
+                return false;
             var isSettled = slot.Phase switch
             {
-                SlotPhase.Started => Hosts[slot.Owner!.Value].Runs(known.Resource) && (slot.Owner == slot.Id.Home || !Can(definition, slot, slot.Id.Home) || Apart.AtHome(Truth, slot) is not null),
-                SlotPhase.Free => topology.Needs.GetValueOrDefault(slot.Id.Resource, []).Any(n => !Truth.Slots.Values.Any(s => s.Id.Resource == n && s.Phase == SlotPhase.Started)) || known.Candidates.All(c => !Can(definition, slot, definition.Nodes[c].Id)),
+                SlotPhase.Started => Hosts[slot.Owner!.Value].Runs(known.Resource)
+                    && (
+                        slot.Owner == slot.Id.Home
+                        || !Can(definition, slot, slot.Id.Home)
+                        || Apart.AtHome(Truth, slot) is not null
+                    ),
+                SlotPhase.Free => topology
+                    .Needs.GetValueOrDefault(slot.Id.Resource, [])
+                    .Any(n => !Truth.Slots.Values.Any(s => s.Id.Resource == n && s.Phase == SlotPhase.Started))
+                    || known.Candidates.All(c => !Can(definition, slot, definition.Nodes[c].Id)),
                 _ => false,
             };
-            if (!isSettled) return false;
+            if (!isSettled)
+                return false;
         }
-        return Truth.Slots.Count > 0 && _hosts.All(h => !h.IsTakingPart || h.Machine.Present.Values.All(r => IsOwned(topology, h, r)));
+        return Truth.Slots.Count > 0
+            && _hosts.All(h => !h.IsTakingPart || h.Machine.Present.Values.All(r => IsOwned(topology, h, r)));
     }
 
     /// <summary>False: the resource is left over from a former row, or its slot is assigned elsewhere by now.</summary>
     private bool IsOwned(Topology topology, WorldHost host, ResourceDefinition row) =>
-        topology.Resources.TryGetValue(row.Id, out var known) && host.Runs(known) && Truth.Slots.Values.Any(s => s.Id.Resource == row.Id && s.Owner == host.Id)
+        topology.Resources.TryGetValue(row.Id, out var known)
+        && host.Runs(known)
+        && Truth.Slots.Values.Any(s => s.Id.Resource == row.Id && s.Owner == host.Id)
         && WorldMachine.ThingOf(row) == WorldMachine.ThingOf(known);
 
     public WorldLog LogOf(Generation generation) => _logs.First(l => l.Generation == generation);
@@ -242,7 +284,8 @@ internal sealed class World
     {
         NewestKey++;
         Say($"the auth key is rotated to number {NewestKey}");
-        foreach (var host in _hosts.Where(h => h.IsTakingPart && h.Log == Log)) host.TakeKey(NewestKey);
+        foreach (var host in _hosts.Where(h => h.IsTakingPart && h.Log == Log))
+            host.TakeKey(NewestKey);
     }
 
     public int Percent() => Random.Below(100);
@@ -251,15 +294,19 @@ internal sealed class World
         Truth.Nodes.TryGetValue(node, out var known)
         && known.Status != NodeStatus.Down
         && known.Standby == StandbyKind.None
-        && slot.Failures.GetValueOrDefault(node) < Topology.Of(definition).Resources[slot.Id.Resource].MigrationThreshold;
+        && slot.Failures.GetValueOrDefault(node)
+            < Topology.Of(definition).Resources[slot.Id.Resource].MigrationThreshold;
 
     private void StepOnce()
     {
         Now += Step;
-        foreach (var host in _hosts) host.PassTime(Step);
+        foreach (var host in _hosts)
+            host.PassTime(Step);
         Network.Deliver();
-        for (var i = 0; i < _logs.Count; i++) _logs[i].Advance();
-        foreach (var host in _hosts) host.Advance();
+        for (var i = 0; i < _logs.Count; i++)
+            _logs[i].Advance();
+        foreach (var host in _hosts)
+            host.Advance();
         Database?.Advance();
         Drbd?.Advance();
         Directory?.Advance();
@@ -267,10 +314,13 @@ internal sealed class World
         Statements?.Advance(_hosts);
         foreach (var host in _hosts)
         {
-            if (host.Core?.Violation is { } violation) Fail(violation);
+            if (host.Core?.Violation is { } violation)
+                Fail(violation);
         }
-        if (_checkedEntries == Log.Count) return;
+        if (_checkedEntries == Log.Count)
+            return;
         _checkedEntries = Log.Count;
-        if (StateInvariants.Check(Truth) is { IsEmpty: false } broken) Fail(string.Join("; ", broken));
+        if (StateInvariants.Check(Truth) is { IsEmpty: false } broken)
+            Fail(string.Join("; ", broken));
     }
 }

@@ -21,7 +21,8 @@ internal sealed class WorldLog
     private readonly List<(LogIndex Index, EventBatch Batch)> _entries = [];
     private readonly List<TimeSpan> _committedAt = [];
     private readonly List<ClusterState> _states = [];
-    private readonly List<(TimeSpan At, WorldHost From, long Life, LogIndex Expected, EventBatch Batch)> _proposals = [];
+    private readonly List<(TimeSpan At, WorldHost From, long Life, LogIndex Expected, EventBatch Batch)> _proposals =
+    [];
     private readonly List<(LogIndex Expected, EventBatch Batch)> _inherited = [];
     private readonly List<(TimeSpan At, WorldHost From, long Life, LogStep Step)> _changes = [];
     private readonly SortedDictionary<NodeId, string> _members = [];
@@ -76,13 +77,26 @@ internal sealed class WorldLog
     public ClusterState StateAt(int count) => _states[count - 1];
 
     public void Propose(WorldHost from, LogIndex expected, ImmutableArray<ReasonedEvent> events, string actor) =>
-        _proposals.Add((
-            _world.Now + TimeSpan.FromMilliseconds(2 + _world.Random.Below(6) + (_world.Now < SlowUntil ? _world.Random.Below(SlowMillisecondsMax) : 0)), from, from.Life, expected,
-            new EventBatch(DateTimeOffset.UnixEpoch + _world.Now, actor, events)));
+        _proposals.Add(
+            (
+                _world.Now
+                    + TimeSpan.FromMilliseconds(
+                        2
+                            + _world.Random.Below(6)
+                            + (_world.Now < SlowUntil ? _world.Random.Below(SlowMillisecondsMax) : 0)
+                    ),
+                from,
+                from.Life,
+                expected,
+                new EventBatch(DateTimeOffset.UnixEpoch + _world.Now, actor, events)
+            )
+        );
 
     /// <summary>Whether the node knows that the entry is committed. The leader knows this at once, the others a heartbeat later.</summary>
     public bool IsTold(NodeId node, int place) =>
-        node == _leader || _world.Heartbeat == TimeSpan.Zero || (_leader is not null && _world.Now >= _committedAt[place] + _world.Heartbeat);
+        node == _leader
+        || _world.Heartbeat == TimeSpan.Zero
+        || (_leader is not null && _world.Now >= _committedAt[place] + _world.Heartbeat);
 
     /// <summary>Members by name, each with the identity of the spool that holds its vote.</summary>
     public IReadOnlyDictionary<NodeId, string> Members => _members;
@@ -92,7 +106,8 @@ internal sealed class WorldLog
 
     public void Begin(IEnumerable<WorldHost> members)
     {
-        foreach (var member in members) _members.Add(member.Id, member.Identity);
+        foreach (var member in members)
+            _members.Add(member.Id, member.Identity);
     }
 
     public ImmutableSortedSet<NodeId> MemberNames => [.. _members.Keys];
@@ -107,16 +122,19 @@ internal sealed class WorldLog
     public void Ask(Command command)
     {
         var decided = Decider.Decide(State, command);
-        if (!decided.Events.IsEmpty) Commit(new EventBatch(DateTimeOffset.UnixEpoch + _world.Now, "operator:test", decided.Events));
+        if (!decided.Events.IsEmpty)
+            Commit(new EventBatch(DateTimeOffset.UnixEpoch + _world.Now, "operator:test", decided.Events));
     }
 
     public void LoseLeader()
     {
         if (_leader is { } old)
         {
-            if (Has(_world.Hosts[old])) _world.Hosts[old].LeadershipChanged(isLeading: false);
+            if (Has(_world.Hosts[old]))
+                _world.Hosts[old].LeadershipChanged(isLeading: false);
             // Proposals of the old leader may have reached enough members, which then commit them.
-            foreach (var proposal in _proposals.Where(p => p.From.Id == old && _world.Percent() < 50)) _inherited.Add((proposal.Expected, proposal.Batch));
+            foreach (var proposal in _proposals.Where(p => p.From.Id == old && _world.Percent() < 50))
+                _inherited.Add((proposal.Expected, proposal.Batch));
             _proposals.RemoveAll(p => p.From.Id == old);
         }
         _leader = null;
@@ -125,9 +143,11 @@ internal sealed class WorldLog
 
     public void Advance()
     {
-        if (_leader is { } leader && !CanLead(_world.Hosts[leader])) LoseLeader();
-        if (_leader is null && _world.Now >= _electionAt) Elect();
-        for (var i = 0; i < _proposals.Count;)
+        if (_leader is { } leader && !CanLead(_world.Hosts[leader]))
+            LoseLeader();
+        if (_leader is null && _world.Now >= _electionAt)
+            Elect();
+        for (var i = 0; i < _proposals.Count; )
         {
             if (_proposals[i].At > _world.Now)
             {
@@ -138,7 +158,7 @@ internal sealed class WorldLog
             _proposals.RemoveAt(i);
             Settle(proposal.From, proposal.Life, proposal.Expected, proposal.Batch);
         }
-        for (var i = 0; i < _changes.Count;)
+        for (var i = 0; i < _changes.Count; )
         {
             if (_changes[i].At > _world.Now)
             {
@@ -154,13 +174,15 @@ internal sealed class WorldLog
     /// <summary>A majority of the members runs and reaches the node, both ways.</summary>
     public bool IsConnected(WorldHost host)
     {
-        if (!host.IsTakingPart || !Has(host)) return false;
+        if (!host.IsTakingPart || !Has(host))
+            return false;
         var missing = (_members.Count / 2) + 1;
         foreach (var member in _members.Keys)
         {
             var other = _world.Hosts[member];
             var votes = other.IsTakingPart && !other.Disk.IsFull(_world.Now) && IsMember(other);
-            if (votes && (other == host || AreLinked(host, other)) && --missing == 0) return true;
+            if (votes && (other == host || AreLinked(host, other)) && --missing == 0)
+                return true;
         }
         return false;
     }
@@ -169,23 +191,28 @@ internal sealed class WorldLog
         one.Key == other.Key && !_world.Network.IsCut(one.Id, other.Id) && !_world.Network.IsCut(other.Id, one.Id);
 
     /// <summary>A host is a member only with the spool with which it was added: a wiped spool has lost its vote.</summary>
-    public bool IsMember(WorldHost host) => Has(host) && _members.TryGetValue(host.Id, out var identity) && identity == host.Identity;
+    public bool IsMember(WorldHost host) =>
+        Has(host) && _members.TryGetValue(host.Id, out var identity) && identity == host.Identity;
 
     private bool CanLead(WorldHost host) => IsMember(host) && !host.Disk.IsFull(_world.Now) && IsConnected(host);
 
     /// <summary>A change of members is committed by those who are members after it.</summary>
     private bool HasMajorityAfter(LogStep step)
     {
-        if (step.Kind == LogStepKind.Resign) return true;
+        if (step.Kind == LogStepKind.Resign)
+            return true;
         var after = _members.Keys.Where(m => m != step.Node).Select(m => _world.Hosts[m]).ToList();
         var alive = after.Count(h => h.IsTakingPart && IsMember(h));
-        if (step.Kind == LogStepKind.Remove) return alive * 2 > after.Count;
-        return (alive + (_world.Hosts[step.Node].IsTakingPart && Has(_world.Hosts[step.Node]) ? 1 : 0)) * 2 > after.Count + 1;
+        if (step.Kind == LogStepKind.Remove)
+            return alive * 2 > after.Count;
+        return (alive + (_world.Hosts[step.Node].IsTakingPart && Has(_world.Hosts[step.Node]) ? 1 : 0)) * 2
+            > after.Count + 1;
     }
 
     private void Settle(WorldHost from, long life, LogStep step)
     {
-        var whyNot = RefusesChanges ? "as told"
+        var whyNot =
+            RefusesChanges ? "as told"
             : _leader != from.Id || !CanLead(from) ? $"{from.Id} does not lead"
             : HasMajorityAfter(step) ? null
             : "no majority of the members that there would be";
@@ -194,24 +221,34 @@ internal sealed class WorldLog
             _world.Say($"log {step.Kind} {step.Node}: {step.Reason}");
             switch (step.Kind)
             {
-                case LogStepKind.Add: _members[step.Node] = _world.Hosts[step.Node].Identity; break;
-                case LogStepKind.Remove: _members.Remove(step.Node); break;
-                case LogStepKind.Resign: LoseLeader(); break;
+                case LogStepKind.Add:
+                    _members[step.Node] = _world.Hosts[step.Node].Identity;
+                    break;
+                case LogStepKind.Remove:
+                    _members.Remove(step.Node);
+                    break;
+                case LogStepKind.Resign:
+                    LoseLeader();
+                    break;
             }
         }
-        foreach (var host in _world.Hosts.Values.Where(Has)) host.LogMembersChanged(MemberNames);
-        if (from.Life == life) from.MembersChanged(whyNot);
+        foreach (var host in _world.Hosts.Values.Where(Has))
+            host.LogMembersChanged(MemberNames);
+        if (from.Life == life)
+            from.MembersChanged(whyNot);
     }
 
     private void Elect()
     {
         foreach (var (expected, batch) in _inherited)
         {
-            if (expected == State.Version) Commit(batch);
+            if (expected == State.Version)
+                Commit(batch);
         }
         _inherited.Clear();
         var candidates = _world.Hosts.Values.Where(h => CanLead(h) && h.Applied == _entries.Count).ToArray();
-        if (candidates.Length == 0) return;
+        if (candidates.Length == 0)
+            return;
         _leader = candidates[(int)_world.Random.Below(candidates.Length)].Id;
         _lastIndex++;
         _world.Say($"{_leader} leads");
@@ -222,7 +259,11 @@ internal sealed class WorldLog
     /// <summary>Appends an event that a correct leader would never append.</summary>
     public void Force(ClusterEvent @event)
     {
-        var batch = new EventBatch(DateTimeOffset.UnixEpoch + _world.Now, "node:nobody", [new ReasonedEvent(@event, "forced by the test")]);
+        var batch = new EventBatch(
+            DateTimeOffset.UnixEpoch + _world.Now,
+            "node:nobody",
+            [new ReasonedEvent(@event, "forced by the test")]
+        );
         var index = new LogIndex(++_lastIndex);
         Append(index, batch);
         _world.Say($"{index} {EventNames.Of(@event)} forced");
@@ -231,27 +272,45 @@ internal sealed class WorldLog
     private void Settle(WorldHost from, long life, LogIndex expected, EventBatch batch)
     {
         var isEffective = _leader == from.Id && CanLead(from) && expected == State.Version;
-        if (isEffective) Commit(batch);
+        if (isEffective)
+            Commit(batch);
         // One answer in twenty never arrives: then the proposer has to read the log to learn the result.
-        if (_world.Percent() < 5) _world.Say($"{from.Id} gets no answer to its proposal");
+        if (_world.Percent() < 5)
+            _world.Say($"{from.Id} gets no answer to its proposal");
         else if (from.Life == life)
-            from.ProposalEnded(isEffective ? ProposalFate.Committed : ProposalFate.WithoutEffect, new LogIndex(_lastIndex));
+            from.ProposalEnded(
+                isEffective ? ProposalFate.Committed : ProposalFate.WithoutEffect,
+                new LogIndex(_lastIndex)
+            );
     }
 
     private void Commit(EventBatch batch)
     {
         var index = new LogIndex(++_lastIndex);
-        foreach (var e in batch.Events) _world.Say($"{index} {EventNames.Of(e.Event)}: {e.Reason}");
+        foreach (var e in batch.Events)
+            _world.Say($"{index} {EventNames.Of(e.Event)}: {e.Reason}");
         var before = State;
         Append(index, batch);
         _world.Database?.Rows.Read(before, State);
         _world.Drbd?.Writes.Read(batch);
-        if ((LeftAlone.Check(before, batch.Events) ?? NeededFirst.Check(before, State, batch) ?? CheckCauses(before, batch)) is { } wrong) _world.Fail(wrong);
+        if (
+            (
+                LeftAlone.Check(before, batch.Events)
+                ?? NeededFirst.Check(before, State, batch)
+                ?? CheckCauses(before, batch)
+            ) is
+            { } wrong
+        )
+            _world.Fail(wrong);
     }
 
     /// <summary>The group of a database goes where the newest rows are, which the log does not show. The check knows no disks.</summary>
     private string? CheckCauses(ClusterState before, EventBatch batch) =>
-        !_world.HasData ? NamedByCause.Check(before, State, batch.Events, (node, resource) => _world.Hosts[node].IsHinderedFrom(resource)) : null;
+        !_world.HasData
+            ? NamedByCause.Check(before, State, batch.Events, (node, resource) =>
+                _world.Hosts[node].IsHinderedFrom(resource)
+            )
+            : null;
 
     private void Append(LogIndex index, EventBatch batch)
     {
@@ -269,6 +328,10 @@ internal sealed class WorldLog
 
     /// <summary>The slot has replaced one of its resource with another home, and has its owner and its token.</summary>
     private bool IsRenamed(SlotState slot, ClusterState before) =>
-        !before.Slots.ContainsKey(slot.Id) && before.SlotsOf(slot.Id.Resource).Any(
-            former => former.Token == slot.Token && former.Owner == slot.Owner && !State.Slots.ContainsKey(former.Id));
+        !before.Slots.ContainsKey(slot.Id)
+        && before
+            .SlotsOf(slot.Id.Resource)
+            .Any(former =>
+                former.Token == slot.Token && former.Owner == slot.Owner && !State.Slots.ContainsKey(former.Id)
+            );
 }

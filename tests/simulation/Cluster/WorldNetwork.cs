@@ -24,42 +24,67 @@ internal sealed class WorldNetwork(World world)
     /// <summary>The last message of a guard arrives a second time, as if it had been delayed in a queue.</summary>
     public void RepeatWord(NodeId from)
     {
-        if (_words.TryGetValue(from, out var word)) _wire.Enqueue((word.To, word, world.Hosts[from].Key), (world.Now, _order++));
+        if (_words.TryGetValue(from, out var word))
+            _wire.Enqueue((word.To, word, world.Hosts[from].Key), (world.Now, _order++));
     }
 
     /// <param name="key">Number of the auth key with which the message is signed; null: the sender's current key.</param>
     public void Send(NodeId from, NodeId to, Message message, int? key = null)
     {
-        if (message is AnswerMessage { Kind: AnswerKind.Released } said) _words[from] = said;
-        if (IsCut(from, to) || world.Now < _mutedUntil || world.Percent() < Loss) return;
+        if (message is AnswerMessage { Kind: AnswerKind.Released } said)
+            _words[from] = said;
+        if (IsCut(from, to) || world.Now < _mutedUntil || world.Percent() < Loss)
+            return;
         var copies = world.Percent() < 3 ? 2 : 1;
         for (var i = 0; i < copies; i++)
         {
             var delay = world.Percent() < 95 ? world.Random.Below(3) : world.Random.Below(60);
-            if (DelayMax > 0) delay += world.Random.Below(DelayMax);
-            _wire.Enqueue((to, message, key ?? world.Hosts[from].Key), (world.Now + TimeSpan.FromMilliseconds(1 + delay), _order++));
+            if (DelayMax > 0)
+                delay += world.Random.Below(DelayMax);
+            _wire.Enqueue(
+                (to, message, key ?? world.Hosts[from].Key),
+                (world.Now + TimeSpan.FromMilliseconds(1 + delay), _order++)
+            );
         }
     }
 
     /// <summary>The nodes of a pair have two connections: the cable between them, to which cuts apply, and the service network with the gateway. Keep-alives and the log use the
     /// service network only if <c>keep_alive_ip</c> has an address there.</summary>
-    public bool IsCut(NodeId from, NodeId to) => IsCableCut(from, to) && !(world.IsPair && !world.HasOnlyCable && HasServiceOut(from) && HasServiceIn(to));
+    public bool IsCut(NodeId from, NodeId to) =>
+        IsCableCut(from, to) && !(world.IsPair && !world.HasOnlyCable && HasServiceOut(from) && HasServiceIn(to));
 
     /// <summary>Whether a probe of the gateway is answered.</summary>
-    public bool ReachesGateway(NodeId node) => world.Now >= _gatewayUntil && HasServiceOut(node) && HasServiceIn(node) && Passes() && Passes();
+    public bool ReachesGateway(NodeId node) =>
+        world.Now >= _gatewayUntil && HasServiceOut(node) && HasServiceIn(node) && Passes() && Passes();
 
     /// <summary>Whether a probe of the other node over the cable is answered.</summary>
-    public bool ReachesByCable(NodeId node, NodeId other) => Answers(other) && !IsCableCut(node, other) && !IsCableCut(other, node) && Passes() && Passes();
+    public bool ReachesByCable(NodeId node, NodeId other) =>
+        Answers(other) && !IsCableCut(node, other) && !IsCableCut(other, node) && Passes() && Passes();
 
     /// <summary>Whether a probe of the other node over the service network is answered. A host answers there for all of its addresses, unless its kernel is configured not
     /// to.</summary>
     public bool ReachesByService(NodeId node, NodeId other) =>
-        Answers(other) && (world.Rules.AnswersForCable || !world.HasOnlyCable) && HasServiceOut(node) && HasServiceIn(other) && HasServiceOut(other) && HasServiceIn(node) && Passes() && Passes();
+        Answers(other)
+        && (world.Rules.AnswersForCable || !world.HasOnlyCable)
+        && HasServiceOut(node)
+        && HasServiceIn(other)
+        && HasServiceOut(other)
+        && HasServiceIn(node)
+        && Passes()
+        && Passes();
 
     /// <summary>Asks a host, which answers only if it runs the DataReel Cluster Manager. Uses no random numbers, so that runs of other clusters stay as they were.</summary>
     public void AskOriginal(NodeId from, NodeId to)
     {
-        if (!world.Hosts.TryGetValue(to, out var asked) || !asked.Original.IsRunning || !asked.IsOn || asked.IsFrozen || IsCut(from, to) || IsCut(to, from)) return;
+        if (
+            !world.Hosts.TryGetValue(to, out var asked)
+            || !asked.Original.IsRunning
+            || !asked.IsOn
+            || asked.IsFrozen
+            || IsCut(from, to)
+            || IsCut(to, from)
+        )
+            return;
         world.Hosts[from].HearOriginal(to);
     }
 
@@ -89,7 +114,8 @@ internal sealed class WorldNetwork(World world)
         DelayMax = 0;
     }
 
-    private bool IsCableCut(NodeId from, NodeId to) => _cuts.Count > 0 && _cuts.TryGetValue((from, to), out var until) && world.Now < until;
+    private bool IsCableCut(NodeId from, NodeId to) =>
+        _cuts.Count > 0 && _cuts.TryGetValue((from, to), out var until) && world.Now < until;
 
     private bool Answers(NodeId node) => world.Now >= _probesUntil.GetValueOrDefault(node);
 

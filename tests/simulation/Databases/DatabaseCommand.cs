@@ -29,7 +29,9 @@ internal static class DatabaseCommand
                 return Catch(name) ? 0 : 1;
             case ["--seeds", var seeds] when TryRead(seeds, out var first, out var last):
                 return Check(first, last, DatabaseRules.All);
-            case ["--seeds", var seeds, "--break", var name] when TryRead(seeds, out var first, out var last) && DatabaseBreaks.All.TryGetValue(name, out var broken):
+            case ["--seeds", var seeds, "--break", var name]
+                when TryRead(seeds, out var first, out var last)
+                    && DatabaseBreaks.All.TryGetValue(name, out var broken):
                 return Check(first, last, broken.Rules);
             default:
                 Console.Error.WriteLine(Usage);
@@ -40,7 +42,9 @@ internal static class DatabaseCommand
     private static bool Catch(string name)
     {
         var loss = DatabaseBreaks.FirstLoss(name);
-        Console.WriteLine(loss is { } l ? $"databases: {name}: caught by seed {l.Seed}: {l.How}" : $"databases: {name}: NOT CAUGHT");
+        Console.WriteLine(
+            loss is { } l ? $"databases: {name}: caught by seed {l.Seed}: {l.How}" : $"databases: {name}: NOT CAUGHT"
+        );
         return loss is not null;
     }
 
@@ -50,12 +54,16 @@ internal static class DatabaseCommand
         for (var seed = first; seed <= last; seed++)
         {
             var (run, pair) = (new DatabaseRun(seed, rules), new PairedRun(seed, rules));
-            if (run.Run() is { Length: > 0 } loss) return Tell(seed, loss, run.World.Story);
-            if (pair.Run() is { Length: > 0 } lossOfPair) return Tell(seed, lossOfPair, pair.Story);
+            if (run.Run() is { Length: > 0 } loss)
+                return Tell(seed, loss, run.World.Story);
+            if (pair.Run() is { Length: > 0 } lossOfPair)
+                return Tell(seed, lossOfPair, pair.Story);
             rows += run.World.Acknowledged.Length + pair.Rows;
             promotions += run.World.Promotions + pair.Promotions;
         }
-        Console.WriteLine($"databases: seeds {first} to {last}: {rows} rows acknowledged, {promotions} promotions, no row lost");
+        Console.WriteLine(
+            $"databases: seeds {first} to {last}: {rows} rows acknowledged, {promotions} promotions, no row lost"
+        );
         return 0;
     }
 
@@ -69,6 +77,7 @@ internal static class DatabaseCommand
     {
         last = 0;
         return ulong.TryParse(seeds.Split("..")[0], NumberStyles.None, CultureInfo.InvariantCulture, out first)
-            && ulong.TryParse(seeds.Split("..")[^1], NumberStyles.None, CultureInfo.InvariantCulture, out last) && first <= last;
+            && ulong.TryParse(seeds.Split("..")[^1], NumberStyles.None, CultureInfo.InvariantCulture, out last)
+            && first <= last;
     }
 }

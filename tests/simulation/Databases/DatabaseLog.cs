@@ -14,9 +14,8 @@ internal sealed class DatabaseLog
     private readonly DatabaseRules _rules;
     private readonly List<ClusterState> _states;
 
-    public DatabaseLog(DatabaseRules rules) : this(rules, [ClusterState.Empty with { Level = FeatureLevel.Newest }])
-    {
-    }
+    public DatabaseLog(DatabaseRules rules)
+        : this(rules, [ClusterState.Empty with { Level = FeatureLevel.Newest }]) { }
 
     private DatabaseLog(DatabaseRules rules, List<ClusterState> states) => (_rules, _states) = (rules, states);
 
@@ -30,7 +29,9 @@ internal sealed class DatabaseLog
     public DatabaseLog Fork(NodeId node, bool hasWatched)
     {
         var (last, first) = (_states[^1], new LogIndex(_states.Count));
-        var databases = _rules.Doubt ? DatabaseRecords.Alone(last, node, hasWatched || !_rules.Watch, first) : last.Databases;
+        var databases = _rules.Doubt
+            ? DatabaseRecords.Alone(last, node, hasWatched || !_rules.Watch, first)
+            : last.Databases;
         return new DatabaseLog(_rules, [.. _states, last with { Version = first, Databases = databases }]);
     }
 
@@ -49,7 +50,8 @@ internal sealed class DatabaseLog
     public bool Append(UpgradedCopy copy)
     {
         var (last, at) = (_states[^1], new LogIndex(_states.Count));
-        if (_rules.Upgrade ? DatabaseRecords.WhyOutdated(last, copy) is not null : !Database.IsStopped) return false;
+        if (_rules.Upgrade ? DatabaseRecords.WhyOutdated(last, copy) is not null : !Database.IsStopped)
+            return false;
         var databases = last.Databases.SetItem(Name, DatabaseRecords.Upgraded(copy, at));
         _states.Add(last with { Version = at, Databases = databases });
         return true;
@@ -62,11 +64,17 @@ internal sealed class DatabaseLog
         var kept = happened switch
         {
             DatabaseListChanged when !_rules.Cover => former.Successors,
-            DatabasePromoted e when !_rules.Empty => SyncList.Of(former.Successors.Copies.Remove(e.Copy), former.Successors.Needed),
+            DatabasePromoted e when !_rules.Empty => SyncList.Of(
+                former.Successors.Copies.Remove(e.Copy),
+                former.Successors.Needed
+            ),
             _ => null,
         };
         return kept is null
             ? state
-            : state with { Databases = state.Databases.SetItem(Name, state.Databases[Name] with { Successors = kept }) };
+            : state with
+            {
+                Databases = state.Databases.SetItem(Name, state.Databases[Name] with { Successors = kept }),
+            };
     }
 }

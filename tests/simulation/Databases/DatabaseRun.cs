@@ -34,23 +34,43 @@ internal sealed class DatabaseRun
         _random = new SplitMix64(seed);
         World = new DatabaseWorld(_random, rules, hasMishaps: seed >= FirstWithMishaps);
         var hasBackups = _random.Chance(0.3);
-        var steps = new List<(Action, double)> { (World.Leader.Decide, 3), (World.Leader.Replace, 0.05), (World.Leader.CancelMove, 0.02) };
+        var steps = new List<(Action, double)>
+        {
+            (World.Leader.Decide, 3),
+            (World.Leader.Replace, 0.05),
+            (World.Leader.CancelMove, 0.02),
+        };
         for (var i = 0; i < World.Copies.Length; i++)
         {
             var (copy, node) = (World.Copies[i], i);
-            steps.AddRange(
-            [
-                (copy.Apply, 1), (copy.Obey, 2), (copy.Server.Write, 1), (copy.Receive, 3), (copy.Server.Flush, 1), (copy.Server.Replay, 1), (copy.Crash, 0.05),
-                (() => copy.Server.IsFull = _random.Chance(0.1), 0.1), (() => World.Leader.Send(node), 2), (() => World.Leader.Hear(node), 2), (() => World.Leader.Switch(node), 0.1),
-                (() => World.Leader.Move(node), 0.05), (() => World.Leader.AcceptLoss(node), 0.02),
+            steps.AddRange([
+                (copy.Apply, 1),
+                (copy.Obey, 2),
+                (copy.Server.Write, 1),
+                (copy.Receive, 3),
+                (copy.Server.Flush, 1),
+                (copy.Server.Replay, 1),
+                (copy.Crash, 0.05),
+                (() => copy.Server.IsFull = _random.Chance(0.1), 0.1),
+                (() => World.Leader.Send(node), 2),
+                (() => World.Leader.Hear(node), 2),
+                (() => World.Leader.Switch(node), 0.1),
+                (() => World.Leader.Move(node), 0.05),
+                (() => World.Leader.AcceptLoss(node), 0.02),
             ]);
-            if (seed >= FirstWithSites && seed % 2 == 1) steps.Add((() => World.Leader.MakeRemote(copy.Node), 0.005));
-            if (seed >= FirstWithSites && seed % 3 == 1) steps.Add((() => World.Leader.Restore(node), 0.005));
-            if (hasBackups) steps.Add((copy.Restore, 0.02));
-            if (World.HasMishaps) steps.AddRange([(copy.Look, 0.1), (() => World.Leader.AcceptBlindly(node), 0.05)]);
-            if (World.HasMishaps && seed % 4 != 0) steps.Add((copy.SetBack, 0.1));
+            if (seed >= FirstWithSites && seed % 2 == 1)
+                steps.Add((() => World.Leader.MakeRemote(copy.Node), 0.005));
+            if (seed >= FirstWithSites && seed % 3 == 1)
+                steps.Add((() => World.Leader.Restore(node), 0.005));
+            if (hasBackups)
+                steps.Add((copy.Restore, 0.02));
+            if (World.HasMishaps)
+                steps.AddRange([(copy.Look, 0.1), (() => World.Leader.AcceptBlindly(node), 0.05)]);
+            if (World.HasMishaps && seed % 4 != 0)
+                steps.Add((copy.SetBack, 0.1));
         }
-        if (World.HasMishaps) steps.Add((World.Leader.Configure, 0.03));
+        if (World.HasMishaps)
+            steps.Add((World.Leader.Configure, 0.03));
         _upgrade = new SimulatedUpgrade(World);
         if (seed >= FirstWithSites && seed % 3 == 2)
             steps.AddRange([(_upgrade.Stop, 0.05), (_upgrade.Run, 2), (_upgrade.Commit, 0.3), (_upgrade.Start, 0.3)]);
@@ -68,24 +88,28 @@ internal sealed class DatabaseRun
     {
         for (var i = 0; i < Steps && World.Violation.Length == 0; i++)
         {
-            if (i % StepsPerWeather == 0) Change();
+            if (i % StepsPerWeather == 0)
+                Change();
             Next().Invoke();
             World.Acknowledge();
         }
-        if (World.Violation.Length == 0 && CanSettle && (!World.Rules.Last || World.Rules == DatabaseRules.All)) Settle();
+        if (World.Violation.Length == 0 && CanSettle && (!World.Rules.Last || World.Rules == DatabaseRules.All))
+            Settle();
         return World.Violation;
     }
 
     private void Change()
     {
-        for (var i = 0; i < _weather.Length; i++) _weather[i] = _steps[i].Weight * (_random.Chance(0.2) ? 0.01 : 1);
+        for (var i = 0; i < _weather.Length; i++)
+            _weather[i] = _steps[i].Weight * (_random.Chance(0.2) ? 0.01 : 1);
     }
 
     private Action Next()
     {
         var at = _weather.Sum() * _random.Below(1 << 24) / (1 << 24);
         var i = 0;
-        while (i < _weather.Length - 1 && (at -= _weather[i]) >= 0) i++;
+        while (i < _weather.Length - 1 && (at -= _weather[i]) >= 0)
+            i++;
         return _steps[i].Run;
     }
 
@@ -93,30 +117,38 @@ internal sealed class DatabaseRun
     {
         var (rows, missed) = (0, 0);
         NodeId? target = null;
-        foreach (var copy in World.Copies) copy.Server.IsFull = false;
+        foreach (var copy in World.Copies)
+            copy.Server.IsFull = false;
         World.Leader.MakeRemote(null);
         _upgrade.Start();
         for (var i = 0; i < CalmRounds && World.Violation.Length == 0; i++)
         {
-            if (i == CalmRounds / 2) rows = World.Acknowledged.Length;
+            if (i == CalmRounds / 2)
+                rows = World.Acknowledged.Length;
             foreach (var copy in World.Copies)
             {
-                if (copy.Node == target && World.Log.Database.AwaitsPrimary && missed++ < SlowRounds) continue;
+                if (copy.Node == target && World.Log.Database.AwaitsPrimary && missed++ < SlowRounds)
+                    continue;
                 copy.Apply();
                 copy.Obey();
                 copy.Server.Write();
-                for (var n = 0; n < 200; n++) copy.Receive();
+                for (var n = 0; n < 200; n++)
+                    copy.Receive();
                 copy.Server.Flush();
                 copy.Receive();
                 World.Acknowledge();
             }
             World.Leader.HearAll();
-            if (i >= CalmRounds / 2) target ??= World.Leader.MoveAnywhere();
+            if (i >= CalmRounds / 2)
+                target ??= World.Leader.MoveAnywhere();
             World.Leader.Decide();
         }
         var database = World.Log.Database;
-        if (World.Acknowledged.Length <= rows) World.Fail($"no primary acknowledges rows; {database}");
-        else if (database.Last.Node != target) World.Fail($"the primary does not move to {target}; {database}");
-        else if (database.Successors.IsNobody) World.Fail($"nobody may replace the primary; {database}");
+        if (World.Acknowledged.Length <= rows)
+            World.Fail($"no primary acknowledges rows; {database}");
+        else if (database.Last.Node != target)
+            World.Fail($"the primary does not move to {target}; {database}");
+        else if (database.Successors.IsNobody)
+            World.Fail($"nobody may replace the primary; {database}");
     }
 }

@@ -27,8 +27,21 @@ internal sealed class DatabaseWorld
         var needed = Copies.Length > 2 && random.Chance(0.5) ? 2 : 1;
         Leader = new SimulatedLeader(this, needed, isAlways: random.Chance(0.3));
         var others = SyncList.Of(Copies.Skip(1).Select(c => c.Copy), needed);
-        if (hasMishaps) others = ChooseList.First(Leader.IsAlways && rules.Begins);
-        Log.Append(new ReasonedEvent(new DatabasePromoted(DatabaseLog.Name, LogIndex.None, Copies[0].Node, Copies[0].Copy, new WalEnd(1, 1), others), "n1 has the data"));
+        if (hasMishaps)
+            others = ChooseList.First(Leader.IsAlways && rules.Begins);
+        Log.Append(
+            new ReasonedEvent(
+                new DatabasePromoted(
+                    DatabaseLog.Name,
+                    LogIndex.None,
+                    Copies[0].Node,
+                    Copies[0].Copy,
+                    new WalEnd(1, 1),
+                    others
+                ),
+                "n1 has the data"
+            )
+        );
     }
 
     public SplitMix64 Random { get; }
@@ -64,7 +77,8 @@ internal sealed class DatabaseWorld
     public void CheckNextTimeline(string wal)
     {
         var timeline = Timelines.Of(wal) + 1;
-        if (Timelines.Numbers.Skip(_givenUp).Contains(timeline)) Fail($"timeline {timeline} begins twice");
+        if (Timelines.Numbers.Skip(_givenUp).Contains(timeline))
+            Fail($"timeline {timeline} begins twice");
     }
 
     /// <summary>Clients can read all rows of a new primary, so none of them may be lost later.</summary>
@@ -72,9 +86,12 @@ internal sealed class DatabaseWorld
     public void Show(SimulatedCopy primary, LogIndex loss)
     {
         Tell($"{primary.Node} becomes primary with {primary.Wal}");
-        if (loss > _loss) (Acknowledged, _givenUp, _loss) = (primary.Wal, Timelines.Numbers.Count, loss);
-        else if (primary.Wal.StartsWith(Acknowledged, StringComparison.Ordinal)) Acknowledged = primary.Wal;
-        else Fail($"{primary.Node} becomes primary with {primary.Wal}, but {Acknowledged} was acknowledged");
+        if (loss > _loss)
+            (Acknowledged, _givenUp, _loss) = (primary.Wal, Timelines.Numbers.Count, loss);
+        else if (primary.Wal.StartsWith(Acknowledged, StringComparison.Ordinal))
+            Acknowledged = primary.Wal;
+        else
+            Fail($"{primary.Node} becomes primary with {primary.Wal}, but {Acknowledged} was acknowledged");
     }
 
     /// <summary>Every commit that PostgreSQL may acknowledge counts as acknowledged.</summary>
@@ -82,11 +99,14 @@ internal sealed class DatabaseWorld
     {
         foreach (var primary in Copies)
         {
-            if (primary.Server.Acknowledged is not { } rows || Acknowledged.StartsWith(rows, StringComparison.Ordinal)) continue;
+            if (primary.Server.Acknowledged is not { } rows || Acknowledged.StartsWith(rows, StringComparison.Ordinal))
+                continue;
             if (Leader.IsAlways && primary.ConfirmationsSince(Leader.ConfiguredAt, rows.Length) < Leader.Needed)
                 Fail($"{primary.Node} acknowledges {rows} without {Leader.Needed} replicas, but sync is always");
-            if (rows.StartsWith(Acknowledged, StringComparison.Ordinal)) Acknowledged = rows;
-            else Fail($"{primary.Node} acknowledges {rows}, but {Acknowledged} was acknowledged");
+            if (rows.StartsWith(Acknowledged, StringComparison.Ordinal))
+                Acknowledged = rows;
+            else
+                Fail($"{primary.Node} acknowledges {rows}, but {Acknowledged} was acknowledged");
         }
     }
 
@@ -97,11 +117,13 @@ internal sealed class DatabaseWorld
     public void Tell(string what)
     {
         _story.Enqueue(what);
-        if (_story.Count > StoryLines) _story.Dequeue();
+        if (_story.Count > StoryLines)
+            _story.Dequeue();
     }
 
     public void Fail(string violation)
     {
-        if (Violation.Length == 0) Violation = violation;
+        if (Violation.Length == 0)
+            Violation = violation;
     }
 }

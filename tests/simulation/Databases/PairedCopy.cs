@@ -42,7 +42,8 @@ internal sealed class PairedCopy(int number, DatabaseRules rules)
     /// <summary>Continues without the other node.</summary>
     public void GoAlone()
     {
-        if (IsAlone) return;
+        if (IsAlone)
+            return;
         (IsAlone, Log) = (true, Log.Fork(Node, HasWatched));
         Generation++;
     }
@@ -68,7 +69,8 @@ internal sealed class PairedCopy(int number, DatabaseRules rules)
             _timeline++;
             return Report(isTogether);
         }
-        if (order is not Serve) _role = ReplicaRole.Standby;
+        if (order is not Serve)
+            _role = ReplicaRole.Standby;
         return own with
         {
             Entry = order.Entry,

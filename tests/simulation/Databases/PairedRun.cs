@@ -22,7 +22,19 @@ internal sealed class PairedRun
     {
         (_random, _rules, _nodes) = (new SplitMix64(seed), rules, [new PairedCopy(1, rules), new PairedCopy(2, rules)]);
         var first = _nodes[0];
-        first.Log.Append(new ReasonedEvent(new DatabasePromoted(DatabaseLog.Name, LogIndex.None, first.Node, first.Copy, first.End, SyncList.Nobody), "n1 has the data"));
+        first.Log.Append(
+            new ReasonedEvent(
+                new DatabasePromoted(
+                    DatabaseLog.Name,
+                    LogIndex.None,
+                    first.Node,
+                    first.Copy,
+                    first.End,
+                    SyncList.Nobody
+                ),
+                "n1 has the data"
+            )
+        );
         _nodes[1].Join(first);
     }
 
@@ -40,8 +52,14 @@ internal sealed class PairedRun
         for (var i = 0; i < Steps; i++)
         {
             Fail();
-            if (IsTogether && Meet() is { } rewound) return rewound;
-            if (!IsTogether && _nodes[_random.Below(2)] is { IsUp: true } alone && Continue(alone, _nodes.First(n => n != alone)) is { } lost) return lost;
+            if (IsTogether && Meet() is { } rewound)
+                return rewound;
+            if (
+                !IsTogether
+                && _nodes[_random.Below(2)] is { IsUp: true } alone
+                && Continue(alone, _nodes.First(n => n != alone)) is { } lost
+            )
+                return lost;
         }
         return "";
     }
@@ -49,26 +67,30 @@ internal sealed class PairedRun
     private void Fail()
     {
         var node = _nodes[_random.Below(2)];
-        if (_random.Chance(0.15)) Tell((_hasLink = !_hasLink) ? "the link works again" : "the link fails");
-        if (!node.IsUp && _random.Chance(0.3)) Act(node, "starts", node.Start);
-        else if (node.IsUp && _random.Chance(0.05)) Act(node, "crashes", node.Crash);
+        if (_random.Chance(0.15))
+            Tell((_hasLink = !_hasLink) ? "the link works again" : "the link fails");
+        if (!node.IsUp && _random.Chance(0.3))
+            Act(node, "starts", node.Start);
+        else if (node.IsUp && _random.Chance(0.05))
+            Act(node, "crashes", node.Crash);
     }
 
     /// <summary>If both were alone, the name decides which history counts (T5).</summary>
     private string? Meet()
     {
         var newest = _nodes.MaxBy(n => (n.Generation, n.Node))!;
-        foreach (var node in _nodes) node.Join(newest);
-        while (Decide(newest, _nodes))
-        {
-        }
-        if (_nodes.FirstOrDefault(n => n.IsPrimary) is not { } primary) return "both nodes are up, and none is the primary";
-        if (!primary.Wal.StartsWith(_acknowledged, StringComparison.Ordinal)) return $"{primary.Node} serves {primary.Wal}, but {_acknowledged} was acknowledged";
-        foreach (var node in _nodes) node.Receive(primary);
-        while (Decide(newest, _nodes))
-        {
-        }
-        if (!newest.Log.Database.Successors.IsNobody) Acknowledge(primary, _nodes);
+        foreach (var node in _nodes)
+            node.Join(newest);
+        while (Decide(newest, _nodes)) { }
+        if (_nodes.FirstOrDefault(n => n.IsPrimary) is not { } primary)
+            return "both nodes are up, and none is the primary";
+        if (!primary.Wal.StartsWith(_acknowledged, StringComparison.Ordinal))
+            return $"{primary.Node} serves {primary.Wal}, but {_acknowledged} was acknowledged";
+        foreach (var node in _nodes)
+            node.Receive(primary);
+        while (Decide(newest, _nodes)) { }
+        if (!newest.Log.Database.Successors.IsNobody)
+            Acknowledge(primary, _nodes);
         return null;
     }
 
@@ -77,10 +99,9 @@ internal sealed class PairedRun
     {
         other.HasWatched = false;
         node.GoAlone();
-        while (Decide(node, node))
-        {
-        }
-        if (!node.IsPrimary || !node.Log.Database.List.IsNobody) return null;
+        while (Decide(node, node)) { }
+        if (!node.IsPrimary || !node.Log.Database.List.IsNobody)
+            return null;
         if (!node.Wal.StartsWith(_acknowledged, StringComparison.Ordinal))
             return $"{node.Node} continues alone with {node.Wal}, but {_acknowledged} was acknowledged";
         Acknowledge(node, node);
@@ -89,7 +110,8 @@ internal sealed class PairedRun
 
     private void Acknowledge(PairedCopy primary, params PairedCopy[] nodes)
     {
-        foreach (var node in nodes) node.Write(primary.Node.Value[^1]);
+        foreach (var node in nodes)
+            node.Write(primary.Node.Value[^1]);
         _acknowledged = primary.Wal;
     }
 
@@ -102,8 +124,10 @@ internal sealed class PairedRun
             IsAlone = leader.IsAlone,
             HasWatched = leader.HasWatched || !_rules.Watch,
         };
-        if (DatabaseDecider.Next(leader.Log.Database, view) is not { } decided) return false;
-        if (decided.Event is DatabasePromoted) Promotions++;
+        if (DatabaseDecider.Next(leader.Log.Database, view) is not { } decided)
+            return false;
+        if (decided.Event is DatabasePromoted)
+            Promotions++;
         Tell($"{leader.Node}{(leader.IsAlone ? " alone" : "")}: {decided.Reason}");
         return leader.Log.Append(decided);
     }

@@ -32,16 +32,22 @@ internal sealed class SetBackJudge(DatabaseWorld world)
     public void CheckPromotion(DatabaseState database, DatabaseView view, NodeId chosen)
     {
         var last = database.Last;
-        if (!_isRemembered.TryGetValue(last.At, out var isRemembered) || isRemembered) return;
+        if (!_isRemembered.TryGetValue(last.At, out var isRemembered) || isRemembered)
+            return;
         var answers = view.Copies.Where(c => c.Report.IsSilent && c.Report.Entry == database.TakeoverAt).ToArray();
-        if (answers.FirstOrDefault(a => a.Report.Copy == last.Copy) is not { Report.End: var end }) return;
-        if (answers.Any(a => a.Report.End > end)) return;
-        var isEarly = view.TakeoverFor < SwitchoverTarget.AnswerTime
-            && (chosen == last.Node || chosen != database.Move?.Node);
-        if (isEarly && view.Copies.Except(answers).Any(c => view.IsUp(c) && IsSuccessor(c))) return;
+        if (answers.FirstOrDefault(a => a.Report.Copy == last.Copy) is not { Report.End: var end })
+            return;
+        if (answers.Any(a => a.Report.End > end))
+            return;
+        var isEarly =
+            view.TakeoverFor < SwitchoverTarget.AnswerTime && (chosen == last.Node || chosen != database.Move?.Node);
+        if (isEarly && view.Copies.Except(answers).Any(c => view.IsUp(c) && IsSuccessor(c)))
+            return;
         var wal = world.Of(chosen).Wal;
-        if (chosen == last.Node && !world.Acknowledged.StartsWith(wal, StringComparison.Ordinal)) return;
-        if (chosen == last.Node && world.Acknowledged != wal) _continued.Add(wal);
+        if (chosen == last.Node && !world.Acknowledged.StartsWith(wal, StringComparison.Ordinal))
+            return;
+        if (chosen == last.Node && world.Acknowledged != wal)
+            _continued.Add(wal);
         world.GiveUpBeyond(wal);
 
         bool IsSuccessor(ReportedReplica copy) => database.Successors.Copies.Contains(copy.Report.Copy);

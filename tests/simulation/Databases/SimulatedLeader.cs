@@ -42,7 +42,8 @@ internal sealed class SimulatedLeader(DatabaseWorld world, int needed, bool isAl
     /// <summary>A report arrives. Those before it are lost.</summary>
     public void Hear(int node)
     {
-        if (_heard[node] < _sent[node].Count - 1) _heard[node] += 1 + world.Random.Below(_sent[node].Count - 1 - _heard[node]);
+        if (_heard[node] < _sent[node].Count - 1)
+            _heard[node] += 1 + world.Random.Below(_sent[node].Count - 1 - _heard[node]);
     }
 
     public void Switch(int node) => _isUp[node] = !_isUp[node];
@@ -51,7 +52,8 @@ internal sealed class SimulatedLeader(DatabaseWorld world, int needed, bool isAl
     public void Replace()
     {
         _takeoverFor = TimeSpan.Zero;
-        for (var i = 0; i < _heard.Length; i++) _heard[i] = world.Random.Below(_heard[i] + 2) - 1;
+        for (var i = 0; i < _heard.Length; i++)
+            _heard[i] = world.Random.Below(_heard[i] + 2) - 1;
     }
 
     /// <summary>All nodes are up, and their newest reports have arrived.</summary>
@@ -69,11 +71,18 @@ internal sealed class SimulatedLeader(DatabaseWorld world, int needed, bool isAl
     public bool Move(int node)
     {
         var (database, next) = (world.Log.Database, world.Copies[node].Node);
-        if (database.IsStopped) return false;
-        if (next == database.Last.Node || database.Successors != database.List || View().Of(next) is not { } report) return false;
-        if (SwitchoverSuccessor.WhyNot(database, next, report) is not null) return false;
-        return Append(new ReasonedEvent(
-            new DatabaseMoveOrdered(database.Name, database.Last.At, next, report.Copy), $"{database.Last.Node} hands over to {next}"));
+        if (database.IsStopped)
+            return false;
+        if (next == database.Last.Node || database.Successors != database.List || View().Of(next) is not { } report)
+            return false;
+        if (SwitchoverSuccessor.WhyNot(database, next, report) is not null)
+            return false;
+        return Append(
+            new ReasonedEvent(
+                new DatabaseMoveOrdered(database.Name, database.Last.At, next, report.Copy),
+                $"{database.Last.Node} hands over to {next}"
+            )
+        );
     }
 
     /// <returns>The target; null: no node can take over now.</returns>
@@ -81,7 +90,8 @@ internal sealed class SimulatedLeader(DatabaseWorld world, int needed, bool isAl
     {
         for (var i = 0; i < world.Copies.Length; i++)
         {
-            if (Move(i)) return world.Copies[i].Node;
+            if (Move(i))
+                return world.Copies[i].Node;
         }
         return null;
     }
@@ -90,8 +100,10 @@ internal sealed class SimulatedLeader(DatabaseWorld world, int needed, bool isAl
     public void AcceptLoss(int node)
     {
         var database = world.Log.Database;
-        if (database.IsStopped) return;
-        if (AcceptedLoss.Of(database, View(), world.Copies[node].Node, []).Accepted is not { } accepted) return;
+        if (database.IsStopped)
+            return;
+        if (AcceptedLoss.Of(database, View(), world.Copies[node].Node, []).Accepted is not { } accepted)
+            return;
         Append(accepted);
         SwitchOffPrimaries(database);
     }
@@ -101,15 +113,20 @@ internal sealed class SimulatedLeader(DatabaseWorld world, int needed, bool isAl
     public void AcceptBlindly(int node)
     {
         var (database, report) = (world.Log.Database, world.Copies[node].Report());
-        if (database is not { IsStopped: false, AwaitsPrimary: false }) return;
-        if (!report.ReachesLostPrimary || report.Entry != database.Last.At) return;
+        if (database is not { IsStopped: false, AwaitsPrimary: false })
+            return;
+        if (!report.ReachesLostPrimary || report.Entry != database.Last.At)
+            return;
         _sent[node].Add(report with { ReachesLostPrimary = world.Rules.Streams });
         _heard[node] = _sent[node].Count - 1;
         var view = View();
         // With a last primary that is up, the refusal does not depend on the stream.
-        if (view.Up.Contains(database.Last.Node)) return;
-        if (!world.Rules.Streams) view = view with { Copies = view.Copies.RemoveAll(c => c.Report.ReachesLostPrimary) };
-        if (AcceptedLoss.Of(database, view, world.Copies[node].Node, []).Accepted is { } accepted) Append(accepted);
+        if (view.Up.Contains(database.Last.Node))
+            return;
+        if (!world.Rules.Streams)
+            view = view with { Copies = view.Copies.RemoveAll(c => c.Report.ReachesLostPrimary) };
+        if (AcceptedLoss.Of(database, view, world.Copies[node].Node, []).Accepted is { } accepted)
+            Append(accepted);
     }
 
     private void SwitchOffPrimaries(DatabaseState database)
@@ -130,7 +147,8 @@ internal sealed class SimulatedLeader(DatabaseWorld world, int needed, bool isAl
         {
             Append(used);
             SwitchOffPrimaries(database);
-            if (world.Timelines.Numbers.Contains(restored.End.Timeline)) world.Fail("a restore repeats a timeline");
+            if (world.Timelines.Numbers.Contains(restored.End.Timeline))
+                world.Fail("a restore repeats a timeline");
         }
         Append(new ReasonedEvent(new DatabaseStarted(name), "an operator starts it"));
     }
@@ -138,22 +156,30 @@ internal sealed class SimulatedLeader(DatabaseWorld world, int needed, bool isAl
     public void CancelMove()
     {
         if (world.Log.Database is { Move: { } move, AwaitsPrimary: false } database)
-            Append(new ReasonedEvent(new DatabaseMoveCancelled(database.Name, move.At), $"{database.Last.Node} stays primary"));
+            Append(
+                new ReasonedEvent(
+                    new DatabaseMoveCancelled(database.Name, move.At),
+                    $"{database.Last.Node} stays primary"
+                )
+            );
     }
 
     public void Decide()
     {
         var database = world.Log.Database;
-        if (database.IsStopped) return;
+        if (database.IsStopped)
+            return;
         _takeoverFor = database.AwaitsPrimary ? _takeoverFor + DecisionTime : TimeSpan.Zero;
         var view = View();
         world.SetBacks.CheckFinding(database, view);
-        if (DatabaseDecider.Next(Misread(database), Misheard(database, view)) is not { } decided) return;
+        if (DatabaseDecider.Next(Misread(database), Misheard(database, view)) is not { } decided)
+            return;
         if (decided.Event is DatabasePromoted e)
         {
             decided = decided with { Event = Promotion(e, database, view) };
             var isNeeded = e.Copy == database.Last.Copy || database.Successors.Copies.Contains(e.Copy);
-            if (_remote.Contains(e.Node) && !isNeeded) world.Fail($"{e.Node} is remote, and is promoted by itself");
+            if (_remote.Contains(e.Node) && !isNeeded)
+                world.Fail($"{e.Node} is remote, and is promoted by itself");
             world.SetBacks.CheckPromotion(database, view, e.Node);
         }
         Append(decided);
@@ -161,7 +187,8 @@ internal sealed class SimulatedLeader(DatabaseWorld world, int needed, bool isAl
 
     private bool Append(ReasonedEvent decided)
     {
-        if (!world.Log.Append(decided)) return false;
+        if (!world.Log.Append(decided))
+            return false;
         world.Tell($"log {world.Log.Newest}: {decided.Reason}");
         return true;
     }
@@ -171,46 +198,84 @@ internal sealed class SimulatedLeader(DatabaseWorld world, int needed, bool isAl
     private DatabasePromoted Promotion(DatabasePromoted e, DatabaseState database, DatabaseView view)
     {
         e = e with { From = view.Of(e.Node)!.End };
-        if (world.Rules.Lineage) return e;
+        if (world.Rules.Lineage)
+            return e;
         var known = database.List.Copies.Union(database.Successors.Copies).Union(e.List.Copies).Add(database.Last.Copy);
         return e with { List = SyncList.Of(known.Remove(e.Copy).Except(SyncList.Closed.Copies), Needed) };
     }
 
     private DatabaseView View() => world.Rules.SetBack ? SetBack.Marked(world.Log.Database, Heard()) : Heard();
 
-    private DatabaseView Heard() => new()
-    {
-        Copies = [.. world.Copies.Select((c, i) => (c.Node, Heard: _heard[i] < 0 ? null : _sent[i][_heard[i]])).Where(c => c.Heard is not null).Select(c => new ReportedReplica(c.Node, c.Heard!))],
-        Up = [.. world.Copies.Where((_, i) => _isUp[i]).Select(c => c.Node)],
-        Remote = _remote,
-        Needed = Needed,
-        IsAlways = IsAlways,
-        TakeoverFor = _takeoverFor,
-    };
+    private DatabaseView Heard() =>
+        new()
+        {
+            Copies =
+            [
+                .. world
+                    .Copies.Select((c, i) => (c.Node, Heard: _heard[i] < 0 ? null : _sent[i][_heard[i]]))
+                    .Where(c => c.Heard is not null)
+                    .Select(c => new ReportedReplica(c.Node, c.Heard!)),
+            ],
+            Up = [.. world.Copies.Where((_, i) => _isUp[i]).Select(c => c.Node)],
+            Remote = _remote,
+            Needed = Needed,
+            IsAlways = IsAlways,
+            TakeoverFor = _takeoverFor,
+        };
 
     /// <summary>The record as a leader without some rules takes it.</summary>
     private DatabaseState Misread(DatabaseState database)
     {
-        if (!world.Rules.Enough) database = database with { Successors = database.Successors with { Needed = database.Successors.Copies.Count } };
+        if (!world.Rules.Enough)
+            database = database with
+            {
+                Successors = database.Successors with { Needed = database.Successors.Copies.Count },
+            };
         if (!world.Rules.Target && database is { AwaitsPrimary: true, Move: { } move })
-            return database with { Promotions = database.Promotions.SetItem(database.Promotions.Length - 1, database.Last with { Node = move.Node, Copy = move.Copy }) };
-        return world.Rules.Last || !database.AwaitsPrimary ? database : database with { Promotions = database.Promotions.SetItem(database.Promotions.Length - 1, database.Last with { Copy = "" }) };
+            return database with
+            {
+                Promotions = database.Promotions.SetItem(
+                    database.Promotions.Length - 1,
+                    database.Last with
+                    {
+                        Node = move.Node,
+                        Copy = move.Copy,
+                    }
+                ),
+            };
+        return world.Rules.Last || !database.AwaitsPrimary
+            ? database
+            : database with
+            {
+                Promotions = database.Promotions.SetItem(
+                    database.Promotions.Length - 1,
+                    database.Last with
+                    {
+                        Copy = "",
+                    }
+                ),
+            };
     }
 
     /// <summary>The reports as a leader without some rules takes them.</summary>
-    private DatabaseView Misheard(DatabaseState database, DatabaseView view) => view with
-    {
-        Copies = [.. view.Copies.Select(c => c with { Report = Misheard(database, c.Report) })],
-        Remote = world.Rules.Remote || !database.AwaitsPrimary ? view.Remote : [],
-        TakeoverFor = world.Rules.Waits ? view.TakeoverFor : SwitchoverTarget.AnswerTime,
-    };
+    private DatabaseView Misheard(DatabaseState database, DatabaseView view) =>
+        view with
+        {
+            Copies = [.. view.Copies.Select(c => c with { Report = Misheard(database, c.Report) })],
+            Remote = world.Rules.Remote || !database.AwaitsPrimary ? view.Remote : [],
+            TakeoverFor = world.Rules.Waits ? view.TakeoverFor : SwitchoverTarget.AnswerTime,
+        };
 
     private ReplicaReport Misheard(DatabaseState database, ReplicaReport report)
     {
-        if (!world.Rules.Fresh && report.IsSilent) report = report with { Entry = database.TakeoverAt };
-        if (!world.Rules.Newest && report.IsInForce) report = report with { Entry = database.ListAt };
-        if (!database.AwaitsPrimary) return report;
-        if (!world.Rules.Timeline) report = report with { End = report.End with { Timeline = 1 } };
+        if (!world.Rules.Fresh && report.IsSilent)
+            report = report with { Entry = database.TakeoverAt };
+        if (!world.Rules.Newest && report.IsInForce)
+            report = report with { Entry = database.ListAt };
+        if (!database.AwaitsPrimary)
+            return report;
+        if (!world.Rules.Timeline)
+            report = report with { End = report.End with { Timeline = 1 } };
         return world.Rules.Ahead ? report : report with { End = new WalEnd(1, 1) };
     }
 }

@@ -37,9 +37,11 @@ internal sealed class SimulatedServer(SplitMix64 random, Timelines timelines)
     {
         get
         {
-            if (Role != ReplicaRole.Primary) return null;
+            if (Role != ReplicaRole.Primary)
+                return null;
             var list = List;
-            if (list.IsNobody) return Wal;
+            if (list.IsNobody)
+                return Wal;
             int[] flushed = [.. list.Copies.Concat(list.Copies.Select(Former)).Select(ConfirmedBy).OrderDescending()];
             return list.Copies.Count < list.Needed ? "" : Wal[..Math.Min(Wal.Length, flushed[list.Needed - 1])];
         }
@@ -58,7 +60,8 @@ internal sealed class SimulatedServer(SplitMix64 random, Timelines timelines)
 
     public void Write()
     {
-        if (Role == ReplicaRole.Primary && !IsFull) Wal += Wal[^1];
+        if (Role == ReplicaRole.Primary && !IsFull)
+            Wal += Wal[^1];
     }
 
     public void Replay() => Replayed = Math.Min(Wal.Length, Replayed + 1);
@@ -70,12 +73,15 @@ internal sealed class SimulatedServer(SplitMix64 random, Timelines timelines)
     /// <param name="copy">Its <c>application_name</c>.</param>
     public void Receive(string copy)
     {
-        if (IsFull || Role != ReplicaRole.Standby || Source is not { Role: not ReplicaRole.Down } source) return;
+        if (IsFull || Role != ReplicaRole.Standby || Source is not { Role: not ReplicaRole.Down } source)
+            return;
         var all = Wal + Tail;
         if (source.Wal.StartsWith(all, StringComparison.Ordinal) && source.Wal.Length > all.Length)
         {
-            if (Tail.Length > 0 || random.Chance(0.3)) Tail += source.Wal[all.Length];
-            else Wal += source.Wal[all.Length];
+            if (Tail.Length > 0 || random.Chance(0.3))
+                Tail += source.Wal[all.Length];
+            else
+                Wal += source.Wal[all.Length];
         }
         source._confirmed[copy] = Wal.Length;
     }
@@ -113,9 +119,12 @@ internal sealed class SimulatedServer(SplitMix64 random, Timelines timelines)
     /// <summary>One step towards the list: first some processes read it, then all.</summary>
     public void Use(SyncList list)
     {
-        if (_new != list) (_old, _new) = (_old.Or(_new), list);
-        else if (_old != _new) _old = _new;
-        else return;
+        if (_new != list)
+            (_old, _new) = (_old.Or(_new), list);
+        else if (_old != _new)
+            _old = _new;
+        else
+            return;
         InForceSince = Wal.Length;
     }
 

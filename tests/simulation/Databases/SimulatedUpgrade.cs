@@ -11,19 +11,22 @@ internal sealed class SimulatedUpgrade(DatabaseWorld world)
 
     public void Stop()
     {
-        if (!world.Log.Database.IsStopped) Append(new DatabaseStopped(DatabaseLog.Name), "an operator stops it");
+        if (!world.Log.Database.IsStopped)
+            Append(new DatabaseStopped(DatabaseLog.Name), "an operator stops it");
     }
 
     public void Start()
     {
-        if (world.Log.Database.IsStopped) Append(new DatabaseStarted(DatabaseLog.Name), "the stop ends");
+        if (world.Log.Database.IsStopped)
+            Append(new DatabaseStarted(DatabaseLog.Name), "the stop ends");
     }
 
     public void Run() => _asked = world.Of(world.Log.Database.Last.Node).UpgradeBeside() ?? _asked;
 
     public void Commit()
     {
-        if (_asked is not var (copy, wal) || !world.Log.Append(copy)) return;
+        if (_asked is not var (copy, wal) || !world.Log.Append(copy))
+            return;
         _asked = null;
         world.Tell($"log {world.Log.Newest}: {copy.Node} has upgraded {wal}");
         if (!wal.StartsWith(world.Acknowledged, StringComparison.Ordinal))
@@ -32,6 +35,7 @@ internal sealed class SimulatedUpgrade(DatabaseWorld world)
 
     private void Append(ClusterEvent happened, string why)
     {
-        if (world.Log.Append(new ReasonedEvent(happened, why))) world.Tell($"log {world.Log.Newest}: {why}");
+        if (world.Log.Append(new ReasonedEvent(happened, why)))
+            world.Tell($"log {world.Log.Newest}: {why}");
     }
 }

@@ -32,7 +32,13 @@ internal sealed class Timelines
     public char BeginUpgraded() => Add(1);
 
     /// <summary>The history file: each earlier timeline, with the position where it was left.</summary>
-    public WalEnd[] ForksOf(string wal) => [.. Enumerable.Range(1, wal.Length - 1).Where(i => wal[i] != wal[i - 1]).Select(i => new WalEnd(Of(wal[i - 1]), i))];
+    public WalEnd[] ForksOf(string wal) =>
+        [
+            .. Enumerable
+                .Range(1, wal.Length - 1)
+                .Where(i => wal[i] != wal[i - 1])
+                .Select(i => new WalEnd(Of(wal[i - 1]), i)),
+        ];
 
     private char Add(int timeline)
     {

@@ -8,25 +8,28 @@ internal static class DiskBreaks
     /// <summary>The first seed that is known to lose a write without the index. That is rare, so the search begins there.</summary>
     private const ulong SeedOfIndex = 1091;
 
-    public static SortedDictionary<string, DiskRules> All { get; } = new(StringComparer.Ordinal)
-    {
-        ["waits"] = DiskRules.All with { Waits = false },
-        ["own"] = DiskRules.All with { Own = false },
-        ["index"] = DiskRules.All with { Index = false },
-        ["order"] = DiskRules.All with { Order = false },
-        ["token"] = DiskRules.All with { Token = false },
-        ["fit"] = DiskRules.All with { Fit = false },
-        ["former"] = DiskRules.All with { Former = false },
-        ["watch"] = DiskRules.All with { Watch = false },
-    };
+    public static SortedDictionary<string, DiskRules> All { get; } =
+        new(StringComparer.Ordinal)
+        {
+            ["waits"] = DiskRules.All with { Waits = false },
+            ["own"] = DiskRules.All with { Own = false },
+            ["index"] = DiskRules.All with { Index = false },
+            ["order"] = DiskRules.All with { Order = false },
+            ["token"] = DiskRules.All with { Token = false },
+            ["fit"] = DiskRules.All with { Fit = false },
+            ["former"] = DiskRules.All with { Former = false },
+            ["watch"] = DiskRules.All with { Watch = false },
+        };
 
     /// <summary>A seed that loses a write; null: none does.</summary>
     public static (ulong Seed, string How)? FirstLoss(string name)
     {
         for (var seed = name == "index" ? SeedOfIndex : 1; seed <= SeedsMax; seed++)
         {
-            if (new DiskRun(seed, All[name]).Run() is { Length: > 0 } loss) return (seed, loss);
-            if (new PairedDisks(seed, All[name]).Run() is { Length: > 0 } lossOfPair) return (seed, lossOfPair);
+            if (new DiskRun(seed, All[name]).Run() is { Length: > 0 } loss)
+                return (seed, loss);
+            if (new PairedDisks(seed, All[name]).Run() is { Length: > 0 } lossOfPair)
+                return (seed, lossOfPair);
         }
         return null;
     }

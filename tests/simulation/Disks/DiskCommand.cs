@@ -25,8 +25,10 @@ internal static class DiskCommand
                 return Array.TrueForAll([.. DiskBreaks.All.Keys.Select(Catch)], isCaught => isCaught) ? 0 : 1;
             case ["--break", var name] when DiskBreaks.All.ContainsKey(name):
                 return Catch(name) ? 0 : 1;
-            case ["--seeds", var seeds] when seeds.Split("..") is [var a, var b] && ulong.TryParse(a, CultureInfo.InvariantCulture, out var first)
-                && ulong.TryParse(b, CultureInfo.InvariantCulture, out var last):
+            case ["--seeds", var seeds]
+                when seeds.Split("..") is [var a, var b]
+                    && ulong.TryParse(a, CultureInfo.InvariantCulture, out var first)
+                    && ulong.TryParse(b, CultureInfo.InvariantCulture, out var last):
                 return Check(first, last);
             default:
                 Console.Error.WriteLine(Usage);
@@ -37,7 +39,9 @@ internal static class DiskCommand
     private static bool Catch(string name)
     {
         var loss = DiskBreaks.FirstLoss(name);
-        Console.WriteLine(loss is { } l ? $"disks: {name}: caught by seed {l.Seed}: {l.How}" : $"disks: {name}: NOT CAUGHT");
+        Console.WriteLine(
+            loss is { } l ? $"disks: {name}: caught by seed {l.Seed}: {l.How}" : $"disks: {name}: NOT CAUGHT"
+        );
         return loss is not null;
     }
 
@@ -47,12 +51,16 @@ internal static class DiskCommand
         for (var seed = first; seed <= last; seed++)
         {
             var (run, pair) = (new DiskRun(seed, DiskRules.All), new PairedDisks(seed, DiskRules.All));
-            if (run.Run() is { Length: > 0 } loss) return Tell(seed, loss, run.World.Story);
-            if (pair.Run() is { Length: > 0 } lossOfPair) return Tell(seed, lossOfPair, pair.Story);
+            if (run.Run() is { Length: > 0 } loss)
+                return Tell(seed, loss, run.World.Story);
+            if (pair.Run() is { Length: > 0 } lossOfPair)
+                return Tell(seed, lossOfPair, pair.Story);
             writes += run.World.Writes + pair.Writes;
             promotions += run.World.Promotions;
         }
-        Console.WriteLine($"disks: seeds {first} to {last}: {writes} writes acknowledged, {promotions} promotions, no write lost");
+        Console.WriteLine(
+            $"disks: seeds {first} to {last}: {writes} writes acknowledged, {promotions} promotions, no write lost"
+        );
         return 0;
     }
 

@@ -51,7 +51,8 @@ internal sealed class DiskLog
         _states.Add(ClusterState.Empty);
         Append(new ClusterConfigured(CanonicalText.Render(definition)));
         Append(new FeaturesEnabled(FeatureLevel.Newest));
-        foreach (var node in definition.Nodes) Boot(node.Id, 1);
+        foreach (var node in definition.Nodes)
+            Boot(node.Id, 1);
     }
 
     private DiskLog(DiskLog other) => (_rules, _states) = (other._rules, [.. other._states]);
@@ -73,12 +74,18 @@ internal sealed class DiskLog
     public DiskLog GoAlone(NodeId node)
     {
         var own = new DiskLog(this);
-        own._states.Add(Pairs.Begin(State, new Generation((State.Pair ?? PairState.None).Generation.Number + 1, node, new Incarnation(1))));
+        own._states.Add(
+            Pairs.Begin(
+                State,
+                new Generation((State.Pair ?? PairState.None).Generation.Number + 1, node, new Incarnation(1))
+            )
+        );
         return own;
     }
 
     /// <summary>Both nodes of the pair vote again.</summary>
-    public void Join() => _states.Add(State with { Pair = State.Pair! with { IsSolo = false }, Voters = [.. State.Nodes.Keys] });
+    public void Join() =>
+        _states.Add(State with { Pair = State.Pair! with { IsSolo = false }, Voters = [.. State.Nodes.Keys] });
 
     public void Boot(NodeId node, long run)
     {
@@ -90,40 +97,85 @@ internal sealed class DiskLog
 
     /// <summary>The leader decides by its newest view.</summary>
     /// <returns>What it has decided; empty: nothing.</returns>
-    public string Decide(bool hasWatched = true) => Ask(new Observe(new LeaderView
-    {
-        Reports = State.Nodes.Values.Where(n => n.Status == NodeStatus.Up).ToImmutableSortedDictionary(n => n.Id, n => new HeardReport(Report(n), IsFresh: true)),
-        LeadingFor = TimeSpan.FromHours(1),
-        KnowsSolo = true,
-        HasWatched = hasWatched || !_rules.Watch,
-    }));
+    public string Decide(bool hasWatched = true) =>
+        Ask(
+            new Observe(
+                new LeaderView
+                {
+                    Reports = State
+                        .Nodes.Values.Where(n => n.Status == NodeStatus.Up)
+                        .ToImmutableSortedDictionary(n => n.Id, n => new HeardReport(Report(n), IsFresh: true)),
+                    LeadingFor = TimeSpan.FromHours(1),
+                    KnowsSolo = true,
+                    HasWatched = hasWatched || !_rules.Watch,
+                }
+            )
+        );
 
     /// <returns>What is decided; empty: it is refused.</returns>
     public string Ask(Command command)
     {
         var disks = State.Disks;
         if (!_rules.Fit && command is Observe)
-            _states.Add(State with { Disks = disks.ToImmutableSortedDictionary(d => d.Key, d => d.Value with { Outdated = d.Value.Outdated.Clear() }) });
-        var decision = Decider.Decide(State, command is ReportDisk disk ? disk with { HasWatched = disk.HasWatched || !_rules.Watch } : command);
-        foreach (var decided in decision.Events) Append(decided.Event);
-        if (!_rules.Fit && command is Observe) _states.Add(State with { Disks = disks });
+            _states.Add(
+                State with
+                {
+                    Disks = disks.ToImmutableSortedDictionary(
+                        d => d.Key,
+                        d => d.Value with { Outdated = d.Value.Outdated.Clear() }
+                    ),
+                }
+            );
+        var decision = Decider.Decide(
+            State,
+            command is ReportDisk disk ? disk with { HasWatched = disk.HasWatched || !_rules.Watch } : command
+        );
+        foreach (var decided in decision.Events)
+            Append(decided.Event);
+        if (!_rules.Fit && command is Observe)
+            _states.Add(State with { Disks = disks });
         return string.Join("; ", decision.Events.Select(e => e.Reason));
     }
 
     /// <summary>Adds an entry that no rule covers.</summary>
-    public void Force(NodeId outdated) => _states.Add(State with
-    {
-        Version = new LogIndex(State.Version.Value + 1),
-        Disks = State.Disks.SetItem(Disk, (State.Disks.GetValueOrDefault(Disk) ?? new DiskState(Disk)) is var known
-            ? known with { Outdated = known.Outdated.SetItem(outdated, new LogIndex(State.Version.Value + 1)) } : known),
-    });
+    public void Force(NodeId outdated) =>
+        _states.Add(
+            State with
+            {
+                Version = new LogIndex(State.Version.Value + 1),
+                Disks = State.Disks.SetItem(
+                    Disk,
+                    (State.Disks.GetValueOrDefault(Disk) ?? new DiskState(Disk)) is var known
+                        ? known with
+                        {
+                            Outdated = known.Outdated.SetItem(outdated, new LogIndex(State.Version.Value + 1)),
+                        }
+                        : known
+                ),
+            }
+        );
 
     public void Append(ClusterEvent happened) =>
-        _states.Add(Transition.Apply(State, new LogIndex(State.Version.Value + 1), new EventBatch(default, "node:leader", [new ReasonedEvent(happened, "")])).State);
+        _states.Add(
+            Transition
+                .Apply(
+                    State,
+                    new LogIndex(State.Version.Value + 1),
+                    new EventBatch(default, "node:leader", [new ReasonedEvent(happened, "")])
+                )
+                .State
+        );
 
-    private NodeReport Report(NodeState node) => new()
-    {
-        Node = node.Id, Incarnation = node.Incarnation, BootId = node.BootId, Applied = State.Version, Epoch = node.Epoch, ConfigDigest = "",
-        MountsSeenFor = new LogIndex(long.MaxValue), Level = FeatureLevel.Newest,
-    };
+    private NodeReport Report(NodeState node) =>
+        new()
+        {
+            Node = node.Id,
+            Incarnation = node.Incarnation,
+            BootId = node.BootId,
+            Applied = State.Version,
+            Epoch = node.Epoch,
+            ConfigDigest = "",
+            MountsSeenFor = new LogIndex(long.MaxValue),
+            Level = FeatureLevel.Newest,
+        };
 }

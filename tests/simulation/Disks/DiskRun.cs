@@ -15,10 +15,21 @@ internal sealed class DiskRun
     public DiskRun(ulong seed, DiskRules rules)
     {
         World = new DiskWorld(new SplitMix64(seed), rules);
-        var steps = new List<(Action, double)> { (World.Decide, 3), (World.Deliver, 6), (() => World.HasLink = !World.HasLink, 0.1) };
+        var steps = new List<(Action, double)>
+        {
+            (World.Decide, 3),
+            (World.Deliver, 6),
+            (() => World.HasLink = !World.HasLink, 0.1),
+        };
         foreach (var disk in World.Disks)
         {
-            steps.AddRange([.. Normal(disk).Select(s => (s, 2.0)), (disk.Crash, 0.05), (disk.Boot, 0.3), (disk.Bury, 0.1), (disk.Return, 0.5)]);
+            steps.AddRange([
+                .. Normal(disk).Select(s => (s, 2.0)),
+                (disk.Crash, 0.05),
+                (disk.Boot, 0.3),
+                (disk.Bury, 0.1),
+                (disk.Return, 0.5),
+            ]);
         }
         _steps = [.. steps];
         _weather = new double[_steps.Length];
@@ -31,26 +42,42 @@ internal sealed class DiskRun
     {
         for (var i = 0; i < Steps && World.Violation.Length == 0; i++)
         {
-            if (i % StepsPerWeather == 0) Change();
+            if (i % StepsPerWeather == 0)
+                Change();
             Next().Invoke();
         }
-        if (World.Violation.Length == 0 && World.Rules == DiskRules.All) Settle();
+        if (World.Violation.Length == 0 && World.Rules == DiskRules.All)
+            Settle();
         return World.Violation;
     }
 
     private static IEnumerable<Action> Normal(SimulatedDisk disk) =>
-        [disk.Apply, disk.Notice, disk.Fence, disk.Guard, disk.Promote, disk.Demote, disk.Write, disk.Connect, disk.Synchronise, disk.Look, disk.End];
+        [
+            disk.Apply,
+            disk.Notice,
+            disk.Fence,
+            disk.Guard,
+            disk.Promote,
+            disk.Demote,
+            disk.Write,
+            disk.Connect,
+            disk.Synchronise,
+            disk.Look,
+            disk.End,
+        ];
 
     private void Change()
     {
-        for (var i = 0; i < _weather.Length; i++) _weather[i] = _steps[i].Weight * (World.Random.Chance(0.2) ? 0.01 : 1);
+        for (var i = 0; i < _weather.Length; i++)
+            _weather[i] = _steps[i].Weight * (World.Random.Chance(0.2) ? 0.01 : 1);
     }
 
     private Action Next()
     {
         var at = _weather.Sum() * World.Random.Below(1 << 24) / (1 << 24);
         var i = 0;
-        while (i < _weather.Length - 1 && (at -= _weather[i]) >= 0) i++;
+        while (i < _weather.Length - 1 && (at -= _weather[i]) >= 0)
+            i++;
         return _steps[i].Run;
     }
 
@@ -58,7 +85,8 @@ internal sealed class DiskRun
     private void Settle()
     {
         World.HasLink = true;
-        foreach (var disk in World.Disks) disk.Crash();
+        foreach (var disk in World.Disks)
+            disk.Crash();
         var writes = World.Writes;
         for (var i = 0; i < CalmRounds && World.Violation.Length == 0; i++)
         {
@@ -66,11 +94,14 @@ internal sealed class DiskRun
             {
                 disk.Boot();
                 disk.Return();
-                foreach (var step in Normal(disk)) step();
+                foreach (var step in Normal(disk))
+                    step();
             }
             World.Decide();
-            for (var message = 0; message < 5; message++) World.Deliver();
+            for (var message = 0; message < 5; message++)
+                World.Deliver();
         }
-        if (World.Violation.Length == 0 && World.Writes == writes) World.Violation = "no host writes after all faults have ended";
+        if (World.Violation.Length == 0 && World.Writes == writes)
+            World.Violation = "no host writes after all faults have ended";
     }
 }

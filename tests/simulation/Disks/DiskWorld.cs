@@ -12,7 +12,8 @@ internal sealed class DiskWorld
     {
         (Random, Rules, Log) = (random, rules, new DiskLog(rules, hasWitness: true));
         Disks = [new SimulatedDisk(this, 1), new SimulatedDisk(this, 2)];
-        foreach (var disk in Disks) disk.Kernel.Peer = disk.Peer.Kernel;
+        foreach (var disk in Disks)
+            disk.Kernel.Peer = disk.Peer.Kernel;
     }
 
     public SplitMix64 Random { get; }
@@ -39,21 +40,25 @@ internal sealed class DiskWorld
     /// <summary>One of the messages arrives.</summary>
     public void Deliver()
     {
-        if (_messages.Count == 0) return;
+        if (_messages.Count == 0)
+            return;
         var at = Random.Below(_messages.Count);
         var message = _messages[at];
         _messages.RemoveAt(at);
-        if (!Random.Chance(0.1)) message();
+        if (!Random.Chance(0.1))
+            message();
     }
 
     public void Decide()
     {
-        if (Log.Decide() is { Length: > 0 } decided) Tell($"log {Log.State.Version}: {decided}");
+        if (Log.Decide() is { Length: > 0 } decided)
+            Tell($"log {Log.State.Version}: {decided}");
     }
 
     public void Tell(string what)
     {
         _story.Enqueue(what);
-        if (_story.Count > StoryMax) _story.Dequeue();
+        if (_story.Count > StoryMax)
+            _story.Dequeue();
     }
 }

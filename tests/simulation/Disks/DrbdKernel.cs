@@ -49,13 +49,20 @@ internal sealed class DrbdKernel(Func<bool> hasLink, bool marksCopies)
     /// <summary>DRBD would use this copy.</summary>
     public bool IsWhole => HasDisk && Mark.Length == 0 && !IsSynchronising;
 
-    public string State => !HasDisk ? "Diskless" : Mark.Length > 0 ? Mark : DrbdState.UpToDate;
+    public string State =>
+        !HasDisk ? "Diskless"
+        : Mark.Length > 0 ? Mark
+        : DrbdState.UpToDate;
 
     /// <summary>The connection is lost, and DRBD has not noticed.</summary>
     public bool IsMisled => IsUp && IsConnected && !(Reaches && Peer.IsConnected);
 
     /// <summary>The copy that a write of this host builds on; null: the write waits or fails.</summary>
-    public DrbdKernel? Source => !IsUp || !IsPrimary || (IsConnected ? IsMisled : !IsAlone) ? null : IsWhole ? this : IsConnected && Peer.IsWhole ? Peer : null;
+    public DrbdKernel? Source =>
+        !IsUp || !IsPrimary || (IsConnected ? IsMisled : !IsAlone) ? null
+        : IsWhole ? this
+        : IsConnected && Peer.IsWhole ? Peer
+        : null;
 
     public bool MayPromote => IsUp && !IsPrimary && IsWhole && (IsConnected ? Reaches && !Peer.IsPrimary : IsAlone);
 
@@ -65,14 +72,16 @@ internal sealed class DrbdKernel(Func<bool> hasLink, bool marksCopies)
     /// <summary>DRBD cannot make the copies equal without losing writes, or without changing the data under a primary.</summary>
     private bool IsInConflict => (IsPrimary && Peer.IsPrimary) || Refuses || Peer.Refuses;
 
-    private bool Refuses => HasDisk
-        ? Peer.HasDisk && (IsStray || (Lacks > 0 && ((IsPrimary && IsWhole) || Peer.Lacks > 0)))
-        : IsPrimary && Peer.HasDisk && Peer.Lacks > 0;
+    private bool Refuses =>
+        HasDisk
+            ? Peer.HasDisk && (IsStray || (Lacks > 0 && ((IsPrimary && IsWhole) || Peer.Lacks > 0)))
+            : IsPrimary && Peer.HasDisk && Peer.Lacks > 0;
 
     /// <returns>Whether DRBD has noticed that the connection is lost.</returns>
     public bool Notice()
     {
-        if (!IsMisled) return false;
+        if (!IsMisled)
+            return false;
         Disconnect();
         return true;
     }
@@ -80,8 +89,12 @@ internal sealed class DrbdKernel(Func<bool> hasLink, bool marksCopies)
     /// <returns>The copy that has missed the write; null: both have it.</returns>
     public DrbdKernel? Write()
     {
-        var missing = !IsWhole ? this : IsConnected && Peer.IsWhole ? null : Peer;
-        if (missing is not null) missing.Lacks++;
+        var missing =
+            !IsWhole ? this
+            : IsConnected && Peer.IsWhole ? null
+            : Peer;
+        if (missing is not null)
+            missing.Lacks++;
         return missing;
     }
 
@@ -89,8 +102,10 @@ internal sealed class DrbdKernel(Func<bool> hasLink, bool marksCopies)
     /// <returns>Null: the hosts do not meet. False: DRBD refuses.</returns>
     public bool? Connect()
     {
-        if (IsConnected || Peer.IsConnected || IsStandAlone || Peer.IsStandAlone || !Reaches) return null;
-        if (IsInConflict) return false;
+        if (IsConnected || Peer.IsConnected || IsStandAlone || Peer.IsStandAlone || !Reaches)
+            return null;
+        if (IsInConflict)
+            return false;
         foreach (var copy in new[] { this, Peer })
         {
             (copy.IsConnected, copy.IsAlone) = (true, false);
@@ -103,7 +118,8 @@ internal sealed class DrbdKernel(Func<bool> hasLink, bool marksCopies)
     /// <returns>Whether the resynchronisation has ended.</returns>
     public bool Synchronise()
     {
-        if (!IsSynchronising || IsMisled || !Peer.HasDisk) return false;
+        if (!IsSynchronising || IsMisled || !Peer.HasDisk)
+            return false;
         (Lacks, IsSynchronising, Mark) = (Peer.Lacks, false, "");
         Peer.IsSyncSource = false;
         return true;
@@ -120,7 +136,8 @@ internal sealed class DrbdKernel(Func<bool> hasLink, bool marksCopies)
     public bool Stop()
     {
         var isBesidePrimary = IsConnected && !IsMisled && Peer.IsPrimary;
-        if (IsPrimary || (isBesidePrimary && !Peer.IsWhole)) return false;
+        if (IsPrimary || (isBesidePrimary && !Peer.IsWhole))
+            return false;
         if (isBesidePrimary && IsWhole)
         {
             Mark = Outdated;
@@ -137,16 +154,21 @@ internal sealed class DrbdKernel(Func<bool> hasLink, bool marksCopies)
     /// <returns>False: DRBD refuses for now, because a primary would get older data than it had.</returns>
     public bool Attach()
     {
-        if (IsMisled || (Lacks > 0 && !(IsConnected && Peer.HasDisk) && (IsPrimary || (IsConnected && Peer.IsPrimary)))) return false;
+        if (IsMisled || (Lacks > 0 && !(IsConnected && Peer.HasDisk) && (IsPrimary || (IsConnected && Peer.IsPrimary))))
+            return false;
         // A primary that has written without this disk does not read from it.
-        if (IsPrimary && Lacks > 0) Mark = DrbdState.Inconsistent;
+        if (IsPrimary && Lacks > 0)
+            Mark = DrbdState.Inconsistent;
         HasDisk = true;
-        if (!IsConnected) return true;
+        if (!IsConnected)
+            return true;
         var isInConflict = IsInConflict;
         foreach (var copy in new[] { this, Peer })
         {
-            if (isInConflict) copy.Disconnect();
-            else copy.Compare();
+            if (isInConflict)
+                copy.Disconnect();
+            else
+                copy.Compare();
         }
         return true;
     }
@@ -155,7 +177,8 @@ internal sealed class DrbdKernel(Func<bool> hasLink, bool marksCopies)
     {
         IsSynchronising = HasDisk && Peer.HasDisk && (Lacks > 0 || Mark.Length > 0);
         Peer.IsSyncSource = IsSynchronising;
-        if (IsSynchronising && marksCopies) Mark = DrbdState.Inconsistent;
+        if (IsSynchronising && marksCopies)
+            Mark = DrbdState.Inconsistent;
     }
 
     private void Disconnect()

@@ -32,8 +32,13 @@ internal sealed class PairedDisks
         for (var i = 0; i < Steps; i++)
         {
             Fail();
-            if (_hasLink && Array.TrueForAll(_hosts, h => h.IsUp)) Meet();
-            else if (_hosts[_random.Below(2)] is { IsUp: true } alone && Continue(alone, _hosts.First(h => h != alone)) is { Length: > 0 } lost) return lost;
+            if (_hasLink && Array.TrueForAll(_hosts, h => h.IsUp))
+                Meet();
+            else if (
+                _hosts[_random.Below(2)] is { IsUp: true } alone
+                && Continue(alone, _hosts.First(h => h != alone)) is { Length: > 0 } lost
+            )
+                return lost;
         }
         return "";
     }
@@ -41,10 +46,14 @@ internal sealed class PairedDisks
     private void Fail()
     {
         var host = _hosts[_random.Below(2)];
-        if (_random.Chance(0.15)) Tell((_hasLink = !_hasLink) ? "the link works again" : "the link fails");
-        if (!host.IsUp && _random.Chance(0.3)) (host.IsUp, host.HasWatched) = (true, false);
-        else if (host.IsUp && _random.Chance(0.05)) (host.IsUp, host.HasWatched) = (false, false);
-        else return;
+        if (_random.Chance(0.15))
+            Tell((_hasLink = !_hasLink) ? "the link works again" : "the link fails");
+        if (!host.IsUp && _random.Chance(0.3))
+            (host.IsUp, host.HasWatched) = (true, false);
+        else if (host.IsUp && _random.Chance(0.05))
+            (host.IsUp, host.HasWatched) = (false, false);
+        else
+            return;
         Tell($"{host.Node} is {(host.IsUp ? "up" : "off")}");
     }
 
@@ -52,16 +61,19 @@ internal sealed class PairedDisks
     private void Meet()
     {
         var newest = _hosts.MaxBy(h => h.Generation)!;
-        if (newest.IsAlone) newest.Log.Join();
+        if (newest.IsAlone)
+            newest.Log.Join();
         foreach (var host in _hosts)
         {
             (host.Log, host.Generation, host.IsAlone, host.HasWatched) = (newest.Log, newest.Generation, false, true);
-            if (host.Log.State.Nodes[host.Node].Status != NodeStatus.Up) host.Log.Boot(host.Node, ++host.Run);
+            if (host.Log.State.Nodes[host.Node].Status != NodeStatus.Up)
+                host.Log.Boot(host.Node, ++host.Run);
         }
         foreach (var host in _hosts)
         {
             host.Lacks = 0;
-            if (DiskLog.OutdatedAt(newest.Log.State, host.Node) is { Value: > 0 } at) newest.Log.Ask(new ReportDisk(DiskNews.Current, DiskLog.Disk, host.Node, DiskLog.Slot, at));
+            if (DiskLog.OutdatedAt(newest.Log.State, host.Node) is { Value: > 0 } at)
+                newest.Log.Ask(new ReportDisk(DiskNews.Current, DiskLog.Disk, host.Node, DiskLog.Slot, at));
         }
         Decide(newest);
     }
@@ -78,9 +90,19 @@ internal sealed class PairedDisks
         }
         Decide(host);
         var slot = DiskLog.SlotIn(host.Log.State);
-        if (!slot.IsPlacedOn(host.Node)) return "";
-        if (host.Log.Ask(new ReportDisk(DiskNews.Outdated, DiskLog.Disk, other.Node, slot.Id, slot.Token) { HasWatched = host.HasWatched }).Length == 0) return "";
-        if (host.Lacks > 0) return $"{host.Node} continues alone with a disk that lacks {host.Lacks} acknowledged writes";
+        if (!slot.IsPlacedOn(host.Node))
+            return "";
+        if (
+            host.Log.Ask(
+                new ReportDisk(DiskNews.Outdated, DiskLog.Disk, other.Node, slot.Id, slot.Token)
+                {
+                    HasWatched = host.HasWatched,
+                }
+            ).Length == 0
+        )
+            return "";
+        if (host.Lacks > 0)
+            return $"{host.Node} continues alone with a disk that lacks {host.Lacks} acknowledged writes";
         other.Lacks++;
         Writes++;
         return "";
@@ -88,9 +110,11 @@ internal sealed class PairedDisks
 
     private void Decide(Host leader)
     {
-        while (leader.Log.Decide(leader.HasWatched) is { Length: > 0 } decided) Tell($"{leader.Node}{(leader.IsAlone ? " alone" : "")}: {decided}");
+        while (leader.Log.Decide(leader.HasWatched) is { Length: > 0 } decided)
+            Tell($"{leader.Node}{(leader.IsAlone ? " alone" : "")}: {decided}");
         var slot = DiskLog.SlotIn(leader.Log.State);
-        if (slot.IsPlaced) leader.Log.Ask(new ReportDisk(DiskNews.Guarded, DiskLog.Disk, slot.Owner!.Value, slot.Id, slot.Token));
+        if (slot.IsPlaced)
+            leader.Log.Ask(new ReportDisk(DiskNews.Guarded, DiskLog.Disk, slot.Owner!.Value, slot.Id, slot.Token));
     }
 
     private void Tell(string what) => _story.Add(what);

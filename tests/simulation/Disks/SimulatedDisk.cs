@@ -26,7 +26,8 @@ internal sealed class SimulatedDisk(DiskWorld world, int number)
 
     public void Apply()
     {
-        if (Kernel.IsUp && _applied < world.Log.Newest) _applied += 1 + world.Random.Below(world.Log.Newest - _applied);
+        if (Kernel.IsUp && _applied < world.Log.Newest)
+            _applied += 1 + world.Random.Below(world.Log.Newest - _applied);
     }
 
     public void CatchUp() => _applied = world.Log.Newest;
@@ -34,24 +35,36 @@ internal sealed class SimulatedDisk(DiskWorld world, int number)
     /// <summary>DRBD notices that the connection is lost.</summary>
     public void Notice()
     {
-        if (Kernel.Notice()) world.Tell($"{Node} has lost its peer");
+        if (Kernel.Notice())
+            world.Tell($"{Node} has lost its peer");
     }
 
     /// <summary>The handler: asks the leader to call the peer's copy outdated.</summary>
     public void Fence()
     {
-        if (!Kernel.IsUp || Kernel.IsConnected || Kernel.IsAlone || !(Kernel.IsPrimary || IsOwner)) return;
-        if (!world.Rules.Waits || (!world.Rules.Former && !Kernel.IsPrimary) || (!world.Rules.Own && DiskLog.OutdatedAt(State, Peer.Node) != LogIndex.None))
+        if (!Kernel.IsUp || Kernel.IsConnected || Kernel.IsAlone || !(Kernel.IsPrimary || IsOwner))
+            return;
+        if (
+            !world.Rules.Waits
+            || (!world.Rules.Former && !Kernel.IsPrimary)
+            || (!world.Rules.Own && DiskLog.OutdatedAt(State, Peer.Node) != LogIndex.None)
+        )
         {
             Kernel.IsAlone = true;
             return;
         }
-        var (connection, command) = (Kernel.Connection, new ReportDisk(DiskNews.Outdated, DiskLog.Disk, Peer.Node, DiskLog.Slot, DiskLog.SlotIn(State).Token));
-        if (!IsOwner && world.Rules.Token) return;
+        var (connection, command) = (
+            Kernel.Connection,
+            new ReportDisk(DiskNews.Outdated, DiskLog.Disk, Peer.Node, DiskLog.Slot, DiskLog.SlotIn(State).Token)
+        );
+        if (!IsOwner && world.Rules.Token)
+            return;
         world.Send(() =>
         {
-            if (!world.Rules.Token) world.Log.Force(Peer.Node);
-            else if (world.Log.Ask(command).Length == 0) return;
+            if (!world.Rules.Token)
+                world.Log.Force(Peer.Node);
+            else if (world.Log.Ask(command).Length == 0)
+                return;
             world.Tell($"log {world.Log.State.Version}: {Peer.Node} is outdated, by {Node}");
             world.Send(() => Kernel.IsAlone |= connection == Kernel.Connection && Kernel.IsUp && !Kernel.IsConnected);
         });
@@ -60,34 +73,41 @@ internal sealed class SimulatedDisk(DiskWorld world, int number)
     /// <summary><c>drbdadm primary</c>, and the mount.</summary>
     public void Promote()
     {
-        if (!IsOwner || !Kernel.MayPromote) return;
+        if (!IsOwner || !Kernel.MayPromote)
+            return;
         Kernel.IsPrimary = true;
         world.Promotions++;
         world.Tell($"{Node} is primary{(Kernel.IsConnected ? "" : " alone")}");
-        if (Kernel.Lacks > 0) world.Violation = $"{Node} mounts a disk that lacks {Kernel.Lacks} acknowledged writes";
+        if (Kernel.Lacks > 0)
+            world.Violation = $"{Node} mounts a disk that lacks {Kernel.Lacks} acknowledged writes";
     }
 
     /// <summary>The unmount, and <c>drbdadm secondary</c>. Frozen writes prevent it.</summary>
     public void Demote()
     {
-        if (!Kernel.IsUp || !Kernel.IsPrimary || IsOwner || Kernel.IsBlocked) return;
+        if (!Kernel.IsUp || !Kernel.IsPrimary || IsOwner || Kernel.IsBlocked)
+            return;
         Kernel.IsPrimary = false;
         world.Tell($"{Node} is secondary");
         var slot = DiskLog.SlotIn(State);
-        if (slot.Owner == Node) world.Log.Append(new ResourceStopped(slot.Id, slot.Token, State.Nodes[Node].Incarnation));
+        if (slot.Owner == Node)
+            world.Log.Append(new ResourceStopped(slot.Id, slot.Token, State.Nodes[Node].Incarnation));
     }
 
     public void Write()
     {
-        if (Kernel.Source is null) return;
-        if (Kernel.Lacks > 0) world.Violation = $"{Node} writes to a disk that lacks {Kernel.Lacks} acknowledged writes";
+        if (Kernel.Source is null)
+            return;
+        if (Kernel.Lacks > 0)
+            world.Violation = $"{Node} writes to a disk that lacks {Kernel.Lacks} acknowledged writes";
         Kernel.Write();
         world.Writes++;
     }
 
     public void Connect()
     {
-        if (Kernel.Connect() == true) world.Tell($"connected{(Kernel.Lacks + Peer.Kernel.Lacks > 0 ? ", and synchronising" : "")}");
+        if (Kernel.Connect() == true)
+            world.Tell($"connected{(Kernel.Lacks + Peer.Kernel.Lacks > 0 ? ", and synchronising" : "")}");
     }
 
     public void Synchronise() => Kernel.Synchronise();
@@ -95,20 +115,26 @@ internal sealed class SimulatedDisk(DiskWorld world, int number)
     /// <summary>First half of <see cref="End"/>.</summary>
     public void Look()
     {
-        if (world.Rules.Order) _seenAt = DiskLog.OutdatedAt(State, Peer.Node);
-        else _wasCurrent = IsCurrent;
+        if (world.Rules.Order)
+            _seenAt = DiskLog.OutdatedAt(State, Peer.Node);
+        else
+            _wasCurrent = IsCurrent;
     }
 
     /// <summary>The owner reports that the peer has all writes again.</summary>
     public void End()
     {
-        if (!IsOwner || !(world.Rules.Order ? IsCurrent : _wasCurrent)) return;
+        if (!IsOwner || !(world.Rules.Order ? IsCurrent : _wasCurrent))
+            return;
         var at = world.Rules.Order ? _seenAt : DiskLog.OutdatedAt(State, Peer.Node);
-        if (at == LogIndex.None) return;
+        if (at == LogIndex.None)
+            return;
         world.Send(() =>
         {
             var after = world.Rules.Index ? at : DiskLog.OutdatedAt(world.Log.State, Peer.Node);
-            if (world.Log.Ask(new ReportDisk(DiskNews.Current, DiskLog.Disk, Peer.Node, DiskLog.Slot, after)).Length > 0)
+            if (
+                world.Log.Ask(new ReportDisk(DiskNews.Current, DiskLog.Disk, Peer.Node, DiskLog.Slot, after)).Length > 0
+            )
                 world.Tell($"log {world.Log.State.Version}: {Peer.Node} has all writes");
         });
     }
@@ -117,14 +143,16 @@ internal sealed class SimulatedDisk(DiskWorld world, int number)
 
     public void Crash()
     {
-        if (!Kernel.IsUp) return;
+        if (!Kernel.IsUp)
+            return;
         Kernel.Crash();
         world.Tell($"{Node} loses its power");
     }
 
     public void Boot()
     {
-        if (Kernel.IsUp) return;
+        if (Kernel.IsUp)
+            return;
         Kernel.IsUp = true;
         CatchUp();
         world.Log.Boot(Node, ++_run);
@@ -134,7 +162,8 @@ internal sealed class SimulatedDisk(DiskWorld world, int number)
     /// <summary>The voters give the node up, whatever it does.</summary>
     public void Bury()
     {
-        if (world.Log.State.Nodes[Node].Status != NodeStatus.Up) return;
+        if (world.Log.State.Nodes[Node].Status != NodeStatus.Up)
+            return;
         world.Log.Bury(Node);
         world.Tell($"{Node} is declared down");
     }
@@ -142,7 +171,8 @@ internal sealed class SimulatedDisk(DiskWorld world, int number)
     /// <summary>A node that was declared down returns, once it runs nothing exclusive.</summary>
     public void Return()
     {
-        if (!Kernel.IsUp || Kernel.IsPrimary || world.Log.State.Nodes[Node].Status == NodeStatus.Up) return;
+        if (!Kernel.IsUp || Kernel.IsPrimary || world.Log.State.Nodes[Node].Status == NodeStatus.Up)
+            return;
         CatchUp();
         world.Log.Append(new NodeUp(Node, new Incarnation(_run)));
     }
@@ -150,6 +180,9 @@ internal sealed class SimulatedDisk(DiskWorld world, int number)
     /// <summary>DRBD freezes writes without the peer, which the log has to know before it frees the file system.</summary>
     public void Guard()
     {
-        if (Kernel.IsUp && IsOwner) world.Log.Ask(new ReportDisk(DiskNews.Guarded, DiskLog.Disk, Node, DiskLog.Slot, DiskLog.SlotIn(State).Token));
+        if (Kernel.IsUp && IsOwner)
+            world.Log.Ask(
+                new ReportDisk(DiskNews.Guarded, DiskLog.Disk, Node, DiskLog.Slot, DiskLog.SlotIn(State).Token)
+            );
     }
 }

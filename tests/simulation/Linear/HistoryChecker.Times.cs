@@ -27,19 +27,25 @@ internal sealed partial class HistoryChecker
         for (var place = 1; place <= _order.Length; place++)
         {
             var (append, time) = (At(place), times[place]);
-            Require(time.Time <= append.Deadline, () => $"{append} had ended before {time.Cause} began, which comes first in the order");
+            Require(time.Time <= append.Deadline, () =>
+                $"{append} had ended before {time.Cause} began, which comes first in the order"
+            );
         }
 
         foreach (var read in _reads)
         {
             var time = times[read.Seen.Length];
-            Require(time.Time <= read.End, () => $"{read} had ended before {time.Cause} began, which comes first in the order");
+            Require(time.Time <= read.End, () =>
+                $"{read} had ended before {time.Cause} began, which comes first in the order"
+            );
         }
 
         foreach (var stale in _stale)
         {
             var time = times[_places[stale.Index]];
-            Require(time.Time <= stale.End, () => $"{stale} had ended before {time.Cause} began, which comes first in the order");
+            Require(time.Time <= stale.End, () =>
+                $"{stale} had ended before {time.Cause} began, which comes first in the order"
+            );
         }
     }
 
@@ -50,8 +56,12 @@ internal sealed partial class HistoryChecker
         var isForced = false;
         foreach (var stale in _stale)
         {
-            if (_places.TryGetValue(stale.Expected, out var expected) && expected > _places[stale.Index] && !IsOver(stale, expected, times)
-                && bounds[expected].Time < stale.Start)
+            if (
+                _places.TryGetValue(stale.Expected, out var expected)
+                && expected > _places[stale.Index]
+                && !IsOver(stale, expected, times)
+                && bounds[expected].Time < stale.Start
+            )
             {
                 Raise(ref bounds[expected], stale);
                 isForced = true;

@@ -16,9 +16,7 @@ internal sealed partial class HistoryChecker
     private readonly List<AppendOperation> _stale = [];
     private ReadOnlyMemory<Entry> _order;
 
-    private HistoryChecker()
-    {
-    }
+    private HistoryChecker() { }
 
     /// <returns>The violations; empty if the history is linearizable.</returns>
     public static IReadOnlyList<string> Check(IReadOnlyCollection<Operation> history)
@@ -56,10 +54,17 @@ internal sealed partial class HistoryChecker
             }
         }
 
-        var settled = _appends.Values.Where(a => a.Status == AppendStatus.Committed).Select(a => a.End).DefaultIfEmpty().Max();
+        var settled = _appends
+            .Values.Where(a => a.Status == AppendStatus.Committed)
+            .Select(a => a.End)
+            .DefaultIfEmpty()
+            .Max();
         if (!_reads.Exists(r => r.Start > settled))
         {
-            throw new ArgumentException("the history has no read that began after the last acknowledgement", nameof(history));
+            throw new ArgumentException(
+                "the history has no read that began after the last acknowledgement",
+                nameof(history)
+            );
         }
 
         _order = _reads.MaxBy(r => r.Seen.Length)!.Seen;
@@ -82,9 +87,15 @@ internal sealed partial class HistoryChecker
                 continue;
             }
 
-            Require(append.Status is AppendStatus.Committed or AppendStatus.Unknown, () => $"{append} was refused, but took effect at {index}");
-            Require(append.Status != AppendStatus.Committed || append.Index == index, () => $"{append} took effect at {index}");
-            Require(append.Expected == LogVersion.Any || append.Expected == before, () => $"{append} took effect behind {before}");
+            Require(append.Status is AppendStatus.Committed or AppendStatus.Unknown, () =>
+                $"{append} was refused, but took effect at {index}"
+            );
+            Require(append.Status != AppendStatus.Committed || append.Index == index, () =>
+                $"{append} took effect at {index}"
+            );
+            Require(append.Expected == LogVersion.Any || append.Expected == before, () =>
+                $"{append} took effect behind {before}"
+            );
         }
 
         foreach (var lost in _appends.Values.Where(a => a.Status == AppendStatus.Committed && !seen.Contains(a.Value)))
@@ -98,10 +109,16 @@ internal sealed partial class HistoryChecker
     {
         foreach (var read in _reads)
         {
-            if (!MemoryMarshal.AsBytes(read.Seen.Span).SequenceEqual(MemoryMarshal.AsBytes(_order.Span[..read.Seen.Length])))
+            if (
+                !MemoryMarshal
+                    .AsBytes(read.Seen.Span)
+                    .SequenceEqual(MemoryMarshal.AsBytes(_order.Span[..read.Seen.Length]))
+            )
             {
                 var at = read.Seen.Span.CommonPrefixLength(_order.Span);
-                Require(false, () => $"{read} has {read.Seen.Span[at]} as its entry number {at + 1}, the longest read {_order.Span[at]}");
+                Require(false, () =>
+                    $"{read} has {read.Seen.Span[at]} as its entry number {at + 1}, the longest read {_order.Span[at]}"
+                );
             }
         }
     }
@@ -110,7 +127,10 @@ internal sealed partial class HistoryChecker
     {
         foreach (var stale in _stale)
         {
-            Require(stale.Expected != LogVersion.Any && stale.Index != stale.Expected && _places.ContainsKey(stale.Index), () => $"{stale} names a version that cannot be");
+            Require(
+                stale.Expected != LogVersion.Any && stale.Index != stale.Expected && _places.ContainsKey(stale.Index),
+                () => $"{stale} names a version that cannot be"
+            );
         }
     }
 

@@ -12,7 +12,7 @@ internal static class LinearAsk
     public static async Task<int> RunAsync(string[] args)
     {
         using var deadline = new CancellationTokenSource(AnswerMax);
-        for (var left = int.Parse(args[0], CultureInfo.InvariantCulture); left > 0;)
+        for (var left = int.Parse(args[0], CultureInfo.InvariantCulture); left > 0; )
         {
             foreach (var socket in args[1..])
             {

@@ -32,7 +32,10 @@ internal sealed class LinearClient(IReadOnlyList<MemberHost> members, Recorder r
         while (true)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            if (await ConnectionToAsync(member, cancellationToken) is { } connection && await ReadAsync(member, connection) is { } seen)
+            if (
+                await ConnectionToAsync(member, cancellationToken) is { } connection
+                && await ReadAsync(member, connection) is { } seen
+            )
             {
                 return seen;
             }
@@ -47,7 +50,10 @@ internal sealed class LinearClient(IReadOnlyList<MemberHost> members, Recorder r
         for (var member = 0; ; member = (member + 1) % members.Count)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            if (await ConnectionToAsync(member, cancellationToken) is { } connection && await AppendAsync(member, connection, LogVersion.Any) == AppendStatus.Committed)
+            if (
+                await ConnectionToAsync(member, cancellationToken) is { } connection
+                && await AppendAsync(member, connection, LogVersion.Any) == AppendStatus.Committed
+            )
             {
                 return;
             }
@@ -78,7 +84,12 @@ internal sealed class LinearClient(IReadOnlyList<MemberHost> members, Recorder r
                 }
             default:
                 // The last known version, any version, or a guessed later one.
-                var expected = _random.Next(10) switch { < 6 => _version, < 9 => LogVersion.Any, _ => _version + 1 + _random.Next(3) };
+                var expected = _random.Next(10) switch
+                {
+                    < 6 => _version,
+                    < 9 => LogVersion.Any,
+                    _ => _version + 1 + _random.Next(3),
+                };
                 var status = await AppendAsync(member, connection, expected);
                 _leader = status is AppendStatus.Committed or AppendStatus.Stale ? member : _leader;
                 return status is AppendStatus.Committed or AppendStatus.Stale;
@@ -91,7 +102,16 @@ internal sealed class LinearClient(IReadOnlyList<MemberHost> members, Recorder r
         var outcome = (Status: AppendStatus.Unknown, Index: 0L);
         using var deadline = new CancellationTokenSource(AnswerMax);
         await TryAsync(member, async () => outcome = await connection.AppendAsync(expected, value, deadline.Token));
-        recorder.Add(new AppendOperation(start, outcome.Status == AppendStatus.Unknown ? Operation.Never : Recorder.Now, value, expected, outcome.Status, outcome.Index));
+        recorder.Add(
+            new AppendOperation(
+                start,
+                outcome.Status == AppendStatus.Unknown ? Operation.Never : Recorder.Now,
+                value,
+                expected,
+                outcome.Status,
+                outcome.Index
+            )
+        );
         _version = outcome.Status is AppendStatus.Committed or AppendStatus.Stale ? outcome.Index : _version;
         return outcome.Status;
     }
@@ -129,7 +149,10 @@ internal sealed class LinearClient(IReadOnlyList<MemberHost> members, Recorder r
     {
         try
         {
-            return _connections[member] ??= await MemberConnection.ConnectAsync(members[member].Socket, cancellationToken);
+            return _connections[member] ??= await MemberConnection.ConnectAsync(
+                members[member].Socket,
+                cancellationToken
+            );
         }
         catch (Exception e) when (e is SocketException or OperationCanceledException)
         {

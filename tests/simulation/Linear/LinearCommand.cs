@@ -53,5 +53,6 @@ internal static class LinearCommand
     /// <summary>All broken variants but the disk that ignores flushes: that one shows only at a loss of power, which cannot happen to a process alone.</summary>
     private static IEnumerable<string> Names => Breaks.All.Keys.Where(n => n != Breaks.FlushesLie);
 
-    private static bool TryRead(string text, out int number) => int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out number);
+    private static bool TryRead(string text, out int number) =>
+        int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out number);
 }

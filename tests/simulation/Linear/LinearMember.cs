@@ -17,15 +17,25 @@ internal static class LinearMember
     /// <summary>Small sizes, so that new segments, more zeroed space and snapshots are needed within seconds.</summary>
     private static readonly StoreOptions Storage = new()
     {
-        Directory = "", SegmentBytes = 1024 * 1024, ZeroedBytes = 16 * 1024, TailBytes = 256 * 1024, KeptEntries = 200,
+        Directory = "",
+        SegmentBytes = 1024 * 1024,
+        ZeroedBytes = 16 * 1024,
+        TailBytes = 256 * 1024,
+        KeptEntries = 200,
     };
 
     public static async Task<int> RunAsync(string[] args)
     {
-        var members = args[4..].Select(a => a.Split('=')).ToDictionary(m => m[0], m => IPEndPoint.Parse(m[1]), StringComparer.Ordinal);
+        var members = args[4..]
+            .Select(a => a.Split('='))
+            .ToDictionary(m => m[0], m => IPEndPoint.Parse(m[1]), StringComparer.Ordinal);
         var options = new DotNextLogOptions
         {
-            Self = args[0], Directory = args[1], Members = members, Keys = new(new byte[TransportKeys.SeedBytes]), Storage = Storage,
+            Self = args[0],
+            Directory = args[1],
+            Members = members,
+            Keys = new(new byte[TransportKeys.SeedBytes]),
+            Storage = Storage,
         };
         IReplicatedLog log = new DotNextLog(options, new LineLogger(Console.Out));
         await using var served = args[3] == "none" ? log : Breaks.All[args[3]](log);
@@ -50,14 +60,19 @@ internal static class LinearMember
             while (true)
             {
                 await stream.ReadExactlyAsync(request);
-                var (first, second) = (BinaryPrimitives.ReadInt64LittleEndian(request.AsSpan(1)), BinaryPrimitives.ReadInt64LittleEndian(request.AsSpan(9)));
-                await stream.WriteAsync(request[0] switch
-                {
-                    MemberConnection.Append => await AppendAsync(log, first, second),
-                    MemberConnection.Read => await ReadAsync(log, first),
-                    MemberConnection.Compact => await CompactAsync(log),
-                    _ => throw new IOException("unknown request"),
-                });
+                var (first, second) = (
+                    BinaryPrimitives.ReadInt64LittleEndian(request.AsSpan(1)),
+                    BinaryPrimitives.ReadInt64LittleEndian(request.AsSpan(9))
+                );
+                await stream.WriteAsync(
+                    request[0] switch
+                    {
+                        MemberConnection.Append => await AppendAsync(log, first, second),
+                        MemberConnection.Read => await ReadAsync(log, first),
+                        MemberConnection.Compact => await CompactAsync(log),
+                        _ => throw new IOException("unknown request"),
+                    }
+                );
             }
         }
         catch (Exception e) when (e is IOException or EndOfStreamException)
@@ -128,7 +143,13 @@ internal static class LinearMember
             if (!next.IsCompleted)
             {
                 await end.CancelAsync();
-                await next.AsTask().ContinueWith(_ => { }, CancellationToken.None, TaskContinuationOptions.None, TaskScheduler.Default);
+                await next.AsTask()
+                    .ContinueWith(
+                        _ => { },
+                        CancellationToken.None,
+                        TaskContinuationOptions.None,
+                        TaskScheduler.Default
+                    );
                 await reader.DisposeAsync();
                 return (entries, isAnew);
             }

@@ -23,7 +23,8 @@ internal sealed class LinearRun(TestNetwork network, int seed, TimeSpan duration
     public int Deaths => _members.Sum(m => m.Deaths);
 
     /// <summary>The last lines that each member printed.</summary>
-    public IEnumerable<string> LastWords => _members.SelectMany(m => m.Output.Split('\n').TakeLast(12).Select(l => $"{m.Name}: {l}"));
+    public IEnumerable<string> LastWords =>
+        _members.SelectMany(m => m.Output.Split('\n').TakeLast(12).Select(l => $"{m.Name}: {l}"));
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
@@ -60,7 +61,10 @@ internal sealed class LinearRun(TestNetwork network, int seed, TimeSpan duration
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         stop.CancelAfter(duration);
-        var clients = Enumerable.Range(0, Clients).Select(n => new LinearClient(_members, Recorder, seed * 100 + n)).ToList();
+        var clients = Enumerable
+            .Range(0, Clients)
+            .Select(n => new LinearClient(_members, Recorder, seed * 100 + n))
+            .ToList();
         var running = clients.Select(c => Task.Run(() => c.RunAsync(stop.Token), CancellationToken.None)).ToList();
         await new Nemesis(network, _members, Recorder, breakName, seed).RunAsync(stop.Token);
         await Task.WhenAll(running);

@@ -34,7 +34,11 @@ internal sealed class MemberConnection : IAsyncDisposable
         }
     }
 
-    public async Task<(AppendStatus Status, long Index)> AppendAsync(long expected, long value, CancellationToken cancellationToken)
+    public async Task<(AppendStatus Status, long Index)> AppendAsync(
+        long expected,
+        long value,
+        CancellationToken cancellationToken
+    )
     {
         var (first, second) = await AskAsync(Append, expected, value, cancellationToken);
         return ((AppendStatus)first, second);
@@ -71,7 +75,12 @@ internal sealed class MemberConnection : IAsyncDisposable
         _count += more.Length;
     }
 
-    private async Task<(byte First, long Second)> AskAsync(byte what, long first, long second, CancellationToken cancellationToken)
+    private async Task<(byte First, long Second)> AskAsync(
+        byte what,
+        long first,
+        long second,
+        CancellationToken cancellationToken
+    )
     {
         var request = new byte[RequestBytes];
         request[0] = what;

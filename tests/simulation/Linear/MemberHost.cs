@@ -25,24 +25,35 @@ internal sealed class MemberHost(TestHost host) : IDisposable
     public bool IsRunning => _process is { HasExited: false };
 
     /// <summary>Everything that members on this host have printed.</summary>
-    public string Output { get => field + _process?.Output; private set; } = "";
+    public string Output
+    {
+        get => field + _process?.Output;
+        private set;
+    } = "";
 
     /// <summary>Members that ended without having been killed.</summary>
     public int Deaths { get; private set; }
 
     public bool SaysThatItLeads =>
-        Output.Split('\n').LastOrDefault(l => l.Contains(" leads in term ") || l.Contains("no leader known"))?.Contains($"log: {Name} leads") == true;
+        Output
+            .Split('\n')
+            .LastOrDefault(l => l.Contains(" leads in term ") || l.Contains("no leader known"))
+            ?.Contains($"log: {Name} leads") == true;
 
     private string Disk => Path.Combine(host.SharedDirectory, "disk");
 
     private string Device => Path.Combine(host.SharedDirectory, "device");
 
-    private static string DotnetRoot { get; } = Path.GetFullPath(Path.Combine(RuntimeEnvironment.GetRuntimeDirectory(), "../../.."));
+    private static string DotnetRoot { get; } =
+        Path.GetFullPath(Path.Combine(RuntimeEnvironment.GetRuntimeDirectory(), "../../.."));
 
     public async Task MountAsync(int megabytes, CancellationToken cancellationToken)
     {
         Directory.CreateDirectory(Disk);
-        await MustAsync($"mountpoint -q {Disk} && umount {Disk}; mount -t tmpfs -o size={megabytes}m,mode=700 tmpfs {Disk}", cancellationToken);
+        await MustAsync(
+            $"mountpoint -q {Disk} && umount {Disk}; mount -t tmpfs -o size={megabytes}m,mode=700 tmpfs {Disk}",
+            cancellationToken
+        );
     }
 
     /// <summary>A disk whose device can break: ext4 on a loop device, whose file lies on a tmpfs and has holes.</summary>
@@ -52,17 +63,20 @@ internal sealed class MemberHost(TestHost host) : IDisposable
         Directory.CreateDirectory(Device);
         await MustAsync(
             $"mount -t tmpfs -o size={megabytes}m tmpfs {Device} && truncate -s {2 * megabytes}M {Device}/image && mkfs.ext4 -q -O ^has_journal {Device}/image && mount -o loop {Device}/image {Disk}",
-            cancellationToken);
+            cancellationToken
+        );
     }
 
     /// <summary>Fills the tmpfs below the loop device. Writes to blocks that were never used before then fail, as soon as the kernel writes them back.</summary>
-    public Task BreakLoopAsync(CancellationToken cancellationToken) => host.RunAsync(["bash", "-c", $"cat /dev/zero >{Device}/ballast 2>/dev/null"], cancellationToken);
+    public Task BreakLoopAsync(CancellationToken cancellationToken) =>
+        host.RunAsync(["bash", "-c", $"cat /dev/zero >{Device}/ballast 2>/dev/null"], cancellationToken);
 
     /// <summary>Fills the disk to the last byte.</summary>
     public Task FillDiskAsync(CancellationToken cancellationToken) =>
         host.RunAsync(["bash", "-c", $"cat /dev/zero >{Disk}/ballast 2>/dev/null"], cancellationToken);
 
-    public Task EmptyDiskAsync(CancellationToken cancellationToken) => MustAsync($"rm -f {Disk}/ballast", cancellationToken);
+    public Task EmptyDiskAsync(CancellationToken cancellationToken) =>
+        MustAsync($"rm -f {Disk}/ballast", cancellationToken);
 
     public Task RemountAsync(bool isReadOnly, CancellationToken cancellationToken) =>
         MustAsync($"mount -o remount,{(isReadOnly ? "ro" : "rw")} {Disk}", cancellationToken);
@@ -83,9 +97,23 @@ internal sealed class MemberHost(TestHost host) : IDisposable
             Output += _process?.Output;
             File.Delete(Socket);
             _process = await host.StartAsync(
-                ["env", "DOTNET_EnableDiagnostics=0", $"DOTNET_ROOT={DotnetRoot}", "nice", "-n", "-10", Path.Combine(AppContext.BaseDirectory, "Drcm.Simulation"), LinearMember.Verb,
-                    Name, Disk, Socket, breakName, .. members.Select(m => $"{m.Name}={m.Host.Address}:7000")],
-                cancellationToken);
+                [
+                    "env",
+                    "DOTNET_EnableDiagnostics=0",
+                    $"DOTNET_ROOT={DotnetRoot}",
+                    "nice",
+                    "-n",
+                    "-10",
+                    Path.Combine(AppContext.BaseDirectory, "Drcm.Simulation"),
+                    LinearMember.Verb,
+                    Name,
+                    Disk,
+                    Socket,
+                    breakName,
+                    .. members.Select(m => $"{m.Name}={m.Host.Address}:7000"),
+                ],
+                cancellationToken
+            );
             _isKilled = false;
         }
         finally
@@ -102,7 +130,11 @@ internal sealed class MemberHost(TestHost host) : IDisposable
         {
             CountDeath();
             _isKilled = true;
-            for (var gone = _process?.WaitForExitAsync(CancellationToken.None) ?? Task.CompletedTask; !gone.IsCompleted; await Task.WhenAny(gone, Task.Delay(KillAgain)))
+            for (
+                var gone = _process?.WaitForExitAsync(CancellationToken.None) ?? Task.CompletedTask;
+                !gone.IsCompleted;
+                await Task.WhenAny(gone, Task.Delay(KillAgain))
+            )
             {
                 _process!.Kill(SigKill);
             }
@@ -114,7 +146,8 @@ internal sealed class MemberHost(TestHost host) : IDisposable
     }
 
     /// <summary>After the member's end, waits until all its output is in <see cref="Output"/>.</summary>
-    public Task ReadOutAsync(CancellationToken cancellationToken) => _process?.WaitForExitAsync(cancellationToken) ?? Task.CompletedTask;
+    public Task ReadOutAsync(CancellationToken cancellationToken) =>
+        _process?.WaitForExitAsync(cancellationToken) ?? Task.CompletedTask;
 
     public void Freeze() => _process?.Kill(SigStop);
 

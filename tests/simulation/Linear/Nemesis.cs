@@ -3,7 +3,13 @@ using Drcm.TestHosts;
 namespace Drcm.Simulation.Linear;
 
 /// <summary>Injects faults, one or two at a time and mostly into the leader, and repairs them.</summary>
-internal sealed class Nemesis(TestNetwork network, IReadOnlyList<MemberHost> members, Recorder recorder, string breakName, int seed)
+internal sealed class Nemesis(
+    TestNetwork network,
+    IReadOnlyList<MemberHost> members,
+    Recorder recorder,
+    string breakName,
+    int seed
+)
 {
     private readonly Random _random = new(seed);
 

@@ -15,12 +15,14 @@ internal abstract record Operation(long Start, long End)
 /// <param name="Value">Proposed by this operation and no other.</param>
 /// <param name="Expected">The expected version, or <see cref="LogVersion.Any"/>.</param>
 /// <param name="Index">If committed, the index of the entry. If stale, the version that the answer names.</param>
-internal sealed record AppendOperation(long Start, long End, long Value, long Expected, AppendStatus Status, long Index) : Operation(Start, End)
+internal sealed record AppendOperation(long Start, long End, long Value, long Expected, AppendStatus Status, long Index)
+    : Operation(Start, End)
 {
     /// <summary>The latest time at which the append can have taken effect.</summary>
     public long Deadline => Status == AppendStatus.Unknown ? Never : End;
 
-    public override string ToString() => $"append {Value} (version {(Expected == LogVersion.Any ? "any" : Expected)}; {Status} {Index}; {Start} to {(End == Never ? "?" : End)})";
+    public override string ToString() =>
+        $"append {Value} (version {(Expected == LogVersion.Any ? "any" : Expected)}; {Status} {Index}; {Start} to {(End == Never ? "?" : End)})";
 }
 
 /// <param name="Seen">The whole list, as the member had it.</param>

@@ -43,7 +43,9 @@ internal static class Payload
         for (var i = 0; i < entries.Length; i++)
         {
             entries[i] = new(
-                BinaryPrimitives.ReadInt64LittleEndian(bytes[(i * EntryBytes)..]), BinaryPrimitives.ReadInt64LittleEndian(bytes[(i * EntryBytes + sizeof(long))..]));
+                BinaryPrimitives.ReadInt64LittleEndian(bytes[(i * EntryBytes)..]),
+                BinaryPrimitives.ReadInt64LittleEndian(bytes[(i * EntryBytes + sizeof(long))..])
+            );
         }
 
         return entries;

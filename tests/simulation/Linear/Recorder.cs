@@ -37,5 +37,6 @@ internal sealed class Recorder
         Note($"{what} {where}");
     }
 
-    public void Note(string what) => _story.Enqueue($"{Stopwatch.GetElapsedTime(_started).TotalSeconds,7:0.000} {what}");
+    public void Note(string what) =>
+        _story.Enqueue($"{Stopwatch.GetElapsedTime(_started).TotalSeconds, 7:0.000} {what}");
 }

@@ -36,53 +36,79 @@ internal static class Breaks
 
         public Task StartAsync(CancellationToken cancellationToken) => Inner.StartAsync(cancellationToken);
 
-        public IAsyncEnumerable<Leadership> WatchLeadershipAsync(CancellationToken cancellationToken) => Inner.WatchLeadershipAsync(cancellationToken);
+        public IAsyncEnumerable<Leadership> WatchLeadershipAsync(CancellationToken cancellationToken) =>
+            Inner.WatchLeadershipAsync(cancellationToken);
 
-        public virtual ValueTask<AppendOutcome> AppendAsync(long expectedVersion, ReadOnlyMemory<byte> payload, CancellationToken cancellationToken) =>
-            Inner.AppendAsync(expectedVersion, payload, cancellationToken);
+        public virtual ValueTask<AppendOutcome> AppendAsync(
+            long expectedVersion,
+            ReadOnlyMemory<byte> payload,
+            CancellationToken cancellationToken
+        ) => Inner.AppendAsync(expectedVersion, payload, cancellationToken);
 
-        public virtual IAsyncEnumerable<CommittedEntry> ReadCommittedAsync(long afterIndex, CancellationToken cancellationToken) =>
-            Inner.ReadCommittedAsync(afterIndex, cancellationToken);
+        public virtual IAsyncEnumerable<CommittedEntry> ReadCommittedAsync(
+            long afterIndex,
+            CancellationToken cancellationToken
+        ) => Inner.ReadCommittedAsync(afterIndex, cancellationToken);
 
-        public ValueTask CompactAsync(long index, ReadOnlyMemory<byte> state, CancellationToken cancellationToken) => Inner.CompactAsync(index, state, cancellationToken);
+        public ValueTask CompactAsync(long index, ReadOnlyMemory<byte> state, CancellationToken cancellationToken) =>
+            Inner.CompactAsync(index, state, cancellationToken);
 
-        public virtual ValueTask ReadBarrierAsync(CancellationToken cancellationToken) => Inner.ReadBarrierAsync(cancellationToken);
+        public virtual ValueTask ReadBarrierAsync(CancellationToken cancellationToken) =>
+            Inner.ReadBarrierAsync(cancellationToken);
 
         public LogRole Role => Inner.Role;
 
-    public IReadOnlyList<LogMember> Members => Inner.Members;
+        public IReadOnlyList<LogMember> Members => Inner.Members;
 
-    public virtual ValueTask<AppendOutcome> AddMemberAsync(LogMember member, CancellationToken cancellationToken) => Inner.AddMemberAsync(member, cancellationToken);
+        public virtual ValueTask<AppendOutcome> AddMemberAsync(LogMember member, CancellationToken cancellationToken) =>
+            Inner.AddMemberAsync(member, cancellationToken);
 
-    public virtual ValueTask<AppendOutcome> RemoveMemberAsync(string name, CancellationToken cancellationToken) => Inner.RemoveMemberAsync(name, cancellationToken);
+        public virtual ValueTask<AppendOutcome> RemoveMemberAsync(string name, CancellationToken cancellationToken) =>
+            Inner.RemoveMemberAsync(name, cancellationToken);
 
-    public virtual ValueTask ResignAsync(CancellationToken cancellationToken) => Inner.ResignAsync(cancellationToken);
+        public virtual ValueTask ResignAsync(CancellationToken cancellationToken) =>
+            Inner.ResignAsync(cancellationToken);
 
         public ValueTask DisposeAsync() => Inner.DisposeAsync();
     }
 
     private sealed class AcknowledgesBeforeCommit(IReplicatedLog inner) : Wrapper(inner)
     {
-        public override async ValueTask<AppendOutcome> AppendAsync(long expectedVersion, ReadOnlyMemory<byte> payload, CancellationToken cancellationToken)
+        public override async ValueTask<AppendOutcome> AppendAsync(
+            long expectedVersion,
+            ReadOnlyMemory<byte> payload,
+            CancellationToken cancellationToken
+        )
         {
             var outcome = await base.AppendAsync(expectedVersion, payload, cancellationToken);
-            return outcome.Status == AppendStatus.Unknown ? new(AppendStatus.Committed, expectedVersion + 1, Misbehaves) : outcome;
+            return outcome.Status == AppendStatus.Unknown
+                ? new(AppendStatus.Committed, expectedVersion + 1, Misbehaves)
+                : outcome;
         }
     }
 
     private sealed class RefusesWhatWasWritten(IReplicatedLog inner) : Wrapper(inner)
     {
-        public override async ValueTask<AppendOutcome> AppendAsync(long expectedVersion, ReadOnlyMemory<byte> payload, CancellationToken cancellationToken)
+        public override async ValueTask<AppendOutcome> AppendAsync(
+            long expectedVersion,
+            ReadOnlyMemory<byte> payload,
+            CancellationToken cancellationToken
+        )
         {
             var outcome = await base.AppendAsync(expectedVersion, payload, cancellationToken);
-            return outcome.Status == AppendStatus.Committed && outcome.Index % 7 == 0 ? new(AppendStatus.Rejected, 0, Misbehaves) : outcome;
+            return outcome.Status == AppendStatus.Committed && outcome.Index % 7 == 0
+                ? new(AppendStatus.Rejected, 0, Misbehaves)
+                : outcome;
         }
     }
 
     private sealed class ForgetsTheExpectedVersion(IReplicatedLog inner) : Wrapper(inner)
     {
-        public override ValueTask<AppendOutcome> AppendAsync(long expectedVersion, ReadOnlyMemory<byte> payload, CancellationToken cancellationToken) =>
-            base.AppendAsync(LogVersion.Any, payload, cancellationToken);
+        public override ValueTask<AppendOutcome> AppendAsync(
+            long expectedVersion,
+            ReadOnlyMemory<byte> payload,
+            CancellationToken cancellationToken
+        ) => base.AppendAsync(LogVersion.Any, payload, cancellationToken);
     }
 
     private sealed class BarrierDoesNothing(IReplicatedLog inner) : Wrapper(inner)
@@ -92,7 +118,10 @@ internal static class Breaks
 
     private sealed class DropsAnEntry(IReplicatedLog inner) : Wrapper(inner)
     {
-        public override async IAsyncEnumerable<CommittedEntry> ReadCommittedAsync(long afterIndex, [EnumeratorCancellation] CancellationToken cancellationToken)
+        public override async IAsyncEnumerable<CommittedEntry> ReadCommittedAsync(
+            long afterIndex,
+            [EnumeratorCancellation] CancellationToken cancellationToken
+        )
         {
             await foreach (var entry in base.ReadCommittedAsync(afterIndex, cancellationToken))
             {
@@ -106,7 +135,10 @@ internal static class Breaks
 
     private sealed class AppliesTwice(IReplicatedLog inner) : Wrapper(inner)
     {
-        public override async IAsyncEnumerable<CommittedEntry> ReadCommittedAsync(long afterIndex, [EnumeratorCancellation] CancellationToken cancellationToken)
+        public override async IAsyncEnumerable<CommittedEntry> ReadCommittedAsync(
+            long afterIndex,
+            [EnumeratorCancellation] CancellationToken cancellationToken
+        )
         {
             await foreach (var entry in base.ReadCommittedAsync(afterIndex, cancellationToken))
             {
@@ -121,7 +153,10 @@ internal static class Breaks
 
     private sealed class Reorders(IReplicatedLog inner) : Wrapper(inner)
     {
-        public override async IAsyncEnumerable<CommittedEntry> ReadCommittedAsync(long afterIndex, [EnumeratorCancellation] CancellationToken cancellationToken)
+        public override async IAsyncEnumerable<CommittedEntry> ReadCommittedAsync(
+            long afterIndex,
+            [EnumeratorCancellation] CancellationToken cancellationToken
+        )
         {
             CommittedEntry? held = null;
             await foreach (var entry in base.ReadCommittedAsync(afterIndex, cancellationToken))

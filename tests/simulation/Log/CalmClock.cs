@@ -19,9 +19,10 @@ internal sealed class CalmClock
 
     /// <summary>Time without a pause of the process since <paramref name="start"/> (a <see cref="Stopwatch"/> timestamp). An overdue beat counts as a pause, because the caller
     /// may run first after the process stood still.</summary>
-    public static TimeSpan CalmSince(long start) => Stopwatch.GetElapsedTime(Volatile.Read(ref One._beat)) > BeatMax
-        ? TimeSpan.Zero
-        : Stopwatch.GetElapsedTime(Math.Max(start, Volatile.Read(ref One._calmSince)));
+    public static TimeSpan CalmSince(long start) =>
+        Stopwatch.GetElapsedTime(Volatile.Read(ref One._beat)) > BeatMax
+            ? TimeSpan.Zero
+            : Stopwatch.GetElapsedTime(Math.Max(start, Volatile.Read(ref One._calmSince)));
 
     private async Task BeatAsync()
     {

@@ -6,7 +6,8 @@ namespace Drcm.Simulation.Log;
 /// <summary>The private state of a member's engine as text, for the one case where nothing else explains it: a calm cluster without a leader.</summary>
 internal static class EngineState
 {
-    private const BindingFlags OwnFields = BindingFlags.Instance | BindingFlags.NonPublic | BindingFlags.Public | BindingFlags.DeclaredOnly;
+    private const BindingFlags OwnFields =
+        BindingFlags.Instance | BindingFlags.NonPublic | BindingFlags.Public | BindingFlags.DeclaredOnly;
 
     public static string Of(SimMember member)
     {
@@ -20,7 +21,8 @@ internal static class EngineState
         return text.ToString();
     }
 
-    private static object? Value(object? owner, string name) => Fields(owner).FirstOrDefault(f => f.Name == name)?.GetValue(owner);
+    private static object? Value(object? owner, string name) =>
+        Fields(owner).FirstOrDefault(f => f.Name == name)?.GetValue(owner);
 
     private static IEnumerable<FieldInfo> Fields(object? owner)
     {
@@ -40,7 +42,11 @@ internal static class EngineState
             var value = field.GetValue(owner);
             var ended = value is Task task ? $" ({task.Status} {task.Exception?.InnerException?.Message})" : "";
             text.Append(CultureInfo.InvariantCulture, $"\n      {path}.{field.Name} = {value}{ended}");
-            if (depth > 1 && value is not Engine && field.FieldType.Namespace?.StartsWith("DotNext", StringComparison.Ordinal) == true)
+            if (
+                depth > 1
+                && value is not Engine
+                && field.FieldType.Namespace?.StartsWith("DotNext", StringComparison.Ordinal) == true
+            )
             {
                 Append(text, value, $"{path}.{field.Name}", depth - 1);
             }

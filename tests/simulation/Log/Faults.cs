@@ -2,7 +2,13 @@ namespace Drcm.Simulation.Log;
 
 /// <summary>Injects one fault after the other, as the run's seed determines.</summary>
 /// <param name="changes">Null: the members stay the same.</param>
-internal sealed class Faults(Random random, SimNetwork network, IReadOnlyList<SimMember> members, History history, MemberChanges? changes)
+internal sealed class Faults(
+    Random random,
+    SimNetwork network,
+    IReadOnlyList<SimMember> members,
+    History history,
+    MemberChanges? changes
+)
 {
     public async Task NextAsync(CancellationToken cancellationToken)
     {

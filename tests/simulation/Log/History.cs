@@ -60,7 +60,12 @@ internal sealed class History
         {
             if (_notes.Count < NotesMax)
             {
-                _notes.Add(string.Create(CultureInfo.InvariantCulture, $"{System.Diagnostics.Stopwatch.GetElapsedTime(_start).TotalMilliseconds,7:0.0} {what}"));
+                _notes.Add(
+                    string.Create(
+                        CultureInfo.InvariantCulture,
+                        $"{System.Diagnostics.Stopwatch.GetElapsedTime(_start).TotalMilliseconds, 7:0.0} {what}"
+                    )
+                );
             }
         }
     }
@@ -97,9 +102,10 @@ internal sealed class History
         if (outcome.Status == AppendStatus.Committed)
         {
             long known;
-            while ((known = AcknowledgedIndex) < outcome.Index && Interlocked.CompareExchange(ref _acknowledged, outcome.Index, known) != known)
-            {
-            }
+            while (
+                (known = AcknowledgedIndex) < outcome.Index
+                && Interlocked.CompareExchange(ref _acknowledged, outcome.Index, known) != known
+            ) { }
         }
     }
 
@@ -118,7 +124,9 @@ internal sealed class History
             {
                 if (seen.Payload != payload || seen.Before != before)
                 {
-                    _violations.Add($"{member} saw '{payload}' at {index} behind {before}, {seen.Member} saw '{seen.Payload}' behind {seen.Before}");
+                    _violations.Add(
+                        $"{member} saw '{payload}' at {index} behind {before}, {seen.Member} saw '{seen.Payload}' behind {seen.Before}"
+                    );
                 }
             }
             else
@@ -142,8 +150,11 @@ internal sealed class History
 
             switch (append.Outcome)
             {
-                case { Status: AppendStatus.Committed } committed when found.Count == 0 || found[0].Index != committed.Index:
-                    Violate($"'{payload}' was acknowledged at {committed.Index}, but is {(found.Count == 0 ? "lost" : $"at {found[0].Index}")}");
+                case { Status: AppendStatus.Committed } committed
+                    when found.Count == 0 || found[0].Index != committed.Index:
+                    Violate(
+                        $"'{payload}' was acknowledged at {committed.Index}, but is {(found.Count == 0 ? "lost" : $"at {found[0].Index}")}"
+                    );
                     break;
                 case { Status: AppendStatus.Stale or AppendStatus.Rejected } refused when found.Count > 0:
                     Violate($"'{payload}' was refused ({refused.Status}), but took effect at {found[0].Index}");
@@ -152,9 +163,15 @@ internal sealed class History
                     break;
             }
 
-            if (append.ExpectedVersion != LogVersion.Any && found.Count > 0 && found[0].Before != append.ExpectedVersion)
+            if (
+                append.ExpectedVersion != LogVersion.Any
+                && found.Count > 0
+                && found[0].Before != append.ExpectedVersion
+            )
             {
-                Violate($"'{payload}' was decided on version {append.ExpectedVersion}, but took effect behind {found[0].Before}");
+                Violate(
+                    $"'{payload}' was decided on version {append.ExpectedVersion}, but took effect behind {found[0].Before}"
+                );
             }
         }
     }

@@ -6,7 +6,14 @@ namespace Drcm.Simulation.Log;
 /// <summary>One cluster, its faults and its clients, from one seed. The order of the faults comes from the seed; threads and timers are real, so a run is
 /// not repeated exactly.</summary>
 /// <param name="changesMembers">Members lose their disks and are replaced.</param>
-internal sealed class LogRun(int seed, int memberCount, Func<IReplicatedLog, IReplicatedLog> wrap, bool flushesLie, bool changesMembers, bool forgetsTheDisk)
+internal sealed class LogRun(
+    int seed,
+    int memberCount,
+    Func<IReplicatedLog, IReplicatedLog> wrap,
+    bool flushesLie,
+    bool changesMembers,
+    bool forgetsTheDisk
+)
 {
     private const int Proposers = 3;
     private static readonly TimeSpan ChaosTime = TimeSpan.FromMilliseconds(900);
@@ -59,8 +66,11 @@ internal sealed class LogRun(int seed, int memberCount, Func<IReplicatedLog, IRe
     private async Task BeChaoticAsync(SimNetwork network)
     {
         using var chaos = new CancellationTokenSource();
-        var clients = Enumerable.Range(0, Proposers).Select(n => ProposeAsync(new Random(_random.Next()), chaos.Token))
-            .Append(AskForBarriersAsync(new Random(_random.Next()), chaos.Token)).ToArray();
+        var clients = Enumerable
+            .Range(0, Proposers)
+            .Select(n => ProposeAsync(new Random(_random.Next()), chaos.Token))
+            .Append(AskForBarriersAsync(new Random(_random.Next()), chaos.Token))
+            .ToArray();
         var end = Stopwatch.GetTimestamp() + (long)(ChaosTime.TotalSeconds * Stopwatch.Frequency);
         _changes = changesMembers || forgetsTheDisk ? new(_random, network, _members, History, forgetsTheDisk) : null;
         Faults faults = new(_random, network, _members, History, _changes);
@@ -90,7 +100,11 @@ internal sealed class LogRun(int seed, int memberCount, Func<IReplicatedLog, IRe
         using var limit = new CancellationTokenSource();
         var start = Stopwatch.GetTimestamp();
         var progressing = ProgressAsync(limit.Token);
-        while (!progressing.IsCompleted && CalmClock.CalmSince(start) < CalmMax && Stopwatch.GetElapsedTime(start) < HealMax)
+        while (
+            !progressing.IsCompleted
+            && CalmClock.CalmSince(start) < CalmMax
+            && Stopwatch.GetElapsedTime(start) < HealMax
+        )
         {
             await Task.WhenAny(progressing, Task.Delay(HealLook, CancellationToken.None));
         }
@@ -106,9 +120,13 @@ internal sealed class LogRun(int seed, int memberCount, Func<IReplicatedLog, IRe
         await progressing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (!IsInconclusive)
         {
-            var states = _members.Select(m => $"{m.Name}: {(m.Log is { } log ? $"{log.Leadership}, has read {m.Version}" : "down")}");
+            var states = _members.Select(m =>
+                $"{m.Name}: {(m.Log is { } log ? $"{log.Leadership}, has read {m.Version}" : "down")}"
+            );
             _members.ForEach(m => History.Note(EngineState.Of(m)));
-            History.Violate($"no progress in {CalmMax.TotalSeconds} s of calm after everything was mended; {string.Join("; ", states)}");
+            History.Violate(
+                $"no progress in {CalmMax.TotalSeconds} s of calm after everything was mended; {string.Join("; ", states)}"
+            );
         }
     }
 
@@ -132,7 +150,11 @@ internal sealed class LogRun(int seed, int memberCount, Func<IReplicatedLog, IRe
     {
         while (true)
         {
-            var index = await ProposeOnceAsync(_members[_random.Next(_members.Count)], LogVersion.Any, cancellationToken);
+            var index = await ProposeOnceAsync(
+                _members[_random.Next(_members.Count)],
+                LogVersion.Any,
+                cancellationToken
+            );
             await Task.Delay(5, cancellationToken);
             if (index > 0)
             {
@@ -152,14 +174,21 @@ internal sealed class LogRun(int seed, int memberCount, Func<IReplicatedLog, IRe
     }
 
     /// <returns>Index of the entry if it was committed, else 0.</returns>
-    private async Task<long> ProposeOnceAsync(SimMember member, long expectedVersion, CancellationToken cancellationToken)
+    private async Task<long> ProposeOnceAsync(
+        SimMember member,
+        long expectedVersion,
+        CancellationToken cancellationToken
+    )
     {
         if (member.Log is not { } log)
         {
             return 0;
         }
 
-        var payload = string.Create(CultureInfo.InvariantCulture, $"{member.Name}-{Interlocked.Increment(ref _number)}");
+        var payload = string.Create(
+            CultureInfo.InvariantCulture,
+            $"{member.Name}-{Interlocked.Increment(ref _number)}"
+        );
         History.Ask(payload, expectedVersion);
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         timeout.CancelAfter(ProposalMax);
@@ -190,16 +219,20 @@ internal sealed class LogRun(int seed, int memberCount, Func<IReplicatedLog, IRe
                 try
                 {
                     await log.ReadBarrierAsync(timeout.Token);
-                    await using var reading = log.ReadCommittedAsync(acknowledged - 1, timeout.Token).GetAsyncEnumerator(timeout.Token);
+                    await using var reading = log.ReadCommittedAsync(acknowledged - 1, timeout.Token)
+                        .GetAsyncEnumerator(timeout.Token);
                     var next = reading.MoveNextAsync();
                     if (!next.IsCompleted)
                     {
-                        History.Violate($"{member.Name} read past a barrier and did not have entry {acknowledged}, acknowledged before");
+                        History.Violate(
+                            $"{member.Name} read past a barrier and did not have entry {acknowledged}, acknowledged before"
+                        );
                     }
 
                     await next;
                 }
-                catch (Exception e) when (e is OperationCanceledException or ObjectDisposedException or LogDamagedException)
+                catch (Exception e)
+                    when (e is OperationCanceledException or ObjectDisposedException or LogDamagedException)
                 {
                     // No majority, or stopped: a barrier promises nothing then.
                 }
@@ -212,6 +245,8 @@ internal sealed class LogRun(int seed, int memberCount, Func<IReplicatedLog, IRe
     private SimMember Leading(Random random)
     {
         var leading = _members.Where(m => m.Log?.Leadership.IsSelf == true).ToList();
-        return leading.Count > 0 && random.Next(10) > 0 ? leading[random.Next(leading.Count)] : _members[random.Next(_members.Count)];
+        return leading.Count > 0 && random.Next(10) > 0
+            ? leading[random.Next(leading.Count)]
+            : _members[random.Next(_members.Count)];
     }
 }

@@ -9,7 +9,15 @@ internal static class LogSimulation
     private const int StoryLines = 220;
 
     /// <returns>0: no violation. 1: at least one.</returns>
-    public static async Task<int> RunAsync(int first, int last, int members, int parallel, string? breakName, bool changesMembers, bool json)
+    public static async Task<int> RunAsync(
+        int first,
+        int last,
+        int members,
+        int parallel,
+        string? breakName,
+        bool changesMembers,
+        bool json
+    )
     {
         var started = Stopwatch.GetTimestamp();
         var (runs, inconclusive, acknowledged, terms, changes) = (0, 0, 0L, 0L, 0L);
@@ -30,17 +38,34 @@ internal static class LogSimulation
         var seconds = Stopwatch.GetElapsedTime(started).TotalSeconds;
         if (json)
         {
-            Console.WriteLine(JsonSerializer.Serialize(new
-            {
-                simulation = "log", @break = breakName, firstSeed = first, lastSeed = last, runs, inconclusive, acknowledged, terms, memberChanges = changes, seconds = Math.Round(seconds, 1),
-                violations = failed.Select(f => new { seed = f.Seed, f.History.Violations }),
-            }));
+            Console.WriteLine(
+                JsonSerializer.Serialize(
+                    new
+                    {
+                        simulation = "log",
+                        @break = breakName,
+                        firstSeed = first,
+                        lastSeed = last,
+                        runs,
+                        inconclusive,
+                        acknowledged,
+                        terms,
+                        memberChanges = changes,
+                        seconds = Math.Round(seconds, 1),
+                        violations = failed.Select(f => new { seed = f.Seed, f.History.Violations }),
+                    }
+                )
+            );
         }
         else
         {
             failed.ForEach(f => Tell(f.Seed, f.History));
-            Console.WriteLine(string.Create(CultureInfo.InvariantCulture,
-                $"log: {runs} runs of {members} members, seeds {first} to {last}, {acknowledged} appends acknowledged, {terms} terms, {changes} changes of the members, {failed.Count} with violations, {inconclusive} on too busy a machine to tell progress, {seconds:0} s"));
+            Console.WriteLine(
+                string.Create(
+                    CultureInfo.InvariantCulture,
+                    $"log: {runs} runs of {members} members, seeds {first} to {last}, {acknowledged} appends acknowledged, {terms} terms, {changes} changes of the members, {failed.Count} with violations, {inconclusive} on too busy a machine to tell progress, {seconds:0} s"
+                )
+            );
         }
 
         return failed.Count == 0 ? 0 : 1;
@@ -60,14 +85,27 @@ internal static class LogSimulation
                 caught = caught.Length == 0 && run.History.Violations.Count > 0 ? run.History.Violations[0] : caught;
             });
             missed += caught.Length == 0 ? 1 : 0;
-            Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"log: {breakName}: {(caught.Length == 0 ? "NOT CAUGHT" : "caught")} in {runs} runs {caught}"));
+            Console.WriteLine(
+                string.Create(
+                    CultureInfo.InvariantCulture,
+                    $"log: {breakName}: {(caught.Length == 0 ? "NOT CAUGHT" : "caught")} in {runs} runs {caught}"
+                )
+            );
         }
 
         return missed == 0 ? 0 : 1;
     }
 
     /// <summary>Executes several runs at a time, and reports them one by one. No run starts after a violation.</summary>
-    private static async Task RunUntilCaughtAsync(int first, int last, int members, int parallel, string? breakName, bool changesMembers, Action<int, LogRun> ended)
+    private static async Task RunUntilCaughtAsync(
+        int first,
+        int last,
+        int members,
+        int parallel,
+        string? breakName,
+        bool changesMembers,
+        Action<int, LogRun> ended
+    )
     {
         var wrap = breakName is null ? l => l : Breaks.All[breakName];
         var sync = new Lock();
@@ -77,7 +115,14 @@ internal static class LogSimulation
         {
             await Parallel.ForEachAsync(Enumerable.Range(first, last - first + 1), limits, async (seed, _) =>
             {
-                var run = new LogRun(seed, members, wrap, breakName == Breaks.FlushesLie, changesMembers, breakName == Breaks.ForgetsTheDisk);
+                var run = new LogRun(
+                    seed,
+                    members,
+                    wrap,
+                    breakName == Breaks.FlushesLie,
+                    changesMembers,
+                    breakName == Breaks.ForgetsTheDisk
+                );
                 await run.RunAsync();
                 lock (sync)
                 {
@@ -98,7 +143,12 @@ internal static class LogSimulation
 
     private static void Tell(int seed, History history)
     {
-        Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"seed {seed}: {history.Violations.Count} violations (again: --seeds {seed}..{seed})"));
+        Console.WriteLine(
+            string.Create(
+                CultureInfo.InvariantCulture,
+                $"seed {seed}: {history.Violations.Count} violations (again: --seeds {seed}..{seed})"
+            )
+        );
         foreach (var violation in history.Violations.Take(5))
         {
             Console.WriteLine($"  {violation}");

@@ -5,7 +5,13 @@ namespace Drcm.Simulation.Log;
 /// <summary>Replaces members one after the other: a member loses its disk, is removed, returns with an empty disk, and is added again, while everything else continues.
 /// Each call does one step. The leader may still be working on that step when the call returns.</summary>
 /// <param name="forgets">Broken variant: the member returns with an empty disk as if nothing had happened.</param>
-internal sealed class MemberChanges(Random random, SimNetwork network, IReadOnlyList<SimMember> members, History history, bool forgets)
+internal sealed class MemberChanges(
+    Random random,
+    SimNetwork network,
+    IReadOnlyList<SimMember> members,
+    History history,
+    bool forgets
+)
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(1);
     private int _committed;
@@ -37,7 +43,9 @@ internal sealed class MemberChanges(Random random, SimNetwork network, IReadOnly
                 }
                 else
                 {
-                    _changing = AskAsync($"take out {_replaced.Name}", (l, c) => l.RemoveMemberAsync(_replaced.Name, c));
+                    _changing = AskAsync($"take out {_replaced.Name}", (l, c) =>
+                        l.RemoveMemberAsync(_replaced.Name, c)
+                    );
                 }
 
                 break;
@@ -63,14 +71,18 @@ internal sealed class MemberChanges(Random random, SimNetwork network, IReadOnly
         await commit(cancellationToken);
         foreach (var member in members)
         {
-            while (!IsMember(member) && await AskAsync($"add {member.Name}", (l, c) => l.AddMemberAsync(member.Member, c)) == 0)
+            while (
+                !IsMember(member)
+                && await AskAsync($"add {member.Name}", (l, c) => l.AddMemberAsync(member.Member, c)) == 0
+            )
             {
                 await Task.Delay(5, cancellationToken);
             }
         }
     }
 
-    private bool IsMember(SimMember member) => members.FirstOrDefault(m => m.Log?.Leadership.IsSelf == true)?.Log?.Members.Contains(member.Member) == true;
+    private bool IsMember(SimMember member) =>
+        members.FirstOrDefault(m => m.Log?.Leadership.IsSelf == true)?.Log?.Members.Contains(member.Member) == true;
 
     private async Task ReplaceDiskAsync(SimMember member, long? floor)
     {
@@ -85,7 +97,10 @@ internal sealed class MemberChanges(Random random, SimNetwork network, IReadOnly
     }
 
     /// <returns>Log index of the new list of members if it was committed, else 0.</returns>
-    private async Task<long> AskAsync(string what, Func<IReplicatedLog, CancellationToken, ValueTask<AppendOutcome>> change)
+    private async Task<long> AskAsync(
+        string what,
+        Func<IReplicatedLog, CancellationToken, ValueTask<AppendOutcome>> change
+    )
     {
         if (members.FirstOrDefault(m => m.Log?.Leadership.IsSelf == true) is not { Log: { } leader } asked)
         {

@@ -10,7 +10,14 @@ internal sealed class SimConnection : ConnectionContext
     private readonly CancellationTokenSource _closed;
     private readonly SimNetwork _network;
 
-    private SimConnection(SimNetwork network, CancellationTokenSource closed, PipeReader input, PipeWriter output, EndPoint local, EndPoint remote)
+    private SimConnection(
+        SimNetwork network,
+        CancellationTokenSource closed,
+        PipeReader input,
+        PipeWriter output,
+        EndPoint local,
+        EndPoint remote
+    )
     {
         (_network, _closed) = (network, closed);
         Transport = new Duplex(input, output);

@@ -309,7 +309,9 @@ internal sealed class SimDisk(Random random)
                 }
 
                 data.Write(buffer, offset);
-                disk.Tell($"write {System.IO.Path.GetFileName(path)} {offset}+{buffer.Length} {(buffer.Length >= 40 ? Convert.ToHexString(buffer[..40]) : "")} in life {life}");
+                disk.Tell(
+                    $"write {System.IO.Path.GetFileName(path)} {offset}+{buffer.Length} {(buffer.Length >= 40 ? Convert.ToHexString(buffer[..40]) : "")} in life {life}"
+                );
             }
         }
 

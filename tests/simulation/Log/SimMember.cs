@@ -7,8 +7,14 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Drcm.Simulation.Log;
 
 /// <summary>One member. Its disk survives restarts of its log. The entries that it reads are compared with those that the others read.</summary>
-internal sealed class SimMember(string name, SimNetwork network, SimDisk disk, string directory, History history, Func<IReplicatedLog, IReplicatedLog> wrap)
-    : IAsyncDisposable
+internal sealed class SimMember(
+    string name,
+    SimNetwork network,
+    SimDisk disk,
+    string directory,
+    History history,
+    Func<IReplicatedLog, IReplicatedLog> wrap
+) : IAsyncDisposable
 {
     /// <summary>Between the payloads in a snapshot. The state of the simulated machine is the list of all payloads so far.</summary>
     private const char Separator = '\n';
@@ -60,17 +66,31 @@ internal sealed class SimMember(string name, SimNetwork network, SimDisk disk, s
             new()
             {
                 Self = name,
-                Members = JoinFloor is null ? network.Members : new Dictionary<string, System.Net.IPEndPoint> { [name] = network.Members[name] },
+                Members = JoinFloor is null
+                    ? network.Members
+                    : new Dictionary<string, System.Net.IPEndPoint> { [name] = network.Members[name] },
                 JoinFloor = JoinFloor,
                 Keys = Keys,
                 Directory = directory,
                 Times = Times,
                 Files = disk.BeginProcess(),
-                Storage = new() { Directory = "", SegmentBytes = 8 * 1024, ZeroedBytes = 2048, TailBytes = 4096, KeptEntries = 20, RetryFirst = TimeSpan.FromMilliseconds(10), RetryMax = TimeSpan.FromMilliseconds(50) },
+                Storage = new()
+                {
+                    Directory = "",
+                    SegmentBytes = 8 * 1024,
+                    ZeroedBytes = 2048,
+                    TailBytes = 4096,
+                    KeptEntries = 20,
+                    RetryFirst = TimeSpan.FromMilliseconds(10),
+                    RetryMax = TimeSpan.FromMilliseconds(50),
+                },
                 Transport = o => new SimTransport(network, o.Self, o.Times.Connect),
             },
-            NullLogger.Instance);
-        engine.Requests.Serve(RequestKinds.Join, (_, _) => ValueTask.FromResult<ReadOnlyMemory<byte>>(JoinRequest.WriteAnswer(engine.LastIndex)));
+            NullLogger.Instance
+        );
+        engine.Requests.Serve(RequestKinds.Join, (_, _) =>
+            ValueTask.FromResult<ReadOnlyMemory<byte>>(JoinRequest.WriteAnswer(engine.LastIndex))
+        );
         var log = wrap(engine);
         try
         {
@@ -125,7 +145,10 @@ internal sealed class SimMember(string name, SimNetwork network, SimDisk disk, s
         {
             if (_seen.Count > 0)
             {
-                snapshot = (_seen[^1].Index, Encoding.UTF8.GetBytes(string.Join(Separator, _seen.Select(s => $"{s.Index} {s.Payload}"))));
+                snapshot = (
+                    _seen[^1].Index,
+                    Encoding.UTF8.GetBytes(string.Join(Separator, _seen.Select(s => $"{s.Index} {s.Payload}")))
+                );
             }
         }
 
@@ -136,7 +159,8 @@ internal sealed class SimMember(string name, SimNetwork network, SimDisk disk, s
             {
                 await log.CompactAsync(index, state, cancellationToken);
             }
-            catch (Exception e) when (e is IOException or ObjectDisposedException or LogDamagedException or OperationCanceledException)
+            catch (Exception e)
+                when (e is IOException or ObjectDisposedException or LogDamagedException or OperationCanceledException)
             {
                 history.Note($"{name} could not compact: {e.Message}");
             }
@@ -187,7 +211,10 @@ internal sealed class SimMember(string name, SimNetwork network, SimDisk disk, s
             foreach (var line in state.Split(Separator))
             {
                 var space = line.IndexOf(' ', StringComparison.Ordinal);
-                Apply(long.Parse(line.AsSpan(0, space), System.Globalization.CultureInfo.InvariantCulture), line[(space + 1)..]);
+                Apply(
+                    long.Parse(line.AsSpan(0, space), System.Globalization.CultureInfo.InvariantCulture),
+                    line[(space + 1)..]
+                );
             }
         }
     }

@@ -13,7 +13,9 @@ internal sealed class SimNetwork
     public SimNetwork(int seed, IEnumerable<string> names)
     {
         Random random = new(seed);
-        Members = names.Select((n, i) => (n, i)).ToDictionary(m => m.n, m => new IPEndPoint(IPAddress.Loopback, 1000 + m.i), StringComparer.Ordinal);
+        Members = names
+            .Select((n, i) => (n, i))
+            .ToDictionary(m => m.n, m => new IPEndPoint(IPAddress.Loopback, 1000 + m.i), StringComparer.Ordinal);
         foreach (var from in Members.Keys)
         {
             foreach (var to in Members.Keys)
@@ -78,7 +80,6 @@ internal sealed class SimNetwork
                     return !_mended.Task.IsCompleted;
                 }
             }
-
             set
             {
                 lock (_sync)

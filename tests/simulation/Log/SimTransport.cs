@@ -8,7 +8,12 @@ namespace Drcm.Simulation.Log;
 
 /// <summary>A member's place in the simulated network.</summary>
 internal sealed class SimTransport(SimNetwork network, string self, TimeSpan connectTimeout)
-    : ILogTransport, IPeerChannel, IPeerRequests, IConnectionListenerFactory, IConnectionListener, IConnectionFactory
+    : ILogTransport,
+        IPeerChannel,
+        IPeerRequests,
+        IConnectionListenerFactory,
+        IConnectionListener,
+        IConnectionFactory
 {
     private const int BacklogMax = 64;
 
@@ -57,13 +62,21 @@ internal sealed class SimTransport(SimNetwork network, string self, TimeSpan con
         // Does nothing: here, an election waits for silent members, which is the harder case.
     }
 
-    public void Send(string member, byte kind, ReadOnlySpan<byte> frame) => _ = SendAsync(member, kind, frame.ToArray());
+    public void Send(string member, byte kind, ReadOnlySpan<byte> frame) =>
+        _ = SendAsync(member, kind, frame.ToArray());
 
-    public void Send(string member, ReadOnlyMemory<byte> frame) => throw new NotSupportedException("keep-alives are not simulated here");
+    public void Send(string member, ReadOnlyMemory<byte> frame) =>
+        throw new NotSupportedException("keep-alives are not simulated here");
 
-    public void Serve(byte kind, Func<PeerRequest, CancellationToken, ValueTask<ReadOnlyMemory<byte>>> handler) => _handlers.Set(kind, handler);
+    public void Serve(byte kind, Func<PeerRequest, CancellationToken, ValueTask<ReadOnlyMemory<byte>>> handler) =>
+        _handlers.Set(kind, handler);
 
-    public async ValueTask<ReadOnlyMemory<byte>> AskAsync(string member, byte kind, ReadOnlyMemory<byte> request, CancellationToken cancellationToken)
+    public async ValueTask<ReadOnlyMemory<byte>> AskAsync(
+        string member,
+        byte kind,
+        ReadOnlyMemory<byte> request,
+        CancellationToken cancellationToken
+    )
     {
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _stop.Token);
         deadline.CancelAfter(connectTimeout * RequestTimeout);
@@ -71,7 +84,8 @@ internal sealed class SimTransport(SimNetwork network, string self, TimeSpan con
         try
         {
             await network.Between(self, member).PassAsync(deadline.Token);
-            other = network.At(member) ?? throw new PeerUnreachableException($"{member} is down", mayHaveArrived: false);
+            other = network.At(member)
+                ?? throw new PeerUnreachableException($"{member} is down", mayHaveArrived: false);
             var (status, body) = await other._handlers.AnswerAsync(kind, new(self, request), deadline.Token);
             await network.Between(member, self).PassAsync(deadline.Token);
             return network.At(member) == other
@@ -88,11 +102,16 @@ internal sealed class SimTransport(SimNetwork network, string self, TimeSpan con
         ValueTask.FromResult<IConnectionListener>(this);
 
     public async ValueTask<ConnectionContext?> AcceptAsync(CancellationToken cancellationToken = default) =>
-        await _incoming.Reader.WaitToReadAsync(cancellationToken) && _incoming.Reader.TryRead(out var connection) ? connection : null;
+        await _incoming.Reader.WaitToReadAsync(cancellationToken) && _incoming.Reader.TryRead(out var connection)
+            ? connection
+            : null;
 
     public ValueTask UnbindAsync(CancellationToken cancellationToken = default) => ValueTask.CompletedTask;
 
-    public async ValueTask<ConnectionContext> ConnectAsync(EndPoint endpoint, CancellationToken cancellationToken = default)
+    public async ValueTask<ConnectionContext> ConnectAsync(
+        EndPoint endpoint,
+        CancellationToken cancellationToken = default
+    )
     {
         var other = network.NameOf(endpoint);
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _stop.Token);
@@ -126,7 +145,8 @@ internal sealed class SimTransport(SimNetwork network, string self, TimeSpan con
     {
         await _stop.CancelAsync();
         network.Leave(self);
-        foreach (var other in network.Members.Keys) network.At(other)?.Closed?.Invoke(self);
+        foreach (var other in network.Members.Keys)
+            network.At(other)?.Closed?.Invoke(self);
         _incoming.Writer.TryComplete();
     }
 

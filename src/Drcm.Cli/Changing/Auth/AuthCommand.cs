@@ -8,22 +8,42 @@ internal static class AuthCommand
 {
     public static Command Create()
     {
-        var force = new Option<bool>("--force") { Description = "replace an existing key; nodes with the old key are then refused" };
+        var force = new Option<bool>("--force")
+        {
+            Description = "replace an existing key; nodes with the old key are then refused",
+        };
         return CommandAction.Family(
-            "auth", "create, show and replace the auth key, the only secret of a cluster",
-            OfFile("init", "create a new auth key beside the configuration file", (path, parsed, isJson) => Init(path, parsed.GetValue(force), isJson), force),
-            OfFile("show", "print path, mode and fingerprint of the auth key, never the key", (path, _, isJson) => Show(path, isJson)),
-            RotateCommand.Create());
+            "auth",
+            "create, show and replace the auth key, the only secret of a cluster",
+            OfFile(
+                "init",
+                "create a new auth key beside the configuration file",
+                (path, parsed, isJson) => Init(path, parsed.GetValue(force), isJson),
+                force
+            ),
+            OfFile("show", "print path, mode and fingerprint of the auth key, never the key", (path, _, isJson) =>
+                Show(path, isJson)
+            ),
+            RotateCommand.Create()
+        );
     }
 
     /// <summary>A command for the key beside a configuration file.</summary>
-    private static Command OfFile(string name, string description, Func<string, ParseResult, bool, int> run, params ReadOnlySpan<Option> others)
+    private static Command OfFile(
+        string name,
+        string description,
+        Func<string, ParseResult, bool, int> run,
+        params ReadOnlySpan<Option> others
+    )
     {
         var (config, json) = (CommonOptions.Config(), CommonOptions.Json());
         var command = new Command(name, description) { config };
-        foreach (var option in others) command.Add(option);
+        foreach (var option in others)
+            command.Add(option);
         command.Add(json);
-        command.SetBody(parsed => run(Path.GetFullPath(parsed.GetRequiredValue(config)), parsed, parsed.GetValue(json)));
+        command.SetBody(parsed =>
+            run(Path.GetFullPath(parsed.GetRequiredValue(config)), parsed, parsed.GetValue(json))
+        );
         return command;
     }
 
@@ -34,19 +54,33 @@ internal static class AuthCommand
         try
         {
             if (File.Exists(path) && !force)
-                throw new ControlException($"{path} exists", "keep it, or replace it with --force and copy the new one to every node", ExitCodes.Failed);
+                throw new ControlException(
+                    $"{path} exists",
+                    "keep it, or replace it with --force and copy the new one to every node",
+                    ExitCodes.Failed
+                );
             if (!Directory.Exists(Path.GetDirectoryName(configPath)))
-                throw new ControlException($"{Path.GetDirectoryName(configPath)} does not exist", "create it, or give the right file with --config", ExitCodes.Failed);
+                throw new ControlException(
+                    $"{Path.GetDirectoryName(configPath)} does not exist",
+                    "create it, or give the right file with --config",
+                    ExitCodes.Failed
+                );
             AuthKeyFile.Create(configPath);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new ControlException($"{path} cannot be written: {e.Message}", "run as root, or name a file of yours with --config", ExitCodes.Failed);
+            throw new ControlException(
+                $"{path} cannot be written: {e.Message}",
+                "run as root, or name a file of yours with --config",
+                ExitCodes.Failed
+            );
         }
         var report = AuthKeyFile.Describe(path, configPath);
-        Console.WriteLine(asJson
-            ? JsonSerializer.Serialize(report, AuthJson.Default.AuthReport)
-            : $"{path} written, fingerprint {report.Fingerprint}\nCopy it to every other node: scp -rp {AuthKeyRules.DirectoryOf(configPath)} NODE:{Path.GetDirectoryName(configPath)}/");
+        Console.WriteLine(
+            asJson
+                ? JsonSerializer.Serialize(report, AuthJson.Default.AuthReport)
+                : $"{path} written, fingerprint {report.Fingerprint}\nCopy it to every other node: scp -rp {AuthKeyRules.DirectoryOf(configPath)} NODE:{Path.GetDirectoryName(configPath)}/"
+        );
         return ExitCodes.Success;
     }
 
@@ -62,10 +96,15 @@ internal static class AuthCommand
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new ControlException($"{path} cannot be read: {e.Message}", $"run as root, or {AuthKeyRules.MissingRemedy}", ExitCodes.Failed);
+            throw new ControlException(
+                $"{path} cannot be read: {e.Message}",
+                $"run as root, or {AuthKeyRules.MissingRemedy}",
+                ExitCodes.Failed
+            );
         }
         Console.WriteLine(asJson ? JsonSerializer.Serialize(report, AuthJson.Default.AuthReport) : Text(report));
-        foreach (var problem in report.Problems) Console.Error.WriteLine($"drcm: {problem}");
+        foreach (var problem in report.Problems)
+            Console.Error.WriteLine($"drcm: {problem}");
         return report.Usable ? ExitCodes.Success : ExitCodes.Failed;
     }
 

@@ -24,16 +24,24 @@ internal static class AuthKeyFile
     public static AuthReport Describe(string path, string configPath)
     {
         var info = new FileInfo(path);
-        if (info.Exists && info.Length > AuthKeyRules.KeyLengthMax) throw new IOException("it is too large for a key");
+        if (info.Exists && info.Length > AuthKeyRules.KeyLengthMax)
+            throw new IOException("it is too large for a key");
         var key = File.ReadAllBytes(path);
         var mode = File.GetUnixFileMode(path);
         var directory = AuthKeyRules.DirectoryOf(configPath);
-        var faults = AuthKeyRules.CheckDirectory(directory, File.GetUnixFileMode(directory))
+        var faults = AuthKeyRules
+            .CheckDirectory(directory, File.GetUnixFileMode(directory))
             .AddRange(AuthKeyRules.Check(path, mode, key.Length));
-        if (AuthKeyRules.CheckText(path, key) is { } typed) faults = faults.Add(typed);
+        if (AuthKeyRules.CheckText(path, key) is { } typed)
+            faults = faults.Add(typed);
         return new AuthReport(
-            path, AuthKeyRules.Octal(mode), key.Length, $"SHA256:{Convert.ToHexStringLower(SHA256.HashData(key))}",
-            faults.All(f => f.Severity != Severity.Error), [.. faults.Select(f => $"{f.What}; {f.Remedy}")]);
+            path,
+            AuthKeyRules.Octal(mode),
+            key.Length,
+            $"SHA256:{Convert.ToHexStringLower(SHA256.HashData(key))}",
+            faults.All(f => f.Severity != Severity.Error),
+            [.. faults.Select(f => $"{f.What}; {f.Remedy}")]
+        );
     }
 
     private static void Write(string path, byte[] content)
@@ -42,7 +50,9 @@ internal static class AuthKeyFile
         File.Delete(beside);
         var options = new FileStreamOptions
         {
-            Mode = FileMode.CreateNew, Access = FileAccess.Write, UnixCreateMode = AuthKeyRules.FileMode,
+            Mode = FileMode.CreateNew,
+            Access = FileAccess.Write,
+            UnixCreateMode = AuthKeyRules.FileMode,
         };
         using (var file = new FileStream(beside, options))
         {
@@ -56,7 +66,13 @@ internal static class AuthKeyFile
 /// <param name="Fingerprint">SHA-256 of the key: equal on all nodes, and does not reveal the key.</param>
 /// <param name="Usable">The daemon would accept the key.</param>
 internal sealed record AuthReport(
-    string Path, string Mode, int Bytes, string Fingerprint, bool Usable, IReadOnlyList<string> Problems);
+    string Path,
+    string Mode,
+    int Bytes,
+    string Fingerprint,
+    bool Usable,
+    IReadOnlyList<string> Problems
+);
 
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower, WriteIndented = true)]
 [JsonSerializable(typeof(AuthReport))]

@@ -15,54 +15,85 @@ internal static class RotateCommand
         var json = CommonOptions.Json();
         var timeout = new Option<int>("--timeout")
         {
-            Description = "seconds to wait; the rotation then continues by itself, and the same command shows its progress",
+            Description =
+                "seconds to wait; the rotation then continues by itself, and the same command shows its progress",
             HelpName = "SECONDS",
             DefaultValueFactory = _ => DefaultTimeout,
         };
         var command = new Command(
             "rotate",
             "replace the auth key on all live nodes while the cluster runs. All nodes first accept the new key, then send it, "
-            + "then refuse the old one; each step waits for every live node. Copy the new key file by hand to nodes that are down")
+                + "then refuse the old one; each step waits for every live node. Copy the new key file by hand to nodes that are down"
+        )
         {
-            timeout, json,
+            timeout,
+            json,
         };
-        return command.Asking(async (parsed, client, cancellationToken) =>
-            await RunAsync(client, TimeSpan.FromSeconds(parsed.GetValue(timeout)), parsed.GetValue(json), cancellationToken));
+        return command.Asking(
+            async (parsed, client, cancellationToken) =>
+                await RunAsync(
+                    client,
+                    TimeSpan.FromSeconds(parsed.GetValue(timeout)),
+                    parsed.GetValue(json),
+                    cancellationToken
+                )
+        );
     }
 
-    private static async Task<int> RunAsync(ControlClient client, TimeSpan timeout, bool asJson, CancellationToken cancellationToken)
+    private static async Task<int> RunAsync(
+        ControlClient client,
+        TimeSpan timeout,
+        bool asJson,
+        CancellationToken cancellationToken
+    )
     {
         var started = Stopwatch.GetTimestamp();
         var progress = await client.RotateKeyAsync(cancellationToken);
         var wanted = progress.Fingerprint;
         SortedSet<string> leftOut = new(progress.LeftOut, StringComparer.Ordinal);
-        if (!asJson) Console.Out.WriteLine($"new key  SHA256:{wanted}");
+        if (!asJson)
+            Console.Out.WriteLine($"new key  SHA256:{wanted}");
         KeyStep? said = null;
         while (progress.Step != KeyStep.Done)
         {
-            if (!asJson && said != progress.Step) Console.Out.WriteLine(Sentence(progress.Step));
+            if (!asJson && said != progress.Step)
+                Console.Out.WriteLine(Sentence(progress.Step));
             said = progress.Step;
-            if (Stopwatch.GetElapsedTime(started) > timeout) return GiveUp(progress, timeout, asJson);
+            if (Stopwatch.GetElapsedTime(started) > timeout)
+                return GiveUp(progress, timeout, asJson);
             await Task.Delay(PollInterval, cancellationToken);
             progress = await ProgressAsync(client, progress, cancellationToken);
             leftOut.UnionWith(progress.LeftOut);
         }
         if (progress.Fingerprint != wanted)
         {
-            throw new ControlException("the leader changed before the rotation began; nothing was changed", "run the command again", ExitCodes.Failed);
+            throw new ControlException(
+                "the leader changed before the rotation began; nothing was changed",
+                "run the command again",
+                ExitCodes.Failed
+            );
         }
-        if (asJson) Console.Out.WriteLine(JsonSerializer.Serialize(progress with { LeftOut = [.. leftOut] }, ControlJson.Default.KeyProgress));
-        else Console.Out.WriteLine("done     the old key is refused");
+        if (asJson)
+            Console.Out.WriteLine(
+                JsonSerializer.Serialize(progress with { LeftOut = [.. leftOut] }, ControlJson.Default.KeyProgress)
+            );
+        else
+            Console.Out.WriteLine("done     the old key is refused");
         foreach (var node in leftOut)
         {
-            Console.Error.WriteLine($"drcm: {node} was down and does not have the new key: copy .auth/authkey to it from a node that is up (scp -p), then start drcmd there");
+            Console.Error.WriteLine(
+                $"drcm: {node} was down and does not have the new key: copy .auth/authkey to it from a node that is up (scp -p), then start drcmd there"
+            );
         }
         return ExitCodes.Success;
     }
 
     /// <summary>While the leadership changes, no leader can answer; the previous progress is shown.</summary>
     private static async Task<KeyProgress> ProgressAsync(
-        ControlClient client, KeyProgress before, CancellationToken cancellationToken)
+        ControlClient client,
+        KeyProgress before,
+        CancellationToken cancellationToken
+    )
     {
         try
         {
@@ -76,18 +107,23 @@ internal static class RotateCommand
 
     private static int GiveUp(KeyProgress progress, TimeSpan timeout, bool asJson)
     {
-        if (asJson) Console.Out.WriteLine(JsonSerializer.Serialize(progress, ControlJson.Default.KeyProgress));
-        Console.Error.WriteLine($"drcm: not complete after {timeout.TotalSeconds:0} s; it continues by itself, and drcm auth rotate shows its progress");
-        foreach (var waiting in progress.WaitingFor) Console.Error.WriteLine($"drcm: it waits for {waiting}");
+        if (asJson)
+            Console.Out.WriteLine(JsonSerializer.Serialize(progress, ControlJson.Default.KeyProgress));
+        Console.Error.WriteLine(
+            $"drcm: not complete after {timeout.TotalSeconds:0} s; it continues by itself, and drcm auth rotate shows its progress"
+        );
+        foreach (var waiting in progress.WaitingFor)
+            Console.Error.WriteLine($"drcm: it waits for {waiting}");
         return ExitCodes.Failed;
     }
 
-    private static string Sentence(KeyStep step) => step switch
-    {
-        KeyStep.None => "take     every live node takes the new key",
-        KeyStep.AcceptBoth => "accept   every live node accepts both keys",
-        KeyStep.SendNew => "send     every live node sends the new key",
-        KeyStep.RetireOld => "retire   every live node forgets the old key",
-        _ => $"{step}",
-    };
+    private static string Sentence(KeyStep step) =>
+        step switch
+        {
+            KeyStep.None => "take     every live node takes the new key",
+            KeyStep.AcceptBoth => "accept   every live node accepts both keys",
+            KeyStep.SendNew => "send     every live node sends the new key",
+            KeyStep.RetireOld => "retire   every live node forgets the old key",
+            _ => $"{step}",
+        };
 }

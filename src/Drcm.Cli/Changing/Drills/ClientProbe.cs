@@ -29,20 +29,23 @@ internal sealed class ClientProbe(string command)
     {
         get
         {
-            lock (_lock) return _line.LastFailure;
+            lock (_lock)
+                return _line.LastFailure;
         }
     }
 
     /// <summary>True if the newest run that has ended began after this time stamp, and has succeeded.</summary>
     public bool IsGoodAfter(long timestamp)
     {
-        lock (_lock) return _line.IsGood && _lastRunBegan >= timestamp;
+        lock (_lock)
+            return _line.IsGood && _lastRunBegan >= timestamp;
     }
 
     /// <summary>True if the newest run that has ended began after this time stamp, and has failed.</summary>
     public bool HasFailedAfter(long timestamp)
     {
-        lock (_lock) return !_line.IsGood && _lastRunBegan >= timestamp;
+        lock (_lock)
+            return !_line.IsGood && _lastRunBegan >= timestamp;
     }
 
     /// <summary>What the probe has seen since the last call.</summary>
@@ -53,7 +56,8 @@ internal sealed class ClientProbe(string command)
             var now = Stopwatch.GetTimestamp();
             var line = _line with { FailedMs = Math.Round(_line.FailedMs + FailingMs(now)) };
             _line = new ProbeLine(command, line.IsGood, 0, 0, 0, "");
-            if (_failingSince is not null) _failingSince = now;
+            if (_failingSince is not null)
+                _failingSince = now;
             return line;
         }
     }
@@ -83,7 +87,8 @@ internal sealed class ClientProbe(string command)
         {
             StartInfo = new ProcessStartInfo("/bin/sh", ["-c", $"exec >/dev/null </dev/null; {command}"])
             {
-                UseShellExecute = false, RedirectStandardError = true,
+                UseShellExecute = false,
+                RedirectStandardError = true,
             },
         };
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);

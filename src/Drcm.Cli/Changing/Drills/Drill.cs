@@ -29,8 +29,9 @@ internal sealed class Drill(ControlClient client, DrillOptions options, DrillPla
         if (await FailingProbesAsync(interrupted) is [_, ..] failing)
             return planned with { Outcome = DrillOutcome.Refused, Problems = failing };
         using var over = new CancellationTokenSource();
-        var probing =
-            Task.WhenAll(_probes.Select(p => Task.Run(() => p.RepeatAsync(over.Token), CancellationToken.None)));
+        var probing = Task.WhenAll(
+            _probes.Select(p => Task.Run(() => p.RepeatAsync(over.Token), CancellationToken.None))
+        );
         try
         {
             if (await LeaveAsync(interrupted) is [_, ..] refused)
@@ -50,7 +51,9 @@ internal sealed class Drill(ControlClient client, DrillOptions options, DrillPla
         cancellationToken.ThrowIfCancellationRequested();
         return
         [
-            .. _probes.Zip(failures).Where(p => p.Second is not null)
+            .. _probes
+                .Zip(failures)
+                .Where(p => p.Second is not null)
                 .Select(p => $"The probe {ShellWords.Quoted(p.First.Command)} fails already: {p.Second}"),
         ];
     }
@@ -63,12 +66,15 @@ internal sealed class Drill(ControlClient client, DrillOptions options, DrillPla
             var began = Stopwatch.GetTimestamp();
             var standby = options.Ending(new NodeStandbyRequest(options.Node));
             var answer = await client.CommandAsync(standby, CancellationToken.None);
-            if (answer.Outcome == CommandOutcome.Refused) return [.. answer.Lines];
+            if (answer.Outcome == CommandOutcome.Refused)
+                return [.. answer.Lines];
             if (answer.Outcome != CommandOutcome.Committed)
                 throw new ControlException(string.Join("; ", answer.Lines), "", ExitCodes.Unavailable);
             _index = answer.Index;
-            say($"{options.Node} is on standby, for at most {Words.Span(options.Timeout)}. "
-                + "Ctrl-C brings everything back.");
+            say(
+                $"{options.Node} is on standby, for at most {Words.Span(options.Timeout)}. "
+                    + "Ctrl-C brings everything back."
+            );
             await StayAsync(began, interrupted);
         }
         catch (ControlException e)
@@ -85,15 +91,19 @@ internal sealed class Drill(ControlClient client, DrillOptions options, DrillPla
     private async Task StayAsync(long began, CancellationToken interrupted)
     {
         var standstill = new Standstill();
-        if (!await WatchAsync(view => HasArrived(view, standstill), interrupted)) return;
+        if (!await WatchAsync(view => HasArrived(view, standstill), interrupted))
+            return;
         _awayMs = Math.Round(Stopwatch.GetElapsedTime(began).TotalMilliseconds);
         say($"The resources run on their backup nodes after {DrillPage.Seconds(_awayMs)}.");
         var since = Stopwatch.GetTimestamp();
-        if (!await WatchAsync(_ => AreProbesGood(since, "on the backup nodes"), interrupted)) return;
-        if (options.Hold == TimeSpan.Zero) return;
+        if (!await WatchAsync(_ => AreProbesGood(since, "on the backup nodes"), interrupted))
+            return;
+        if (options.Hold == TimeSpan.Zero)
+            return;
         say($"They stay there for {Words.Span(options.Hold)}.");
         since = Stopwatch.GetTimestamp();
-        if (!await WatchAsync(_ => Stopwatch.GetElapsedTime(since) >= options.Hold, interrupted)) return;
+        if (!await WatchAsync(_ => Stopwatch.GetElapsedTime(since) >= options.Hold, interrupted))
+            return;
         since = Stopwatch.GetTimestamp();
         await WatchAsync(_ => AreProbesGood(since, "on the backup nodes"), interrupted);
     }
@@ -108,10 +118,13 @@ internal sealed class Drill(ControlClient client, DrillOptions options, DrillPla
             if (view.Status.Cluster.Applied >= _index)
             {
                 _problems.AddRange(view.Faults(options.Node));
-                if (_problems.Count == 0 && holds(view)) return true;
+                if (_problems.Count == 0 && holds(view))
+                    return true;
             }
-            else if (Stopwatch.GetElapsedTime(began) > Stuck) _problems.Add("This node does not follow the log.");
-            if (_problems.Count > 0) return false;
+            else if (Stopwatch.GetElapsedTime(began) > Stuck)
+                _problems.Add("This node does not follow the log.");
+            if (_problems.Count > 0)
+                return false;
         }
     }
 
@@ -120,7 +133,8 @@ internal sealed class Drill(ControlClient client, DrillOptions options, DrillPla
         var open = view.NotAway;
         if (standstill.After(view) > Stuck)
             _problems.AddRange(
-                open.Select(m => $"{new Goal(m.Slot, m.After, 0).WhyMissed(view.Now(m), view.Status)}."));
+                open.Select(m => $"{new Goal(m.Slot, m.After, 0).WhyMissed(view.Now(m), view.Status)}.")
+            );
         return open.IsEmpty;
     }
 
@@ -128,16 +142,20 @@ internal sealed class Drill(ControlClient client, DrillOptions options, DrillPla
     private bool AreProbesGood(long since, string where)
     {
         var bad = _probes.Where(p => !p.IsGoodAfter(since)).ToArray();
-        if (Stopwatch.GetElapsedTime(since) <= options.Grace) return bad.Length == 0;
-        _problems.AddRange(bad.Where(p => p.HasFailedAfter(since))
-            .Select(p => $"The probe {ShellWords.Quoted(p.Command)} fails {where}: {p.LastFailure}"));
+        if (Stopwatch.GetElapsedTime(since) <= options.Grace)
+            return bad.Length == 0;
+        _problems.AddRange(
+            bad.Where(p => p.HasFailedAfter(since))
+                .Select(p => $"The probe {ShellWords.Quoted(p.Command)} fails {where}: {p.LastFailure}")
+        );
         return bad.Length == 0;
     }
 
     private async Task<DrillReport> ReturnAsync(DrillReport planned, bool isInterrupted)
     {
         ImmutableArray<ProbeLine> away = [.. _probes.Select(p => p.Take())];
-        foreach (var problem in _problems) say(problem);
+        foreach (var problem in _problems)
+            say(problem);
         say($"Bringing everything back{(isInterrupted ? "; another Ctrl-C leaves that to the cluster" : "")}.");
         var (began, back) = (Stopwatch.GetTimestamp(), new WayBack(client, options, plan, say));
         var left = await back.RunAsync(isUrgent: _problems.Count > 0);
@@ -148,7 +166,8 @@ internal sealed class Drill(ControlClient client, DrillOptions options, DrillPla
         var times = await DrillTimes.ReadAsync(client, plan, back.ActivatedAt);
         return planned with
         {
-            Outcome = _problems.Count > 0 || !left.IsEmpty ? DrillOutcome.Failed
+            Outcome =
+                _problems.Count > 0 || !left.IsEmpty ? DrillOutcome.Failed
                 : isInterrupted ? DrillOutcome.Interrupted
                 : DrillOutcome.Passed,
             Problems = [.. _problems],

@@ -20,18 +20,25 @@ internal sealed class DrillCommand
 
     private readonly Option<string[]> _probe = new("--probe")
     {
-        Description = "a shell command that succeeds while clients are served, such as 'curl -fsm 1 http://web/'. "
+        Description =
+            "a shell command that succeeds while clients are served, such as 'curl -fsm 1 http://web/'. "
             + "It runs on this host, again and again. May be repeated",
         HelpName = "COMMAND",
     };
 
     private readonly Option<string> _hold = Time("--hold", "10s", "how long the resources stay on their backup nodes");
 
-    private readonly Option<string> _grace =
-        Time("--grace", "30s", "how long a probe may fail after they have started");
+    private readonly Option<string> _grace = Time(
+        "--grace",
+        "30s",
+        "how long a probe may fail after they have started"
+    );
 
-    private readonly Option<string> _timeout =
-        Time("--timeout", "10m", "limit for each direction. The standby ends then, even if drcm is killed");
+    private readonly Option<string> _timeout = Time(
+        "--timeout",
+        "10m",
+        "limit for each direction. The standby ends then, even if drcm is killed"
+    );
 
     private readonly Option<bool> _force = new("--force")
     {
@@ -47,20 +54,33 @@ internal sealed class DrillCommand
         var drill = new DrillCommand();
         return new Command(Name, "rehearse a failover: move the resources of a node away and back, and measure it")
         {
-            drill._node, drill._probe, drill._hold, drill._grace, drill._timeout,
-            drill._force, drill._yes, drill._dryRun, drill._json,
+            drill._node,
+            drill._probe,
+            drill._hold,
+            drill._grace,
+            drill._timeout,
+            drill._force,
+            drill._yes,
+            drill._dryRun,
+            drill._json,
         }.Asking(drill.RunAsync);
     }
 
     private static Option<string> Time(string name, string usual, string description) =>
-        new(name) { Description = description, HelpName = "TIME", DefaultValueFactory = _ => usual };
+        new(name)
+        {
+            Description = description,
+            HelpName = "TIME",
+            DefaultValueFactory = _ => usual,
+        };
 
     private async Task<int> RunAsync(ParseResult parsed, ControlClient client, CancellationToken cancellationToken)
     {
         var (options, isJson, isDry) = (OptionsOf(parsed), parsed.GetValue(_json), parsed.GetValue(_dryRun));
         var plan = await DrillPlan.MakeAsync(client, options, cancellationToken);
         var report = Planned(options, plan);
-        if (report.Outcome == DrillOutcome.Planned && !isJson) DrillPage.PrintPlan(report, options, Console.Out);
+        if (report.Outcome == DrillOutcome.Planned && !isJson)
+            DrillPage.PrintPlan(report, options, Console.Out);
         if (report.Outcome == DrillOutcome.Planned && !isDry && !parsed.GetValue(_yes))
         {
             if (!Console.IsInputRedirected && (isJson || Console.IsOutputRedirected))
@@ -69,11 +89,16 @@ internal sealed class DrillCommand
             report = Planned(options, plan);
         }
         var mayForce = report.Outcome == DrillOutcome.Refused && plan.Obstacles.IsEmpty;
-        if (report.Outcome == DrillOutcome.Planned && !isDry) report = await DrillAsync(client, options, plan, report);
-        if (isJson) Console.Out.WriteLine(JsonSerializer.Serialize(report, DrillJson.Default.DrillReport));
-        if (report.Outcome == DrillOutcome.Refused) DrillPage.PrintRefusal(report, mayForce, Console.Error);
-        else if (!isJson && isDry) Console.Out.WriteLine("Nothing has changed.");
-        else if (!isJson && report.Away is not null) DrillPage.PrintResult(report, Console.Out);
+        if (report.Outcome == DrillOutcome.Planned && !isDry)
+            report = await DrillAsync(client, options, plan, report);
+        if (isJson)
+            Console.Out.WriteLine(JsonSerializer.Serialize(report, DrillJson.Default.DrillReport));
+        if (report.Outcome == DrillOutcome.Refused)
+            DrillPage.PrintRefusal(report, mayForce, Console.Error);
+        else if (!isJson && isDry)
+            Console.Out.WriteLine("Nothing has changed.");
+        else if (!isJson && report.Away is not null)
+            DrillPage.PrintResult(report, Console.Out);
         return report.Outcome switch
         {
             DrillOutcome.Planned or DrillOutcome.Passed => ExitCodes.Success,
@@ -83,7 +108,11 @@ internal sealed class DrillCommand
     }
 
     private static async Task<DrillReport> DrillAsync(
-        ControlClient client, DrillOptions options, DrillPlan plan, DrillReport planned)
+        ControlClient client,
+        DrillOptions options,
+        DrillPlan plan,
+        DrillReport planned
+    )
     {
         using var interruption = new Interruption();
         try
@@ -98,22 +127,39 @@ internal sealed class DrillCommand
 
     /// <returns>The plan after the answer: the operator may have taken a long time.</returns>
     private static async Task<DrillPlan> ConfirmAsync(
-        ControlClient client, DrillOptions options, DrillPlan shown, CancellationToken cancellationToken)
+        ControlClient client,
+        DrillOptions options,
+        DrillPlan shown,
+        CancellationToken cancellationToken
+    )
     {
         Confirmation.Ask(
-            Name, "This stops real resources.", options.Node, "the drill", "read the plan, then give --yes");
+            Name,
+            "This stops real resources.",
+            options.Node,
+            "the drill",
+            "read the plan, then give --yes"
+        );
         var plan = await DrillPlan.MakeAsync(client, options, cancellationToken);
         return plan.Forecast is null || plan.Moving.SequenceEqual(shown.Moving)
             ? plan
-            : plan with { Obstacles = ["The plan has changed meanwhile; run the command again."] };
+            : plan with
+            {
+                Obstacles = ["The plan has changed meanwhile; run the command again."],
+            };
     }
 
     private static DrillReport Planned(DrillOptions options, DrillPlan plan)
     {
         var refusals = plan.Refusals(options.IsForced);
         return new DrillReport(
-            options.Node, refusals.IsEmpty ? DrillOutcome.Planned : DrillOutcome.Refused, plan.Before.At, refusals,
-            options.IsForced ? plan.Warnings : [], plan.Forecast);
+            options.Node,
+            refusals.IsEmpty ? DrillOutcome.Planned : DrillOutcome.Refused,
+            plan.Before.At,
+            refusals,
+            options.IsForced ? plan.Warnings : [],
+            plan.Forecast
+        );
     }
 
     private DrillOptions OptionsOf(ParseResult parsed)
@@ -124,15 +170,26 @@ internal sealed class DrillCommand
         if (probes.Any(string.IsNullOrWhiteSpace))
             throw new ControlException("--probe is empty", "write a shell command in quotes", ExitCodes.Usage);
         return new DrillOptions(
-            parsed.GetRequiredValue(_node), [.. probes], Span(parsed, _hold, mayBeZero: true),
-            Span(parsed, _grace, mayBeZero: true), Span(parsed, _timeout, mayBeZero: false), parsed.GetValue(_force));
+            parsed.GetRequiredValue(_node),
+            [.. probes],
+            Span(parsed, _hold, mayBeZero: true),
+            Span(parsed, _grace, mayBeZero: true),
+            Span(parsed, _timeout, mayBeZero: false),
+            parsed.GetValue(_force)
+        );
     }
 
     private static TimeSpan Span(ParseResult parsed, Option<string> option, bool mayBeZero)
     {
         var text = parsed.GetRequiredValue(option);
-        if (mayBeZero && text is ("0" or "0s")) return TimeSpan.Zero;
-        return TimeReader.ReadSpan(text) is { } span && span <= TimeMax ? span : throw new ControlException(
-            $"{option.Name} {text} is not a duration of at most a day", "write 30s, 5m or 1h", ExitCodes.Usage);
+        if (mayBeZero && text is ("0" or "0s"))
+            return TimeSpan.Zero;
+        return TimeReader.ReadSpan(text) is { } span && span <= TimeMax
+            ? span
+            : throw new ControlException(
+                $"{option.Name} {text} is not a duration of at most a day",
+                "write 30s, 5m or 1h",
+                ExitCodes.Usage
+            );
     }
 }

@@ -7,9 +7,18 @@ namespace Drcm.Cli.Changing.Drills;
 /// <param name="Timeout">When the cluster ends the standby by itself. The way back may take as long again.</param>
 /// <param name="IsForced">True: warnings do not prevent the drill.</param>
 internal sealed record DrillOptions(
-    string Node, ImmutableArray<string> Probes, TimeSpan Hold, TimeSpan Grace, TimeSpan Timeout, bool IsForced)
+    string Node,
+    ImmutableArray<string> Probes,
+    TimeSpan Hold,
+    TimeSpan Grace,
+    TimeSpan Timeout,
+    bool IsForced
+)
 {
     /// <summary>The same request with an end, so that it does not outlast a drill that is killed.</summary>
     public ExpiringRequest Ending(ExpiringRequest request) =>
-        request with { End = RequestEnd.After(Timeout, DateTimeOffset.Now) };
+        request with
+        {
+            End = RequestEnd.After(Timeout, DateTimeOffset.Now),
+        };
 }

@@ -10,22 +10,36 @@ namespace Drcm.Cli.Changing.Drills;
 /// <param name="Obstacles">Why there can be no drill.</param>
 /// <param name="Warnings">Why there should be none; <c>--force</c> overrules them.</param>
 internal sealed record DrillPlan(
-    ClusterStatus Before, ForecastAnswer? Forecast, ImmutableArray<string> Obstacles, ImmutableArray<string> Warnings)
+    ClusterStatus Before,
+    ForecastAnswer? Forecast,
+    ImmutableArray<string> Obstacles,
+    ImmutableArray<string> Warnings
+)
 {
     /// <summary>The running slots that the standby stops, with their owners before and afterwards.</summary>
     public ImmutableArray<ForecastOwnerLine> Moving { get; } = Forecast is null ? [] : Stopped(Forecast);
 
     /// <exception cref="ControlException">The daemon cannot be asked, or there is no such node.</exception>
     public static async Task<DrillPlan> MakeAsync(
-        ControlClient client, DrillOptions options, CancellationToken cancellationToken) => await MakeAsync(
-            await client.StatusAsync(cancellationToken), options, r => client.ForecastAsync(r, cancellationToken));
+        ControlClient client,
+        DrillOptions options,
+        CancellationToken cancellationToken
+    ) =>
+        await MakeAsync(await client.StatusAsync(cancellationToken), options, r =>
+            client.ForecastAsync(r, cancellationToken)
+        );
 
     public static async Task<DrillPlan> MakeAsync(
-        ClusterStatus status, DrillOptions options, Func<ControlRequest, Task<ForecastAnswer>> foretell)
+        ClusterStatus status,
+        DrillOptions options,
+        Func<ControlRequest, Task<ForecastAnswer>> foretell
+    )
     {
         var health = Health.Of(status);
-        if (health.Level == HealthLevel.Critical) return new DrillPlan(status, null, [.. health.Sentences], []);
-        if (WhyNot(status, options.Node) is { } whyNot) return new DrillPlan(status, null, [whyNot], []);
+        if (health.Level == HealthLevel.Critical)
+            return new DrillPlan(status, null, [.. health.Sentences], []);
+        if (WhyNot(status, options.Node) is { } whyNot)
+            return new DrillPlan(status, null, [whyNot], []);
         var standby = new NodeStandbyRequest(options.Node);
         var ending = await foretell(options.Ending(standby));
         if (!ending.Refused.IsEmpty)
@@ -33,8 +47,11 @@ internal sealed record DrillPlan(
         var forecast = await foretell(standby);
         var findings = health.Level == HealthLevel.Good ? [] : health.Sentences;
         return new DrillPlan(
-            status, forecast, [.. ObstaclesIn(forecast, options)],
-            [.. findings, .. WithoutBackup(status, forecast, options.Node)]);
+            status,
+            forecast,
+            [.. ObstaclesIn(forecast, options)],
+            [.. findings, .. WithoutBackup(status, forecast, options.Node)]
+        );
     }
 
     /// <summary>Why the drill is refused; empty: it is not.</summary>
@@ -45,14 +62,20 @@ internal sealed record DrillPlan(
     private static ImmutableArray<ForecastOwnerLine> Stopped(ForecastAnswer forecast)
     {
         var stepped = forecast.Steps.Where(s => !s.InPlace).Select(s => s.Slot).ToHashSet(StringComparer.Ordinal);
-        return [.. forecast.Owners.Where(o => o.Before is not null
-            && (o.Before != o.After || stepped.Contains(o.Slot)))];
+        return
+        [
+            .. forecast.Owners.Where(o => o.Before is not null && (o.Before != o.After || stepped.Contains(o.Slot))),
+        ];
     }
 
     private static string? WhyNot(ClusterStatus status, string name)
     {
-        var node = status.Nodes.FirstOrDefault(n => n.Name == name) ?? throw new ControlException(
-            $"there is no node {name}", Nearest.Remedy(name, [.. status.Nodes.Select(n => n.Name)]), ExitCodes.Usage);
+        var node = status.Nodes.FirstOrDefault(n => n.Name == name)
+            ?? throw new ControlException(
+                $"there is no node {name}",
+                Nearest.Remedy(name, [.. status.Nodes.Select(n => n.Name)]),
+                ExitCodes.Usage
+            );
         return node switch
         {
             { Status: not NodeStatus.Up } => $"{name} is not up; drcm status shows what to do.",
@@ -69,7 +92,8 @@ internal sealed record DrillPlan(
     {
         if (!forecast.Owners.Any(o => o.Before == options.Node && o.After is { } after && after != options.Node))
             yield return $"No resource of {options.Node} would move to another node, so there is nothing to rehearse.";
-        if (!forecast.IsSettled) yield return "Resources would move again and again; see drcm node standby --dry-run.";
+        if (!forecast.IsSettled)
+            yield return "Resources would move again and again; see drcm node standby --dry-run.";
         var needed = TimeSpan.FromMilliseconds(forecast.LastsMs) + options.Hold;
         if (needed >= options.Timeout)
             yield return $"The moves and --hold would take {Words.Span(needed)}; give a longer --timeout.";
@@ -79,14 +103,23 @@ internal sealed record DrillPlan(
     private static IEnumerable<string> WithoutBackup(ClusterStatus status, ForecastAnswer forecast, string node)
     {
         var owners = forecast.Owners.ToDictionary(o => o.Slot, StringComparer.Ordinal);
-        var served = status.Slots.Where(s => owners.GetValueOrDefault(s.Slot)?.After is { } after && after != node)
-            .Select(s => (s.Kind, s.Nickname)).ToHashSet();
-        return status.Slots
-            .Where(s => owners.GetValueOrDefault(s.Slot)?.Before is not null && !served.Contains((s.Kind, s.Nickname)))
+        var served = status
+            .Slots.Where(s => owners.GetValueOrDefault(s.Slot)?.After is { } after && after != node)
+            .Select(s => (s.Kind, s.Nickname))
+            .ToHashSet();
+        return status
+            .Slots.Where(s =>
+                owners.GetValueOrDefault(s.Slot)?.Before is not null && !served.Contains((s.Kind, s.Nickname))
+            )
             .DistinctBy(s => s.Group ?? s.Slot, StringComparer.Ordinal)
             .Select(s => (Name: s.Group ?? s.Slot, s.Backups, Stays: owners[s.Slot].After is not null))
-            .Select(s => $"{s.Name} would {(s.Stays ? $"stay on {node}" : "stop")}: " + (s.Backups.IsEmpty
-                ? "it has no backup node. List one in cm.cfg."
-                : $"no other node can take it now. See drcm why {ShellWords.Quoted(s.Name)}."));
+            .Select(s =>
+                $"{s.Name} would {(s.Stays ? $"stay on {node}" : "stop")}: "
+                + (
+                    s.Backups.IsEmpty
+                        ? "it has no backup node. List one in cm.cfg."
+                        : $"no other node can take it now. See drcm why {ShellWords.Quoted(s.Name)}."
+                )
+            );
     }
 }

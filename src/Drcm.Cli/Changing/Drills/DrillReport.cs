@@ -31,7 +31,8 @@ internal sealed record DrillReport(
     DateTimeOffset At,
     ImmutableArray<string> Problems,
     ImmutableArray<string> Warnings,
-    ForecastAnswer? Plan)
+    ForecastAnswer? Plan
+)
 {
     /// <summary>The way to the backup nodes; null: the drill has not begun.</summary>
     public DrillLeg? Away { get; init; }
@@ -54,20 +55,33 @@ internal sealed record DrillLeg(double? TookMs, ImmutableArray<DrillMove> Moves,
 /// <param name="StartMs">From the order to start until it ran.</param>
 /// <param name="AwayMs">From the order to stop until it ran again.</param>
 internal sealed record DrillMove(
-    string Slot, string? From, string? To, double? StopMs, double? StartMs, double? AwayMs);
+    string Slot,
+    string? From,
+    string? To,
+    double? StopMs,
+    double? StartMs,
+    double? AwayMs
+);
 
 /// <summary>What one <c>--probe</c> saw in one direction.</summary>
 /// <param name="IsGood">True if its last run succeeded.</param>
 /// <param name="FailedMs">Sum of the times from the beginning of a failed run to the end of the next good one.</param>
 /// <param name="LastFailure">Empty: no run failed.</param>
 internal sealed record ProbeLine(
-    string Command, bool IsGood, int Runs, int Failures, double FailedMs, string LastFailure);
+    string Command,
+    bool IsGood,
+    int Runs,
+    int Failures,
+    double FailedMs,
+    string LastFailure
+);
 
 internal sealed class DrillWord<T>() : JsonStringEnumConverter<T>(JsonNamingPolicy.SnakeCaseLower)
     where T : struct, Enum;
 
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower,
-    Converters = [typeof(DrillWord<DrillOutcome>), typeof(DrillWord<StepKind>)])]
+    Converters = [typeof(DrillWord<DrillOutcome>), typeof(DrillWord<StepKind>)]
+)]
 [JsonSerializable(typeof(DrillReport))]
 internal sealed partial class DrillJson : JsonSerializerContext;

@@ -7,8 +7,10 @@ namespace Drcm.Cli.Changing.Drills;
 /// <summary>One status of the cluster during a drill, compared with the plan.</summary>
 internal sealed class DrillView(DrillPlan plan, ClusterStatus status)
 {
-    private readonly Dictionary<string, SlotLine> _before =
-        plan.Before.Slots.ToDictionary(s => s.Slot, StringComparer.Ordinal);
+    private readonly Dictionary<string, SlotLine> _before = plan.Before.Slots.ToDictionary(
+        s => s.Slot,
+        StringComparer.Ordinal
+    );
     private readonly Dictionary<string, SlotLine> _now = status.Slots.ToDictionary(s => s.Slot, StringComparer.Ordinal);
 
     public ClusterStatus Status => status;
@@ -35,7 +37,8 @@ internal sealed class DrillView(DrillPlan plan, ClusterStatus status)
     /// <summary>What has gone wrong since the drill began, so that it must not go on.</summary>
     public IEnumerable<string> Faults(string node)
     {
-        if (!status.Cluster.HasQuorum) yield return $"{status.Cluster.Node} has lost the quorum.";
+        if (!status.Cluster.HasQuorum)
+            yield return $"{status.Cluster.Node} has lost the quorum.";
         foreach (var down in status.Nodes.Where(n => n.Status == NodeStatus.Down))
         {
             if (plan.Before.Nodes.Any(n => n.Name == down.Name && n.Status == NodeStatus.Up))
@@ -54,9 +57,9 @@ internal sealed class DrillView(DrillPlan plan, ClusterStatus status)
             yield return $"The standby of {node} has ended early: somebody has ended it, or --timeout is too short.";
     }
 
-    private bool IsAway(ForecastOwnerLine moving) => Now(moving) is not { } slot || (moving.After is null
-        ? slot.Owner is null
-        : Runs(slot) && slot.Token > Before(moving)?.Token);
+    private bool IsAway(ForecastOwnerLine moving) =>
+        Now(moving) is not { } slot
+        || (moving.After is null ? slot.Owner is null : Runs(slot) && slot.Token > Before(moving)?.Token);
 
     /// <summary>What had ended by itself before the drill may do so again.</summary>
     private bool Runs(SlotLine slot) =>
@@ -72,7 +75,8 @@ internal sealed class Standstill
     public TimeSpan After(DrillView view)
     {
         var trace = view.Trace;
-        if (trace != _trace || view.IsUnderWay) (_trace, _since) = (trace, TimeProvider.System.GetTimestamp());
+        if (trace != _trace || view.IsUnderWay)
+            (_trace, _since) = (trace, TimeProvider.System.GetTimestamp());
         return TimeProvider.System.GetElapsedTime(_since);
     }
 }

@@ -46,7 +46,8 @@ internal sealed class WayBack(ControlClient client, DrillOptions options, DrillP
         {
             try
             {
-                if (await StepAsync(isUrgent) is { } left) return left;
+                if (await StepAsync(isUrgent) is { } left)
+                    return left;
                 answered = Stopwatch.GetTimestamp();
             }
             catch (ControlException e) when (IsLate || Stopwatch.GetElapsedTime(answered) > SilenceMax)
@@ -65,18 +66,22 @@ internal sealed class WayBack(ControlClient client, DrillOptions options, DrillP
     /// <returns>Null: it is not over.</returns>
     private async Task<ImmutableArray<string>?> StepAsync(bool isUrgent)
     {
-        if (!_isActivated) await ActivateAsync();
+        if (!_isActivated)
+            await ActivateAsync();
         var view = await SettledViewAsync();
         var (open, quiet) = (view.NotBack, _standstill.After(view));
         if (open.IsEmpty || IsLate || IsGivenUp(view, open, quiet))
         {
             return
             [
-                .. Standing(view), .. Gone(view), .. open.Select(m => WhyNotBack(view, m)),
+                .. Standing(view),
+                .. Gone(view),
+                .. open.Select(m => WhyNotBack(view, m)),
                 .. await RestoreWishesAsync(view),
             ];
         }
-        if (Stopwatch.GetElapsedTime(_movedAt) < Retry) return null;
+        if (Stopwatch.GetElapsedTime(_movedAt) < Retry)
+            return null;
         var due = open.Where(m => NeedsMove(view, m) && (isUrgent || quiet > Quiet || !FailsBack(view, m)));
         foreach (var moving in due.DistinctBy(m => view.Now(m)!.Group ?? m.Slot, StringComparer.Ordinal))
             await MoveAsync(moving);
@@ -93,11 +98,13 @@ internal sealed class WayBack(ControlClient client, DrillOptions options, DrillP
     {
         (_hasMoved, _movedAt) = (true, Stopwatch.GetTimestamp());
         var answer = await SendAsync(options.Ending(Move(moving.Slot, moving.Before)));
-        if (IsDone(answer)) _refusals.Remove(moving.Slot);
+        if (IsDone(answer))
+            _refusals.Remove(moving.Slot);
         else
         {
             var why = string.Join("; ", answer.Lines);
-            if (!_refusals.ContainsKey(moving.Slot)) say($"The drill keeps trying to move back: {why}");
+            if (!_refusals.ContainsKey(moving.Slot))
+                say($"The drill keeps trying to move back: {why}");
             _refusals[moving.Slot] = why;
         }
     }
@@ -109,30 +116,35 @@ internal sealed class WayBack(ControlClient client, DrillOptions options, DrillP
         List<string> problems = [];
         foreach (var slot in plan.Moving.Select(view.Before).OfType<SlotLine>().Where(s => s.MoveTarget is not null))
         {
-            var until = plan.Before.Wishes
-                .FirstOrDefault(w => w.Kind == WishKind.Move
-                    && (w.Subject == slot.Slot || w.Subject == slot.Group))?.Until;
-            if (until <= DateTimeOffset.Now) continue;
+            var until = plan
+                .Before.Wishes.FirstOrDefault(w =>
+                    w.Kind == WishKind.Move && (w.Subject == slot.Slot || w.Subject == slot.Group)
+                )
+                ?.Until;
+            if (until <= DateTimeOffset.Now)
+                continue;
             var move = Move(slot.Slot, slot.MoveTarget);
-            var answer = await SendAsync(
-                until is null ? move : move with { End = new RequestEnd(until.Value) });
+            var answer = await SendAsync(until is null ? move : move with { End = new RequestEnd(until.Value) });
             if (!IsDone(answer))
                 problems.Add($"The move of {slot.Slot} is no longer requested: {string.Join("; ", answer.Lines)}");
         }
-        if (!_hasMoved) return problems;
+        if (!_hasMoved)
+            return problems;
         view = await SettledViewAsync();
-        foreach (var own in plan.Moving.Where(m => view.Now(m)?.MoveTarget == m.Before
-            && view.Before(m)?.MoveTarget is null))
+        foreach (
+            var own in plan.Moving.Where(m => view.Now(m)?.MoveTarget == m.Before && view.Before(m)?.MoveTarget is null)
+        )
             await SendAsync(Move(own.Slot, null));
         return problems;
     }
 
     private async Task<DrillView> SettledViewAsync()
     {
-        for (var began = Stopwatch.GetTimestamp(); Stopwatch.GetElapsedTime(began) < Quiet;)
+        for (var began = Stopwatch.GetTimestamp(); Stopwatch.GetElapsedTime(began) < Quiet; )
         {
             var status = await client.StatusAsync(CancellationToken.None);
-            if (status.Cluster.Applied >= _index) return new DrillView(plan, status);
+            if (status.Cluster.Applied >= _index)
+                return new DrillView(plan, status);
             await Task.Delay(Pause, CancellationToken.None);
         }
         throw new ControlException("this node does not follow the log", "", ExitCodes.Unavailable);
@@ -153,8 +165,10 @@ internal sealed class WayBack(ControlClient client, DrillOptions options, DrillP
 
     private static ResourceMoveRequest Move(string slot, string? node) => new(slot, node);
 
-    private static bool NeedsMove(DrillView view, ForecastOwnerLine moving) => view.Now(moving) is { } slot
-        && slot.MoveTarget != moving.Before && (slot.Owner != moving.Before || slot.Phase == SlotPhase.Revoked);
+    private static bool NeedsMove(DrillView view, ForecastOwnerLine moving) =>
+        view.Now(moving) is { } slot
+        && slot.MoveTarget != moving.Before
+        && (slot.Owner != moving.Before || slot.Phase == SlotPhase.Revoked);
 
     /// <summary>True if the cluster brings the slot back by itself. That is part of what the drill rehearses.</summary>
     private static bool FailsBack(DrillView view, ForecastOwnerLine moving) =>
@@ -163,7 +177,8 @@ internal sealed class WayBack(ControlClient client, DrillOptions options, DrillP
     /// <summary>Other slots may wait for one that cannot return. For members of its group, that is certain.</summary>
     private static bool IsGivenUp(DrillView view, ImmutableArray<ForecastOwnerLine> open, TimeSpan quiet)
     {
-        if (quiet <= Quiet) return false;
+        if (quiet <= Quiet)
+            return false;
         var lost = open.Where(m => IsHopeless(view, m)).Select(Whole).ToHashSet(StringComparer.Ordinal);
         return lost.Count > 0 && (quiet > SilenceMax || open.All(m => lost.Contains(Whole(m))));
 
@@ -171,23 +186,28 @@ internal sealed class WayBack(ControlClient client, DrillOptions options, DrillP
     }
 
     /// <summary>True if only a person can bring the slot back.</summary>
-    private static bool IsHopeless(DrillView view, ForecastOwnerLine moving) => view.Now(moving) is { } slot
-        && (slot is { Phase: SlotPhase.Unknown } or { StoppedWith: not null } or { MaintainedWith: not null }
+    private static bool IsHopeless(DrillView view, ForecastOwnerLine moving) =>
+        view.Now(moving) is { } slot
+        && (
+            slot is { Phase: SlotPhase.Unknown } or { StoppedWith: not null } or { MaintainedWith: not null }
             || view.Status.Cluster.InMaintenance
             || slot.Failures.Any(f => f.IsBarred && f.Node == moving.Before)
-            || !view.Status.Nodes.Any(n => n.Name == moving.Before
-                && n is { Status: NodeStatus.Up, Standby: StandbyKind.None }));
+            || !view.Status.Nodes.Any(n =>
+                n.Name == moving.Before && n is { Status: NodeStatus.Up, Standby: StandbyKind.None }
+            )
+        );
 
-    private IEnumerable<string> Standing(DrillView view) => view.Status.Nodes
-        .Where(n => n.Name == options.Node && n.Standby == StandbyKind.Operator)
-        .Select(n => $"{n.Name} is on standby; drcm node activate {ShellWords.Quoted(n.Name)} ends that.");
+    private IEnumerable<string> Standing(DrillView view) =>
+        view
+            .Status.Nodes.Where(n => n.Name == options.Node && n.Standby == StandbyKind.Operator)
+            .Select(n => $"{n.Name} is on standby; drcm node activate {ShellWords.Quoted(n.Name)} ends that.");
 
-    private IEnumerable<string> Gone(DrillView view) => plan.Moving.Where(m => view.Now(m) is null)
-        .Select(m => $"{m.Slot} has left cm.cfg during the drill, or has a new home node; see drcm status.");
+    private IEnumerable<string> Gone(DrillView view) =>
+        plan
+            .Moving.Where(m => view.Now(m) is null)
+            .Select(m => $"{m.Slot} has left cm.cfg during the drill, or has a new home node; see drcm status.");
 
     private string WhyNotBack(DrillView view, ForecastOwnerLine moving) =>
         new Goal(moving.Slot, moving.Before, 0).WhyMissed(view.Now(moving), view.Status)
-        + (_refusals.TryGetValue(moving.Slot, out var why)
-            ? $". Its move was refused: {why}."
-            : ".");
+        + (_refusals.TryGetValue(moving.Slot, out var why) ? $". Its move was refused: {why}." : ".");
 }

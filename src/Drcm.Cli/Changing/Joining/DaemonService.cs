@@ -33,23 +33,29 @@ internal sealed class DaemonService
 
     public void CheckInstalled()
     {
-        if (_hasSystemd || File.Exists(InitScript)) return;
+        if (_hasSystemd || File.Exists(InitScript))
+            return;
         throw new ControlException(
             $"this host has neither systemd nor {InitScript}, so drcm cannot be started",
-            "install the package; in a container, mount cm.cfg and the key instead", ExitCodes.Failed);
+            "install the package; in a container, mount cm.cfg and the key instead",
+            ExitCodes.Failed
+        );
     }
 
     public void Start()
     {
-        if (_hasSystemd) _wasEnabled = Run("systemctl", "is-enabled", "--quiet", "drcm").Exit == 0;
+        if (_hasSystemd)
+            _wasEnabled = Run("systemctl", "is-enabled", "--quiet", "drcm").Exit == 0;
         Must(_hasSystemd ? ["systemctl", "enable", "--now", "--quiet", "drcm"] : [InitScript, "start"]);
     }
 
     /// <summary>Undoes <see cref="Start"/>.</summary>
-    public void Stop() => Must(
-        !_hasSystemd ? [InitScript, "stop"]
-        : _wasEnabled ? ["systemctl", "stop", "drcm"]
-        : ["systemctl", "disable", "--now", "--quiet", "drcm"]);
+    public void Stop() =>
+        Must(
+            !_hasSystemd ? [InitScript, "stop"]
+            : _wasEnabled ? ["systemctl", "stop", "drcm"]
+            : ["systemctl", "disable", "--now", "--quiet", "drcm"]
+        );
 
     private static ProgramRun Run(params string[] words)
     {
@@ -66,9 +72,13 @@ internal sealed class DaemonService
     private void Must(string[] words)
     {
         var run = Run(words);
-        if (run.Exit == 0) return;
+        if (run.Exit == 0)
+            return;
         var said = (run.Errors + run.Output).Split('\n')[0].TrimEnd('.');
         throw new ControlException(
-            $"{string.Join(' ', words)} has failed{(said.Length > 0 ? $": {said}" : "")}", Remedy, ExitCodes.Failed);
+            $"{string.Join(' ', words)} has failed{(said.Length > 0 ? $": {said}" : "")}",
+            Remedy,
+            ExitCodes.Failed
+        );
     }
 }

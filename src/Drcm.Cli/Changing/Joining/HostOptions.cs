@@ -10,12 +10,14 @@ internal sealed class HostOptions
 
     private readonly Option<string?> _name = new("--name")
     {
-        Description = "its nodename; default: its hostname without the domain", HelpName = "NODENAME",
+        Description = "its nodename; default: its hostname without the domain",
+        HelpName = "NODENAME",
     };
 
     private readonly Option<string?> _address = new("--address")
     {
-        Description = "where other nodes reach it, if it has several addresses", HelpName = "IP",
+        Description = "where other nodes reach it, if it has several addresses",
+        HelpName = "IP",
     };
 
     private readonly Option<bool> _yes = new("--yes")
@@ -25,7 +27,8 @@ internal sealed class HostOptions
 
     public Command AddTo(Command command)
     {
-        foreach (var option in new Option[] { _name, _address, _yes, _config }) command.Add(option);
+        foreach (var option in new Option[] { _name, _address, _yes, _config })
+            command.Add(option);
         return command;
     }
 
@@ -37,12 +40,16 @@ internal sealed class HostOptions
     public NewNode Node(ParseResult parsed, bool isWitness)
     {
         var (host, address) = (new LinuxHost(), "");
-        if (parsed.GetValue(_address) is { } given
-            && !(Addresses.TryNormalize(given, out address) && host.Addresses.Any(a => a.Address == address)))
+        if (
+            parsed.GetValue(_address) is { } given
+            && !(Addresses.TryNormalize(given, out address) && host.Addresses.Any(a => a.Address == address))
+        )
         {
             throw new ControlException(
-                $"this host has no address {given}", "give one that ip address lists, without its netmask",
-                ExitCodes.Usage);
+                $"this host has no address {given}",
+                "give one that ip address lists, without its netmask",
+                ExitCodes.Usage
+            );
         }
         return new NewNode(parsed.GetValue(_name), host.Hostname, address, isWitness);
     }

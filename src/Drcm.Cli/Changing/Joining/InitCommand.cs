@@ -10,28 +10,37 @@ internal static class InitCommand
     {
         var options = new HostOptions();
         var command = options.AddTo(
-            new Command("init", "begin a cluster on this host: create its auth key and cm.cfg, and start drcm"));
-        command.SetBody(async (parsed, cancellationToken) =>
-        {
-            var (host, node) = (options.Host(parsed), options.Node(parsed, isWitness: false));
-            await host.CheckAsync(cancellationToken);
-            if (Path.Exists(host.Config))
+            new Command("init", "begin a cluster on this host: create its auth key and cm.cfg, and start drcm")
+        );
+        command.SetBody(
+            async (parsed, cancellationToken) =>
             {
-                throw new ControlException(
-                    $"{host.Config} exists", "to use it, run drcm config check and start drcm; otherwise move it away",
-                    ExitCodes.Failed);
+                var (host, node) = (options.Host(parsed), options.Node(parsed, isWitness: false));
+                await host.CheckAsync(cancellationToken);
+                if (Path.Exists(host.Config))
+                {
+                    throw new ControlException(
+                        $"{host.Config} exists",
+                        "to use it, run drcm config check and start drcm; otherwise move it away",
+                        ExitCodes.Failed
+                    );
+                }
+                if (node.Address.Length == 0)
+                    node = node with { Address = OnlyAddress(new LinuxHost()) };
+                if (node.WhyNot() is { } why)
+                    throw new ControlException(why, "", ExitCodes.Usage);
+                await BeginAsync(host, node.Id().Value, node.FirstFile(), cancellationToken);
+                Console.Out.WriteLine(
+                    $"""
+                    The cluster runs with one node: {node.Id()} at {node.Address}.
+                    It does not survive the loss of {node.Id()} yet.
+                      add a node:     drcm node invite
+                      add resources:  drcm config edit
+                    """
+                );
+                return ExitCodes.Success;
             }
-            if (node.Address.Length == 0) node = node with { Address = OnlyAddress(new LinuxHost()) };
-            if (node.WhyNot() is { } why) throw new ControlException(why, "", ExitCodes.Usage);
-            await BeginAsync(host, node.Id().Value, node.FirstFile(), cancellationToken);
-            Console.Out.WriteLine($"""
-                The cluster runs with one node: {node.Id()} at {node.Address}.
-                It does not survive the loss of {node.Id()} yet.
-                  add a node:     drcm node invite
-                  add resources:  drcm config edit
-                """);
-            return ExitCodes.Success;
-        });
+        );
         return command;
     }
 
@@ -39,17 +48,25 @@ internal static class InitCommand
     /// <exception cref="ControlException">There is none, or the operator has to choose.</exception>
     internal static string OnlyAddress(IHostFacts host)
     {
-        var own = host.Addresses
-            .Where(a => !IPAddress.IsLoopback(IPAddress.Parse(a.Address)) && !Addresses.IsLinkLocal(a.Address))
+        var own = host
+            .Addresses.Where(a =>
+                !IPAddress.IsLoopback(IPAddress.Parse(a.Address)) && !Addresses.IsLinkLocal(a.Address)
+            )
             .ToArray();
-        var gateways =
-            DefaultGateway.Of(host.Read(DefaultGateway.RoutesV4Path), host.Read(DefaultGateway.RoutesV6Path));
+        var gateways = DefaultGateway.Of(
+            host.Read(DefaultGateway.RoutesV4Path),
+            host.Read(DefaultGateway.RoutesV6Path)
+        );
         var best = Prefer(Prefer(own, a => !a.Address.Contains(':')), a => gateways.Any(g => g.Device == a.Interface));
-        return best is [var only] ? only.Address : throw new ControlException(
-            own.Length == 0
-                ? "this host has no address that other hosts can reach"
-                : $"this host has several addresses: {string.Join(", ", own.Select(a => a.Address))}",
-            "name the one for the cluster with --address", ExitCodes.Usage);
+        return best is [var only]
+            ? only.Address
+            : throw new ControlException(
+                own.Length == 0
+                    ? "this host has no address that other hosts can reach"
+                    : $"this host has several addresses: {string.Join(", ", own.Select(a => a.Address))}",
+                "name the one for the cluster with --address",
+                ExitCodes.Usage
+            );
 
         static HostAddress[] Prefer(HostAddress[] all, Predicate<HostAddress> isBetter) =>
             Array.FindAll(all, isBetter) is { Length: > 0 } better ? better : all;

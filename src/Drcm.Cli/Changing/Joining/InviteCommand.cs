@@ -16,31 +16,38 @@ internal static class InviteCommand
             HelpName = "TIME",
         };
         var command = new Command("invite", "print the line with which one new host joins the cluster") { lasts, json };
-        return command.Asking(async (parsed, client, cancellationToken) =>
-        {
-            var (now, life) = (DateTimeOffset.Now, LifeOf(parsed.GetValue(lasts)));
-            var request = new NodeInviteRequest(now, now + life);
-            var invitation = await client.OneAsync(request, a => a.Invitation, cancellationToken);
-            if (parsed.GetValue(json))
-                Console.WriteLine(JsonSerializer.Serialize(invitation, ControlJson.Default.Invitation));
-            else Print(invitation);
-            return ExitCodes.Success;
-        });
+        return command.Asking(
+            async (parsed, client, cancellationToken) =>
+            {
+                var (now, life) = (DateTimeOffset.Now, LifeOf(parsed.GetValue(lasts)));
+                var request = new NodeInviteRequest(now, now + life);
+                var invitation = await client.OneAsync(request, a => a.Invitation, cancellationToken);
+                if (parsed.GetValue(json))
+                    Console.WriteLine(JsonSerializer.Serialize(invitation, ControlJson.Default.Invitation));
+                else
+                    Print(invitation);
+                return ExitCodes.Success;
+            }
+        );
     }
 
-    private static TimeSpan LifeOf(string? text) => text is null
-        ? InvitationToken.LifeMax
-        : TimeReader.ReadSpan(text)
-            ?? throw new ControlException($"--for {text} is not a duration", "write 90s or 5m", ExitCodes.Usage);
+    private static TimeSpan LifeOf(string? text) =>
+        text is null
+            ? InvitationToken.LifeMax
+            : TimeReader.ReadSpan(text)
+                ?? throw new ControlException($"--for {text} is not a duration", "write 90s or 5m", ExitCodes.Usage);
 
     /// <summary>Standard output has only the line, for scripts.</summary>
     private static void Print(Invitation invitation)
     {
         Console.Error.WriteLine("Run this as root on the new host. Add --witness for a node that only votes.\n");
         Console.Out.WriteLine($"drcm node join {ShellWords.Quoted(invitation.Address)} {invitation.Token}");
-        Console.Error.WriteLine(string.Create(
-            CultureInfo.InvariantCulture,
-            $"\nIt works once, until {invitation.Until.ToLocalTime():HH:mm:ss}. "
-            + $"Keep it secret: it gives root access to all nodes."));
+        Console.Error.WriteLine(
+            string.Create(
+                CultureInfo.InvariantCulture,
+                $"\nIt works once, until {invitation.Until.ToLocalTime():HH:mm:ss}. "
+                    + $"Keep it secret: it gives root access to all nodes."
+            )
+        );
     }
 }

@@ -25,7 +25,10 @@ internal sealed class InvitingNode(IPEndPoint endPoint, InvitationToken token)
         try
         {
             using var socket = await GuestWire.ConnectAsync(
-                () => new(endPoint.AddressFamily, SocketType.Stream, ProtocolType.Tcp), endPoint, timeout.Token);
+                () => new(endPoint.AddressFamily, SocketType.Stream, ProtocolType.Tcp),
+                endPoint,
+                timeout.Token
+            );
             (what, remedy) = ("does not answer a join", "the token may be used or expired: run drcm node invite there");
             await socket.SendAsync(new[] { GuestWire.Mark }, timeout.Token);
             await using var tls = new SslStream(new NetworkStream(socket));
@@ -38,45 +41,54 @@ internal sealed class InvitingNode(IPEndPoint endPoint, InvitationToken token)
             var request = new GuestRequest(step, token.Secret.ToArray(), node, FeatureLevel.Newest);
             await GuestWire.WriteAsync(tls, request, ControlJson.Default.GuestRequest, timeout.Token);
             return await GuestWire.ReadAsync(
-                tls, ControlJson.Default.GuestAnswer, GuestWire.AnswerBytesMax, timeout.Token);
+                tls,
+                ControlJson.Default.GuestAnswer,
+                GuestWire.AnswerBytesMax,
+                timeout.Token
+            );
         }
-        catch (Exception e) when (e is SocketException or IOException or AuthenticationException
-            || (e is OperationCanceledException && !cancellationToken.IsCancellationRequested))
+        catch (Exception e)
+            when (e is SocketException or IOException or AuthenticationException
+                || (e is OperationCanceledException && !cancellationToken.IsCancellationRequested)
+            )
         {
             throw isOther
                 ? new ControlException(
                     $"{endPoint} is not the node that has made this token, so the token was not sent",
                     "paste the whole line of drcm node invite; a restart of drcm there ends its invitations",
-                    ExitCodes.Failed)
+                    ExitCodes.Failed
+                )
                 : new ControlException($"{endPoint} {what}{Cause(e)}", remedy, ExitCodes.Unavailable);
         }
     }
 
-    private static string Cause(Exception e) => e switch
-    {
-        SocketException => $": {e.Message}",
-        OperationCanceledException => " in time",
-        _ => "",
-    };
+    private static string Cause(Exception e) =>
+        e switch
+        {
+            SocketException => $": {e.Message}",
+            OperationCanceledException => " in time",
+            _ => "",
+        };
 
     /// <summary>Only the public key counts, so nothing is looked up or downloaded for the certificate.</summary>
-    private SslClientAuthenticationOptions Verifying(Action refused) => new()
-    {
-        TargetHost = "drcm",
-        EnabledSslProtocols = SslProtocols.Tls13,
-        AllowTlsResume = false,
-        CertificateChainPolicy = new X509ChainPolicy
+    private SslClientAuthenticationOptions Verifying(Action refused) =>
+        new()
         {
-            DisableCertificateDownloads = true,
-            RevocationMode = X509RevocationMode.NoCheck,
-            TrustMode = X509ChainTrustMode.CustomRootTrust,
-        },
-        RemoteCertificateValidationCallback = (_, certificate, _, _) =>
-        {
-            if (certificate is X509Certificate2 shown && token.IsOf(shown.PublicKey.ExportSubjectPublicKeyInfo()))
-                return true;
-            refused();
-            return false;
-        },
-    };
+            TargetHost = "drcm",
+            EnabledSslProtocols = SslProtocols.Tls13,
+            AllowTlsResume = false,
+            CertificateChainPolicy = new X509ChainPolicy
+            {
+                DisableCertificateDownloads = true,
+                RevocationMode = X509RevocationMode.NoCheck,
+                TrustMode = X509ChainTrustMode.CustomRootTrust,
+            },
+            RemoteCertificateValidationCallback = (_, certificate, _, _) =>
+            {
+                if (certificate is X509Certificate2 shown && token.IsOf(shown.PublicKey.ExportSubjectPublicKeyInfo()))
+                    return true;
+                refused();
+                return false;
+            },
+        };
 }

@@ -24,9 +24,14 @@ internal sealed class Join(InvitingNode inviting, NewHost host, NewNode node)
         var answer = await inviting.AskAsync(GuestStep.Fetch, node, cancellationToken);
         var (offer, offeredAt) = (answer.Offer ?? throw Refused(answer), Stopwatch.GetTimestamp());
         var file = CmConfigReader.Read(offer.File);
-        var here = file.Definition?.Nodes.FirstOrDefault(n => n.Id.Value == offer.Node) ?? throw new ControlException(
-            "this drcm cannot read the cluster's cm.cfg", "install the release of the cluster", ExitCodes.Failed);
-        if (offer.IsListed) NewHost.RequireNoCopies(offer.Node, file);
+        var here = file.Definition?.Nodes.FirstOrDefault(n => n.Id.Value == offer.Node)
+            ?? throw new ControlException(
+                "this drcm cannot read the cluster's cm.cfg",
+                "install the release of the cluster",
+                ExitCodes.Failed
+            );
+        if (offer.IsListed)
+            NewHost.RequireNoCopies(offer.Node, file);
         host.Confirm("node join", file, ReplacedData.Of(file.Definition!, here, new LinuxHost()));
         host.Agreed = [.. ReplacedData.Databases(file.Definition!, here)];
         if (Stopwatch.GetElapsedTime(offeredAt).TotalMilliseconds > offer.RemainingMs)
@@ -34,8 +39,10 @@ internal sealed class Join(InvitingNode inviting, NewHost host, NewNode node)
 
         var own = new OwnNode(offer.Node, file, offer.Applied);
         var copies = await EnterAsync(offer, own, cancellationToken);
-        foreach (var line in copies.Written()) Console.Out.WriteLine(line);
-        foreach (var line in copies.LeftOut) Console.Error.WriteLine(line);
+        foreach (var line in copies.Written())
+            Console.Out.WriteLine(line);
+        foreach (var line in copies.LeftOut)
+            Console.Error.WriteLine(line);
         own.PrintFindings(host);
         Console.Out.WriteLine($"{offer.Node} has joined the cluster{(here.IsWitness ? " as a witness" : "")}.");
         if (here is { IsWitness: false, HomeResources: [], Backups: [] } && !file.Definition!.Resources.IsEmpty)
@@ -62,8 +69,10 @@ internal sealed class Join(InvitingNode inviting, NewHost host, NewNode node)
         }
         catch
         {
-            if (!_mayBeAdded) host.Undo();
-            else Console.Error.WriteLine("drcm stays on this host; drcm status shows whether it has joined.");
+            if (!_mayBeAdded)
+                host.Undo();
+            else
+                Console.Error.WriteLine("drcm stays on this host; drcm status shows whether it has joined.");
             throw;
         }
     }
@@ -80,7 +89,8 @@ internal sealed class Join(InvitingNode inviting, NewHost host, NewNode node)
             try
             {
                 var answer = await inviting.AskAsync(GuestStep.Add, node, cancellationToken);
-                if (answer.Refusal is null) return;
+                if (answer.Refusal is null)
+                    return;
                 failure = Refused(answer);
             }
             catch (ControlException e)
@@ -88,7 +98,8 @@ internal sealed class Join(InvitingNode inviting, NewHost host, NewNode node)
                 (failure, isFinal) = (e, Stopwatch.GetElapsedTime(began) > InvitingNode.AnswerTimeout);
             }
             var isUp = await own.IsUpAsync(cancellationToken);
-            if (isUp == true) return;
+            if (isUp == true)
+                return;
             if (isFinal)
             {
                 _mayBeAdded = isUp is null;

@@ -23,13 +23,27 @@ internal sealed partial class NewHost(string config, bool isSure)
 
     /// <summary>Where a daemon notes how new its copies of replicated data are.</summary>
     private static readonly string[] CopyRecords =
-        ["copies", .. Enum.GetValues<ResourceKind>().Where(kind => kind.IsDatabase()).Select(kind => kind.Word())];
+    [
+        "copies",
+        .. Enum.GetValues<ResourceKind>().Where(kind => kind.IsDatabase()).Select(kind => kind.Word()),
+    ];
 
     /// <summary>What a daemon stores: docs/internals/stored-formats.md.</summary>
     private static readonly string[] SpoolNames =
     [
-        "raft", "raft.removed", "lock", "promises", "identity", "incarnation", "configured", "applied",
-        "promises.spare", "incarnation.spare", "alerts.local", ConfigurationVersion.Folder, .. CopyRecords,
+        "raft",
+        "raft.removed",
+        "lock",
+        "promises",
+        "identity",
+        "incarnation",
+        "configured",
+        "applied",
+        "promises.spare",
+        "incarnation.spare",
+        "alerts.local",
+        ConfigurationVersion.Folder,
+        .. CopyRecords,
     ];
 
     private readonly PlacedFiles _placed = new();
@@ -52,15 +66,18 @@ internal sealed partial class NewHost(string config, bool isSure)
     /// <summary>Refuses what can be seen before anything is asked or written.</summary>
     public async Task CheckAsync(CancellationToken cancellationToken)
     {
-        if (!Environment.IsPrivilegedProcess) throw Failure("only root can make a node of this host", "use sudo");
-        if (!Directory.Exists(Home)) throw Failure($"{Home} does not exist", "install the package of drcm");
+        if (!Environment.IsPrivilegedProcess)
+            throw Failure("only root can make a node of this host", "use sudo");
+        if (!Directory.Exists(Home))
+            throw Failure($"{Home} does not exist", "install the package of drcm");
         Service.CheckInstalled();
         _ = ConfigFiles.TryRead(config, out var present, out _);
         if (await OwnNode.TryStatusAsync(DaemonOf(present), cancellationToken) is { } status)
         {
             throw Failure(
                 $"drcm runs on this host already, as {status.Cluster.Node}",
-                "see drcm status; if this host is to leave that cluster, stop drcm first");
+                "see drcm status; if this host is to leave that cluster, stop drcm first"
+            );
         }
         if (Service.IsActive)
             throw Failure("drcm runs on this host, and does not answer", $"{Service.Remedy}, and stop drcm first");
@@ -73,10 +90,12 @@ internal sealed partial class NewHost(string config, bool isSure)
     public static void RequireNoCopies(string node, CmConfigFile file)
     {
         var spool = file.Local.SpoolDir;
-        if (!HasBeenUsed(spool) || CopyRecords.All(name => Entries(Path.Combine(spool, name)).Length == 0)) return;
+        if (!HasBeenUsed(spool) || CopyRecords.All(name => Entries(Path.Combine(spool, name)).Length == 0))
+            return;
         throw Failure(
             $"this host is the node {node} already; a join would replace its data, which may be the newest",
-            $"start drcm here instead. If you know that another node has the newest data, empty {spool} and join");
+            $"start drcm here instead. If you know that another node has the newest data, empty {spool} and join"
+        );
     }
 
     /// <summary>Asks if anything on this host would be replaced.</summary>
@@ -92,31 +111,44 @@ internal sealed partial class NewHost(string config, bool isSure)
             HasBeenUsed(spool) ? $"the cluster log and history; kept in {KeptSpool(spool)}" : null,
         ];
         string[] all = [.. own.OfType<string>(), .. data];
-        if (all.Length == 0) return;
+        if (all.Length == 0)
+            return;
         var list = $"This replaces on this host:\n{string.Join('\n', all.Select(line => $"  {line}"))}";
-        if (isSure || Console.IsInputRedirected) Console.Error.WriteLine(list);
-        if (!isSure) Confirmation.Ask(command, list, "yes", "that", "nothing was changed; to agree, add --yes");
+        if (isSure || Console.IsInputRedirected)
+            Console.Error.WriteLine(list);
+        if (!isSure)
+            Confirmation.Ask(command, list, "yes", "that", "nothing was changed; to agree, add --yes");
     }
 
     /// <summary>Writes everything, and starts the daemon.</summary>
     /// <param name="key">Null: a new one.</param>
     /// <returns>What has happened to each of <paramref name="files"/>.</returns>
     public ImmutableArray<FileCopy> Start(
-        string node, string text, UnixFileMode mode, byte[]? key, ImmutableArray<TravellingFile> files)
+        string node,
+        string text,
+        UnixFileMode mode,
+        byte[]? key,
+        ImmutableArray<TravellingFile> files
+    )
     {
         try
         {
-            if (Path.Exists(config)) _placed.Move(config, PlacedFiles.FreeNameBeside(config));
+            if (Path.Exists(config))
+                _placed.Move(config, PlacedFiles.FreeNameBeside(config));
             WriteKey(key);
             _placed.Write(Home, config, Encoding.UTF8.GetBytes(text), mode);
             var previous = $"{config}.previous";
-            if (Path.Exists(previous)) _placed.Move(previous, PlacedFiles.FreeNameBeside(previous));
+            if (Path.Exists(previous))
+                _placed.Move(previous, PlacedFiles.FreeNameBeside(previous));
             _placed.AtUndo(() => File.Delete(previous));
             ImmutableArray<FileCopy> copies =
-                [.. files.Select(file => _placed.Receive(node, Home, new FileOrder(file, IsPreview: false)))];
+            [
+                .. files.Select(file => _placed.Receive(node, Home, new FileOrder(file, IsPreview: false))),
+            ];
             var spool = CmConfigReader.Read(text).Local.SpoolDir;
             PrepareSpool(spool);
-            foreach (var row in Agreed) WriteAgreement(spool, row);
+            foreach (var row in Agreed)
+                WriteAgreement(spool, row);
             _placed.AtUndo(Service.Stop);
             Service.Start();
             return copies;
@@ -153,17 +185,20 @@ internal sealed partial class NewHost(string config, bool isSure)
 
     /// <summary>Others may use the spool's directory too.</summary>
     private static string[] OwnEntries(string spool) =>
-    [
-        .. from entry in Entries(spool)
-           let name = Path.GetFileName(entry)
-           where SpoolNames.Any(own => name == own || name == $"{own}.new" || name == own + PlacedFiles.Unfinished)
-               || LogOrHistory().IsMatch(name)
-           select entry,
-    ];
+        [
+            .. from entry in Entries(spool)
+            let name = Path.GetFileName(entry)
+            where
+                SpoolNames.Any(own => name == own || name == $"{own}.new" || name == own + PlacedFiles.Unfinished)
+                || LogOrHistory().IsMatch(name)
+            select entry,
+        ];
 
     [GeneratedRegex(
         @"^(raft-\d+-.+-\d+|audit\.db(\.damaged)?(-wal|-shm|-journal)?)$",
-        RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1000)]
+        RegexOptions.ExplicitCapture,
+        matchTimeoutMilliseconds: 1000
+    )]
     private static partial Regex LogOrHistory();
 
     private static string KeptSpool(string spool) => PlacedFiles.FreeNameBeside(Path.Combine(spool, FormerSpool));
@@ -178,7 +213,8 @@ internal sealed partial class NewHost(string config, bool isSure)
     private void WriteKey(byte[]? key)
     {
         // The whole directory: the daemon would also accept the keys of an unfinished rotation.
-        if (Entries(Keys).Length > 0) _placed.Move(Keys, PlacedFiles.FreeNameBeside(Keys));
+        if (Entries(Keys).Length > 0)
+            _placed.Move(Keys, PlacedFiles.FreeNameBeside(Keys));
         _placed.MakeFolder(Keys, AuthKeyRules.DirectoryMode);
         _placed.AtUndo(() => Array.ForEach(Entries(Keys), File.Delete));
         AuthKeyFile.Create(config, key);
@@ -200,18 +236,22 @@ internal sealed partial class NewHost(string config, bool isSure)
         {
             var kept = KeptSpool(spool);
             _placed.MakeFolder(kept, Folder);
-            foreach (var entry in OwnEntries(spool)) _placed.Move(entry, Path.Combine(kept, Path.GetFileName(entry)));
+            foreach (var entry in OwnEntries(spool))
+                _placed.Move(entry, Path.Combine(kept, Path.GetFileName(entry)));
         }
         var before = OwnEntries(spool);
         _placed.AtUndo(() =>
         {
             foreach (var entry in OwnEntries(spool).Except(before, StringComparer.Ordinal))
             {
-                if (!Directory.Exists(entry)) File.Delete(entry);
+                if (!Directory.Exists(entry))
+                    File.Delete(entry);
                 // Somebody else may have used such a common name meanwhile.
-                else if (CopyRecords.Contains(Path.GetFileName(entry)) && Entries(entry) is not []) SetAside(entry);
+                else if (CopyRecords.Contains(Path.GetFileName(entry)) && Entries(entry) is not [])
+                    SetAside(entry);
 #pragma warning disable RS0030 // The daemon that this command has started has made it.
-                else Directory.Delete(entry, recursive: true);
+                else
+                    Directory.Delete(entry, recursive: true);
 #pragma warning restore RS0030
             }
         });

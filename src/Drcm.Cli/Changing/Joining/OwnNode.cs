@@ -43,17 +43,22 @@ internal sealed class OwnNode(string name, CmConfigFile file, long applied)
 
     /// <summary>Waits until the node is up, and all nodes vote that are to vote.</summary>
     /// <returns>False: that has not happened in time.</returns>
-    public Task<bool> UntilSettledAsync(CancellationToken cancellationToken) => UntilAsync(
-        status => IsUp(status) && status.Cluster.HasQuorum
-            && status.Nodes.Any(n => n.Name == name && n.IsVoter == Definition(n)?.IsVoter),
-        cancellationToken);
+    public Task<bool> UntilSettledAsync(CancellationToken cancellationToken) =>
+        UntilAsync(
+            status =>
+                IsUp(status)
+                && status.Cluster.HasQuorum
+                && status.Nodes.Any(n => n.Name == name && n.IsVoter == Definition(n)?.IsVoter),
+            cancellationToken
+        );
 
     /// <summary>Prints what <c>drcm config check</c> finds on this host.</summary>
     public void PrintFindings(NewHost host)
     {
         foreach (var finding in HostCheck.Check(file, host.Config, new NodeId(name), new LinuxHost()))
             Console.Error.WriteLine(finding.Render(host.Config));
-        if (host.Service.Advice is { } advice) Console.Error.WriteLine(advice);
+        if (host.Service.Advice is { } advice)
+            Console.Error.WriteLine(advice);
     }
 
     /// <summary>The file says that only of a cluster whose voters are all there.</summary>
@@ -65,20 +70,26 @@ internal sealed class OwnNode(string name, CmConfigFile file, long applied)
         var survival = Survival.On(host, definition);
         string[] absent =
         [
-            .. status.Nodes.Where(n => Definition(n)?.IsVoter == true)
-                .Where(n => n is not { Status: NodeStatus.Up, IsVoter: true }).Select(n => n.Name),
+            .. status
+                .Nodes.Where(n => Definition(n)?.IsVoter == true)
+                .Where(n => n is not { Status: NodeStatus.Up, IsVoter: true })
+                .Select(n => n.Name),
         ];
         var condition = absent.Length > 0 ? $"With {string.Join(", ", absent)} up and voting, the" : "The";
         Print($"{condition} cluster survives:", survival.Survives);
         Print("It does not survive:", survival.StopsFor);
-        if (Arbitrators.Words(definition, host) is { Length: > 0 } arbitrator) Print("Router:", [arbitrator]);
-        if (survival.HelpsMost.Length > 0) Print("What helps most:", [survival.HelpsMost]);
+        if (Arbitrators.Words(definition, host) is { Length: > 0 } arbitrator)
+            Print("Router:", [arbitrator]);
+        if (survival.HelpsMost.Length > 0)
+            Print("What helps most:", [survival.HelpsMost]);
 
         static void Print(string heading, ImmutableArray<string> clauses)
         {
-            if (clauses.IsEmpty) return;
+            if (clauses.IsEmpty)
+                return;
             Console.Out.WriteLine(heading);
-            foreach (var clause in clauses) Console.Out.Write($"  - {Paragraphs.Wrap(clause, 4).TrimStart()}");
+            foreach (var clause in clauses)
+                Console.Out.Write($"  - {Paragraphs.Wrap(clause, 4).TrimStart()}");
         }
     }
 
@@ -90,7 +101,7 @@ internal sealed class OwnNode(string name, CmConfigFile file, long applied)
 
     private async Task<bool> UntilAsync(Func<ClusterStatus, bool> holds, CancellationToken cancellationToken)
     {
-        for (var began = Stopwatch.GetTimestamp(); Stopwatch.GetElapsedTime(began) < Timeout;)
+        for (var began = Stopwatch.GetTimestamp(); Stopwatch.GetElapsedTime(began) < Timeout; )
         {
             if (await TryStatusAsync(NewHost.DaemonOf(file), cancellationToken) is { } status && holds(status))
                 return true;

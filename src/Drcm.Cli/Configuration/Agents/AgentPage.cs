@@ -13,17 +13,27 @@ internal static class AgentPage
     public static string Of(OcfAgent agent, OcfMetadata metadata)
     {
         var page = new StringBuilder($"{Paint.Bold(agent.ToString())}: {metadata.Short}\n");
-        if (metadata.NeedsPromotion(agent.Type)) page.Append('\n').Append(Paragraphs.Wrap($"Not supported: {OcfCheck.NeedsPromotion(agent)}.", 0));
+        if (metadata.NeedsPromotion(agent.Type))
+            page.Append('\n').Append(Paragraphs.Wrap($"Not supported: {OcfCheck.NeedsPromotion(agent)}.", 0));
         page.Append('\n').Append(Paragraphs.Wrap(metadata.Long, 0));
         page.Append($"\n{Paint.Bold("Parameters")}\n");
         // Required parameters come first.
         foreach (var parameter in metadata.Parameters.OrderBy(p => !p.IsRequired))
         {
-            var facts = parameter.IsRequired ? "required" : parameter.Default.Length > 0 ? $"default {parameter.Default}" : "optional";
-            page.Append($"\n  {Paint.Bold(parameter.Name)} ({parameter.Type}, {facts})\n").Append(Paragraphs.Wrap(parameter.Long.Length > 0 ? parameter.Long : parameter.Short, Indent));
+            var facts =
+                parameter.IsRequired ? "required"
+                : parameter.Default.Length > 0 ? $"default {parameter.Default}"
+                : "optional";
+            page.Append($"\n  {Paint.Bold(parameter.Name)} ({parameter.Type}, {facts})\n")
+                .Append(Paragraphs.Wrap(parameter.Long.Length > 0 ? parameter.Long : parameter.Short, Indent));
         }
-        var advised = Actions.Select(a => (Action: a, Time: metadata.TimeoutOf(a))).Where(a => a.Time is not null).Select(a => $"{a.Action} {a.Time!.Value.TotalSeconds:0.#} s").ToArray();
-        if (advised.Length > 0) page.Append($"\n{Paint.Bold("Timeouts")} {string.Join(", ", advised)}\n");
+        var advised = Actions
+            .Select(a => (Action: a, Time: metadata.TimeoutOf(a)))
+            .Where(a => a.Time is not null)
+            .Select(a => $"{a.Action} {a.Time!.Value.TotalSeconds:0.#} s")
+            .ToArray();
+        if (advised.Length > 0)
+            page.Append($"\n{Paint.Bold("Timeouts")} {string.Join(", ", advised)}\n");
         return page.ToString();
     }
 }

@@ -13,15 +13,44 @@ internal sealed record AgentLine(string Agent, string Description, bool Supporte
 
 /// <summary>What <c>drcm agents show --json</c> prints.</summary>
 internal sealed record AgentReport(
-    string Agent, string Version, bool Supported, string Description, string LongDescription, ImmutableArray<ParameterReport> Parameters, ImmutableArray<ActionReport> Actions)
+    string Agent,
+    string Version,
+    bool Supported,
+    string Description,
+    string LongDescription,
+    ImmutableArray<ParameterReport> Parameters,
+    ImmutableArray<ActionReport> Actions
+)
 {
-    public static AgentReport Of(OcfAgent agent, OcfMetadata metadata) => new(
-        agent.ToString(), metadata.Version, !metadata.NeedsPromotion(agent.Type), metadata.Short, metadata.Long,
-        [.. metadata.Parameters.Select(p => new ParameterReport(p.Name, p.Type, p.Default, p.IsRequired, p.Short, p.Long))],
-        [.. metadata.Actions.Select(a => new ActionReport(a.Name, a.Timeout?.TotalSeconds))]);
+    public static AgentReport Of(OcfAgent agent, OcfMetadata metadata) =>
+        new(
+            agent.ToString(),
+            metadata.Version,
+            !metadata.NeedsPromotion(agent.Type),
+            metadata.Short,
+            metadata.Long,
+            [
+                .. metadata.Parameters.Select(p => new ParameterReport(
+                    p.Name,
+                    p.Type,
+                    p.Default,
+                    p.IsRequired,
+                    p.Short,
+                    p.Long
+                )),
+            ],
+            [.. metadata.Actions.Select(a => new ActionReport(a.Name, a.Timeout?.TotalSeconds))]
+        );
 }
 
-internal sealed record ParameterReport(string Name, string Type, string Default, bool Required, string Description, string LongDescription);
+internal sealed record ParameterReport(
+    string Name,
+    string Type,
+    string Default,
+    bool Required,
+    string Description,
+    string LongDescription
+);
 
 /// <param name="TimeoutSeconds">Timeout that the agent advises; null: none.</param>
 internal sealed record ActionReport(string Name, double? TimeoutSeconds);

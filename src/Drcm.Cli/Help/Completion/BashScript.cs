@@ -54,11 +54,14 @@ internal static class BashScript
     {
         var entries = CommandTree.Of(root).ToList();
         var script = new StringBuilder(Head);
-        foreach (var entry in entries.Skip(1)) script.Append($"            '{entry.Path}') path='{entry.Path}' place=0 ;;\n");
+        foreach (var entry in entries.Skip(1))
+            script.Append($"            '{entry.Path}') path='{entry.Path}' place=0 ;;\n");
         script.Append(AfterPaths);
-        foreach (var entry in entries) AddOptionValues(script, entry);
+        foreach (var entry in entries)
+            AddOptionValues(script, entry);
         script.Append(AfterOptions);
-        foreach (var entry in entries) AddWords(script, entry);
+        foreach (var entry in entries)
+            AddWords(script, entry);
         return script.Append(Tail).ToString();
     }
 
@@ -67,7 +70,10 @@ internal static class BashScript
     {
         foreach (var kind in entry.Options.Where(o => CommandTree.ValueName(o) is not null).GroupBy(ValueKinds.Of))
         {
-            var patterns = string.Join(" | ", kind.SelectMany(CommandTree.Spellings).Select(s => $"'{entry.Path} {s}'"));
+            var patterns = string.Join(
+                " | ",
+                kind.SelectMany(CommandTree.Spellings).Select(s => $"'{entry.Path} {s}'")
+            );
             script.Append($"        {patterns}) _drcm_offer {ValueKinds.Word(kind.Key)} \"$cur\"; return ;;\n");
         }
     }
@@ -75,11 +81,16 @@ internal static class BashScript
     private static void AddWords(StringBuilder script, CommandTree.Entry entry)
     {
         var options = string.Join(' ', entry.Options.SelectMany(CommandTree.Spellings).Append("--help"));
-        script.Append($"        '{entry.Path}')\n            if [[ $cur == -* ]]; then _drcm_offer words \"$cur\" '{options}'; return; fi\n");
+        script.Append(
+            $"        '{entry.Path}')\n            if [[ $cur == -* ]]; then _drcm_offer words \"$cur\" '{options}'; return; fi\n"
+        );
         var commands = string.Join(' ', entry.Subcommands.Select(c => c.Name));
-        if (commands.Length > 0) script.Append($"            if ((place == 0)); then _drcm_offer words \"$cur\" '{commands}'; fi\n");
+        if (commands.Length > 0)
+            script.Append($"            if ((place == 0)); then _drcm_offer words \"$cur\" '{commands}'; fi\n");
         for (var place = 0; place < entry.Command.Arguments.Count; place++)
-            script.Append($"            if ((place == {place})); then _drcm_offer {ValueKinds.Word(ValueKinds.At(entry.Command, place))} \"$cur\"; fi\n");
+            script.Append(
+                $"            if ((place == {place})); then _drcm_offer {ValueKinds.Word(ValueKinds.At(entry.Command, place))} \"$cur\"; fi\n"
+            );
         script.Append("            ;;\n");
     }
 }

@@ -10,13 +10,18 @@ internal static class CompletionCommand
     public const string Name = "completion";
 
     /// <param name="root">Called only when a script is requested, because the command tree is complete then.</param>
-    public static Command Create(Func<RootCommand> root) => CommandAction.Family(
-        Name, "scripts that complete commands, options and names: source <(drcm completion bash)",
-        Shell("bash", "for bash; a package installs it", () => BashScript.Of(root())),
-        Shell("zsh", "for zsh; a package installs it", () => ZshScript.Of(root())),
-        Names("nodes", "nodenames in cm.cfg, one on a line", cluster => cluster.Nodes.Select(n => n.Id.Value)),
-        Names("resources", "resources in cm.cfg, one on a line", cluster => cluster.Resources.Select(r => r.Id.ToString())),
-        Agents());
+    public static Command Create(Func<RootCommand> root) =>
+        CommandAction.Family(
+            Name,
+            "scripts that complete commands, options and names: source <(drcm completion bash)",
+            Shell("bash", "for bash; a package installs it", () => BashScript.Of(root())),
+            Shell("zsh", "for zsh; a package installs it", () => ZshScript.Of(root())),
+            Names("nodes", "nodenames in cm.cfg, one on a line", cluster => cluster.Nodes.Select(n => n.Id.Value)),
+            Names("resources", "resources in cm.cfg, one on a line", cluster =>
+                cluster.Resources.Select(r => r.Id.ToString())
+            ),
+            Agents()
+        );
 
     private static Command Shell(string name, string description, Func<string> script)
     {
@@ -34,7 +39,8 @@ internal static class CompletionCommand
         var command = new Command("agents", "OCF agents of this host, one on a line") { Hidden = true };
         command.SetAction(_ =>
         {
-            foreach (var agent in AgentsCommand.Installed(new LinuxHost(), provider: null)) Console.Out.WriteLine(agent);
+            foreach (var agent in AgentsCommand.Installed(new LinuxHost(), provider: null))
+                Console.Out.WriteLine(agent);
             return ExitCodes.Success;
         });
         return command;
@@ -48,9 +54,12 @@ internal static class CompletionCommand
         command.Hidden = true;
         command.SetAction(parsed =>
         {
-            if (!ConfigFiles.TryRead(parsed.GetRequiredValue(config), out var file, out _)) return ExitCodes.Failed;
-            if (file.Definition is not { } cluster) return ExitCodes.Failed;
-            foreach (var line in names(cluster)) Console.Out.WriteLine(line);
+            if (!ConfigFiles.TryRead(parsed.GetRequiredValue(config), out var file, out _))
+                return ExitCodes.Failed;
+            if (file.Definition is not { } cluster)
+                return ExitCodes.Failed;
+            foreach (var line in names(cluster))
+                Console.Out.WriteLine(line);
             return ExitCodes.Success;
         });
         return command;

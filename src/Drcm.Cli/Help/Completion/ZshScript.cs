@@ -22,7 +22,8 @@ internal static class ZshScript
     public static string Of(RootCommand root)
     {
         var script = new StringBuilder(Head);
-        foreach (var entry in CommandTree.Of(root)) AddFunction(script, entry);
+        foreach (var entry in CommandTree.Of(root))
+            AddFunction(script, entry);
         return script.Append(Tail).ToString();
     }
 
@@ -34,16 +35,23 @@ internal static class ZshScript
         {
             script.Append("    _arguments");
             AddOptions(script, entry);
-            foreach (var argument in entry.Command.Arguments) script.Append($" \\\n        {Quoted($":{argument.Name}:{Action(ValueKinds.Of(argument))}")}");
+            foreach (var argument in entry.Command.Arguments)
+                script.Append($" \\\n        {Quoted($":{argument.Name}:{Action(ValueKinds.Of(argument))}")}");
             script.Append("\n}\n");
             return;
         }
         script.Append("    local curcontext=$curcontext state line\n    _arguments -C");
         AddOptions(script, entry);
-        script.Append(" \\\n        '1:command:->command' '*::argument:->argument'\n    case $state in\n        command)\n            local -a commands=(\n");
-        foreach (var command in commands) script.Append($"                {Quoted($"{command.Name}:{command.Description}")}\n");
-        script.Append("            )\n            _describe command commands ;;\n        argument)\n            case $line[1] in\n");
-        foreach (var command in commands) script.Append($"                {command.Name}) {Name($"{entry.Path} {command.Name}")} ;;\n");
+        script.Append(
+            " \\\n        '1:command:->command' '*::argument:->argument'\n    case $state in\n        command)\n            local -a commands=(\n"
+        );
+        foreach (var command in commands)
+            script.Append($"                {Quoted($"{command.Name}:{command.Description}")}\n");
+        script.Append(
+            "            )\n            _describe command commands ;;\n        argument)\n            case $line[1] in\n"
+        );
+        foreach (var command in commands)
+            script.Append($"                {command.Name}) {Name($"{entry.Path} {command.Name}")} ;;\n");
         script.Append("            esac ;;\n    esac\n}\n");
     }
 
@@ -52,25 +60,28 @@ internal static class ZshScript
         foreach (var option in entry.Options)
         {
             var value = CommandTree.ValueName(option) is { } name ? $":{name}:{Action(ValueKinds.Of(option))}" : "";
-            foreach (var spelling in CommandTree.Spellings(option)) script.Append($" \\\n        {Quoted($"{spelling}[{Bracketed(option.Description ?? "")}]{value}")}");
+            foreach (var spelling in CommandTree.Spellings(option))
+                script.Append($" \\\n        {Quoted($"{spelling}[{Bracketed(option.Description ?? "")}]{value}")}");
         }
         script.Append(" \\\n        '--help[how it is used]'");
     }
 
     private static string Name(string path) => $"_{path.Replace(' ', '_')}";
 
-    private static string Action(ValueKind kind) => kind switch
-    {
-        ValueKind.File => "_files",
-        ValueKind.Directory => "_files -/",
-        ValueKind.Node => "_drcm_nodes",
-        ValueKind.Resource => "_drcm_resources",
-        ValueKind.NodeOrResource => "_drcm_names",
-        ValueKind.Agent => "_drcm_agents",
-        _ => " ",
-    };
+    private static string Action(ValueKind kind) =>
+        kind switch
+        {
+            ValueKind.File => "_files",
+            ValueKind.Directory => "_files -/",
+            ValueKind.Node => "_drcm_nodes",
+            ValueKind.Resource => "_drcm_resources",
+            ValueKind.NodeOrResource => "_drcm_names",
+            ValueKind.Agent => "_drcm_agents",
+            _ => " ",
+        };
 
-    private static string Bracketed(string text) => text.Replace("[", "\\[", StringComparison.Ordinal).Replace("]", "\\]", StringComparison.Ordinal);
+    private static string Bracketed(string text) =>
+        text.Replace("[", "\\[", StringComparison.Ordinal).Replace("]", "\\]", StringComparison.Ordinal);
 
     private static string Quoted(string text) => $"'{text.Replace("'", "'\\''", StringComparison.Ordinal)}'";
 }

@@ -13,7 +13,8 @@ internal sealed class Roff
 
     public Roff Text(string text)
     {
-        foreach (var line in text.Split('\n')) _page.Append(Escape(line)).Append('\n');
+        foreach (var line in text.Split('\n'))
+            _page.Append(Escape(line)).Append('\n');
         return this;
     }
 
@@ -37,8 +38,11 @@ internal sealed class Roff
     /// <summary>A dot or an apostrophe at the beginning of a line would start a macro, and a bare hyphen would become a dash.</summary>
     private static string Escape(string text)
     {
-        var escaped = text.Replace("\\", "\\e", StringComparison.Ordinal).Replace("-", "\\-", StringComparison.Ordinal)
-            .Replace("^", "\\(ha", StringComparison.Ordinal).Replace("~", "\\(ti", StringComparison.Ordinal).Replace("`", "\\(ga", StringComparison.Ordinal)
+        var escaped = text.Replace("\\", "\\e", StringComparison.Ordinal)
+            .Replace("-", "\\-", StringComparison.Ordinal)
+            .Replace("^", "\\(ha", StringComparison.Ordinal)
+            .Replace("~", "\\(ti", StringComparison.Ordinal)
+            .Replace("`", "\\(ga", StringComparison.Ordinal)
             .Replace("…", "...", StringComparison.Ordinal);
         return escaped is ['.' or '\'', ..] ? "\\&" + escaped : escaped;
     }

@@ -11,9 +11,21 @@ internal static class ExistingCommand
 {
     public static Command Create()
     {
-        var directory = new Option<string>("--dir") { Description = "the directory of the original", HelpName = "DIR", DefaultValueFactory = _ => "/etc/drcm" };
+        var directory = new Option<string>("--dir")
+        {
+            Description = "the directory of the original",
+            HelpName = "DIR",
+            DefaultValueFactory = _ => "/etc/drcm",
+        };
         var json = CommonOptions.Json();
-        var command = new Command("drcm", "check an existing /etc/drcm of the original, and say what changes; writes nothing") { directory, json };
+        var command = new Command(
+            "drcm",
+            "check an existing /etc/drcm of the original, and say what changes; writes nothing"
+        )
+        {
+            directory,
+            json,
+        };
         command.SetBody(parsed => Run(Path.GetFullPath(parsed.GetRequiredValue(directory)), parsed.GetValue(json)));
         return command;
     }
@@ -21,22 +33,37 @@ internal static class ExistingCommand
     private static int Run(string directory, bool asJson)
     {
         var path = $"{directory}/cm.cfg";
-        if (!ConfigFiles.TryRead(path, out var file, out var problem)) throw new ControlException(problem, "", ExitCodes.Failed);
+        if (!ConfigFiles.TryRead(path, out var file, out var problem))
+            throw new ControlException(problem, "", ExitCodes.Failed);
         var host = new LinuxHost();
-        var findings = file.Diagnostics.Concat(HostCheck.Check(file, path, node: null, host)).OrderBy(d => d.Line).ThenBy(d => d.Column).ToList();
+        var findings = file
+            .Diagnostics.Concat(HostCheck.Check(file, path, node: null, host))
+            .OrderBy(d => d.Line)
+            .ThenBy(d => d.Column)
+            .ToList();
         var tree = new ExistingTree(directory, LimitedFile.Config(path), file, host);
         var report = new ExistingReport(
-            directory, findings.All(d => d.Severity != Severity.Error), [.. tree.Keeps()], [.. tree.Changes()], [.. findings.Select(d => d.Render(path))]);
+            directory,
+            findings.All(d => d.Severity != Severity.Error),
+            [.. tree.Keeps()],
+            [.. tree.Changes()],
+            [.. findings.Select(d => d.Render(path))]
+        );
         if (asJson)
         {
             Console.Out.WriteLine(JsonSerializer.Serialize(report, ImportJson.Default.ExistingReport));
         }
         else
         {
-            foreach (var line in report.Keeps) Console.Out.WriteLine($"as before: {line}");
-            foreach (var line in report.Changes) Console.Out.WriteLine($"changes: {line}");
-            foreach (var finding in report.Findings) Console.Out.WriteLine(finding);
+            foreach (var line in report.Keeps)
+                Console.Out.WriteLine($"as before: {line}");
+            foreach (var line in report.Changes)
+                Console.Out.WriteLine($"changes: {line}");
+            foreach (var finding in report.Findings)
+                Console.Out.WriteLine(finding);
         }
-        return !report.Ok ? ExitCodes.Failed : findings.Count > 0 ? ExitCodes.Usage : ExitCodes.Success;
+        return !report.Ok ? ExitCodes.Failed
+            : findings.Count > 0 ? ExitCodes.Usage
+            : ExitCodes.Success;
     }
 }

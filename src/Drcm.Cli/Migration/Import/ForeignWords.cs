@@ -30,8 +30,12 @@ internal static class ForeignWords
         ("node", "list show status", "use drcm status"),
         ("resource", "list show status", "use drcm status"),
         ("cluster", "list show status", "use drcm status"),
-        ("", "failover promote", "use drcm postgres switchover NICKNAME NODE, or drcm node standby NODE. "
-            + "If the primary is lost and no standby has all commits, use drcm postgres accept-loss NICKNAME NODE"),
+        (
+            "",
+            "failover promote",
+            "use drcm postgres switchover NICKNAME NODE, or drcm node standby NODE. "
+                + "If the primary is lost and no standby has all commits, use drcm postgres accept-loss NICKNAME NODE"
+        ),
         ("", "stonith fence", "if you have switched a node off, use drcm node confirm-down NODE"),
         ("", "show-config", "use drcm config show"),
         ("resource", "create add update delete remove group meta", Edit),
@@ -41,17 +45,20 @@ internal static class ForeignWords
 
     /// <param name="path">All words of a command: <c>drcm cluster stop</c>.</param>
     /// <returns>Null: the option is not known from elsewhere either.</returns>
-    public static string? RemedyForOption(string path, string option) => (path, option) switch
-    {
-        ("drcm cluster stop" or "drcm cluster start", "--all") => $"leave it out: {path} acts on all nodes",
-        ("drcm postgres switchover", "--candidate" or "--leader" or "--primary" or "--master") =>
-            $"use {path} NICKNAME NODE, with the node that is to get the primary",
-        _ => null,
-    };
+    public static string? RemedyForOption(string path, string option) =>
+        (path, option) switch
+        {
+            ("drcm cluster stop" or "drcm cluster start", "--all") => $"leave it out: {path} acts on all nodes",
+            ("drcm postgres switchover", "--candidate" or "--leader" or "--primary" or "--master") =>
+                $"use {path} NICKNAME NODE, with the node that is to get the primary",
+            _ => null,
+        };
 
     /// <param name="family">The last word that drcm knows: <c>drcm</c>, <c>node</c>.</param>
     /// <returns>Null: the word is not known from elsewhere either.</returns>
-    public static string? Remedy(string family, string word) => Table
-        .Where(row => (row.Family.Length == 0 || row.Family == family) && row.Words.Split(' ').Contains(word))
-        .Select(row => row.Remedy).FirstOrDefault();
+    public static string? Remedy(string family, string word) =>
+        Table
+            .Where(row => (row.Family.Length == 0 || row.Family == family) && row.Words.Split(' ').Contains(word))
+            .Select(row => row.Remedy)
+            .FirstOrDefault();
 }

@@ -12,7 +12,8 @@ internal static class CheckConfig
     /// <returns>0: the file is good, perhaps with warnings, or a default file was written; 1: it has errors.</returns>
     public static int Run(string path)
     {
-        if (!File.Exists(path) && !Directory.Exists(path)) return WriteDefault(path);
+        if (!File.Exists(path) && !Directory.Exists(path))
+            return WriteDefault(path);
         if (!ConfigFiles.TryText(path, out var text, out var problem))
         {
             Console.Error.WriteLine($"{ServerProgram.Name}: ERROR - {problem}");
@@ -38,7 +39,13 @@ internal static class CheckConfig
     }
 
     /// <summary>All lines that the check prints for a file.</summary>
-    public static (string Lines, bool IsGood) Lines(string path, string text, CmConfigFile read, IHostFacts host, ImmutableArray<Diagnostic> hostFindings)
+    public static (string Lines, bool IsGood) Lines(
+        string path,
+        string text,
+        CmConfigFile read,
+        IHostFacts host,
+        ImmutableArray<Diagnostic> hostFindings
+    )
     {
         var file = FileOf(text, read);
         List<string> lines =
@@ -61,7 +68,8 @@ internal static class CheckConfig
 
     private static string Stamped(OriginalFile file, IEnumerable<string> lines)
     {
-        var stamp = $"{ServerTexts.Time(DateTimeOffset.Now)} {file.Server.GetValueOrDefault("service_name", ServerProgram.Name)}: ";
+        var stamp =
+            $"{ServerTexts.Time(DateTimeOffset.Now)} {file.Server.GetValueOrDefault("service_name", ServerProgram.Name)}: ";
         return string.Concat(lines.Select(l => $"{stamp}{l}\n"));
     }
 
@@ -73,13 +81,19 @@ internal static class CheckConfig
             {
                 file.Write(System.Text.Encoding.UTF8.GetBytes(ConfigTemplate.Text));
             }
-            Console.Out.WriteLine($"{ServerTexts.Time(DateTimeOffset.Now)} {ServerProgram.Name}: Building default config file {path}");
-            Console.Out.WriteLine($"{ServerTexts.Time(DateTimeOffset.Now)} {ServerProgram.Name}: INFO - edit it, then check it with the same command");
+            Console.Out.WriteLine(
+                $"{ServerTexts.Time(DateTimeOffset.Now)} {ServerProgram.Name}: Building default config file {path}"
+            );
+            Console.Out.WriteLine(
+                $"{ServerTexts.Time(DateTimeOffset.Now)} {ServerProgram.Name}: INFO - edit it, then check it with the same command"
+            );
             return ExitCodes.Success;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            Console.Error.WriteLine($"{ServerProgram.Name}: ERROR - {path} does not exist and cannot be written: {e.Message}; make its directory, or name another with --config-file");
+            Console.Error.WriteLine(
+                $"{ServerProgram.Name}: ERROR - {path} does not exist and cannot be written: {e.Message}; make its directory, or name another with --config-file"
+            );
             return ExitCodes.Failed;
         }
     }

@@ -18,7 +18,8 @@ internal sealed class ClientCommands(ServerArguments arguments, TextWriter outpu
         var asked = arguments;
         try
         {
-            if (parts.Length > 1) asked = ServerArguments.Parse(parts[1].StartsWith('-') ? parts[1..] : ["-n", .. parts[1..]]);
+            if (parts.Length > 1)
+                asked = ServerArguments.Parse(parts[1].StartsWith('-') ? parts[1..] : ["-n", .. parts[1..]]);
         }
         catch (FormatException e)
         {
@@ -41,7 +42,9 @@ internal sealed class ClientCommands(ServerArguments arguments, TextWriter outpu
                 await output.WriteAsync(ServerTexts.ClientHelp);
                 return ExitCodes.Success;
             default:
-                await errors.WriteLineAsync($"{ServerProgram.Name}: ERROR - there is no command {words}; the commands are cm_stat, rstats, ping, printcfg and help");
+                await errors.WriteLineAsync(
+                    $"{ServerProgram.Name}: ERROR - there is no command {words}; the commands are cm_stat, rstats, ping, printcfg and help"
+                );
                 return ExitCodes.Failed;
         }
     }
@@ -50,7 +53,8 @@ internal sealed class ClientCommands(ServerArguments arguments, TextWriter outpu
     {
         var (view, _) = await _look.ViewAsync(cancellationToken);
         var nodes = Called(view, name);
-        if (nodes.Count == 0) return await NoSuchAsync("rstats", name);
+        if (nodes.Count == 0)
+            return await NoSuchAsync("rstats", name);
         await output.WriteAsync(RawStats.Render(view, nodes));
         return nodes.All(n => n.IsUp || (name is null && !n.IsActive)) ? ExitCodes.Success : ExitCodes.Failed;
     }

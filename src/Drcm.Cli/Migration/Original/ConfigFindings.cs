@@ -25,28 +25,50 @@ internal static class ConfigFindings
 
     public static IEnumerable<string> Original(OriginalFile file, IHostFacts host)
     {
-        if (!file.Nodes.Any(n => n.GetValueOrDefault("hostname", "").Equals(host.Hostname, StringComparison.OrdinalIgnoreCase)))
+        if (
+            !file.Nodes.Any(n =>
+                n.GetValueOrDefault("hostname", "").Equals(host.Hostname, StringComparison.OrdinalIgnoreCase)
+            )
+        )
             yield return "ERROR - The hostname of this server does not match any node hostname in config file";
-        foreach (var finding in OriginalFile.Kinds.SelectMany(kind => Scripts(file, kind, host))) yield return finding;
-        foreach (var finding in Lists(file)) yield return finding;
+        foreach (var finding in OriginalFile.Kinds.SelectMany(kind => Scripts(file, kind, host)))
+            yield return finding;
+        foreach (var finding in Lists(file))
+            yield return finding;
     }
 
     /// <summary>Findings in a file that could be read.</summary>
-    public static IEnumerable<string> Ours(string path, OriginalFile file, CmConfigFile read, ImmutableArray<Diagnostic> host)
+    public static IEnumerable<string> Ours(
+        string path,
+        OriginalFile file,
+        CmConfigFile read,
+        ImmutableArray<Diagnostic> host
+    )
     {
         foreach (var finding in read.Diagnostics.Concat(host).OrderBy(d => d.Line).ThenBy(d => d.Column))
         {
-            var place = finding.Line == 0 ? "" : string.Create(CultureInfo.InvariantCulture, $"{path}:{finding.Line}:{finding.Column}: ");
+            var place =
+                finding.Line == 0
+                    ? ""
+                    : string.Create(CultureInfo.InvariantCulture, $"{path}:{finding.Line}:{finding.Column}: ");
             yield return $"{(finding.Severity == Severity.Error ? "ERROR" : "WARNING")} - {place}{finding.What}; {finding.Remedy}";
         }
-        foreach (var reason in Unneeded(file)) yield return $"INFO - no longer needed: {reason}";
-        if (read.Definition is { } definition && file.Server.ContainsKey("dead_node_count") && definition.Timing.DeadAfter >= LongSilence)
+        foreach (var reason in Unneeded(file))
+            yield return $"INFO - no longer needed: {reason}";
+        if (
+            read.Definition is { } definition
+            && file.Server.ContainsKey("dead_node_count")
+            && definition.Timing.DeadAfter >= LongSilence
+        )
             yield return $"INFO - {DeadCount.Explain(definition.Timing)}";
     }
 
     /// <summary>Keys of the file that no longer have an effect, with the reason.</summary>
     public static IEnumerable<string> Unneeded(OriginalFile file) =>
-        NoLongerNeeded.Where(n => file.Server.ContainsKey(n.Key)).GroupBy(n => n.Why, n => n.Key).Select(reason => $"{string.Join(", ", reason)} ({reason.Key})");
+        NoLongerNeeded
+            .Where(n => file.Server.ContainsKey(n.Key))
+            .GroupBy(n => n.Why, n => n.Key)
+            .Select(reason => $"{string.Join(", ", reason)} ({reason.Key})");
 
     private static IEnumerable<string> Scripts(OriginalFile file, OriginalKind kind, IHostFacts host)
     {
@@ -60,7 +82,8 @@ internal static class ConfigFindings
             if (row.Script.Length > 0 && host.Stat(row.Script) is null)
                 yield return $"ERROR - Missing or cannot read {kind.ScriptWord}: {row.Script}";
         }
-        if (kind.Kind != ResourceKind.Application) yield break;
+        if (kind.Kind != ResourceKind.Application)
+            yield break;
         foreach (var row in rows)
         {
             var account = row.Values[1].Split(':');
@@ -69,8 +92,11 @@ internal static class ConfigFindings
             yield return $"INFO - {row.Values[0]} applciation has stop program: {row.Values[3]}";
             yield return $"INFO - {row.Values[0]} applciation has ensure script: {(row.Values.Length > 4 ? row.Values[4] : "")}";
         }
-        yield return rows.Count == 0 ? "INFO - No applications installed" : $"INFO - {rows.Count} application(s) installed";
-        if (rows.Count > 0) yield return "INFO - Check your application programs before starting CM server";
+        yield return rows.Count == 0
+            ? "INFO - No applications installed"
+            : $"INFO - {rows.Count} application(s) installed";
+        if (rows.Count > 0)
+            yield return "INFO - Check your application programs before starting CM server";
     }
 
     private static IEnumerable<string> Lists(OriginalFile file)
@@ -80,13 +106,23 @@ internal static class ConfigFindings
             var known = file.Nicknames(kind);
             foreach (var node in file.Nodes.Where(n => Entries(n, kind.HomeKey).Any(e => !known.Contains(e))))
                 yield return $"ERROR - {node.GetValueOrDefault("nodename", "")} node has {kind.ListWord} not listed in global resource";
-            foreach (var node in file.Nodes.Where(n => Entries(n, kind.BackupKey).Any(e => !known.Contains(e[(e.IndexOf(':', StringComparison.Ordinal) + 1)..].Trim()))))
+            foreach (
+                var node in file.Nodes.Where(n =>
+                    Entries(n, kind.BackupKey)
+                        .Any(e => !known.Contains(e[(e.IndexOf(':', StringComparison.Ordinal) + 1)..].Trim()))
+                )
+            )
                 yield return $"ERROR - {node.GetValueOrDefault("nodename", "")} node has backup {kind.ListWord} not listed in global resource";
-            foreach (var node in file.Nodes.Where(n => Entries(n, kind.BackupKey).Any(e => !e.Contains(':', StringComparison.Ordinal))))
+            foreach (
+                var node in file.Nodes.Where(n =>
+                    Entries(n, kind.BackupKey).Any(e => !e.Contains(':', StringComparison.Ordinal))
+                )
+            )
                 yield return $"ERROR - {node.GetValueOrDefault("nodename", "")} backup {kind.Adding} with no backup nodename, bad nodename:nickname format";
         }
     }
 
     private static IEnumerable<string> Entries(IReadOnlyDictionary<string, string> node, string key) =>
-        node.GetValueOrDefault(key, "").Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+        node.GetValueOrDefault(key, "")
+            .Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
 }

@@ -9,18 +9,23 @@ internal static class ConfigLines
         {
             foreach (var kind in OriginalFile.Kinds)
             {
-                if (node.TryGetValue(kind.HomeKey, out var home)) yield return $"Adding node {kind.NodeWord}: {WithoutBlanks(home)}";
-                if (node.TryGetValue(kind.BackupKey, out var backup)) yield return $"Adding node backup {kind.NodeWord}: {WithoutBlanks(backup)}";
+                if (node.TryGetValue(kind.HomeKey, out var home))
+                    yield return $"Adding node {kind.NodeWord}: {WithoutBlanks(home)}";
+                if (node.TryGetValue(kind.BackupKey, out var backup))
+                    yield return $"Adding node backup {kind.NodeWord}: {WithoutBlanks(backup)}";
             }
         }
         foreach (var kind in OriginalFile.Kinds)
         {
             var rows = file.Rows(kind).ToList();
-            yield return rows.Count == 0 ? $"INFO - CM config does not have any {kind.Plural}" : $"Installing CM {kind.Plural}";
+            yield return rows.Count == 0
+                ? $"INFO - CM config does not have any {kind.Plural}"
+                : $"Installing CM {kind.Plural}";
             foreach (var row in rows)
             {
                 yield return $"Adding {kind.Adding}: {row.Text}";
-                if (row.Fault is { } fault) yield return fault;
+                if (row.Fault is { } fault)
+                    yield return fault;
             }
         }
     }
@@ -49,7 +54,8 @@ internal static class ConfigLines
         yield return "Debug level set to 5";
         yield return "Verbose mode level set to 5";
         yield return "Verbose mode is enabled";
-        foreach (var kind in OriginalFile.Kinds) yield return $"{kind.Section}: {string.Join(',', file.Nicknames(kind))}";
+        foreach (var kind in OriginalFile.Kinds)
+            yield return $"{kind.Section}: {string.Join(',', file.Nicknames(kind))}";
         yield return "CM node config";
     }
 
@@ -60,12 +66,29 @@ internal static class ConfigLines
         bool Keeps(string key) => OriginalFile.IsTrue(Text(key), otherwise: false);
         yield return $"nodename = {Text("nodename")}";
         yield return $"hostname = {Text("hostname")}";
-        yield return OriginalFile.IsTrue(Text("node_is_active"), otherwise: true) ? "This node is active" : "This not is not active";
-        yield return Keeps("keep_services") ? "Will keep node_services enabled if CM is offline" : "Will stop node_services if CM is offline";
-        yield return Keeps("keep_filesystems") ? "Node will keep node_filesystems mounted if CM is offline" : "Node will unmount node_filesystems if CM is offline";
-        yield return Keeps("keep_applications") ? "Will keep node_applications enabled if CM is offline" : "Will stop node_applications if CM is offline";
+        yield return OriginalFile.IsTrue(Text("node_is_active"), otherwise: true)
+            ? "This node is active"
+            : "This not is not active";
+        yield return Keeps("keep_services")
+            ? "Will keep node_services enabled if CM is offline"
+            : "Will stop node_services if CM is offline";
+        yield return Keeps("keep_filesystems")
+            ? "Node will keep node_filesystems mounted if CM is offline"
+            : "Node will unmount node_filesystems if CM is offline";
+        yield return Keeps("keep_applications")
+            ? "Will keep node_applications enabled if CM is offline"
+            : "Will stop node_applications if CM is offline";
         yield return $"keep_alive_ip = {Text("keep_alive_ip")}";
-        foreach (var kind in new[] { ResourceKind.Cron, ResourceKind.Service, ResourceKind.Application, ResourceKind.Ip, ResourceKind.Filesystem }.Select(KindLayout.Of))
+        foreach (
+            var kind in new[]
+            {
+                ResourceKind.Cron,
+                ResourceKind.Service,
+                ResourceKind.Application,
+                ResourceKind.Ip,
+                ResourceKind.Filesystem,
+            }.Select(KindLayout.Of)
+        )
             yield return $"{kind.CheckKey} = {OriginalFile.Digits(Text(kind.CheckKey), (int)kind.CheckInterval.TotalSeconds)} seconds";
         foreach (var kind in OriginalFile.Kinds)
         {
@@ -74,7 +97,8 @@ internal static class ConfigLines
         }
     }
 
-    private static string List(string entries) => string.Join(", ", WithoutBlanks(entries).Split(',', StringSplitOptions.RemoveEmptyEntries));
+    private static string List(string entries) =>
+        string.Join(", ", WithoutBlanks(entries).Split(',', StringSplitOptions.RemoveEmptyEntries));
 
     private static string WithoutBlanks(string entries) => entries.Replace(" ", "", StringComparison.Ordinal);
 }

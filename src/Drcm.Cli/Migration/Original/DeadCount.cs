@@ -9,6 +9,7 @@ internal static class DeadCount
         var shorter = timing.KeepAliveInterval * ConfigDefaults.DeadNodeCount;
         return string.Create(
             CultureInfo.InvariantCulture,
-            $"dead_node_count = {count}: a node is given up after {timing.DeadAfter.TotalSeconds} s of silence ({count} keep-alives, one every {timing.KeepAliveInterval.TotalMilliseconds} ms), where the original took minutes; dead_node_count = {ConfigDefaults.DeadNodeCount} takes over after {shorter.TotalSeconds} s");
+            $"dead_node_count = {count}: a node is given up after {timing.DeadAfter.TotalSeconds} s of silence ({count} keep-alives, one every {timing.KeepAliveInterval.TotalMilliseconds} ms), where the original took minutes; dead_node_count = {ConfigDefaults.DeadNodeCount} takes over after {shorter.TotalSeconds} s"
+        );
     }
 }

@@ -50,7 +50,8 @@ internal sealed class LineBuffer
                 _text.Remove(Cursor, 1);
                 break;
             default:
-                if (!char.IsControl(key.KeyChar) && _text.Length < LineMax) _text.Insert(Cursor++, key.KeyChar);
+                if (!char.IsControl(key.KeyChar) && _text.Length < LineMax)
+                    _text.Insert(Cursor++, key.KeyChar);
                 break;
         }
         return null;
@@ -59,8 +60,10 @@ internal sealed class LineBuffer
     private string End()
     {
         var line = Text;
-        if (line.Trim().Length > 0 && (_history.Count == 0 || _history[^1] != line)) _history.Add(line);
-        if (_history.Count > HistoryMax) _history.RemoveAt(0);
+        if (line.Trim().Length > 0 && (_history.Count == 0 || _history[^1] != line))
+            _history.Add(line);
+        if (_history.Count > HistoryMax)
+            _history.RemoveAt(0);
         _shown = _history.Count;
         _unfinished = "";
         Set("");
@@ -69,7 +72,8 @@ internal sealed class LineBuffer
 
     private void Show(int line)
     {
-        if (_shown == _history.Count) _unfinished = Text;
+        if (_shown == _history.Count)
+            _unfinished = Text;
         _shown = line;
         Set(line == _history.Count ? _unfinished : _history[line]);
     }

@@ -4,7 +4,14 @@ namespace Drcm.Cli.Migration.Original;
 internal static class RawStats
 {
     /// <summary>The order in which the original starts resources that start within the same second.</summary>
-    private static readonly ResourceKind[] Order = [ResourceKind.Service, ResourceKind.Filesystem, ResourceKind.Ip, ResourceKind.Cron, ResourceKind.Application];
+    private static readonly ResourceKind[] Order =
+    [
+        ResourceKind.Service,
+        ResourceKind.Filesystem,
+        ResourceKind.Ip,
+        ResourceKind.Cron,
+        ResourceKind.Application,
+    ];
 
     public static string Render(ClusterView view, IEnumerable<ViewedNode> nodes)
     {
@@ -18,9 +25,16 @@ internal static class RawStats
                 continue;
             }
             text.Append($"rstats {at} successful\n");
-            foreach (var owned in view.Loaded.Where(l => l.Owner == node.Name).OrderBy(l => l.Since.ToUnixTimeSeconds()).ThenBy(l => Array.IndexOf(Order, l.Id.Kind)))
+            foreach (
+                var owned in view
+                    .Loaded.Where(l => l.Owner == node.Name)
+                    .OrderBy(l => l.Since.ToUnixTimeSeconds())
+                    .ThenBy(l => Array.IndexOf(Order, l.Id.Kind))
+            )
             {
-                text.Append($"{(owned.IsBackup ? "backup_" : "")}{owned.Id.Kind.Word()}:{owned.Id.Nickname},{ServerTexts.Time(owned.Since)}\n");
+                text.Append(
+                    $"{(owned.IsBackup ? "backup_" : "")}{owned.Id.Kind.Word()}:{owned.Id.Nickname},{ServerTexts.Time(owned.Since)}\n"
+                );
             }
             text.Append($"rstats {at} end\n");
         }

@@ -40,16 +40,31 @@ internal sealed class ServerArguments
         for (var i = 0; i < words.Length; i++)
         {
             var (name, inline) = Split(words[i]);
-            string Value() => inline ?? (i + 1 < words.Length ? words[++i] : throw new FormatException($"{name} needs a value"));
+            string Value() =>
+                inline ?? (i + 1 < words.Length ? words[++i] : throw new FormatException($"{name} needs a value"));
             switch (name)
             {
-                case "--help" or "--?" or "-h" or "-?" or "-help": arguments.WantsHelp = true; break;
-                case "--version" or "--ver": arguments.WantsVersion = true; break;
-                case "--check-config": arguments.ChecksConfig = true; break;
-                case "--client": arguments.IsClient = true; break;
-                case "--command": arguments.Command = Value(); break;
-                case "-n": arguments.Node = Value(); break;
-                case "-c": arguments.PingCount = Count(Value()); break;
+                case "--help" or "--?" or "-h" or "-?" or "-help":
+                    arguments.WantsHelp = true;
+                    break;
+                case "--version" or "--ver":
+                    arguments.WantsVersion = true;
+                    break;
+                case "--check-config":
+                    arguments.ChecksConfig = true;
+                    break;
+                case "--client":
+                    arguments.IsClient = true;
+                    break;
+                case "--command":
+                    arguments.Command = Value();
+                    break;
+                case "-n":
+                    arguments.Node = Value();
+                    break;
+                case "-c":
+                    arguments.PingCount = Count(Value());
+                    break;
                 case "--config-file" or "--config":
                     var file = Path.GetFullPath(Value());
                     arguments.ConfigFile = file;
@@ -59,12 +74,24 @@ internal sealed class ServerArguments
                     arguments.RunDir = Path.GetFullPath(Value());
                     daemon.AddRange([name, arguments.RunDir]);
                     break;
-                case "--log-file" or "--log-level" or "--debug-level" or "--verbose-level" or "--node" or "--log-dir" or "--spool-dir":
+                case "--log-file"
+                or "--log-level"
+                or "--debug-level"
+                or "--verbose-level"
+                or "--node"
+                or "--log-dir"
+                or "--spool-dir":
                     daemon.AddRange([name, Value()]);
                     break;
-                case "--log-file-clear" or "--log-disable" or "--debug" or "--verbose": daemon.Add(inline is null ? name : $"{name}={inline}"); break;
-                case "-v" or "-V": daemon.Add("--verbose"); break;
-                case "-d" or "-D": daemon.Add("--debug"); break;
+                case "--log-file-clear" or "--log-disable" or "--debug" or "--verbose":
+                    daemon.Add(inline is null ? name : $"{name}={inline}");
+                    break;
+                case "-v" or "-V":
+                    daemon.Add("--verbose");
+                    break;
+                case "-d" or "-D":
+                    daemon.Add("--debug");
+                    break;
                 default:
                     throw new FormatException($"unknown option {words[i]}");
             }
@@ -73,7 +100,8 @@ internal sealed class ServerArguments
     }
 
     private static int Count(string text) =>
-        int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var count) && count is >= 1 and <= PingsMax
+        int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var count)
+        && count is >= 1 and <= PingsMax
             ? count
             : throw new FormatException($"-c{text}: write a number from 1 to {PingsMax}");
 
@@ -83,9 +111,12 @@ internal sealed class ServerArguments
         if (word.StartsWith("--", StringComparison.Ordinal))
         {
             var equals = word.IndexOf('=', StringComparison.Ordinal);
-            return equals < 0 ? (word.ToLowerInvariant(), null) : (word[..equals].ToLowerInvariant(), word[(equals + 1)..]);
+            return equals < 0
+                ? (word.ToLowerInvariant(), null)
+                : (word[..equals].ToLowerInvariant(), word[(equals + 1)..]);
         }
-        if (word.Length > 2 && word is ['-', 'n' or 'c', ..]) return (word[..2], word[2..].TrimStart('='));
+        if (word.Length > 2 && word is ['-', 'n' or 'c', ..])
+            return (word[..2], word[2..].TrimStart('='));
         return (word, null);
     }
 }

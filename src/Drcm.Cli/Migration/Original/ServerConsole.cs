@@ -14,8 +14,10 @@ internal sealed class ServerConsole(ClientCommands commands, TextWriter output)
         while (Read() is { } line)
         {
             var command = line.Trim();
-            if (command is "exit" or "quit") break;
-            if (command.Length == 0) continue;
+            if (command is "exit" or "quit")
+                break;
+            if (command.Length == 0)
+                continue;
             code = await RunAsync(command, cancellationToken);
             await output.FlushAsync(cancellationToken);
         }
@@ -43,7 +45,8 @@ internal sealed class ServerConsole(ClientCommands commands, TextWriter output)
     /// <returns>Null: the input has ended.</returns>
     private string? Read()
     {
-        if (Console.IsInputRedirected || !Terminal.IsPerson) return Console.In.ReadLine();
+        if (Console.IsInputRedirected || !Terminal.IsPerson)
+            return Console.In.ReadLine();
         Draw();
         while (true)
         {

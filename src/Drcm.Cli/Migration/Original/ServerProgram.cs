@@ -36,8 +36,10 @@ internal static class ServerProgram
             Console.Out.Write(ServerTexts.Version(VersionCommand.Own));
             return ExitCodes.Success;
         }
-        if (arguments.ChecksConfig) return CheckConfig.Run(arguments.ConfigFile);
-        if (!arguments.IsClient && arguments.Command is null) return LogCommand.Become([.. arguments.DaemonWords], DaemonTitle);
+        if (arguments.ChecksConfig)
+            return CheckConfig.Run(arguments.ConfigFile);
+        if (!arguments.IsClient && arguments.Command is null)
+            return LogCommand.Become([.. arguments.DaemonWords], DaemonTitle);
         using var interrupt = new CancellationTokenSource();
         Console.CancelKeyPress += (_, e) =>
         {

@@ -38,34 +38,35 @@ internal static class ServerTexts
         """;
 
     /// <summary>The original's help text, byte for byte.</summary>
-    public static string ClientHelp { get; } = """
-        DRCM non-interactive input args
+    public static string ClientHelp { get; } =
+        """
+            DRCM non-interactive input args
 
-        Cluster Manager Status Monitor:
-        	drcm_server --client --command=cm_stat
+            Cluster Manager Status Monitor:
+            	drcm_server --client --command=cm_stat
 
-        Test connectivity to all active cluster nodes:
-        	drcm_server --client --command=ping
+            Test connectivity to all active cluster nodes:
+            	drcm_server --client --command=ping
 
-        Ping single node by name or IP:
-        	drcm_server --client --command=ping -n"CMNODE_nodename"
-        	drcm_server --client --command=ping -n"localhost"
-        	drcm_server --client --command=ping -n"$(uname -n)"
-        	drcm_server --client --command=ping -c5 -n"$(uname -n)"
+            Ping single node by name or IP:
+            	drcm_server --client --command=ping -n"CMNODE_nodename"
+            	drcm_server --client --command=ping -n"localhost"
+            	drcm_server --client --command=ping -n"$(uname -n)"
+            	drcm_server --client --command=ping -c5 -n"$(uname -n)"
 
-        Print cluster configuration:
-        	drcm_server --client --command=printcfg
+            Print cluster configuration:
+            	drcm_server --client --command=printcfg
 
-        Print raw stats buffer for each cluster node:
-        	drcm_server --client --command=rstats
+            Print raw stats buffer for each cluster node:
+            	drcm_server --client --command=rstats
 
-        Print raw stats for single node by name or IP:
-        	drcm_server --client --command=rstats -n"CMNODE_nodename"
-        	drcm_server --client --command=rstats -n"localhost"
-        	drcm_server --client --command=rstats -n"$(uname -n)"
+            Print raw stats for single node by name or IP:
+            	drcm_server --client --command=rstats -n"CMNODE_nodename"
+            	drcm_server --client --command=rstats -n"localhost"
+            	drcm_server --client --command=rstats -n"$(uname -n)"
 
 
-        """;
+            """;
 
     public const string ConsoleHelp = """
         DRCM console commands
@@ -79,8 +80,10 @@ internal static class ServerTexts
 
         """;
 
-    public static string Version(string release) => $"\nDataReel Cluster Manager compatible server, drcm version {release}\n\n";
+    public static string Version(string release) =>
+        $"\nDataReel Cluster Manager compatible server, drcm version {release}\n\n";
 
     /// <summary>A time as the original writes it, <c>Nov 22 12:03:59</c>: local, without a year.</summary>
-    public static string Time(DateTimeOffset at) => at.ToLocalTime().ToString("MMM dd HH:mm:ss", CultureInfo.InvariantCulture);
+    public static string Time(DateTimeOffset at) =>
+        at.ToLocalTime().ToString("MMM dd HH:mm:ss", CultureInfo.InvariantCulture);
 }

@@ -15,7 +15,8 @@ internal static class StatusMonitor
     public static string Render(ClusterView view)
     {
         var text = new StringBuilder();
-        text.Append($"""
+        text.Append(
+            $"""
 
             Cluster Manager Status Monitor                                  {ServerTexts.Time(view.At)}
 
@@ -24,19 +25,24 @@ internal static class StatusMonitor
               CM Node     Hostname     Status     IP address
               -------     --------     -------    ----------
 
-            """);
-        foreach (var node in view.Nodes) text.Append($"  {node.Name}\t{node.Hostname}\t{(node.IsUp ? "Up  " : "Down")}\t{node.Address}\n");
-        text.Append("""
+            """
+        );
+        foreach (var node in view.Nodes)
+            text.Append($"  {node.Name}\t{node.Hostname}\t{(node.IsUp ? "Up  " : "Down")}\t{node.Address}\n");
+        text.Append(
+            """
 
             ======================== R e s o u r c e   S t a t u s ========================
 
               Resource     Nickname     Owner     Status     Start Time
               --------     --------     -----     -----      ----------
 
-            """);
+            """
+        );
         if (!view.Nodes.Any(n => n.IsUp))
         {
-            foreach (var (_, label, _) in Kinds) text.Append($"  {label}: All nodes are down\n");
+            foreach (var (_, label, _) in Kinds)
+                text.Append($"  {label}: All nodes are down\n");
             text.Append('\n');
         }
         Missing(text, view);
@@ -52,9 +58,11 @@ internal static class StatusMonitor
         foreach (var (kind, label, plural) in Kinds)
         {
             var (loaded, total) = (LoadedOf(view, kind), view.Resources.Count(r => r.Kind == kind));
-            if (loaded != total) text.Append($"  {label}: {loaded} resource {plural} loaded out of {total}\n");
+            if (loaded != total)
+                text.Append($"  {label}: {loaded} resource {plural} loaded out of {total}\n");
         }
-        if (text.Length > length) text.Append('\n');
+        if (text.Length > length)
+            text.Append('\n');
     }
 
     private static void Owned(StringBuilder text, ClusterView view)
@@ -62,14 +70,21 @@ internal static class StatusMonitor
         var isFirst = true;
         foreach (var node in view.Nodes.Where(n => n.IsUp))
         {
-            if (!isFirst) text.Append('\n');
+            if (!isFirst)
+                text.Append('\n');
             isFirst = false;
             foreach (var (kind, label, _) in Kinds)
             {
-                foreach (var owned in view.Loaded.Where(l => l.Owner == node.Name && l.Id.Kind == kind).OrderBy(l => l.IsBackup))
+                foreach (
+                    var owned in view
+                        .Loaded.Where(l => l.Owner == node.Name && l.Id.Kind == kind)
+                        .OrderBy(l => l.IsBackup)
+                )
                 {
                     var status = owned.IsBackup ? "OK-Backup" : "OK-Normal";
-                    text.Append($"   {label}:\t{owned.Id.Nickname}\t{node.Hostname}\t{status}\t{ServerTexts.Time(owned.Since)}\n     Resouce: {owned.Description}\n");
+                    text.Append(
+                        $"   {label}:\t{owned.Id.Nickname}\t{node.Hostname}\t{status}\t{ServerTexts.Time(owned.Since)}\n     Resouce: {owned.Description}\n"
+                    );
                 }
             }
         }
@@ -81,11 +96,18 @@ internal static class StatusMonitor
         var failedOver = view.Loaded.Count(l => l.IsBackup);
         var loaded = Kinds.Sum(k => LoadedOf(view, k.Kind));
         var isComplete = loaded == view.Resources.Length;
-        var nodes = down switch { 0 => "All cluster nodes are UP", 1 => "Cluster has 1 node DOWN", _ => $"Cluster has {down} nodes DOWN" };
+        var nodes = down switch
+        {
+            0 => "All cluster nodes are UP",
+            1 => "Cluster has 1 node DOWN",
+            _ => $"Cluster has {down} nodes DOWN",
+        };
         text.Append($"  Node status: {nodes}\n  Resource status: ");
         if (down == view.Nodes.Length)
         {
-            text.Append("All cluster resources in FAILED state\n  Cluster status: All nodes DOWN and all resources FAILED\n\n");
+            text.Append(
+                "All cluster resources in FAILED state\n  Cluster status: All nodes DOWN and all resources FAILED\n\n"
+            );
             return;
         }
         var resources = failedOver switch
@@ -101,11 +123,14 @@ internal static class StatusMonitor
             text.Append("HEALTHY\n\n");
             return;
         }
-        if (down > 0) text.Append("DOWN nodes");
-        if (failedOver > 0) text.Append(isComplete ? " FAILEDOVER resources\n" : " FAILEDOVER resources");
+        if (down > 0)
+            text.Append("DOWN nodes");
+        if (failedOver > 0)
+            text.Append(isComplete ? " FAILEDOVER resources\n" : " FAILEDOVER resources");
         text.Append(isComplete ? "\n\n" : " MISSING resources\n\n");
     }
 
     /// <summary>A resource with several homes counts once.</summary>
-    private static int LoadedOf(ClusterView view, ResourceKind kind) => view.Loaded.Where(l => l.Id.Kind == kind).Select(l => l.Id).Distinct().Count();
+    private static int LoadedOf(ClusterView view, ResourceKind kind) =>
+        view.Loaded.Where(l => l.Id.Kind == kind).Select(l => l.Id).Distinct().Count();
 }

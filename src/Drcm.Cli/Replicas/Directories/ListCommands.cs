@@ -4,9 +4,13 @@ namespace Drcm.Cli.Replicas.Directories;
 /// <c>key=value</c>.</summary>
 internal static class ListCommands
 {
-    public static Command Begin() => Asking(
-        "begin", "for scripts: whether this node may push a list to the other node", null,
-        p => new SyncBeginRequest(p));
+    public static Command Begin() =>
+        Asking(
+            "begin",
+            "for scripts: whether this node may push a list to the other node",
+            null,
+            p => new SyncBeginRequest(p)
+        );
 
     public static Command End()
     {
@@ -15,10 +19,17 @@ internal static class ListCommands
     }
 
     private static Command Asking(
-        string name, string description, Option<long>? token, Func<SyncRequest, DirectoryRequest> requestOf)
+        string name,
+        string description,
+        Option<long>? token,
+        Func<SyncRequest, DirectoryRequest> requestOf
+    )
     {
         var list = new Argument<string>("LIST") { Description = "as in LIST_sync_list.sh" };
-        var primary = new Argument<string>("PRIMARY") { Description = "keep_alive_ip, hostname or nodename of the primary node" };
+        var primary = new Argument<string>("PRIMARY")
+        {
+            Description = "keep_alive_ip, hostname or nodename of the primary node",
+        };
         var backup = new Argument<string>("BACKUP") { Description = "of the backup node" };
         var overwrite = new Option<bool>("--overwrite")
         {
@@ -37,20 +48,31 @@ internal static class ListCommands
         };
         var command = new Command(name, description) { list, primary, backup, overwrite, directory, rules };
         Option[] more = token is null ? [setsAside, user, newList] : [token];
-        foreach (var option in more) command.Options.Add(option);
-        return command.Asking(async (parsed, client, cancellationToken) =>
-        {
-            var request = new SyncRequest(
-                parsed.GetRequiredValue(list), Overwrite: parsed.GetValue(overwrite), Primary: parsed.GetRequiredValue(primary), Backup: parsed.GetRequiredValue(backup),
-                Token: token is null ? 0 : parsed.GetValue(token), SetsAside: parsed.GetValue(setsAside),
-                Directory: parsed.GetValue(directory) ?? "", User: parsed.GetValue(user) ?? "root",
-                NewList: parsed.GetValue(newList), Rules: parsed.GetValue(rules) ?? "");
-            await foreach (var answer in client.AllAsync(requestOf(request), cancellationToken))
+        foreach (var option in more)
+            command.Options.Add(option);
+        return command.Asking(
+            async (parsed, client, cancellationToken) =>
             {
-                if (answer.Grant is { } grant) Print(grant);
+                var request = new SyncRequest(
+                    parsed.GetRequiredValue(list),
+                    Overwrite: parsed.GetValue(overwrite),
+                    Primary: parsed.GetRequiredValue(primary),
+                    Backup: parsed.GetRequiredValue(backup),
+                    Token: token is null ? 0 : parsed.GetValue(token),
+                    SetsAside: parsed.GetValue(setsAside),
+                    Directory: parsed.GetValue(directory) ?? "",
+                    User: parsed.GetValue(user) ?? "root",
+                    NewList: parsed.GetValue(newList),
+                    Rules: parsed.GetValue(rules) ?? ""
+                );
+                await foreach (var answer in client.AllAsync(requestOf(request), cancellationToken))
+                {
+                    if (answer.Grant is { } grant)
+                        Print(grant);
+                }
+                return ExitCodes.Success;
             }
-            return ExitCodes.Success;
-        });
+        );
     }
 
     private static void Print(SyncGrant grant)

@@ -7,11 +7,22 @@ namespace Drcm.Cli.Replicas.Directories;
 /// <summary><c>drcm sync</c>: replicated directories, and permission to push for the scripts in <c>file_system_sync</c>.</summary>
 internal static class SyncCommand
 {
-    public static Command Create() => CommandAction.Family("sync", "replicated directories ([CM_REPLICATION]): status, or push one now", Status(), Run(), ListCommands.Begin(), ListCommands.End());
+    public static Command Create() =>
+        CommandAction.Family(
+            "sync",
+            "replicated directories ([CM_REPLICATION]): status, or push one now",
+            Status(),
+            Run(),
+            ListCommands.Begin(),
+            ListCommands.End()
+        );
 
     private static Command Status()
     {
-        var command = new Command("status", "the directories that this node pushes, their targets and results; use it on the owner");
+        var command = new Command(
+            "status",
+            "the directories that this node pushes, their targets and results; use it on the owner"
+        );
         var json = CommonOptions.Json();
         return Asking(command, json, _ => new SyncStatusRequest(new SyncRequest()));
     }
@@ -24,35 +35,60 @@ internal static class SyncCommand
         {
             Description = "push over copies with changes that this node lacks; what it replaces is set aside there",
         };
-        var command = new Command("run", "push a directory now and wait for the end; use it on the owner") { name, dryRun, overwrite };
-        return Asking(
-            command, CommonOptions.Json(), parsed => new SyncRunRequest(
-                new SyncRequest(parsed.GetRequiredValue(name), parsed.GetValue(dryRun), parsed.GetValue(overwrite))));
+        var command = new Command("run", "push a directory now and wait for the end; use it on the owner")
+        {
+            name,
+            dryRun,
+            overwrite,
+        };
+        return Asking(command, CommonOptions.Json(), parsed => new SyncRunRequest(
+            new SyncRequest(parsed.GetRequiredValue(name), parsed.GetValue(dryRun), parsed.GetValue(overwrite))
+        ));
     }
 
     private static Command Asking(Command command, Option<bool> json, Func<ParseResult, DirectoryRequest> request)
     {
         command.Options.Add(json);
-        return command.Asking(async (parsed, client, cancellationToken) =>
-        {
-            var lines = new List<SyncLine>();
-            await foreach (var answer in client.AllAsync(request(parsed), cancellationToken))
+        return command.Asking(
+            async (parsed, client, cancellationToken) =>
             {
-                if (answer.Sync is { } line) lines.Add(line);
+                var lines = new List<SyncLine>();
+                await foreach (var answer in client.AllAsync(request(parsed), cancellationToken))
+                {
+                    if (answer.Sync is { } line)
+                        lines.Add(line);
+                }
+                if (parsed.GetValue(json))
+                    foreach (var line in lines)
+                        Console.Out.WriteLine(JsonSerializer.Serialize(line, ControlJson.Default.SyncLine));
+                else if (lines.Count == 0)
+                    Console.Out.WriteLine("There are no rows in [CM_REPLICATION].");
+                else
+                    Console.Out.Write(PlainTable.Render(Table(lines)));
+                return lines.Any(l => l.Result is "failed" or "refused" or "ended")
+                    ? ExitCodes.Failed
+                    : ExitCodes.Success;
             }
-            if (parsed.GetValue(json)) foreach (var line in lines) Console.Out.WriteLine(JsonSerializer.Serialize(line, ControlJson.Default.SyncLine));
-            else if (lines.Count == 0) Console.Out.WriteLine("There are no rows in [CM_REPLICATION].");
-            else Console.Out.Write(PlainTable.Render(Table(lines)));
-            return lines.Any(l => l.Result is "failed" or "refused" or "ended") ? ExitCodes.Failed : ExitCodes.Success;
-        });
+        );
     }
 
-    private static TableModel Table(IReadOnlyList<SyncLine> lines) => new(
-        ["NAME", "DIRECTORY", "MODE", "OWNER", "TO", "RESULT", "WHEN", "DETAIL"],
-        [
-            .. lines.Select(l => (IReadOnlyList<Cell>)
+    private static TableModel Table(IReadOnlyList<SyncLine> lines) =>
+        new(
+            ["NAME", "DIRECTORY", "MODE", "OWNER", "TO", "RESULT", "WHEN", "DETAIL"],
             [
-                l.Name, l.Directory, l.Mode, l.Owner ?? "-", l.To ?? "-", l.Result, l.At is { } at ? TimeText.Short(at, DateTimeOffset.UtcNow) : "-", l.Detail,
-            ]),
-        ]);
+                .. lines.Select(l =>
+                    (IReadOnlyList<Cell>)
+                        [
+                            l.Name,
+                            l.Directory,
+                            l.Mode,
+                            l.Owner ?? "-",
+                            l.To ?? "-",
+                            l.Result,
+                            l.At is { } at ? TimeText.Short(at, DateTimeOffset.UtcNow) : "-",
+                            l.Detail,
+                        ]
+                ),
+            ]
+        );
 }

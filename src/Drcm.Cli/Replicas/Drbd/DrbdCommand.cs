@@ -4,5 +4,11 @@ namespace Drcm.Cli.Replicas.Drbd;
 internal static class DrbdCommand
 {
     public static Command Create() =>
-        CommandAction.Family("drbd", "disks that replicate themselves with DRBD", DrbdInitCommand.Create(), DrbdAcceptLossCommand.Create(), FencePeerCommand.Create());
+        CommandAction.Family(
+            "drbd",
+            "disks that replicate themselves with DRBD",
+            DrbdInitCommand.Create(),
+            DrbdAcceptLossCommand.Create(),
+            FencePeerCommand.Create()
+        );
 }

@@ -21,15 +21,24 @@ internal sealed class DrbdInit(ControlClient client, DrbdSetup asked, TextWriter
     /// <exception cref="ControlException">It is impossible.</exception>
     public async Task<(DrbdSetup Setup, ImmutableArray<string> Lines)> PlanAsync(CancellationToken cancellationToken)
     {
-        var hosts = await Task.WhenAll(asked.Hosts.Select(h => AskAsync(h.Node, DiskStep.Look, asked, cancellationToken)));
+        var hosts = await Task.WhenAll(
+            asked.Hosts.Select(h => AskAsync(h.Node, DiskStep.Look, asked, cancellationToken))
+        );
         string[] problems = [.. hosts.Where(h => h.Problem.Length > 0).Select(h => $"{h.Node}: {h.Problem}")];
         if (problems.Length == 0 && hosts[0].Version != hosts[1].Version)
-            problems = [$"{hosts[0].Node} has DRBD {hosts[0].Version}, and {hosts[1].Node} has DRBD {hosts[1].Version}; install the same version"];
-        if (problems.Length > 0) throw new ControlException($"refused: {string.Join("\ndrcm: refused: ", problems)}", "", ExitCodes.Failed);
+            problems =
+            [
+                $"{hosts[0].Node} has DRBD {hosts[0].Version}, and {hosts[1].Node} has DRBD {hosts[1].Version}; install the same version",
+            ];
+        if (problems.Length > 0)
+            throw new ControlException($"refused: {string.Join("\ndrcm: refused: ", problems)}", "", ExitCodes.Failed);
         var (minor, port) = DrbdSetup.Free(hosts.SelectMany(h => h.Minors), hosts.SelectMany(h => h.Ports));
         var setup = asked with
         {
-            Version = hosts[0].Version, Minor = minor, Port = port, Hosts = [.. asked.Hosts.Zip(hosts, (a, h) => a with { Hostname = h.Hostname, Address = h.Address })],
+            Version = hosts[0].Version,
+            Minor = minor,
+            Port = port,
+            Hosts = [.. asked.Hosts.Zip(hosts, (a, h) => a with { Hostname = h.Hostname, Address = h.Address })],
         };
         return (setup, [.. Lines(setup, hosts)]);
     }
@@ -39,13 +48,17 @@ internal sealed class DrbdInit(ControlClient client, DrbdSetup asked, TextWriter
     {
         var (first, second) = (setup.Hosts[0].Node, setup.Hosts[1].Node);
         output.WriteLine($"{first} and {second} create {setup.Name}.");
-        await UndoneIfFailedAsync(() => Task.WhenAll(setup.Hosts.Select(h => DoAsync(h.Node, DiskStep.Create, setup, cancellationToken))), setup);
+        await UndoneIfFailedAsync(
+            () => Task.WhenAll(setup.Hosts.Select(h => DoAsync(h.Node, DiskStep.Create, setup, cancellationToken))),
+            setup
+        );
         output.WriteLine($"{first} makes an {setup.Type} file system on it.");
         await UndoneIfFailedAsync(() => DoAsync(first, DiskStep.Begin, setup, cancellationToken), setup);
         output.WriteLine($"DRBD copies the disk to {second}. Ctrl+C ends only this display.");
         await ShowProgressAsync(second, setup, cancellationToken);
         output.WriteLine($"{setup.Name} is the same on {first} and {second}.");
-        if ((await client.StatusAsync(cancellationToken)).Disks.All(d => d.Disk != setup.Name)) output.WriteLine(Row(setup));
+        if ((await client.StatusAsync(cancellationToken)).Disks.All(d => d.Disk != setup.Name))
+            output.WriteLine(Row(setup));
     }
 
     private static IEnumerable<string> Lines(DrbdSetup setup, DiskHost[] hosts)
@@ -61,13 +74,16 @@ internal sealed class DrbdInit(ControlClient client, DrbdSetup asked, TextWriter
         yield return setup.Text.TrimEnd();
     }
 
-    private static string Row(DrbdSetup setup) => $"""
-        To use it, write into cm.cfg, and run drcm config apply:
-          [CM_FILESYSTEMS]
-          data, {DiskSource.NameOf(setup.Name)}, /srv/data, {Script} --type {setup.Type} {DiskSource.KillUsers}
-        with node_filesystems = data for {setup.Hosts[0].Node}, and node_backup_filesystems = {setup.Hosts[0].Node}:data for {setup.Hosts[1].Node}.
-        {DiskSource.KillUsers} ends other processes on the disk when it has to move, such as a shell.
-        """;
+    private static string Row(DrbdSetup setup) =>
+        $"""
+            To use it, write into cm.cfg, and run drcm config apply:
+              [CM_FILESYSTEMS]
+              data, {DiskSource.NameOf(setup.Name)}, /srv/data, {Script} --type {setup.Type} {DiskSource.KillUsers}
+            with node_filesystems = data for {setup.Hosts[0].Node}, and node_backup_filesystems = {setup.Hosts[
+                0
+            ].Node}:data for {setup.Hosts[1].Node}.
+            {DiskSource.KillUsers} ends other processes on the disk when it has to move, such as a shell.
+            """;
 
     /// <summary>A host undoes only what nobody has written to yet.</summary>
     private async Task UndoneIfFailedAsync(Func<Task> work, DrbdSetup setup)
@@ -89,8 +105,10 @@ internal sealed class DrbdInit(ControlClient client, DrbdSetup asked, TextWriter
         while (true)
         {
             var answer = await AskAsync(node, step, setup, cancellationToken);
-            if (answer.Problem.Length > 0) throw new ControlException($"{node}: {answer.Problem}", "", ExitCodes.Failed);
-            if (answer.IsDone) return;
+            if (answer.Problem.Length > 0)
+                throw new ControlException($"{node}: {answer.Problem}", "", ExitCodes.Failed);
+            if (answer.IsDone)
+                return;
             await Task.Delay(Pause, cancellationToken);
         }
     }
@@ -100,25 +118,34 @@ internal sealed class DrbdInit(ControlClient client, DrbdSetup asked, TextWriter
         DiskHost answer;
         while ((answer = await AskAsync(node, DiskStep.Progress, setup, cancellationToken)) is { IsDone: false })
         {
-            if (!Console.IsOutputRedirected) output.Write($"\r\e[K{node} {ProgressBar.Of(answer.Synchronised)}");
+            if (!Console.IsOutputRedirected)
+                output.Write($"\r\e[K{node} {ProgressBar.Of(answer.Synchronised)}");
             await Task.Delay(Pause, cancellationToken);
         }
-        if (!Console.IsOutputRedirected) output.Write("\r\e[K");
-        if (answer.Problem.Length == 0) return;
+        if (!Console.IsOutputRedirected)
+            output.Write("\r\e[K");
+        if (answer.Problem.Length == 0)
+            return;
         throw new ControlException(
             $"{node}: {answer.Problem}",
             $"{setup.Name} is made; drbdadm status {setup.Name} shows whether its second copy is complete",
-            ExitCodes.Failed);
+            ExitCodes.Failed
+        );
     }
 
     /// <summary>A node carries out each step of a run once, however often it is asked.</summary>
     private async Task<DiskHost> AskAsync(
-        string node, DiskStep step, DrbdSetup setup, CancellationToken cancellationToken)
+        string node,
+        DiskStep step,
+        DrbdSetup setup,
+        CancellationToken cancellationToken
+    )
     {
         for (var question = 1; ; question++)
         {
             var answer = await client.InitDiskAsync(node, new DiskOrder(_run, step, setup), cancellationToken);
-            if (!answer.IsSilent || step == DiskStep.Look || question == QuestionsMax) return answer;
+            if (!answer.IsSilent || step == DiskStep.Look || question == QuestionsMax)
+                return answer;
             await Task.Delay(Pause, cancellationToken);
         }
     }

@@ -10,42 +10,92 @@ internal static class DrbdInitCommand
     /// <summary>The word that confirms the command.</summary>
     private const string Word = "init";
 
-    private const string Explanation = "make a new DRBD resource of two empty disks: writes its file on both hosts, and begins to synchronise them. Existing resources need no init";
+    private const string Explanation =
+        "make a new DRBD resource of two empty disks: writes its file on both hosts, and begins to synchronise them. Existing resources need no init";
 
     public static Command Create()
     {
         var name = new Argument<string>("RESOURCE") { Description = "name of the new DRBD resource, for example r0" };
-        var disk = new Option<string>("--disk") { Description = "the empty disk, partition or logical volume; if the hosts have different names for it, both with a comma", HelpName = "PATH" };
-        var nodes = new Option<string>("--nodes") { Description = "the two nodes, home node first: n1,n2", HelpName = "NODES" };
-        var type = new Option<string>("--type") { Description = "file system to make (default ext4)", HelpName = "TYPE", DefaultValueFactory = _ => "ext4" };
+        var disk = new Option<string>("--disk")
+        {
+            Description =
+                "the empty disk, partition or logical volume; if the hosts have different names for it, both with a comma",
+            HelpName = "PATH",
+        };
+        var nodes = new Option<string>("--nodes")
+        {
+            Description = "the two nodes, home node first: n1,n2",
+            HelpName = "NODES",
+        };
+        var type = new Option<string>("--type")
+        {
+            Description = "file system to make (default ext4)",
+            HelpName = "TYPE",
+            DefaultValueFactory = _ => "ext4",
+        };
         var dryRun = new Option<bool>("--dry-run") { Description = "only show what would be done" };
         var yes = new Option<bool>("--yes") { Description = "do not ask" };
-        return new Command("init", Explanation) { name, disk, nodes, type, dryRun, yes }.Asking(async (parsed, client, cancellationToken) =>
-        {
-            var asked = Asked(parsed.GetRequiredValue(name), parsed.GetValue(disk) ?? "", parsed.GetValue(nodes) ?? "", parsed.GetRequiredValue(type));
-            var work = new DrbdInit(client, asked, Console.Out);
-            var (setup, lines) = await work.PlanAsync(cancellationToken);
-            if (parsed.GetValue(dryRun))
+        return new Command("init", Explanation) { name, disk, nodes, type, dryRun, yes }.Asking(
+            async (parsed, client, cancellationToken) =>
             {
-                foreach (var line in lines) Console.Out.WriteLine(line);
+                var asked = Asked(
+                    parsed.GetRequiredValue(name),
+                    parsed.GetValue(disk) ?? "",
+                    parsed.GetValue(nodes) ?? "",
+                    parsed.GetRequiredValue(type)
+                );
+                var work = new DrbdInit(client, asked, Console.Out);
+                var (setup, lines) = await work.PlanAsync(cancellationToken);
+                if (parsed.GetValue(dryRun))
+                {
+                    foreach (var line in lines)
+                        Console.Out.WriteLine(line);
+                    return ExitCodes.Success;
+                }
+                if (!parsed.GetValue(yes))
+                    Confirmation.Ask(
+                        "drbd init",
+                        string.Join('\n', lines),
+                        Word,
+                        "that",
+                        "see it with --dry-run, then give --yes"
+                    );
+                await work.RunAsync(setup, cancellationToken);
                 return ExitCodes.Success;
             }
-            if (!parsed.GetValue(yes)) Confirmation.Ask("drbd init", string.Join('\n', lines), Word, "that", "see it with --dry-run, then give --yes");
-            await work.RunAsync(setup, cancellationToken);
-            return ExitCodes.Success;
-        });
+        );
     }
 
     /// <exception cref="ControlException">The command line is wrong.</exception>
     private static DrbdSetup Asked(string name, string disk, string nodes, string type)
     {
-        if (DrbdSetup.WhyNot(name) is { } whyNot) throw new ControlException(whyNot, "", ExitCodes.Usage);
-        if (!DrbdSetup.IsType(type)) throw new ControlException($"'{type}' is not a type of file systems", "write --type ext4 or --type xfs", ExitCodes.Usage);
+        if (DrbdSetup.WhyNot(name) is { } whyNot)
+            throw new ControlException(whyNot, "", ExitCodes.Usage);
+        if (!DrbdSetup.IsType(type))
+            throw new ControlException(
+                $"'{type}' is not a type of file systems",
+                "write --type ext4 or --type xfs",
+                ExitCodes.Usage
+            );
         var (hosts, disks) = (Words(nodes), Words(disk));
-        if (hosts is not [var one, var other] || one == other) throw new ControlException($"'{nodes}' does not name two nodes", "write --nodes n1,n2", ExitCodes.Usage);
-        if (disks.Length is not (1 or 2)) throw new ControlException($"'{disk}' does not name a disk for each node", "write --disk /dev/vdb, or --disk /dev/vdb,/dev/sdc", ExitCodes.Usage);
-        return new DrbdSetup(name, type, 0, 0, 0, [.. hosts.Select((h, i) => new DrbdSetupHost(h, "", disks[i % disks.Length], ""))]);
+        if (hosts is not [var one, var other] || one == other)
+            throw new ControlException($"'{nodes}' does not name two nodes", "write --nodes n1,n2", ExitCodes.Usage);
+        if (disks.Length is not (1 or 2))
+            throw new ControlException(
+                $"'{disk}' does not name a disk for each node",
+                "write --disk /dev/vdb, or --disk /dev/vdb,/dev/sdc",
+                ExitCodes.Usage
+            );
+        return new DrbdSetup(
+            name,
+            type,
+            0,
+            0,
+            0,
+            [.. hosts.Select((h, i) => new DrbdSetupHost(h, "", disks[i % disks.Length], ""))]
+        );
     }
 
-    private static string[] Words(string list) => list.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+    private static string[] Words(string list) =>
+        list.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
 }

@@ -14,25 +14,45 @@ internal static class FencePeerCommand
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
 
-    public static Command Create() => new Command("fence-peer", $"handler for DRBD: fence-peer \"/usr/bin/{DrbdFile.Handler}\"") { Hidden = true }.Asking(async (_, client, cancellationToken) =>
-    {
-        var (disk, peer) = (Environment.GetEnvironmentVariable("DRBD_RESOURCE"), Environment.GetEnvironmentVariable("DRBD_PEER") ?? Environment.GetEnvironmentVariable("DRBD_PEERS"));
-        if (string.IsNullOrEmpty(disk))
-            throw new ControlException("DRBD_RESOURCE is not set", $"let DRBD call this: handlers {{ fence-peer \"/usr/bin/{DrbdFile.Handler}\"; }}", ExitCodes.Usage);
-        var request = new DiskFenceRequest(disk, peer ?? "");
-        for (var told = ""; ; await Task.Delay(Pause, cancellationToken))
+    public static Command Create() =>
+        new Command("fence-peer", $"handler for DRBD: fence-peer \"/usr/bin/{DrbdFile.Handler}\"")
         {
-            var answer = await AskAsync(client, request, cancellationToken);
-            if (answer.Outcome == CommandOutcome.Committed) return Outdated;
-            var why = string.Join("; ", answer.Lines);
-            if (why != told) Tell($"drcm: {disk}: {why}");
-            if (answer.Refusal == RefusalCodes.Word(RefusalCode.CannotRun)) return ExitCodes.Failed;
-            told = why;
-        }
-    });
+            Hidden = true,
+        }.Asking(
+            async (_, client, cancellationToken) =>
+            {
+                var (disk, peer) = (
+                    Environment.GetEnvironmentVariable("DRBD_RESOURCE"),
+                    Environment.GetEnvironmentVariable("DRBD_PEER") ?? Environment.GetEnvironmentVariable("DRBD_PEERS")
+                );
+                if (string.IsNullOrEmpty(disk))
+                    throw new ControlException(
+                        "DRBD_RESOURCE is not set",
+                        $"let DRBD call this: handlers {{ fence-peer \"/usr/bin/{DrbdFile.Handler}\"; }}",
+                        ExitCodes.Usage
+                    );
+                var request = new DiskFenceRequest(disk, peer ?? "");
+                for (var told = ""; ; await Task.Delay(Pause, cancellationToken))
+                {
+                    var answer = await AskAsync(client, request, cancellationToken);
+                    if (answer.Outcome == CommandOutcome.Committed)
+                        return Outdated;
+                    var why = string.Join("; ", answer.Lines);
+                    if (why != told)
+                        Tell($"drcm: {disk}: {why}");
+                    if (answer.Refusal == RefusalCodes.Word(RefusalCode.CannotRun))
+                        return ExitCodes.Failed;
+                    told = why;
+                }
+            }
+        );
 
     /// <summary>Without a daemon, the writes wait until it is back.</summary>
-    private static async Task<CommandAnswer> AskAsync(ControlClient client, ControlRequest request, CancellationToken cancellationToken)
+    private static async Task<CommandAnswer> AskAsync(
+        ControlClient client,
+        ControlRequest request,
+        CancellationToken cancellationToken
+    )
     {
         try
         {

@@ -26,30 +26,46 @@ internal sealed class BaseBackupProgress(ControlClient client, PostgresPlan plan
             if (status.Databases.FirstOrDefault(d => d.Database == plan.Database) is { } line)
             {
                 // This node may read of the beginning later than the leader.
-                if (line.IsNew && problem is not null) return problem.Length > 0 ? problem : "its log has the reason";
-                if (!line.IsNew) problem = status.Unfit.FirstOrDefault(u => u.Node == plan.Node && u.What == plan.Database)?.Why ?? problem ?? "";
+                if (line.IsNew && problem is not null)
+                    return problem.Length > 0 ? problem : "its log has the reason";
+                if (!line.IsNew)
+                    problem = status.Unfit.FirstOrDefault(u => u.Node == plan.Node && u.What == plan.Database)?.Why
+                        ?? problem
+                        ?? "";
                 var copies = line.Copies.Where(c => awaited.Contains(c.Node)).ToArray();
-                foreach (var copy in copies) Tell(line, copy);
+                foreach (var copy in copies)
+                    Tell(line, copy);
                 Draw(copies);
-                if (copies.All(c => IsReady(line, c))) return null;
+                if (copies.All(c => IsReady(line, c)))
+                    return null;
             }
             await Task.Delay(Pause, cancellationToken);
         }
     }
 
-    private bool IsReady(DatabaseLine line, CopyLine copy) => copy.Node == line.Primary || copy.IsAwaited
+    private bool IsReady(DatabaseLine line, CopyLine copy) =>
+        copy.Node == line.Primary
+        || copy.IsAwaited
         || (copy is { Copied: null, DelayMs: not null } && (copy.IsRemote || AreTooFew(line)));
 
     /// <summary>No copy joins the list before the silent nodes have returned.</summary>
-    private bool AreTooFew(DatabaseLine line) => line.WhyCommitsWait is not null
+    private bool AreTooFew(DatabaseLine line) =>
+        line.WhyCommitsWait is not null
         && line.Copies.Count(c => !c.IsRemote && plan.Others.Any(o => o.Node == c.Node && !o.IsSilent))
             < line.SyncCopies;
 
     private void Tell(DatabaseLine line, CopyLine copy)
     {
-        if (copy.Node == line.Primary) TellOnce($"{copy.Node} is the primary.");
-        else if (IsReady(line, copy)) TellOnce($"{copy.Node} has the data, and receives all changes.");
-        else if (line.Primary is not null && copy is { Copied: null, Note.Length: > 0 } && Lasts($"{copy.Node}: {copy.Note}")) TellOnce($"{copy.Node} waits: {copy.Note}");
+        if (copy.Node == line.Primary)
+            TellOnce($"{copy.Node} is the primary.");
+        else if (IsReady(line, copy))
+            TellOnce($"{copy.Node} has the data, and receives all changes.");
+        else if (
+            line.Primary is not null
+            && copy is { Copied: null, Note.Length: > 0 }
+            && Lasts($"{copy.Node}: {copy.Note}")
+        )
+            TellOnce($"{copy.Node} waits: {copy.Note}");
     }
 
     private bool Lasts(string note)
@@ -60,21 +76,29 @@ internal sealed class BaseBackupProgress(ControlClient client, PostgresPlan plan
 
     private void TellOnce(string sentence)
     {
-        if (!_told.Add(sentence)) return;
+        if (!_told.Add(sentence))
+            return;
         Clear();
         output.WriteLine(sentence);
     }
 
     private void Draw(IEnumerable<CopyLine> copies)
     {
-        if (Console.IsOutputRedirected) return;
+        if (Console.IsOutputRedirected)
+            return;
         Clear();
-        output.Write(string.Join("  ", copies.Where(c => c.Copied is not null).Select(c => $"{c.Node} {ProgressBar.Of(c.Copied!.Value)}")));
+        output.Write(
+            string.Join(
+                "  ",
+                copies.Where(c => c.Copied is not null).Select(c => $"{c.Node} {ProgressBar.Of(c.Copied!.Value)}")
+            )
+        );
         output.Flush();
     }
 
     private void Clear()
     {
-        if (!Console.IsOutputRedirected) output.Write("\r\e[K");
+        if (!Console.IsOutputRedirected)
+            output.Write("\r\e[K");
     }
 }

@@ -11,22 +11,38 @@ internal static class OtherDatabases
     /// <param name="isSure">Nothing is asked.</param>
     /// <exception cref="ControlException">The user did not confirm, or the node has not received the yes.</exception>
     public static async Task AskAsync(
-        ControlClient client, string name, string node, bool isDryRun, bool isSure, CancellationToken cancellationToken)
+        ControlClient client,
+        string name,
+        string node,
+        bool isDryRun,
+        bool isSure,
+        CancellationToken cancellationToken
+    )
     {
         var request = new PostgresOtherDataRequest(name, node);
-        if (await FindAsync(client, request, cancellationToken) is not { Others: [var host] }) return;
-        var danger = $"{node} has OTHER DATABASES ({Words.Size(host.Bytes)}) in {host.Directory}. Their server is "
+        if (await FindAsync(client, request, cancellationToken) is not { Others: [var host] })
+            return;
+        var danger =
+            $"{node} has OTHER DATABASES ({Words.Size(host.Bytes)}) in {host.Directory}. Their server is "
             + "stopped, and they are set aside until you remove them.";
-        if (isDryRun || isSure) await Console.Error.WriteLineAsync($"drcm: warning: {danger}");
-        else Confirmation.Ask("postgres reinit", danger, "yes", "that", $"{danger} To agree, add --yes");
-        if (!isDryRun) await AgreeAsync(client, name, host, DatabaseJobs.Reinit, cancellationToken);
+        if (isDryRun || isSure)
+            await Console.Error.WriteLineAsync($"drcm: warning: {danger}");
+        else
+            Confirmation.Ask("postgres reinit", danger, "yes", "that", $"{danger} To agree, add --yes");
+        if (!isDryRun)
+            await AgreeAsync(client, name, host, DatabaseJobs.Reinit, cancellationToken);
     }
 
     /// <summary>Brings a node the yes for the data that it has named.</summary>
     /// <param name="job">The job that has to follow; null: none.</param>
     /// <exception cref="ControlException">The node has not received it.</exception>
     public static async Task AgreeAsync(
-        ControlClient client, string name, PostgresHost host, string? job, CancellationToken cancellationToken)
+        ControlClient client,
+        string name,
+        PostgresHost host,
+        string? job,
+        CancellationToken cancellationToken
+    )
     {
         var request = new PostgresAgreeRequest(name, host.Node, host.DataName, job);
         if (await client.CommandAsync(request, cancellationToken) is { Outcome: not CommandOutcome.Committed } answer)
@@ -35,7 +51,10 @@ internal static class OtherDatabases
 
     /// <returns>Null: the daemon is of a release that does not know the question.</returns>
     private static async Task<PostgresPlan?> FindAsync(
-        ControlClient client, PostgresOtherDataRequest request, CancellationToken cancellationToken)
+        ControlClient client,
+        PostgresOtherDataRequest request,
+        CancellationToken cancellationToken
+    )
     {
         try
         {

@@ -18,23 +18,31 @@ internal static class PostgresAcceptLossCommand
         var nickname = new Argument<string>("NICKNAME") { Description = "first value of its row in [CM_POSTGRES]" };
         var node = new Argument<string>("NODE") { Description = "the node that continues with its copy" };
         var yes = new Option<bool>("--yes") { Description = "do not ask" };
-        return new Command("accept-loss", Explanation) { nickname, node, yes }.Moving(async (parsed, client, cancellationToken) =>
-        {
-            var request = new PostgresAcceptLossRequest(
-                parsed.GetRequiredValue(nickname), parsed.GetRequiredValue(node));
-            if (!parsed.GetValue(yes) && !parsed.GetValue<bool>("--dry-run")) Ask(await client.ForecastAsync(request, cancellationToken));
-            return request;
-        });
+        return new Command("accept-loss", Explanation) { nickname, node, yes }.Moving(
+            async (parsed, client, cancellationToken) =>
+            {
+                var request = new PostgresAcceptLossRequest(
+                    parsed.GetRequiredValue(nickname),
+                    parsed.GetRequiredValue(node)
+                );
+                if (!parsed.GetValue(yes) && !parsed.GetValue<bool>("--dry-run"))
+                    Ask(await client.ForecastAsync(request, cancellationToken));
+                return request;
+            }
+        );
     }
 
     /// <exception cref="ControlException">The user did not confirm, or there is no terminal.</exception>
     private static void Ask(ForecastAnswer answer)
     {
-        if (!answer.Refused.IsEmpty) return;
+        if (!answer.Refused.IsEmpty)
+            return;
         Confirmation.Ask(
             "postgres accept-loss",
             $"{string.Join('\n', answer.Notes.Select(n => $"{n}."))}\nIf the last primary still runs, it can still acknowledge rows, and they are lost, too.",
-            Word, "that its host is switched off and lost for good, or is the one that continues",
-            "see it with --dry-run, then give --yes");
+            Word,
+            "that its host is switched off and lost for good, or is the one that continues",
+            "see it with --dry-run, then give --yes"
+        );
     }
 }

@@ -22,32 +22,57 @@ internal static class PostgresInitCommand
         var json = CommonOptions.Json();
         var dryRun = new Option<bool>("--dry-run") { Description = "only show what would be done" };
         var yes = new Option<bool>("--yes") { Description = "do not ask" };
-        return new Command("init", Explanation) { nickname, dryRun, yes, json }.Asking(async (parsed, client, cancellationToken) =>
-        {
-            var (name, isJson) = (parsed.GetValue(nickname)!, parsed.GetValue(json));
-            var plan = await client.PostgresPlanAsync(name, cancellationToken);
-            if (parsed.GetValue(dryRun)) return Show(plan, isJson);
-            if (plan.WhyNot.IsEmpty && !parsed.GetValue(yes))
-                Confirmation.Ask("postgres init", string.Join('\n', PostgresPlanText.Of(plan)), Word, "that", "see it with --dry-run, then give --yes");
-            else if (plan.WhyNot.IsEmpty) foreach (var warning in PostgresPlanText.Warnings(plan)) Console.Error.WriteLine($"drcm: warning: {warning}");
-            foreach (var host in plan.Others.Where(o => plan.WhyNot.IsEmpty && o.DataName.Length > 0 && !o.IsReplica))
-                await OtherDatabases.AgreeAsync(client, name, host, job: null, cancellationToken);
-            var answer = await client.InitPostgresAsync(name, cancellationToken);
-            if (isJson || answer.Outcome != CommandOutcome.Committed) return OperatorAction.Report(answer, isJson);
-            foreach (var line in answer.Lines) Console.Out.WriteLine($"{line}.");
-            if (await new BaseBackupProgress(client, plan, Console.Out).ShowAsync(cancellationToken) is not { } why) return ExitCodes.Success;
-            Console.Error.WriteLine($"drcm: {plan.Database} did not get a primary on {plan.Node}: {why}");
-            Console.Error.WriteLine("drcm: the nodes put everything back, and try to start PostgreSQL as before. CHECK THAT IT RUNS: the same cause may keep it down.");
-            Console.Error.WriteLine("drcm: correct the cause, start PostgreSQL if it is down, and repeat the command.");
-            return ExitCodes.Failed;
-        });
+        return new Command("init", Explanation) { nickname, dryRun, yes, json }.Asking(
+            async (parsed, client, cancellationToken) =>
+            {
+                var (name, isJson) = (parsed.GetValue(nickname)!, parsed.GetValue(json));
+                var plan = await client.PostgresPlanAsync(name, cancellationToken);
+                if (parsed.GetValue(dryRun))
+                    return Show(plan, isJson);
+                if (plan.WhyNot.IsEmpty && !parsed.GetValue(yes))
+                    Confirmation.Ask(
+                        "postgres init",
+                        string.Join('\n', PostgresPlanText.Of(plan)),
+                        Word,
+                        "that",
+                        "see it with --dry-run, then give --yes"
+                    );
+                else if (plan.WhyNot.IsEmpty)
+                    foreach (var warning in PostgresPlanText.Warnings(plan))
+                        Console.Error.WriteLine($"drcm: warning: {warning}");
+                foreach (
+                    var host in plan.Others.Where(o => plan.WhyNot.IsEmpty && o.DataName.Length > 0 && !o.IsReplica)
+                )
+                    await OtherDatabases.AgreeAsync(client, name, host, job: null, cancellationToken);
+                var answer = await client.InitPostgresAsync(name, cancellationToken);
+                if (isJson || answer.Outcome != CommandOutcome.Committed)
+                    return OperatorAction.Report(answer, isJson);
+                foreach (var line in answer.Lines)
+                    Console.Out.WriteLine($"{line}.");
+                if (await new BaseBackupProgress(client, plan, Console.Out).ShowAsync(cancellationToken) is not { } why)
+                    return ExitCodes.Success;
+                Console.Error.WriteLine($"drcm: {plan.Database} did not get a primary on {plan.Node}: {why}");
+                Console.Error.WriteLine(
+                    "drcm: the nodes put everything back, and try to start PostgreSQL as before. CHECK THAT IT RUNS: the same cause may keep it down."
+                );
+                Console.Error.WriteLine(
+                    "drcm: correct the cause, start PostgreSQL if it is down, and repeat the command."
+                );
+                return ExitCodes.Failed;
+            }
+        );
     }
 
     private static int Show(PostgresPlan plan, bool isJson)
     {
-        if (isJson) Console.Out.WriteLine(JsonSerializer.Serialize(plan, ControlJson.Default.PostgresPlan));
-        else if (plan.WhyNot.IsEmpty) foreach (var line in PostgresPlanText.Of(plan)) Console.Out.WriteLine(line);
-        else foreach (var why in plan.WhyNot) Console.Error.WriteLine($"drcm: would be refused: {why}");
+        if (isJson)
+            Console.Out.WriteLine(JsonSerializer.Serialize(plan, ControlJson.Default.PostgresPlan));
+        else if (plan.WhyNot.IsEmpty)
+            foreach (var line in PostgresPlanText.Of(plan))
+                Console.Out.WriteLine(line);
+        else
+            foreach (var why in plan.WhyNot)
+                Console.Error.WriteLine($"drcm: would be refused: {why}");
         return plan.WhyNot.IsEmpty ? ExitCodes.Success : ExitCodes.Failed;
     }
 }

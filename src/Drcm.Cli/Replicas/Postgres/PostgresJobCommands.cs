@@ -7,37 +7,53 @@ namespace Drcm.Cli.Replicas.Postgres;
 /// <summary>The commands of <c>drcm postgres</c> that the daemon carries out in several steps, on any nodes.</summary>
 internal static class PostgresJobCommands
 {
-    private const string Nickname = "NICKNAME", Node = "NODE", DryRun = "--dry-run", Json = "--json", All = "--all";
+    private const string Nickname = "NICKNAME",
+        Node = "NODE",
+        DryRun = "--dry-run",
+        Json = "--json",
+        All = "--all";
 
     public static Command Restart()
     {
         var command = Create(
             DatabaseJobs.Restart,
-            "restart PostgreSQL, for settings that need it or after an update: this node's standby, or all servers");
-        command.Options.Add(new Option<bool>(All)
-        {
-            Description = "the replicas one after the other, then the primary by a planned move",
-        });
-        return command.Asking(async (parsed, client, cancellationToken) =>
-        {
-            if (parsed.GetValue<bool>(All))
+            "restart PostgreSQL, for settings that need it or after an update: this node's standby, or all servers"
+        );
+        command.Options.Add(
+            new Option<bool>(All)
             {
-                var request = new ServerJobRequest(DatabaseIn(parsed), DatabaseJobs.Restart);
-                return await RunAsync(parsed, client, request, cancellationToken);
+                Description = "the replicas one after the other, then the primary by a planned move",
             }
-            if (IsDryRun(parsed))
-                throw new ControlException(
-                    $"{DryRun} needs {All}", "without it, only this node restarts", ExitCodes.Usage);
-            var answer = await client.RestartPostgresAsync(NicknameIn(parsed), cancellationToken);
-            return OperatorAction.Report(answer, parsed.GetValue<bool>(Json));
-        });
+        );
+        return command.Asking(
+            async (parsed, client, cancellationToken) =>
+            {
+                if (parsed.GetValue<bool>(All))
+                {
+                    var request = new ServerJobRequest(DatabaseIn(parsed), DatabaseJobs.Restart);
+                    return await RunAsync(parsed, client, request, cancellationToken);
+                }
+                if (IsDryRun(parsed))
+                    throw new ControlException(
+                        $"{DryRun} needs {All}",
+                        "without it, only this node restarts",
+                        ExitCodes.Usage
+                    );
+                var answer = await client.RestartPostgresAsync(NicknameIn(parsed), cancellationToken);
+                return OperatorAction.Report(answer, parsed.GetValue<bool>(Json));
+            }
+        );
     }
 
-    public static Command Reload() => Create(
-        DatabaseJobs.Reload,
-        "check the settings on each node, the replicas first, and have PostgreSQL read them. Ends at the first fault")
-        .Asking((parsed, client, stop) =>
-            RunAsync(parsed, client, new ServerJobRequest(DatabaseIn(parsed), DatabaseJobs.Reload), stop));
+    public static Command Reload() =>
+        Create(
+                DatabaseJobs.Reload,
+                "check the settings on each node, the replicas first, and have PostgreSQL read them. Ends at the first fault"
+            )
+            .Asking(
+                (parsed, client, stop) =>
+                    RunAsync(parsed, client, new ServerJobRequest(DatabaseIn(parsed), DatabaseJobs.Reload), stop)
+            );
 
     public static Command Reinit()
     {
@@ -46,26 +62,36 @@ internal static class PostgresJobCommands
         var yes = new Option<bool>("--yes") { Description = "do not ask before another database there is replaced" };
         command.Arguments.Add(node);
         command.Options.Add(yes);
-        return command.Asking(async (parsed, client, stop) =>
-        {
-            var named = parsed.GetRequiredValue(node);
-            await OtherDatabases.AskAsync(
-                client, NicknameIn(parsed), named, IsDryRun(parsed), parsed.GetValue(yes), stop);
-            var request = new ServerJobRequest(DatabaseIn(parsed), DatabaseJobs.Reinit, named);
-            return await RunAsync(parsed, client, request, stop);
-        });
+        return command.Asking(
+            async (parsed, client, stop) =>
+            {
+                var named = parsed.GetRequiredValue(node);
+                await OtherDatabases.AskAsync(
+                    client,
+                    NicknameIn(parsed),
+                    named,
+                    IsDryRun(parsed),
+                    parsed.GetValue(yes),
+                    stop
+                );
+                var request = new ServerJobRequest(DatabaseIn(parsed), DatabaseJobs.Reinit, named);
+                return await RunAsync(parsed, client, request, stop);
+            }
+        );
     }
 
-    public static Command Create(string word, string explanation) => new(word, explanation)
-    {
-        new Argument<string>(Nickname) { Description = "first value of its row in [CM_POSTGRES]" },
-        new Option<bool>(DryRun) { Description = "change nothing; show the steps" },
-        CommonOptions.Json(),
-    };
+    public static Command Create(string word, string explanation) =>
+        new(word, explanation)
+        {
+            new Argument<string>(Nickname) { Description = "first value of its row in [CM_POSTGRES]" },
+            new Option<bool>(DryRun) { Description = "change nothing; show the steps" },
+            CommonOptions.Json(),
+        };
 
     private static string NicknameIn(ParseResult parsed) =>
         parsed.GetRequiredValue<string>(Nickname) is var name
-        && ResourceId.TryParse(name, out var id) && id.Kind == ResourceKind.Postgres
+        && ResourceId.TryParse(name, out var id)
+        && id.Kind == ResourceKind.Postgres
             ? id.Nickname
             : name;
 
@@ -77,7 +103,11 @@ internal static class PostgresJobCommands
 
     /// <summary>Sends a job, or its dry run, and prints the progress and the result.</summary>
     public static async Task<int> RunAsync(
-        ParseResult parsed, ControlClient client, DatabaseJobRequest request, CancellationToken cancellationToken)
+        ParseResult parsed,
+        ControlClient client,
+        DatabaseJobRequest request,
+        CancellationToken cancellationToken
+    )
     {
         var (isPlan, isJson) = (IsDryRun(parsed), parsed.GetValue<bool>(Json));
         var hasBegun = false;
@@ -89,8 +119,10 @@ internal static class PostgresJobCommands
         try
         {
             var answer = await client.JobAsync(request with { IsDryRun = isPlan }, Show, cancellationToken);
-            if (isJson) Console.Out.WriteLine(JsonSerializer.Serialize(answer, ControlJson.Default.CommandAnswer));
-            else Print(answer, isPlan, hasBegun);
+            if (isJson)
+                Console.Out.WriteLine(JsonSerializer.Serialize(answer, ControlJson.Default.CommandAnswer));
+            else
+                Print(answer, isPlan, hasBegun);
             return answer.Outcome == CommandOutcome.Committed ? ExitCodes.Success : ExitCodes.Failed;
         }
         catch (OperationCanceledException) when (hasBegun)
@@ -102,7 +134,9 @@ internal static class PostgresJobCommands
         {
             throw new ControlException(
                 $"{e.Message}, so the job has ended",
-                "a database that it has stopped starts again by itself; see drcm postgres status", e.Code);
+                "a database that it has stopped starts again by itself; see drcm postgres status",
+                e.Code
+            );
         }
     }
 
@@ -110,11 +144,17 @@ internal static class PostgresJobCommands
     {
         if (answer.Outcome == CommandOutcome.Committed)
         {
-            if (isPlan) Console.Out.WriteLine("Nothing has changed. This would happen:");
-            foreach (var line in answer.Lines) Console.Out.WriteLine(isPlan ? $"  {line}" : line);
+            if (isPlan)
+                Console.Out.WriteLine("Nothing has changed. This would happen:");
+            foreach (var line in answer.Lines)
+                Console.Out.WriteLine(isPlan ? $"  {line}" : line);
             return;
         }
-        var word = hasBegun ? "ended at that step" : isPlan ? "would be refused" : "refused";
-        foreach (var line in answer.Lines) Console.Error.WriteLine($"drcm: {word}: {line}");
+        var word =
+            hasBegun ? "ended at that step"
+            : isPlan ? "would be refused"
+            : "refused";
+        foreach (var line in answer.Lines)
+            Console.Error.WriteLine($"drcm: {word}: {line}");
     }
 }

@@ -9,17 +9,22 @@ internal static class PostgresRequests
 {
     /// <summary>What <see cref="InitPostgresAsync"/> would do. The daemon asks the other nodes.</summary>
     public static Task<PostgresPlan> PostgresPlanAsync(
-        this ControlClient client, string name, CancellationToken cancellationToken) =>
-        client.OneAsync(
-            new PostgresPreviewRequest(name), a => a.Postgres, cancellationToken);
+        this ControlClient client,
+        string name,
+        CancellationToken cancellationToken
+    ) => client.OneAsync(new PostgresPreviewRequest(name), a => a.Postgres, cancellationToken);
 
     /// <summary>Begins a replicated database with the data of the node.</summary>
     public static Task<CommandAnswer> InitPostgresAsync(
-        this ControlClient client, string name, CancellationToken cancellationToken) =>
-        client.CommandAsync(new PostgresInitRequest(name), cancellationToken);
+        this ControlClient client,
+        string name,
+        CancellationToken cancellationToken
+    ) => client.CommandAsync(new PostgresInitRequest(name), cancellationToken);
 
     /// <summary>Restarts the replica of the node.</summary>
     public static Task<CommandAnswer> RestartPostgresAsync(
-        this ControlClient client, string name, CancellationToken cancellationToken) =>
-        client.CommandAsync(new PostgresRestartRequest(name), cancellationToken);
+        this ControlClient client,
+        string name,
+        CancellationToken cancellationToken
+    ) => client.CommandAsync(new PostgresRestartRequest(name), cancellationToken);
 }

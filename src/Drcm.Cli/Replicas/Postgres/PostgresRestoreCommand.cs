@@ -14,11 +14,13 @@ internal static class PostgresRestoreCommand
     {
         var to = new Option<string?>("--to")
         {
-            HelpName = "TIME", Description = $"restore with pgBackRest up to this time: {TimeText.Help}",
+            HelpName = "TIME",
+            Description = $"restore with pgBackRest up to this time: {TimeText.Help}",
         };
         var from = new Option<string?>("--from")
         {
-            HelpName = "DIR", Description = "take a data directory on this node that is restored already",
+            HelpName = "DIR",
+            Description = "take a data directory on this node that is restored already",
         };
         var discard = new Option<bool>("--discard")
         {
@@ -27,37 +29,48 @@ internal static class PostgresRestoreCommand
         var yes = new Option<bool>("--yes") { Description = "replace the database without a look and a question" };
         var command = PostgresJobCommands.Create(
             DatabaseJobs.Restore,
-            "restore the database beside this node's copy, let you look at the rows, ask, and replace it on all nodes");
-        foreach (var option in (Option[])[to, from, discard, yes]) command.Options.Add(option);
-        return command.Asking(async (parsed, client, stop) =>
-        {
-            var request = new RestoreRequest(
-                PostgresJobCommands.DatabaseIn(parsed),
-                DatabaseJobs.Restore,
-                TimeOf(parsed.GetValue(to)),
-                parsed.GetValue(from) is { Length: > 0 } folder ? Path.GetFullPath(folder).TrimEnd('/') : null);
-            var isDiscard = parsed.GetValue(discard);
-            if (isDiscard ? request.Time is not null : request.Time is null == request.Folder is null)
-                throw new ControlException("restore needs one of --to, --from and --discard", "", ExitCodes.Usage);
-
-            Task<int> RunAsync(string job) =>
-                PostgresJobCommands.RunAsync(parsed, client, request with { Job = job }, stop);
-
-            if (isDiscard) return await RunAsync(DatabaseJobs.DiscardRestored);
-            if (!parsed.GetValue(yes) && !PostgresJobCommands.IsDryRun(parsed))
+            "restore the database beside this node's copy, let you look at the rows, ask, and replace it on all nodes"
+        );
+        foreach (var option in (Option[])[to, from, discard, yes])
+            command.Options.Add(option);
+        return command.Asking(
+            async (parsed, client, stop) =>
             {
-                if (await RunAsync(DatabaseJobs.Restore) is not ExitCodes.Success and var failure) return failure;
-                Confirmation.Ask(
-                    "postgres restore", $"All rows that {request.Database} has beyond these data are given up.", Word,
-                    "that on all nodes", "look at the rows, then run the command that replaces it with --yes");
+                var request = new RestoreRequest(
+                    PostgresJobCommands.DatabaseIn(parsed),
+                    DatabaseJobs.Restore,
+                    TimeOf(parsed.GetValue(to)),
+                    parsed.GetValue(from) is { Length: > 0 } folder ? Path.GetFullPath(folder).TrimEnd('/') : null
+                );
+                var isDiscard = parsed.GetValue(discard);
+                if (isDiscard ? request.Time is not null : request.Time is null == request.Folder is null)
+                    throw new ControlException("restore needs one of --to, --from and --discard", "", ExitCodes.Usage);
+
+                Task<int> RunAsync(string job) =>
+                    PostgresJobCommands.RunAsync(parsed, client, request with { Job = job }, stop);
+
+                if (isDiscard)
+                    return await RunAsync(DatabaseJobs.DiscardRestored);
+                if (!parsed.GetValue(yes) && !PostgresJobCommands.IsDryRun(parsed))
+                {
+                    if (await RunAsync(DatabaseJobs.Restore) is not ExitCodes.Success and var failure)
+                        return failure;
+                    Confirmation.Ask(
+                        "postgres restore",
+                        $"All rows that {request.Database} has beyond these data are given up.",
+                        Word,
+                        "that on all nodes",
+                        "look at the rows, then run the command that replaces it with --yes"
+                    );
+                }
+                return await RunAsync(DatabaseJobs.UseRestored);
             }
-            return await RunAsync(DatabaseJobs.UseRestored);
-        });
+        );
     }
 
     private static DateTimeOffset? TimeOf(string? text) =>
         text is null ? null
         : TimeReader.Read(text, TimeProvider.System.GetUtcNow(), TimeRange.Past, out var time) is { } fault
             ? throw new ControlException($"--to {text} {fault.What}", fault.Remedy, ExitCodes.Usage)
-            : time;
+        : time;
 }

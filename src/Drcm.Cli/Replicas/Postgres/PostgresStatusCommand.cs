@@ -10,23 +10,36 @@ internal static class PostgresStatusCommand
 
     public static Command Create()
     {
-        var nickname = new Argument<string?>("NICKNAME") { Description = "first value of its row; default: all", Arity = ArgumentArity.ZeroOrOne };
-        var (json, verbose) = (CommonOptions.Json(), CommonOptions.Verbose("the name of each copy in PostgreSQL"));
-        var command = new Command("status", "the copies of each database, how far they are behind, and what a takeover would lose now")
+        var nickname = new Argument<string?>("NICKNAME")
         {
-            nickname, verbose, json,
+            Description = "first value of its row; default: all",
+            Arity = ArgumentArity.ZeroOrOne,
         };
-        return command.Asking(async (parsed, client, cancellationToken) =>
+        var (json, verbose) = (CommonOptions.Json(), CommonOptions.Verbose("the name of each copy in PostgreSQL"));
+        var command = new Command(
+            "status",
+            "the copies of each database, how far they are behind, and what a takeover would lose now"
+        )
         {
-            var status = await client.StatusAsync(cancellationToken);
-            var databases = Chosen(status, parsed.GetValue(nickname));
-            if (parsed.GetValue(json))
-                foreach (var line in databases) Console.Out.WriteLine(JsonSerializer.Serialize(line, ControlJson.Default.DatabaseLine));
-            else if (IsKnown(status, databases))
-                Console.Out.Write(Screen.Fit(PostgresPage.Of(status, databases, parsed.GetValue(verbose))));
-            else Console.Out.Write(PostgresPage.WithoutQuorum(status.Cluster.Node, databases));
-            return ExitCodeOf(status, databases);
-        });
+            nickname,
+            verbose,
+            json,
+        };
+        return command.Asking(
+            async (parsed, client, cancellationToken) =>
+            {
+                var status = await client.StatusAsync(cancellationToken);
+                var databases = Chosen(status, parsed.GetValue(nickname));
+                if (parsed.GetValue(json))
+                    foreach (var line in databases)
+                        Console.Out.WriteLine(JsonSerializer.Serialize(line, ControlJson.Default.DatabaseLine));
+                else if (IsKnown(status, databases))
+                    Console.Out.Write(Screen.Fit(PostgresPage.Of(status, databases, parsed.GetValue(verbose))));
+                else
+                    Console.Out.Write(PostgresPage.WithoutQuorum(status.Cluster.Node, databases));
+                return ExitCodeOf(status, databases);
+            }
+        );
     }
 
     internal static int ExitCodeOf(ClusterStatus status, ImmutableArray<DatabaseLine> databases) =>
@@ -39,12 +52,16 @@ internal static class PostgresStatusCommand
 
     private static ImmutableArray<DatabaseLine> Chosen(ClusterStatus status, string? nickname)
     {
-        if (nickname is null) return status.Databases;
+        if (nickname is null)
+            return status.Databases;
         var name = nickname.StartsWith(Kind, StringComparison.Ordinal) ? nickname : Kind + nickname;
-        if (status.Databases.FirstOrDefault(d => d.Database == name) is { } found) return [found];
+        if (status.Databases.FirstOrDefault(d => d.Database == name) is { } found)
+            return [found];
         if (status.Slots.FirstOrDefault(s => $"{s.Kind}:{s.Nickname}" == name) is { } slot)
             throw new ControlException(PostgresPage.WhyStopped(status, slot), "", ExitCodes.Failed);
-        var all = status.Databases.IsEmpty ? "it has none" : $"it has {string.Join(", ", status.Databases.Select(d => d.Database))}";
+        var all = status.Databases.IsEmpty
+            ? "it has none"
+            : $"it has {string.Join(", ", status.Databases.Select(d => d.Database))}";
         throw ControlException.NotFound($"{name} is not a database of this cluster", all);
     }
 }

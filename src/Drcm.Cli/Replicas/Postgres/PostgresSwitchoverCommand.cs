@@ -11,12 +11,16 @@ internal static class PostgresSwitchoverCommand
             Arity = ArgumentArity.ZeroOrOne,
         };
         var command = PostgresJobCommands.Create(
-            DatabaseJobs.Switchover, "move the primary to a replica. No row is lost, and no request stays behind");
+            DatabaseJobs.Switchover,
+            "move the primary to a replica. No row is lost, and no request stays behind"
+        );
         command.Arguments.Add(target);
-        return command.Asking((parsed, client, stop) =>
-        {
-            var request = new SwitchoverRequest(PostgresJobCommands.DatabaseIn(parsed), parsed.GetValue(target));
-            return PostgresJobCommands.RunAsync(parsed, client, request, stop);
-        });
+        return command.Asking(
+            (parsed, client, stop) =>
+            {
+                var request = new SwitchoverRequest(PostgresJobCommands.DatabaseIn(parsed), parsed.GetValue(target));
+                return PostgresJobCommands.RunAsync(parsed, client, request, stop);
+            }
+        );
     }
 }

@@ -15,26 +15,39 @@ internal static class PostgresUpgradeCommand
         var yes = new Option<bool>("--yes") { Description = "upgrade without a question, if all checks pass" };
         var command = PostgresJobCommands.Create(
             DatabaseJobs.Upgrade,
-            "upgrade to another major version: check all nodes, ask, upgrade the primary, and copy the replicas again");
+            "upgrade to another major version: check all nodes, ask, upgrade the primary, and copy the replicas again"
+        );
         command.Arguments.Add(version);
-        foreach (var option in (Option[])[check, yes]) command.Options.Add(option);
-        return command.Asking(async (parsed, client, stop) =>
-        {
-            var request = new UpgradeRequest(
-                PostgresJobCommands.DatabaseIn(parsed), DatabaseJobs.Upgrade, parsed.GetRequiredValue(version));
-
-            Task<int> RunAsync(string job) =>
-                PostgresJobCommands.RunAsync(parsed, client, request with { Job = job }, stop);
-
-            if (parsed.GetValue(check)) return await RunAsync(DatabaseJobs.CheckUpgrade);
-            if (!parsed.GetValue(yes) && !PostgresJobCommands.IsDryRun(parsed))
+        foreach (var option in (Option[])[check, yes])
+            command.Options.Add(option);
+        return command.Asking(
+            async (parsed, client, stop) =>
             {
-                if (await RunAsync(DatabaseJobs.CheckUpgrade) is not ExitCodes.Success and var failure) return failure;
-                Confirmation.Ask(
-                    "postgres upgrade", "After the point of no return, the way back loses all new rows.",
-                    DatabaseJobs.Upgrade, $"that {request.Database} stops now", "read the plan, then add --yes");
+                var request = new UpgradeRequest(
+                    PostgresJobCommands.DatabaseIn(parsed),
+                    DatabaseJobs.Upgrade,
+                    parsed.GetRequiredValue(version)
+                );
+
+                Task<int> RunAsync(string job) =>
+                    PostgresJobCommands.RunAsync(parsed, client, request with { Job = job }, stop);
+
+                if (parsed.GetValue(check))
+                    return await RunAsync(DatabaseJobs.CheckUpgrade);
+                if (!parsed.GetValue(yes) && !PostgresJobCommands.IsDryRun(parsed))
+                {
+                    if (await RunAsync(DatabaseJobs.CheckUpgrade) is not ExitCodes.Success and var failure)
+                        return failure;
+                    Confirmation.Ask(
+                        "postgres upgrade",
+                        "After the point of no return, the way back loses all new rows.",
+                        DatabaseJobs.Upgrade,
+                        $"that {request.Database} stops now",
+                        "read the plan, then add --yes"
+                    );
+                }
+                return await RunAsync(DatabaseJobs.Upgrade);
             }
-            return await RunAsync(DatabaseJobs.Upgrade);
-        });
+        );
     }
 }

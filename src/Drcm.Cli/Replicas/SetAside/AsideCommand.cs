@@ -8,26 +8,35 @@ namespace Drcm.Cli.Replicas.SetAside;
 /// <summary><c>drcm aside</c>: lists and removes the data that nodes have set aside.</summary>
 internal static class AsideCommand
 {
-    public static Command Create() => CommandAction.Family(
-        "aside", "data that drcm has set aside instead of overwriting them: list, or remove", List(), Remove());
+    public static Command Create() =>
+        CommandAction.Family(
+            "aside",
+            "data that drcm has set aside instead of overwriting them: list, or remove",
+            List(),
+            Remove()
+        );
 
     private static Command List()
     {
         var json = CommonOptions.Json();
         var command = new Command("list", "what each node has set aside, how large it is, and why") { json };
-        return command.Asking(async (parsed, client, cancellationToken) =>
-        {
-            var status = await client.StatusAsync(cancellationToken);
-            if (parsed.GetValue(json))
+        return command.Asking(
+            async (parsed, client, cancellationToken) =>
             {
-                foreach (var line in status.SetAside)
-                    Console.Out.WriteLine(JsonSerializer.Serialize(line, ControlJson.Default.SetAsideLine));
+                var status = await client.StatusAsync(cancellationToken);
+                if (parsed.GetValue(json))
+                {
+                    foreach (var line in status.SetAside)
+                        Console.Out.WriteLine(JsonSerializer.Serialize(line, ControlJson.Default.SetAsideLine));
+                }
+                else
+                    Console.Out.Write(Screen.Fit(Page(status)));
+                if (WhyIncomplete(status) is not { } why)
+                    return ExitCodes.Success;
+                Screen.Complain($"drcm: other nodes may have more, because {why}; run this command there, too");
+                return ExitCodes.Unavailable;
             }
-            else Console.Out.Write(Screen.Fit(Page(status)));
-            if (WhyIncomplete(status) is not { } why) return ExitCodes.Success;
-            Screen.Complain($"drcm: other nodes may have more, because {why}; run this command there, too");
-            return ExitCodes.Unavailable;
-        });
+        );
     }
 
     private static Command Remove()
@@ -36,27 +45,37 @@ internal static class AsideCommand
         var path = new Argument<string>("PATH") { Description = "as drcm aside list shows it" };
         var yes = new Option<bool>("--yes") { Description = "do not ask" };
         var command = new Command("remove", "delete data that are set aside, for good") { node, path, yes };
-        return command.Changing(async (parsed, client, cancellationToken) =>
-        {
-            var (name, place) = (parsed.GetRequiredValue(node), parsed.GetRequiredValue(path).TrimEnd('/'));
-            var status = await client.StatusAsync(cancellationToken);
-            var line = status.SetAside.FirstOrDefault(l => l.Node == name && l.Path == place)
-                ?? throw ControlException.NotFound($"{name} has nothing set aside in {place}", "see drcm aside list");
-            if (!parsed.GetValue(yes))
+        return command.Changing(
+            async (parsed, client, cancellationToken) =>
             {
-                var danger = line.Until is null ? "These data may exist nowhere else.\n" : "";
-                Confirmation.Ask(
-                    "aside remove", Entry(line, status.At) + danger.TrimEnd(), "delete", "that nobody needs them",
-                    "look at the data, then give --yes");
+                var (name, place) = (parsed.GetRequiredValue(node), parsed.GetRequiredValue(path).TrimEnd('/'));
+                var status = await client.StatusAsync(cancellationToken);
+                var line = status.SetAside.FirstOrDefault(l => l.Node == name && l.Path == place)
+                    ?? throw ControlException.NotFound(
+                        $"{name} has nothing set aside in {place}",
+                        "see drcm aside list"
+                    );
+                if (!parsed.GetValue(yes))
+                {
+                    var danger = line.Until is null ? "These data may exist nowhere else.\n" : "";
+                    Confirmation.Ask(
+                        "aside remove",
+                        Entry(line, status.At) + danger.TrimEnd(),
+                        "delete",
+                        "that nobody needs them",
+                        "look at the data, then give --yes"
+                    );
+                }
+                return new AsideRemoveRequest(name, place);
             }
-            return new AsideRemoveRequest(name, place);
-        });
+        );
     }
 
-    internal static string Page(ClusterStatus status) => status.SetAside.IsEmpty
-        ? $"Nothing is set aside{(WhyIncomplete(status) is null ? "" : $" on {status.Cluster.Node}")}.\n"
-        : string.Join('\n', status.SetAside.Select(line => Entry(line, status.At)))
-            + "\nCopy back what you need, then run drcm aside remove NODE PATH.\n";
+    internal static string Page(ClusterStatus status) =>
+        status.SetAside.IsEmpty
+            ? $"Nothing is set aside{(WhyIncomplete(status) is null ? "" : $" on {status.Cluster.Node}")}.\n"
+            : string.Join('\n', status.SetAside.Select(line => Entry(line, status.At)))
+                + "\nCopy back what you need, then run drcm aside remove NODE PATH.\n";
 
     private static string? WhyIncomplete(ClusterStatus status) =>
         !status.Cluster.HasQuorum ? $"{status.Cluster.Node} has no quorum"

@@ -13,10 +13,17 @@ internal static class Confirmation
     /// <exception cref="ControlException">The user did not confirm, or there is no terminal.</exception>
     public static void Ask(string command, string danger, string word, string what, string remedy)
     {
-        if (Console.IsInputRedirected) throw new ControlException($"{command} asks for confirmation, and there is no terminal", remedy, ExitCodes.Usage);
-        if (danger.Length > 0) Console.Error.WriteLine(danger);
+        if (Console.IsInputRedirected)
+            throw new ControlException(
+                $"{command} asks for confirmation, and there is no terminal",
+                remedy,
+                ExitCodes.Usage
+            );
+        if (danger.Length > 0)
+            Console.Error.WriteLine(danger);
         Console.Error.Write($"Type {word} to confirm {what}: ");
-        if (Answer() != word) throw new ControlException("not confirmed, nothing was changed", "", ExitCodes.Failed);
+        if (Answer() != word)
+            throw new ControlException("not confirmed, nothing was changed", "", ExitCodes.Failed);
     }
 
     /// <summary>The line that the operator types; null after Ctrl-C or Ctrl-D. Without this handler, Ctrl-C would
@@ -28,7 +35,8 @@ internal static class Confirmation
 #pragma warning disable VSTHRD002 // A console program may wait for its console.
         var line = Task.WhenAny(Task.Run(Console.ReadLine), interrupted.Task).Unwrap().GetAwaiter().GetResult();
 #pragma warning restore VSTHRD002
-        if (line is null) Console.Error.WriteLine();
+        if (line is null)
+            Console.Error.WriteLine();
         return line?.Trim();
     }
 }

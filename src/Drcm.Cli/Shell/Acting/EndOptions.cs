@@ -28,7 +28,8 @@ internal sealed class EndOptions
         where T : ExpiringRequest
     {
         var now = DateTimeOffset.Now;
-        if (Until(parsed, now) is not { } until) return request;
+        if (Until(parsed, now) is not { } until)
+            return request;
         DateTimeOffset? begin = parsed.GetValue(_for) is null ? null : now;
         return request with { End = new RequestEnd(until, begin) };
     }
@@ -40,16 +41,25 @@ internal sealed class EndOptions
         var (lasts, until) = (parsed.GetValue(_for), parsed.GetValue(_until));
         if (lasts is not null && until is not null)
             throw new ControlException("--for and --until exclude each other", "give one of them", ExitCodes.Usage);
-        if (lasts is null) return TimeArgument.Of("--until", until, TimeRange.ToCome);
-        return now + (TimeReader.ReadSpan(lasts) ?? throw new ControlException(
-            $"--for {lasts} is not a duration", "write 90m, 2h30m or 1d; a time of day belongs to --until",
-            ExitCodes.Usage));
+        if (lasts is null)
+            return TimeArgument.Of("--until", until, TimeRange.ToCome);
+        return now
+            + (
+                TimeReader.ReadSpan(lasts)
+                ?? throw new ControlException(
+                    $"--for {lasts} is not a duration",
+                    "write 90m, 2h30m or 1d; a time of day belongs to --until",
+                    ExitCodes.Usage
+                )
+            );
     }
 
     /// <summary>Prints the end in local time. The sentences of the log have it in UTC.</summary>
     public static void PrintLocal(DateTimeOffset? until)
     {
         if (until?.ToLocalTime() is { } local && local.Offset != TimeSpan.Zero)
-            Console.Out.WriteLine(string.Create(CultureInfo.InvariantCulture, $"In local time, that is {local:yyyy-MM-dd HH:mm:ss}."));
+            Console.Out.WriteLine(
+                string.Create(CultureInfo.InvariantCulture, $"In local time, that is {local:yyyy-MM-dd HH:mm:ss}.")
+            );
     }
 }

@@ -24,23 +24,35 @@ internal sealed record Goal(string Slot, string? Node, long Former)
             return [.. bad.Select(slot => new Goal(slot.Slot, null, 0) { IsAnywhere = true })];
         // What ends by itself later is no part of the effect. What cannot start anywhere does not count either, unless
         // the command is about it.
-        var goals = forecast.Steps.Where(s => !(s.AtMs >= forecast.EndsMs)).GroupBy(s => s.Slot)
-            .ToDictionary(s => s.Key, s => new Goal(
-                s.Key,
-                s.Last() is { Action: StepKind.Start } last && (!last.Fails || named.Any(n => n.Slot == s.Key))
-                    ? last.Node
-                    : null,
-                s.Any(step => step is { Action: StepKind.Start, InPlace: false }) ? tokens.GetValueOrDefault(s.Key) : 0));
+        var goals = forecast
+            .Steps.Where(s => !(s.AtMs >= forecast.EndsMs))
+            .GroupBy(s => s.Slot)
+            .ToDictionary(
+                s => s.Key,
+                s => new Goal(
+                    s.Key,
+                    s.Last() is { Action: StepKind.Start } last && (!last.Fails || named.Any(n => n.Slot == s.Key))
+                        ? last.Node
+                        : null,
+                    s.Any(step => step is { Action: StepKind.Start, InPlace: false })
+                        ? tokens.GetValueOrDefault(s.Key)
+                        : 0
+                )
+            );
         foreach (var slot in named)
         {
             // The forecast may already know that the command cannot do what it says.
-            if (request is ResourceMoveRequest { Target: { } node }) goals[slot.Slot] = new Goal(slot.Slot, node, 0);
-            else if (request is ClusterStopRequest) goals[slot.Slot] = new Goal(slot.Slot, null, 0);
+            if (request is ResourceMoveRequest { Target: { } node })
+                goals[slot.Slot] = new Goal(slot.Slot, node, 0);
+            else if (request is ClusterStopRequest)
+                goals[slot.Slot] = new Goal(slot.Slot, null, 0);
         }
         if (request is not (ClusterStartRequest or ResourceStartRequest))
             return [.. goals.Values];
         // A start names no node, and that of a database is chosen only when its replicas have reported.
-        var stopped = before.Slots.Where(s => !s.IsRunning && !s.IsUnconfirmed).Select(s => s.Slot)
+        var stopped = before
+            .Slots.Where(s => !s.IsRunning && !s.IsUnconfirmed)
+            .Select(s => s.Slot)
             .ToHashSet(StringComparer.Ordinal);
         return
         [
@@ -56,17 +68,27 @@ internal sealed record Goal(string Slot, string? Node, long Former)
 
     /// <summary>A node starts or stops the slot, or may still have to release it.</summary>
     public static bool IsUnderWay(SlotLine? now) =>
-        now is { IsFailing: false, WaitsFor: null, Phase: SlotPhase.Assigned or SlotPhase.Revoked or SlotPhase.Releasing };
+        now
+            is {
+                IsFailing: false,
+                WaitsFor: null,
+                Phase: SlotPhase.Assigned or SlotPhase.Revoked or SlotPhase.Releasing
+            };
 
     /// <summary>Changes whenever something happens to the slot.</summary>
-    public static string Trace(SlotLine? now) => now is null ? ""
-        : $"{now.Slot} {now.Phase} {now.Owner} {now.Token} {now.IsFailing} {now.Failures.Sum(f => f.Count)}";
+    public static string Trace(SlotLine? now) =>
+        now is null
+            ? ""
+            : $"{now.Slot} {now.Phase} {now.Owner} {now.Token} {now.IsFailing} {now.Failures.Sum(f => f.Count)}";
 
     public string WhyMissed(SlotLine? now, ClusterStatus status)
     {
         if (now is { IsRunning: true } && now.Owner == Node)
             return $"{Slot} was not restarted and goes on running; drcm why {ShellWords.Quoted(Slot)} says why";
-        var wanted = IsAnywhere ? "does not run" : Node is null ? "is not stopped" : $"does not run on {Node}";
+        var wanted =
+            IsAnywhere ? "does not run"
+            : Node is null ? "is not stopped"
+            : $"does not run on {Node}";
         var why = now switch
         {
             null => "it has left the configuration",
@@ -86,14 +108,18 @@ internal sealed record Goal(string Slot, string? Node, long Former)
         var wishes = before.Wishes.Where(w => w.Kind == WishKind.Stop && before.ClusterStop is not null);
         var kept = before.Slots.Where(s => wishes.Any(w => w.Subject == s.Slot || w.Subject == s.Group));
         ImmutableArray<string> excuses = [.. kept.Select(s => s.Slot)];
-        return named.GroupBy(s => s.Resource)
-            .Where(copies => !copies.Any(s => goals.ContainsKey(s.Slot) || s.IsRunning)).SelectMany(copies => copies)
+        return named
+            .GroupBy(s => s.Resource)
+            .Where(copies => !copies.Any(s => goals.ContainsKey(s.Slot) || s.IsRunning))
+            .SelectMany(copies => copies)
             .Where(s => s is { IsRetired: false, LeftTo: null, MaintainedWith: null } && !before.Cluster.InMaintenance)
             .Select(s => new Goal(s.Slot, null, 0) { IsAnywhere = true, Excuses = excuses });
     }
 
     private static bool IsNamed(ControlRequest request, SlotLine slot) =>
         request is ClusterStopRequest or ClusterStartRequest
-        || (request is IResourceRequest { Resource: { } name }
-            && (name == slot.Slot || name == slot.Resource || name == slot.Group));
+        || (
+            request is IResourceRequest { Resource: { } name }
+            && (name == slot.Slot || name == slot.Resource || name == slot.Group)
+        );
 }

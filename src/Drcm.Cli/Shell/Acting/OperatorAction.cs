@@ -9,15 +9,20 @@ namespace Drcm.Cli.Shell.Acting;
 internal static class OperatorAction
 {
     /// <param name="request">Creates the request from the arguments; may ask the daemon first.</param>
-    public static Command Changing(this Command command, Func<ParseResult, ControlClient, CancellationToken, Task<ControlRequest>> request)
+    public static Command Changing(
+        this Command command,
+        Func<ParseResult, ControlClient, CancellationToken, Task<ControlRequest>> request
+    )
     {
         var json = CommonOptions.Json();
         command.Options.Add(json);
-        return command.Asking(async (parsed, client, cancellationToken) =>
-        {
-            var asked = await request(parsed, client, cancellationToken);
-            return Report(await client.CommandAsync(asked, cancellationToken), parsed.GetValue(json), EndOf(asked));
-        });
+        return command.Asking(
+            async (parsed, client, cancellationToken) =>
+            {
+                var asked = await request(parsed, client, cancellationToken);
+                return Report(await client.CommandAsync(asked, cancellationToken), parsed.GetValue(json), EndOf(asked));
+            }
+        );
     }
 
     public static Command Changing(this Command command, Func<ParseResult, ControlRequest> request) =>
@@ -25,40 +30,56 @@ internal static class OperatorAction
 
     /// <summary>For a command that may stop, start or move resources. With <c>--dry-run</c>, it only shows what would happen.</summary>
     /// <param name="request">As for <see cref="Changing(Command, Func{ParseResult, ControlClient, CancellationToken, Task{ControlRequest}})"/>.</param>
-    public static Command Moving(this Command command, Func<ParseResult, ControlClient, CancellationToken, Task<ControlRequest>> request)
+    public static Command Moving(
+        this Command command,
+        Func<ParseResult, ControlClient, CancellationToken, Task<ControlRequest>> request
+    )
     {
         var (json, dryRun, wait) = (CommonOptions.Json(), DryRun(), Waiting.Option());
         command.Options.Add(dryRun);
         command.Options.Add(wait);
         command.Options.Add(json);
-        return command.Asking(async (parsed, client, cancellationToken) =>
-        {
-            var (asked, isJson) = (await request(parsed, client, cancellationToken), parsed.GetValue(json));
-            var names = await client.NamesAsync(isJson, cancellationToken);
-            if (parsed.GetValue(dryRun))
-                return Foretell(await client.ForecastAsync(asked, cancellationToken), isJson, names);
-            var waiting = parsed.GetValue(wait) ? await Waiting.BeginAsync(client, asked, cancellationToken) : null;
-            waiting?.Names = names;
-            var answer = await client.CommandAsync(asked, cancellationToken);
-            answer = answer with { Lines = [.. answer.Lines.Select(names.In)] };
-            return waiting is null
-                ? Report(answer, isJson, EndOf(asked))
-                : await waiting.EndAsync(answer, isJson, a => Report(a, isJson, EndOf(asked), true), cancellationToken);
-        });
+        return command.Asking(
+            async (parsed, client, cancellationToken) =>
+            {
+                var (asked, isJson) = (await request(parsed, client, cancellationToken), parsed.GetValue(json));
+                var names = await client.NamesAsync(isJson, cancellationToken);
+                if (parsed.GetValue(dryRun))
+                    return Foretell(await client.ForecastAsync(asked, cancellationToken), isJson, names);
+                var waiting = parsed.GetValue(wait) ? await Waiting.BeginAsync(client, asked, cancellationToken) : null;
+                waiting?.Names = names;
+                var answer = await client.CommandAsync(asked, cancellationToken);
+                answer = answer with { Lines = [.. answer.Lines.Select(names.In)] };
+                return waiting is null
+                    ? Report(answer, isJson, EndOf(asked))
+                    : await waiting.EndAsync(
+                        answer,
+                        isJson,
+                        a => Report(a, isJson, EndOf(asked), true),
+                        cancellationToken
+                    );
+            }
+        );
     }
 
     public static Command Moving(this Command command, Func<ParseResult, ControlRequest> request) =>
         command.Moving((parsed, _, _) => Task.FromResult(request(parsed)));
 
     /// <summary>The time at which the effect of a request ends by itself; null: it does not.</summary>
-    private static DateTimeOffset? EndOf(ControlRequest request) => request switch
-    {
-        ExpiringRequest expiring => expiring.End?.Until,
-        AlertsSilenceRequest silence => silence.Until,
-        _ => null,
-    };
+    private static DateTimeOffset? EndOf(ControlRequest request) =>
+        request switch
+        {
+            ExpiringRequest expiring => expiring.End?.Until,
+            AlertsSilenceRequest silence => silence.Until,
+            _ => null,
+        };
 
-    public static Option<bool> DryRun() => new("--dry-run") { Description = "change nothing; show every stop and start that would follow, and how long resources are away" };
+    public static Option<bool> DryRun() =>
+        new("--dry-run")
+        {
+            Description =
+                "change nothing; show every stop and start that would follow, and how long resources are away",
+        };
 
     public static Option<bool> AcceptGap() =>
         new("--accept-gap") { Description = "also if that may leave a gap in the WAL archive of a database" };
@@ -66,13 +87,15 @@ internal static class OperatorAction
     /// <returns>The exit code: as if the command had been given.</returns>
     public static int Foretell(ForecastAnswer answer, bool isJson, ShortNames? names = null)
     {
-        if (isJson) Console.Out.WriteLine(JsonSerializer.Serialize(answer, ControlJson.Default.ForecastAnswer));
+        if (isJson)
+            Console.Out.WriteLine(JsonSerializer.Serialize(answer, ControlJson.Default.ForecastAnswer));
         else if (answer.Refused.IsEmpty)
         {
             Console.Out.WriteLine("Nothing has changed. This would happen:");
             ForecastPage.Print(answer, Console.Out, names);
         }
-        foreach (var line in answer.Refused) Screen.Complain($"drcm: would be refused: {line}");
+        foreach (var line in answer.Refused)
+            Screen.Complain($"drcm: would be refused: {line}");
         return answer.Refused.IsEmpty ? ExitCodes.Success : ExitCodes.Failed;
     }
 
@@ -82,19 +105,29 @@ internal static class OperatorAction
     public static int Report(CommandAnswer answer, bool isJson, DateTimeOffset? until = null, bool hasWaited = false) =>
         Report(answer, isJson, "whether it is in the log", "repeat the command", () =>
         {
-            foreach (var line in answer.Lines) Screen.Say(line);
+            foreach (var line in answer.Lines)
+                Screen.Say(line);
             EndOptions.PrintLocal(until);
-            if (answer.Index > 0 && !hasWaited) Screen.Say("The cluster has accepted this.");
+            if (answer.Index > 0 && !hasWaited)
+                Screen.Say("The cluster has accepted this.");
         });
 
     /// <param name="question">What the user cannot know if the result of the command is unknown.</param>
     /// <param name="repetition">What the user can safely do then.</param>
     /// <param name="printCommitted">Prints a committed command for people.</param>
     /// <returns>The exit code.</returns>
-    public static int Report(CommandAnswer answer, bool isJson, string question, string repetition, Action printCommitted)
+    public static int Report(
+        CommandAnswer answer,
+        bool isJson,
+        string question,
+        string repetition,
+        Action printCommitted
+    )
     {
-        if (isJson) Console.Out.WriteLine(JsonSerializer.Serialize(answer, ControlJson.Default.CommandAnswer));
-        else if (answer.Outcome == CommandOutcome.Committed) printCommitted();
+        if (isJson)
+            Console.Out.WriteLine(JsonSerializer.Serialize(answer, ControlJson.Default.CommandAnswer));
+        else if (answer.Outcome == CommandOutcome.Committed)
+            printCommitted();
         else if (answer.Outcome == CommandOutcome.Unknown)
         {
             Console.Error.WriteLine($"drcm: unknown {question}: {string.Join("; ", answer.Lines)}");
@@ -102,7 +135,8 @@ internal static class OperatorAction
         }
         else
         {
-            foreach (var line in answer.Lines) Screen.Complain($"drcm: refused: {line}");
+            foreach (var line in answer.Lines)
+                Screen.Complain($"drcm: refused: {line}");
         }
         return answer.Outcome == CommandOutcome.Committed ? ExitCodes.Success : ExitCodes.Failed;
     }

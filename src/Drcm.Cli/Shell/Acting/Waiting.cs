@@ -37,11 +37,18 @@ internal sealed class Waiting
     private bool IsClusterStop { get; init; }
 
     public static Option<bool> Option() =>
-        new("--wait") { Description = "return when it has taken effect, with the time that it took; exit code 1 if it cannot" };
+        new("--wait")
+        {
+            Description = "return when it has taken effect, with the time that it took; exit code 1 if it cannot",
+        };
 
     /// <summary>Works out what the command has to reach. To be called before the command is given.</summary>
     public static async Task<Waiting> BeginAsync(
-        ControlClient client, ControlRequest request, CancellationToken cancellationToken, TimeProvider? clock = null)
+        ControlClient client,
+        ControlRequest request,
+        CancellationToken cancellationToken,
+        TimeProvider? clock = null
+    )
     {
         var forecast = await client.ForecastAsync(request, cancellationToken);
         var before = await client.StatusAsync(cancellationToken);
@@ -58,34 +65,53 @@ internal sealed class Waiting
     /// <summary>Waits, unless the command was refused, and prints the result.</summary>
     /// <returns>The exit code.</returns>
     public async Task<int> EndAsync(
-        CommandAnswer answer, bool isJson, Func<CommandAnswer, int> report, CancellationToken cancellationToken)
+        CommandAnswer answer,
+        bool isJson,
+        Func<CommandAnswer, int> report,
+        CancellationToken cancellationToken
+    )
     {
-        if (answer.Outcome != CommandOutcome.Committed) return report(answer);
+        if (answer.Outcome != CommandOutcome.Committed)
+            return report(answer);
         var missed = await MissedAsync(answer.Index, cancellationToken);
         var took = _clock.GetElapsedTime(_began);
         if (isJson)
         {
-            var waited = new WaitedAnswer(answer.Outcome, answer.Index, answer.Lines, Math.Round(took.TotalMilliseconds), missed);
+            var waited = new WaitedAnswer(
+                answer.Outcome,
+                answer.Index,
+                answer.Lines,
+                Math.Round(took.TotalMilliseconds),
+                missed
+            );
             Console.Out.WriteLine(JsonSerializer.Serialize(waited, ControlJson.Default.WaitedAnswer));
         }
         else
         {
             report(answer);
             if (missed.IsEmpty)
-                Console.Out.WriteLine(string.Create(CultureInfo.InvariantCulture, $"In effect after {took.TotalSeconds:0.0} s."));
-            if (missed.IsEmpty && Result() is { } result) Screen.Say(result);
-            foreach (var line in missed) Screen.Complain($"drcm: {line}");
+                Console.Out.WriteLine(
+                    string.Create(CultureInfo.InvariantCulture, $"In effect after {took.TotalSeconds:0.0} s.")
+                );
+            if (missed.IsEmpty && Result() is { } result)
+                Screen.Say(result);
+            foreach (var line in missed)
+                Screen.Complain($"drcm: {line}");
         }
-        foreach (var line in Warnings()) Screen.Complain(line);
+        foreach (var line in Warnings())
+            Screen.Complain(line);
         return missed.IsEmpty ? ExitCodes.Success : ExitCodes.Failed;
     }
 
     /// <summary>A node that is cut off keeps its database servers and what is not exclusive, and the operator is about
     /// to switch hosts off.</summary>
-    internal IEnumerable<string> Warnings() => _nodes
-        .Where(node => IsClusterStop && node is { Status: NodeStatus.Down, IsWitness: false })
-        .Select(node => $"warning: {node.Name} is down or cut off, so drcm has not checked that everything has "
-            + "stopped there; shut that host down in order if it is on");
+    internal IEnumerable<string> Warnings() =>
+        _nodes
+            .Where(node => IsClusterStop && node is { Status: NodeStatus.Down, IsWitness: false })
+            .Select(node =>
+                $"warning: {node.Name} is down or cut off, so drcm has not checked that everything has "
+                + "stopped there; shut that host down in order if it is on"
+            );
 
     /// <summary>Where the slots that were waited for are now; null: there were none.</summary>
     internal string? Result()
@@ -93,10 +119,13 @@ internal sealed class Waiting
         var slots = _goals.Select(goal => goal.Slot).ToHashSet(StringComparer.Ordinal);
         string[] places =
         [
-            .. _newest.Where(slot => slots.Contains(slot.Slot))
+            .. _newest
+                .Where(slot => slots.Contains(slot.Slot))
                 .GroupBy(slot => slot.Owner, slot => Names.In(slot.Slot))
-                .Select(place => $"{(place.Key is null ? "Stopped" : $"Running on {place.Key}")}: "
-                    + $"{Words.List([.. place], NamesMax)}."),
+                .Select(place =>
+                    $"{(place.Key is null ? "Stopped" : $"Running on {place.Key}")}: "
+                    + $"{Words.List([.. place], NamesMax)}."
+                ),
         ];
         return places is [] ? null : string.Join(' ', places);
     }
@@ -109,28 +138,37 @@ internal sealed class Waiting
         {
             var status = await _client.StatusAsync(cancellationToken);
             (_newest, _nodes) = (status.Slots, status.Nodes);
-            var open = _goals.Select(g => (Goal: g, Now: status.Slots.FirstOrDefault(s => s.Slot == g.Slot)))
-                .Where(g => !g.Goal.IsReached(g.Now)).ToArray();
-            if (open.Length == 0 && IsKnown(status, index)) return [];
+            var open = _goals
+                .Select(g => (Goal: g, Now: status.Slots.FirstOrDefault(s => s.Slot == g.Slot)))
+                .Where(g => !g.Goal.IsReached(g.Now))
+                .ToArray();
+            if (open.Length == 0 && IsKnown(status, index))
+                return [];
             if (status.IsRemoved)
                 return [$"{status.Cluster.Node} has left the cluster and cannot see the rest; ask a node that stays"];
             string[] handovers =
             [
-                .. status.Databases.Where(d => d.MovesTo is { } next && open.Any(o => o.Goal.Node == next))
-                    .Select(d => $"{d.Database} still prepares its handover to {d.MovesTo}, "
-                        + $"and moves when that is done; drcm {d.Database.Split(':')[0]} status shows it"),
+                .. status
+                    .Databases.Where(d => d.MovesTo is { } next && open.Any(o => o.Goal.Node == next))
+                    .Select(d =>
+                        $"{d.Database} still prepares its handover to {d.MovesTo}, "
+                        + $"and moves when that is done; drcm {d.Database.Split(':')[0]} status shows it"
+                    ),
             ];
             var now = string.Join('\n', open.Select(o => Goal.Trace(o.Now)).Concat(handovers));
             var isUnderWay = status.Cluster.HasQuorum && open.Any(o => Goal.IsUnderWay(o.Now));
-            if (now != seen || isUnderWay) (seen, since) = (now, _clock.GetTimestamp());
+            if (now != seen || isUnderWay)
+                (seen, since) = (now, _clock.GetTimestamp());
             if (handovers is [] && _clock.GetElapsedTime(since) > Quiet)
                 return [.. open.Select(o => o.Goal.WhyMissed(o.Now, status))];
-            if (_clock.GetElapsedTime(since) > SwitchoverTimeout) return [.. handovers];
+            if (_clock.GetElapsedTime(since) > SwitchoverTimeout)
+                return [.. handovers];
             await Task.Delay(Pause, _clock, cancellationToken);
         }
     }
 
     /// <summary>Before a node has read the command, it reports that everything runs, also what it will restart.</summary>
-    private bool IsKnown(ClusterStatus status, long index) => status.Cluster.Applied >= index
+    private bool IsKnown(ClusterStatus status, long index) =>
+        status.Cluster.Applied >= index
         && status.Nodes.Where(n => _goals.Any(g => g.Node == n.Name)).All(n => n.Applied >= index);
 }

@@ -11,14 +11,19 @@ internal static class CommandAction
     public static Command Family(string name, string description, params ReadOnlySpan<Command> members)
     {
         var command = new Command(name, description);
-        foreach (var member in members) command.Add(member);
+        foreach (var member in members)
+            command.Add(member);
         command.SetAction(parsed => new HelpAction().Invoke(parsed));
         return command;
     }
 
     /// <summary>Adds the options that select a daemon, and an action that sends requests to it.</summary>
     /// <param name="hasConfig">As for <see cref="SocketArguments"/>.</param>
-    public static Command Asking(this Command command, Func<ParseResult, ControlClient, CancellationToken, Task<int>> body, bool hasConfig = true)
+    public static Command Asking(
+        this Command command,
+        Func<ParseResult, ControlClient, CancellationToken, Task<int>> body,
+        bool hasConfig = true
+    )
     {
         var daemon = new SocketArguments(hasConfig);
         daemon.AddTo(command);
@@ -26,29 +31,32 @@ internal static class CommandAction
         return command;
     }
 
-    public static void SetBody(this Command command, Func<ParseResult, int> body) => command.SetBody((parsed, _) => Task.FromResult(body(parsed)));
+    public static void SetBody(this Command command, Func<ParseResult, int> body) =>
+        command.SetBody((parsed, _) => Task.FromResult(body(parsed)));
 
     /// <summary>Runs a command's action. Turns an exception that is meant for people into a message and an exit code.</summary>
     public static void SetBody(this Command command, Func<ParseResult, CancellationToken, Task<int>> body) =>
-        command.SetAction(async (parsed, cancellationToken) =>
-        {
-            try
+        command.SetAction(
+            async (parsed, cancellationToken) =>
             {
-                return await body(parsed, cancellationToken);
-            }
-            catch (ControlException e)
-            {
-                if (e.Refusal is { } refusal && parsed.GetValue<bool>("--json"))
+                try
                 {
-                    var answer = CommandAnswer.Refused(refusal, e.Text);
-                    Console.Out.WriteLine(JsonSerializer.Serialize(answer, ControlJson.Default.CommandAnswer));
+                    return await body(parsed, cancellationToken);
                 }
-                Screen.Complain($"drcm: {e.Text}");
-                return e.Code;
+                catch (ControlException e)
+                {
+                    if (e.Refusal is { } refusal && parsed.GetValue<bool>("--json"))
+                    {
+                        var answer = CommandAnswer.Refused(refusal, e.Text);
+                        Console.Out.WriteLine(JsonSerializer.Serialize(answer, ControlJson.Default.CommandAnswer));
+                    }
+                    Screen.Complain($"drcm: {e.Text}");
+                    return e.Code;
+                }
+                catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
+                {
+                    return ExitCodes.Interrupted;
+                }
             }
-            catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
-            {
-                return ExitCodes.Interrupted;
-            }
-        });
+        );
 }

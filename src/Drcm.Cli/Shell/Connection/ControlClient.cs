@@ -76,18 +76,24 @@ internal sealed class ControlClient(string socketPath)
     /// <summary>Has the daemon do a job on a database, and waits for its end.</summary>
     /// <param name="progress">Receives each sentence about it.</param>
     public async Task<CommandAnswer> JobAsync(
-        DatabaseJobRequest request, Action<string> progress, CancellationToken cancellationToken)
+        DatabaseJobRequest request,
+        Action<string> progress,
+        CancellationToken cancellationToken
+    )
     {
         await foreach (var answer in _socket.AskAsync(request, cancellationToken))
         {
-            if (answer.Command is { } result) return result;
+            if (answer.Command is { } result)
+                return result;
             progress(answer.Text ?? throw _socket.Unreadable());
         }
         throw _socket.Unreadable();
     }
 
     public async IAsyncEnumerable<EventLine> EventsAsync(
-        EventsRequest request, [EnumeratorCancellation] CancellationToken cancellationToken)
+        EventsRequest request,
+        [EnumeratorCancellation] CancellationToken cancellationToken
+    )
     {
         await foreach (var answer in _socket.AskAsync(request, cancellationToken))
             yield return answer.Event ?? throw _socket.Unreadable();
@@ -95,7 +101,10 @@ internal sealed class ControlClient(string socketPath)
 
     /// <summary>Why a resource or node is, or was, in its state. A nickname may match several resources.</summary>
     public async IAsyncEnumerable<Explanation> WhyAsync(
-        string name, DateTimeOffset? at, [EnumeratorCancellation] CancellationToken cancellationToken)
+        string name,
+        DateTimeOffset? at,
+        [EnumeratorCancellation] CancellationToken cancellationToken
+    )
     {
         var request = new WhyRequest(name, at);
         await foreach (var answer in _socket.AskAsync(request, cancellationToken))
@@ -104,6 +113,9 @@ internal sealed class ControlClient(string socketPath)
 
     /// <summary>Sends a request whose answer is one line, and takes a part of that.</summary>
     public Task<T> OneAsync<T>(
-        ControlRequest request, Func<ControlAnswer, T?> part, CancellationToken cancellationToken)
+        ControlRequest request,
+        Func<ControlAnswer, T?> part,
+        CancellationToken cancellationToken
+    )
         where T : class => _socket.OneAsync(request, part, cancellationToken);
 }

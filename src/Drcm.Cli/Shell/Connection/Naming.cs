@@ -8,6 +8,8 @@ internal static class Naming
 {
     /// <param name="isFull">The user has asked for JSON, or for all details.</param>
     public static async Task<ShortNames> NamesAsync(
-        this ControlClient client, bool isFull, CancellationToken cancellationToken) =>
-        isFull || !Terminal.IsPerson ? ShortNames.None : ShortNames.Of(await client.StatusAsync(cancellationToken));
+        this ControlClient client,
+        bool isFull,
+        CancellationToken cancellationToken
+    ) => isFull || !Terminal.IsPerson ? ShortNames.None : ShortNames.Of(await client.StatusAsync(cancellationToken));
 }

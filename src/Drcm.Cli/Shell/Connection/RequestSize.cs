@@ -15,7 +15,8 @@ internal static class RequestSize
     {
         var request = new ConfigApplyRequest(file);
         var bytes = JsonSerializer.SerializeToUtf8Bytes(request, ControlJson.Default.ControlRequest).Length;
-        return bytes + SpareBytes <= ControlProtocol.RequestBytesMax ? null
+        return bytes + SpareBytes <= ControlProtocol.RequestBytesMax
+            ? null
             : $"the file is too large for drcm config apply: it needs {bytes + SpareBytes} bytes in a request, "
                 + $"and the limit is {ControlProtocol.RequestBytesMax}";
     }

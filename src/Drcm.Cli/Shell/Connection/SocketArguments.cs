@@ -7,13 +7,26 @@ namespace Drcm.Cli.Shell.Connection;
 /// <param name="hasConfig">False: <c>--config</c> has another meaning for the command.</param>
 internal sealed class SocketArguments(bool hasConfig = true)
 {
-    private readonly Option<string> _config = new("--config") { Description = $"cm.cfg that names the run directory (default {CommonOptions.DefaultConfig})", HelpName = "FILE" };
-    private readonly Option<string> _runDir = new("--run-dir") { Description = "the daemon's run directory", HelpName = "DIR" };
-    private readonly Option<string> _socket = new("--socket") { Description = "the daemon's control socket", HelpName = "PATH" };
+    private readonly Option<string> _config = new("--config")
+    {
+        Description = $"cm.cfg that names the run directory (default {CommonOptions.DefaultConfig})",
+        HelpName = "FILE",
+    };
+    private readonly Option<string> _runDir = new("--run-dir")
+    {
+        Description = "the daemon's run directory",
+        HelpName = "DIR",
+    };
+    private readonly Option<string> _socket = new("--socket")
+    {
+        Description = "the daemon's control socket",
+        HelpName = "PATH",
+    };
 
     public void AddTo(Command command)
     {
-        if (hasConfig) command.Options.Add(_config);
+        if (hasConfig)
+            command.Options.Add(_config);
         command.Options.Add(_runDir);
         command.Options.Add(_socket);
     }
@@ -23,7 +36,10 @@ internal sealed class SocketArguments(bool hasConfig = true)
 
     private string SocketPath(ParseResult parsed) =>
         parsed.GetValue(_socket)
-        ?? Path.Combine(parsed.GetValue(_runDir) ?? RunDirOf(hasConfig ? parsed.GetValue(_config) : null), ControlProtocol.SocketName);
+        ?? Path.Combine(
+            parsed.GetValue(_runDir) ?? RunDirOf(hasConfig ? parsed.GetValue(_config) : null),
+            ControlProtocol.SocketName
+        );
 
     private static string RunDirOf(string? config)
     {
@@ -34,8 +50,13 @@ internal sealed class SocketArguments(bool hasConfig = true)
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            if (config is null) return ConfigDefaults.RunDir;
-            throw new ControlException($"{config} cannot be read: {e.Message}", "name a readable cm.cfg, or use --socket", ExitCodes.Usage);
+            if (config is null)
+                return ConfigDefaults.RunDir;
+            throw new ControlException(
+                $"{config} cannot be read: {e.Message}",
+                "name a readable cm.cfg, or use --socket",
+                ExitCodes.Usage
+            );
         }
     }
 }

@@ -9,7 +9,8 @@ internal static class TimeArgument
     /// <exception cref="ControlException">The text is not a time, or the time is outside the range.</exception>
     public static DateTimeOffset? Of(string option, string? text, TimeRange range = TimeRange.Past)
     {
-        if (text is null) return null;
+        if (text is null)
+            return null;
         return TimeReader.Read(text, DateTimeOffset.Now, range, out var at) is { } fault
             ? throw new ControlException($"{option} {text} {fault.What}", fault.Remedy, ExitCodes.Usage)
             : at;

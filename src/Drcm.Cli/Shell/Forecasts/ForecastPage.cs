@@ -19,7 +19,8 @@ internal static class ForecastPage
 
     private static void Write(ForecastAnswer answer, TextWriter output)
     {
-        foreach (var note in answer.Notes) output.WriteLine(note);
+        foreach (var note in answer.Notes)
+            output.WriteLine(note);
         if (answer.Steps.IsEmpty)
             output.WriteLine($"No resource would {(answer.Outages.IsEmpty ? "stop, " : "")}start or move.");
         else
@@ -32,8 +33,11 @@ internal static class ForecastPage
         Paragraph(Gaps(answer), output);
         Paragraph(Owners(answer), output);
         if (!answer.HasQuorum)
-            output.WriteLine("\nNo majority of the voters would be left: no exclusive resource runs, and nothing is taken over.");
-        if (!answer.IsSettled) output.WriteLine("\nThis would not come to rest: resources would move again and again.");
+            output.WriteLine(
+                "\nNo majority of the voters would be left: no exclusive resource runs, and nothing is taken over."
+            );
+        if (!answer.IsSettled)
+            output.WriteLine("\nThis would not come to rest: resources would move again and again.");
     }
 
     /// <summary>The result in one line.</summary>
@@ -43,38 +47,50 @@ internal static class ForecastPage
         string[] down = [.. answer.Outages.Where(o => o.LastsMs is null).Select(o => nameOf(o.Slot)).Distinct()];
         var gaps = answer.Outages.Where(o => o.LastsMs is not null).ToArray();
         var longest = gaps.OrderBy(o => o.LastsMs).LastOrDefault();
-        var words = down.Length > 0 ? $"{string.Join(", ", down)} {(down.Length == 1 ? "stays" : "stay")} down"
+        var words =
+            down.Length > 0 ? $"{string.Join(", ", down)} {(down.Length == 1 ? "stays" : "stay")} down"
             : answer.Outages.IsEmpty ? "nothing stops"
             : "everything runs again";
-        if (!answer.HasQuorum) words = $"there is no majority: {words}";
-        if (longest is null) return words;
+        if (!answer.HasQuorum)
+            words = $"there is no majority: {words}";
+        if (longest is null)
+            return words;
         var time = $"{(gaps.All(g => g.IsExact) ? "" : "at least ")}{Seconds(longest.LastsMs!.Value)}";
         return $"{words}; {nameOf(longest.Slot)} is away the longest, for {time}";
     }
 
-    private static TableModel Steps(IEnumerable<(ForecastStepLine First, int Tries)> steps) => new(
-        ["AT", "STEP", "RESOURCE", "NODE", "TAKES", "WHY"],
-        [
-            .. steps.Take(LinesMax).Select(s => (IReadOnlyList<Cell>)
+    private static TableModel Steps(IEnumerable<(ForecastStepLine First, int Tries)> steps) =>
+        new(
+            ["AT", "STEP", "RESOURCE", "NODE", "TAKES", "WHY"],
             [
-                Seconds(s.First.AtMs),
-                s.First.Action == StepKind.Stop ? "stop" : "start",
-                Short(s.First.Slot),
-                s.First.Node,
-                (s.First.TakesMs is { } takes ? Seconds(takes) : "unknown") + Fails(s.First, s.Tries),
-                s.First.Reason,
-            ]),
-        ]);
+                .. steps
+                    .Take(LinesMax)
+                    .Select(s =>
+                        (IReadOnlyList<Cell>)
+                            [
+                                Seconds(s.First.AtMs),
+                                s.First.Action == StepKind.Stop ? "stop" : "start",
+                                Short(s.First.Slot),
+                                s.First.Node,
+                                (s.First.TakesMs is { } takes ? Seconds(takes) : "unknown") + Fails(s.First, s.Tries),
+                                s.First.Reason,
+                            ]
+                    ),
+            ]
+        );
 
     private static string Fails(ForecastStepLine step, int tries) =>
-        !step.Fails ? "" : tries == 1 ? ", fails" : $", fails {tries} times";
+        !step.Fails ? ""
+        : tries == 1 ? ", fails"
+        : $", fails {tries} times";
 
     /// <summary>A step that fails again and again is one line.</summary>
     private static (ForecastStepLine First, int Tries)[] Tried(ForecastAnswer answer) =>
-    [
-        .. answer.Steps.GroupBy(s => s.Fails ? s with { AtMs = 0, TakesMs = null, Reason = "" } : s)
-            .Select(g => (g.First(), g.Count())),
-    ];
+        [
+            .. answer
+                .Steps.GroupBy(s => s.Fails ? s with { AtMs = 0, TakesMs = null, Reason = "" } : s)
+                .Select(g => (g.First(), g.Count())),
+        ];
 
     /// <summary>The time without service of each resource; the longest first, and before them what does not start
     /// again.</summary>
@@ -88,17 +104,24 @@ internal static class ForecastPage
             yield return $"{nameOf(slot.Key)} is away for {string.Join(", then for ", slot.OrderBy(o => o.BeginsMs).Select(Length))}";
     }
 
-    private static string Length(ForecastOutageLine gap) => (gap.IsExact ? "" : "at least ") + Seconds(gap.LastsMs!.Value);
+    private static string Length(ForecastOutageLine gap) =>
+        (gap.IsExact ? "" : "at least ") + Seconds(gap.LastsMs!.Value);
 
     private static IEnumerable<string> Owners(ForecastAnswer answer)
     {
-        var changed = answer.Owners.Where(o => o.Before != o.After)
-            .GroupBy(o => Short(o.Slot), StringComparer.Ordinal).SelectMany(WithNewHome).ToArray();
-        if (changed.Length == 0) yield break;
+        var changed = answer
+            .Owners.Where(o => o.Before != o.After)
+            .GroupBy(o => Short(o.Slot), StringComparer.Ordinal)
+            .SelectMany(WithNewHome)
+            .ToArray();
+        if (changed.Length == 0)
+            yield break;
         var table = new TableModel(
             ["RESOURCE", "NOW", "AFTERWARDS"],
-            [.. changed.Select(o => (IReadOnlyList<Cell>)[Short(o.Slot), o.Before ?? "-", o.After ?? "-"])]);
-        foreach (var line in PlainTable.Render(table).TrimEnd('\n').Split('\n')) yield return line;
+            [.. changed.Select(o => (IReadOnlyList<Cell>)[Short(o.Slot), o.Before ?? "-", o.After ?? "-"])]
+        );
+        foreach (var line in PlainTable.Render(table).TrimEnd('\n').Split('\n'))
+            yield return line;
         var others = answer.Owners.Count(o => o.Before == o.After);
         if (others > 0)
             yield return $"{(others == 1 ? "1 other stays where it is" : $"{others} others stay where they are")}.";
@@ -109,7 +132,8 @@ internal static class ForecastPage
     private static ForecastOwnerLine[] WithNewHome(IEnumerable<ForecastOwnerLine> slots)
     {
         ForecastOwnerLine[] all = [.. slots];
-        return all.Length == 2
+        return
+            all.Length == 2
             && Array.Find(all, s => s.After is null) is { } ended
             && Array.Find(all, s => s.Before is null) is { } begun
             ? [ended with { After = begun.After }]
@@ -119,21 +143,26 @@ internal static class ForecastPage
     private static void Paragraph(IEnumerable<string> lines, TextWriter output)
     {
         var all = lines.ToArray();
-        if (all.Length == 0) return;
+        if (all.Length == 0)
+            return;
         output.WriteLine();
-        foreach (var line in all.Take(LinesMax)) output.WriteLine(line);
+        foreach (var line in all.Take(LinesMax))
+            output.WriteLine(line);
         LeftOut(all.Length, output);
     }
 
     private static void LeftOut(int count, TextWriter output)
     {
-        if (count > LinesMax) output.WriteLine($"and {count - LinesMax} more; --json has all of them");
+        if (count > LinesMax)
+            output.WriteLine($"and {count - LinesMax} more; --json has all of them");
     }
 
     /// <summary>Names for sentences about what does not run. If several nodes run a resource, the others go on serving.</summary>
     private static Func<string, string> Names(ForecastAnswer answer)
     {
-        var running = answer.Owners.Where(o => o.Before is not null).ToLookup(o => Short(o.Slot), StringComparer.Ordinal);
+        var running = answer
+            .Owners.Where(o => o.Before is not null)
+            .ToLookup(o => Short(o.Slot), StringComparer.Ordinal);
         return slot => running[Short(slot)].Skip(1).Any() ? slot : Short(slot);
     }
 
@@ -142,7 +171,8 @@ internal static class ForecastPage
     private static string Short(string slot) => slot[..slot.LastIndexOf('@')];
 
     /// <summary><c>7.5 s</c>, or <c>2 h 30 min</c> if seconds no longer matter.</summary>
-    private static string Seconds(double milliseconds) => TimeSpan.FromMilliseconds(milliseconds) is { TotalMinutes: >= 10 } time
-        ? $"{(int)time.TotalHours} h {time.Minutes} min"
-        : string.Create(CultureInfo.InvariantCulture, $"{milliseconds / 1000:0.0} s");
+    private static string Seconds(double milliseconds) =>
+        TimeSpan.FromMilliseconds(milliseconds) is { TotalMinutes: >= 10 } time
+            ? $"{(int)time.TotalHours} h {time.Minutes} min"
+            : string.Create(CultureInfo.InvariantCulture, $"{milliseconds / 1000:0.0} s");
 }

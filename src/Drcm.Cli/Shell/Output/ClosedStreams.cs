@@ -6,8 +6,11 @@ namespace Drcm.Cli.Shell.Output;
 /// Otherwise .NET aborts at their first use, or writes into whatever file has got their number.</summary>
 internal static partial class ClosedStreams
 {
-    private const int Input = 0, Output = 1, Error = 2;
-    private const int GetFlags = 1, ReadWrite = 2;
+    private const int Input = 0,
+        Output = 1,
+        Error = 2;
+    private const int GetFlags = 1,
+        ReadWrite = 2;
 
     /// <summary>Call before anything uses the console or opens a file.</summary>
     public static void Replace()
@@ -16,10 +19,13 @@ internal static partial class ClosedStreams
         {
             var flags = Control(stream, GetFlags);
             // A new descriptor gets the lowest free number.
-            if (flags < 0) _ = Open("/dev/null", ReadWrite);
+            if (flags < 0)
+                _ = Open("/dev/null", ReadWrite);
             // One that closes at exec was not inherited: the runtime has taken the number.
-            else if (flags > 0 && stream == Output) Console.SetOut(TextWriter.Null);
-            else if (flags > 0 && stream == Error) Console.SetError(TextWriter.Null);
+            else if (flags > 0 && stream == Output)
+                Console.SetOut(TextWriter.Null);
+            else if (flags > 0 && stream == Error)
+                Console.SetError(TextWriter.Null);
         }
     }
 

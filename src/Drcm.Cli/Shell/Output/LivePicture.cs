@@ -40,11 +40,13 @@ internal sealed class LivePicture : IDisposable
         for (var i = 0; i < Math.Max(lines.Length, _shown.Length); i++)
         {
             var line = i < lines.Length ? lines[i] : "";
-            if (i < _shown.Length && _shown[i] == line) continue;
+            if (i < _shown.Length && _shown[i] == line)
+                continue;
             changes.Append($"\e[{i + 1};1H{line}{ClearRest}");
         }
         _shown = lines;
-        if (changes.Length == 0) return;
+        if (changes.Length == 0)
+            return;
         _output.Write(changes.ToString());
         _output.Flush();
     }
@@ -63,6 +65,8 @@ internal sealed class LivePicture : IDisposable
         console.Profile.Height = size.Height;
         console.Write(picture);
         var lines = text.ToString().TrimEnd('\n').Split('\n');
-        return lines.Length <= size.Height ? lines : [.. lines.Take(size.Height - 1), $"({lines.Length - size.Height + 1} more lines)"];
+        return lines.Length <= size.Height
+            ? lines
+            : [.. lines.Take(size.Height - 1), $"({lines.Length - size.Height + 1} more lines)"];
     }
 }

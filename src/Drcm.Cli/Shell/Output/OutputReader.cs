@@ -8,7 +8,10 @@ internal static partial class OutputReader
     private const int StandardOutput = 1;
 
     /// <summary>Runs a body that does not end by itself, and cancels it when the reader has closed the output.</summary>
-    public static async Task<int> WhileThereAsync(Func<CancellationToken, Task<int>> body, CancellationToken cancellationToken)
+    public static async Task<int> WhileThereAsync(
+        Func<CancellationToken, Task<int>> body,
+        CancellationToken cancellationToken
+    )
     {
         var left = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         new Thread(() => WaitUntilLeft(left)) { IsBackground = true }.Start();
@@ -16,7 +19,8 @@ internal static partial class OutputReader
         {
             return await body(left.Token);
         }
-        catch (OperationCanceledException) when (left.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
+        catch (OperationCanceledException)
+            when (left.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
         {
             return ExitCodes.Success;
         }
@@ -26,7 +30,8 @@ internal static partial class OutputReader
     private static void WaitUntilLeft(CancellationTokenSource left)
     {
         var output = new PolledFile { File = StandardOutput };
-        if (Poll(ref output, 1, Timeout.Infinite) > 0) left.Cancel();
+        if (Poll(ref output, 1, Timeout.Infinite) > 0)
+            left.Cancel();
     }
 
     [LibraryImport("libc", EntryPoint = "poll")]

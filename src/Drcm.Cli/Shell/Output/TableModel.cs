@@ -23,7 +23,9 @@ internal sealed record TableModel(IReadOnlyList<string> Headers, IReadOnlyList<I
     public TableModel Without(string header)
     {
         var column = Headers.ToList().IndexOf(header);
-        return column < 0 ? this : new TableModel(Except(Headers, column), [.. Rows.Select(row => Except(row, column))]);
+        return column < 0
+            ? this
+            : new TableModel(Except(Headers, column), [.. Rows.Select(row => Except(row, column))]);
     }
 
     /// <summary>Leaves the column out if no row has text in it.</summary>
@@ -33,19 +35,24 @@ internal sealed record TableModel(IReadOnlyList<string> Headers, IReadOnlyList<I
             : this;
 
     /// <summary>Changes the text of each cell.</summary>
-    public TableModel With(Func<string, string> change) => this with
-    {
-        Rows = [.. Rows.Select(row => row.Select(cell => cell with { Text = change(cell.Text) }).ToList())],
-    };
+    public TableModel With(Func<string, string> change) =>
+        this with
+        {
+            Rows = [.. Rows.Select(row => row.Select(cell => cell with { Text = change(cell.Text) }).ToList())],
+        };
 
-    private static List<T> Except<T>(IReadOnlyList<T> cells, int column) => [.. cells.Where((_, index) => index != column)];
+    private static List<T> Except<T>(IReadOnlyList<T> cells, int column) =>
+        [.. cells.Where((_, index) => index != column)];
 }
 
 /// <summary>Draws a table for a pipe.</summary>
 internal static class PlainTable
 {
     public static string Render(TableModel table) =>
-        TextColumns.Render([table.Headers, .. table.Rows.Select(row => row.Select(cell => cell.Text).ToList())], alignsNumbers: false);
+        TextColumns.Render(
+            [table.Headers, .. table.Rows.Select(row => row.Select(cell => cell.Text).ToList())],
+            alignsNumbers: false
+        );
 }
 
 /// <summary>Draws a table for a terminal: in colour, and wrapped to its width.</summary>
@@ -63,20 +70,26 @@ internal static class TerminalTable
         var wrapped = table.Headers.Any(LongTexts.Contains) ? LongTexts : ShortTexts;
         foreach (var header in table.Headers)
         {
-            var column = new TableColumn(new Text(header, new Style(decoration: Decoration.Bold))) { Padding = new Padding(0, 0, 2, 0) };
-            if (!wrapped.Contains(header)) column.NoWrap();
+            var column = new TableColumn(new Text(header, new Style(decoration: Decoration.Bold)))
+            {
+                Padding = new Padding(0, 0, 2, 0),
+            };
+            if (!wrapped.Contains(header))
+                column.NoWrap();
             drawn.AddColumn(column);
         }
-        foreach (var row in table.Rows) drawn.AddRow(row.Select(cell => new Text(cell.Text, StyleOf(cell.Tone))));
+        foreach (var row in table.Rows)
+            drawn.AddRow(row.Select(cell => new Text(cell.Text, StyleOf(cell.Tone))));
         return drawn;
     }
 
-    public static Style StyleOf(Tone tone) => tone switch
-    {
-        Tone.Plain => Style.Plain,
-        Tone.Good => new Style(Color.Green),
-        Tone.Warn => new Style(Color.Yellow),
-        Tone.Bad => new Style(Color.Red, decoration: Decoration.Bold),
-        Tone.Faint => new Style(decoration: Decoration.Dim),
-    };
+    public static Style StyleOf(Tone tone) =>
+        tone switch
+        {
+            Tone.Plain => Style.Plain,
+            Tone.Good => new Style(Color.Green),
+            Tone.Warn => new Style(Color.Yellow),
+            Tone.Bad => new Style(Color.Red, decoration: Decoration.Bold),
+            Tone.Faint => new Style(decoration: Decoration.Dim),
+        };
 }

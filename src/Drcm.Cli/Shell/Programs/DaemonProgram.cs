@@ -9,9 +9,13 @@ internal static class DaemonProgram
     public static string Find()
     {
         var named = Environment.GetEnvironmentVariable(Variable);
-        var path = string.IsNullOrEmpty(named) ? Path.Combine(AppContext.BaseDirectory, "drcmd") : Path.GetFullPath(named);
+        var path = string.IsNullOrEmpty(named)
+            ? Path.Combine(AppContext.BaseDirectory, "drcmd")
+            : Path.GetFullPath(named);
         return File.Exists(path)
             ? path
-            : throw new FileNotFoundException($"the daemon is not at {path}; install drcmd beside drcm, or name it in {Variable}");
+            : throw new FileNotFoundException(
+                $"the daemon is not at {path}; install drcmd beside drcm, or name it in {Variable}"
+            );
     }
 }

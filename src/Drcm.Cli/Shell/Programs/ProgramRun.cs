@@ -26,19 +26,25 @@ internal sealed record ProgramRun(int? Exit, string Output, string Errors)
         lock (output)
         {
             // A background process of the program may keep the output open.
-            while (open > 0 && hasEnded) hasEnded = Monitor.Wait(output, timeout);
+            while (open > 0 && hasEnded)
+                hasEnded = Monitor.Wait(output, timeout);
         }
         hasEnded = hasEnded && program.WaitForExit(timeout);
-        if (!hasEnded) program.Kill(entireProcessTree: true);
-        lock (output) return new ProgramRun(hasEnded ? program.ExitCode : null, output.ToString(), errors.ToString());
+        if (!hasEnded)
+            program.Kill(entireProcessTree: true);
+        lock (output)
+            return new ProgramRun(hasEnded ? program.ExitCode : null, output.ToString(), errors.ToString());
 
         void Take(StringBuilder text, string? line)
         {
             lock (output)
             {
-                if (line is null) open--;
-                else if (text.Length < CharsMax) text.Append(line).Append('\n');
-                if (line is null) Monitor.Pulse(output);
+                if (line is null)
+                    open--;
+                else if (text.Length < CharsMax)
+                    text.Append(line).Append('\n');
+                if (line is null)
+                    Monitor.Pulse(output);
             }
         }
     }

@@ -12,20 +12,25 @@ internal sealed class EventTail(ControlClient client, Action<ControlException> o
 
     /// <exception cref="ControlException">The daemon refused the request. Or it is unreachable, and either events are not followed or it was never reached.</exception>
     public async IAsyncEnumerable<EventLine> ReadAsync(
-        EventsRequest request, [EnumeratorCancellation] CancellationToken cancellationToken)
+        EventsRequest request,
+        [EnumeratorCancellation] CancellationToken cancellationToken
+    )
     {
         (long Index, int Ordinal) newest = (0, -1);
         var wasReached = false;
         var isLost = false;
         while (true)
         {
-            await using var events = client.EventsAsync(request, cancellationToken).GetAsyncEnumerator(cancellationToken);
+            await using var events = client
+                .EventsAsync(request, cancellationToken)
+                .GetAsyncEnumerator(cancellationToken);
             ControlException? lost = null;
             while (lost is null)
             {
                 try
                 {
-                    if (!await events.MoveNextAsync()) break;
+                    if (!await events.MoveNextAsync())
+                        break;
                 }
                 catch (ControlException e) when (request.Follow && wasReached && e.Code == ExitCodes.Unavailable)
                 {
@@ -34,15 +39,19 @@ internal sealed class EventTail(ControlClient client, Action<ControlException> o
                 }
                 (wasReached, isLost) = (true, false);
                 var line = events.Current;
-                if ((line.Index, line.Ordinal).CompareTo(newest) <= 0) continue;
+                if ((line.Index, line.Ordinal).CompareTo(newest) <= 0)
+                    continue;
                 newest = (line.Index, line.Ordinal);
                 yield return line;
             }
-            if (lost is null) yield break;
-            if (!isLost) onLost(lost);
+            if (lost is null)
+                yield break;
+            if (!isLost)
+                onLost(lost);
             isLost = true;
             // The entry that was being read may have more events.
-            if (newest.Index > 0) request = request with { After = newest.Index - 1, Last = null };
+            if (newest.Index > 0)
+                request = request with { After = newest.Index - 1, Last = null };
             await Task.Delay(Pace, cancellationToken);
         }
     }

@@ -13,35 +13,76 @@ internal static class EventsCommand
     public static Command Create()
     {
         var tail = new Command("tail", "the newest committed events, with their reasons");
-        var follow = new Option<bool>("--follow", "-f") { Description = "keep printing new events, also after a restart of the daemon" };
-        var last = new Option<int?>("--lines", "-n") { Description = $"number of past events (default {DefaultLast}; all with --since or --after)", HelpName = "N" };
-        var since = new Option<string>("--since") { Description = $"only events since then: {TimeText.Help}", HelpName = "TIME" };
-        var until = new Option<string>("--until") { Description = "only events up to then", HelpName = "TIME" };
-        var after = new Option<long?>("--after") { Description = "only events after this index, to continue where you stopped", HelpName = "INDEX" };
-        var resource = new Option<string>("--resource") { Description = "only events about this kind:nickname, nickname or group:nickname", HelpName = "NAME" };
-        var node = new Option<string>("--node") { Description = "only events about this node", HelpName = "NAME" };
-        var type = new Option<string>("--type") { Description = "only events of this name (node.down) or family (node)", HelpName = "NAME" };
-        var json = new Option<bool>("--json") { Description = "one JSON object per line: docs/events.md" };
-        foreach (var option in new Option[] { follow, last, since, until, after, resource, node, type, json }) tail.Options.Add(option);
-        tail.Asking(async (parsed, client, cancellationToken) =>
+        var follow = new Option<bool>("--follow", "-f")
         {
-            var request = new EventsRequest(
-                After: After(parsed.GetValue(after)),
-                Follow: parsed.GetValue(follow),
-                Since: TimeArgument.Of("--since", parsed.GetValue(since)),
-                Until: TimeArgument.Of("--until", parsed.GetValue(until), TimeRange.Any),
-                Node: parsed.GetValue(node),
-                Resource: parsed.GetValue(resource),
-                Type: parsed.GetValue(type));
-            if (EventNamesKnown.Type(request.Type) is { } unknown) throw Refusal(unknown);
-            request = request with { Last = Last(parsed.GetValue(last), isBounded: request.Since is not null || parsed.GetValue(after) is not null) };
-            return await OutputReader.WhileThereAsync(reading => PrintAsync(client, request, parsed.GetValue(json), reading), cancellationToken);
-        });
+            Description = "keep printing new events, also after a restart of the daemon",
+        };
+        var last = new Option<int?>("--lines", "-n")
+        {
+            Description = $"number of past events (default {DefaultLast}; all with --since or --after)",
+            HelpName = "N",
+        };
+        var since = new Option<string>("--since")
+        {
+            Description = $"only events since then: {TimeText.Help}",
+            HelpName = "TIME",
+        };
+        var until = new Option<string>("--until") { Description = "only events up to then", HelpName = "TIME" };
+        var after = new Option<long?>("--after")
+        {
+            Description = "only events after this index, to continue where you stopped",
+            HelpName = "INDEX",
+        };
+        var resource = new Option<string>("--resource")
+        {
+            Description = "only events about this kind:nickname, nickname or group:nickname",
+            HelpName = "NAME",
+        };
+        var node = new Option<string>("--node") { Description = "only events about this node", HelpName = "NAME" };
+        var type = new Option<string>("--type")
+        {
+            Description = "only events of this name (node.down) or family (node)",
+            HelpName = "NAME",
+        };
+        var json = new Option<bool>("--json") { Description = "one JSON object per line: docs/events.md" };
+        foreach (var option in new Option[] { follow, last, since, until, after, resource, node, type, json })
+            tail.Options.Add(option);
+        tail.Asking(
+            async (parsed, client, cancellationToken) =>
+            {
+                var request = new EventsRequest(
+                    After: After(parsed.GetValue(after)),
+                    Follow: parsed.GetValue(follow),
+                    Since: TimeArgument.Of("--since", parsed.GetValue(since)),
+                    Until: TimeArgument.Of("--until", parsed.GetValue(until), TimeRange.Any),
+                    Node: parsed.GetValue(node),
+                    Resource: parsed.GetValue(resource),
+                    Type: parsed.GetValue(type)
+                );
+                if (EventNamesKnown.Type(request.Type) is { } unknown)
+                    throw Refusal(unknown);
+                request = request with
+                {
+                    Last = Last(
+                        parsed.GetValue(last),
+                        isBounded: request.Since is not null || parsed.GetValue(after) is not null
+                    ),
+                };
+                return await OutputReader.WhileThereAsync(
+                    reading => PrintAsync(client, request, parsed.GetValue(json), reading),
+                    cancellationToken
+                );
+            }
+        );
         return new Command("events", "every decision of the cluster, with its reason") { tail };
     }
 
     private static async Task<int> PrintAsync(
-        ControlClient client, EventsRequest request, bool asJson, CancellationToken cancellationToken)
+        ControlClient client,
+        EventsRequest request,
+        bool asJson,
+        CancellationToken cancellationToken
+    )
     {
         UnknownName? unknown = null;
         if (request.Node is not null || request.Resource is not null)
@@ -50,31 +91,46 @@ internal static class EventsCommand
             unknown = EventNamesKnown.Subject(filter, status);
             request = request with { GroupMembers = filter.In(status).Members };
         }
-        if (unknown is not null && request.Follow) throw Refusal(unknown);
+        if (unknown is not null && request.Follow)
+            throw Refusal(unknown);
         var inColour = Terminal.HasColour;
         var wasAny = false;
-        var tail = new EventTail(client, lost => Console.Error.WriteLine($"drcm: {lost.Message}; waiting until it answers again"));
+        var tail = new EventTail(client, lost =>
+            Console.Error.WriteLine($"drcm: {lost.Message}; waiting until it answers again")
+        );
         await foreach (var line in tail.ReadAsync(request, cancellationToken))
         {
             wasAny |= line.Event != EventLines.GapName;
-            Console.Out.WriteLine(asJson ? JsonSerializer.Serialize(line, ControlJson.Default.EventLine) : EventText.Line(line, inColour));
+            Console.Out.WriteLine(
+                asJson ? JsonSerializer.Serialize(line, ControlJson.Default.EventLine) : EventText.Line(line, inColour)
+            );
         }
         // A removed node or resource still has old events. A name without any events is a mistake.
-        if (!wasAny && unknown is not null) throw Refusal(unknown);
+        if (!wasAny && unknown is not null)
+            throw Refusal(unknown);
         return ExitCodes.Success;
     }
 
     private static ControlException Refusal(UnknownName unknown) => new(unknown.Error, unknown.Remedy, ExitCodes.Usage);
 
-    private static long After(long? asked) => asked is < 0
-        ? throw new ControlException($"--after {asked} is out of range", "indexes begin at 1; 0 stands before the first", ExitCodes.Usage)
-        : asked ?? 0;
+    private static long After(long? asked) =>
+        asked is < 0
+            ? throw new ControlException(
+                $"--after {asked} is out of range",
+                "indexes begin at 1; 0 stands before the first",
+                ExitCodes.Usage
+            )
+            : asked ?? 0;
 
     private static int? Last(int? asked, bool isBounded)
     {
         if (asked is < 0 or > ControlProtocol.LastEventsMax)
         {
-            throw new ControlException($"-n {asked} is out of range", $"use 0 to {ControlProtocol.LastEventsMax}, or --since for more", ExitCodes.Usage);
+            throw new ControlException(
+                $"-n {asked} is out of range",
+                $"use 0 to {ControlProtocol.LastEventsMax}, or --since for more",
+                ExitCodes.Usage
+            );
         }
         return asked ?? (isBounded ? null : DefaultLast);
     }

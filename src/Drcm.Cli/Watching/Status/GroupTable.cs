@@ -13,8 +13,13 @@ internal static class GroupTable
         var owners = members.Select(slot => slot.Owner).OfType<string>().Distinct(StringComparer.Ordinal).ToArray();
         yield return
         [
-            group, members[0].Home, owners.Length == 0 ? "-" : string.Join(", ", owners), Word(members, status),
-            TimeText.Short(members.Max(slot => slot.Since), status.At), $"{members.Length} members", "",
+            group,
+            members[0].Home,
+            owners.Length == 0 ? "-" : string.Join(", ", owners),
+            Word(members, status),
+            TimeText.Short(members.Max(slot => slot.Since), status.At),
+            $"{members.Length} members",
+            "",
         ];
         foreach (var member in members)
         {
@@ -31,8 +36,13 @@ internal static class GroupTable
         var worst = members.FirstOrDefault(slot => status.BadChecksOf(slot).Any(), members[0]);
         if (running == members.Length || stopped == members.Length)
             return StatusTables.SlotWord(worst with { Failures = [] }, status);
-        var isMoving = members.Any(slot => slot.Phase is SlotPhase.Assigned or SlotPhase.Revoked) && !members.Any(slot => slot.IsFailing);
-        var tone = running + stopped == members.Length ? Tone.Faint : isMoving ? Tone.Warn : Tone.Bad;
+        var isMoving =
+            members.Any(slot => slot.Phase is SlotPhase.Assigned or SlotPhase.Revoked)
+            && !members.Any(slot => slot.IsFailing);
+        var tone =
+            running + stopped == members.Length ? Tone.Faint
+            : isMoving ? Tone.Warn
+            : Tone.Bad;
         return new Cell($"{running} of {members.Length} running", tone);
     }
 }

@@ -14,17 +14,24 @@ internal static class InstanceTable
     public static IEnumerable<Cell[]> Rows(SlotLine[] copies, ClusterStatus status)
     {
         var running = copies.Count(slot => slot.IsRunning);
-        var word = running == copies.Length
-            ? new Cell("running", Tone.Good)
-            : new Cell("not everywhere", running == 0 ? Tone.Bad : Tone.Warn);
+        var word =
+            running == copies.Length
+                ? new Cell("running", Tone.Good)
+                : new Cell("not everywhere", running == 0 ? Tone.Bad : Tone.Warn);
         yield return
         [
-            NameOf(copies[0]), "-", $"{running} of {copies.Length} nodes", word,
-            TimeText.Short(copies.Max(slot => slot.Since), status.At), copies[0].Description, "",
+            NameOf(copies[0]),
+            "-",
+            $"{running} of {copies.Length} nodes",
+            word,
+            TimeText.Short(copies.Max(slot => slot.Since), status.At),
+            copies[0].Description,
+            "",
         ];
         foreach (var row in copies.Select(slot => StatusTables.SlotRow(slot, status)))
         {
-            if (row[3].Text != "running") yield return [row[0] with { Text = $"  {row[0].Text}" }, .. row[1..]];
+            if (row[3].Text != "running")
+                yield return [row[0] with { Text = $"  {row[0].Text}" }, .. row[1..]];
         }
     }
 }

@@ -14,39 +14,62 @@ internal static class StatusCommand
     {
         var watch = new Option<bool>("--watch") { Description = "redraw until q or Ctrl-C" };
         var json = new Option<bool>("--json") { Description = "one JSON object (with --watch: one per line)" };
-        var check = new Option<bool>("--check") { Description = "one line and a Nagios plugin's exit code: 0 good, 1 degraded, 2 critical, 3 unreachable" };
-        var state = new Option<bool>("--state") { Description = "the state of the cluster for drcm simulate, with the rows of its resources" };
+        var check = new Option<bool>("--check")
+        {
+            Description = "one line and a Nagios plugin's exit code: 0 good, 1 degraded, 2 critical, 3 unreachable",
+        };
+        var state = new Option<bool>("--state")
+        {
+            Description = "the state of the cluster for drcm simulate, with the rows of its resources",
+        };
         var verbose = CommonOptions.Verbose("each finding on its own, all reasons, and leader, lease and log index");
         var command = new Command("status", "where each resource runs and why, what is wrong, and what to do")
         {
-            watch, verbose, json, check, state,
+            watch,
+            verbose,
+            json,
+            check,
+            state,
         };
-        return command.Asking(async (parsed, client, cancellationToken) =>
-        {
-            if (parsed.GetValue(state))
+        return command.Asking(
+            async (parsed, client, cancellationToken) =>
             {
-                Console.Out.WriteLine(JsonSerializer.Serialize(await client.StateAsync(cancellationToken), ControlJson.Default.StateFile));
-                return ExitCodes.Success;
-            }
-            if (parsed.GetValue(check)) return await CheckAsync(client, cancellationToken);
-            var (isJson, isVerbose) = (parsed.GetValue(json), parsed.GetValue(verbose));
-            if (parsed.GetValue(watch))
-            {
-                return await OutputReader.WhileThereAsync(
-                    reading => WatchAsync(client, isJson, isVerbose, reading), cancellationToken);
-            }
+                if (parsed.GetValue(state))
+                {
+                    Console.Out.WriteLine(
+                        JsonSerializer.Serialize(
+                            await client.StateAsync(cancellationToken),
+                            ControlJson.Default.StateFile
+                        )
+                    );
+                    return ExitCodes.Success;
+                }
+                if (parsed.GetValue(check))
+                    return await CheckAsync(client, cancellationToken);
+                var (isJson, isVerbose) = (parsed.GetValue(json), parsed.GetValue(verbose));
+                if (parsed.GetValue(watch))
+                {
+                    return await OutputReader.WhileThereAsync(
+                        reading => WatchAsync(client, isJson, isVerbose, reading),
+                        cancellationToken
+                    );
+                }
 
-            var status = await client.StatusAsync(cancellationToken);
-            Show(status, isJson, isVerbose);
-            return status.Cluster.HasQuorum ? ExitCodes.Success : ExitCodes.Unavailable;
-        });
+                var status = await client.StatusAsync(cancellationToken);
+                Show(status, isJson, isVerbose);
+                return status.Cluster.HasQuorum ? ExitCodes.Success : ExitCodes.Unavailable;
+            }
+        );
     }
 
     private static void Show(ClusterStatus status, bool json, bool isVerbose)
     {
-        if (json) Console.Out.WriteLine(JsonSerializer.Serialize(status.Judged(), ControlJson.Default.ClusterStatus));
-        else if (Terminal.IsPerson) Terminal.Draw().Write(StatusPage.Drawn(status, Console.WindowWidth, isVerbose));
-        else Console.Out.Write(StatusPage.Plain(status, isVerbose));
+        if (json)
+            Console.Out.WriteLine(JsonSerializer.Serialize(status.Judged(), ControlJson.Default.ClusterStatus));
+        else if (Terminal.IsPerson)
+            Terminal.Draw().Write(StatusPage.Drawn(status, Console.WindowWidth, isVerbose));
+        else
+            Console.Out.Write(StatusPage.Plain(status, isVerbose));
     }
 
     private static async Task<int> CheckAsync(ControlClient client, CancellationToken cancellationToken)
@@ -74,16 +97,21 @@ internal static class StatusCommand
     }
 
     private static async Task<int> WatchAsync(
-        ControlClient client, bool json, bool isVerbose, CancellationToken cancellationToken)
+        ControlClient client,
+        bool json,
+        bool isVerbose,
+        CancellationToken cancellationToken
+    )
     {
-        if (!json && Terminal.IsPerson) return await StatusWatch.RunAsync(client, isVerbose, cancellationToken);
+        if (!json && Terminal.IsPerson)
+            return await StatusWatch.RunAsync(client, isVerbose, cancellationToken);
         using var timer = new PeriodicTimer(WatchInterval);
         do
         {
             Show(await client.StatusAsync(cancellationToken), json, isVerbose);
-            if (!json) Console.Out.WriteLine();
-        }
-        while (await timer.WaitForNextTickAsync(cancellationToken));
+            if (!json)
+                Console.Out.WriteLine();
+        } while (await timer.WaitForNextTickAsync(cancellationToken));
         return ExitCodes.Success;
     }
 }

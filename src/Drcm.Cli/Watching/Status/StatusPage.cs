@@ -44,14 +44,15 @@ internal static class StatusPage
             .. briefs[false].Select(brief => new Text(Wrapping.Of(names.In(brief.Cause), width))),
             .. StatusTables.DeadPaths(status).Select(path => Painted(Wrapping.Of(path, width), HealthLevel.Critical)),
         ];
-        return new Rows(
-        [
+        return new Rows([
             Painted(Wrapping.Of(Health.Summary(status), width), Health.Of(status).Level),
             .. briefs[true].Select(brief => Painted(Told(brief, names, width), brief.Severity)),
             Text.Empty,
             .. Standing(status, isVerbose).Select(line => new Text(Wrapping.Of(names.In(line), width))),
-            .. Tables(status, isVerbose).SelectMany(
-                table => (IRenderable[])[Text.Empty, TerminalTable.Render(Fitted(table.With(names.In), width))]),
+            .. Tables(status, isVerbose)
+                .SelectMany(table =>
+                    (IRenderable[])[Text.Empty, TerminalTable.Render(Fitted(table.With(names.In), width))]
+                ),
             .. notes.Length == 0 ? [] : notes.Prepend(Text.Empty),
         ]);
     }
@@ -65,28 +66,43 @@ internal static class StatusPage
             .Skip(Health.Of(status).Findings is [{ Code: "healthy" }, ..] ? 1 : 0)
             .ToLookup(brief => brief.IsOnTop);
 
-    private static string Told(Brief brief, ShortNames names, int width) => string.Join('\n', brief.Effects
-        .Select(effect => Wrapping.Fill("  - ", names.In(effect), 4, width))
-        .Prepend(Wrapping.Fill("* ", names.In(brief.Cause), 2, width)));
+    private static string Told(Brief brief, ShortNames names, int width) =>
+        string.Join(
+            '\n',
+            brief
+                .Effects.Select(effect => Wrapping.Fill("  - ", names.In(effect), 4, width))
+                .Prepend(Wrapping.Fill("* ", names.In(brief.Cause), 2, width))
+        );
 
     private static IEnumerable<TableModel> Tables(ClusterStatus status, bool isVerbose)
     {
         yield return StatusTables.Nodes(status, isVerbose).WithoutEmpty("WHY");
         yield return StatusTables.Resources(status, isVerbose).WithoutEmpty("WHY");
-        if (!status.Databases.IsEmpty) yield return DatabaseTable.Of(status);
-        if (!status.Disks.IsEmpty) yield return DiskTable.Of(status);
+        if (!status.Databases.IsEmpty)
+            yield return DatabaseTable.Of(status);
+        if (!status.Disks.IsEmpty)
+            yield return DiskTable.Of(status);
     }
 
-    private static IEnumerable<string> Standing(ClusterStatus status, bool isVerbose) => ((string[])
-    [
-        StatusTables.Heading(status, isVerbose), StatusTables.Margin(status),
-        isVerbose ? StatusTables.Protection(status) : "", StatusTables.Advice(status),
-    ]).Where(line => line.Length > 0);
+    private static IEnumerable<string> Standing(ClusterStatus status, bool isVerbose) =>
+        (
+            (string[])
+                [
+                    StatusTables.Heading(status, isVerbose),
+                    StatusTables.Margin(status),
+                    isVerbose ? StatusTables.Protection(status) : "",
+                    StatusTables.Advice(status),
+                ]
+        ).Where(line => line.Length > 0);
 
     private static TableModel Fitted(TableModel table, int width)
     {
-        if (width < WidthForEverything) table = table.Without("HOSTNAME").Without("ADDRESS").Without("WHAT");
-        if (width < WidthForReasons) table = table.Without("WHY").Without("WHY NOT");
-        return width < WidthForTimes ? table.Without("SINCE").Without("HEARD").Without("VERSION").Without("HOME") : table;
+        if (width < WidthForEverything)
+            table = table.Without("HOSTNAME").Without("ADDRESS").Without("WHAT");
+        if (width < WidthForReasons)
+            table = table.Without("WHY").Without("WHY NOT");
+        return width < WidthForTimes
+            ? table.Without("SINCE").Without("HEARD").Without("VERSION").Without("HOME")
+            : table;
     }
 }

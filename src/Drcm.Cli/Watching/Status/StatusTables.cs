@@ -14,11 +14,14 @@ internal static class StatusTables
     {
         var cluster = status.Cluster;
         var seen = $"Seen from {cluster.Node} at {TimeText.Short(status.At, status.At)}";
-        if (!isVerbose) return cluster.HasQuorum ? seen : $"{seen}: NO QUORUM";
+        if (!isVerbose)
+            return cluster.HasQuorum ? seen : $"{seen}: NO QUORUM";
         var leader = cluster.Leader is null ? "no leader" : $"leader {cluster.Leader} (term {cluster.Term})";
-        var lease = cluster.LeaseRemainingMs > 0
-            ? string.Create(CultureInfo.InvariantCulture, $"lease for {cluster.LeaseRemainingMs:0} ms")
-            : status.IsOfWitness ? "needs no lease" : "no lease";
+        var lease =
+            cluster.LeaseRemainingMs > 0
+                ? string.Create(CultureInfo.InvariantCulture, $"lease for {cluster.LeaseRemainingMs:0} ms")
+            : status.IsOfWitness ? "needs no lease"
+            : "no lease";
         return $"{seen}: {leader}, "
             + $"{(cluster.HasQuorum ? "quorum" : "NO QUORUM")}, {lease}, log index {cluster.Applied}"
             + (status.HistoryBeginsAfter > 0 ? $", events up to {status.HistoryBeginsAfter} in the snapshot" : "");
@@ -42,15 +45,20 @@ internal static class StatusTables
     public static string Margin(ClusterStatus status)
     {
         var (margin, cluster) = (VoterMargin.Of(status), status.Cluster);
-        if (margin.Voters == 0) return "";
+        if (margin.Voters == 0)
+            return "";
         var most = $"{margin.Up} of {margin.Voters} voters are up";
         var isMajority = margin.Up * 2 > margin.Voters;
         if (cluster is { Pair.WhyNotAlone: not null, LeaseRemainingMs: <= 0 })
             return $"{most}, and {cluster.Node} may not start anything now";
-        if (cluster.Pair is { } pair && Margin(pair, margin) is { Length: > 0 } words) return $"{most}: {words}";
-        if (!isMajority) return $"{most}: too few, so nothing is started or moved";
-        if (!cluster.HasQuorum) return $"{most}, but {cluster.Node} has no quorum, so it starts nothing";
-        if (margin.Reliable < margin.Up) most += $", but a failover can rely on {margin.Reliable}";
+        if (cluster.Pair is { } pair && Margin(pair, margin) is { Length: > 0 } words)
+            return $"{most}: {words}";
+        if (!isMajority)
+            return $"{most}: too few, so nothing is started or moved";
+        if (!cluster.HasQuorum)
+            return $"{most}, but {cluster.Node} has no quorum, so it starts nothing";
+        if (margin.Reliable < margin.Up)
+            most += $", but a failover can rely on {margin.Reliable}";
         return margin.MayFail switch
         {
             0 when margin.Voters == 2 && !status.Nodes.Any(node => node.IsWitness) =>
@@ -61,70 +69,95 @@ internal static class StatusTables
     }
 
     /// <summary>The one change that helps most; empty if there is none, or if there is a problem to solve first.</summary>
-    public static string Advice(ClusterStatus status) => status.Survival is { HelpsMost.Length: > 0 } survival && Health.Of(status).Level == HealthLevel.Good
-        ? $"What helps most: {survival.HelpsMost}; drcm config check lists what this cluster survives and what it does not"
-        : "";
+    public static string Advice(ClusterStatus status) =>
+        status.Survival is { HelpsMost.Length: > 0 } survival && Health.Of(status).Level == HealthLevel.Good
+            ? $"What helps most: {survival.HelpsMost}; drcm config check lists what this cluster survives and what it does not"
+            : "";
 
-    private static string Margin(PairLine pair, VoterMargin margin) => (pair.IsAlone, pair.MayGoAlone) switch
-    {
-        (false, true) when margin.MayFail == 0 && !pair.LacksRouter => "no other one may fail now",
-        (true, _) when pair.Arbitrators.Length == 0 => $"{pair.Owner} continues alone (generation {pair.Generation}), and must not fail before the other node is back",
-        (_, true) when pair.Arbitrators.Length == 0 => "one node may fail: the surviving node switches it off with its fence agent and continues alone",
-        (true, _) => $"{pair.Owner} continues alone (generation {pair.Generation}) while it reaches {pair.Arbitrators}; it must not fail before the other node is back",
-        (_, true) when pair.LacksRouter =>
-            "no host may fail: this one has no default gateway to ask; set arbitration_ip, or add a witness",
-        (_, true) => $"one host may fail: the surviving node continues alone while it reaches {pair.Arbitrators}",
-        _ => "",
-    };
+    private static string Margin(PairLine pair, VoterMargin margin) =>
+        (pair.IsAlone, pair.MayGoAlone) switch
+        {
+            (false, true) when margin.MayFail == 0 && !pair.LacksRouter => "no other one may fail now",
+            (true, _) when pair.Arbitrators.Length == 0 =>
+                $"{pair.Owner} continues alone (generation {pair.Generation}), and must not fail before the other node is back",
+            (_, true) when pair.Arbitrators.Length == 0 =>
+                "one node may fail: the surviving node switches it off with its fence agent and continues alone",
+            (true, _) =>
+                $"{pair.Owner} continues alone (generation {pair.Generation}) while it reaches {pair.Arbitrators}; it must not fail before the other node is back",
+            (_, true) when pair.LacksRouter =>
+                "no host may fail: this one has no default gateway to ask; set arbitration_ip, or add a witness",
+            (_, true) => $"one host may fail: the surviving node continues alone while it reaches {pair.Arbitrators}",
+            _ => "",
+        };
 
     /// <summary>One sentence for each dead path to a node that is reachable over another path.</summary>
-    public static IEnumerable<string> DeadPaths(ClusterStatus status) => status.Nodes
-        .Where(node => node.Paths.Any(path => path.IsAlive))
-        .SelectMany(node => node.Paths.Where(path => !path.IsAlive).Select(path =>
-            $"The path {path.From} - {path.To} to {node.Name} is DEAD: nothing was received over it{(path.HeardMs is { } ms ? string.Create(CultureInfo.InvariantCulture, $" for {ms / 1000:0.0} s") : "")}; {node.Name} is reachable over another path"));
+    public static IEnumerable<string> DeadPaths(ClusterStatus status) =>
+        status
+            .Nodes.Where(node => node.Paths.Any(path => path.IsAlive))
+            .SelectMany(node =>
+                node.Paths.Where(path => !path.IsAlive)
+                    .Select(path =>
+                        $"The path {path.From} - {path.To} to {node.Name} is DEAD: nothing was received over it{(path.HeardMs is { } ms ? string.Create(CultureInfo.InvariantCulture, $" for {ms / 1000:0.0} s") : "")}; {node.Name} is reachable over another path"
+                    )
+            );
 
-    public static TableModel Nodes(ClusterStatus status, bool isVerbose) => new(
-        ["NODE", "HOSTNAME", "ADDRESS", "STATUS", "ROLE", "HEARD", "VERSION", "SINCE", "WHY"],
-        [.. status.Nodes.Select(n => NodeRow(isVerbose || !IsWell(n) ? n : n with { Reason = "" }, status))]);
+    public static TableModel Nodes(ClusterStatus status, bool isVerbose) =>
+        new(
+            ["NODE", "HOSTNAME", "ADDRESS", "STATUS", "ROLE", "HEARD", "VERSION", "SINCE", "WHY"],
+            [.. status.Nodes.Select(n => NodeRow(isVerbose || !IsWell(n) ? n : n with { Reason = "" }, status))]
+        );
 
     /// <param name="isVerbose">False: a resource that runs at home has no reason.</param>
-    public static TableModel Resources(ClusterStatus status, bool isVerbose) => Resources(status with
-    {
-        Slots = [.. status.Slots.Select(slot => isVerbose || !IsWell(slot) ? slot : slot with { Reason = "" })],
-    });
+    public static TableModel Resources(ClusterStatus status, bool isVerbose) =>
+        Resources(
+            status with
+            {
+                Slots = [.. status.Slots.Select(slot => isVerbose || !IsWell(slot) ? slot : slot with { Reason = "" })],
+            }
+        );
 
     private static bool IsWell(NodeLine node) => NodeWord(node).Tone == Tone.Good;
 
     private static bool IsWell(SlotLine slot) =>
         slot is { IsRunning: true, LastFailure: "" } && slot.Owner == slot.Home;
 
-    private static TableModel Resources(ClusterStatus status) => new(
-        ["RESOURCE", "HOME", "OWNER", "STATUS", "SINCE", "WHAT", "WHY"],
-        [.. status.Slots.Where(slot => slot.GroupPlace < 2).GroupBy(InstanceTable.NameOf)
-            .SelectMany(slots => slots.ToArray() switch
-        {
-            [{ Group: { } group }] => GroupTable.Rows(group, status),
-            [var slot] => [SlotRow(slot, status)],
-            var copies => InstanceTable.Rows(copies, status),
-        })]);
+    private static TableModel Resources(ClusterStatus status) =>
+        new(
+            ["RESOURCE", "HOME", "OWNER", "STATUS", "SINCE", "WHAT", "WHY"],
+            [
+                .. status
+                    .Slots.Where(slot => slot.GroupPlace < 2)
+                    .GroupBy(InstanceTable.NameOf)
+                    .SelectMany(slots =>
+                        slots.ToArray() switch
+                        {
+                            [{ Group: { } group }] => GroupTable.Rows(group, status),
+                            [var slot] => [SlotRow(slot, status)],
+                            var copies => InstanceTable.Rows(copies, status),
+                        }
+                    ),
+            ]
+        );
 
-    public static Cell NodeWord(NodeLine node) => node switch
-    {
-        { RunsOriginal: true } => new Cell("not upgraded", Tone.Warn),
-        { IsActive: false } => new Cell("inactive", Tone.Faint),
-        { Status: NodeStatus.Pending } => new Cell("not yet up", Tone.Warn),
-        { Status: NodeStatus.Down } => new Cell("down", Tone.Bad),
-        { IsUp: false } => new Cell("silent", Tone.Bad),
-        { Standby: StandbyKind.Operator } => new Cell("standby", Tone.Warn),
-        { HasTrouble: true } => new Cell("in trouble", Tone.Bad),
-        { Standby: StandbyKind.Shutdown } => new Cell("leaving", Tone.Warn),
-        _ => new Cell("up", Tone.Good),
-    };
+    public static Cell NodeWord(NodeLine node) =>
+        node switch
+        {
+            { RunsOriginal: true } => new Cell("not upgraded", Tone.Warn),
+            { IsActive: false } => new Cell("inactive", Tone.Faint),
+            { Status: NodeStatus.Pending } => new Cell("not yet up", Tone.Warn),
+            { Status: NodeStatus.Down } => new Cell("down", Tone.Bad),
+            { IsUp: false } => new Cell("silent", Tone.Bad),
+            { Standby: StandbyKind.Operator } => new Cell("standby", Tone.Warn),
+            { HasTrouble: true } => new Cell("in trouble", Tone.Bad),
+            { Standby: StandbyKind.Shutdown } => new Cell("leaving", Tone.Warn),
+            _ => new Cell("up", Tone.Good),
+        };
 
     /// <summary>A resource whose check is bad runs, but does not serve its clients.</summary>
-    public static Cell SlotWord(SlotLine slot, ClusterStatus status) => slot.IsRunning && status.BadChecksOf(slot).Any()
-        ? new Cell($"{SlotWord(slot).Text}, check bad", Tone.Bad)
-        : SlotWord(slot);
+    public static Cell SlotWord(SlotLine slot, ClusterStatus status) =>
+        slot.IsRunning && status.BadChecksOf(slot).Any()
+            ? new Cell($"{SlotWord(slot).Text}, check bad", Tone.Bad)
+            : SlotWord(slot);
 
     public static Cell SlotWord(SlotLine slot)
     {
@@ -145,48 +178,60 @@ internal static class StatusTables
             SlotPhase.Releasing => new Cell("releasing", Tone.Bad),
             SlotPhase.Unknown => new Cell("unknown", Tone.Bad),
         };
-        if (slot.MaintainedWith is not null) cell = cell with { Text = $"{cell.Text}, maintenance" };
+        if (slot.MaintainedWith is not null)
+            cell = cell with { Text = $"{cell.Text}, maintenance" };
         var failures = slot.Failures.Sum(failure => failure.Count);
         return failures == 0 ? cell : cell with { Text = $"{cell.Text}, {failures} failed" };
     }
 
-    private static Cell HaltWord(HaltCause cause) => cause switch
-    {
-        HaltCause.ByHand => new Cell("stopped by hand", Tone.Warn),
-        HaltCause.Ended => new Cell("ended", Tone.Faint),
-        HaltCause.Failed => new Cell("ended, failed", Tone.Bad),
-    };
+    private static Cell HaltWord(HaltCause cause) =>
+        cause switch
+        {
+            HaltCause.ByHand => new Cell("stopped by hand", Tone.Warn),
+            HaltCause.Ended => new Cell("ended", Tone.Faint),
+            HaltCause.Failed => new Cell("ended, failed", Tone.Bad),
+        };
 
-    public static Tone ToneOf(HealthLevel level) => level switch
-    {
-        HealthLevel.Good => Tone.Good,
-        HealthLevel.Degraded => Tone.Warn,
-        HealthLevel.Critical => Tone.Bad,
-    };
+    public static Tone ToneOf(HealthLevel level) =>
+        level switch
+        {
+            HealthLevel.Good => Tone.Good,
+            HealthLevel.Degraded => Tone.Warn,
+            HealthLevel.Critical => Tone.Bad,
+        };
 
-    private static string Words(ClusterStatus status, ProtectionState state) => string.Join(", ", status.Protection.Where(p => p.State == state).Select(p => p.By switch
-    {
-        Protector.Guard => "guard",
-        Protector.Gate => "kernel gate",
-        Protector.CronGuard => "guarded crontabs",
-        Protector.SelfFence => "self_fence",
-    }));
+    private static string Words(ClusterStatus status, ProtectionState state) =>
+        string.Join(
+            ", ",
+            status
+                .Protection.Where(p => p.State == state)
+                .Select(p =>
+                    p.By switch
+                    {
+                        Protector.Guard => "guard",
+                        Protector.Gate => "kernel gate",
+                        Protector.CronGuard => "guarded crontabs",
+                        Protector.SelfFence => "self_fence",
+                    }
+                )
+        );
 
     private static Cell[] NodeRow(NodeLine node, ClusterStatus status) =>
-    [
-        node.Name,
-        node.Hostname,
-        node.Address,
-        NodeWord(node),
-        Role(node, status.Cluster.Leader),
-        node.Name == status.Cluster.Node ? new Cell("itself", Tone.Faint) : Ago(node.HeardMs),
-        Version(node),
-        TimeText.Short(node.Since, status.At),
-        node.SilentMs is null ? node.Reason : node.Doubt!,
-    ];
+        [
+            node.Name,
+            node.Hostname,
+            node.Address,
+            NodeWord(node),
+            Role(node, status.Cluster.Leader),
+            node.Name == status.Cluster.Node ? new Cell("itself", Tone.Faint) : Ago(node.HeardMs),
+            Version(node),
+            TimeText.Short(node.Since, status.At),
+            node.SilentMs is null ? node.Reason : node.Doubt!,
+        ];
 
     /// <summary>The version without its commit, for which the table has no room.</summary>
-    private static Cell Version(NodeLine node) => new(node.Version?.Split('+')[0] ?? "-", node.IsTooOld ? Tone.Bad : Tone.Plain);
+    private static Cell Version(NodeLine node) =>
+        new(node.Version?.Split('+')[0] ?? "-", node.IsTooOld ? Tone.Bad : Tone.Plain);
 
     private static string Role(NodeLine node, string? leader)
     {
@@ -202,24 +247,25 @@ internal static class StatusTables
         return node.Name == leader ? $"{kind}, leader" : kind;
     }
 
-    private static Cell Ago(double? milliseconds) => milliseconds switch
-    {
-        null => new Cell("never", Tone.Faint),
-        < 10_000 => string.Create(CultureInfo.InvariantCulture, $"{milliseconds,4:0} ms ago"),
-        _ => string.Create(CultureInfo.InvariantCulture, $"{milliseconds / 1000:0} s ago"),
-    };
+    private static Cell Ago(double? milliseconds) =>
+        milliseconds switch
+        {
+            null => new Cell("never", Tone.Faint),
+            < 10_000 => string.Create(CultureInfo.InvariantCulture, $"{milliseconds, 4:0} ms ago"),
+            _ => string.Create(CultureInfo.InvariantCulture, $"{milliseconds / 1000:0} s ago"),
+        };
 
     public static Cell[] SlotRow(SlotLine slot, ClusterStatus status) =>
-    [
-        $"{slot.Kind}:{slot.Nickname}",
-        slot.Home,
-        slot.Owner ?? "-",
-        Health.IsLeft(status, slot) ? new Cell("left running", Tone.Warn) : SlotWord(slot, status),
-        TimeText.Short(slot.Since, status.At),
-        slot.Description,
-        slot.LastFailure.Length > 0 ? $"{slot.Reason} (last failure: {slot.LastFailure})"
+        [
+            $"{slot.Kind}:{slot.Nickname}",
+            slot.Home,
+            slot.Owner ?? "-",
+            Health.IsLeft(status, slot) ? new Cell("left running", Tone.Warn) : SlotWord(slot, status),
+            TimeText.Short(slot.Since, status.At),
+            slot.Description,
+            slot.LastFailure.Length > 0 ? $"{slot.Reason} (last failure: {slot.LastFailure})"
             : slot is { Lacks: { } first, StoppedWith: null } ? $"{first} has to run first"
             : status.BadChecksOf(slot).FirstOrDefault() is { } bad ? $"{bad.What} is bad: {bad.Why}"
             : slot.Reason,
-    ];
+        ];
 }

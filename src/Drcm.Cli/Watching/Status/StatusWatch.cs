@@ -24,15 +24,15 @@ internal static class StatusWatch
         {
             do
             {
-                if (WantsToLeave()) return ExitCodes.Success;
+                if (WantsToLeave())
+                    return ExitCodes.Success;
                 if (TimeProvider.System.GetElapsedTime(asked) >= Interval)
                 {
                     asked = TimeProvider.System.GetTimestamp();
                     (status, lost) = await AskAsync(client, status, lost, cancellationToken);
                 }
                 picture.Show(width => Drawn(StatusPage.Drawn(status, width, isVerbose), lost));
-            }
-            while (await beat.WaitForNextTickAsync(cancellationToken));
+            } while (await beat.WaitForNextTickAsync(cancellationToken));
         }
         catch (OperationCanceledException)
         {
@@ -41,11 +41,15 @@ internal static class StatusWatch
         return ExitCodes.Success;
     }
 
-    private static IRenderable Drawn(IRenderable page, string lost) => lost.Length == 0
-        ? page
-        : new Rows(new Text(lost, TerminalTable.StyleOf(Tone.Bad)), Text.Empty, page);
+    private static IRenderable Drawn(IRenderable page, string lost) =>
+        lost.Length == 0 ? page : new Rows(new Text(lost, TerminalTable.StyleOf(Tone.Bad)), Text.Empty, page);
 
-    private static async Task<(ClusterStatus Status, string Lost)> AskAsync(ControlClient client, ClusterStatus former, string lost, CancellationToken cancellationToken)
+    private static async Task<(ClusterStatus Status, string Lost)> AskAsync(
+        ControlClient client,
+        ClusterStatus former,
+        string lost,
+        CancellationToken cancellationToken
+    )
     {
         try
         {
@@ -60,10 +64,12 @@ internal static class StatusWatch
 
     private static bool WantsToLeave()
     {
-        if (Console.IsInputRedirected) return false;
+        if (Console.IsInputRedirected)
+            return false;
         while (Console.KeyAvailable)
         {
-            if (Console.ReadKey(intercept: true).Key is ConsoleKey.Q or ConsoleKey.Escape) return true;
+            if (Console.ReadKey(intercept: true).Key is ConsoleKey.Q or ConsoleKey.Escape)
+                return true;
         }
         return false;
     }

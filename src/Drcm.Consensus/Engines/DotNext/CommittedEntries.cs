@@ -1,5 +1,5 @@
-using System.Collections.Concurrent;
 using System.Buffers;
+using System.Collections.Concurrent;
 using Drcm.Consensus.Entries;
 using Drcm.Consensus.Storage;
 
@@ -114,9 +114,11 @@ internal sealed class CommittedEntries(string directory)
         Volatile.Write(ref _appliedIndex, index);
         if (_proposals.TryRemove(header.ProposalId, out var proposal))
         {
-            proposal.Complete(isEffective || header.IsBarrier
-                ? new(AppendStatus.Committed, index, "")
-                : new(AppendStatus.Stale, _gate.Version, StaleReason(header.ExpectedVersion, _gate.Version)));
+            proposal.Complete(
+                isEffective || header.IsBarrier
+                    ? new(AppendStatus.Committed, index, "")
+                    : new(AppendStatus.Stale, _gate.Version, StaleReason(header.ExpectedVersion, _gate.Version))
+            );
         }
     }
 
@@ -124,18 +126,30 @@ internal sealed class CommittedEntries(string directory)
         $"decided on version {expected}, but version {actual} came first";
 
     /// <summary>The engine can no longer write or apply. From here on, every reader and every append fails with this exception.</summary>
-    public LogDamagedException Fail(Exception cause) => Stop(new LogDamagedException(
-        $"{directory}: the log can no longer be written ({cause.Message}); check the disk for free space and errors, then start the daemon again",
-        cause));
+    public LogDamagedException Fail(Exception cause) =>
+        Stop(
+            new LogDamagedException(
+                $"{directory}: the log can no longer be written ({cause.Message}); check the disk for free space and errors, then start the daemon again",
+                cause
+            )
+        );
 
     /// <summary>The leader has another entry at the index of a committed one.</summary>
-    public void Contradict(long index) => Stop(new LogDamagedException(
-        $"{directory}: entry {index} is committed, but the other nodes have another one: they lost their spools and started a new cluster without this node. "
-        + "To join it, stop drcmd, move the spool directory away and start drcmd again. To keep this node's history, do that on the other nodes"));
+    public void Contradict(long index) =>
+        Stop(
+            new LogDamagedException(
+                $"{directory}: entry {index} is committed, but the other nodes have another one: they lost their spools and started a new cluster without this node. "
+                    + "To join it, stop drcmd, move the spool directory away and start drcmd again. To keep this node's history, do that on the other nodes"
+            )
+        );
 
-    private LogDamagedException Stop(long index) => Stop(new LogDamagedException(
-        $"{directory}: entry {index} has a format that this release does not know; start the release that wrote it, "
-        + "or move the spool directory away and let this node copy the log from the others"));
+    private LogDamagedException Stop(long index) =>
+        Stop(
+            new LogDamagedException(
+                $"{directory}: entry {index} has a format that this release does not know; start the release that wrote it, "
+                    + "or move the spool directory away and let this node copy the log from the others"
+            )
+        );
 
     private LogDamagedException Stop(LogDamagedException fault)
     {

@@ -10,7 +10,10 @@ public sealed partial class DotNextLog
     /// <exception cref="OperationCanceledException">The token was cancelled. The entry may still commit.</exception>
     /// <exception cref="LogDamagedException">A committed entry could not be decoded; nothing more is appended.</exception>
     public async ValueTask<AppendOutcome> AppendAsync(
-        long expectedVersion, ReadOnlyMemory<byte> payload, CancellationToken cancellationToken)
+        long expectedVersion,
+        ReadOnlyMemory<byte> payload,
+        CancellationToken cancellationToken
+    )
     {
         _committed.ThrowIfFaulty();
         var leadership = Leadership;
@@ -68,13 +71,27 @@ public sealed partial class DotNextLog
             : null;
     }
 
-    internal async ValueTask ReplicateAsync(Proposal proposal, long term, byte[] frame, CancellationToken cancellationToken)
+    internal async ValueTask ReplicateAsync(
+        Proposal proposal,
+        long term,
+        byte[] frame,
+        CancellationToken cancellationToken
+    )
     {
-        var entry = new BinaryLogEntry { Term = term, Content = frame, Context = proposal };
+        var entry = new BinaryLogEntry
+        {
+            Term = term,
+            Content = frame,
+            Context = proposal,
+        };
         await _engine!.ReplicateAsync(entry, cancellationToken);
     }
 
-    private static AppendOutcome SettledOr(Proposal proposal, string reason, string refusal = "leadership was lost before it was written")
+    private static AppendOutcome SettledOr(
+        Proposal proposal,
+        string reason,
+        string refusal = "leadership was lost before it was written"
+    )
     {
         if (proposal.Outcome is { } outcome)
         {

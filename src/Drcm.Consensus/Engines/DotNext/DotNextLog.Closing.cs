@@ -22,25 +22,36 @@ public sealed partial class DotNextLog
     private void OnClosed(string member)
     {
         _warm.TryRemove(member, out _);
-        if (_engine?.Leader is not { IsRemote: true } leader || NameOf(leader) != member) return;
+        if (_engine?.Leader is not { IsRemote: true } leader || NameOf(leader) != member)
+            return;
         Volatile.Write(ref _closedLeader, new ClosedLeader((IPEndPoint)leader.EndPoint, ProbesMax));
         _standingChanged.Raise();
     }
 
-    private Task WarmAsync(Engine engine) => Task.WhenAll(engine.Members.Where(m => m.IsRemote).Select(async member =>
-    {
-        if (NameOf(member) is not { } name || _warm.ContainsKey(name)) return;
-        // The first request finds out that an old connection is dead.
-        if (await Engine.WarmAsync(member, _stop.Token) || await Engine.WarmAsync(member, _stop.Token)) _warm[name] = true;
-    }));
+    private Task WarmAsync(Engine engine) =>
+        Task.WhenAll(
+            engine
+                .Members.Where(m => m.IsRemote)
+                .Select(async member =>
+                {
+                    if (NameOf(member) is not { } name || _warm.ContainsKey(name))
+                        return;
+                    // The first request finds out that an old connection is dead.
+                    if (await Engine.WarmAsync(member, _stop.Token) || await Engine.WarmAsync(member, _stop.Token))
+                        _warm[name] = true;
+                })
+        );
 
     private async Task<bool> HasLeaderEndedAsync()
     {
-        if (Interlocked.Exchange(ref _closedLeader, null) is not { } closed) return false;
+        if (Interlocked.Exchange(ref _closedLeader, null) is not { } closed)
+            return false;
         await Task.Delay(ClosingTime, _stop.Token);
         var isRefused = await IsRefusedAsync(closed.EndPoint);
-        if (!closed.EndPoint.Equals(_engine!.Leader?.EndPoint)) return false;
-        if (!isRefused && closed.ProbesLeft > 1) Interlocked.CompareExchange(ref _closedLeader, closed with { ProbesLeft = closed.ProbesLeft - 1 }, null);
+        if (!closed.EndPoint.Equals(_engine!.Leader?.EndPoint))
+            return false;
+        if (!isRefused && closed.ProbesLeft > 1)
+            Interlocked.CompareExchange(ref _closedLeader, closed with { ProbesLeft = closed.ProbesLeft - 1 }, null);
         return isRefused;
     }
 

@@ -36,7 +36,12 @@ public sealed partial class DotNextLog
         {
             while (_store!.CommitIndex < index && Leadership is { Leader: { } leader, IsSelf: false })
             {
-                var bytes = await Requests.AskAsync(leader, RequestKinds.Snapshot, new FollowRequest(0, _parts.Index, _parts.Offset).ToBytes(), _stop.Token);
+                var bytes = await Requests.AskAsync(
+                    leader,
+                    RequestKinds.Snapshot,
+                    new FollowRequest(0, _parts.Index, _parts.Offset).ToBytes(),
+                    _stop.Token
+                );
                 if (FollowAnswer.Read(bytes)?.Snapshot is not { } part)
                 {
                     return;
@@ -48,7 +53,15 @@ public sealed partial class DotNextLog
                 }
             }
         }
-        catch (Exception e) when (e is PeerUnreachableException or IOException or StoreUnavailableException or LogDamagedException or OperationCanceledException or ObjectDisposedException)
+        catch (Exception e)
+            when (e
+                    is PeerUnreachableException
+                        or IOException
+                        or StoreUnavailableException
+                        or LogDamagedException
+                        or OperationCanceledException
+                        or ObjectDisposedException
+            )
         {
             // The next offer resumes the transfer.
         }
@@ -63,8 +76,23 @@ public sealed partial class DotNextLog
 
         var file = FileOf(snapshot);
         var offset = wanted.SnapshotIndex == snapshot.Index && wanted.Offset <= file.Length ? (int)wanted.Offset : 0;
-        SnapshotPart part = new(snapshot.Index, snapshot.Term, file.Length, offset, file.AsMemory(offset, Math.Min(PartBytesMax, file.Length - offset)));
-        return ValueTask.FromResult<ReadOnlyMemory<byte>>(new FollowAnswer(Leadership.Term, Leadership.Leader, _committed.AppliedIndex, MemberList.Of(Members), [], part).ToBytes());
+        SnapshotPart part = new(
+            snapshot.Index,
+            snapshot.Term,
+            file.Length,
+            offset,
+            file.AsMemory(offset, Math.Min(PartBytesMax, file.Length - offset))
+        );
+        return ValueTask.FromResult<ReadOnlyMemory<byte>>(
+            new FollowAnswer(
+                Leadership.Term,
+                Leadership.Leader,
+                _committed.AppliedIndex,
+                MemberList.Of(Members),
+                [],
+                part
+            ).ToBytes()
+        );
     }
 
     /// <summary>The file is cached while memory allows, so that the snapshot is not copied again for each part.</summary>

@@ -13,10 +13,12 @@ public sealed partial class DotNextLog
     public string? Trouble => _store?.Trouble;
 
     /// <summary>Current positions in the log. Thread-safe.</summary>
-    public LogFigures Figures => _store is { } store ? new(store.LastIndex, store.FlushedIndex, store.CommitIndex, _committed.Version) : default;
+    public LogFigures Figures =>
+        _store is { } store ? new(store.LastIndex, store.FlushedIndex, store.CommitIndex, _committed.Version) : default;
 
     /// <summary>Term and index of the last entry, committed or not.</summary>
-    internal (long Term, long Index) Tip => _store is { LastIndex: var last } store ? (store.TermAt(last), last) : default;
+    internal (long Term, long Index) Tip =>
+        _store is { LastIndex: var last } store ? (store.TermAt(last), last) : default;
 
     /// <summary>Whether the log has an entry of a caller, committed or not, or a snapshot. Leaders write further entries of their own.</summary>
     internal bool HasEntries
@@ -34,7 +36,10 @@ public sealed partial class DotNextLog
                 for (var last = 0L; last < store.LastIndex; last = batch[^1].Index)
                 {
                     batch.Clear();
-                    if (!store.TryRead(last + 1, store.LastIndex, LookEntries, LogLimits.EntryBytesMax, batch) || batch.Exists(IsOfCaller))
+                    if (
+                        !store.TryRead(last + 1, store.LastIndex, LookEntries, LogLimits.EntryBytesMax, batch)
+                        || batch.Exists(IsOfCaller)
+                    )
                     {
                         return true;
                     }
@@ -92,7 +97,9 @@ public sealed partial class DotNextLog
         }
     }
 
-    private static bool IsOfCaller(StoredEntry entry) => entry.Kind != EntryKind.Configuration && !entry.Payload.IsEmpty
+    private static bool IsOfCaller(StoredEntry entry) =>
+        entry.Kind != EntryKind.Configuration
+        && !entry.Payload.IsEmpty
         && !(EntryFrame.TryRead(new ReadOnlySequence<byte>(entry.Payload), out var header) && header.IsBarrier);
 
     private void OnHealthChanged()

@@ -52,7 +52,8 @@ public sealed partial class DotNextLog
             }
 
             // The engine may miss the answer of a member that it has just removed, and step down.
-            if (IsOnlyMember && !StandsBy) await _engine.GiveUpLeaderAsync(mayStand: true, _stop.Token);
+            if (IsOnlyMember && !StandsBy)
+                await _engine.GiveUpLeaderAsync(mayStand: true, _stop.Token);
         }
     }
 

@@ -56,12 +56,16 @@ public sealed partial class DotNextLog
     /// <summary>A node with a short log could complete the majority of an outdated list, unless the log has only one
     /// member. A log that reaches the floor refuses outdated candidates, so after a restart all nodes of cm.cfg count.
     /// </summary>
-    private MemberList Inviters(MembersFile file) => file.Initial.Count == 0
+    private MemberList Inviters(MembersFile file) =>
+        file.Initial.Count == 0
         && (_options.JoinFloor is null ? _store!.LastIndex >= file.Floor : _options.Members.Count == 2)
             ? MemberList.Of(_options.Members).Without(_options.Members[_options.Self])
             : MemberList.Empty;
 
-    private IPEndPoint? PlaceOf(string member) => _options.PlaceOf is null ? null : member == _options.Self ? _options.Members[member] : _options.PlaceOf(member);
+    private IPEndPoint? PlaceOf(string member) =>
+        _options.PlaceOf is null ? null
+        : member == _options.Self ? _options.Members[member]
+        : _options.PlaceOf(member);
 
     /// <inheritdoc/>
     public async ValueTask<AppendOutcome> AddMemberAsync(LogMember member, CancellationToken cancellationToken)
@@ -128,7 +132,8 @@ public sealed partial class DotNextLog
                 return Rejected($"{name} was the leader and has resigned: the next leader removes it");
             }
 
-            return await ChangeAsync(index, c => _engine!.RemoveMemberAsync(member.EndPoint, c), cancellationToken) ?? Rejected($"{name} could not be removed");
+            return await ChangeAsync(index, c => _engine!.RemoveMemberAsync(member.EndPoint, c), cancellationToken)
+                ?? Rejected($"{name} could not be removed");
         }
         finally
         {
@@ -177,7 +182,10 @@ public sealed partial class DotNextLog
                     (reached, since) = (lastIndex, TimeProvider.System.GetTimestamp());
                 }
 
-                if (await ChangeAsync(before, c => _engine!.AddMemberAsync(member.EndPoint, c), cancellationToken) is { } outcome)
+                if (
+                    await ChangeAsync(before, c => _engine!.AddMemberAsync(member.EndPoint, c), cancellationToken) is
+                    { } outcome
+                )
                 {
                     if (outcome.Status == AppendStatus.Committed && NewestList.Count == 2)
                     {
@@ -217,7 +225,8 @@ public sealed partial class DotNextLog
         {
             // With two members, a round needs the answer of the new one.
             await _engine!.HurryAsync(cancellationToken);
-            if (hasList) return;
+            if (hasList)
+                return;
             try
             {
                 var answer = await _requests.AskAsync(member.Name, RequestKinds.Join, request, cancellationToken);
@@ -228,12 +237,17 @@ public sealed partial class DotNextLog
                 // If that lasts, the leadership ends.
             }
 
-            if (!hasList) await Task.Delay(CatchUpPause, cancellationToken);
+            if (!hasList)
+                await Task.Delay(CatchUpPause, cancellationToken);
         }
     }
 
     /// <returns>Null if the engine changed nothing.</returns>
-    private async ValueTask<AppendOutcome?> ChangeAsync(long before, Func<CancellationToken, Task<bool>> change, CancellationToken cancellationToken)
+    private async ValueTask<AppendOutcome?> ChangeAsync(
+        long before,
+        Func<CancellationToken, Task<bool>> change,
+        CancellationToken cancellationToken
+    )
     {
         try
         {
@@ -241,9 +255,14 @@ public sealed partial class DotNextLog
         }
         catch (Exception e) when (e is NotLeaderException or StoreUnavailableException or ObjectDisposedException)
         {
-            var reason = e is NotLeaderException ? "leadership was lost" : e is StoreUnavailableException ? e.Message : "the log was stopped";
+            var reason =
+                e is NotLeaderException ? "leadership was lost"
+                : e is StoreUnavailableException ? e.Message
+                : "the log was stopped";
             // A list that was written to the log may commit even after an error.
-            return _members!.InForce.Index == before ? Rejected($"{reason} before it was written") : new(AppendStatus.Unknown, 0, $"{reason} before its commit was known");
+            return _members!.InForce.Index == before
+                ? Rejected($"{reason} before it was written")
+                : new(AppendStatus.Unknown, 0, $"{reason} before its commit was known");
         }
     }
 
@@ -262,7 +281,9 @@ public sealed partial class DotNextLog
         lock (_peersSync)
         {
             Dictionary<string, IPEndPoint> all = new(StringComparer.Ordinal);
-            foreach (var member in (_members?.InForce.List.Members ?? []).Append(_members?.Candidate).OfType<LogMember>())
+            foreach (
+                var member in (_members?.InForce.List.Members ?? []).Append(_members?.Candidate).OfType<LogMember>()
+            )
             {
                 all[member.Name] = member.EndPoint;
             }

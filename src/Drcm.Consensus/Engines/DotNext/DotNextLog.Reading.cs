@@ -14,7 +14,9 @@ public sealed partial class DotNextLog
     /// <exception cref="LogDamagedException">A committed entry could not be decoded, or the log can no longer be written.</exception>
     /// <exception cref="ObjectDisposedException">The log was stopped.</exception>
     public async IAsyncEnumerable<CommittedEntry> ReadCommittedAsync(
-        long afterIndex, [EnumeratorCancellation] CancellationToken cancellationToken)
+        long afterIndex,
+        [EnumeratorCancellation] CancellationToken cancellationToken
+    )
     {
         ArgumentOutOfRangeException.ThrowIfNegative(afterIndex);
         if (_engine is null)
@@ -25,7 +27,7 @@ public sealed partial class DotNextLog
         using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _stop.Token);
         List<CommittedEntry> batch = [];
         List<StoredEntry> stored = [];
-        for (var cursor = afterIndex; ;)
+        for (var cursor = afterIndex; ; )
         {
             var next = _committed.NextAdvance;
             if (cursor < _committed.AppliedIndex)
@@ -53,7 +55,7 @@ public sealed partial class DotNextLog
         ObjectDisposedException.ThrowIf(_stop.IsCancellationRequested, this);
         List<CommittedEntry> batch = [];
         List<StoredEntry> stored = [];
-        for (var cursor = afterIndex; cursor < _committed.AppliedIndex;)
+        for (var cursor = afterIndex; cursor < _committed.AppliedIndex; )
         {
             cursor = ReadBatch(cursor, _committed.AppliedIndex, stored, batch);
             foreach (var entry in batch)
@@ -71,9 +73,13 @@ public sealed partial class DotNextLog
         batch.Clear();
         stored.Clear();
         ObjectDisposedException.ThrowIf(_stop.IsCancellationRequested, this);
-        if (cursor < _committed.BaseIndex || !_store!.TryRead(cursor + 1, appliedIndex, BatchEntriesMax, BatchBytesMax, stored))
+        if (
+            cursor < _committed.BaseIndex
+            || !_store!.TryRead(cursor + 1, appliedIndex, BatchEntriesMax, BatchBytesMax, stored)
+        )
         {
-            var snapshot = _store!.Snapshot ?? throw new LogDamagedException($"entry {cursor + 1} is neither in the log nor in a snapshot");
+            var snapshot = _store!.Snapshot
+                ?? throw new LogDamagedException($"entry {cursor + 1} is neither in the log nor in a snapshot");
             batch.Add(new(snapshot.Index, snapshot.Term, snapshot.State, IsSnapshot: true));
             return snapshot.Index;
         }

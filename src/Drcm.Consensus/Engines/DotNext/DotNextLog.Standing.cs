@@ -40,11 +40,13 @@ public sealed partial class DotNextLog
     /// heartbeat that was only late ends the wait.</summary>
     private async Task TakeTurnAsync()
     {
-        if (IsOnlyMember) return;
+        if (IsOnlyMember)
+            return;
         var silent = _engine!.Leader is { IsRemote: true } leader ? (IPEndPoint)leader.EndPoint : null;
         var members = _members!.InForce.List;
         var turn = _options.TurnOf(silent is null ? members : members.Without(silent));
-        await Task.Delay(_options.TurnLength(members) * (turn + 1), _stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await Task.Delay(_options.TurnLength(members) * (turn + 1), _stop.Token)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (silent is not null && silent.Equals(_engine.Leader?.EndPoint))
         {
             _transport.GiveUp(silent);
@@ -96,11 +98,22 @@ public sealed partial class DotNextLog
                 return;
             }
 
-            if (await HasLeaderEndedAsync()) await engine.GiveUpLeaderAsync(!StandsBy, _stop.Token);
-            else if (_warming.IsCompleted && !Leadership.IsSelf) _warming = WarmAsync(engine);
-            var isAsWanted = engine.Standby == StandsBy || !engine.IsMember
-                || await (StandsBy ? engine.EnableStandbyModeAsync(_stop.Token) : engine.RevertToNormalModeAsync(_stop.Token));
-            await Task.WhenAny(changed, isAsWanted ? CommonPause.EndAsync(PollInterval, _stop.Token) : Task.Delay(_options.Times.Heartbeat, _stop.Token));
+            if (await HasLeaderEndedAsync())
+                await engine.GiveUpLeaderAsync(!StandsBy, _stop.Token);
+            else if (_warming.IsCompleted && !Leadership.IsSelf)
+                _warming = WarmAsync(engine);
+            var isAsWanted =
+                engine.Standby == StandsBy
+                || !engine.IsMember
+                || await (
+                    StandsBy ? engine.EnableStandbyModeAsync(_stop.Token) : engine.RevertToNormalModeAsync(_stop.Token)
+                );
+            await Task.WhenAny(
+                changed,
+                isAsWanted
+                    ? CommonPause.EndAsync(PollInterval, _stop.Token)
+                    : Task.Delay(_options.Times.Heartbeat, _stop.Token)
+            );
         }
     }
 }

@@ -94,7 +94,8 @@ public sealed partial class DotNextLog : IReplicatedLog
         }
 
         await _transport.DisposeAsync();
-        await Task.WhenAll(_leading, _standing, _warming, _renewing, _resigning, _fetching).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await Task.WhenAll(_leading, _standing, _warming, _renewing, _resigning, _fetching)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (_engine is not null)
         {
             await _engine.DisposeAsync();
@@ -120,13 +121,22 @@ public sealed partial class DotNextLog : IReplicatedLog
             }
 
             _members = new(members, _store, PlaceOf) { Changed = OnMembersChanged, Inviters = Inviters(members) };
-            _log = new(directory, _store, _committed) { ListsChanged = _members.Refresh, RequestTime = _options.Times.Request, SnapshotOffered = OnSnapshotOffered, Contradicted = OnContradicted };
+            _log = new(directory, _store, _committed)
+            {
+                ListsChanged = _members.Refresh,
+                RequestTime = _options.Times.Request,
+                SnapshotOffered = OnSnapshotOffered,
+                Contradicted = OnContradicted,
+            };
             _requests.Serve(RequestKinds.Snapshot, OnSnapshotAsync);
             await ((IPersistentState)_log).InitializeAsync(cancellationToken);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or FlushFailedException)
         {
-            throw new LogDamagedException($"{directory}: the stored log cannot be opened ({e.Message}); make sure that no other drcmd uses it, and check the disk", e);
+            throw new LogDamagedException(
+                $"{directory}: the stored log cannot be opened ({e.Message}); make sure that no other drcmd uses it, and check the disk",
+                e
+            );
         }
     }
 
@@ -140,10 +150,15 @@ public sealed partial class DotNextLog : IReplicatedLog
 
         if (_options.Files.Exists(Path.Combine(directory, VoteFile.Name)))
         {
-            throw new LogDamagedException($"{Path.Combine(directory, MembersFile.Name)}: is missing, so the first members of the log are unknown; {Remedies.CopyFromOthers}");
+            throw new LogDamagedException(
+                $"{Path.Combine(directory, MembersFile.Name)}: is missing, so the first members of the log are unknown; {Remedies.CopyFromOthers}"
+            );
         }
 
-        members = new(_options.JoinFloor is null ? MemberList.Of(_options.Members) : MemberList.Empty, _options.JoinFloor ?? 0);
+        members = new(
+            _options.JoinFloor is null ? MemberList.Of(_options.Members) : MemberList.Empty,
+            _options.JoinFloor ?? 0
+        );
         members.Write(_options.Files, directory);
         return members;
     }
@@ -186,7 +201,11 @@ public sealed partial class DotNextLog : IReplicatedLog
     [LoggerMessage(2003, LogLevel.Information, "log: no leader known in term {Term}")]
     private static partial void LogNoLeader(ILogger logger, long term);
 
-    [LoggerMessage(2004, LogLevel.Information, "log: {Node} opened {Directory}, {Entries} entries, {Committed} of them committed")]
+    [LoggerMessage(
+        2004,
+        LogLevel.Information,
+        "log: {Node} opened {Directory}, {Entries} entries, {Committed} of them committed"
+    )]
     private static partial void LogOpened(ILogger logger, string node, string directory, long entries, long committed);
 
     [LoggerMessage(2006, LogLevel.Information, "log: by entry {Index} the members are {Members}")]

@@ -71,5 +71,10 @@ public record DotNextLogOptions : TransportOptions
 
     /// <summary>Position of this member in the order of candidacies, from 0. Members are sorted by name, with witnesses last.</summary>
     internal int TurnOf(MemberList members) =>
-        members.Members.Select(m => m.Name).OrderBy(Witnesses.Contains).ThenBy(n => n, StringComparer.Ordinal).TakeWhile(n => n != Self).Count();
+        members
+            .Members.Select(m => m.Name)
+            .OrderBy(Witnesses.Contains)
+            .ThenBy(n => n, StringComparer.Ordinal)
+            .TakeWhile(n => n != Self)
+            .Count();
 }

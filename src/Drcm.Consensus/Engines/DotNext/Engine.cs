@@ -17,15 +17,25 @@ internal sealed class Engine(RaftCluster.NodeConfiguration configuration) : Raft
     private const double ScatteredPart = 0.25;
 
     public static Engine Create(
-        DotNextLogOptions options, EngineLog log, EngineMembers members, ILogTransport transport, ILogger logger)
+        DotNextLogOptions options,
+        EngineLog log,
+        EngineMembers members,
+        ILogTransport transport,
+        ILogger logger
+    )
     {
         var lowerMs = (int)options.Times.Lower.TotalMilliseconds;
-        var configuration = new CustomTransportConfiguration(options.Members[options.Self], transport.Incoming, transport.Outgoing)
+        var configuration = new CustomTransportConfiguration(
+            options.Members[options.Self],
+            transport.Incoming,
+            transport.Outgoing
+        )
         {
             ConfigurationStorage = members,
             ColdStart = false,
             LowerElectionTimeout = lowerMs,
-            UpperElectionTimeout = lowerMs + (int)(options.TurnLength(members.InForce.List) * ScatteredPart).TotalMilliseconds,
+            UpperElectionTimeout =
+                lowerMs + (int)(options.TurnLength(members.InForce.List) * ScatteredPart).TotalMilliseconds,
             HeartbeatThreshold = options.Times.Heartbeat.TotalMilliseconds / lowerMs,
             RequestTimeout = options.Times.Request,
             ConnectTimeout = options.Times.Connect + options.Times.Request,
@@ -68,7 +78,8 @@ internal sealed class Engine(RaftCluster.NodeConfiguration configuration) : Raft
             await member.GetMetadataAsync(refresh: true, cancellationToken);
             return true;
         }
-        catch (Exception e) when (e is MemberUnavailableException or OperationCanceledException or ObjectDisposedException)
+        catch (Exception e)
+            when (e is MemberUnavailableException or OperationCanceledException or ObjectDisposedException)
         {
             return false;
         }
@@ -80,7 +91,8 @@ internal sealed class Engine(RaftCluster.NodeConfiguration configuration) : Raft
     {
         Timestamp.VolatileWrite(ref EngineTimers<RaftClusterMember>.HeardAt(this), default);
         // The timer of a follower starts again when it leaves the standby mode.
-        if (!mayStand || !await EnableStandbyModeAsync(cancellationToken)) return;
+        if (!mayStand || !await EnableStandbyModeAsync(cancellationToken))
+            return;
         var usual = Interlocked.Exchange(ref EngineTimers<RaftClusterMember>.Timeout(this), 1);
         try
         {

@@ -12,9 +12,7 @@ internal readonly struct EngineEntry : IRaftLogEntry
     public EngineEntry(in StoredEntry entry) => _entry = entry;
 
     public EngineEntry(StoredSnapshot snapshot)
-        : this(snapshot, snapshot.ToBytes())
-    {
-    }
+        : this(snapshot, snapshot.ToBytes()) { }
 
     private EngineEntry(StoredSnapshot snapshot, ReadOnlyMemory<byte> payload)
     {

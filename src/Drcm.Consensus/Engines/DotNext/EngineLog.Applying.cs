@@ -18,7 +18,11 @@ internal sealed partial class EngineLog
 
     /// <summary>May return fewer entries than requested: the engine then continues after the last one it received.</summary>
     async ValueTask<TResult> IAuditTrail<IRaftLogEntry>.ReadAsync<TResult>(
-        ILogEntryConsumer<IRaftLogEntry, TResult> reader, long startIndex, long endIndex, CancellationToken token)
+        ILogEntryConsumer<IRaftLogEntry, TResult> reader,
+        long startIndex,
+        long endIndex,
+        CancellationToken token
+    )
     {
         ArgumentOutOfRangeException.ThrowIfNegative(startIndex);
         if (startIndex > endIndex)
@@ -33,13 +37,20 @@ internal sealed partial class EngineLog
                 await turn();
             }
 
-            return await reader.ReadAsync<EngineEntry, EngineEntry[]>([new(new StoredEntry(startIndex, _store.TermAt(startIndex), EntryKind.Ordinary, null, default))], null, token);
+            return await reader.ReadAsync<EngineEntry, EngineEntry[]>(
+                [new(new StoredEntry(startIndex, _store.TermAt(startIndex), EntryKind.Ordinary, null, default))],
+                null,
+                token
+            );
         }
 
         // The engine uses one reader object for each member as long as this member leads. For a joining member, it uses a new one for each attempt.
         var pace = _paces.GetValue(reader, _ => new(RequestTime, BatchBytesMax, _offersSnapshots));
         List<StoredEntry> entries = [];
-        if (startIndex > _store.LastIndex || !_store.TryRead(startIndex, endIndex, BatchEntriesMax, pace.Bytes, entries))
+        if (
+            startIndex > _store.LastIndex
+            || !_store.TryRead(startIndex, endIndex, BatchEntriesMax, pace.Bytes, entries)
+        )
         {
             if (_store.Snapshot is not { } snapshot || snapshot.Index < startIndex)
             {
@@ -49,7 +60,13 @@ internal sealed partial class EngineLog
             var entry = pace.OffersSnapshot ? EngineEntry.Offer(snapshot) : new(snapshot);
             try
             {
-                return Uncounted(HasSnapshot(await pace.SendSnapshotAsync(reader.ReadAsync<EngineEntry, EngineEntry[]>([entry], snapshot.Index, token))));
+                return Uncounted(
+                    HasSnapshot(
+                        await pace.SendSnapshotAsync(
+                            reader.ReadAsync<EngineEntry, EngineEntry[]>([entry], snapshot.Index, token)
+                        )
+                    )
+                );
             }
             finally
             {
@@ -87,13 +104,21 @@ internal sealed partial class EngineLog
         return result;
     }
 
-    private static bool IsRejected<TResult>(TResult result) => result is Result<ReplicationStatus> { Value.Result: HeartbeatResult.Rejected };
+    private static bool IsRejected<TResult>(TResult result) =>
+        result is Result<ReplicationStatus> { Value.Result: HeartbeatResult.Rejected };
 
     /// <summary>If a member refuses a snapshot of the current term, it has already committed at least as much. This counts as success, because the engine would
     /// otherwise send the same snapshot again and again.</summary>
     private TResult HasSnapshot<TResult>(TResult result) =>
-        result is Result<ReplicationStatus> { Value.Result: HeartbeatResult.Rejected } answer && answer.Term <= _store.Term
-            ? (TResult)(object)new Result<ReplicationStatus> { Term = answer.Term, Value = answer.Value with { Result = HeartbeatResult.Replicated } }
+        result is Result<ReplicationStatus> { Value.Result: HeartbeatResult.Rejected } answer
+        && answer.Term <= _store.Term
+            ? (TResult)
+                (object)
+                    new Result<ReplicationStatus>
+                    {
+                        Term = answer.Term,
+                        Value = answer.Value with { Result = HeartbeatResult.Replicated },
+                    }
             : result;
 
     /// <summary>To find out what a majority has, the engine takes the median of the answers that form its majority. With four or more members, this is only correct
@@ -101,7 +126,13 @@ internal sealed partial class EngineLog
     /// majority in this round.</summary>
     private static TResult Uncounted<TResult>(TResult result) =>
         result is Result<ReplicationStatus> { Value.Result: HeartbeatResult.ReplicatedWithLeaderTerm } answer
-            ? (TResult)(object)new Result<ReplicationStatus> { Term = answer.Term, Value = answer.Value with { Result = HeartbeatResult.Replicated } }
+            ? (TResult)
+                (object)
+                    new Result<ReplicationStatus>
+                    {
+                        Term = answer.Term,
+                        Value = answer.Value with { Result = HeartbeatResult.Replicated },
+                    }
             : result;
 
     async ValueTask<long> IAuditTrail.CommitAsync(long endIndex, CancellationToken token)
@@ -123,7 +154,8 @@ internal sealed partial class EngineLog
         return Math.Max(0, endIndex - before);
     }
 
-    ValueTask IAuditTrail.WaitForApplyAsync(CancellationToken token) => ((IAuditTrail)this).WaitForApplyAsync(Volatile.Read(ref _appliedIndex) + 1, token);
+    ValueTask IAuditTrail.WaitForApplyAsync(CancellationToken token) =>
+        ((IAuditTrail)this).WaitForApplyAsync(Volatile.Read(ref _appliedIndex) + 1, token);
 
     async ValueTask IAuditTrail.WaitForApplyAsync(long index, CancellationToken token)
     {

@@ -26,8 +26,13 @@ internal sealed partial class EngineLog : WriteAheadLog, IPersistentState, IAudi
 
     public EngineLog(string directory, EntryStore store, CommittedEntries committed)
         : base(
-            new() { Location = Path.Combine(directory, "engine"), MemoryManagement = MemoryManagementStrategy.PrivateMemory },
-            IStateMachine.CreateNoOp())
+            new()
+            {
+                Location = Path.Combine(directory, "engine"),
+                MemoryManagement = MemoryManagementStrategy.PrivateMemory,
+            },
+            IStateMachine.CreateNoOp()
+        )
     {
         (_store, _committed) = (store, committed);
         if (store.Snapshot is { } snapshot)
@@ -73,11 +78,16 @@ internal sealed partial class EngineLog : WriteAheadLog, IPersistentState, IAudi
 
     Task IAuditTrail.InitializeAsync(CancellationToken token) => ApplyAsync(_store.CommitIndex, token);
 
-    bool IPersistentState.IsVotedFor(in ClusterMemberId id) => _store.VotedFor is not { } vote || BytesOf(id).AsSpan().SequenceEqual(vote);
+    bool IPersistentState.IsVotedFor(in ClusterMemberId id) =>
+        _store.VotedFor is not { } vote || BytesOf(id).AsSpan().SequenceEqual(vote);
 
     /// <summary>Appends a leader's entries. They are on stable storage before the member answers (Raft, section 5).</summary>
     async ValueTask IAuditTrail<IRaftLogEntry>.AppendAsync<TEntry>(
-        ILogEntryProducer<TEntry> entries, long startIndex, bool skipCommitted, CancellationToken token)
+        ILogEntryProducer<TEntry> entries,
+        long startIndex,
+        bool skipCommitted,
+        CancellationToken token
+    )
     {
         List<StoredEntry> received = [];
         for (var index = startIndex; await entries.MoveNextAsync(); index++)
@@ -101,7 +111,11 @@ internal sealed partial class EngineLog : WriteAheadLog, IPersistentState, IAudi
         }
     }
 
-    async ValueTask IAuditTrail<IRaftLogEntry>.AppendAsync<TEntry>(TEntry entry, long startIndex, CancellationToken token)
+    async ValueTask IAuditTrail<IRaftLogEntry>.AppendAsync<TEntry>(
+        TEntry entry,
+        long startIndex,
+        CancellationToken token
+    )
     {
         var payload = await PayloadOfAsync(entry, token);
         if (!entry.IsSnapshot)
@@ -116,7 +130,11 @@ internal sealed partial class EngineLog : WriteAheadLog, IPersistentState, IAudi
             return;
         }
 
-        if (StoredSnapshot.Read(payload) is not { } snapshot || snapshot.Index != startIndex || snapshot.Term != entry.Term)
+        if (
+            StoredSnapshot.Read(payload) is not { } snapshot
+            || snapshot.Index != startIndex
+            || snapshot.Term != entry.Term
+        )
         {
             throw new InvalidOperationException($"the snapshot received for entry {startIndex} is not whole");
         }
@@ -128,7 +146,8 @@ internal sealed partial class EngineLog : WriteAheadLog, IPersistentState, IAudi
     /// <exception cref="IOException">The file is incomplete or damaged.</exception>
     public async Task InstallAsync(ReadOnlyMemory<byte> file, CancellationToken token)
     {
-        var snapshot = StoredSnapshot.Read(file) ?? throw new IOException("the snapshot received in parts is not whole");
+        var snapshot = StoredSnapshot.Read(file)
+            ?? throw new IOException("the snapshot received in parts is not whole");
         await _appending.WaitAsync(token);
         try
         {

@@ -12,9 +12,7 @@ internal sealed class EngineLoggerFactory(ILogger target) : ILoggerFactory, ILog
 
     public void AddProvider(ILoggerProvider provider) => throw new NotSupportedException();
 
-    public void Dispose()
-    {
-    }
+    public void Dispose() { }
 
     public IDisposable? BeginScope<TState>(TState state)
         where TState : notnull => target.BeginScope(state);
@@ -22,20 +20,30 @@ internal sealed class EngineLoggerFactory(ILogger target) : ILoggerFactory, ILog
     public bool IsEnabled(LogLevel logLevel) => target.IsEnabled(TurnDown(logLevel));
 
     public void Log<TState>(
-        LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
+        LogLevel logLevel,
+        EventId eventId,
+        TState state,
+        Exception? exception,
+        Func<TState, Exception?, string> formatter
+    )
     {
         // The engine disposes the connection of a removed member while requests still use it.
-        var hasEnded = exception
-            is IOException { InnerException: SocketException } or ObjectDisposedException or OperationCanceledException;
+        var hasEnded =
+            exception
+            is IOException { InnerException: SocketException }
+                or ObjectDisposedException
+                or OperationCanceledException;
         var level = hasEnded ? LogLevel.Debug : TurnDown(logLevel);
-        if (target.IsEnabled(level)) target.Log(level, eventId, state, exception, formatter);
+        if (target.IsEnabled(level))
+            target.Log(level, eventId, state, exception, formatter);
     }
 
-    private static LogLevel TurnDown(LogLevel level) => level switch
-    {
-        LogLevel.Critical or LogLevel.Error => LogLevel.Warning,
-        LogLevel.Warning or LogLevel.Information => LogLevel.Debug,
-        LogLevel.None => LogLevel.None,
-        _ => LogLevel.Trace,
-    };
+    private static LogLevel TurnDown(LogLevel level) =>
+        level switch
+        {
+            LogLevel.Critical or LogLevel.Error => LogLevel.Warning,
+            LogLevel.Warning or LogLevel.Information => LogLevel.Debug,
+            LogLevel.None => LogLevel.None,
+            _ => LogLevel.Trace,
+        };
 }

@@ -8,7 +8,8 @@ namespace Drcm.Consensus.Engines.DotNext;
 /// its log), or the initial list if the log has none. The engine's own classes for this use a list only after it has been applied. A member that restarts before
 /// that could use a list that is two changes old, and a majority of that list need not overlap with a majority of the newest one.</summary>
 /// <param name="placeOf">Returns the current address of a member if it has changed since the list was written; otherwise null.</param>
-internal sealed class EngineMembers(MembersFile file, EntryStore store, Func<string, IPEndPoint?> placeOf) : IClusterConfigurationStorage<EndPoint>
+internal sealed class EngineMembers(MembersFile file, EntryStore store, Func<string, IPEndPoint?> placeOf)
+    : IClusterConfigurationStorage<EndPoint>
 {
     private readonly Lock _sync = new();
     private (long Index, ReadOnlyMemory<byte> Bytes) _stored = store.NewestList;
@@ -43,7 +44,11 @@ internal sealed class EngineMembers(MembersFile file, EntryStore store, Func<str
     public bool IsTakenOut(string name)
     {
         var (index, list) = Read(file, placeOf, store.ListAt(store.CommitIndex));
-        return list.Count > 0 && list.Find(name) is null && InForce.List.Find(name) is null && index > file.Floor && WasMember(name);
+        return list.Count > 0
+            && list.Find(name) is null
+            && InForce.List.Find(name) is null
+            && index > file.Floor
+            && WasMember(name);
     }
 
     public bool WasMember(string name) => file.Initial.Find(name) is not null || store.HasListWith(name, file.Floor);
@@ -82,11 +87,15 @@ internal sealed class EngineMembers(MembersFile file, EntryStore store, Func<str
 
     /// <summary>The engine sends this list together with a snapshot. Our snapshots already contain the list for their index, and the present list may be newer. So
     /// this one is empty.</summary>
-    ValueTask<(IDataTransferObject Configuration, long Version)> IClusterConfigurationStorage.LoadConfigurationAsync(CancellationToken token) =>
-        ValueTask.FromResult<(IDataTransferObject, long)>((new EngineConfiguration(this, MemberList.Empty), 0));
+    ValueTask<(IDataTransferObject Configuration, long Version)> IClusterConfigurationStorage.LoadConfigurationAsync(
+        CancellationToken token
+    ) => ValueTask.FromResult<(IDataTransferObject, long)>((new EngineConfiguration(this, MemberList.Empty), 0));
 
-    ValueTask<bool> IClusterConfigurationStorage.SaveConfigurationAsync<TConfiguration>(TConfiguration configuration, long configurationVersion, CancellationToken token) =>
-        ValueTask.FromResult(false);
+    ValueTask<bool> IClusterConfigurationStorage.SaveConfigurationAsync<TConfiguration>(
+        TConfiguration configuration,
+        long configurationVersion,
+        CancellationToken token
+    ) => ValueTask.FromResult(false);
 
     public void Dispose()
     {
@@ -95,11 +104,18 @@ internal sealed class EngineMembers(MembersFile file, EntryStore store, Func<str
 
     private EngineConfiguration ForEngine(MemberList list) => new(this, list.Count > 0 ? list : Inviters);
 
-    private static (long Index, MemberList List) Read(MembersFile file, Func<string, IPEndPoint?> placeOf, (long Index, ReadOnlyMemory<byte> Bytes) stored) =>
+    private static (long Index, MemberList List) Read(
+        MembersFile file,
+        Func<string, IPEndPoint?> placeOf,
+        (long Index, ReadOnlyMemory<byte> Bytes) stored
+    ) =>
         stored.Index == 0 ? (0, Placed(file.Initial, placeOf))
         : stored.Index <= file.Floor ? (stored.Index, MemberList.Empty)
         : MemberList.Read(stored.Bytes.Span) is { } list ? (stored.Index, Placed(list, placeOf))
-        : throw new LogDamagedException($"entry {stored.Index} is a list of members that this release does not know; start the release that wrote it");
+        : throw new LogDamagedException(
+            $"entry {stored.Index} is a list of members that this release does not know; start the release that wrote it"
+        );
 
-    private static MemberList Placed(MemberList list, Func<string, IPEndPoint?> placeOf) => MemberList.Of(list.Members.Select(m => m with { EndPoint = placeOf(m.Name) ?? m.EndPoint }));
+    private static MemberList Placed(MemberList list, Func<string, IPEndPoint?> placeOf) =>
+        MemberList.Of(list.Members.Select(m => m with { EndPoint = placeOf(m.Name) ?? m.EndPoint }));
 }

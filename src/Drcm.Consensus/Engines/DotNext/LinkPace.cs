@@ -35,10 +35,10 @@ internal sealed class LinkPace(TimeSpan requestTime, int bytesMax, bool offersSn
 
     /// <summary>After a failure, alternates between the whole snapshot and an offer, because an older release does not know offers.</summary>
     public ValueTask<TResult> SendSnapshotAsync<TResult>(ValueTask<TResult> request) => SendAsync(request, isAnswered =>
-    {
-        AwaitsSnapshot = OffersSnapshot && isAnswered;
-        OffersSnapshot ^= !isAnswered;
-    });
+        {
+            AwaitsSnapshot = OffersSnapshot && isAnswered;
+            OffersSnapshot ^= !isAnswered;
+        });
 
     private static async ValueTask<TResult> SendAsync<TResult>(ValueTask<TResult> request, Action<bool> ended)
     {

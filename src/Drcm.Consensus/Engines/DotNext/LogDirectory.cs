@@ -25,7 +25,10 @@ internal static class LogDirectory
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new LogDamagedException($"{path}: {e.Message}; make its parent a directory that this user may write to, with space left", e);
+            throw new LogDamagedException(
+                $"{path}: {e.Message}; make its parent a directory that this user may write to, with space left",
+                e
+            );
         }
 
         return path;
@@ -48,7 +51,8 @@ internal static class LogDirectory
         {
             throw new LogDamagedException(
                 $"{file}: says '{found.Trim()}', this release reads '{LogFormat.Plain.Trim()}'; start the release that wrote it, "
-                + "or move the spool directory away and let this node copy the log from the others");
+                    + "or move the spool directory away and let this node copy the log from the others"
+            );
         }
     }
 }

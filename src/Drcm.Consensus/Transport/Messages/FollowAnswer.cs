@@ -8,7 +8,14 @@ namespace Drcm.Consensus.Transport.Messages;
 /// list. Then either a part of a snapshot (1; index 8, term 8, total 8, offset 8, bytes) or entries (0; each: index 8, term 8, length 4, payload).</summary>
 /// <param name="UpTo">Newest index that the voter itself can read.</param>
 /// <param name="Snapshot">Null if the answer contains entries, or nothing new.</param>
-internal sealed record FollowAnswer(long Term, string? Leader, long UpTo, MemberList Members, IReadOnlyList<CommittedEntry> Entries, SnapshotPart? Snapshot)
+internal sealed record FollowAnswer(
+    long Term,
+    string? Leader,
+    long UpTo,
+    MemberList Members,
+    IReadOnlyList<CommittedEntry> Entries,
+    SnapshotPart? Snapshot
+)
 {
     private const byte Format = 1;
     private const int EntryHeadBytes = sizeof(long) + sizeof(long) + sizeof(int);
@@ -53,10 +60,20 @@ internal sealed record FollowAnswer(long Term, string? Leader, long UpTo, Member
     public static FollowAnswer? Read(ReadOnlyMemory<byte> bytes)
     {
         Reader reader = new(bytes);
-        if (!reader.TryByte(out var format) || format != Format || !reader.TryLong(out var term) || !reader.TryByte(out var nameBytes) || !reader.TryTake(nameBytes, out var name)
-            || !Utf8.IsValid(name.Span) || !reader.TryLong(out var upTo) || !reader.TryTake(sizeof(ushort), out var listBytes)
-            || !reader.TryTake(BinaryPrimitives.ReadUInt16LittleEndian(listBytes.Span), out var listPart) || MemberList.Read(listPart.Span) is not { } list
-            || !reader.TryByte(out var kind) || kind > 1)
+        if (
+            !reader.TryByte(out var format)
+            || format != Format
+            || !reader.TryLong(out var term)
+            || !reader.TryByte(out var nameBytes)
+            || !reader.TryTake(nameBytes, out var name)
+            || !Utf8.IsValid(name.Span)
+            || !reader.TryLong(out var upTo)
+            || !reader.TryTake(sizeof(ushort), out var listBytes)
+            || !reader.TryTake(BinaryPrimitives.ReadUInt16LittleEndian(listBytes.Span), out var listPart)
+            || MemberList.Read(listPart.Span) is not { } list
+            || !reader.TryByte(out var kind)
+            || kind > 1
+        )
         {
             return null;
         }
@@ -70,8 +87,13 @@ internal sealed record FollowAnswer(long Term, string? Leader, long UpTo, Member
         List<CommittedEntry> entries = [];
         while (!reader.IsAtEnd)
         {
-            if (!reader.TryLong(out var index) || !reader.TryLong(out var entryTerm) || !reader.TryTake(sizeof(int), out var length)
-                || !reader.TryTake(BinaryPrimitives.ReadInt32LittleEndian(length.Span), out var payload) || index <= 0)
+            if (
+                !reader.TryLong(out var index)
+                || !reader.TryLong(out var entryTerm)
+                || !reader.TryTake(sizeof(int), out var length)
+                || !reader.TryTake(BinaryPrimitives.ReadInt32LittleEndian(length.Span), out var payload)
+                || index <= 0
+            )
             {
                 return null;
             }
@@ -91,9 +113,19 @@ internal sealed record FollowAnswer(long Term, string? Leader, long UpTo, Member
 
         var rest = reader.TakeRest();
         SnapshotPart part = new(
-            BinaryPrimitives.ReadInt64LittleEndian(head.Span), BinaryPrimitives.ReadInt64LittleEndian(head.Span[8..]), BinaryPrimitives.ReadInt64LittleEndian(head.Span[16..]),
-            BinaryPrimitives.ReadInt64LittleEndian(head.Span[24..]), rest);
-        return part.Index > 0 && part.TotalBytes is >= 0 and <= StoredSnapshot.FileBytesMax && part.Offset >= 0 && part.Offset + rest.Length <= part.TotalBytes ? part : null;
+            BinaryPrimitives.ReadInt64LittleEndian(head.Span),
+            BinaryPrimitives.ReadInt64LittleEndian(head.Span[8..]),
+            BinaryPrimitives.ReadInt64LittleEndian(head.Span[16..]),
+            BinaryPrimitives.ReadInt64LittleEndian(head.Span[24..]),
+            rest
+        );
+        return
+            part.Index > 0
+            && part.TotalBytes is >= 0 and <= StoredSnapshot.FileBytesMax
+            && part.Offset >= 0
+            && part.Offset + rest.Length <= part.TotalBytes
+            ? part
+            : null;
     }
 
     private struct Reader(ReadOnlyMemory<byte> bytes)

@@ -29,7 +29,10 @@ internal readonly record struct FollowRequest(long After, long SnapshotIndex, lo
         }
 
         FollowRequest request = new(
-            BinaryPrimitives.ReadInt64LittleEndian(bytes), BinaryPrimitives.ReadInt64LittleEndian(bytes[8..]), BinaryPrimitives.ReadInt64LittleEndian(bytes[16..]));
+            BinaryPrimitives.ReadInt64LittleEndian(bytes),
+            BinaryPrimitives.ReadInt64LittleEndian(bytes[8..]),
+            BinaryPrimitives.ReadInt64LittleEndian(bytes[16..])
+        );
         return request is { After: >= 0, SnapshotIndex: >= 0, Offset: >= 0 } ? request : null;
     }
 }

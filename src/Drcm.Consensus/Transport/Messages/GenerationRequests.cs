@@ -8,7 +8,12 @@ internal sealed class GenerationRequests(IPeerRequests requests, Func<LogGenerat
     /// <summary>Added to the kind of a request in later generations. Both kinds are below 16, in the range that is reserved for the log.</summary>
     public const byte LaterKinds = 8;
 
-    public ValueTask<ReadOnlyMemory<byte>> AskAsync(string member, byte kind, ReadOnlyMemory<byte> request, CancellationToken cancellationToken)
+    public ValueTask<ReadOnlyMemory<byte>> AskAsync(
+        string member,
+        byte kind,
+        ReadOnlyMemory<byte> request,
+        CancellationToken cancellationToken
+    )
     {
         var own = generation();
         if (own.IsFirst)
@@ -17,13 +22,20 @@ internal sealed class GenerationRequests(IPeerRequests requests, Func<LogGenerat
         }
 
         var name = Encoding.UTF8.GetBytes(own.Name);
-        return requests.AskAsync(member, (byte)(kind + LaterKinds), (byte[])[checked((byte)name.Length), .. name, .. request.Span], cancellationToken);
+        return requests.AskAsync(
+            member,
+            (byte)(kind + LaterKinds),
+            (byte[])[checked((byte)name.Length), .. name, .. request.Span],
+            cancellationToken
+        );
     }
 
     public void Serve(byte kind, Func<PeerRequest, CancellationToken, ValueTask<ReadOnlyMemory<byte>>> handler)
     {
         ArgumentOutOfRangeException.ThrowIfGreaterThanOrEqual(kind, LaterKinds);
-        requests.Serve(kind, (request, cancellationToken) => generation() is { IsFirst: false } own ? throw Refusal(own, "") : handler(request, cancellationToken));
+        requests.Serve(kind, (request, cancellationToken) =>
+            generation() is { IsFirst: false } own ? throw Refusal(own, "") : handler(request, cancellationToken)
+        );
         requests.Serve((byte)(kind + LaterKinds), (request, cancellationToken) =>
         {
             var body = request.Body;

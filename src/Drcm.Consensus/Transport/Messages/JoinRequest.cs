@@ -18,7 +18,9 @@ internal sealed record JoinRequest(long Floor, MemberList Members)
 
     /// <returns>Null: the bytes are not a valid request.</returns>
     public static JoinRequest? Read(ReadOnlySpan<byte> bytes) =>
-        bytes.Length >= sizeof(long) && BinaryPrimitives.ReadInt64LittleEndian(bytes) is >= 0 and var floor && MemberList.Read(bytes[sizeof(long)..]) is { } list
+        bytes.Length >= sizeof(long)
+        && BinaryPrimitives.ReadInt64LittleEndian(bytes) is >= 0 and var floor
+        && MemberList.Read(bytes[sizeof(long)..]) is { } list
             ? new(floor, list)
             : null;
 
@@ -30,5 +32,7 @@ internal sealed record JoinRequest(long Floor, MemberList Members)
     }
 
     public static long ReadAnswer(ReadOnlySpan<byte> bytes) =>
-        bytes.Length == sizeof(long) ? BinaryPrimitives.ReadInt64LittleEndian(bytes) : throw new IOException("the answer to a join request is not whole");
+        bytes.Length == sizeof(long)
+            ? BinaryPrimitives.ReadInt64LittleEndian(bytes)
+            : throw new IOException("the answer to a join request is not whole");
 }

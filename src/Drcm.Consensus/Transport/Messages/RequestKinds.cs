@@ -17,6 +17,5 @@ public static class RequestKinds
 
     /// <summary>Whether the request only asks if there is a cluster, and who its members are. Hosts with empty spools
     /// that got no answer would begin a second cluster.</summary>
-    public static bool IsHello(byte kind) =>
-        kind is Hello or Hello + GenerationRequests.LaterKinds;
+    public static bool IsHello(byte kind) => kind is Hello or Hello + GenerationRequests.LaterKinds;
 }

@@ -32,14 +32,22 @@ internal sealed class AuditCheck(string path)
     /// <param name="live">The projection of the running daemon; null: no daemon runs.</param>
     /// <exception cref="SqliteException">The file cannot be read.</exception>
     /// <exception cref="AuditDamagedException">The rows of the file cannot be understood.</exception>
-    public async Task<AuditAnswer> RunAsync(IAsyncEnumerable<CommittedEntry> entries, ClusterState? live, CancellationToken cancellationToken)
+    public async Task<AuditAnswer> RunAsync(
+        IAsyncEnumerable<CommittedEntry> entries,
+        ClusterState? live,
+        CancellationToken cancellationToken
+    )
     {
         using var database = AuditDatabase.InMemory();
         database.Attach(path);
         database.Execute("begin");
-        foreach (var problem in Texts(database, "pragma kept.integrity_check(10)").Where(t => t != "ok")) Find($"the file is damaged: {problem}");
-        if (_findings.Count > 0) return Answer("");
-        var applied = new LogIndex(database.Connection.Number("select value from kept.meta where key = $1", AuditProjector.AppliedKey) ?? 0);
+        foreach (var problem in Texts(database, "pragma kept.integrity_check(10)").Where(t => t != "ok"))
+            Find($"the file is damaged: {problem}");
+        if (_findings.Count > 0)
+            return Answer("");
+        var applied = new LogIndex(
+            database.Connection.Number("select value from kept.meta where key = $1", AuditProjector.AppliedKey) ?? 0
+        );
         using var rows = new AuditRows(database);
         var (begin, state, compared, isLive) = (LogIndex.None, ClusterState.Empty, 0, live is null);
         var target = live?.Version ?? applied;
@@ -47,9 +55,12 @@ internal sealed class AuditCheck(string path)
         await foreach (var entry in entries.WithCancellation(cancellationToken))
         {
             var index = new LogIndex(entry.Index);
-            if (entry.IsSnapshot && trail is not null) return Answer("the log was compacted while it was read; ask again");
-            if (entry.IsSnapshot) begin = index;
-            if (entry.IsSnapshot || index > applied) state = AppliedEntry.Take(state, entry).State;
+            if (entry.IsSnapshot && trail is not null)
+                return Answer("the log was compacted while it was read; ask again");
+            if (entry.IsSnapshot)
+                begin = index;
+            if (entry.IsSnapshot || index > applied)
+                state = AppliedEntry.Take(state, entry).State;
             else
             {
                 trail ??= Begin(database, state, begin);
@@ -57,24 +68,40 @@ internal sealed class AuditCheck(string path)
                 state = trail.State;
                 compared++;
             }
-            if (live is not null && state.Version == live.Version) isLive = StateDigest.Of(state) == StateDigest.Of(live);
-            if (state.Version >= target && state.Version >= applied) break;
+            if (live is not null && state.Version == live.Version)
+                isLive = StateDigest.Of(state) == StateDigest.Of(live);
+            if (state.Version >= target && state.Version >= applied)
+                break;
         }
-        if (!isLive) Find($"a replay of the log gives another state than the daemon has at entry {live!.Version}: stop the daemon and run drcm log verify");
-        if (begin > applied) return Answer($"the history ends at entry {applied}, and the log begins after {begin}: nothing is left to compare; the gap is recorded when the daemon continues");
-        if (trail is null) Begin(database, state, begin);
+        if (!isLive)
+            Find(
+                $"a replay of the log gives another state than the daemon has at entry {live!.Version}: stop the daemon and run drcm log verify"
+            );
+        if (begin > applied)
+            return Answer(
+                $"the history ends at entry {applied}, and the log begins after {begin}: nothing is left to compare; the gap is recorded when the daemon continues"
+            );
+        if (trail is null)
+            Begin(database, state, begin);
         rows.Flush();
-        foreach (var (table, condition) in Tables) Compare(database, table, condition, begin, applied);
+        foreach (var (table, condition) in Tables)
+            Compare(database, table, condition, begin, applied);
         return Answer(
             $"compared {compared} entries of the log, {begin.Value + 1} to {applied}, and the open rows"
-            + (live is null ? "; no daemon runs here, so there is no live state to compare" : isLive ? $"; the daemon's state agrees with the log at entry {live.Version}" : "")
-            + (begin > LogIndex.None ? $". Entries up to {begin} are only in a snapshot and cannot be checked" : ""));
+                + (
+                    live is null ? "; no daemon runs here, so there is no live state to compare"
+                    : isLive ? $"; the daemon's state agrees with the log at entry {live.Version}"
+                    : ""
+                )
+                + (begin > LogIndex.None ? $". Entries up to {begin} are only in a snapshot and cannot be checked" : "")
+        );
     }
 
     /// <summary>Copies the rows that were open where the log begins, and returns the trail that continues from there.</summary>
     private AuditTrail Begin(AuditDatabase database, ClusterState state, LogIndex begin)
     {
-        database.Execute($"""
+        database.Execute(
+            $"""
             insert into ownership_rows select slot, token, owner, kind, cause, why, from_ms, started_ms, null, null, null from kept.ownership
                 where token <= {begin} and (until_idx is null or until_idx > {begin});
             insert into ownership_rows select slot, max(token), owner, kind, cause, why, from_ms, started_ms, until_idx, until_ms, until_cause from kept.ownership
@@ -83,17 +110,21 @@ internal sealed class AuditCheck(string path)
                 where from_idx <= {begin} and (until_idx is null or until_idx > {begin});
             insert into node_intervals select node, from_idx, from_ms, status, standby, why, null, null from kept.node_intervals
                 where from_idx <= {begin} and (until_idx is null or until_idx > {begin});
-            """);
+            """
+        );
         var known = OpenRowsReader.Read(database.Connection);
-        foreach (var difference in known.Differences(state)) Find($"where the log begins, at entry {begin}: {difference}");
+        foreach (var difference in known.Differences(state))
+            Find($"where the log begins, at entry {begin}: {difference}");
         return new AuditTrail(state, known);
     }
 
     private void Compare(AuditDatabase database, string table, string condition, LogIndex begin, LogIndex applied)
     {
         var live = condition.Replace("$1", $"{begin}").Replace("$2", $"{applied}");
-        foreach (var row in Texts(database, Except("main", "kept"))) Find($"{table}: the log has {row}, and the history does not");
-        foreach (var row in Texts(database, Except("kept", "main"))) Find($"{table}: the history has {row}, and the log does not");
+        foreach (var row in Texts(database, Except("main", "kept")))
+            Find($"{table}: the log has {row}, and the history does not");
+        foreach (var row in Texts(database, Except("kept", "main")))
+            Find($"{table}: the history has {row}, and the log does not");
 
         string Except(string from, string other) =>
             $"select * from (select * from {from}.{table} where {live} except select * from {other}.{table} where {live}) limit {FindingsMax + 1}";
@@ -101,18 +132,27 @@ internal sealed class AuditCheck(string path)
 
     private void Find(string finding)
     {
-        if (_findings.Count < FindingsMax) _findings.Add(finding);
-        else _findingsLeftOut++;
+        if (_findings.Count < FindingsMax)
+            _findings.Add(finding);
+        else
+            _findingsLeftOut++;
     }
 
     private AuditAnswer Answer(string summary)
     {
         var isSound = _findings.Count == 0;
-        if (_findingsLeftOut > 0) _findings.Add("and more");
-        if (summary.Length > 0) _findings.Add(summary);
+        if (_findingsLeftOut > 0)
+            _findings.Add("and more");
+        if (summary.Length > 0)
+            _findings.Add(summary);
         return new AuditAnswer(isSound, _findings.ToImmutable());
     }
 
-    private static IEnumerable<string> Texts(AuditDatabase database, string text) => database.Connection.Rows(
-        text, row => string.Join(" | ", Enumerable.Range(0, row.FieldCount).Select(i => row.IsDBNull(i) ? "-" : $"{row.GetValue(i)}")));
+    private static IEnumerable<string> Texts(AuditDatabase database, string text) =>
+        database.Connection.Rows(text, row =>
+            string.Join(
+                " | ",
+                Enumerable.Range(0, row.FieldCount).Select(i => row.IsDBNull(i) ? "-" : $"{row.GetValue(i)}")
+            )
+        );
 }

@@ -59,17 +59,32 @@ internal sealed class AuditDatabase : IDisposable
     {
         if (!File.Exists(path))
         {
-            using var made = new FileStream(path, new FileStreamOptions { Mode = System.IO.FileMode.CreateNew, Access = FileAccess.Write, UnixCreateMode = FileMode });
+            using var made = new FileStream(
+                path,
+                new FileStreamOptions
+                {
+                    Mode = System.IO.FileMode.CreateNew,
+                    Access = FileAccess.Write,
+                    UnixCreateMode = FileMode,
+                }
+            );
         }
-        var connection = new SqliteConnection(new SqliteConnectionStringBuilder
-        {
-            DataSource = path, Mode = SqliteOpenMode.ReadWrite, Pooling = false, DefaultTimeout = BusyMilliseconds / 1000,
-        }.ToString());
+        var connection = new SqliteConnection(
+            new SqliteConnectionStringBuilder
+            {
+                DataSource = path,
+                Mode = SqliteOpenMode.ReadWrite,
+                Pooling = false,
+                DefaultTimeout = BusyMilliseconds / 1000,
+            }.ToString()
+        );
         try
         {
             connection.Open();
-            connection.Execute($"pragma busy_timeout = {BusyMilliseconds}; pragma page_size = {PageBytes}; pragma journal_mode = wal; pragma synchronous = normal; "
-                + $"pragma journal_size_limit = {WalBytesKept}; pragma cache_size = -{CacheKibibytes}; pragma wal_autocheckpoint = {CheckpointPages}; pragma trusted_schema = off");
+            connection.Execute(
+                $"pragma busy_timeout = {BusyMilliseconds}; pragma page_size = {PageBytes}; pragma journal_mode = wal; pragma synchronous = normal; "
+                    + $"pragma journal_size_limit = {WalBytesKept}; pragma cache_size = -{CacheKibibytes}; pragma wal_autocheckpoint = {CheckpointPages}; pragma trusted_schema = off"
+            );
             Prepare(connection, path);
             return new AuditDatabase(connection);
         }
@@ -96,8 +111,10 @@ internal sealed class AuditDatabase : IDisposable
     {
         foreach (var suffix in (ReadOnlySpan<string>)["", "-wal", "-shm"])
         {
-            if (File.Exists(path + suffix)) File.Move(path + suffix, path + asideSuffix + suffix, overwrite: true);
-            else File.Delete(path + asideSuffix + suffix);
+            if (File.Exists(path + suffix))
+                File.Move(path + suffix, path + asideSuffix + suffix, overwrite: true);
+            else
+                File.Delete(path + asideSuffix + suffix);
         }
         return path + asideSuffix;
     }
@@ -117,7 +134,11 @@ internal sealed class AuditDatabase : IDisposable
     public void Execute(string text) => Connection.Execute(text);
 
     /// <summary>Attaches another audit.db for reading, as <c>kept</c>.</summary>
-    public void Attach(string path) => Connection.Execute("attach database $1 as kept", $"file:{Uri.EscapeDataString(path).Replace("%2F", "/")}?mode=ro");
+    public void Attach(string path) =>
+        Connection.Execute(
+            "attach database $1 as kept",
+            $"file:{Uri.EscapeDataString(path).Replace("%2F", "/")}?mode=ro"
+        );
 
     public void Dispose()
     {
@@ -135,10 +156,14 @@ internal sealed class AuditDatabase : IDisposable
             return;
         }
         if (version != 0 || connection.Number("select count(*) from sqlite_master") != 0)
-            throw new AuditDamagedException($"{path} has tables of version {version}; this release reads {AuditSchema.Version}");
-        connection.Execute($"begin; {AuditSchema.Text} {AddedTables} "
-            + $"pragma application_id = {AuditSchema.ApplicationId}; "
-            + $"pragma user_version = {AuditSchema.Version}; commit");
+            throw new AuditDamagedException(
+                $"{path} has tables of version {version}; this release reads {AuditSchema.Version}"
+            );
+        connection.Execute(
+            $"begin; {AuditSchema.Text} {AddedTables} "
+                + $"pragma application_id = {AuditSchema.ApplicationId}; "
+                + $"pragma user_version = {AuditSchema.Version}; commit"
+        );
     }
 }
 

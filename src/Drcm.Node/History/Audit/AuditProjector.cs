@@ -23,6 +23,7 @@ internal sealed class AuditProjector : IDisposable
     private readonly Statement _termOf;
     private readonly OpenRows _known;
     private readonly StoredBadChecks _badChecks;
+
     /// <summary>The state after the newest written entry.</summary>
     private ClusterState _replayed = ClusterState.Empty;
     private AuditTrail? _trail;
@@ -35,11 +36,15 @@ internal sealed class AuditProjector : IDisposable
         _database = database;
         _wallClock = wallClock;
         _rows = new AuditRows(database);
-        _termOf = new Statement(database.Connection, $"select term from event_rows where id between ?1 and ?1 + {AuditSchema.OrdinalsPerEntry - 1} limit 1");
+        _termOf = new Statement(
+            database.Connection,
+            $"select term from event_rows where id between ?1 and ?1 + {AuditSchema.OrdinalsPerEntry - 1} limit 1"
+        );
         Applied = Committed = new LogIndex(database.Number(AppliedKey));
         _known = OpenRowsReader.Read(database.Connection);
         _badChecks = new StoredBadChecks(database);
-        if (Applied == LogIndex.None) _trail = new AuditTrail(ClusterState.Empty, _known);
+        if (Applied == LogIndex.None)
+            _trail = new AuditTrail(ClusterState.Empty, _known);
     }
 
     /// <summary>Newest entry that is written, committed or in the open transaction.</summary>
@@ -61,9 +66,12 @@ internal sealed class AuditProjector : IDisposable
     /// <exception cref="AuditDamagedException">The stored rows belong to another log.</exception>
     public void Take(CommittedEntry entry)
     {
-        if (entry.IsSnapshot) TakeSnapshot(entry);
-        else if (_trail is null && entry.Index <= Applied.Value) Replay(entry);
-        else Append(entry);
+        if (entry.IsSnapshot)
+            TakeSnapshot(entry);
+        else if (_trail is null && entry.Index <= Applied.Value)
+            Replay(entry);
+        else
+            Append(entry);
     }
 
     /// <summary>Adds the run of a script that has ended on this node.</summary>
@@ -77,7 +85,8 @@ internal sealed class AuditProjector : IDisposable
     /// <returns>Number of rows that it wrote.</returns>
     public int Commit()
     {
-        if (!_isWriting) return 0;
+        if (!_isWriting)
+            return 0;
         _rows.Flush();
         _database.Set(AppliedKey, Applied.Value);
         _database.Commit();
@@ -95,9 +104,12 @@ internal sealed class AuditProjector : IDisposable
     private void Replay(CommittedEntry entry)
     {
         if (_termOf.With(1, entry.Index * AuditSchema.OrdinalsPerEntry).Number() is { } term && term != entry.Term)
-            throw new AuditDamagedException($"entry {entry.Index} is stored with term {term}; this node's log has it with term {entry.Term}");
+            throw new AuditDamagedException(
+                $"entry {entry.Index} is stored with term {term}; this node's log has it with term {entry.Term}"
+            );
         _replayed = AppliedEntry.Take(_replayed, entry).State;
-        if (entry.Index == Applied.Value) GoOn();
+        if (entry.Index == Applied.Value)
+            GoOn();
     }
 
     private void TakeSnapshot(CommittedEntry entry)
@@ -106,16 +118,21 @@ internal sealed class AuditProjector : IDisposable
         if (_trail is null && state.Version <= Applied)
         {
             _replayed = state;
-            if (state.Version == Applied) GoOn();
+            if (state.Version == Applied)
+                GoOn();
             return;
         }
-        if (state.Version <= Applied) return;
+        if (state.Version <= Applied)
+            return;
         Begin();
         _rows.Gap(
-            new LogIndex(Applied.Value + 1), state.Version, _wallClock.GetUtcNow(),
+            new LogIndex(Applied.Value + 1),
+            state.Version,
+            _wallClock.GetUtcNow(),
             Applied == LogIndex.None
                 ? "this node's log begins with a snapshot: what came before is on the nodes that were there"
-                : "the log was compacted, or this node fell far behind, before these events were written here");
+                : "the log was compacted, or this node fell far behind, before these events were written here"
+        );
         _rows.Flush();
         // The tables contain everything that the former trail knew, including the rows of this transaction.
         _trail = AuditTrail.Resume(state, OpenRowsReader.Read(_database.Connection), _rows);
@@ -131,17 +148,21 @@ internal sealed class AuditProjector : IDisposable
         if (_trail is null)
         {
             throw new AuditDamagedException(
-                $"rows are stored up to entry {Applied}; this node's log goes on at {entry.Index} and does not have that one");
+                $"rows are stored up to entry {Applied}; this node's log goes on at {entry.Index} and does not have that one"
+            );
         }
-        if (entry.Index <= Applied.Value) return;
+        if (entry.Index <= Applied.Value)
+            return;
         Begin();
         var (former, level) = (_trail.State.Definition, _trail.State.Level);
         var batch = EventCodec.Decode(entry.Payload);
         _trail.Apply(new LogIndex(entry.Index), new Term(entry.Term), batch, _rows);
         _badChecks.Keep(_trail.State, batch.At);
         Applied = _trail.State.Version;
-        if (level < FeatureLevel.Third) NoteRepairs(_trail.State);
-        if (!ReferenceEquals(former, _trail.State.Definition)) KeepNeeds(_trail.State, Applied);
+        if (level < FeatureLevel.Third)
+            NoteRepairs(_trail.State);
+        if (!ReferenceEquals(former, _trail.State.Definition))
+            KeepNeeds(_trail.State, Applied);
     }
 
     private void GoOn()
@@ -164,21 +185,23 @@ internal sealed class AuditProjector : IDisposable
 
     private void NoteRepairs(ClusterState state)
     {
-        if (state.Level >= FeatureLevel.Third && _database.Number(RepairsKey) == 0) _database.Set(
-            RepairsKey, state.Version.Value);
+        if (state.Level >= FeatureLevel.Third && _database.Number(RepairsKey) == 0)
+            _database.Set(RepairsKey, state.Version.Value);
     }
 
     private void KeepNeeds(ClusterState state, LogIndex from)
     {
         var changes = StoredNeeds.Changes(_database, state.Definition);
-        if (changes is ([], [])) return;
+        if (changes is ([], []))
+            return;
         Begin();
         StoredNeeds.Write(_database, changes, from);
     }
 
     private void Begin()
     {
-        if (_isWriting) return;
+        if (_isWriting)
+            return;
         _database.Begin();
         _isWriting = true;
     }

@@ -26,12 +26,15 @@ internal sealed class AuditReader : IDisposable
         if (_next is null)
         {
             _next = _entries.MoveNextAsync().AsTask();
-            if (!_next.IsCompleted) _ = SignalAsync(_next);
+            if (!_next.IsCompleted)
+                _ = SignalAsync(_next);
         }
-        if (!_next.IsCompleted) return false;
+        if (!_next.IsCompleted)
+            return false;
         var moved = Result(_next);
         _next = null;
-        if (!moved) throw new ObjectDisposedException(nameof(AuditReader), "the log has ended");
+        if (!moved)
+            throw new ObjectDisposedException(nameof(AuditReader), "the log has ended");
         entry = _entries.Current;
         return true;
     }
@@ -39,7 +42,8 @@ internal sealed class AuditReader : IDisposable
     /// <summary>As <see cref="TryNext(out CommittedEntry)"/>, but gives the log time to answer: the log of a learner asks another node.</summary>
     public bool TryNext(TimeSpan timeout, CancellationToken cancellationToken, out CommittedEntry entry)
     {
-        if (TryNext(out entry)) return true;
+        if (TryNext(out entry))
+            return true;
         Result(Task.WhenAny(_next!, Task.Delay(timeout, cancellationToken)));
         return TryNext(out entry);
     }
@@ -47,12 +51,14 @@ internal sealed class AuditReader : IDisposable
     public void Dispose()
     {
         _ending.Cancel();
-        if (_next is not null) Result(EndedAsync(_next));
+        if (_next is not null)
+            Result(EndedAsync(_next));
         Result(_entries.DisposeAsync().AsTask());
         _ending.Dispose();
     }
 
-    private static async Task EndedAsync(Task next) => await next.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    private static async Task EndedAsync(Task next) =>
+        await next.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
     private async Task SignalAsync(Task<bool> next)
     {

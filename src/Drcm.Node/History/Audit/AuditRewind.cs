@@ -9,9 +9,11 @@ internal static class AuditRewind
     /// <param name="to">Index before the oldest entry that the log still has.</param>
     public static void Run(AuditDatabase database, LogIndex to)
     {
-        if (database.Number(AuditProjector.AppliedKey) <= to.Value) return;
+        if (database.Number(AuditProjector.AppliedKey) <= to.Value)
+            return;
         database.Begin();
-        database.Execute($"""
+        database.Execute(
+            $"""
             delete from event_rows where id >= {(to.Value + 1) * AuditSchema.OrdinalsPerEntry};
             delete from ownership_rows where token > {to};
             update ownership_rows set until_idx = null, until_ms = null, until_cause = null where until_idx > {to};
@@ -24,7 +26,8 @@ internal static class AuditRewind
             delete from bad_checks where from_idx > {to};
             update bad_checks set until_idx = null, until_ms = null, owner = null where until_idx > {to};
             delete from gaps where to_idx > {to};
-            """);
+            """
+        );
         database.Set(AuditProjector.AppliedKey, to.Value);
         database.Commit();
     }

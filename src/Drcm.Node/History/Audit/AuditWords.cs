@@ -25,8 +25,10 @@ internal static class AuditWords
     public static StandbyKind Standby(string word) => (StandbyKind)Find(Standbys, word);
 
     private static int Find(string[] words, string word) =>
-        Array.IndexOf(words, word) is >= 0 and var found ? found : throw new AuditDamagedException($"'{word}' is unknown to this release");
+        Array.IndexOf(words, word) is >= 0 and var found
+            ? found
+            : throw new AuditDamagedException($"'{word}' is unknown to this release");
 
-    private static string[] Words<T>() where T : struct, Enum =>
-        [.. Enum.GetNames<T>().Select(JsonNamingPolicy.SnakeCaseLower.ConvertName)];
+    private static string[] Words<T>()
+        where T : struct, Enum => [.. Enum.GetNames<T>().Select(JsonNamingPolicy.SnakeCaseLower.ConvertName)];
 }

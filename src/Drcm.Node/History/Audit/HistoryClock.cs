@@ -19,16 +19,23 @@ internal static class HistoryClock
     {
         var stored = database.Number(Key);
         // An empty history has no event that could confirm the wall clock.
-        if ((stored > 0 ? DateTimeOffset.FromUnixTimeMilliseconds(stored) : AuditRetention.NewestEvent(database)) is not { } known) return wall;
+        if (
+            (stored > 0 ? DateTimeOffset.FromUnixTimeMilliseconds(stored) : AuditRetention.NewestEvent(database))
+            is not { } known
+        )
+            return wall;
         var next = Next(known, wall, elapsed);
-        if (next.ToUnixTimeMilliseconds() != stored) database.Set(Key, next.ToUnixTimeMilliseconds());
+        if (next.ToUnixTimeMilliseconds() != stored)
+            database.Set(Key, next.ToUnixTimeMilliseconds());
         return next;
     }
 
     internal static DateTimeOffset Next(DateTimeOffset known, DateTimeOffset wall, TimeSpan elapsed)
     {
-        if (wall < Earliest) return known;
-        if (known < Earliest) return wall;
+        if (wall < Earliest)
+            return known;
+        if (known < Earliest)
+            return wall;
         var most = known + (SpeedMax * elapsed);
         return wall < most ? wall : most;
     }

@@ -12,11 +12,17 @@ internal static class Sql
         command.ExecuteNonQuery();
     }
 
-    public static IEnumerable<T> Rows<T>(this SqliteConnection connection, string text, Func<SqliteDataReader, T> read, params object[] values)
+    public static IEnumerable<T> Rows<T>(
+        this SqliteConnection connection,
+        string text,
+        Func<SqliteDataReader, T> read,
+        params object[] values
+    )
     {
         using var command = connection.Command(text, values);
         using var reader = command.ExecuteReader();
-        while (reader.Read()) yield return read(reader);
+        while (reader.Read())
+            yield return read(reader);
     }
 
     /// <summary>The first column of the first row; null: there is no row, or nothing in it.</summary>
@@ -27,7 +33,8 @@ internal static class Sql
     {
         var command = connection.CreateCommand();
         command.CommandText = text;
-        for (var i = 0; i < values.Length; i++) command.Parameters.AddWithValue($"${i + 1}", values[i]);
+        for (var i = 0; i < values.Length; i++)
+            command.Parameters.AddWithValue($"${i + 1}", values[i]);
         return command;
     }
 }

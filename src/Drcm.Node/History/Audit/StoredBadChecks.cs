@@ -17,7 +17,8 @@ internal sealed class StoredBadChecks(AuditDatabase database)
 
     private readonly HashSet<string> _open = new(
         database.Connection.Rows("select slot from bad_checks where until_idx is null", r => r.GetString(0)),
-        StringComparer.Ordinal);
+        StringComparer.Ordinal
+    );
 
     /// <summary>Makes the open rows agree with a state, within the caller's transaction.</summary>
     public void Keep(ClusterState state, DateTimeOffset at)
@@ -29,14 +30,23 @@ internal sealed class StoredBadChecks(AuditDatabase database)
             var owner = state.Slots.Values.FirstOrDefault(s => $"{s.Id}" == slot)?.Owner?.Value;
             database.Connection.Execute(
                 "update bad_checks set until_idx = $2, until_ms = $3, owner = $4 where slot = $1 and until_idx is null",
-                slot, index, time, owner ?? (object)DBNull.Value);
+                slot,
+                index,
+                time,
+                owner ?? (object)DBNull.Value
+            );
             _open.Remove(slot);
         }
 
         foreach (var (slot, why) in bad.Where(b => _open.Add(b.Key)))
         {
             database.Connection.Execute(
-                "insert or replace into bad_checks values ($1, $2, $3, $4, null, null, null)", slot, index, time, why);
+                "insert or replace into bad_checks values ($1, $2, $3, $4, null, null, null)",
+                slot,
+                index,
+                time,
+                why
+            );
         }
     }
 }

@@ -13,12 +13,16 @@ internal sealed class StoredNames(AuditDatabase database) : IDisposable
 
     /// <summary>Adds a name and returns its number. Returns the stored number if the name is there already.</summary>
     private readonly Statement _find = new(
-        database.Connection, "insert into names (name) values (?1) on conflict (name) do update set name = excluded.name returning id");
+        database.Connection,
+        "insert into names (name) values (?1) on conflict (name) do update set name = excluded.name returning id"
+    );
 
     public long Of(string name)
     {
-        if (_names.TryGetValue(name, out var number)) return number;
-        if (_names.Count >= KnownMax) _names.Clear();
+        if (_names.TryGetValue(name, out var number))
+            return number;
+        if (_names.Count >= KnownMax)
+            _names.Clear();
         return _names[name] = Find(name);
     }
 
@@ -26,9 +30,12 @@ internal sealed class StoredNames(AuditDatabase database) : IDisposable
 
     public long? Of(SlotId? slot)
     {
-        if (slot is not { } id) return null;
-        if (_slots.TryGetValue(id, out var number)) return number;
-        if (_slots.Count >= KnownMax) _slots.Clear();
+        if (slot is not { } id)
+            return null;
+        if (_slots.TryGetValue(id, out var number))
+            return number;
+        if (_slots.Count >= KnownMax)
+            _slots.Clear();
         return _slots[id] = Find(id.ToString());
     }
 

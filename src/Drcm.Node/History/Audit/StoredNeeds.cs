@@ -18,13 +18,17 @@ internal static class StoredNeeds
 
     /// <summary>The changes that make the open rows agree with a configuration.</summary>
     public static (ClientNeed[] Ended, ClientNeed[] Begun) Changes(
-        AuditDatabase database, ClusterDefinition? definition)
+        AuditDatabase database,
+        ClusterDefinition? definition
+    )
     {
-        var open = database.Connection.Rows(
-            "select subject, slot, is_copy from needs where until_idx is null",
-            r => SlotId.TryParse(r.GetString(1), out var slot)
-                ? new ClientNeed(r.GetString(0), slot, r.GetBoolean(2))
-                : throw new AuditDamagedException($"'{r.GetString(1)}' is no slot")).ToArray();
+        var open = database
+            .Connection.Rows("select subject, slot, is_copy from needs where until_idx is null", r =>
+                SlotId.TryParse(r.GetString(1), out var slot)
+                    ? new ClientNeed(r.GetString(0), slot, r.GetBoolean(2))
+                    : throw new AuditDamagedException($"'{r.GetString(1)}' is no slot")
+            )
+            .ToArray();
         var wanted = ClientNeeds.Of(definition);
         return ([.. open.Except(wanted)], [.. wanted.Except(open)]);
     }
@@ -34,10 +38,14 @@ internal static class StoredNeeds
     {
         using var end = new Statement(
             database.Connection,
-                "update needs set until_idx = ?3 where subject = ?1 and slot = ?2 and until_idx is null");
-        using var begin =
-            new Statement(database.Connection, "insert or replace into needs values (?1, ?2, ?3, ?4, null)");
-        foreach (var need in changes.Ended) end.With(1, need.Subject).With(2, $"{need.Slot}").With(3, at.Value).Run();
+            "update needs set until_idx = ?3 where subject = ?1 and slot = ?2 and until_idx is null"
+        );
+        using var begin = new Statement(
+            database.Connection,
+            "insert or replace into needs values (?1, ?2, ?3, ?4, null)"
+        );
+        foreach (var need in changes.Ended)
+            end.With(1, need.Subject).With(2, $"{need.Slot}").With(3, at.Value).Run();
         foreach (var need in changes.Begun)
             begin.With(1, need.Subject).With(2, $"{need.Slot}").With(3, need.IsCopy ? 1L : 0L).With(4, at.Value).Run();
     }

@@ -70,30 +70,32 @@ internal sealed record AuditArguments
 
     /// <summary>The arguments without the location of the history, for a daemon that knows its own.</summary>
     public string[] Question =>
-    [
-        $"--since={Since:yyyy-MM-ddTHH:mm:ssK}",
-        .. Until is { } until ? (string[])[$"--until={until:yyyy-MM-ddTHH:mm:ssK}"] : [],
-        .. At is { } at ? (string[])[$"--at={at:yyyy-MM-ddTHH:mm:ssK}"] : [],
-        .. Outages ? (string[])["--outages"] : [],
-        .. Owners ? (string[])["--owners"] : [],
-        .. Resource is { } resource ? (string[])["--resource", resource] : [],
-        .. Node is { } node ? (string[])["--node", node] : [],
-        .. IsBrief ? (string[])[$"--width={Width}"] : [],
-        $"--format={Format.ToString().ToLowerInvariant()}",
-    ];
+        [
+            $"--since={Since:yyyy-MM-ddTHH:mm:ssK}",
+            .. Until is { } until ? (string[])[$"--until={until:yyyy-MM-ddTHH:mm:ssK}"] : [],
+            .. At is { } at ? (string[])[$"--at={at:yyyy-MM-ddTHH:mm:ssK}"] : [],
+            .. Outages ? (string[])["--outages"] : [],
+            .. Owners ? (string[])["--owners"] : [],
+            .. Resource is { } resource ? (string[])["--resource", resource] : [],
+            .. Node is { } node ? (string[])["--node", node] : [],
+            .. IsBrief ? (string[])[$"--width={Width}"] : [],
+            $"--format={Format.ToString().ToLowerInvariant()}",
+        ];
 
     /// <param name="isNowKnown">True: <paramref name="now"/> is the end of the history that <c>--db</c> names.</param>
     /// <exception cref="UsageException">An unknown word, or an option without its value.</exception>
     public static AuditArguments Parse(string[] words, DateTimeOffset now, bool isNowKnown = false)
     {
         var arguments = new AuditArguments { Now = now, Since = now - DefaultSince };
-        if (words.Any(w => w is "--help" or "-h" or "-?")) return arguments with { WantsHelp = true };
+        if (words.Any(w => w is "--help" or "-h" or "-?"))
+            return arguments with { WantsHelp = true };
         var options = new OptionWords(words, message => new UsageException(message));
         while (options.Next())
         {
-            DateTimeOffset Time(TimeRange range = TimeRange.Past) => options.Value() is var text && TimeReader.Read(text, now, range, out var at) is { } fault
-                ? throw new UsageException($"{options.Name} {text} {fault.What}; {fault.Remedy}")
-                : at;
+            DateTimeOffset Time(TimeRange range = TimeRange.Past) =>
+                options.Value() is var text && TimeReader.Read(text, now, range, out var at) is { } fault
+                    ? throw new UsageException($"{options.Name} {text} {fault.What}; {fault.Remedy}")
+                    : at;
             arguments = options.Name switch
             {
                 "verify" or "rebuild" when options.IsFirst => arguments with { Verb = options.Name },
@@ -123,20 +125,23 @@ internal sealed record AuditArguments
         return arguments;
     }
 
-    private static string Unknown(string word, bool isFirst) => word.StartsWith('-')
-        ? $"unknown option {word}; {Nearest.Remedy(word, [.. ToolOption.Audit.Select(o => o.Name)])}"
-        : isFirst ? $"'{word}' is neither verify nor rebuild; {Nearest.Remedy(word, Verbs)}" : $"unexpected word '{word}'";
+    private static string Unknown(string word, bool isFirst) =>
+        word.StartsWith('-')
+            ? $"unknown option {word}; {Nearest.Remedy(word, [.. ToolOption.Audit.Select(o => o.Name)])}"
+        : isFirst ? $"'{word}' is neither verify nor rebuild; {Nearest.Remedy(word, Verbs)}"
+        : $"unexpected word '{word}'";
 
     private static int WidthOf(string text) =>
         int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var width)
             ? width
             : throw new UsageException($"--width {text} is not a number of columns");
 
-    private static AuditFormat FormatOf(string text) => text switch
-    {
-        "table" => AuditFormat.Table,
-        "json" => AuditFormat.Json,
-        "csv" => AuditFormat.Csv,
-        _ => throw new UsageException($"--format {text} is none of table, json, csv"),
-    };
+    private static AuditFormat FormatOf(string text) =>
+        text switch
+        {
+            "table" => AuditFormat.Table,
+            "json" => AuditFormat.Json,
+            "csv" => AuditFormat.Csv,
+            _ => throw new UsageException($"--format {text} is none of table, json, csv"),
+        };
 }

@@ -9,8 +9,15 @@ namespace Drcm.Node.History.AuditTool;
 /// <param name="PrunedUpTo">Events up to this entry were deleted; 0: none.</param>
 /// <param name="SetAside">Logs of histories that this node has left (after both nodes of a pair had continued alone).</param>
 internal sealed record AuditJsonReport(
-    DateTimeOffset Since, DateTimeOffset Until, long Applied, long PrunedUpTo, ImmutableArray<GapRow> Gaps, ImmutableArray<EventLine> Events, AuditSummary Summary,
-    ImmutableArray<SetAsideLog> SetAside);
+    DateTimeOffset Since,
+    DateTimeOffset Until,
+    long Applied,
+    long PrunedUpTo,
+    ImmutableArray<GapRow> Gaps,
+    ImmutableArray<EventLine> Events,
+    AuditSummary Summary,
+    ImmutableArray<SetAsideLog> SetAside
+);
 
 /// <param name="Index">The newest entry at that time.</param>
 internal sealed record AuditJsonAt(DateTimeOffset At, long Index, bool IsInGap, ImmutableArray<OwnerAt> Owners);
@@ -24,7 +31,11 @@ internal sealed record AuditJsonOutages(DateTimeOffset Since, DateTimeOffset Unt
 
 /// <param name="Applied">Newest entry of the log that the history has.</param>
 internal sealed record AuditJsonOwners(
-    DateTimeOffset Since, DateTimeOffset Until, long Applied, ImmutableArray<OwnershipRow> Owners)
+    DateTimeOffset Since,
+    DateTimeOffset Until,
+    long Applied,
+    ImmutableArray<OwnershipRow> Owners
+)
 {
     /// <summary>When clients got no answer, also from a resource that had an owner. The newest come first.</summary>
     public ImmutableArray<OutageLine> Outages { get; init; } = [];

@@ -14,6 +14,8 @@ internal sealed record AuditPlace(string SpoolDir, string RunDir)
     {
         var local = arguments is { Spool: not null, RunDir: not null } ? null : LogPlace.Read(arguments.Config)?.Local;
         return new AuditPlace(
-            arguments.Spool ?? local?.SpoolDir ?? ConfigDefaults.SpoolDir, arguments.RunDir ?? local?.RunDir ?? ConfigDefaults.RunDir);
+            arguments.Spool ?? local?.SpoolDir ?? ConfigDefaults.SpoolDir,
+            arguments.RunDir ?? local?.RunDir ?? ConfigDefaults.RunDir
+        );
     }
 }

@@ -34,7 +34,7 @@ internal static class AuditProgram
             var place = AuditPlace.Find(arguments);
             var (isKept, whyNot) = TryOpen(place);
             return arguments.Verb.Length == 0 && (isKept || whyNot is null)
-                ? await ReportAsync(arguments, place, isKept)
+                    ? await ReportAsync(arguments, place, isKept)
                 : whyNot is not null ? await FailAsync(whyNot, Failed)
                 : await MaintainAsync(arguments, place);
         }
@@ -46,7 +46,8 @@ internal static class AuditProgram
         {
             return await FailAsync(e.Text, Failed);
         }
-        catch (Exception e) when (e is SqliteException or IOException or UnauthorizedAccessException or AuditDamagedException)
+        catch (Exception e)
+            when (e is SqliteException or IOException or UnauthorizedAccessException or AuditDamagedException)
         {
             return await FailAsync(e.Message, Failed);
         }
@@ -62,15 +63,20 @@ internal static class AuditProgram
     private static async Task<int> ReportAsync(AuditArguments arguments, AuditPlace place, bool isKept)
     {
         await using var output = Output(arguments);
-        if (isKept) await DaemonAsk.ReportAsync(place.RunDir, arguments.Question, output);
-        else AuditReports.Print(place.Path, arguments, output);
+        if (isKept)
+            await DaemonAsk.ReportAsync(place.RunDir, arguments.Question, output);
+        else
+            AuditReports.Print(place.Path, arguments, output);
         return Done;
     }
 
     private static TextWriter Output(AuditArguments arguments)
     {
         var output = new StreamWriter(
-            Console.OpenStandardOutput(), new UTF8Encoding(encoderShouldEmitUTF8Identifier: false), BufferBytes);
+            Console.OpenStandardOutput(),
+            new UTF8Encoding(encoderShouldEmitUTF8Identifier: false),
+            BufferBytes
+        );
         return arguments is { Width: > 0, Format: AuditFormat.Table }
             ? new WrappedLines(output, arguments.Width)
             : output;
@@ -79,10 +85,14 @@ internal static class AuditProgram
     private static async Task<int> MaintainAsync(AuditArguments arguments, AuditPlace place)
     {
         var answer = await Maintenance.RunAsync(arguments.Verb, place);
-        var verdict = answer.IsSound ? "The history agrees with the log." : "THE HISTORY DIFFERS FROM THE LOG; drcm audit rebuild corrects it.";
+        var verdict = answer.IsSound
+            ? "The history agrees with the log."
+            : "THE HISTORY DIFFERS FROM THE LOG; drcm audit rebuild corrects it.";
         await Console.Out.WriteLineAsync(
-            arguments.Format == AuditFormat.Json ? JsonSerializer.Serialize(answer, ControlJson.Default.AuditAnswer)
-            : string.Join('\n', arguments.Verb == "verify" ? answer.Lines.Add(verdict) : answer.Lines));
+            arguments.Format == AuditFormat.Json
+                ? JsonSerializer.Serialize(answer, ControlJson.Default.AuditAnswer)
+                : string.Join('\n', arguments.Verb == "verify" ? answer.Lines.Add(verdict) : answer.Lines)
+        );
         return answer.IsSound ? Done : Failed;
     }
 
@@ -91,7 +101,12 @@ internal static class AuditProgram
     {
         try
         {
-            using var probe = new FileStream(place.Path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
+            using var probe = new FileStream(
+                place.Path,
+                FileMode.Open,
+                FileAccess.Read,
+                FileShare.ReadWrite | FileShare.Delete
+            );
             return (false, null);
         }
         catch (UnauthorizedAccessException)
@@ -100,7 +115,10 @@ internal static class AuditProgram
         }
         catch (Exception e) when (e is FileNotFoundException or DirectoryNotFoundException)
         {
-            return (false, $"there is no {place.Path}; the daemon creates it shortly after its start. Give another spool with --spool or -c");
+            return (
+                false,
+                $"there is no {place.Path}; the daemon creates it shortly after its start. Give another spool with --spool or -c"
+            );
         }
     }
 }

@@ -20,8 +20,13 @@ internal sealed record AuditQuestion(DateTimeOffset Since, DateTimeOffset Until,
             var slots = history.Slots();
             if (!slots.Any(s => IsResource(s, resource)))
             {
-                var names = slots.SelectMany(s => (string[])[ResourceOf(s), s, NicknameOf(s)]).Distinct(StringComparer.Ordinal).ToArray();
-                throw new UsageException($"the history knows no resource {resource}; {Remedy(resource, names, slots.Select(ResourceOf))}");
+                var names = slots
+                    .SelectMany(s => (string[])[ResourceOf(s), s, NicknameOf(s)])
+                    .Distinct(StringComparer.Ordinal)
+                    .ToArray();
+                throw new UsageException(
+                    $"the history knows no resource {resource}; {Remedy(resource, names, slots.Select(ResourceOf))}"
+                );
             }
         }
         if (arguments.Node is { } node && history.Nodes() is var nodes && !nodes.Contains(node))
@@ -52,33 +57,44 @@ internal sealed record AuditQuestion(DateTimeOffset Since, DateTimeOffset Until,
     public bool IsGroup(string group) =>
         !Members.IsEmpty && (group == Resource || group.StartsWith($"{Resource}@", StringComparison.Ordinal));
 
-    public bool IsAbout(string slot) => (Resource is null || IsAsked(slot)) && (Node is null || slot.EndsWith($"@{Node}", StringComparison.Ordinal));
+    public bool IsAbout(string slot) =>
+        (Resource is null || IsAsked(slot)) && (Node is null || slot.EndsWith($"@{Node}", StringComparison.Ordinal));
 
-    public bool IsAbout(OwnershipRow row) => (Resource is null || IsAsked(row.Slot)) && (Node is null || row.Owner == Node || IsAbout(row.Slot));
+    public bool IsAbout(OwnershipRow row) =>
+        (Resource is null || IsAsked(row.Slot)) && (Node is null || row.Owner == Node || IsAbout(row.Slot));
 
     /// <summary>For a group that this host's cm.cfg does not have: a former one, or one of another cluster.</summary>
     private static ImmutableArray<string> MembersOf(string group, AuditQueries history)
     {
         var groups = GroupsIn(history)
             .ToLookup(n => n.Subject.Split('@')[0], n => ResourceOf(n.Slot), StringComparer.Ordinal);
-        return groups.Contains(group) ? [.. groups[group].Distinct(StringComparer.Ordinal)] : throw new UsageException(
-            $"neither cm.cfg nor the history has {group}; {Nearest.Remedy(group, [.. groups.Select(g => g.Key)])}");
+        return groups.Contains(group)
+            ? [.. groups[group].Distinct(StringComparer.Ordinal)]
+            : throw new UsageException(
+                $"neither cm.cfg nor the history has {group}; {Nearest.Remedy(group, [.. groups.Select(g => g.Key)])}"
+            );
     }
 
-    private static IEnumerable<NeedRow> GroupsIn(AuditQueries history) => history
-        .Needs(new AuditSpan(0, long.MaxValue, long.MaxValue, DateTimeOffset.MinValue, DateTimeOffset.MaxValue))
-        .Where(n => ClientNeeds.IsGroup(n.Subject));
+    private static IEnumerable<NeedRow> GroupsIn(AuditQueries history) =>
+        history
+            .Needs(new AuditSpan(0, long.MaxValue, long.MaxValue, DateTimeOffset.MinValue, DateTimeOffset.MaxValue))
+            .Where(n => ClientNeeds.IsGroup(n.Subject));
 
-    private static ShortNames NamesIn(AuditQueries history) => ShortNames.Of(
-        [.. history.Slots().Select(slot => (slot, ResourceOf(slot), NicknameOf(slot)))],
-        history.Nodes().Concat(GroupsIn(history).Select(n => n.Subject.Split(':', '@')[1])));
+    private static ShortNames NamesIn(AuditQueries history) =>
+        ShortNames.Of(
+            [.. history.Slots().Select(slot => (slot, ResourceOf(slot), NicknameOf(slot)))],
+            history.Nodes().Concat(GroupsIn(history).Select(n => n.Subject.Split(':', '@')[1]))
+        );
 
     private bool IsAsked(string slot) => Members.Contains(ResourceOf(slot)) || IsResource(slot, Resource!);
 
     private static string Remedy(string name, string[] names, IEnumerable<string> resources) =>
-        Nearest.To(name, names) is { } near ? $"did you mean {near}?" : Nearest.Remedy(name, [.. resources.Distinct(StringComparer.Ordinal)]);
+        Nearest.To(name, names) is { } near
+            ? $"did you mean {near}?"
+            : Nearest.Remedy(name, [.. resources.Distinct(StringComparer.Ordinal)]);
 
-    private static bool IsResource(string slot, string asked) => slot == asked || ResourceOf(slot) == asked || NicknameOf(slot) == asked;
+    private static bool IsResource(string slot, string asked) =>
+        slot == asked || ResourceOf(slot) == asked || NicknameOf(slot) == asked;
 
     private static string ResourceOf(string slot) => slot[..slot.LastIndexOf('@')];
 

@@ -14,9 +14,13 @@ internal static class AuditReports
     {
         using var history = AuditQueries.Open(path);
         var question = AuditQuestion.Of(arguments, history);
-        if (arguments.At is not null) AtReport.Print(history, question, arguments, output);
-        else if (arguments.Outages) OutagesReport.Print(history, question, arguments, output);
-        else if (arguments.Owners) OwnersReport.Print(history, question, arguments, output);
-        else TimelineReport.Print(history, question, arguments, SetAsideLog.In(Path.GetDirectoryName(path)!), output);
+        if (arguments.At is not null)
+            AtReport.Print(history, question, arguments, output);
+        else if (arguments.Outages)
+            OutagesReport.Print(history, question, arguments, output);
+        else if (arguments.Owners)
+            OwnersReport.Print(history, question, arguments, output);
+        else
+            TimelineReport.Print(history, question, arguments, SetAsideLog.In(Path.GetDirectoryName(path)!), output);
     }
 }

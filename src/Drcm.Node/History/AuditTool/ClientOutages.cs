@@ -23,14 +23,21 @@ internal sealed class ClientOutages
         // Earlier releases stored no groups. The members that cm.cfg has now stand in for them.
         if (!question.Members.IsEmpty && !needs.Exists(n => question.IsGroup(n.Subject)))
         {
-            needs.AddRange(history.Slots().Where((question with { Node = null }).IsAbout)
-                .Select(s => new NeedRow(question.Resource!, s, IsCopy: false, 0, null)));
+            needs.AddRange(
+                history
+                    .Slots()
+                    .Where((question with { Node = null }).IsAbout)
+                    .Select(s => new NeedRow(question.Resource!, s, IsCopy: false, 0, null))
+            );
         }
         _needs = needs.ToLookup(n => n.Subject, StringComparer.Ordinal);
         Groups =
         [
-            .. _needs.Where(n => ClientNeeds.IsGroup(n.Key) && (question.Resource is null || question.IsGroup(n.Key)))
-                .Where(n => n.Any(m => question.IsAbout(m.Slot))).Select(n => n.Key).Order(StringComparer.Ordinal),
+            .. _needs
+                .Where(n => ClientNeeds.IsGroup(n.Key) && (question.Resource is null || question.IsGroup(n.Key)))
+                .Where(n => n.Any(m => question.IsAbout(m.Slot)))
+                .Select(n => n.Key)
+                .Order(StringComparer.Ordinal),
         ];
     }
 
@@ -43,7 +50,8 @@ internal sealed class ClientOutages
     /// <summary>The times in which the slot itself did not run, in the order of the log.</summary>
     public OutageRow[] Own(string slot)
     {
-        if (_own.TryGetValue(slot, out var known)) return known;
+        if (_own.TryGetValue(slot, out var known))
+            return known;
         var all = _repairs.AddTo(slot, _history.Outages(slot, _span));
         return _own[slot] = [.. all.Where(o => o.Cause != Repairs.Cause || !(o.Until < _span.Since))];
     }
@@ -53,40 +61,53 @@ internal sealed class ClientOutages
     public IReadOnlyList<OutageRow> Of(string subject)
     {
         var own = ClientNeeds.IsGroup(subject) ? [] : Felt(subject);
-        if (!_needs.Contains(subject) && !_badChecks.Contains(subject)) return [.. own];
+        if (!_needs.Contains(subject) && !_badChecks.Contains(subject))
+            return [.. own];
         var first = _needs[subject].Select(n => n.FromIndex).DefaultIfEmpty().Min();
         var merged = new List<OutageRow>();
         foreach (var outage in own.Concat(_needs[subject].SelectMany(n => Through(n, first))).OrderBy(o => o.Since))
         {
-            if (merged.Count == 0 || merged[^1].Until < outage.Since) merged.Add(outage);
-            else merged[^1] = Merged(merged[^1], outage);
+            if (merged.Count == 0 || merged[^1].Until < outage.Since)
+                merged.Add(outage);
+            else
+                merged[^1] = Merged(merged[^1], outage);
         }
         return merged;
     }
 
     /// <summary>When the slot had started and its checks were good for the first time, if that was in this
     /// period.</summary>
-    public DateTimeOffset? FirstStart(string slot) => BadFromTheStart(slot) is { } bad ? bad.Until
+    public DateTimeOffset? FirstStart(string slot) =>
+        BadFromTheStart(slot) is { } bad ? bad.Until
         : Own(slot) is [{ Cause: FirstStartCause } first, ..] && first.From <= _history.FirstSeen(slot) ? first.Until
         : null;
 
     /// <summary>A check was bad already when the slot first started, for example before its database had
     /// begun.</summary>
-    private OutageRow? BadFromTheStart(string slot) => _badChecks[slot].FirstOrDefault() is { } bad
+    private OutageRow? BadFromTheStart(string slot) =>
+        _badChecks[slot].FirstOrDefault() is { } bad
         && _history.NewestOutage(slot, bad.FromIndex) is { Cause: FirstStartCause } first
-        && bad.FromIndex <= first.UntilIndex ? bad : null;
+        && bad.FromIndex <= first.UntilIndex
+            ? bad
+            : null;
 
     /// <summary>Nobody misses a resource before its first start. One that has not started yet does count, so that a
     /// report never calls it available.</summary>
     private IEnumerable<OutageRow> Felt(string slot) =>
-        Own(slot).Where(o => o is not { Cause: FirstStartCause, Until: not null })
+        Own(slot)
+            .Where(o => o is not { Cause: FirstStartCause, Until: not null })
             .Concat(_badChecks[slot].Skip(BadFromTheStart(slot) is { Until: not null } ? 1 : 0));
 
     private static OutageRow Merged(OutageRow first, OutageRow second)
     {
         var last = first.Until is null || second.Until <= first.Until ? first : second;
-        return first with { UntilIndex = last.UntilIndex, Until = last.Until, Owner = last.Owner,
-            IsExact = last.IsExact };
+        return first with
+        {
+            UntilIndex = last.UntilIndex,
+            Until = last.Until,
+            Owner = last.Owner,
+            IsExact = last.IsExact,
+        };
     }
 
     /// <param name="first">When the subject first needed anything. Clients do not miss a slot that is added later,
@@ -95,19 +116,27 @@ internal sealed class ClientOutages
     {
         foreach (var outage in Felt(need.Slot))
         {
-            if (outage.FromIndex < need.FromIndex || outage.FromIndex >= need.UntilIndex) continue;
-            if (outage.Cause == FirstStartCause && need.FromIndex > first) continue;
+            if (outage.FromIndex < need.FromIndex || outage.FromIndex >= need.UntilIndex)
+                continue;
+            if (outage.Cause == FirstStartCause && need.FromIndex > first)
+                continue;
             if ((need.IsCopy ? Beside(need.Subject, outage) : outage) is { } felt)
-                yield return felt with { Slot = need.Subject, BecauseOf = need.Slot };
+                yield return felt with
+                {
+                    Slot = need.Subject,
+                    BecauseOf = need.Slot,
+                };
         }
     }
 
     /// <summary>The part of a copy's failure that the subject spent on the same node; null: it was elsewhere.</summary>
     private OutageRow? Beside(string subject, OutageRow outage)
     {
-        if (outage.Cause is not (Repairs.Cause or "failures")) return null;
+        if (outage.Cause is not (Repairs.Cause or "failures"))
+            return null;
         var there = _history.NewestOwnership(outage.Slot, outage.FromIndex)?.Owner;
-        if (_history.NewestOwnership(subject, outage.FromIndex) is not { } owned || owned.Owner != there) return null;
+        if (_history.NewestOwnership(subject, outage.FromIndex) is not { } owned || owned.Owner != there)
+            return null;
         return !owned.Holds(outage.FromIndex) ? null
             : owned.Until is null || outage.Until <= owned.Until ? outage
             : outage with { UntilIndex = owned.UntilIndex, Until = owned.Until };

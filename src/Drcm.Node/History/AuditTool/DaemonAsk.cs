@@ -41,6 +41,7 @@ internal static class DaemonAsk
             cause is SocketException { SocketErrorCode: SocketError.AccessDenied }
                 ? "become root or a member of the cluster_group of cm.cfg"
                 : "name its --run-dir, or stop it",
-            ExitCodes.Failed));
+            ExitCodes.Failed
+        ));
     }
 }

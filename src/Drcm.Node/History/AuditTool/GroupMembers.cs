@@ -10,10 +10,14 @@ internal static class GroupMembers
     /// <param name="config">Path of cm.cfg; null: the default.</param>
     public static AuditArguments AddTo(AuditArguments arguments, string? config)
     {
-        if (arguments.Resource is not { } resource || GroupDefinition.NicknameIn(resource) is not { } nickname) return arguments;
+        if (arguments.Resource is not { } resource || GroupDefinition.NicknameIn(resource) is not { } nickname)
+            return arguments;
         var groups = LogPlace.Read(config)?.Definition?.Groups ?? [];
         return groups.FirstOrDefault(g => g.Nickname == nickname) is { } group
-            ? arguments with { Members = [.. group.Members.Select(m => m.ToString())] }
+            ? arguments with
+            {
+                Members = [.. group.Members.Select(m => m.ToString())],
+            }
             : arguments;
     }
 }

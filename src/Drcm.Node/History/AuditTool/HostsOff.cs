@@ -9,10 +9,13 @@ internal static class HostsOff
     {
         if (row.Cause == "reboot" && history.CountIn(row.FromIndex, "node.started") > 1)
             return row with { IsExact = false, Why = "several hosts were off; the log does not tell since when" };
-        if (row.Cause != "shutdown" || history.CountIn(row.FromIndex, "slot.revoked", row.Slot) > 0) return null;
-        if (history.ShutdownBefore(row.FromIndex) is not (> 0 and var shutdown)) return null;
+        if (row.Cause != "shutdown" || history.CountIn(row.FromIndex, "slot.revoked", row.Slot) > 0)
+            return null;
+        if (history.ShutdownBefore(row.FromIndex) is not (> 0 and var shutdown))
+            return null;
         var entries = history.Stamps(shutdown, row.FromIndex).ToArray();
-        if (entries.Length < 2) return null;
+        if (entries.Length < 2)
+            return null;
         var last = entries.Zip(entries.Skip(1)).MaxBy(pair => pair.Second.At - pair.First.At).First;
         return row with
         {

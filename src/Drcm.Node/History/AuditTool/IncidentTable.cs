@@ -28,13 +28,16 @@ internal sealed class IncidentTable
     public IncidentTable(AuditQueries history, AuditSpan span, ClientOutages felt, IEnumerable<OutageLine> outages)
     {
         (_history, _felt) = (history, felt);
-        _failures = history.Failures(span.After, span.UpTo).Where(f => f is { IsOfStart: true, IsRepaired: false })
+        _failures = history
+            .Failures(span.After, span.UpTo)
+            .Where(f => f is { IsOfStart: true, IsRepaired: false })
             .ToLookup(f => f.Slot, StringComparer.Ordinal);
         var recent = new List<List<OutageLine>>();
         foreach (var outage in outages.OrderBy(o => o.From).ThenBy(o => o.Slot, StringComparer.Ordinal))
         {
             recent.RemoveAll(incident => outage.From - incident[0].From > Together);
-            if (recent.FindLast(incident => Fits(incident, outage)) is { } known) known.Add(outage);
+            if (recent.FindLast(incident => Fits(incident, outage)) is { } known)
+                known.Add(outage);
             else
             {
                 _incidents.Add([outage]);
@@ -45,16 +48,28 @@ internal sealed class IncidentTable
 
     /// <param name="isLongestFirst">False: the oldest first.</param>
     public string Render(AuditQuestion question, bool isLongestFirst) =>
-        _incidents.Count == 0 ? "There were none.\n" : question.Table(
-        [
-            ["FROM", "LASTED", "CAUSE", "ENDED BY", "WHAT, AND WHY"],
-            .. _incidents.OrderByDescending(incident => isLongestFirst ? incident.Max(o => o.Seconds) : 0).Select(Row),
-        ], alignsNumbers: true);
+        _incidents.Count == 0
+            ? "There were none.\n"
+            : question.Table(
+                [
+                    ["FROM", "LASTED", "CAUSE", "ENDED BY", "WHAT, AND WHY"],
+                    .. _incidents
+                        .OrderByDescending(incident => isLongestFirst ? incident.Max(o => o.Seconds) : 0)
+                        .Select(Row),
+                ],
+                alignsNumbers: true
+            );
 
     /// <summary>These causes follow from something else, if anything else happens at that time.</summary>
     /// <returns>0 for all other causes. The higher the number, the less the cause explains.</returns>
     private static int Effect(OutageLine outage) =>
-        outage.Cause switch { "primary" => 1, "check" => 2, "stopped" => 3, _ => 0 };
+        outage.Cause switch
+        {
+            "primary" => 1,
+            "check" => 2,
+            "stopped" => 3,
+            _ => 0,
+        };
 
     /// <summary>After a pause, an operator has given another command, and what stops first belongs to what
     /// follows.</summary>
@@ -65,7 +80,8 @@ internal sealed class IncidentTable
             && (Effect(next) > 0 || incident.Find(o => Effect(o) == 0) is not { } lead || lead.Cause == next.Cause);
     }
 
-    private static string Lasted(OutageLine outage) => outage.IsExact ? TimelineReport.Seconds(outage.Seconds)
+    private static string Lasted(OutageLine outage) =>
+        outage.IsExact ? TimelineReport.Seconds(outage.Seconds)
         : outage.Seconds > 0 ? $"over {TimelineReport.Seconds(outage.Seconds)}"
         : "unknown";
 
@@ -73,11 +89,15 @@ internal sealed class IncidentTable
     {
         var lead = incident.OrderBy(Effect).ThenByDescending(o => o.Seconds).First();
         var longest = incident.MaxBy(o => o.Seconds)!;
-        var end = incident.Exists(o => o.Until is null) ? "(it lasts)"
+        var end = incident.Exists(o => o.Until is null)
+            ? "(it lasts)"
             : incident.OrderByDescending(o => o.Seconds).FirstOrDefault(o => o.Owner is not null)?.Owner ?? "-";
         return
         [
-            TimelineReport.Stamp(incident[0].From), Lasted(longest), lead.Cause.Replace('_', ' '), end,
+            TimelineReport.Stamp(incident[0].From),
+            Lasted(longest),
+            lead.Cause.Replace('_', ' '),
+            end,
             $"{Names(incident)}: {Origin(incident, lead) ?? lead.Why}{FailedStarts(incident)}",
         ];
     }
@@ -85,13 +105,17 @@ internal sealed class IncidentTable
     /// <summary>The beginning of the event that explains more than the stop of any resource; null: none.</summary>
     private string? Origin(List<OutageLine> incident, OutageLine lead)
     {
-        if (lead.Cause is not ("operator" or "primary")) return null;
+        if (lead.Cause is not ("operator" or "primary"))
+            return null;
         var first = incident.Where(o => o.Cause != "check").Min(o => o.Index);
         var before = _history.Effective(first - EntriesBefore, first);
-        var origin = lead.Cause == "operator"
-            ? before.LastOrDefault(e => e.Event is "cluster.stop_requested" or "cluster.start_requested")
-            : before.LastOrDefault(e => e.Event == "database.takeover_begun"
-                && incident.Exists(o => SlotId.TryParse(o.Slot, out var slot) && e.Resource == $"{slot.Resource}"));
+        var origin =
+            lead.Cause == "operator"
+                ? before.LastOrDefault(e => e.Event is "cluster.stop_requested" or "cluster.start_requested")
+                : before.LastOrDefault(e =>
+                    e.Event == "database.takeover_begun"
+                    && incident.Exists(o => SlotId.TryParse(o.Slot, out var slot) && e.Resource == $"{slot.Resource}")
+                );
         return origin is null or { Event: "cluster.start_requested" } ? null : origin.Reason.Split(": ")[0];
     }
 
@@ -104,8 +128,10 @@ internal sealed class IncidentTable
     }
 
     private string FailedStarts(List<OutageLine> incident) =>
-        incident.SelectMany(o => _failures[o.Slot].Where(f => f.At >= o.From && !(f.At > o.Until)))
-            .OrderBy(f => f.Index).ToArray() switch
+        incident
+            .SelectMany(o => _failures[o.Slot].Where(f => f.At >= o.From && !(f.At > o.Until)))
+            .OrderBy(f => f.Index)
+            .ToArray() switch
         {
             [] => "",
             [var one] => $". Then {one.Slot}: {one.Detail}",

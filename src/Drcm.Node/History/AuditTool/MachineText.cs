@@ -9,15 +9,25 @@ internal static class MachineText
     public static void WriteCsv(TextWriter output, IReadOnlyList<string> headings, IEnumerable<object?[]> rows)
     {
         output.Write($"{string.Join(',', headings)}\n");
-        foreach (var row in rows) output.Write($"{string.Join(',', row.Select(Cell))}\n");
+        foreach (var row in rows)
+            output.Write($"{string.Join(',', row.Select(Cell))}\n");
     }
 
     /// <summary>Writes the report as JSON or CSV, if one of them was asked for.</summary>
     /// <returns>False: a table was asked for, and nothing was written.</returns>
-    public static bool TryWriteReport<T>(AuditFormat format, TextWriter output, T report, JsonTypeInfo<T> type, IReadOnlyList<string> headings, IEnumerable<object?[]> rows)
+    public static bool TryWriteReport<T>(
+        AuditFormat format,
+        TextWriter output,
+        T report,
+        JsonTypeInfo<T> type,
+        IReadOnlyList<string> headings,
+        IEnumerable<object?[]> rows
+    )
     {
-        if (format == AuditFormat.Json) output.Write($"{JsonSerializer.Serialize(report, type)}\n");
-        else if (format == AuditFormat.Csv) WriteCsv(output, headings, rows);
+        if (format == AuditFormat.Json)
+            output.Write($"{JsonSerializer.Serialize(report, type)}\n");
+        else if (format == AuditFormat.Csv)
+            WriteCsv(output, headings, rows);
         return format != AuditFormat.Table;
     }
 

@@ -13,16 +13,22 @@ internal static class Maintenance
     {
         using var held = DaemonLocks.TryTakeSpoolToRead(place.SpoolDir);
         ControlRequest request = verb == "verify" ? new AuditVerifyRequest() : new AuditRebuildRequest();
-        if (held is null) return await DaemonAsk.AskAsync(place.RunDir, request);
+        if (held is null)
+            return await DaemonAsk.AskAsync(place.RunDir, request);
         return verb == "verify" ? await VerifyAsync(place) : Rebuild(place);
     }
 
     private static async Task<AuditAnswer> VerifyAsync(AuditPlace place)
     {
         long applied;
-        using (var history = AuditQueries.Open(place.Path)) applied = history.Applied;
+        using (var history = AuditQueries.Open(place.Path))
+            applied = history.Applied;
         var entries = StoredEntries.Read(place.SpoolDir, applied);
-        return await new AuditCheck(place.Path).RunAsync(StoredEntries.OneByOneAsync(entries, CancellationToken.None), live: null, CancellationToken.None);
+        return await new AuditCheck(place.Path).RunAsync(
+            StoredEntries.OneByOneAsync(entries, CancellationToken.None),
+            live: null,
+            CancellationToken.None
+        );
     }
 
     private static AuditAnswer Rebuild(AuditPlace place)
@@ -32,8 +38,12 @@ internal static class Maintenance
         var begin = new LogIndex(entries is [{ IsSnapshot: true } snapshot, ..] ? snapshot.Index : 0);
         AuditRewind.Run(database, begin);
         using var projector = new AuditProjector(database, TimeProvider.System);
-        foreach (var entry in entries) projector.Take(entry);
+        foreach (var entry in entries)
+            projector.Take(entry);
         projector.Commit();
-        return new AuditAnswer(true, [$"rebuilt from entry {begin.Value + 1} to {projector.Applied}; older rows are unchanged"]);
+        return new AuditAnswer(
+            true,
+            [$"rebuilt from entry {begin.Value + 1} to {projector.Applied}; older rows are unchanged"]
+        );
     }
 }

@@ -14,8 +14,10 @@ internal static class NamedHistory
     {
         if (arguments.Verb.Length > 0)
             throw new UsageException($"{arguments.Verb} needs the log of a node; leave out --db");
-        if (arguments.Spool is not null) throw new UsageException("--db and --spool exclude each other");
-        if (!File.Exists(path)) throw new IOException($"there is no file {path}");
+        if (arguments.Spool is not null)
+            throw new UsageException("--db and --spool exclude each other");
+        if (!File.Exists(path))
+            throw new IOException($"there is no file {path}");
         using var file = File.OpenRead(path);
         if (!ReportArchive.IsOne(file))
         {
@@ -44,7 +46,10 @@ internal static class NamedHistory
         }
         catch (Microsoft.Data.Sqlite.SqliteException e)
         {
-            throw new IOException($"the history in {path} is damaged ({e.Message.TrimEnd('.')}); copy the report again, or make a new one", e);
+            throw new IOException(
+                $"the history in {path} is damaged ({e.Message.TrimEnd('.')}); copy the report again, or make a new one",
+                e
+            );
         }
         finally
         {

@@ -5,15 +5,34 @@ namespace Drcm.Node.History.AuditTool;
 /// <param name="IsRunning">The resource was known to run there.</param>
 /// <param name="Since">When the slot got this owner, or lost its last one.</param>
 /// <param name="Index">The assignment's token, or the entry that began the outage.</param>
-internal sealed record OwnerAt(string Slot, string? Owner, bool IsRunning, DateTimeOffset Since, long Index, string Cause, string Why)
+internal sealed record OwnerAt(
+    string Slot,
+    string? Owner,
+    bool IsRunning,
+    DateTimeOffset Since,
+    long Index,
+    string Cause,
+    string Why
+)
 {
     /// <summary>The owner after this entry; null: the slot was not in the configuration.</summary>
     public static OwnerAt? Of(AuditQueries history, string slot, long index)
     {
         var ownership = history.NewestOwnership(slot, index) is { } row && row.Holds(index) ? row : null;
-        var outage = history.NewestOutage(slot, index) is { } gone && gone.Holds(index) ? history.SinceStop(gone) : null;
-        if (outage?.FromIndex > index) outage = null;
-        if (ownership is not null) return new(slot, ownership.Owner, outage is null, ownership.From, ownership.Token, ownership.Cause, ownership.Why);
+        var outage =
+            history.NewestOutage(slot, index) is { } gone && gone.Holds(index) ? history.SinceStop(gone) : null;
+        if (outage?.FromIndex > index)
+            outage = null;
+        if (ownership is not null)
+            return new(
+                slot,
+                ownership.Owner,
+                outage is null,
+                ownership.From,
+                ownership.Token,
+                ownership.Cause,
+                ownership.Why
+            );
         return outage is null ? null : new(slot, null, false, outage.From, outage.FromIndex, outage.Cause, outage.Why);
     }
 }

@@ -14,18 +14,21 @@ internal sealed class PieceWriter(ChannelWriter<string> pieces, CancellationToke
     public override void Write(char value)
     {
         _piece.Append(value);
-        if (_piece.Length >= PieceChars) Hand();
+        if (_piece.Length >= PieceChars)
+            Hand();
     }
 
     public override void Write(string? value)
     {
         _piece.Append(value);
-        if (_piece.Length >= PieceChars) Hand();
+        if (_piece.Length >= PieceChars)
+            Hand();
     }
 
     protected override void Dispose(bool disposing)
     {
-        if (_piece.Length > 0 && !left.IsCancellationRequested) Hand();
+        if (_piece.Length > 0 && !left.IsCancellationRequested)
+            Hand();
         base.Dispose(disposing);
     }
 

@@ -25,9 +25,14 @@ internal sealed class Repairs
 
     public Repairs(AuditQueries history, AuditSpan span)
     {
-        (_history, _after, _upTo, _loggedFrom) =
-            (history, span.After, span.Before, history.RepairsFrom is > 0 and var from ? from : long.MaxValue);
-        _failures = history.Failures(span.After - EntriesAround, Math.Min(span.Before, history.Applied) + EntriesAround)
+        (_history, _after, _upTo, _loggedFrom) = (
+            history,
+            span.After,
+            span.Before,
+            history.RepairsFrom is > 0 and var from ? from : long.MaxValue
+        );
+        _failures = history
+            .Failures(span.After - EntriesAround, Math.Min(span.Before, history.Applied) + EntriesAround)
             .ToLookup(f => f.Slot, StringComparer.Ordinal);
     }
 
@@ -36,21 +41,27 @@ internal sealed class Repairs
     public List<OutageRow> AddTo(string slot, IEnumerable<OutageRow> stored)
     {
         var all = stored.ToList();
-        if (!_failures.Contains(slot)) return all;
+        if (!_failures.Contains(slot))
+            return all;
         var byIndex = all.ToArray();
         foreach (var failures in _failures[slot].GroupBy(f => f.Token))
         {
-            if (_history.NewestOwnership(slot, failures.Key) is not { Started: { } started } owned) continue;
-            if (WasOverBefore(owned)) continue;
+            if (_history.NewestOwnership(slot, failures.Key) is not { Started: { } started } owned)
+                continue;
+            if (WasOverBefore(owned))
+                continue;
             var next = Array.Find(byIndex, o => o.StoredIndex > owned.Token);
             FailureRow[] running = [.. failures.Where(f => f.At > started && !(f.Index > next?.StoredIndex))];
             var ranSince = started;
             foreach (var chain in Chains(running).Where(c => c[0].Index <= _upTo))
             {
                 var repair = Of(owned, chain, ranSince);
-                if (repair.IsExact) ranSince = repair.Until ?? ranSince;
-                if (next is null || chain[^1] != running[^1] || !LeadsTo(repair, chain[^1], next)) all.Add(repair);
-                else all[all.IndexOf(next)] = Joined(repair, next);
+                if (repair.IsExact)
+                    ranSince = repair.Until ?? ranSince;
+                if (next is null || chain[^1] != running[^1] || !LeadsTo(repair, chain[^1], next))
+                    all.Add(repair);
+                else
+                    all[all.IndexOf(next)] = Joined(repair, next);
             }
         }
         return [.. all.OrderBy(o => o.FromIndex)];
@@ -58,7 +69,9 @@ internal sealed class Repairs
 
     /// <summary>The assignment, and the outage that followed it, ended before the reported time. So its failures lead
     /// to none of the outages of that time.</summary>
-    private bool WasOverBefore(OwnershipRow owned) => owned.UntilIndex is { } until && until <= _after
+    private bool WasOverBefore(OwnershipRow owned) =>
+        owned.UntilIndex is { } until
+        && until <= _after
         && _history.NewestOutage(owned.Slot, until)?.Holds(_after) != true;
 
     /// <summary>A failure of a running resource, with the failed starts after it, and with the end of the
@@ -68,22 +81,34 @@ internal sealed class Repairs
         var chains = new List<List<FailureRow>>();
         foreach (var failure in failures)
         {
-            var continues = chains.Count > 0 && chains[^1][^1] is { IsRepaired: false } last
+            var continues =
+                chains.Count > 0
+                && chains[^1][^1] is { IsRepaired: false } last
                 && (last.Index > _loggedFrom || failure.IsOfStart);
-            if (!continues && failure.IsRepaired) continue;
-            if (!continues) chains.Add([]);
+            if (!continues && failure.IsRepaired)
+                continue;
+            if (!continues)
+                chains.Add([]);
             chains[^1].Add(failure);
         }
         return chains;
     }
 
     /// <summary>The owner has not repaired the slot: it had to give it away.</summary>
-    private bool LeadsTo(OutageRow repair, FailureRow last, OutageRow next) => last.Index > _loggedFrom
-        ? !last.IsRepaired
-        : next.From - last.At <= Lag && (next.Cause == "failures" || !repair.IsExact || repair.Until >= next.Since);
+    private bool LeadsTo(OutageRow repair, FailureRow last, OutageRow next) =>
+        last.Index > _loggedFrom
+            ? !last.IsRepaired
+            : next.From - last.At <= Lag && (next.Cause == "failures" || !repair.IsExact || repair.Until >= next.Since);
 
-    private static OutageRow Joined(OutageRow repair, OutageRow next) => repair.From >= next.Since ? next
-        : next with { FromIndex = repair.FromIndex, From = repair.From, Silence = TimeSpan.Zero };
+    private static OutageRow Joined(OutageRow repair, OutageRow next) =>
+        repair.From >= next.Since
+            ? next
+            : next with
+            {
+                FromIndex = repair.FromIndex,
+                From = repair.From,
+                Silence = TimeSpan.Zero,
+            };
 
     /// <summary>The node that ran the scripts knows more than the log. Below feature level 3, only that node knows
     /// when the slot ran again.</summary>
@@ -92,18 +117,29 @@ internal sealed class Repairs
     {
         var (first, last) = (chain[0], chain[^1]);
         var repair = new OutageRow(
-            owned.Slot, first.Index, first.At, TimeSpan.Zero, Cause, first.Reason, last.Index, last.At, owned.Owner)
+            owned.Slot,
+            first.Index,
+            first.At,
+            TimeSpan.Zero,
+            Cause,
+            first.Reason,
+            last.Index,
+            last.At,
+            owned.Owner
+        )
         {
             IsExact = last.Index > _loggedFrom,
         };
         if (repair.IsExact && !last.IsRepaired)
             return repair with { UntilIndex = owned.UntilIndex, Until = owned.Until, Owner = null };
         var failed = chain.FindLast(f => !f.IsRepaired)!;
-        var runs = _history.Runs(
-            owned, first.At - Confirmation, last.At + (repair.IsExact ? Lag : AuditQueries.RepairMax))
-            .Where(r => r.Ended > ranSince).ToArray();
+        var runs = _history
+            .Runs(owned, first.At - Confirmation, last.At + (repair.IsExact ? Lag : AuditQueries.RepairMax))
+            .Where(r => r.Ended > ranSince)
+            .ToArray();
         var start = Array.FindIndex(runs, r => r.IsGoodStart && r.Ended >= failed.At - Lag);
-        if (start < 0) return repair;
+        if (start < 0)
+            return repair;
         var began = runs[Array.FindLastIndex(runs[..start], r => r.IsGoodStart) + 1].Began;
         var until = repair.IsExact ? last.At : runs[start].Ended;
         return repair with { From = began < first.At ? began : first.At, Until = until, IsExact = true };

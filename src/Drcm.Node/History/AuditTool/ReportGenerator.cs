@@ -23,10 +23,14 @@ internal sealed class ReportGenerator(string path, string configFile, TimeProvid
     /// <param name="words">The arguments of <c>drcm audit</c>, without verbs and without the location of the history.</param>
     /// <exception cref="UsageException">The arguments are wrong, or name something that is not in the history.</exception>
     /// <exception cref="IOException">The history cannot be read now.</exception>
-    public async IAsyncEnumerable<string> ReadAsync(string[] words, [EnumeratorCancellation] CancellationToken cancellationToken)
+    public async IAsyncEnumerable<string> ReadAsync(
+        string[] words,
+        [EnumeratorCancellation] CancellationToken cancellationToken
+    )
     {
         var arguments = AuditArguments.Parse(words, wallClock.GetUtcNow());
-        if (arguments.Verb.Length > 0 || arguments.HasPlace) throw new UsageException("a report of a daemon is of its own history; leave out places and verbs");
+        if (arguments.Verb.Length > 0 || arguments.HasPlace)
+            throw new UsageException("a report of a daemon is of its own history; leave out places and verbs");
         arguments = GroupMembers.AddTo(arguments, configFile);
         if (Interlocked.Increment(ref _open) > ReportsMax)
         {
@@ -38,7 +42,8 @@ internal sealed class ReportGenerator(string path, string configFile, TimeProvid
         var made = Task.Run(() => Make(arguments, pieces.Writer, left.Token), CancellationToken.None);
         try
         {
-            await foreach (var piece in pieces.Reader.ReadAllAsync(cancellationToken)) yield return piece;
+            await foreach (var piece in pieces.Reader.ReadAllAsync(cancellationToken))
+                yield return piece;
         }
         finally
         {
@@ -52,7 +57,8 @@ internal sealed class ReportGenerator(string path, string configFile, TimeProvid
     {
         try
         {
-            using (var output = new PieceWriter(pieces, left)) AuditReports.Print(path, arguments, output);
+            using (var output = new PieceWriter(pieces, left))
+                AuditReports.Print(path, arguments, output);
             pieces.Complete();
         }
         catch (Exception e) when (e is SqliteException or AuditDamagedException)

@@ -14,9 +14,11 @@ internal static class StoredEntries
     public static IReadOnlyList<CommittedEntry> Read(string spoolDir, long upTo)
     {
         var log = new StoredLog(spoolDir, LogGenerations.Present(spoolDir).Directory);
-        if (!log.Exists) throw new UsageException($"there is no log in {spoolDir}");
+        if (!log.Exists)
+            throw new UsageException($"there is no log in {spoolDir}");
         var report = log.Verify();
-        if (!report.IsSound) throw new UsageException($"the log in {report.Directory} is damaged; drcm log verify tells where");
+        if (!report.IsSound)
+            throw new UsageException($"the log in {report.Directory} is damaged; drcm log verify tells where");
         var entries = new List<CommittedEntry>();
         var begin = 0L;
         if (report.Snapshot is { } snapshot)
@@ -26,12 +28,16 @@ internal static class StoredEntries
         }
         log.Read(report, begin + 1, Math.Max(report.CommitIndex, upTo), entry =>
         {
-            if (entry.Kind == InspectedKind.Payload && entry.IsEffective == true) entries.Add(new CommittedEntry(entry.Index, entry.Term, entry.Payload.ToArray()));
+            if (entry.Kind == InspectedKind.Payload && entry.IsEffective == true)
+                entries.Add(new CommittedEntry(entry.Index, entry.Term, entry.Payload.ToArray()));
         });
         return entries;
     }
 
-    public static async IAsyncEnumerable<CommittedEntry> OneByOneAsync(IEnumerable<CommittedEntry> entries, [EnumeratorCancellation] CancellationToken cancellationToken)
+    public static async IAsyncEnumerable<CommittedEntry> OneByOneAsync(
+        IEnumerable<CommittedEntry> entries,
+        [EnumeratorCancellation] CancellationToken cancellationToken
+    )
     {
         foreach (var entry in entries)
         {

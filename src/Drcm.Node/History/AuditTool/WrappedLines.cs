@@ -12,7 +12,8 @@ internal sealed class WrappedLines(TextWriter output, int width) : TextWriter
 
     public override void Write(char value)
     {
-        if (value != '\n') _line.Append(value);
+        if (value != '\n')
+            _line.Append(value);
         else
         {
             output.Write($"{Wrapping.Of(_line.ToString(), width)}\n");
@@ -22,7 +23,8 @@ internal sealed class WrappedLines(TextWriter output, int width) : TextWriter
 
     protected override void Dispose(bool disposing)
     {
-        if (disposing) output.Dispose();
+        if (disposing)
+            output.Dispose();
         base.Dispose(disposing);
     }
 }

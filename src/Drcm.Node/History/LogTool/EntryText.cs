@@ -12,7 +12,8 @@ internal static class EntryText
     private const int HexBytesMax = 32;
 
     /// <summary>Why the daemon could not use a payload; null when it could.</summary>
-    public static string? WhyMisread(ReadOnlyMemory<byte> payload) => TryDecode(payload, out _, out var why) ? null : why;
+    public static string? WhyMisread(ReadOnlyMemory<byte> payload) =>
+        TryDecode(payload, out _, out var why) ? null : why;
 
     public static IEnumerable<string> Lines(InspectedEntry entry)
     {
@@ -38,9 +39,18 @@ internal static class EntryText
         }
     }
 
-    public static IEnumerable<EventLine> EventsOf(InspectedEntry entry, EventBatch batch) => batch.Events.Select((e, ordinal) =>
-        EventLines.Of(
-            new LogIndex(entry.Index), ordinal, new Term(entry.Term), batch, e, entry.IsEffective ?? true));
+    public static IEnumerable<EventLine> EventsOf(InspectedEntry entry, EventBatch batch) =>
+        batch.Events.Select(
+            (e, ordinal) =>
+                EventLines.Of(
+                    new LogIndex(entry.Index),
+                    ordinal,
+                    new Term(entry.Term),
+                    batch,
+                    e,
+                    entry.IsEffective ?? true
+                )
+        );
 
     public static bool TryDecode(ReadOnlyMemory<byte> payload, out EventBatch? batch, out string why)
     {
@@ -57,11 +67,14 @@ internal static class EntryText
     }
 
     /// <summary>Local time, as in <c>drcm events</c>.</summary>
-    private static string Time(DateTimeOffset at) => at.ToLocalTime().ToString("yyyy-MM-dd HH:mm:ss.fff", CultureInfo.InvariantCulture);
+    private static string Time(DateTimeOffset at) =>
+        at.ToLocalTime().ToString("yyyy-MM-dd HH:mm:ss.fff", CultureInfo.InvariantCulture);
 
-    private static string Other(InspectedEntry entry, string what, string text) => $"{entry.Index,6}  {"",23}  {what,-20} {text}";
+    private static string Other(InspectedEntry entry, string what, string text) =>
+        $"{entry.Index, 6}  {"", 23}  {what, -20} {text}";
 
-    private static string Hex(ReadOnlyMemory<byte> payload) => payload.Length <= HexBytesMax
-        ? Convert.ToHexStringLower(payload.Span)
-        : $"{Convert.ToHexStringLower(payload.Span[..HexBytesMax])}… ({payload.Length} bytes)";
+    private static string Hex(ReadOnlyMemory<byte> payload) =>
+        payload.Length <= HexBytesMax
+            ? Convert.ToHexStringLower(payload.Span)
+            : $"{Convert.ToHexStringLower(payload.Span[..HexBytesMax])}… ({payload.Length} bytes)";
 }

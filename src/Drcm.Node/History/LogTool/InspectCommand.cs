@@ -11,20 +11,38 @@ internal static class InspectCommand
     public static void Print(StoredLog log, LogReport report, LogPlace place, LogArguments arguments, Stream output)
     {
         var (from, to) = arguments.Range(report.LastIndex);
-        if (arguments.AsJson) PrintJson(log, report, place, from, to, output);
-        else PrintText(log, report, place, from, to, arguments.Log is not null, output);
+        if (arguments.AsJson)
+            PrintJson(log, report, place, from, to, output);
+        else
+            PrintText(log, report, place, from, to, arguments.Log is not null, output);
     }
 
-    private static void PrintText(StoredLog log, LogReport report, LogPlace place, long from, long to, bool isNamed, Stream output)
+    private static void PrintText(
+        StoredLog log,
+        LogReport report,
+        LogPlace place,
+        long from,
+        long to,
+        bool isNamed,
+        Stream output
+    )
     {
-        using var text = new StreamWriter(output, new UTF8Encoding(encoderShouldEmitUTF8Identifier: false), FlushBytes, leaveOpen: true);
+        using var text = new StreamWriter(
+            output,
+            new UTF8Encoding(encoderShouldEmitUTF8Identifier: false),
+            FlushBytes,
+            leaveOpen: true
+        );
         text.Write($"{ReportText.Heading(report, place)}\n\n{ReportText.Files(report)}\n");
         log.Read(report, from, to, entry =>
         {
-            foreach (var line in EntryText.Lines(entry)) text.Write(line + "\n");
+            foreach (var line in EntryText.Lines(entry))
+                text.Write(line + "\n");
         });
         text.Write($"\n{ReportText.Findings(report)}{ReportText.Verdict(report)}\n");
-        if (!isNamed) foreach (var other in SetAsideLog.In(place.SpoolDir)) text.Write($"{other}\n");
+        if (!isNamed)
+            foreach (var other in SetAsideLog.In(place.SpoolDir))
+                text.Write($"{other}\n");
     }
 
     private static void PrintJson(StoredLog log, LogReport report, LogPlace place, long from, long to, Stream output)
@@ -37,7 +55,8 @@ internal static class InspectCommand
         log.Read(report, from, to, entry =>
         {
             JsonSerializer.Serialize(json, LogJsonEntry.Of(entry), LogJson.Default.LogJsonEntry);
-            if (json.BytesPending > FlushBytes) json.Flush();
+            if (json.BytesPending > FlushBytes)
+                json.Flush();
         });
         json.WriteEndArray();
         json.WriteEndObject();

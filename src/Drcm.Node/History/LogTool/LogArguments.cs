@@ -29,15 +29,19 @@ internal sealed record LogArguments
     public static LogArguments Parse(string[] words)
     {
         var arguments = new LogArguments();
-        if (words.Length == 0 || words.Any(w => w is "--help" or "-h" or "-?")) return arguments;
-        if (words[0] is not ("verify" or "inspect")) throw new UsageException($"'{words[0]}' is neither verify nor inspect");
+        if (words.Length == 0 || words.Any(w => w is "--help" or "-h" or "-?"))
+            return arguments;
+        if (words[0] is not ("verify" or "inspect"))
+            throw new UsageException($"'{words[0]}' is neither verify nor inspect");
         arguments = arguments with { Verb = words[0] };
         var options = new OptionWords(words[1..], message => new UsageException(message));
         while (options.Next())
         {
-            long Number() => options.Value() is var text && long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
-                ? number
-                : throw new UsageException($"{options.Name} {text} is not a number");
+            long Number() =>
+                options.Value() is var text
+                && long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
+                    ? number
+                    : throw new UsageException($"{options.Name} {text} is not a number");
             arguments = options.Name switch
             {
                 "--spool" or "--spool-dir" => arguments with { Spool = Path.GetFullPath(options.Value()) },
@@ -50,12 +54,17 @@ internal sealed record LogArguments
                 _ => throw new UsageException($"unknown option {options.Name}"),
             };
         }
-        if (arguments is { Last: not null, From: not null }) throw new UsageException("--last and --from exclude each other");
+        if (arguments is { Last: not null, From: not null })
+            throw new UsageException("--last and --from exclude each other");
         return arguments;
     }
 
     private static string DirectoryName(string text) =>
-        Path.GetFileName(text) == text ? text : throw new UsageException($"--log {text} is not the name of a directory in the spool, as drcm log inspect prints it");
+        Path.GetFileName(text) == text
+            ? text
+            : throw new UsageException(
+                $"--log {text} is not the name of a directory in the spool, as drcm log inspect prints it"
+            );
 
     /// <summary>The range of entries to print.</summary>
     public (long From, long To) Range(long lastIndex)

@@ -16,11 +16,23 @@ internal sealed record LogJsonReport(
     long CommitIndex,
     SnapshotLine? Snapshot,
     ImmutableArray<LogFileLine> Files,
-    ImmutableArray<LogFinding> Findings)
+    ImmutableArray<LogFinding> Findings
+)
 {
-    public static LogJsonReport Of(LogReport report, LogPlace place) => new(
-        report.Directory, report.IsSound, report.Term, place.Vote(report), report.FirstIndex, report.LastIndex, report.FlushedIndex, report.CommitIndex,
-        report.Snapshot, report.Files, report.Findings);
+    public static LogJsonReport Of(LogReport report, LogPlace place) =>
+        new(
+            report.Directory,
+            report.IsSound,
+            report.Term,
+            place.Vote(report),
+            report.FirstIndex,
+            report.LastIndex,
+            report.FlushedIndex,
+            report.CommitIndex,
+            report.Snapshot,
+            report.Files,
+            report.Findings
+        );
 }
 
 /// <param name="Kind"><c>payload</c>, <c>barrier</c>, <c>empty</c>, <c>members</c> or <c>unknown</c>.</param>
@@ -37,23 +49,38 @@ internal sealed record LogJsonEntry(
     string File,
     long Offset,
     ImmutableArray<EventLine> Events,
-    string? Hex)
+    string? Hex
+)
 {
     public static LogJsonEntry Of(InspectedEntry entry)
     {
-        var batch = entry.Kind == InspectedKind.Payload && EntryText.TryDecode(entry.Payload, out var decoded, out _) ? decoded : null;
+        var batch =
+            entry.Kind == InspectedKind.Payload && EntryText.TryDecode(entry.Payload, out var decoded, out _)
+                ? decoded
+                : null;
         return new(
-            entry.Index, entry.Term, entry.Kind, entry.IsCommitted, entry.IsEffective, entry.ExpectedVersion, Path.GetFileName(entry.File), entry.Offset,
+            entry.Index,
+            entry.Term,
+            entry.Kind,
+            entry.IsCommitted,
+            entry.IsEffective,
+            entry.ExpectedVersion,
+            Path.GetFileName(entry.File),
+            entry.Offset,
             batch is null ? [] : [.. EntryText.EventsOf(entry, batch)],
-            batch is null && entry.Payload.Length > 0 ? Convert.ToHexStringLower(entry.Payload.Span) : null);
+            batch is null && entry.Payload.Length > 0 ? Convert.ToHexStringLower(entry.Payload.Span) : null
+        );
     }
 }
 
-internal sealed class SnakeCase<T>() : JsonStringEnumConverter<T>(System.Text.Json.JsonNamingPolicy.SnakeCaseLower, allowIntegerValues: false)
+internal sealed class SnakeCase<T>()
+    : JsonStringEnumConverter<T>(System.Text.Json.JsonNamingPolicy.SnakeCaseLower, allowIntegerValues: false)
     where T : struct, Enum;
 
 [JsonSourceGenerationOptions(
-    PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower, Converters = [typeof(SnakeCase<InspectedKind>), typeof(SnakeCase<FindingKind>)])]
+    PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower,
+    Converters = [typeof(SnakeCase<InspectedKind>), typeof(SnakeCase<FindingKind>)]
+)]
 [JsonSerializable(typeof(LogJsonReport))]
 [JsonSerializable(typeof(LogJsonEntry))]
 internal sealed partial class LogJson : JsonSerializerContext;

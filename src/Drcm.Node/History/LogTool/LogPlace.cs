@@ -17,13 +17,15 @@ internal sealed record LogPlace(string SpoolDir, IReadOnlyDictionary<string, str
         var config = Read(arguments.Config);
         return new(
             arguments.Spool ?? config?.Local.SpoolDir ?? ConfigDefaults.SpoolDir,
-            config?.Definition is { } definition ? NamesOf(definition) : new Dictionary<string, string>());
+            config?.Definition is { } definition ? NamesOf(definition) : new Dictionary<string, string>()
+        );
     }
 
     /// <summary>The member that received this node's vote: its name or, if that is unknown, its identity.</summary>
     public string Vote(LogReport report)
     {
-        if (report.VotedFor.IsEmpty) return "nobody";
+        if (report.VotedFor.IsEmpty)
+            return "nobody";
         var id = Convert.ToHexStringLower(report.VotedFor.AsSpan());
         return Names.GetValueOrDefault(id, $"member {id}");
     }

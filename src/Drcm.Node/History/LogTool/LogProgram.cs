@@ -40,21 +40,37 @@ internal static class LogProgram
         var log = new StoredLog(place.SpoolDir, arguments.Log ?? LogGenerations.Present(place.SpoolDir).Directory);
         if (!log.Exists)
         {
-            throw new UsageException($"there is no log in {place.SpoolDir}: it has no directory {Path.GetFileName(log.Directory)}");
+            throw new UsageException(
+                $"there is no log in {place.SpoolDir}: it has no directory {Path.GetFileName(log.Directory)}"
+            );
         }
         using var held = DaemonLocks.TryTakeSpoolToRead(place.SpoolDir);
         if (held is null && arguments.Verb == "verify")
         {
             Console.Error.WriteLine(
-                $"drcm log: a drcmd runs on {place.SpoolDir}: what it writes at this moment would look damaged; stop it first, or use drcm log inspect");
+                $"drcm log: a drcmd runs on {place.SpoolDir}: what it writes at this moment would look damaged; stop it first, or use drcm log inspect"
+            );
             return Failed;
         }
-        if (held is null) Console.Error.WriteLine($"drcm log: a drcmd runs on {place.SpoolDir}: this shows the moment, and its newest entries may be half written");
+        if (held is null)
+            Console.Error.WriteLine(
+                $"drcm log: a drcmd runs on {place.SpoolDir}: this shows the moment, and its newest entries may be half written"
+            );
         var report = log.Verify(EntryText.WhyMisread);
         using var output = Console.OpenStandardOutput();
-        if (arguments.Verb != "verify") InspectCommand.Print(log, report, place, arguments, output);
-        else if (arguments.AsJson) output.Write([.. JsonSerializer.SerializeToUtf8Bytes(LogJsonReport.Of(report, place), LogJson.Default.LogJsonReport), (byte)'\n']);
-        else output.Write(Encoding.UTF8.GetBytes($"{ReportText.Heading(report, place)}\n\n{ReportText.Files(report)}\n{ReportText.Findings(report)}{ReportText.Verdict(report)}\n"));
+        if (arguments.Verb != "verify")
+            InspectCommand.Print(log, report, place, arguments, output);
+        else if (arguments.AsJson)
+            output.Write([
+                .. JsonSerializer.SerializeToUtf8Bytes(LogJsonReport.Of(report, place), LogJson.Default.LogJsonReport),
+                (byte)'\n',
+            ]);
+        else
+            output.Write(
+                Encoding.UTF8.GetBytes(
+                    $"{ReportText.Heading(report, place)}\n\n{ReportText.Files(report)}\n{ReportText.Findings(report)}{ReportText.Verdict(report)}\n"
+                )
+            );
         return report.IsSound ? Sound : Failed;
     }
 }

@@ -8,20 +8,33 @@ internal static class ReportText
 {
     public static string Heading(LogReport report, LogPlace place)
     {
-        var entries = report.LastIndex < report.FirstIndex ? "no entries" : $"entries {report.FirstIndex} to {report.LastIndex}";
-        var snapshot = report.Snapshot is { } s ? $"snapshot of entry {s.Index} (term {s.Term}, {s.StateBytes} bytes)" : "no snapshot";
+        var entries =
+            report.LastIndex < report.FirstIndex ? "no entries" : $"entries {report.FirstIndex} to {report.LastIndex}";
+        var snapshot = report.Snapshot is { } s
+            ? $"snapshot of entry {s.Index} (term {s.Term}, {s.StateBytes} bytes)"
+            : "no snapshot";
         return $"Log in {report.Directory}\n"
             + $"term {report.Term}, vote for {place.Vote(report)}; {snapshot}; {entries}, acknowledged to {report.FlushedIndex}, committed to {report.CommitIndex}";
     }
 
-    public static string Files(LogReport report) => TextColumns.Render(
-    [
-        ["FILE", "BYTES", "ENTRIES", "TERMS", "STATE", "HOLDS"],
-        .. report.Files.Select(f => new[]
-        {
-            f.Name, $"{f.Bytes}", Span(f.FirstIndex, f.LastIndex), Span(f.FirstTerm, f.LastTerm), f.IsRefused ? "DAMAGED" : "sound", f.Holds,
-        }),
-    ], alignsNumbers: true);
+    public static string Files(LogReport report) =>
+        TextColumns.Render(
+            [
+                ["FILE", "BYTES", "ENTRIES", "TERMS", "STATE", "HOLDS"],
+                .. report.Files.Select(f =>
+                    new[]
+                    {
+                        f.Name,
+                        $"{f.Bytes}",
+                        Span(f.FirstIndex, f.LastIndex),
+                        Span(f.FirstTerm, f.LastTerm),
+                        f.IsRefused ? "DAMAGED" : "sound",
+                        f.Holds,
+                    }
+                ),
+            ],
+            alignsNumbers: true
+        );
 
     public static string Findings(LogReport report)
     {
@@ -29,8 +42,11 @@ internal static class ReportText
         foreach (var finding in report.Findings.OrderByDescending(f => f.Kind))
         {
             var word = finding.Kind == FindingKind.Refused ? "DAMAGED" : "note   ";
-            text.Append($"{word}  {finding.File}, byte {finding.Offset}: {finding.Problem}\n         {finding.Meaning}\n");
-            if (finding.Remedy.Length > 0) text.Append($"         remedy: {finding.Remedy}\n");
+            text.Append(
+                $"{word}  {finding.File}, byte {finding.Offset}: {finding.Problem}\n         {finding.Meaning}\n"
+            );
+            if (finding.Remedy.Length > 0)
+                text.Append($"         remedy: {finding.Remedy}\n");
             text.Append('\n');
         }
         return text.ToString();
@@ -45,12 +61,13 @@ internal static class ReportText
             : $"Sound: {report.Files.Length} files, {bytes} bytes read. A daemon opens this log with everything that was acknowledged.";
     }
 
-    private static string Span(long? from, long? to) => (from, to) switch
-    {
-        (null, null) => "",
-        (null, { } last) => $"to {last}",
-        ({ } first, { } last) when last < first => "none",
-        ({ } first, { } last) when last == first => $"{first}",
-        _ => $"{from} - {to}",
-    };
+    private static string Span(long? from, long? to) =>
+        (from, to) switch
+        {
+            (null, null) => "",
+            (null, { } last) => $"to {last}",
+            ({ } first, { } last) when last < first => "none",
+            ({ } first, { } last) when last == first => $"{first}",
+            _ => $"{from} - {to}",
+        };
 }

@@ -12,7 +12,8 @@ internal sealed record SetAsideLog(string Name, long FirstIndex, long LastIndex,
     /// <summary>The newest first.</summary>
     /// <exception cref="IOException">The spool cannot be read.</exception>
     public static IEnumerable<SetAsideLog> In(string spoolDir) =>
-        LogGenerations.SetAside(spoolDir, LogGenerations.Present(spoolDir))
+        LogGenerations
+            .SetAside(spoolDir, LogGenerations.Present(spoolDir))
             .Select(name => Inspect(new StoredLog(spoolDir, name), name));
 
     /// <summary>For people.</summary>
@@ -32,13 +33,20 @@ internal sealed record SetAsideLog(string Name, long FirstIndex, long LastIndex,
     private static SetAsideLog Inspect(StoredLog log, string name)
     {
         var report = log.Verify();
-        return new SetAsideLog(name, report.FirstIndex, report.LastIndex, report.IsSound ? CountUncommitted(log, report) : null);
+        return new SetAsideLog(
+            name,
+            report.FirstIndex,
+            report.LastIndex,
+            report.IsSound ? CountUncommitted(log, report) : null
+        );
     }
 
     private static int CountUncommitted(StoredLog log, LogReport report)
     {
         var count = 0;
-        log.Read(report, report.CommitIndex + 1, report.LastIndex, entry => count += entry.Kind == InspectedKind.Payload ? 1 : 0);
+        log.Read(report, report.CommitIndex + 1, report.LastIndex, entry =>
+            count += entry.Kind == InspectedKind.Payload ? 1 : 0
+        );
         return count;
     }
 }

@@ -20,26 +20,36 @@ internal sealed class EventMeter(NodeId self)
 
     /// <param name="isNews">False: from before this daemon's start.</param>
     /// <param name="heardAgo">Time since the newest keep-alive of a node; null: none arrived.</param>
-    public void Applied(TimeSpan now, ClusterState state, ImmutableArray<AppliedEvent> events, bool isNews, Func<NodeId, TimeSpan?> heardAgo)
+    public void Applied(
+        TimeSpan now,
+        ClusterState state,
+        ImmutableArray<AppliedEvent> events,
+        bool isNews,
+        Func<NodeId, TimeSpan?> heardAgo
+    )
     {
         if (!isNews)
         {
             Restored(state);
             return;
         }
-        lock (_outagesLock) _outages.Applied(now, state, events, heardAgo);
+        lock (_outagesLock)
+            _outages.Applied(now, state, events, heardAgo);
         foreach (var applied in events)
         {
-            if (!applied.IsEffective) continue;
+            if (!applied.IsEffective)
+                continue;
             Interlocked.Increment(ref _events[EventNames.All.IndexOf(EventNames.Of(applied.Event.Event))]);
-            if (applied.Event.Event is NodeDown down && heardAgo(down.Node) is { } silence) NodeMeters.Detected(silence);
+            if (applied.Event.Event is NodeDown down && heardAgo(down.Node) is { } silence)
+                NodeMeters.Detected(silence);
         }
         foreach (var move in _timer.Applied(now, state, events, heardAgo))
         {
             Interlocked.Increment(ref (move.IsFailback ? _failbacks : _takeovers)[(int)move.Cause]);
             NodeMeters.Moved(move);
             // A node that was cut off learns of the move when it returns, and has not measured it.
-            if (state.Nodes.GetValueOrDefault(self)?.Status == NodeStatus.Up) _failovers.Add(now, move);
+            if (state.Nodes.GetValueOrDefault(self)?.Status == NodeStatus.Up)
+                _failovers.Add(now, move);
         }
     }
 
@@ -49,17 +59,20 @@ internal sealed class EventMeter(NodeId self)
     public void Restored(ClusterState state)
     {
         _timer.Skip(state);
-        lock (_outagesLock) _outages.Skip(MonotonicClock.Now, state);
+        lock (_outagesLock)
+            _outages.Skip(MonotonicClock.Now, state);
     }
 
     /// <inheritdoc cref="OutageTimer.Read"/>
     public Dictionary<string, TimeSpan> Outages()
     {
-        lock (_outagesLock) return _outages.Read(MonotonicClock.Now);
+        lock (_outagesLock)
+            return _outages.Read(MonotonicClock.Now);
     }
 
     /// <summary>All event names, including those with a count of zero: a monitoring system sees the first increase only if it has seen the zero.</summary>
-    public IEnumerable<(string Name, long Count)> Events() => EventNames.All.Select((e, i) => (e, Interlocked.Read(ref _events[i])));
+    public IEnumerable<(string Name, long Count)> Events() =>
+        EventNames.All.Select((e, i) => (e, Interlocked.Read(ref _events[i])));
 
     public IEnumerable<(AuditCause Cause, long Count)> Takeovers() => Counts(_takeovers);
 

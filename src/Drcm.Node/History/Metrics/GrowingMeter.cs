@@ -27,7 +27,8 @@ internal sealed class GrowingMeter : IDisposable
     {
         lock (_growing)
         {
-            if (_isDisposed || series <= _meter.SeriesMax) return;
+            if (_isDisposed || series <= _meter.SeriesMax)
+                return;
             _meter.Dispose();
             _meter = new SeriesMeter(2 * series);
             _addInstruments(_meter);
@@ -41,7 +42,8 @@ internal sealed class GrowingMeter : IDisposable
         lock (_growing)
         {
             _used.UnionWith(series);
-            if (_used.Count <= _meter.SeriesMax) return;
+            if (_used.Count <= _meter.SeriesMax)
+                return;
             MakeRoom(_used.Count);
             _used.IntersectWith(series);
         }

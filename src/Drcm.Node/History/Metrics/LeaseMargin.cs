@@ -16,7 +16,8 @@ internal sealed class LeaseMargin
     public void Moved(TimeSpan now, TimeSpan? end)
     {
         Turn(now);
-        if (_end is { } former) Note(end is null ? TimeSpan.Zero : former - now);
+        if (_end is { } former)
+            Note(end is null ? TimeSpan.Zero : former - now);
         _end = end;
     }
 
@@ -24,7 +25,8 @@ internal sealed class LeaseMargin
     public TimeSpan Read(TimeSpan now)
     {
         Turn(now);
-        if (_end is not { } end) return TimeSpan.Zero;
+        if (_end is not { } end)
+            return TimeSpan.Zero;
         Note(end - now);
         return _least < _formerLeast ? _least : _formerLeast;
     }
@@ -32,12 +34,14 @@ internal sealed class LeaseMargin
     private void Note(TimeSpan left)
     {
         var real = left > TimeSpan.Zero ? left : TimeSpan.Zero;
-        if (real < _least) _least = real;
+        if (real < _least)
+            _least = real;
     }
 
     private void Turn(TimeSpan now)
     {
-        if (now - _spanBegan < Span) return;
+        if (now - _spanBegan < Span)
+            return;
         _formerLeast = now - _spanBegan < Span * 2 ? _least : TimeSpan.MaxValue;
         _least = TimeSpan.MaxValue;
         _spanBegan = now;

@@ -22,29 +22,51 @@ internal static class NodeMeters
     private static readonly Meter Meter = new(Name);
 
     private static readonly Histogram<double> Detection = Histogram(
-        "drcm_detection_duration", Buckets, "From the newest keep-alive of a node heard here to the commit of its death.");
+        "drcm_detection_duration",
+        Buckets,
+        "From the newest keep-alive of a node heard here to the commit of its death."
+    );
 
     private static readonly Histogram<double> Takeover = Histogram(
-        "drcm_takeover_duration", Buckets, "From the loss or stop of a slot's owner to its start on a backup node. A dead owner counts as lost from its newest keep-alive.");
+        "drcm_takeover_duration",
+        Buckets,
+        "From the loss or stop of a slot's owner to its start on a backup node. A dead owner counts as lost from its newest keep-alive."
+    );
 
     private static readonly Histogram<double> Failback = Histogram(
-        "drcm_failback_duration", Buckets, "From the loss or stop of a slot's owner to its start on its home node.");
+        "drcm_failback_duration",
+        Buckets,
+        "From the loss or stop of a slot's owner to its start on its home node."
+    );
 
     private static readonly Histogram<double> Actions = Histogram(
-        "drcm_action_duration", ActionBuckets, "Runs of scripts and of the daemon's built-in actions, by result.");
+        "drcm_action_duration",
+        ActionBuckets,
+        "Runs of scripts and of the daemon's built-in actions, by result."
+    );
 
     public static void Detected(TimeSpan silence) => Detection.Record(silence.TotalSeconds);
 
     public static void Moved(Move move) =>
         (move.IsFailback ? Failback : Takeover).Record(
-            move.Duration.TotalSeconds, new KeyValuePair<string, object?>("kind", move.Kind.Word()), new KeyValuePair<string, object?>("cause", move.Cause.Word()));
+            move.Duration.TotalSeconds,
+            new KeyValuePair<string, object?>("kind", move.Kind.Word()),
+            new KeyValuePair<string, object?>("cause", move.Cause.Word())
+        );
 
-    public static void Acted(ActionRequest request, ActionOutcome outcome, TimeSpan began) => Actions.Record(
-        (MonotonicClock.Now - began).TotalSeconds,
-        new KeyValuePair<string, object?>("kind", request.Resource.Id.Kind.Word()),
-        new KeyValuePair<string, object?>("action", StatusReport.Word(request.Kind)),
-        new KeyValuePair<string, object?>("outcome", StatusReport.Word(outcome)));
+    public static void Acted(ActionRequest request, ActionOutcome outcome, TimeSpan began) =>
+        Actions.Record(
+            (MonotonicClock.Now - began).TotalSeconds,
+            new KeyValuePair<string, object?>("kind", request.Resource.Id.Kind.Word()),
+            new KeyValuePair<string, object?>("action", StatusReport.Word(request.Kind)),
+            new KeyValuePair<string, object?>("outcome", StatusReport.Word(outcome))
+        );
 
     private static Histogram<double> Histogram(string name, double[] buckets, string help) =>
-        Meter.CreateHistogram(name, "s", help, advice: new InstrumentAdvice<double> { HistogramBucketBoundaries = buckets });
+        Meter.CreateHistogram(
+            name,
+            "s",
+            help,
+            advice: new InstrumentAdvice<double> { HistogramBucketBoundaries = buckets }
+        );
 }

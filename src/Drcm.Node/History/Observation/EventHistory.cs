@@ -25,7 +25,12 @@ internal sealed class EventHistory
     /// <summary>On the loop's thread.</summary>
     /// <param name="state">The state after the entry.</param>
     public void Add(
-        LogIndex index, Term term, EventBatch batch, ImmutableArray<AppliedEvent> events, ClusterState state)
+        LogIndex index,
+        Term term,
+        EventBatch batch,
+        ImmutableArray<AppliedEvent> events,
+        ClusterState state
+    )
     {
         lock (_lock)
         {
@@ -46,7 +51,8 @@ internal sealed class EventHistory
     {
         get
         {
-            lock (_lock) return _snapshotAt < DroppedUpTo ? _snapshotAt : DroppedUpTo;
+            lock (_lock)
+                return _snapshotAt < DroppedUpTo ? _snapshotAt : DroppedUpTo;
         }
     }
 
@@ -67,14 +73,16 @@ internal sealed class EventHistory
     {
         lock (_lock)
         {
-            if (index > _snapshotAt) _snapshotAt = index;
+            if (index > _snapshotAt)
+                _snapshotAt = index;
         }
     }
 
     /// <summary>What happened too often within the last hour, and the time of a conflict in it.</summary>
     public (ImmutableArray<Flap> Flapping, DateTimeOffset? ConflictAt) LastHour(DateTimeOffset wall)
     {
-        lock (_lock) return (_flaps.At(wall), _flaps.ConflictAt(wall));
+        lock (_lock)
+            return (_flaps.At(wall), _flaps.ConflictAt(wall));
     }
 
     /// <summary>Entries after <paramref name="after"/>, and a task that completes when there are more.</summary>

@@ -37,8 +37,12 @@ internal static partial class MonotonicClock
     private static TimeSpan Read(int clock)
     {
         if (ClockGetTime(clock, out var time) != 0)
-            throw new InvalidOperationException($"clock_gettime({clock}) failed with errno {Marshal.GetLastPInvokeError()}");
-        return new TimeSpan((time.Seconds * TimeSpan.TicksPerSecond) + (time.Nanoseconds / TimeSpan.NanosecondsPerTick));
+            throw new InvalidOperationException(
+                $"clock_gettime({clock}) failed with errno {Marshal.GetLastPInvokeError()}"
+            );
+        return new TimeSpan(
+            (time.Seconds * TimeSpan.TicksPerSecond) + (time.Nanoseconds / TimeSpan.NanosecondsPerTick)
+        );
     }
 
     [LibraryImport("libc", EntryPoint = "clock_gettime", SetLastError = true)]

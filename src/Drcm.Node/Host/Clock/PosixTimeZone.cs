@@ -15,7 +15,13 @@ internal static partial class PosixTimeZone
     public static void Use()
     {
         TimeZoneInfo.ClearCachedData();
-        if (Environment.GetEnvironmentVariable(Variable) is not { Length: > 0 } zone || zone[0] is ':' or '/' || File.Exists($"/usr/share/zoneinfo/{zone}") || FileOf(zone) is not { } file) return;
+        if (
+            Environment.GetEnvironmentVariable(Variable) is not { Length: > 0 } zone
+            || zone[0] is ':' or '/'
+            || File.Exists($"/usr/share/zoneinfo/{zone}")
+            || FileOf(zone) is not { } file
+        )
+            return;
         var path = Path.GetTempFileName();
         try
         {
@@ -37,16 +43,33 @@ internal static partial class PosixTimeZone
     private static byte[]? FileOf(string zone)
     {
         var parts = Pattern().Match(zone);
-        if (!parts.Success) return null;
-        var offset = TimeSpan.FromHours(Number("hours")) + TimeSpan.FromMinutes(Number("minutes")) + TimeSpan.FromSeconds(Number("seconds"));
+        if (!parts.Success)
+            return null;
+        var offset =
+            TimeSpan.FromHours(Number("hours"))
+            + TimeSpan.FromMinutes(Number("minutes"))
+            + TimeSpan.FromSeconds(Number("seconds"));
         var name = Encoding.ASCII.GetBytes(parts.Groups["name"].Value.Trim('<', '>') + "\0");
         var rule = parts.Groups["summer"].Length > 0 && parts.Groups["rule"].Length == 0 ? DefaultRule : "";
         byte[] place = [.. new byte[8], 0, .. new byte[4], 0, 0];
         BinaryPrimitives.WriteInt64BigEndian(place, int.MinValue);
-        BinaryPrimitives.WriteInt32BigEndian(place.AsSpan(9), (int)(parts.Groups["sign"].Value == "-" ? offset : -offset).TotalSeconds);
-        return [.. Header(0, 0, 0), .. Header(1, 1, name.Length), .. place, .. name, .. Encoding.ASCII.GetBytes($"\n{zone}{rule}\n")];
+        BinaryPrimitives.WriteInt32BigEndian(
+            place.AsSpan(9),
+            (int)(parts.Groups["sign"].Value == "-" ? offset : -offset).TotalSeconds
+        );
+        return
+        [
+            .. Header(0, 0, 0),
+            .. Header(1, 1, name.Length),
+            .. place,
+            .. name,
+            .. Encoding.ASCII.GetBytes($"\n{zone}{rule}\n"),
+        ];
 
-        int Number(string group) => int.TryParse(parts.Groups[group].Value, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : 0;
+        int Number(string group) =>
+            int.TryParse(parts.Groups[group].Value, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
+                ? number
+                : 0;
     }
 
     private static byte[] Header(int transitions, int types, int characters)
@@ -59,6 +82,10 @@ internal static partial class PosixTimeZone
         return header;
     }
 
-    [GeneratedRegex(@"^(?<name>[A-Za-z]{3,}|<[A-Za-z0-9+-]{3,}>)(?<sign>[+-]?)(?<hours>\d{1,2})(:(?<minutes>\d\d)(:(?<seconds>\d\d))?)?((?<summer>[A-Za-z]{3,}|<[A-Za-z0-9+-]{3,}>)[^,\s]*(?<rule>,\S+)?)?$", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex(
+        @"^(?<name>[A-Za-z]{3,}|<[A-Za-z0-9+-]{3,}>)(?<sign>[+-]?)(?<hours>\d{1,2})(:(?<minutes>\d\d)(:(?<seconds>\d\d))?)?((?<summer>[A-Za-z]{3,}|<[A-Za-z0-9+-]{3,}>)[^,\s]*(?<rule>,\S+)?)?$",
+        RegexOptions.ExplicitCapture,
+        matchTimeoutMilliseconds: 1000
+    )]
     private static partial Regex Pattern();
 }

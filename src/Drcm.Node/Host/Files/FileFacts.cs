@@ -20,19 +20,33 @@ internal sealed partial record FileFacts(uint User, ulong Device, ulong Inode, l
     public static unsafe FileFacts? Of(string path, bool followsLink = true)
     {
         // statx(2)
-        const int bytes = 256, user = 20, mode = 28, inode = 32, birth = 80, device = 136;
-        const uint wanted = 0xfff, hasBirth = 0x800, kinds = 0xf000, regular = 0x8000;
+        const int bytes = 256,
+            user = 20,
+            mode = 28,
+            inode = 32,
+            birth = 80,
+            device = 136;
+        const uint wanted = 0xfff,
+            hasBirth = 0x800,
+            kinds = 0xf000,
+            regular = 0x8000;
         var answer = stackalloc byte[bytes];
         fixed (byte* name = Encoding.UTF8.GetBytes(path + '\0'))
         {
-            if (RawPosix.Status(CurrentDirectory, name, followsLink ? 0 : NoFollow, wanted, answer) != 0) return null;
+            if (RawPosix.Status(CurrentDirectory, name, followsLink ? 0 : NoFollow, wanted, answer) != 0)
+                return null;
         }
-        var born = (Unsafe.ReadUnaligned<uint>(answer) & hasBirth) == 0
-            ? 0
-            : (Unsafe.ReadUnaligned<long>(answer + birth) * 1_000_000_000) + Unsafe.ReadUnaligned<uint>(answer + birth + sizeof(long));
+        var born =
+            (Unsafe.ReadUnaligned<uint>(answer) & hasBirth) == 0
+                ? 0
+                : (Unsafe.ReadUnaligned<long>(answer + birth) * 1_000_000_000)
+                    + Unsafe.ReadUnaligned<uint>(answer + birth + sizeof(long));
         return new FileFacts(
-            Unsafe.ReadUnaligned<uint>(answer + user), Unsafe.ReadUnaligned<ulong>(answer + device),
-            Unsafe.ReadUnaligned<ulong>(answer + inode), born)
+            Unsafe.ReadUnaligned<uint>(answer + user),
+            Unsafe.ReadUnaligned<ulong>(answer + device),
+            Unsafe.ReadUnaligned<ulong>(answer + inode),
+            born
+        )
         {
             IsRegular = (Unsafe.ReadUnaligned<ushort>(answer + mode) & kinds) == regular,
         };

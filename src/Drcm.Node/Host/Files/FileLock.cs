@@ -25,9 +25,7 @@ internal static partial class FileLock
     public static SafeFileHandle Wait(string path)
     {
         var file = Open(path, Posix.ReadWrite | Posix.Create);
-        while (Lock(file, Exclusive) != 0 && Marshal.GetLastPInvokeError() == Posix.Eintr)
-        {
-        }
+        while (Lock(file, Exclusive) != 0 && Marshal.GetLastPInvokeError() == Posix.Eintr) { }
         return file;
     }
 
@@ -37,7 +35,8 @@ internal static partial class FileLock
     private static SafeFileHandle? TryTake(string path, int flags)
     {
         var file = Open(path, flags);
-        if (Lock(file, Exclusive | DoNotWait) == 0) return file;
+        if (Lock(file, Exclusive | DoNotWait) == 0)
+            return file;
         file.Dispose();
         return null;
     }
@@ -45,7 +44,9 @@ internal static partial class FileLock
     private static SafeFileHandle Open(string path, int flags)
     {
         var file = Open(path, flags | Posix.CloseOnExec, OwnerOnly);
-        return file.IsInvalid ? throw new IOException($"{path}: {Posix.Describe(Marshal.GetLastPInvokeError())}") : file;
+        return file.IsInvalid
+            ? throw new IOException($"{path}: {Posix.Describe(Marshal.GetLastPInvokeError())}")
+            : file;
     }
 
     [LibraryImport("libc", EntryPoint = "open", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]

@@ -30,12 +30,15 @@ internal static partial class HostAuthorities
     /// <remarks>Call it before the first use of a certificate, and before other threads read the environment.</remarks>
     public static void HideFromRuntime()
     {
-        var former = Array.ConvertAll(
-            [FileVariable, DirectoriesVariable], name => (name, value: Environment.GetEnvironmentVariable(name)));
-        foreach (var (name, _) in former) _ = setenv(name, "/dev/null", overwrite: 1);
+        var former = Array.ConvertAll([FileVariable, DirectoriesVariable], name =>
+            (name, value: Environment.GetEnvironmentVariable(name))
+        );
+        foreach (var (name, _) in former)
+            _ = setenv(name, "/dev/null", overwrite: 1);
         using (var store = new X509Store(StoreName.Root, StoreLocation.LocalMachine, OpenFlags.ReadOnly))
             _ = store.Certificates;
-        foreach (var (name, value) in former) _ = value is null ? unsetenv(name) : setenv(name, value, overwrite: 1);
+        foreach (var (name, value) in former)
+            _ = value is null ? unsetenv(name) : setenv(name, value, overwrite: 1);
     }
 
     /// <summary>Accepts certificates of the host's authorities. Lists of revoked ones are on the internet, which a site
@@ -46,7 +49,8 @@ internal static partial class HostAuthorities
             _known = known = new Known(MonotonicClock.Now, Read());
         var policy = new X509ChainPolicy
         {
-            TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck,
+            TrustMode = X509ChainTrustMode.CustomRootTrust,
+            RevocationMode = X509RevocationMode.NoCheck,
         };
         policy.CustomTrustStore.AddRange(known.Authorities);
         return policy;
@@ -58,22 +62,36 @@ internal static partial class HostAuthorities
 
     /// <summary>Files that cannot be read and damaged certificates are left out.</summary>
     internal static X509Certificate2[] In(IEnumerable<string> directories, IEnumerable<string> files) =>
-    [
-        .. directories.SelectMany(d => BestEffort.Read(() => Directory.GetFiles(d), [])).Concat(files)
-            .SelectMany(path => Blocks(BestEffort.Read(() => File.ReadAllText(path), "")))
-            // Most are there three times: in a bundle, under their name, and under their hash.
-            .Distinct(StringComparer.Ordinal).Select(Parse).OfType<X509Certificate2>(),
-    ];
+        [
+            .. directories
+                .SelectMany(d => BestEffort.Read(() => Directory.GetFiles(d), []))
+                .Concat(files)
+                .SelectMany(path => Blocks(BestEffort.Read(() => File.ReadAllText(path), "")))
+                // Most are there three times: in a bundle, under their name, and under their hash.
+                .Distinct(StringComparer.Ordinal)
+                .Select(Parse)
+                .OfType<X509Certificate2>(),
+        ];
 
-    private static X509Certificate2[] Read() => In(
-        (Environment.GetEnvironmentVariable(DirectoriesVariable) ?? UsualDirectory).Split(':', StringSplitOptions.RemoveEmptyEntries),
-        Environment.GetEnvironmentVariable(FileVariable) is { Length: > 0 } file ? [file] : UsualFiles);
+    private static X509Certificate2[] Read() =>
+        In(
+            (Environment.GetEnvironmentVariable(DirectoriesVariable) ?? UsualDirectory).Split(
+                ':',
+                StringSplitOptions.RemoveEmptyEntries
+            ),
+            Environment.GetEnvironmentVariable(FileVariable) is { Length: > 0 } file ? [file] : UsualFiles
+        );
 
     private static IEnumerable<string> Blocks(string text)
     {
-        for (var rest = text.AsMemory(); PemEncoding.TryFind(rest.Span, out var found); rest = rest[found.Location.End..])
+        for (
+            var rest = text.AsMemory();
+            PemEncoding.TryFind(rest.Span, out var found);
+            rest = rest[found.Location.End..]
+        )
         {
-            if (rest.Span[found.Label] is "CERTIFICATE") yield return rest[found.Location].ToString();
+            if (rest.Span[found.Label] is "CERTIFICATE")
+                yield return rest[found.Location].ToString();
         }
     }
 

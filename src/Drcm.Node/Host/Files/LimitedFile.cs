@@ -15,12 +15,14 @@ internal static class LimitedFile
     public static byte[] Bytes(string path, int bytesMax)
     {
         using var file = File.OpenRead(path);
-        if (file.CanSeek && file.Length > bytesMax) throw new FileTooLargeException(bytesMax);
+        if (file.CanSeek && file.Length > bytesMax)
+            throw new FileTooLargeException(bytesMax);
         using var content = new MemoryStream();
         var piece = new byte[PieceBytes];
         for (var count = file.Read(piece); count > 0; count = file.Read(piece))
         {
-            if (content.Length + count > bytesMax) throw new FileTooLargeException(bytesMax);
+            if (content.Length + count > bytesMax)
+                throw new FileTooLargeException(bytesMax);
             content.Write(piece, 0, count);
         }
         return content.ToArray();

@@ -15,7 +15,8 @@ internal readonly unsafe partial record struct Ownership(uint User, uint Group)
     {
         get
         {
-            lock (Asking) return $"{NameOf(UserWith(User), User)}:{NameOf(GroupWith(Group), Group)}";
+            lock (Asking)
+                return $"{NameOf(UserWith(User), User)}:{NameOf(GroupWith(Group), Group)}";
         }
     }
 
@@ -23,7 +24,12 @@ internal readonly unsafe partial record struct Ownership(uint User, uint Group)
     public static Ownership Of(string path)
     {
         // statx(2)
-        const int currentDirectory = -100, noFollow = 0x100, wanted = 0x18, words = 64, user = 5, group = 6;
+        const int currentDirectory = -100,
+            noFollow = 0x100,
+            wanted = 0x18,
+            words = 64,
+            user = 5,
+            group = 6;
         var answer = stackalloc uint[words];
         Check(Status(currentDirectory, path, noFollow, wanted, answer), path);
         return new Ownership(answer[user], answer[group]);
@@ -32,7 +38,8 @@ internal readonly unsafe partial record struct Ownership(uint User, uint Group)
     /// <returns>Null: this host lacks the user or the group.</returns>
     public static Ownership? Find(string names)
     {
-        if (names.Split(':') is not [var userName, var groupName]) return null;
+        if (names.Split(':') is not [var userName, var groupName])
+            return null;
         lock (Asking)
         {
             var user = UserNamed(userName);
@@ -49,7 +56,8 @@ internal readonly unsafe partial record struct Ownership(uint User, uint Group)
 
     private static void Check(int result, string path)
     {
-        if (result != 0) throw new IOException($"{path}: {Marshal.GetLastPInvokeErrorMessage()}");
+        if (result != 0)
+            throw new IOException($"{path}: {Marshal.GetLastPInvokeErrorMessage()}");
     }
 
     [LibraryImport("libc", EntryPoint = "statx", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]

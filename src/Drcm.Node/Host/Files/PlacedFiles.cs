@@ -19,9 +19,11 @@ internal sealed class PlacedFiles
     private readonly Stack<Action> _undo = new();
 
     /// <summary>A name for keeping what is at this path.</summary>
-    public static string FreeNameBeside(string path) => Enumerable.Range(1, int.MaxValue)
-        .Select(n => n == 1 ? path + Kept : $"{path}{Kept}.{n}")
-        .First(name => !Path.Exists(name));
+    public static string FreeNameBeside(string path) =>
+        Enumerable
+            .Range(1, int.MaxValue)
+            .Select(n => n == 1 ? path + Kept : $"{path}{Kept}.{n}")
+            .First(name => !Path.Exists(name));
 
     /// <summary>Stores a file of another node, unless it may not travel or a link is in its way.</summary>
     /// <param name="node">The name of this node.</param>
@@ -30,16 +32,22 @@ internal sealed class PlacedFiles
     {
         var (path, content, rights, folderRights) = order.File;
         var (mode, owner) = (rights.Mode, Ownership.Find(rights.Owner));
-        if (TravellingFiles.WhyNot(path, directory, mode) is { } why) return new(node, path, CopyOutcome.LeftOut, why);
+        if (TravellingFiles.WhyNot(path, directory, mode) is { } why)
+            return new(node, path, CopyOutcome.LeftOut, why);
         var folders = TravellingFiles.FoldersOf(path, directory);
         if (folders.Append(path).FirstOrDefault(p => new FileInfo(p).LinkTarget is not null) is { } link)
             return new(node, path, CopyOutcome.LeftOut, $"{link} is a link on {node}");
-        if (Directory.Exists(path)) return new(node, path, CopyOutcome.LeftOut, $"it is a directory on {node}");
+        if (Directory.Exists(path))
+            return new(node, path, CopyOutcome.LeftOut, $"it is a directory on {node}");
         var present = new FileInfo(path);
         // A pipe has no length, so it is never opened.
-        if (present.Exists && present.UnixFileMode == mode && present.Length == content.Length
+        if (
+            present.Exists
+            && present.UnixFileMode == mode
+            && present.Length == content.Length
             && (owner is null || owner == Ownership.Of(path))
-            && (content.Length == 0 || File.ReadAllBytes(path).AsSpan().SequenceEqual(content)))
+            && (content.Length == 0 || File.ReadAllBytes(path).AsSpan().SequenceEqual(content))
+        )
             return new(node, path, CopyOutcome.Same);
         var newFolders = folders.Zip(folderRights).Where(folder => !Directory.Exists(folder.First)).ToArray();
         if (newFolders.Select(folder => folder.Second).Append(rights).FirstOrDefault(LacksOwner) is { } lacking)
@@ -47,7 +55,8 @@ internal sealed class PlacedFiles
         var kept = present.Exists ? FreeNameBeside(path) : null;
         if (!order.IsPreview)
         {
-            foreach (var (folder, its) in newFolders) MakeFolder(directory, folder, its);
+            foreach (var (folder, its) in newFolders)
+                MakeFolder(directory, folder, its);
             Write(directory, path, content, mode, kept, owner);
         }
         return new(node, path, kept is null ? CopyOutcome.Added : CopyOutcome.Replaced, kept ?? "");
@@ -58,7 +67,13 @@ internal sealed class PlacedFiles
     /// <param name="kept">The new name of the file that is there; null: there is none.</param>
     /// <param name="owner">Null: this process.</param>
     public void Write(
-        string root, string path, byte[] content, UnixFileMode mode, string? kept = null, Ownership? owner = null)
+        string root,
+        string path,
+        byte[] content,
+        UnixFileMode mode,
+        string? kept = null,
+        Ownership? owner = null
+    )
     {
         var (folder, name, keptName) = (Path.GetDirectoryName(path)!, Path.GetFileName(path), Path.GetFileName(kept));
         OpenFolder.Use(root, folder, open =>
@@ -68,25 +83,31 @@ internal sealed class PlacedFiles
             {
                 WriteNew(temporary, content, mode, owner);
                 // A script that is replaced may be about to run, so its name never disappears.
-                if (keptName is null) File.Move(temporary, open[name]);
-                else File.Replace(temporary, open[name], open[keptName]);
+                if (keptName is null)
+                    File.Move(temporary, open[name]);
+                else
+                    File.Replace(temporary, open[name], open[keptName]);
             }
             finally
             {
-                if (File.Exists(temporary)) File.Delete(temporary);
+                if (File.Exists(temporary))
+                    File.Delete(temporary);
             }
         });
         AtUndo(() => OpenFolder.Use(root, folder, open =>
-        {
-            if (keptName is null) File.Delete(open[name]);
-            else File.Move(open[keptName], open[name], overwrite: true);
-        }));
+            {
+                if (keptName is null)
+                    File.Delete(open[name]);
+                else
+                    File.Move(open[keptName], open[name], overwrite: true);
+            }));
     }
 
     /// <summary>A directory that exists stays as it is.</summary>
     public void MakeFolder(string path, UnixFileMode mode)
     {
-        if (Directory.Exists(path)) return;
+        if (Directory.Exists(path))
+            return;
         Directory.CreateDirectory(path, AuthKeyRules.DirectoryMode);
         AtUndo(() => Directory.Delete(path));
         File.SetUnixFileMode(path, mode & Permissions);
@@ -105,15 +126,21 @@ internal sealed class PlacedFiles
     /// <summary>Ends at the first step that fails.</summary>
     public void Undo()
     {
-        while (_undo.TryPop(out var undo)) undo();
+        while (_undo.TryPop(out var undo))
+            undo();
     }
 
     private static void WriteNew(string path, byte[] content, UnixFileMode mode, Ownership? owner)
     {
-        using var file = new FileStream(path, new FileStreamOptions
-        {
-            Mode = FileMode.CreateNew, Access = FileAccess.Write, UnixCreateMode = AuthKeyRules.FileMode,
-        });
+        using var file = new FileStream(
+            path,
+            new FileStreamOptions
+            {
+                Mode = FileMode.CreateNew,
+                Access = FileAccess.Write,
+                UnixCreateMode = AuthKeyRules.FileMode,
+            }
+        );
         file.Write(content);
         owner?.GiveTo(file.SafeFileHandle);
         File.SetUnixFileMode(file.SafeFileHandle, mode & Permissions);
@@ -136,7 +163,10 @@ internal sealed class PlacedFiles
 
     /// <summary>Root can own a file in place of a missing account, if everybody may use the file as its owner does.
     /// </summary>
-    private static bool LacksOwner(FileRights rights) => Ownership.Find(rights.Owner) is null
-        && !rights.Mode.HasFlag(UnixFileMode.OtherRead
-            | (rights.Mode.HasFlag(UnixFileMode.UserExecute) ? UnixFileMode.OtherExecute : UnixFileMode.None));
+    private static bool LacksOwner(FileRights rights) =>
+        Ownership.Find(rights.Owner) is null
+        && !rights.Mode.HasFlag(
+            UnixFileMode.OtherRead
+                | (rights.Mode.HasFlag(UnixFileMode.UserExecute) ? UnixFileMode.OtherExecute : UnixFileMode.None)
+        );
 }

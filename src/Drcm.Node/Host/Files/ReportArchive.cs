@@ -20,7 +20,8 @@ internal static class ReportArchive
     /// <summary>True if the file begins as gzip does. The position stays at the beginning.</summary>
     public static bool IsOne(Stream file)
     {
-        if (!file.CanSeek) return false;
+        if (!file.CanSeek)
+            return false;
         var isOne = file.ReadByte() == 0x1f && file.ReadByte() == 0x8b;
         file.Position = 0;
         return isOne;
@@ -38,21 +39,26 @@ internal static class ReportArchive
         (string Name, DateTimeOffset At)? wanted = null;
         try
         {
-            for (var bytes = 0L; tar.GetNextEntry() is { } entry;)
+            for (var bytes = 0L; tar.GetNextEntry() is { } entry; )
             {
                 bytes += Math.Max(1024, entry.Length);
-                if (bytes > 2L * BytesMax) throw new InvalidDataException("it is larger than any report");
-                if (entry.EntryType == TarEntryType.SymbolicLink && entry.Name.Split('/') is [var top, var name]
-                    && name == link)
+                if (bytes > 2L * BytesMax)
+                    throw new InvalidDataException("it is larger than any report");
+                if (
+                    entry.EntryType == TarEntryType.SymbolicLink
+                    && entry.Name.Split('/') is [var top, var name]
+                    && name == link
+                )
                     wanted = ($"{top}/{entry.LinkName}", entry.ModificationTime);
-                if (entry.Name != wanted?.Name || entry.DataStream is not { } data) continue;
+                if (entry.Name != wanted?.Name || entry.DataStream is not { } data)
+                    continue;
                 data.CopyTo(target);
                 return target.Length == entry.Length ? wanted.Value.At : throw new EndOfStreamException();
             }
             return wanted is null ? null : throw new EndOfStreamException();
         }
-        catch (Exception e) when (e is InvalidDataException or FormatException or OverflowException
-            or NotSupportedException)
+        catch (Exception e)
+            when (e is InvalidDataException or FormatException or OverflowException or NotSupportedException)
         {
             throw new IOException($"it is damaged, or no archive of drcm report ({e.Message.TrimEnd('.')})", e);
         }

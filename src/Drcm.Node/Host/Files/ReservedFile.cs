@@ -23,13 +23,15 @@ internal sealed partial class ReservedFile(string path)
     /// <summary>Makes the spare if it is missing, and if the disk has room.</summary>
     public void Reserve()
     {
-        if (new FileInfo(_spare) is not { Exists: true, Length: > 0 }) _ = BestEffort.Do(() => WriteSpare("\n"u8));
+        if (new FileInfo(_spare) is not { Exists: true, Length: > 0 })
+            _ = BestEffort.Do(() => WriteSpare("\n"u8));
     }
 
     /// <exception cref="IOException">Not stored.</exception>
     public void Replace(ReadOnlySpan<byte> content)
     {
-        if (!_areNamesFlushed) DurableFile.FlushDirectory(_directory);
+        if (!_areNamesFlushed)
+            DurableFile.FlushDirectory(_directory);
         WriteSpare(content);
         _areNamesFlushed = false;
         // Some file systems cannot exchange names.
@@ -42,12 +44,18 @@ internal sealed partial class ReservedFile(string path)
 
     private void WriteSpare(ReadOnlySpan<byte> content)
     {
-        if (new FileInfo(_spare).LinkTarget is not null) File.Delete(_spare);
-        using var file = new FileStream(_spare, new FileStreamOptions
-        {
-            Mode = FileMode.OpenOrCreate, Access = FileAccess.Write, BufferSize = 0,
-            UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite,
-        });
+        if (new FileInfo(_spare).LinkTarget is not null)
+            File.Delete(_spare);
+        using var file = new FileStream(
+            _spare,
+            new FileStreamOptions
+            {
+                Mode = FileMode.OpenOrCreate,
+                Access = FileAccess.Write,
+                BufferSize = 0,
+                UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite,
+            }
+        );
         file.Write(content);
         file.SetLength(content.Length);
         file.Flush(flushToDisk: true);

@@ -15,5 +15,6 @@ internal sealed class CurrentDetail(int level)
         set => _level = Math.Clamp(value, 0, LevelMax);
     }
 
-    public bool Includes(string? category, LogLevel level) => level >= (category == LogDetail.EngineCategory ? LogDetail.LeastOfEngine(_level) : LogDetail.Least(_level));
+    public bool Includes(string? category, LogLevel level) =>
+        level >= (category == LogDetail.EngineCategory ? LogDetail.LeastOfEngine(_level) : LogDetail.Least(_level));
 }

@@ -17,23 +17,30 @@ internal sealed class FileLoggerProvider(RotatingFile file, LogWriter writer, Ti
         public bool IsEnabled(LogLevel logLevel) => logLevel != LogLevel.None;
 
         public void Log<TState>(
-            LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
+            LogLevel logLevel,
+            EventId eventId,
+            TState state,
+            Exception? exception,
+            Func<TState, Exception?, string> formatter
+        )
         {
-            if (!IsEnabled(logLevel)) return;
+            if (!IsEnabled(logLevel))
+                return;
             var stamp = time.GetUtcNow().ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture);
             var cause = exception is null ? "" : $": {exception}";
             writer.Write(append, $"{stamp} {Word(logLevel)} {formatter(state, exception)}{cause}\n");
         }
 
-        private static string Word(LogLevel level) => level switch
-        {
-            LogLevel.Trace => "trace",
-            LogLevel.Debug => "debug",
-            LogLevel.Information => "info ",
-            LogLevel.Warning => "warn ",
-            LogLevel.Error => "error",
-            LogLevel.Critical => "fatal",
-            LogLevel.None => "none ",
-        };
+        private static string Word(LogLevel level) =>
+            level switch
+            {
+                LogLevel.Trace => "trace",
+                LogLevel.Debug => "debug",
+                LogLevel.Information => "info ",
+                LogLevel.Warning => "warn ",
+                LogLevel.Error => "error",
+                LogLevel.Critical => "fatal",
+                LogLevel.None => "none ",
+            };
     }
 }

@@ -14,14 +14,17 @@ internal static class LogDetail
     private const int Engine = 4;
 
     /// <summary><c>debug</c> raises <c>log_level</c>, never lowers it.</summary>
-    public static int Of(LocalSettings local) => local.Debug ? Math.Max(local.LogLevel, Math.Max(Refusals, local.DebugLevel)) : local.LogLevel;
+    public static int Of(LocalSettings local) =>
+        local.Debug ? Math.Max(local.LogLevel, Math.Max(Refusals, local.DebugLevel)) : local.LogLevel;
 
-    public static LogLevel Least(int detail) => detail switch
-    {
-        <= 0 => LogLevel.Warning,
-        < Refusals => LogLevel.Information,
-        _ => LogLevel.Debug,
-    };
+    public static LogLevel Least(int detail) =>
+        detail switch
+        {
+            <= 0 => LogLevel.Warning,
+            < Refusals => LogLevel.Information,
+            _ => LogLevel.Debug,
+        };
 
-    public static LogLevel LeastOfEngine(int detail) => detail is >= Refusals and < Engine ? LogLevel.Information : Least(detail);
+    public static LogLevel LeastOfEngine(int detail) =>
+        detail is >= Refusals and < Engine ? LogLevel.Information : Least(detail);
 }

@@ -36,7 +36,8 @@ internal sealed class LogWriter : IDisposable
                 _dropped[append] = _dropped.GetValueOrDefault(append) + 1;
                 return;
             }
-            if (_dropped.Remove(append, out var count)) Add(append, $"({count} entries are missing: the disk was too slow)\n");
+            if (_dropped.Remove(append, out var count))
+                Add(append, $"({count} entries are missing: the disk was too slow)\n");
             Add(append, text);
         }
     }
@@ -60,7 +61,8 @@ internal sealed class LogWriter : IDisposable
 
     private void Run()
     {
-        while (Next() is var (append, text)) append(text);
+        while (Next() is var (append, text))
+            append(text);
     }
 
     /// <returns>Null: everything is written, and the daemon ends.</returns>
@@ -68,8 +70,10 @@ internal sealed class LogWriter : IDisposable
     {
         lock (_waiting)
         {
-            while (_waiting.Count == 0 && !_isEnding) Monitor.Wait(_waiting);
-            if (!_waiting.TryDequeue(out var next)) return null;
+            while (_waiting.Count == 0 && !_isEnding)
+                Monitor.Wait(_waiting);
+            if (!_waiting.TryDequeue(out var next))
+                return null;
             _chars -= next.Text.Length;
             return next;
         }

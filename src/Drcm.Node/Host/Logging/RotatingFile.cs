@@ -38,7 +38,8 @@ internal sealed class RotatingFile : IDisposable
             try
             {
                 _stream ??= Open();
-                if (_stream.Length > 0 && _stream.Length + bytes.Length > _bytesMax) Rotate();
+                if (_stream.Length > 0 && _stream.Length + bytes.Length > _bytesMax)
+                    Rotate();
                 (_stream ??= Open()).Write(bytes);
                 return true;
             }
@@ -58,7 +59,8 @@ internal sealed class RotatingFile : IDisposable
     {
         lock (_lock)
         {
-            if (new FileInfo(_path) is { Exists: true, Length: > 0 }) BestEffort.Do(Rotate, why => LastProblem = why);
+            if (new FileInfo(_path) is { Exists: true, Length: > 0 })
+                BestEffort.Do(Rotate, why => LastProblem = why);
         }
     }
 
@@ -85,25 +87,34 @@ internal sealed class RotatingFile : IDisposable
     private FileStream Open()
     {
         // Only files with content are changed, never a device such as /dev/null.
-        foreach (var path in Enumerable.Range(1, _keep).Select(n => $"{_path}.{n}").TakeWhile(File.Exists).Prepend(_path))
+        foreach (
+            var path in Enumerable.Range(1, _keep).Select(n => $"{_path}.{n}").TakeWhile(File.Exists).Prepend(_path)
+        )
         {
             BestEffort.Do(() =>
             {
-                if (new FileInfo(path) is { Exists: true, LinkTarget: null, Length: > 0 } log && log.UnixFileMode.HasFlag(UnixFileMode.OtherRead))
+                if (
+                    new FileInfo(path) is { Exists: true, LinkTarget: null, Length: > 0 } log
+                    && log.UnixFileMode.HasFlag(UnixFileMode.OtherRead)
+                )
                     log.UnixFileMode &= ~UnixFileMode.OtherRead;
             });
         }
         return OpenOrCreate();
     }
 
-    private FileStream OpenOrCreate() => new(_path, new FileStreamOptions
-    {
-        Mode = FileMode.Append,
-        Access = FileAccess.Write,
-        Share = FileShare.ReadWrite | FileShare.Delete,
-        BufferSize = 0,
-        UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead,
-    });
+    private FileStream OpenOrCreate() =>
+        new(
+            _path,
+            new FileStreamOptions
+            {
+                Mode = FileMode.Append,
+                Access = FileAccess.Write,
+                Share = FileShare.ReadWrite | FileShare.Delete,
+                BufferSize = 0,
+                UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead,
+            }
+        );
 
     private void Rotate()
     {
@@ -116,7 +127,8 @@ internal sealed class RotatingFile : IDisposable
         }
         for (var number = _keep - 1; number >= 1; number--)
         {
-            if (File.Exists($"{_path}.{number}")) File.Move($"{_path}.{number}", $"{_path}.{number + 1}", overwrite: true);
+            if (File.Exists($"{_path}.{number}"))
+                File.Move($"{_path}.{number}", $"{_path}.{number + 1}", overwrite: true);
         }
         File.Move(_path, $"{_path}.1", overwrite: true);
     }

@@ -12,6 +12,7 @@ internal sealed class CollectorPauses
     public void Sample()
     {
         (var before, _total) = (_total, GC.GetTotalPauseDuration());
-        if (_total - before > Longest) Volatile.Write(ref _longestTicks, (_total - before).Ticks);
+        if (_total - before > Longest)
+            Volatile.Write(ref _longestTicks, (_total - before).Ticks);
     }
 }

@@ -18,7 +18,8 @@ internal static partial class ProgramPages
         // A kernel that was built without these figures keeps the pages in memory.
         BestEffort.Do(() =>
         {
-            foreach (var mapping in Unchanged(File.ReadLines(Mappings), Environment.ProcessPath ?? "")) _ = madvise(mapping.Start, mapping.Length, DontNeed);
+            foreach (var mapping in Unchanged(File.ReadLines(Mappings), Environment.ProcessPath ?? ""))
+                _ = madvise(mapping.Start, mapping.Length, DontNeed);
         });
     }
 
@@ -34,12 +35,16 @@ internal static partial class ProgramPages
             var words = line.Split(' ', StringSplitOptions.RemoveEmptyEntries);
             if (words[0].EndsWith(':'))
             {
-                if (words[0] is "Anonymous:" or "Swap:") isUnchanged &= words[1] == "0";
+                if (words[0] is "Anonymous:" or "Swap:")
+                    isUnchanged &= words[1] == "0";
                 continue;
             }
             Close();
             var isOfFile = words is [_, ['r', '-', _, 'p'], _, _, not "0", ..];
-            candidate = isOfFile && (words[1][2] == 'x' || line.EndsWith($" {program}", StringComparison.Ordinal)) ? Range(words[0]) : null;
+            candidate =
+                isOfFile && (words[1][2] == 'x' || line.EndsWith($" {program}", StringComparison.Ordinal))
+                    ? Range(words[0])
+                    : null;
             isUnchanged = true;
         }
         Close();
@@ -47,13 +52,16 @@ internal static partial class ProgramPages
 
         void Close()
         {
-            if (candidate is { } mapping && isUnchanged) found.Add(mapping);
+            if (candidate is { } mapping && isUnchanged)
+                found.Add(mapping);
         }
     }
 
     private static (nuint Start, nuint Length) Range(string text)
     {
-        var ends = text.Split('-').Select(e => nuint.Parse(e, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture)).ToArray();
+        var ends = text.Split('-')
+            .Select(e => nuint.Parse(e, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture))
+            .ToArray();
         return (ends[0], ends[1] - ends[0]);
     }
 

@@ -44,13 +44,15 @@ internal sealed class SpareMemory(OwnMemory memory)
         (var before, _allocated) = (_allocated, memory.AllocatedBytes);
         var isCollectionDue = _allocated - before < YoungBytesMax && _allocated - _collected > YoungBytesMax;
         var isReturnDue = ++_look % LooksPerReturn == FirstReturnLook;
-        if (!(isCollectionDue || isReturnDue) || memory.LoadPerCore > LoadMax) return;
+        if (!(isCollectionDue || isReturnDue) || memory.LoadPerCore > LoadMax)
+            return;
         if (isCollectionDue)
         {
             memory.CollectYoung();
             _collected = _allocated;
         }
-        if (!isReturnDue) return;
+        if (!isReturnDue)
+            return;
         if (memory.HeapBytes > _kept + GrowthBytesMin)
         {
             memory.ShrinkHeap();

@@ -6,12 +6,12 @@ namespace Drcm.Node.Host.Native;
 internal sealed class Descriptor : SafeHandle
 {
     /// <summary>For system calls that return a descriptor.</summary>
-    public Descriptor() : base(-1, ownsHandle: true)
-    {
-    }
+    public Descriptor()
+        : base(-1, ownsHandle: true) { }
 
     /// <param name="number">Negative: the system call failed, and there is nothing to close.</param>
-    public Descriptor(int number) : this() => SetHandle(number);
+    public Descriptor(int number)
+        : this() => SetHandle(number);
 
     /// <summary>The system call failed.</summary>
     public override bool IsInvalid => Number < 0;

@@ -22,7 +22,10 @@ internal sealed unsafe class KillTimer : IDisposable
         notice[SignalPlace] = Posix.SigKill;
         nint timer;
         if (RawPosix.CreateTimer(RawPosix.ClockBoottime, (byte*)notice, &timer) != 0)
-            throw new StartupException($"the kernel gives no timer ({Posix.Describe(Marshal.GetLastPInvokeError())})", "raise the limit on pending signals (ulimit -i) of the account that runs drcmd");
+            throw new StartupException(
+                $"the kernel gives no timer ({Posix.Describe(Marshal.GetLastPInvokeError())})",
+                "raise the limit on pending signals (ulimit -i) of the account that runs drcmd"
+            );
         _timer = timer;
     }
 
@@ -37,7 +40,8 @@ internal sealed unsafe class KillTimer : IDisposable
     public void Dispose()
     {
         // Another timer may have the same number by now.
-        if (!_isDisposed) _ = RawPosix.DeleteTimer(_timer);
+        if (!_isDisposed)
+            _ = RawPosix.DeleteTimer(_timer);
         _isDisposed = true;
     }
 }

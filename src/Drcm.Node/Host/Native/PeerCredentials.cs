@@ -32,7 +32,8 @@ internal readonly record struct PeerCredentials(uint UserId, uint GroupId, uint[
         return new PeerCredentials(
             MemoryMarshal.Read<uint>(raw[4..]),
             MemoryMarshal.Read<uint>(raw[8..]),
-            MemoryMarshal.Cast<byte, uint>(groups.AsSpan(0, length)).ToArray());
+            MemoryMarshal.Cast<byte, uint>(groups.AsSpan(0, length)).ToArray()
+        );
     }
 
     /// <summary>Whether the process may control the daemon. Root, the daemon's own user and members of <paramref name="group"/> may.</summary>

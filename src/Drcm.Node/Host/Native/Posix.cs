@@ -135,7 +135,14 @@ internal static unsafe partial class Posix
     /// <param name="from">Gets the sender's address in the kernel's form.</param>
     /// <param name="fromSize">Size of that buffer; after the call, size of the address.</param>
     [LibraryImport("libc", EntryPoint = "recvfrom", SetLastError = true)]
-    internal static partial nint ReceiveFrom(SafeHandle socket, byte* buffer, nuint count, int flags, byte* from, uint* fromSize);
+    internal static partial nint ReceiveFrom(
+        SafeHandle socket,
+        byte* buffer,
+        nuint count,
+        int flags,
+        byte* from,
+        uint* fromSize
+    );
 
     [LibraryImport("libc", EntryPoint = "waitpid", SetLastError = true)]
     private static partial int WaitPid(int pid, out int status, int options);

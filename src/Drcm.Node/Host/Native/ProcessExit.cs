@@ -25,7 +25,8 @@ internal readonly record struct ProcessExit(int Code)
 
     public bool IsFailure => Code != 0 && !Requests.Contains(Code - SignalBase);
 
-    public override string ToString() => Code > SignalBase ? $"by signal {Code - SignalBase}" : $"with exit code {Code}";
+    public override string ToString() =>
+        Code > SignalBase ? $"by signal {Code - SignalBase}" : $"with exit code {Code}";
 
     /// <param name="process">Opened while the process lived (pidfd_open).</param>
     /// <returns>Null: the process has not ended, or nobody knows how.</returns>
@@ -34,9 +35,11 @@ internal readonly record struct ProcessExit(int Code)
         var since = Stopwatch.GetTimestamp();
         while (Poll(process) is { IsReady: true } seen && Ask(process) is { } info)
         {
-            if ((info.Mask & ExitCode) != 0) return new ProcessExit(Posix.ExitCode(info.Status));
+            if ((info.Mask & ExitCode) != 0)
+                return new ProcessExit(Posix.ExitCode(info.Status));
             // The kernel reports no exit codes, or the parent does not take this one.
-            if (seen.HasHungUp || Stopwatch.GetElapsedTime(since) > Timeout) return null;
+            if (seen.HasHungUp || Stopwatch.GetElapsedTime(since) > Timeout)
+                return null;
             await Task.Delay(PollInterval, cancellationToken);
         }
         return null;

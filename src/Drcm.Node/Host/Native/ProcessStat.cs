@@ -4,7 +4,15 @@ namespace Drcm.Node.Host.Native;
 
 /// <summary>Content of <c>/proc/PID/stat</c> of one process. Reading it allocates nothing, because the guard reads it too.</summary>
 /// <param name="StartTime">In clock ticks since boot: distinguishes processes that had the same number at different times.</param>
-internal readonly record struct ProcessStat(int Id, char State, int Parent, int Group, int Session, long Threads, long StartTime)
+internal readonly record struct ProcessStat(
+    int Id,
+    char State,
+    int Parent,
+    int Group,
+    int Session,
+    long Threads,
+    long StartTime
+)
 {
     private const int BufferBytes = 1024;
 
@@ -27,7 +35,8 @@ internal readonly record struct ProcessStat(int Id, char State, int Parent, int 
         _ = Utf8Formatter.TryFormat(id, name[6..], out var digits);
         "/stat"u8.CopyTo(name[(6 + digits)..]);
         var file = RawPosix.Open(path, Posix.CloseOnExec, 0);
-        if (file < 0) return null;
+        if (file < 0)
+            return null;
         var buffer = stackalloc byte[BufferBytes];
         var count = (int)RawPosix.Read(file, buffer, BufferBytes);
         _ = Posix.Close(file);
@@ -38,7 +47,15 @@ internal readonly record struct ProcessStat(int Id, char State, int Parent, int 
     {
         foreach (var directory in Directory.EnumerateDirectories("/proc"))
         {
-            if (int.TryParse(Path.GetFileName(directory.AsSpan()), NumberStyles.None, CultureInfo.InvariantCulture, out var id) && Of(id) is { } stat) yield return stat;
+            if (
+                int.TryParse(
+                    Path.GetFileName(directory.AsSpan()),
+                    NumberStyles.None,
+                    CultureInfo.InvariantCulture,
+                    out var id
+                ) && Of(id) is { } stat
+            )
+                yield return stat;
         }
     }
 
@@ -46,13 +63,15 @@ internal readonly record struct ProcessStat(int Id, char State, int Parent, int 
     private static ProcessStat? Parse(int id, ReadOnlySpan<byte> text)
     {
         var end = text.LastIndexOf((byte)')');
-        if (end < 0 || end + 2 >= text.Length) return null;
+        if (end < 0 || end + 2 >= text.Length)
+            return null;
         text = text[(end + 2)..];
         var state = (char)text[0];
         Span<long> fields = stackalloc long[StartTimeField + 1];
         for (var field = 0; field <= StartTimeField && text.Length > 0; field++)
         {
-            if (field > 0 && !Utf8Parser.TryParse(text, out fields[field], out _)) return null;
+            if (field > 0 && !Utf8Parser.TryParse(text, out fields[field], out _))
+                return null;
             var blank = text.IndexOf((byte)' ');
             text = blank < 0 ? default : text[(blank + 1)..];
         }

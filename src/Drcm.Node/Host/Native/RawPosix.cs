@@ -39,20 +39,39 @@ internal static unsafe partial class RawPosix
 
     internal static int PidFdOpen(int pid) => (int)SystemCall(PidFdOpenNumber, pid, 0, 0, 0);
 
-    internal static int PidFdSignal(int descriptor, int signal) => (int)SystemCall(PidFdSendSignalNumber, descriptor, signal, 0, 0);
+    internal static int PidFdSignal(int descriptor, int signal) =>
+        (int)SystemCall(PidFdSendSignalNumber, descriptor, signal, 0, 0);
 
-    internal static int ReadDirectory(int descriptor, byte* buffer, int count) => (int)SystemCall(
-        RuntimeInformation.ProcessArchitecture == Architecture.X64 ? GetDirectoryEntriesNumber : GetDirectoryEntriesNumberArm64,
-        descriptor, (nint)buffer, count, 0);
+    internal static int ReadDirectory(int descriptor, byte* buffer, int count) =>
+        (int)SystemCall(
+            RuntimeInformation.ProcessArchitecture == Architecture.X64
+                ? GetDirectoryEntriesNumber
+                : GetDirectoryEntriesNumberArm64,
+            descriptor,
+            (nint)buffer,
+            count,
+            0
+        );
 
     /// <summary>Changes the effective user of the calling thread alone. The function of libc would change all threads.</summary>
-    internal static int SetThreadUser(uint user) => (int)SystemCall(
-        RuntimeInformation.ProcessArchitecture == Architecture.X64 ? SetUserNumber : SetUserNumberArm64,
-        Unchanged, (nint)user, Unchanged, 0);
+    internal static int SetThreadUser(uint user) =>
+        (int)SystemCall(
+            RuntimeInformation.ProcessArchitecture == Architecture.X64 ? SetUserNumber : SetUserNumberArm64,
+            Unchanged,
+            (nint)user,
+            Unchanged,
+            0
+        );
 
     /// <summary>The same for its supplementary groups.</summary>
-    internal static int SetThreadGroups(int count, uint* groups) => (int)SystemCall(
-        RuntimeInformation.ProcessArchitecture == Architecture.X64 ? SetGroupsNumber : SetGroupsNumberArm64, count, (nint)groups, 0, 0);
+    internal static int SetThreadGroups(int count, uint* groups) =>
+        (int)SystemCall(
+            RuntimeInformation.ProcessArchitecture == Architecture.X64 ? SetGroupsNumber : SetGroupsNumberArm64,
+            count,
+            (nint)groups,
+            0,
+            0
+        );
 
     [LibraryImport("libc", EntryPoint = "open", SetLastError = true)]
     internal static partial int Open(byte* path, int flags, uint mode);
@@ -126,7 +145,14 @@ internal static unsafe partial class RawPosix
     internal static partial nint Receive(int socket, byte* bytes, nuint count, int flags);
 
     [LibraryImport("libc", EntryPoint = "posix_spawn")]
-    internal static partial int Spawn(int* pid, byte* path, byte* actions, byte* attributes, byte** arguments, byte** environment);
+    internal static partial int Spawn(
+        int* pid,
+        byte* path,
+        byte* actions,
+        byte* attributes,
+        byte** arguments,
+        byte** environment
+    );
 
     [LibraryImport("libc", EntryPoint = "posix_spawnattr_init")]
     private static partial int AttributesInit(byte* attributes);
@@ -176,10 +202,11 @@ internal static unsafe partial class RawPosix
         internal long Seconds;
         internal long Nanoseconds;
 
-        internal static TimerTime Of(TimeSpan span) => new()
-        {
-            Seconds = span.Ticks / TimeSpan.TicksPerSecond,
-            Nanoseconds = span.Ticks % TimeSpan.TicksPerSecond * TimeSpan.NanosecondsPerTick,
-        };
+        internal static TimerTime Of(TimeSpan span) =>
+            new()
+            {
+                Seconds = span.Ticks / TimeSpan.TicksPerSecond,
+                Nanoseconds = span.Ticks % TimeSpan.TicksPerSecond * TimeSpan.NanosecondsPerTick,
+            };
     }
 }

@@ -17,7 +17,8 @@ internal static unsafe partial class SameProcess
         // Uses the kernel's arguments, because those of the runtime lack the program that started it.
         var words = Encoding.UTF8.GetString(File.ReadAllBytes("/proc/self/cmdline")).Split('\0')[..^1];
         var arguments = stackalloc nint[words.Length + 1];
-        for (var i = 0; i < words.Length; i++) arguments[i] = Marshal.StringToCoTaskMemUTF8(words[i]);
+        for (var i = 0; i < words.Length; i++)
+            arguments[i] = Marshal.StringToCoTaskMemUTF8(words[i]);
         arguments[words.Length] = 0;
         _ = Execute(program, (nint)arguments);
         return $"cannot restart {program}: {Marshal.GetPInvokeErrorMessage(Marshal.GetLastPInvokeError())}";

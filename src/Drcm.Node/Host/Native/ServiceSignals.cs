@@ -10,7 +10,12 @@ internal sealed class ServiceSignals : IDisposable
 
     private readonly PosixSignalRegistration[] _registrations;
 
-    public ServiceSignals() => _registrations = [On(PosixSignal.SIGHUP, () => Reload?.Invoke()), On(User1, () => ChangeDetail?.Invoke(1)), On(User2, () => ChangeDetail?.Invoke(-1))];
+    public ServiceSignals() =>
+        _registrations = [
+            On(PosixSignal.SIGHUP, () => Reload?.Invoke()),
+            On(User1, () => ChangeDetail?.Invoke(1)),
+            On(User2, () => ChangeDetail?.Invoke(-1)),
+        ];
 
     /// <summary>SIGHUP.</summary>
     public Action? Reload { get; set; }
@@ -20,9 +25,10 @@ internal sealed class ServiceSignals : IDisposable
 
     public void Dispose() => Array.ForEach(_registrations, r => r.Dispose());
 
-    private static PosixSignalRegistration On(PosixSignal signal, Action act) => PosixSignalRegistration.Create(signal, context =>
-    {
-        context.Cancel = true;
-        act();
-    });
+    private static PosixSignalRegistration On(PosixSignal signal, Action act) =>
+        PosixSignalRegistration.Create(signal, context =>
+        {
+            context.Cancel = true;
+            act();
+        });
 }

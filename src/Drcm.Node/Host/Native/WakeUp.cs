@@ -17,7 +17,8 @@ internal sealed unsafe class WakeUp : IDisposable
     {
         var requests = stackalloc Posix.PollFd[sockets.Length + 1];
         requests[0] = new Posix.PollFd(_call);
-        for (var i = 0; i < sockets.Length; i++) requests[i + 1] = new Posix.PollFd(sockets[i]);
+        for (var i = 0; i < sockets.Length; i++)
+            requests[i + 1] = new Posix.PollFd(sockets[i]);
         var milliseconds = time is { } rest ? Math.Max(0, (int)Math.Ceiling(rest.TotalMilliseconds)) : -1;
         _ = Posix.Poll(requests, (nuint)sockets.Length + 1, milliseconds);
         ulong rung;

@@ -22,7 +22,8 @@ internal readonly record struct AddressChange
 
     /// <summary>Renews the lifetime of the address. If an IPv4 address does not exist, the kernel *creates* it. So the caller checks first, and no other thread of
     /// this process may remove the address between that check and this request.</summary>
-    public static AddressChange Refresh(PlacedAddress address, TimeSpan? lifetime) => new(address) { Lifetime = lifetime, Flags = NetlinkRequest.Replace };
+    public static AddressChange Refresh(PlacedAddress address, TimeSpan? lifetime) =>
+        new(address) { Lifetime = lifetime, Flags = NetlinkRequest.Replace };
 
     /// <summary>Removes the address; EADDRNOTAVAIL if it is not there.</summary>
     public static AddressChange Remove(PlacedAddress address) => new(address) { IsRemoval = true };

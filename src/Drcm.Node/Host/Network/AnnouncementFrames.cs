@@ -40,7 +40,8 @@ internal static class AnnouncementFrames
     /// <summary>An ARP probe, or a solicitation from the unspecified address. Neither changes the caches of the neighbours.</summary>
     internal static byte[] Question(IPAddress address, ReadOnlySpan<byte> mac)
     {
-        if (address.AddressFamily == AddressFamily.InterNetworkV6) return Solicitation(address, mac);
+        if (address.AddressFamily == AddressFamily.InterNetworkV6)
+            return Solicitation(address, mac);
         var frame = Arp(address, mac, operation: 1);
         // RFC 5227, 2.1.1: the sender's address is all zero.
         frame.AsSpan(EthernetBytes + 14, 4).Clear();
@@ -58,7 +59,11 @@ internal static class AnnouncementFrames
     /// <summary>Whether the frame is the ARP answer to <see cref="Question(IPAddress, ReadOnlySpan{byte}, IPAddress)"/>: sent to this interface and that sender.</summary>
     internal static bool Answers(IPAddress address, ReadOnlySpan<byte> mac, IPAddress from, ReadOnlySpan<byte> frame)
     {
-        if (frame.Length < EthernetBytes + ArpBytes || BinaryPrimitives.ReadUInt16BigEndian(frame[(2 * MacBytes)..]) != TypeArp) return false;
+        if (
+            frame.Length < EthernetBytes + ArpBytes
+            || BinaryPrimitives.ReadUInt16BigEndian(frame[(2 * MacBytes)..]) != TypeArp
+        )
+            return false;
         var arp = frame[EthernetBytes..];
         Span<byte> asked = stackalloc byte[4];
         from.TryWriteBytes(asked, out _);
@@ -73,21 +78,28 @@ internal static class AnnouncementFrames
     internal static ReadOnlySpan<byte> SenderOf(ReadOnlySpan<byte> frame) => frame.Slice(EthernetBytes + 8, MacBytes);
 
     /// <summary>Hardware address of the sender, if the frame states that the sender has the address; else empty.</summary>
-    internal static ReadOnlySpan<byte> AnswerFor(IPAddress address, ReadOnlySpan<byte> frame) => address.Equals(Claimed(frame, out var mac)) ? mac : default;
+    internal static ReadOnlySpan<byte> AnswerFor(IPAddress address, ReadOnlySpan<byte> frame) =>
+        address.Equals(Claimed(frame, out var mac)) ? mac : default;
 
     /// <summary>The address that the sender claims: the sender's address in an ARP packet, the target of an advertisement. Null: none.</summary>
     internal static IPAddress? Claimed(ReadOnlySpan<byte> frame, out ReadOnlySpan<byte> mac)
     {
         mac = default;
-        if (frame.Length < EthernetBytes + ArpBytes) return null;
+        if (frame.Length < EthernetBytes + ArpBytes)
+            return null;
         var type = BinaryPrimitives.ReadUInt16BigEndian(frame[(2 * MacBytes)..]);
         if (type == TypeArp)
         {
             mac = frame.Slice(EthernetBytes + 8, MacBytes);
             return new IPAddress(frame.Slice(EthernetBytes + 14, 4));
         }
-        if (type != TypeIpV6 || frame.Length < TargetAt + 16 || frame[EthernetBytes + 6] != NextHeaderIcmp
-            || frame[EthernetBytes + IpV6Bytes] != NeighborAdvertisement) return null;
+        if (
+            type != TypeIpV6
+            || frame.Length < TargetAt + 16
+            || frame[EthernetBytes + 6] != NextHeaderIcmp
+            || frame[EthernetBytes + IpV6Bytes] != NeighborAdvertisement
+        )
+            return null;
         mac = frame.Slice(MacBytes, MacBytes);
         return new IPAddress(frame.Slice(TargetAt, 16));
     }
@@ -97,7 +109,13 @@ internal static class AnnouncementFrames
     {
         var target = address.GetAddressBytes();
         byte[] group = [0xff, 2, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1, 0xff, .. target[13..]];
-        return IcmpV6([0x33, 0x33, .. group[12..]], mac, IPAddress.IPv6Any.GetAddressBytes(), group, [NeighborSolicitation, 0, 0, 0, 0, 0, 0, 0, .. target]);
+        return IcmpV6(
+            [0x33, 0x33, .. group[12..]],
+            mac,
+            IPAddress.IPv6Any.GetAddressBytes(),
+            group,
+            [NeighborSolicitation, 0, 0, 0, 0, 0, 0, 0, .. target]
+        );
     }
 
     private static byte[] Arp(IPAddress address, ReadOnlySpan<byte> mac, ushort operation)
@@ -112,7 +130,8 @@ internal static class AnnouncementFrames
         BinaryPrimitives.WriteUInt16BigEndian(arp[6..], operation);
         mac.CopyTo(arp[8..]);
         address.TryWriteBytes(arp[14..], out _);
-        if (operation == 2) mac.CopyTo(arp[18..]);
+        if (operation == 2)
+            mac.CopyTo(arp[18..]);
         address.TryWriteBytes(arp[24..], out _);
         return frame;
     }
@@ -120,11 +139,23 @@ internal static class AnnouncementFrames
     private static byte[] Advertisement(IPAddress address, ReadOnlySpan<byte> mac)
     {
         var target = address.GetAddressBytes();
-        return IcmpV6(AllNodesMac, mac, target, AllNodes, [NeighborAdvertisement, 0, 0, 0, OverrideFlag, 0, 0, 0, .. target, 2, 1, .. mac]);
+        return IcmpV6(
+            AllNodesMac,
+            mac,
+            target,
+            AllNodes,
+            [NeighborAdvertisement, 0, 0, 0, OverrideFlag, 0, 0, 0, .. target, 2, 1, .. mac]
+        );
     }
 
     /// <param name="body">The message with an empty checksum.</param>
-    private static byte[] IcmpV6(ReadOnlySpan<byte> toMac, ReadOnlySpan<byte> mac, ReadOnlySpan<byte> from, ReadOnlySpan<byte> to, ReadOnlySpan<byte> body)
+    private static byte[] IcmpV6(
+        ReadOnlySpan<byte> toMac,
+        ReadOnlySpan<byte> mac,
+        ReadOnlySpan<byte> from,
+        ReadOnlySpan<byte> to,
+        ReadOnlySpan<byte> body
+    )
     {
         var frame = new byte[EthernetBytes + IpV6Bytes + body.Length];
         Ethernet(frame, toMac, mac, TypeIpV6);
@@ -138,7 +169,10 @@ internal static class AnnouncementFrames
         var message = frame.AsSpan(EthernetBytes + IpV6Bytes);
         body.CopyTo(message);
         // Over the pseudo header of RFC 8200, 8.1, and the body.
-        BinaryPrimitives.WriteUInt16BigEndian(message[2..], Checksum(frame.AsSpan(EthernetBytes + 8), (uint)body.Length + NextHeaderIcmp));
+        BinaryPrimitives.WriteUInt16BigEndian(
+            message[2..],
+            Checksum(frame.AsSpan(EthernetBytes + 8), (uint)body.Length + NextHeaderIcmp)
+        );
         return frame;
     }
 
@@ -153,8 +187,10 @@ internal static class AnnouncementFrames
     /// <param name="sum">Sum of words that are not in <paramref name="words"/>.</param>
     internal static ushort Checksum(ReadOnlySpan<byte> words, uint sum = 0)
     {
-        for (; !words.IsEmpty; words = words[2..]) sum += BinaryPrimitives.ReadUInt16BigEndian(words);
-        while (sum > 0xffff) sum = (sum & 0xffff) + (sum >> 16);
+        for (; !words.IsEmpty; words = words[2..])
+            sum += BinaryPrimitives.ReadUInt16BigEndian(words);
+        while (sum > 0xffff)
+            sum = (sum & 0xffff) + (sum >> 16);
         return (ushort)~sum;
     }
 }

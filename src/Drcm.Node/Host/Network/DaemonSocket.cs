@@ -17,17 +17,23 @@ internal sealed class DaemonSocket(string path, Func<Exception, ControlException
     /// <summary>Sends a request whose answer is one line, and takes a part of that.</summary>
     /// <exception cref="ControlException">The daemon is unreachable, or refused the request.</exception>
     public async Task<T> OneAsync<T>(
-        ControlRequest request, Func<ControlAnswer, T?> part, CancellationToken cancellationToken)
+        ControlRequest request,
+        Func<ControlAnswer, T?> part,
+        CancellationToken cancellationToken
+    )
         where T : class
     {
-        await foreach (var answer in AskAsync(request, cancellationToken)) return part(answer) ?? throw Unreadable();
+        await foreach (var answer in AskAsync(request, cancellationToken))
+            return part(answer) ?? throw Unreadable();
         throw Unreadable();
     }
 
     /// <summary>The lines of the answer, without the last one, which only marks its end.</summary>
     /// <exception cref="ControlException">The daemon is unreachable, or refused the request.</exception>
     public async IAsyncEnumerable<ControlAnswer> AskAsync(
-        ControlRequest request, [EnumeratorCancellation] CancellationToken cancellationToken)
+        ControlRequest request,
+        [EnumeratorCancellation] CancellationToken cancellationToken
+    )
     {
         // Before connecting: the daemon waits only seconds for the request, and a busy host may need them for this.
         byte[] line = [.. JsonSerializer.SerializeToUtf8Bytes(request, ControlJson.Default.ControlRequest), LineEnd];
@@ -44,19 +50,25 @@ internal sealed class DaemonSocket(string path, Func<Exception, ControlException
         var reader = PipeReader.Create(stream);
         while (await NextAsync(reader, ControlProtocol.TimeoutFor(request), cancellationToken) is { } answer)
         {
-            if (answer.Done == true) yield break;
+            if (answer.Done == true)
+                yield break;
             if (answer.Error is { } error)
                 throw new ControlException(error, answer.Remedy ?? "", answer.Code ?? ExitCodes.Failed);
             yield return answer;
         }
         throw new ControlException(
-            $"the daemon at {path} closed the connection", "check whether it is still running, then try again",
-            ExitCodes.Unavailable);
+            $"the daemon at {path} closed the connection",
+            "check whether it is still running, then try again",
+            ExitCodes.Unavailable
+        );
     }
 
-    public ControlException Unreadable() => new(
-        $"the daemon at {path} gave an answer that this drcm cannot read", "use drcm and drcmd of the same release",
-        ExitCodes.Failed);
+    public ControlException Unreadable() =>
+        new(
+            $"the daemon at {path} gave an answer that this drcm cannot read",
+            "use drcm and drcmd of the same release",
+            ExitCodes.Failed
+        );
 
     private async Task<Socket> ConnectAsync(CancellationToken cancellationToken)
     {
@@ -75,10 +87,14 @@ internal sealed class DaemonSocket(string path, Func<Exception, ControlException
 
     /// <returns>Null: the connection has ended.</returns>
     private async Task<ControlAnswer?> NextAsync(
-        PipeReader reader, TimeSpan? timeout, CancellationToken cancellationToken)
+        PipeReader reader,
+        TimeSpan? timeout,
+        CancellationToken cancellationToken
+    )
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        if (timeout is { } bound) limit.CancelAfter(bound);
+        if (timeout is { } bound)
+            limit.CancelAfter(bound);
         try
         {
             while (true)
@@ -91,15 +107,20 @@ internal sealed class DaemonSocket(string path, Func<Exception, ControlException
                     reader.AdvanceTo(arrived.GetPosition(1, end));
                     return answer;
                 }
-                if (arrived.Length > ControlProtocol.AnswerBytesMax) throw Unreadable();
-                if (read.IsCompleted) return null;
+                if (arrived.Length > ControlProtocol.AnswerBytesMax)
+                    throw Unreadable();
+                if (read.IsCompleted)
+                    return null;
                 reader.AdvanceTo(arrived.Start, arrived.End);
             }
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
             throw new ControlException(
-                $"the daemon at {path} does not answer", "see its log, drcm.log in log_dir", ExitCodes.Unavailable);
+                $"the daemon at {path} does not answer",
+                "see its log, drcm.log in log_dir",
+                ExitCodes.Unavailable
+            );
         }
         catch (JsonException)
         {

@@ -20,7 +20,8 @@ internal sealed class DefaultGateways : IDisposable
     {
         get
         {
-            if (HasNews()) _known = Read();
+            if (HasNews())
+                _known = Read();
             return _known;
         }
     }
@@ -38,7 +39,8 @@ internal sealed class DefaultGateways : IDisposable
             }
             var isNews = false;
             var pieces = 0;
-            for (; pieces < NewsMax && _news.Wait(TimeSpan.Zero); pieces++) isNews |= IsNews(_news.Receive());
+            for (; pieces < NewsMax && _news.Wait(TimeSpan.Zero); pieces++)
+                isNews |= IsNews(_news.Receive());
             return isNews || pieces == NewsMax;
         }
         catch (IOException)
@@ -55,7 +57,8 @@ internal sealed class DefaultGateways : IDisposable
     {
         while (NetlinkSocket.Next(ref rest, out var message))
         {
-            if (message.Type <= LinkMessageMax || message.Body.Length < 2 || message.Body[1] == 0) return true;
+            if (message.Type <= LinkMessageMax || message.Body.Length < 2 || message.Body[1] == 0)
+                return true;
         }
         return false;
     }
@@ -66,7 +69,8 @@ internal sealed class DefaultGateways : IDisposable
         foreach (var gateway in DefaultGateway.Of(Text(DefaultGateway.RoutesV4Path), Text(DefaultGateway.RoutesV6Path)))
         {
             var address = IPAddress.Parse(gateway.Address);
-            if (address.IsIPv6LinkLocal) address.ScopeId = NetlinkAddresses.IndexOf(gateway.Device);
+            if (address.IsIPv6LinkLocal)
+                address.ScopeId = NetlinkAddresses.IndexOf(gateway.Device);
             found.Add(address);
         }
         return found.ToImmutable();
@@ -74,5 +78,8 @@ internal sealed class DefaultGateways : IDisposable
 
     /// <summary>Reads the file for the network namespace of this thread, because tests run threads in the namespaces of simulated hosts.</summary>
     private static string? Text(string path) =>
-        BestEffort.Read(() => File.ReadAllText(path.Replace("/proc/net/", "/proc/thread-self/net/", StringComparison.Ordinal)), null);
+        BestEffort.Read(
+            () => File.ReadAllText(path.Replace("/proc/net/", "/proc/thread-self/net/", StringComparison.Ordinal)),
+            null
+        );
 }

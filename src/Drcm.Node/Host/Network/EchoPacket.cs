@@ -26,7 +26,8 @@ internal static class EchoPacket
         BinaryPrimitives.WriteUInt16BigEndian(packet.AsSpan(4), identifier);
         BinaryPrimitives.WriteUInt16BigEndian(packet.AsSpan(6), 1);
         nonce.CopyTo(packet.AsSpan(HeaderBytes));
-        if (family != AddressFamily.InterNetworkV6) BinaryPrimitives.WriteUInt16BigEndian(packet.AsSpan(2), AnnouncementFrames.Checksum(packet));
+        if (family != AddressFamily.InterNetworkV6)
+            BinaryPrimitives.WriteUInt16BigEndian(packet.AsSpan(2), AnnouncementFrames.Checksum(packet));
         return packet;
     }
 
@@ -36,12 +37,17 @@ internal static class EchoPacket
     {
         if (hasIpHeader)
         {
-            if (packet.Length < IpV4HeaderBytesMin) return default;
+            if (packet.Length < IpV4HeaderBytesMin)
+                return default;
             var header = (packet[0] & 0x0f) * 4;
-            if (header < IpV4HeaderBytesMin || header > packet.Length) return default;
+            if (header < IpV4HeaderBytesMin || header > packet.Length)
+                return default;
             packet = packet[header..];
         }
-        var isReply = packet.Length == Bytes && packet[0] == (family == AddressFamily.InterNetworkV6 ? ReplyV6 : ReplyV4) && packet[1] == 0;
+        var isReply =
+            packet.Length == Bytes
+            && packet[0] == (family == AddressFamily.InterNetworkV6 ? ReplyV6 : ReplyV4)
+            && packet[1] == 0;
         return isReply ? packet[HeaderBytes..] : default;
     }
 }

@@ -26,7 +26,10 @@ internal sealed class EchoSocket : IDisposable
     {
         _socket = socket;
         _hasIpHeader = socket.SocketType == SocketType.Raw && socket.AddressFamily == AddressFamily.InterNetwork;
-        _from = new IPEndPoint(socket.AddressFamily == AddressFamily.InterNetworkV6 ? IPAddress.IPv6Any : IPAddress.Any, 0);
+        _from = new IPEndPoint(
+            socket.AddressFamily == AddressFamily.InterNetworkV6 ? IPAddress.IPv6Any : IPAddress.Any,
+            0
+        );
         socket.Blocking = false;
     }
 
@@ -75,7 +78,8 @@ internal sealed class EchoSocket : IDisposable
             int count;
             try
             {
-                if (_socket.Available == 0 && !_socket.Poll(0, SelectMode.SelectRead)) return;
+                if (_socket.Available == 0 && !_socket.Poll(0, SelectMode.SelectRead))
+                    return;
                 count = _socket.ReceiveFrom(_buffer, SocketFlags.None, ref _from);
             }
             catch (SocketException e) when (e.SocketErrorCode == SocketError.WouldBlock)
@@ -87,7 +91,8 @@ internal sealed class EchoSocket : IDisposable
                 // The kernel reported an ICMP error for an earlier question. The next read continues after it.
                 continue;
             }
-            if (Answers(count) is { } address) answered(address);
+            if (Answers(count) is { } address)
+                answered(address);
         }
     }
 
@@ -96,10 +101,12 @@ internal sealed class EchoSocket : IDisposable
     private IPAddress? Answers(int count)
     {
         var nonce = EchoPacket.NonceOf(_buffer.AsSpan(0, count), _socket.AddressFamily, _hasIpHeader);
-        if (nonce.IsEmpty) return null;
+        if (nonce.IsEmpty)
+            return null;
         foreach (var (address, asked) in _nonces)
         {
-            if (CryptographicOperations.FixedTimeEquals(nonce, asked) && address.Equals(((IPEndPoint)_from).Address)) return address;
+            if (CryptographicOperations.FixedTimeEquals(nonce, asked) && address.Equals(((IPEndPoint)_from).Address))
+                return address;
         }
         return null;
     }

@@ -35,7 +35,8 @@ internal readonly record struct FoundRoute(uint Link, IPAddress? Source, bool Is
         header[1] = (byte)(8 * bytes.Length);
         var request = new NetlinkRequest(buffer, GetRoute, NetlinkRequest.Request, header);
         request.Attribute(AttributeDestination, bytes);
-        if (address.IsIPv6LinkLocal && address.ScopeId != 0) request.Attribute(AttributeLink, BitConverter.GetBytes((uint)address.ScopeId));
+        if (address.IsIPv6LinkLocal && address.ScopeId != 0)
+            request.Attribute(AttributeLink, BitConverter.GetBytes((uint)address.ScopeId));
         socket.Send(request.Finish());
         var rest = socket.Receive();
         return NetlinkSocket.Next(ref rest, out var message) && message.Type == NewRoute ? Read(message.Body) : null;
@@ -43,17 +44,22 @@ internal readonly record struct FoundRoute(uint Link, IPAddress? Source, bool Is
 
     private static FoundRoute? Read(ReadOnlySpan<byte> message)
     {
-        if (message.Length < HeaderBytes || message[7] != Unicast) return null;
+        if (message.Length < HeaderBytes || message[7] != Unicast)
+            return null;
         uint link = 0;
         IPAddress? source = null;
         IPAddress? gateway = null;
         var isOnLink = true;
-        for (var attributes = new NetlinkAttributes(message[HeaderBytes..]); attributes.Next();)
+        for (var attributes = new NetlinkAttributes(message[HeaderBytes..]); attributes.Next(); )
         {
-            if (attributes.Type == AttributeLink) link = BitConverter.ToUInt32(attributes.Value);
-            else if (attributes.Type == AttributeSource) source = new IPAddress(attributes.Value);
-            else if (attributes.Type is AttributeGateway or AttributeVia) isOnLink = false;
-            if (attributes.Type == AttributeGateway) gateway = new IPAddress(attributes.Value);
+            if (attributes.Type == AttributeLink)
+                link = BitConverter.ToUInt32(attributes.Value);
+            else if (attributes.Type == AttributeSource)
+                source = new IPAddress(attributes.Value);
+            else if (attributes.Type is AttributeGateway or AttributeVia)
+                isOnLink = false;
+            if (attributes.Type == AttributeGateway)
+                gateway = new IPAddress(attributes.Value);
         }
         return link == 0 ? null : new FoundRoute(link, source, isOnLink, gateway);
     }

@@ -10,13 +10,24 @@ internal static class FrameFilter
     /// <summary>Old kernels give a socket 20 KiB for its filter, and need the old and the new one at once.</summary>
     internal const int SendersMax = 200;
 
-    private const ushort LoadWord = 0x20, LoadByte = 0x30, JumpIfEqual = 0x15, Return = 0x06;
+    private const ushort LoadWord = 0x20,
+        LoadByte = 0x30,
+        JumpIfEqual = 0x15,
+        Return = 0x06;
 
-    private static readonly FilterStep Pass = new(Return, PacketSocket.FrameBytesMax), Drop = new(Return, 0);
+    private static readonly FilterStep Pass = new(Return, PacketSocket.FrameBytesMax),
+        Drop = new(Return, 0);
 
     /// <summary>Neighbour advertisements of IPv6: next header 58, type 136.</summary>
     public static FilterStep[] Advertisements { get; } =
-        [new(LoadByte, 20), new(JumpIfEqual, 58, skipUnless: 3), new(LoadByte, 54), new(JumpIfEqual, 136, skipUnless: 1), Pass, Drop];
+    [
+        new(LoadByte, 20),
+        new(JumpIfEqual, 58, skipUnless: 3),
+        new(LoadByte, 54),
+        new(JumpIfEqual, 136, skipUnless: 1),
+        Pass,
+        Drop,
+    ];
 
     /// <summary>ARP frames in which the sender claims one of the addresses; all frames if there are too many.</summary>
     public static FilterStep[] Claims(IEnumerable<IPAddress> addresses)
@@ -24,11 +35,15 @@ internal static class FrameFilter
         const uint senderAt = 28;
         uint[] senders =
         [
-            .. addresses.Where(a => a.AddressFamily == AddressFamily.InterNetwork)
+            .. addresses
+                .Where(a => a.AddressFamily == AddressFamily.InterNetwork)
                 .Select(a => BinaryPrimitives.ReadUInt32BigEndian(a.GetAddressBytes())),
         ];
-        if (senders.Length > SendersMax) return [Pass];
-        var tests = senders.Select((sender, i) => new FilterStep(JumpIfEqual, sender, skipIf: (byte)(senders.Length - i)));
+        if (senders.Length > SendersMax)
+            return [Pass];
+        var tests = senders.Select(
+            (sender, i) => new FilterStep(JumpIfEqual, sender, skipIf: (byte)(senders.Length - i))
+        );
         return [new(LoadWord, senderAt), .. tests, Drop, Pass];
     }
 }

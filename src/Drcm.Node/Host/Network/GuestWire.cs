@@ -48,13 +48,18 @@ internal static class GuestWire
                 socket.Dispose();
                 var error = (e as SocketException)?.SocketErrorCode;
                 var isTaken = error is SocketError.AddressAlreadyInUse or SocketError.AddressNotAvailable;
-                if (!isTaken || port == RootPortMin) throw;
+                if (!isTaken || port == RootPortMin)
+                    throw;
             }
         }
     }
 
     public static async Task WriteAsync<T>(
-        Stream stream, T message, JsonTypeInfo<T> type, CancellationToken cancellationToken)
+        Stream stream,
+        T message,
+        JsonTypeInfo<T> type,
+        CancellationToken cancellationToken
+    )
     {
         var json = JsonSerializer.SerializeToUtf8Bytes(message, type);
         byte[] frame = [0, 0, 0, 0, .. json];
@@ -64,12 +69,17 @@ internal static class GuestWire
 
     /// <exception cref="IOException">The connection has ended, or the message cannot be read.</exception>
     public static async Task<T> ReadAsync<T>(
-        Stream stream, JsonTypeInfo<T> type, int bytesMax, CancellationToken cancellationToken)
+        Stream stream,
+        JsonTypeInfo<T> type,
+        int bytesMax,
+        CancellationToken cancellationToken
+    )
     {
         var head = new byte[sizeof(int)];
         await stream.ReadExactlyAsync(head, cancellationToken);
         var length = BinaryPrimitives.ReadUInt32BigEndian(head);
-        if (length > bytesMax) throw new IOException($"its message has more than {bytesMax} bytes");
+        if (length > bytesMax)
+            throw new IOException($"its message has more than {bytesMax} bytes");
         var json = new byte[length];
         await stream.ReadExactlyAsync(json, cancellationToken);
         try

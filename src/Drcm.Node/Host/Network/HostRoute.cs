@@ -9,6 +9,7 @@ internal readonly struct HostRoute : IEquatable<HostRoute>
     private const ushort NewRoute = 24;
     private const ushort GetRoute = 26;
     private const int HeaderBytes = 12;
+
     /// <summary>RTPROT_KERNEL.</summary>
     private const byte Kernel = 2;
 
@@ -48,13 +49,17 @@ internal readonly struct HostRoute : IEquatable<HostRoute>
         return
         [
             .. socket.Dump(
-                new NetlinkRequest(buffer, GetRoute, NetlinkRequest.Request | NetlinkRequest.Dump, header).Finish(), NewRoute,
+                new NetlinkRequest(buffer, GetRoute, NetlinkRequest.Request | NetlinkRequest.Dump, header).Finish(),
+                NewRoute,
                 message =>
                 {
-                    if (message.Length < HeaderBytes || message[5] == Kernel) return null;
-                    if (++seen > EntriesMax) throw new IOException($"this host has more than {EntriesMax} routes");
+                    if (message.Length < HeaderBytes || message[5] == Kernel)
+                        return null;
+                    if (++seen > EntriesMax)
+                        throw new IOException($"this host has more than {EntriesMax} routes");
                     return IsSet(message) ? new HostRoute(Copy(message, AttributeCacheInfo)) : (HostRoute?)null;
-                }),
+                }
+            ),
         ];
     }
 
@@ -63,7 +68,12 @@ internal readonly struct HostRoute : IEquatable<HostRoute>
     public RouteResult Add(NetlinkSocket socket, bool isReplacing)
     {
         var buffer = new byte[NetlinkSocket.HeaderBytes + NetlinkSocket.Align(_body.Length)];
-        var flags = (ushort)(NetlinkRequest.Request | NetlinkRequest.Acknowledge | NetlinkRequest.Create | (isReplacing ? NetlinkRequest.Replace : NetlinkRequest.Exclusive));
+        var flags = (ushort)(
+            NetlinkRequest.Request
+            | NetlinkRequest.Acknowledge
+            | NetlinkRequest.Create
+            | (isReplacing ? NetlinkRequest.Replace : NetlinkRequest.Exclusive)
+        );
         return new RouteResult(socket.Ask(new NetlinkRequest(buffer, NewRoute, flags, _body).Finish()));
     }
 
@@ -81,28 +91,48 @@ internal readonly struct HostRoute : IEquatable<HostRoute>
     /// <summary>In the format of <c>ip route</c>, shortened.</summary>
     public override string ToString()
     {
-        var text = new StringBuilder(_body[1] == 0 ? "default" : string.Create(CultureInfo.InvariantCulture, $"{new IPAddress(Find(AttributeDestination)!)}/{_body[1]}"));
-        if (Find(AttributeGateway) is { } gateway) text.Append(CultureInfo.InvariantCulture, $" via {new IPAddress(gateway)}");
-        if (Find(AttributeLink) is { } link) text.Append(CultureInfo.InvariantCulture, $" dev {NetlinkAddresses.NameOfLink(BitConverter.ToUInt32(link))}");
-        if (Source is { } source) text.Append(CultureInfo.InvariantCulture, $" src {source}");
+        var text = new StringBuilder(
+            _body[1] == 0
+                ? "default"
+                : string.Create(
+                    CultureInfo.InvariantCulture,
+                    $"{new IPAddress(Find(AttributeDestination)!)}/{_body[1]}"
+                )
+        );
+        if (Find(AttributeGateway) is { } gateway)
+            text.Append(CultureInfo.InvariantCulture, $" via {new IPAddress(gateway)}");
+        if (Find(AttributeLink) is { } link)
+            text.Append(
+                CultureInfo.InvariantCulture,
+                $" dev {NetlinkAddresses.NameOfLink(BitConverter.ToUInt32(link))}"
+            );
+        if (Source is { } source)
+            text.Append(CultureInfo.InvariantCulture, $" src {source}");
         return text.ToString();
     }
 
     /// <summary>Whether somebody has set the route: RTPROT_UNSPEC, BOOT, STATIC and DHCP. The kernel and routing daemons restore their own routes.</summary>
     private static bool IsSet(ReadOnlySpan<byte> message) =>
-        message[5] is 0 or 3 or 4 or 16 && message[4] != LocalTable && (BitConverter.ToUInt32(message[8..]) & ClonedFlag) == 0;
+        message[5] is 0 or 3 or 4 or 16
+        && message[4] != LocalTable
+        && (BitConverter.ToUInt32(message[8..]) & ClonedFlag) == 0;
 
     private static byte[] Copy(ReadOnlySpan<byte> message, ushort without)
     {
         var copy = new List<byte>(message.Length);
         copy.AddRange(message[..HeaderBytes]);
-        BitConverter.TryWriteBytes(CollectionsMarshal.AsSpan(copy)[8..], BitConverter.ToUInt32(message[8..]) & SettableFlags);
-        for (var rest = message[HeaderBytes..]; rest.Length >= 4;)
+        BitConverter.TryWriteBytes(
+            CollectionsMarshal.AsSpan(copy)[8..],
+            BitConverter.ToUInt32(message[8..]) & SettableFlags
+        );
+        for (var rest = message[HeaderBytes..]; rest.Length >= 4; )
         {
             int length = BitConverter.ToUInt16(rest);
-            if (length < 4 || length > rest.Length) break;
+            if (length < 4 || length > rest.Length)
+                break;
             var whole = rest[..Math.Min(NetlinkSocket.Align(length), rest.Length)];
-            if (BitConverter.ToUInt16(rest[2..]) != without) copy.AddRange(whole);
+            if (BitConverter.ToUInt16(rest[2..]) != without)
+                copy.AddRange(whole);
             rest = rest[whole.Length..];
         }
         return [.. copy];
@@ -110,9 +140,10 @@ internal readonly struct HostRoute : IEquatable<HostRoute>
 
     private byte[]? Find(ushort type)
     {
-        for (var attributes = new NetlinkAttributes(_body.AsSpan(HeaderBytes)); attributes.Next();)
+        for (var attributes = new NetlinkAttributes(_body.AsSpan(HeaderBytes)); attributes.Next(); )
         {
-            if (attributes.Type == type) return attributes.Value.ToArray();
+            if (attributes.Type == type)
+                return attributes.Value.ToArray();
         }
         return null;
     }

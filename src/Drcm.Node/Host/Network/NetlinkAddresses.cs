@@ -74,22 +74,28 @@ internal static unsafe partial class NetlinkAddresses
     /// <param name="names">Names of the interfaces that are already known.</param>
     internal static InterfaceAddress? Read(ReadOnlySpan<byte> message, Dictionary<uint, string> names)
     {
-        if (message.Length < AddressHeaderBytes) return null;
+        if (message.Length < AddressHeaderBytes)
+            return null;
         var flags = message[2];
         var index = BitConverter.ToUInt32(message[4..]);
         IPAddress? address = null;
         var isLocalSeen = false;
-        for (var attributes = new NetlinkAttributes(message[AddressHeaderBytes..]); attributes.Next();)
+        for (var attributes = new NetlinkAttributes(message[AddressHeaderBytes..]); attributes.Next(); )
         {
             // On a point-to-point link, ADDRESS is the peer; LOCAL, where present, is the host's own address.
-            if (attributes.Type == AttributeLocal || (attributes.Type == AttributeAddress && !isLocalSeen)) address = new IPAddress(attributes.Value);
+            if (attributes.Type == AttributeLocal || (attributes.Type == AttributeAddress && !isLocalSeen))
+                address = new IPAddress(attributes.Value);
             isLocalSeen |= attributes.Type == AttributeLocal;
         }
-        if (address is null) return null;
-        if (!names.TryGetValue(index, out var name)) names[index] = name = NameOfLink(index);
+        if (address is null)
+            return null;
+        if (!names.TryGetValue(index, out var name))
+            names[index] = name = NameOfLink(index);
         return new InterfaceAddress(name, address, (flags & DuplicateFlag) != 0)
         {
-            Link = index, PrefixLength = message[1], Expires = (flags & PermanentFlag) == 0,
+            Link = index,
+            PrefixLength = message[1],
+            Expires = (flags & PermanentFlag) == 0,
         };
     }
 

@@ -17,9 +17,11 @@ internal ref struct NetlinkAttributes(ReadOnlySpan<byte> rest)
     /// <summary>False at the end, or if the rest is not valid.</summary>
     internal bool Next()
     {
-        if (_rest.Length < HeaderBytes) return false;
+        if (_rest.Length < HeaderBytes)
+            return false;
         int length = BitConverter.ToUInt16(_rest);
-        if (length < HeaderBytes || length > _rest.Length) return false;
+        if (length < HeaderBytes || length > _rest.Length)
+            return false;
         Type = (ushort)(BitConverter.ToUInt16(_rest[2..]) & TypeMask);
         Value = _rest[HeaderBytes..length];
         _rest = _rest[Math.Min(NetlinkSocket.Align(length), _rest.Length)..];

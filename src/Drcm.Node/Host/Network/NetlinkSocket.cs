@@ -58,15 +58,18 @@ internal sealed unsafe class NetlinkSocket : IDisposable
     internal static NetlinkSocket Open(uint groups = 0, int protocol = 0)
     {
         var socket = Posix.Socket(FamilyNetlink, RawCloseOnExec, protocol);
-        if (socket.IsInvalid) throw Failure("netlink socket");
+        if (socket.IsInvalid)
+            throw Failure("netlink socket");
         var time = stackalloc long[2];
         (time[0], time[1]) = ((long)Timeout.TotalSeconds, 0);
         _ = Posix.SetOption(socket, SocketLevel, ReceiveTimeout, time, 2 * sizeof(long));
         var bytes = NewsBytes;
         // Without this privilege the buffer keeps its usual size, and the kernel reports lost messages.
-        if (groups != 0) _ = Posix.SetOption(socket, SocketLevel, ReceiveBufferForced, &bytes, sizeof(int));
+        if (groups != 0)
+            _ = Posix.SetOption(socket, SocketLevel, ReceiveBufferForced, &bytes, sizeof(int));
         var local = new NetlinkAddress { Family = FamilyNetlink, Groups = groups };
-        if (Posix.Bind(socket, &local, sizeof(NetlinkAddress)) == 0) return new NetlinkSocket(socket);
+        if (Posix.Bind(socket, &local, sizeof(NetlinkAddress)) == 0)
+            return new NetlinkSocket(socket);
         var failure = Failure("netlink groups");
         socket.Dispose();
         throw failure;
@@ -82,7 +85,8 @@ internal sealed unsafe class NetlinkSocket : IDisposable
             BitConverter.TryWriteBytes(rest[8..], ++_sequence);
         fixed (byte* bytes = requests)
         {
-            if (Posix.Send(_socket, bytes, (nuint)requests.Length, 0) != requests.Length) throw Failure("netlink request");
+            if (Posix.Send(_socket, bytes, (nuint)requests.Length, 0) != requests.Length)
+                throw Failure("netlink request");
         }
         return first;
     }
@@ -94,9 +98,12 @@ internal sealed unsafe class NetlinkSocket : IDisposable
         while (true)
         {
             nint count;
-            fixed (byte* bytes = _buffer) count = Posix.Receive(_socket, bytes, BufferBytes, TruncateFlag);
-            if (count == -1 && Marshal.GetLastPInvokeError() == Posix.Eintr) continue;
-            if (count is <= 0 or > BufferBytes) throw Failure("netlink answer");
+            fixed (byte* bytes = _buffer)
+                count = Posix.Receive(_socket, bytes, BufferBytes, TruncateFlag);
+            if (count == -1 && Marshal.GetLastPInvokeError() == Posix.Eintr)
+                continue;
+            if (count is <= 0 or > BufferBytes)
+                throw Failure("netlink answer");
             return _buffer.AsSpan(0, (int)count);
         }
     }
@@ -105,10 +112,17 @@ internal sealed unsafe class NetlinkSocket : IDisposable
     internal static bool Next(ref ReadOnlySpan<byte> rest, out NetlinkMessage message)
     {
         message = default;
-        if (rest.Length < HeaderBytes) return false;
+        if (rest.Length < HeaderBytes)
+            return false;
         var length = BinaryPrimitives.ReadUInt32LittleEndian(rest);
-        if (length < HeaderBytes || length > rest.Length) return false;
-        message = new NetlinkMessage(BitConverter.ToUInt16(rest[4..]), BitConverter.ToUInt16(rest[6..]), BitConverter.ToUInt32(rest[8..]), rest[HeaderBytes..(int)length]);
+        if (length < HeaderBytes || length > rest.Length)
+            return false;
+        message = new NetlinkMessage(
+            BitConverter.ToUInt16(rest[4..]),
+            BitConverter.ToUInt16(rest[6..]),
+            BitConverter.ToUInt32(rest[8..]),
+            rest[HeaderBytes..(int)length]
+        );
         rest = rest[Math.Min(Align((int)length), rest.Length)..];
         return true;
     }
@@ -129,12 +143,13 @@ internal sealed unsafe class NetlinkSocket : IDisposable
     internal void AskAll(Span<byte> requests, Span<int> errors)
     {
         var first = Send(requests);
-        for (var left = errors.Length; left > 0;)
+        for (var left = errors.Length; left > 0; )
         {
             var rest = Receive();
             while (Next(ref rest, out var message))
             {
-                if (message.Type != Error || message.Sequence - first >= (uint)errors.Length) continue;
+                if (message.Type != Error || message.Sequence - first >= (uint)errors.Length)
+                    continue;
                 errors[(int)(message.Sequence - first)] = message.Errno;
                 left--;
             }
@@ -161,9 +176,11 @@ internal sealed unsafe class NetlinkSocket : IDisposable
         var found = new List<T>();
         for (var dump = 0; dump < DumpsMax; dump++)
         {
-            if (dump >= QuickDumps) Thread.Sleep(PauseMilliseconds);
+            if (dump >= QuickDumps)
+                Thread.Sleep(PauseMilliseconds);
             found.Clear();
-            if (TryDump(Send(request), type, read, found)) return found;
+            if (TryDump(Send(request), type, read, found))
+                return found;
         }
         throw new IOException("netlink answer: the table changes faster than it can be read");
     }
@@ -178,13 +195,17 @@ internal sealed unsafe class NetlinkSocket : IDisposable
             while (Next(ref rest, out var message))
             {
                 // The rest of an earlier answer that was not read completely.
-                if (message.Sequence != sequence) continue;
+                if (message.Sequence != sequence)
+                    continue;
                 isWhole &= !message.IsInterrupted && message.Type != Overrun;
                 if (message.Type is Done or Error)
                 {
-                    return message.Errno == 0 ? isWhole : throw new IOException($"netlink answer: {Marshal.GetPInvokeErrorMessage(message.Errno)}");
+                    return message.Errno == 0
+                        ? isWhole
+                        : throw new IOException($"netlink answer: {Marshal.GetPInvokeErrorMessage(message.Errno)}");
                 }
-                if (message.Type == type && read(message.Body) is { } item) found.Add(item);
+                if (message.Type == type && read(message.Body) is { } item)
+                    found.Add(item);
             }
         }
     }
@@ -203,7 +224,8 @@ internal sealed unsafe class NetlinkSocket : IDisposable
 
     public void Dispose() => _socket.Dispose();
 
-    private static IOException Failure(string what) => new($"{what}: {Marshal.GetPInvokeErrorMessage(Marshal.GetLastPInvokeError())}");
+    private static IOException Failure(string what) =>
+        new($"{what}: {Marshal.GetPInvokeErrorMessage(Marshal.GetLastPInvokeError())}");
 
     /// <summary>sockaddr_nl of netlink(7).</summary>
     [StructLayout(LayoutKind.Sequential)]

@@ -46,12 +46,14 @@ internal sealed unsafe class PacketSocket : IDisposable
     internal static PacketSocket Open(string device, PacketProtocol protocol = PacketProtocol.None)
     {
         var index = (int)NetlinkAddresses.IndexOf(device);
-        if (index == 0) throw new IOException($"there is no interface {device}");
+        if (index == 0)
+            throw new IOException($"there is no interface {device}");
         var socket = OpenSocket();
         try
         {
             var opened = new PacketSocket(socket, index, HardwareAddress(socket, device));
-            if (protocol != PacketProtocol.None) Listen(socket, index, protocol);
+            if (protocol != PacketProtocol.None)
+                Listen(socket, index, protocol);
             return opened;
         }
         catch
@@ -64,11 +66,17 @@ internal sealed unsafe class PacketSocket : IDisposable
     /// <exception cref="IOException">The interface is down or gone.</exception>
     internal void Send(ReadOnlySpan<byte> frame)
     {
-        var to = new LinkAddress { Family = FamilyPacket, Index = _index, AddressBytes = AnnouncementFrames.MacBytes };
+        var to = new LinkAddress
+        {
+            Family = FamilyPacket,
+            Index = _index,
+            AddressBytes = AnnouncementFrames.MacBytes,
+        };
         frame[..AnnouncementFrames.MacBytes].CopyTo(new Span<byte>(to.Address, AnnouncementFrames.MacBytes));
         fixed (byte* bytes = frame)
         {
-            if (Posix.SendTo(_socket, bytes, (nuint)frame.Length, 0, &to, sizeof(LinkAddress)) == -1) throw Failure("send");
+            if (Posix.SendTo(_socket, bytes, (nuint)frame.Length, 0, &to, sizeof(LinkAddress)) == -1)
+                throw Failure("send");
         }
     }
 
@@ -85,7 +93,8 @@ internal sealed unsafe class PacketSocket : IDisposable
     {
         link = 0;
         var poll = new Posix.PollFd(_socket);
-        if (Posix.Poll(&poll, 1, (int)Math.Ceiling(time.TotalMilliseconds)) <= 0) return 0;
+        if (Posix.Poll(&poll, 1, (int)Math.Ceiling(time.TotalMilliseconds)) <= 0)
+            return 0;
         fixed (byte* bytes = frame)
         {
             LinkAddress from;
@@ -108,19 +117,25 @@ internal sealed unsafe class PacketSocket : IDisposable
     }
 
     /// <summary>Opens a socket that receives nothing until it is bound to a protocol.</summary>
-    private static Descriptor OpenSocket() => Posix.Socket(FamilyPacket, RawCloseOnExec, 0) is { IsInvalid: false } socket ? socket : throw Failure("packet socket");
+    private static Descriptor OpenSocket() =>
+        Posix.Socket(FamilyPacket, RawCloseOnExec, 0) is { IsInvalid: false } socket
+            ? socket
+            : throw Failure("packet socket");
 
     private static byte[] HardwareAddress(Descriptor socket, string device)
     {
         Span<byte> request = stackalloc byte[RequestBytes];
         request.Clear();
-        if (Encoding.UTF8.GetByteCount(device) >= NameBytes) throw new IOException($"{device} is too long for an interface");
+        if (Encoding.UTF8.GetByteCount(device) >= NameBytes)
+            throw new IOException($"{device} is too long for an interface");
         Encoding.UTF8.GetBytes(device, request);
         fixed (byte* bytes = request)
         {
-            if (Posix.DeviceControl(socket, GetHardwareAddress, bytes) == -1) throw Failure($"hardware address of {device}");
+            if (Posix.DeviceControl(socket, GetHardwareAddress, bytes) == -1)
+                throw Failure($"hardware address of {device}");
         }
-        if (BitConverter.ToUInt16(request[NameBytes..]) != EthernetHardware) throw new IOException($"{device} is not an Ethernet interface");
+        if (BitConverter.ToUInt16(request[NameBytes..]) != EthernetHardware)
+            throw new IOException($"{device} is not an Ethernet interface");
         return request.Slice(NameBytes + 2, AnnouncementFrames.MacBytes).ToArray();
     }
 
@@ -144,9 +159,16 @@ internal sealed unsafe class PacketSocket : IDisposable
     /// <param name="index">Index of the interface; 0: all interfaces.</param>
     private static void Listen(Descriptor socket, int index, PacketProtocol protocol)
     {
-        if (protocol == PacketProtocol.IpV6) Filter(socket, FrameFilter.Advertisements);
-        var local = new LinkAddress { Family = FamilyPacket, Index = index, Protocol = BinaryPrimitives.ReverseEndianness((ushort)protocol) };
-        if (Posix.Bind(socket, &local, sizeof(LinkAddress)) == -1) throw Failure("packet socket");
+        if (protocol == PacketProtocol.IpV6)
+            Filter(socket, FrameFilter.Advertisements);
+        var local = new LinkAddress
+        {
+            Family = FamilyPacket,
+            Index = index,
+            Protocol = BinaryPrimitives.ReverseEndianness((ushort)protocol),
+        };
+        if (Posix.Bind(socket, &local, sizeof(LinkAddress)) == -1)
+            throw Failure("packet socket");
     }
 
     private static void Filter(Descriptor socket, FilterStep[] filter)
@@ -154,7 +176,8 @@ internal sealed unsafe class PacketSocket : IDisposable
         fixed (FilterStep* steps = filter)
         {
             var program = new FilterProgram { Count = (ushort)filter.Length, Steps = steps };
-            if (Posix.SetOption(socket, LevelSocket, AttachFilter, &program, sizeof(FilterProgram)) == -1) throw Failure("packet filter");
+            if (Posix.SetOption(socket, LevelSocket, AttachFilter, &program, sizeof(FilterProgram)) == -1)
+                throw Failure("packet filter");
         }
     }
 

@@ -17,14 +17,16 @@ internal readonly record struct PlacedAddress(uint Link, IPAddress Address, int 
     /// <summary>False if the interface has another address of the same network: an IPv6 route to the network would expire together with this address.</summary>
     public bool HasPrefixRoute { get; init; } = true;
 
-    public ScopedAddress Scoped => Address.IsIPv6LinkLocal ? new ScopedAddress(Address, NetlinkAddresses.NameOfLink(Link)) : Address;
+    public ScopedAddress Scoped =>
+        Address.IsIPv6LinkLocal ? new ScopedAddress(Address, NetlinkAddresses.NameOfLink(Link)) : Address;
 
     public IPNetwork Network
     {
         get
         {
             var bytes = Address.GetAddressBytes();
-            for (var i = 0; i < bytes.Length; i++) bytes[i] &= (byte)~(0xff >> Math.Clamp(PrefixLength - (8 * i), 0, 8));
+            for (var i = 0; i < bytes.Length; i++)
+                bytes[i] &= (byte)~(0xff >> Math.Clamp(PrefixLength - (8 * i), 0, 8));
             return new IPNetwork(new IPAddress(bytes), PrefixLength);
         }
     }

@@ -39,12 +39,14 @@ internal sealed class RouteSocket : IDisposable
         var results = new RouteResult[changes.Count];
         var buffer = new byte[Math.Min(changes.Count, NetlinkSocket.RequestsMax) * NetlinkRequest.BytesMax];
         Span<int> errors = stackalloc int[NetlinkSocket.RequestsMax];
-        for (var done = 0; done < changes.Count;)
+        for (var done = 0; done < changes.Count; )
         {
             var (count, length) = (Math.Min(NetlinkSocket.RequestsMax, changes.Count - done), 0);
-            for (var i = 0; i < count; i++) length += Write(buffer.AsSpan(length, NetlinkRequest.BytesMax), changes[done + i]);
+            for (var i = 0; i < count; i++)
+                length += Write(buffer.AsSpan(length, NetlinkRequest.BytesMax), changes[done + i]);
             _socket.AskAll(buffer.AsSpan(0, length), errors[..count]);
-            for (var i = 0; i < count; i++) results[done + i] = new RouteResult(errors[i]);
+            for (var i = 0; i < count; i++)
+                results[done + i] = new RouteResult(errors[i]);
             done += count;
         }
         return results;
@@ -55,7 +57,8 @@ internal sealed class RouteSocket : IDisposable
     internal LinkState? Link(string name)
     {
         var index = NetlinkAddresses.IndexOf(name);
-        if (index == 0) return null;
+        if (index == 0)
+            return null;
         Span<byte> buffer = stackalloc byte[NetlinkRequest.BytesMax];
         Span<byte> header = stackalloc byte[LinkHeaderBytes];
         header.Clear();
@@ -63,9 +66,16 @@ internal sealed class RouteSocket : IDisposable
         _socket.Send(new NetlinkRequest(buffer, GetLink, NetlinkRequest.Request, header).Finish());
         var rest = _socket.Receive();
         // The interface has just disappeared: the answer is an error.
-        if (!NetlinkSocket.Next(ref rest, out var message) || message.Type != NewLink) return null;
+        if (!NetlinkSocket.Next(ref rest, out var message) || message.Type != NewLink)
+            return null;
         var flags = BitConverter.ToUInt32(message.Body[8..]);
-        return new LinkState(name, index, (flags & LinkUp) != 0, (flags & LinkRunning) != 0, (flags & LinkLoopback) != 0);
+        return new LinkState(
+            name,
+            index,
+            (flags & LinkUp) != 0,
+            (flags & LinkRunning) != 0,
+            (flags & LinkLoopback) != 0
+        );
     }
 
     public void Dispose() => _socket.Dispose();
@@ -81,15 +91,22 @@ internal sealed class RouteSocket : IDisposable
         if (change.IsRemoval)
         {
             var removal = new NetlinkRequest(
-                buffer, DeleteAddress, NetlinkRequest.Request | NetlinkRequest.Acknowledge, Header(header, address.Link, count, address.PrefixLength, 0));
+                buffer,
+                DeleteAddress,
+                NetlinkRequest.Request | NetlinkRequest.Acknowledge,
+                Header(header, address.Link, count, address.PrefixLength, 0)
+            );
             removal.Attribute(AttributeLocal, bytes);
             return removal.Finish().Length;
         }
         var isIpV4 = address.Address.AddressFamily == AddressFamily.InterNetwork;
         var addressFlags = (isIpV4 ? 0 : NoDetection) | (address.HasPrefixRoute ? 0 : NoPrefixRoute);
         var request = new NetlinkRequest(
-            buffer, NewAddress, (ushort)(NetlinkRequest.Request | NetlinkRequest.Acknowledge | change.Flags),
-            Header(header, address.Link, count, address.PrefixLength, (byte)addressFlags));
+            buffer,
+            NewAddress,
+            (ushort)(NetlinkRequest.Request | NetlinkRequest.Acknowledge | change.Flags),
+            Header(header, address.Link, count, address.PrefixLength, (byte)addressFlags)
+        );
         request.Attribute(AttributeLocal, bytes);
         request.Attribute(AttributeAddress, bytes);
         Span<byte> small = stackalloc byte[16];
@@ -97,19 +114,28 @@ internal sealed class RouteSocket : IDisposable
         request.Attribute(AttributeFlags, small[..4]);
         if (isIpV4)
         {
-            if (Broadcast(bytes, address.PrefixLength, small)) request.Attribute(AttributeBroadcast, small[..4]);
-            if (address.Label.Length > 0) request.Attribute(AttributeLabel, small[..ZeroEnded(address.Label, small)]);
+            if (Broadcast(bytes, address.PrefixLength, small))
+                request.Attribute(AttributeBroadcast, small[..4]);
+            if (address.Label.Length > 0)
+                request.Attribute(AttributeLabel, small[..ZeroEnded(address.Label, small)]);
         }
         small.Clear();
         var seconds = change.Lifetime is { } time ? (uint)Math.Max(1, Math.Ceiling(time.TotalSeconds)) : uint.MaxValue;
         // The address is deprecated from the beginning, so that the host prefers an address of its own for outgoing connections (RFC 6724, rule 3). IPv4 has no such state.
-        if (isIpV4) BitConverter.TryWriteBytes(small, seconds);
+        if (isIpV4)
+            BitConverter.TryWriteBytes(small, seconds);
         BitConverter.TryWriteBytes(small[4..], seconds);
         request.Attribute(AttributeCacheInfo, small);
         return request.Finish().Length;
     }
 
-    private static ReadOnlySpan<byte> Header(Span<byte> header, uint link, int addressBytes, int prefixLength, byte flags)
+    private static ReadOnlySpan<byte> Header(
+        Span<byte> header,
+        uint link,
+        int addressBytes,
+        int prefixLength,
+        byte flags
+    )
     {
         header[0] = (byte)(addressBytes == IpV6Bytes ? 10 : 2);
         header[1] = (byte)prefixLength;
@@ -122,7 +148,8 @@ internal sealed class RouteSocket : IDisposable
     /// <summary>False: a network of one or two addresses has no broadcast address.</summary>
     private static bool Broadcast(ReadOnlySpan<byte> address, int prefixLength, Span<byte> broadcast)
     {
-        if (prefixLength is <= 0 or > 30) return false;
+        if (prefixLength is <= 0 or > 30)
+            return false;
         for (var i = 0; i < 4; i++)
             broadcast[i] = (byte)(address[i] | (0xff >> Math.Clamp(prefixLength - (8 * i), 0, 8)));
         return true;

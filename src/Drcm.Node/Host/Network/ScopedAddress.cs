@@ -10,16 +10,23 @@ internal readonly record struct ScopedAddress(IPAddress Address, string Zone)
 
     /// <summary>The address of a row in the form of <see cref="InterfaceAddress.Scoped"/>: a link-local address once for each interface of the row.</summary>
     public static ImmutableArray<ScopedAddress> Of(IpAddressDefinition ip) =>
-        !IPAddress.TryParse(ip.Address, out var address) ? [] : address.IsIPv6LinkLocal ? OnEach(address, ip) : [address];
+        !IPAddress.TryParse(ip.Address, out var address) ? []
+        : address.IsIPv6LinkLocal ? OnEach(address, ip)
+        : [address];
 
     /// <summary>The address, limited to each interface of a row.</summary>
     public static ImmutableArray<ScopedAddress> OnEach(IPAddress address, IpAddressDefinition ip) =>
         ip.IsAuto ? [address] : OnEach(address, ip, []);
 
     /// <param name="links">Numbers of further interfaces. They may have had a name of the row before.</param>
-    public static ImmutableArray<ScopedAddress> OnEach(IPAddress address, IpAddressDefinition ip, ImmutableArray<uint> links) =>
+    public static ImmutableArray<ScopedAddress> OnEach(
+        IPAddress address,
+        IpAddressDefinition ip,
+        ImmutableArray<uint> links
+    ) =>
         [
-            .. ip.Devices.Select(NetlinkAddresses.NameOf)
+            .. ip
+                .Devices.Select(NetlinkAddresses.NameOf)
                 .Union(links.Select(NetlinkAddresses.FindName).OfType<string>())
                 .Select(name => new ScopedAddress(address, name)),
         ];

@@ -23,20 +23,25 @@ internal static class BuiltInScript
         IsAutoAddress(resource) || HasLine(resource, line => line == Mark + resource.Id.Kind.Word());
 
     /// <summary>Whether systemd may leave the service to its script when the host shuts down. The stop of any other script would wait for systemd, and systemd for it.</summary>
-    internal static bool StopsAtShutdown(ServiceDefinition service) => HasLine(service, line => line.StartsWith(ShutdownMark, StringComparison.Ordinal));
+    internal static bool StopsAtShutdown(ServiceDefinition service) =>
+        HasLine(service, line => line.StartsWith(ShutdownMark, StringComparison.Ordinal));
 
     /// <summary>Whether the script is one of the site's own, written for the DataReel Cluster Manager. Its exit code shows whether the resource has started, even if the daemon
     /// sees no sign of it.</summary>
     internal static bool IsCustom(ResourceDefinition resource) =>
-        resource is ScriptedDefinition { Agent: null, Probe: ProbeKind.BuiltIn } scripted && !IsAutoAddress(scripted)
-        && !HasLine(scripted, line => line.StartsWith(Mark, StringComparison.Ordinal) || line.StartsWith(CheckedMark, StringComparison.Ordinal));
+        resource is ScriptedDefinition { Agent: null, Probe: ProbeKind.BuiltIn } scripted
+        && !IsAutoAddress(scripted)
+        && !HasLine(scripted, line =>
+            line.StartsWith(Mark, StringComparison.Ordinal) || line.StartsWith(CheckedMark, StringComparison.Ordinal)
+        );
 
     /// <summary>A script could not be called: it needs netmask and interface.</summary>
     private static bool IsAutoAddress(ScriptedDefinition resource) => resource is IpAddressDefinition { IsAuto: true };
 
     private static bool HasLine(ScriptedDefinition resource, Func<string, bool> isWanted)
     {
-        if (!ShellWords.TrySplit(resource.Script, out var words, out _) || words.IsEmpty) return false;
+        if (!ShellWords.TrySplit(resource.Script, out var words, out _) || words.IsEmpty)
+            return false;
         return BestEffort.Read(() => Beginning(words[0]), "").Split('\n').Any(l => isWanted(l.TrimEnd()));
     }
 

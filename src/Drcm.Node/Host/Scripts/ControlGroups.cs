@@ -22,16 +22,23 @@ internal static class ControlGroups
     /// <summary>Puts a process into its control group. Call it while the process is held back, because processes that it has already started stay outside.</summary>
     internal static void Hold(ProcessGroup group)
     {
-        if (Root.Length == 0) return;
+        if (Root.Length == 0)
+            return;
         // Another daemon in the same control group may sweep the directory away while it is still empty.
-        if (!Join(group) && !Join(group)) Remove(group);
+        if (!Join(group) && !Join(group))
+            Remove(group);
     }
 
     internal static bool IsEmpty(ProcessGroup group) => ProcessesIn(group).Length == 0;
 
-    internal static int[] ProcessesIn(ProcessGroup group) => Root.Length == 0
-        ? []
-        : BestEffort.Read<int[]>(() => [.. File.ReadLines(MembersOf(group)).Select(line => int.Parse(line, CultureInfo.InvariantCulture))], []);
+    internal static int[] ProcessesIn(ProcessGroup group) =>
+        Root.Length == 0
+            ? []
+            : BestEffort.Read<int[]>(
+                () =>
+                    [.. File.ReadLines(MembersOf(group)).Select(line => int.Parse(line, CultureInfo.InvariantCulture))],
+                []
+            );
 
     /// <summary>Removes the group, unless it still has members: the kernel keeps it then.</summary>
     internal static void Remove(ProcessGroup group) => Remove(PathOf(group));
@@ -39,32 +46,41 @@ internal static class ControlGroups
     /// <summary>Removes the empty groups of earlier actions.</summary>
     internal static void Sweep()
     {
-        if (Root.Length == 0) return;
-        foreach (var left in Directory.EnumerateDirectories(Root, Prefix + "*")) Remove(left);
+        if (Root.Length == 0)
+            return;
+        foreach (var left in Directory.EnumerateDirectories(Root, Prefix + "*"))
+            Remove(left);
     }
 
     /// <summary>The file that lists the processes of the group; missing if the group never had any.</summary>
     internal static string MembersOf(ProcessGroup group) => Path.Combine(PathOf(group), Members);
 
-    private static bool Join(ProcessGroup group) => BestEffort.Do(() =>
-    {
-        Directory.CreateDirectory(PathOf(group));
-        File.WriteAllText(MembersOf(group), $"{group.Id}");
-    });
+    private static bool Join(ProcessGroup group) =>
+        BestEffort.Do(() =>
+        {
+            Directory.CreateDirectory(PathOf(group));
+            File.WriteAllText(MembersOf(group), $"{group.Id}");
+        });
 
     private static string PathOf(ProcessGroup group) => Path.Combine(Root, $"{Prefix}{group.Id}-{group.StartTime}");
 
     /// <summary>The kernel removes the files of the directory together with it. It refuses while a process is still in the group.</summary>
-    private static void Remove(string path) => BestEffort.Do(() =>
-    {
-        if (Directory.Exists(path)) Directory.Delete(path);
-    });
+    private static void Remove(string path) =>
+        BestEffort.Do(() =>
+        {
+            if (Directory.Exists(path))
+                Directory.Delete(path);
+        });
 
     private static string FindRoot()
     {
-        var own = File.ReadLines("/proc/self/cgroup").FirstOrDefault(line => line.StartsWith("0::/", StringComparison.Ordinal));
-        var mount = File.ReadLines("/proc/self/mountinfo").Select(line => line.Split(' ')).FirstOrDefault(words => words[Array.IndexOf(words, "-") + 1] == "cgroup2");
-        if (own is null || mount is null) return "";
+        var own = File.ReadLines("/proc/self/cgroup")
+            .FirstOrDefault(line => line.StartsWith("0::/", StringComparison.Ordinal));
+        var mount = File.ReadLines("/proc/self/mountinfo")
+            .Select(line => line.Split(' '))
+            .FirstOrDefault(words => words[Array.IndexOf(words, "-") + 1] == "cgroup2");
+        if (own is null || mount is null)
+            return "";
         var path = Path.Join(mount[4], own[3..]);
         return File.Exists(Path.Combine(path, Members)) ? path : "";
     }

@@ -12,7 +12,8 @@ internal sealed unsafe class HeldStart : IDisposable
 
     /// <summary>If the pipe ends without a line, the daemon is gone. Before the script begins, the shell removes the variables that it has added, and the daemon's protection from
     /// the out-of-memory killer, which children inherit (proc(5), oom_score_adj).</summary>
-    private const string Text = "read -r go <&3 || exit 125; exec 3<&-; unset go PWD OLDPWD SHLVL; { echo 0 >/proc/self/oom_score_adj; } 2>/dev/null; exec \"$0\" \"$@\"";
+    private const string Text =
+        "read -r go <&3 || exit 125; exec 3<&-; unset go PWD OLDPWD SHLVL; { echo 0 >/proc/self/oom_score_adj; } 2>/dev/null; exec \"$0\" \"$@\"";
 
     private readonly Descriptor _ours;
 
@@ -25,14 +26,19 @@ internal sealed unsafe class HeldStart : IDisposable
     internal static HeldStart? Open(out string problem)
     {
         problem = "";
-        if (Posix.TryPipe(out var theirs, out var ours)) return new HeldStart(theirs, ours);
+        if (Posix.TryPipe(out var theirs, out var ours))
+            return new HeldStart(theirs, ours);
         problem = "no pipe to hold it back: " + Posix.Describe(Marshal.GetLastPInvokeError());
         return null;
     }
 
     /// <summary>Runs the same program after a shell that waits.</summary>
     internal static LaunchPlan Wrap(LaunchPlan plan) =>
-        plan with { Path = "/bin/sh", Arguments = ["sh", "-c", Text, plan.Path, .. plan.Arguments.Skip(1)] };
+        plan with
+        {
+            Path = "/bin/sh",
+            Arguments = ["sh", "-c", Text, plan.Path, .. plan.Arguments.Skip(1)],
+        };
 
     internal void Release()
     {

@@ -17,7 +17,8 @@ internal sealed unsafe class InputPipe : IDisposable
     internal static InputPipe? Open(string text, out string problem)
     {
         problem = "";
-        if (text.Length == 0) return new InputPipe(null);
+        if (text.Length == 0)
+            return new InputPipe(null);
         var bytes = Encoding.UTF8.GetBytes(text);
         if (bytes.Length > BytesMax)
         {
@@ -31,7 +32,8 @@ internal sealed unsafe class InputPipe : IDisposable
         }
         using (ours)
         {
-            fixed (byte* start = bytes) _ = Posix.Write(ours, start, (nuint)bytes.Length);
+            fixed (byte* start = bytes)
+                _ = Posix.Write(ours, start, (nuint)bytes.Length);
         }
         return new InputPipe(theirs);
     }

@@ -29,10 +29,14 @@ internal sealed class LoginShells(NodeId self, ScriptRunner runner)
     /// <summary>Returns the call with the state after the profile, so that its shell does not run the profile. If that state cannot be restored, the call stays as it is.</summary>
     public async Task<ScriptCall> PrepareAsync(ScriptCall call, CancellationToken cancellationToken)
     {
-        if (call.RunAs is not { } account) return call;
+        if (call.RunAs is not { } account)
+            return call;
         try
         {
-            return await _known.GetOrAdd(call.Resource, _ => ReadAsync(account)).WaitAsync(cancellationToken) is { } state ? Restore(call, state) : call;
+            return
+                await _known.GetOrAdd(call.Resource, _ => ReadAsync(account)).WaitAsync(cancellationToken) is { } state
+                ? Restore(call, state)
+                : call;
         }
         catch (OperationCanceledException)
         {
@@ -43,7 +47,11 @@ internal sealed class LoginShells(NodeId self, ScriptRunner runner)
 
     /// <summary>Does the same without waiting, for a release.</summary>
     public ScriptCall PrepareNow(ScriptCall call) =>
-        call.RunAs is not null && _known.TryGetValue(call.Resource, out var reading) && reading is { IsCompletedSuccessfully: true, Result: { } state } ? Restore(call, state) : call;
+        call.RunAs is not null
+        && _known.TryGetValue(call.Resource, out var reading)
+        && reading is { IsCompletedSuccessfully: true, Result: { } state }
+            ? Restore(call, state)
+            : call;
 
     /// <summary>Reads the profile for a start that follows soon.</summary>
     public void Read(ScriptCall call)
@@ -56,7 +64,8 @@ internal sealed class LoginShells(NodeId self, ScriptRunner runner)
     /// <summary>Call it before a start, because the profile may have changed. What was read shortly before for this start is kept.</summary>
     public void Forget(ResourceId resource)
     {
-        if (!_readAt.TryRemove(resource, out var at) || MonotonicClock.Now - at > ProfileMax) _known.TryRemove(resource, out _);
+        if (!_readAt.TryRemove(resource, out var at) || MonotonicClock.Now - at > ProfileMax)
+            _known.TryRemove(resource, out _);
     }
 
     private static ScriptCall Restore(ScriptCall call, string state)
@@ -67,7 +76,10 @@ internal sealed class LoginShells(NodeId self, ScriptRunner runner)
         {
             HasProfile = true,
             Environment = [.. call.Environment, .. names.Zip(parts, (name, part) => $"{name}={part}")],
-            Words = [$"eval \"{string.Concat(names.Select(n => $"${n}"))}\" 2>/dev/null; unset {string.Join(' ', names)}\n{call.Words[0]}"],
+            Words =
+            [
+                $"eval \"{string.Concat(names.Select(n => $"${n}"))}\" 2>/dev/null; unset {string.Join(' ', names)}\n{call.Words[0]}",
+            ],
         };
     }
 
@@ -76,7 +88,8 @@ internal sealed class LoginShells(NodeId self, ScriptRunner runner)
         for (int from = 0, length; from < text.Length; from += length)
         {
             length = Math.Min(CharactersMax, text.Length - from);
-            if (char.IsHighSurrogate(text[from + length - 1])) length--;
+            if (char.IsHighSurrogate(text[from + length - 1]))
+                length--;
             yield return text.Substring(from, length);
         }
     }
@@ -86,7 +99,11 @@ internal sealed class LoginShells(NodeId self, ScriptRunner runner)
     {
         lock (_lock)
         {
-            if (!_next.TryGetValue(account, out var next)) _newest[account] = _next[account] = next = ReadAfterAsync(_newest.GetValueOrDefault(account, Task.CompletedTask), account);
+            if (!_next.TryGetValue(account, out var next))
+                _newest[account] =
+                    _next[account] =
+                    next =
+                        ReadAfterAsync(_newest.GetValueOrDefault(account, Task.CompletedTask), account);
             return next;
         }
     }
@@ -95,15 +112,22 @@ internal sealed class LoginShells(NodeId self, ScriptRunner runner)
     {
         await Task.Yield();
         await before;
-        lock (_lock) _next.Remove(account);
+        lock (_lock)
+            _next.Remove(account);
         var mark = $"{Guid.NewGuid():N}";
         var result = await runner.RunAsync(
             new ScriptCall
             {
-                Resource = default, Action = ScriptAction.Status, Context = new ScriptContext(self, LogIndex.None, "reads the login profile"), RunAs = account, Timeout = ProfileMax,
-                Words = [LoginState.Ask(mark)], OutputMax = BytesMax,
+                Resource = default,
+                Action = ScriptAction.Status,
+                Context = new ScriptContext(self, LogIndex.None, "reads the login profile"),
+                RunAs = account,
+                Timeout = ProfileMax,
+                Words = [LoginState.Ask(mark)],
+                OutputMax = BytesMax,
             },
-            CancellationToken.None);
+            CancellationToken.None
+        );
         var parts = result.Output.Split(mark);
         return result.Succeeded && parts.Length == 3 ? parts[1] : null;
     }

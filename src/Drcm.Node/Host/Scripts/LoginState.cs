@@ -12,31 +12,35 @@ internal static class LoginState
         + "_ | DIRSTACK | DRCM_* | EPOCH* | EUID | FUNCNAME | GROUPS | HISTCMD | LINENO | OLDPWD | PIPESTATUS | PPID | PWD | RANDOM | REPLY | SECONDS | SHELLOPTS | SHLVL | SRANDOM | UID";
 
     /// <summary>The names of all variables, by their first character. <c>compgen -v</c> would need a further process, and a takeover waits for this script.</summary>
-    private static readonly string Variables = string.Join(' ', "_ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz".Select(first => $"\"${{!{first}@}}\""));
+    private static readonly string Variables = string.Join(
+        ' ',
+        "_ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz".Select(first => $"\"${{!{first}@}}\"")
+    );
 
     /// <param name="mark">Printed before and after the answer, because profiles print text too.</param>
     /// <remarks>Options come last: <c>errexit</c> would end the shell at the first command that fails. The soft limit is set before and after the hard one, because neither order works in every case.</remarks>
-    public static string Ask(string mark) => $$"""
-        exec 2>/dev/null
-        trap - EXIT
-        printf '%s\n' {{mark}} 'shopt -s extglob'
-        umask -p
-        {{string.Join('\n', Limits.Select(Limit))}}
-        alias -p
-        declare -f
-        declare -Fx
-        for REPLY in {{Variables}}; do
-            case $REPLY in
-                {{Own}}) ;;
-                LC_ALL) declare -p LC_ALL ;;
-                *) LC_ALL=C declare -p "$REPLY" ;;
-            esac
-        done
-        printf '[ "$PWD" = %q ] || cd %q\n' "$PWD" "$PWD"
-        shopt -p
-        set +o
-        printf '%s\n' {{mark}}
-        """;
+    public static string Ask(string mark) =>
+        $$"""
+            exec 2>/dev/null
+            trap - EXIT
+            printf '%s\n' {{mark}} 'shopt -s extglob'
+            umask -p
+            {{string.Join('\n', Limits.Select(Limit))}}
+            alias -p
+            declare -f
+            declare -Fx
+            for REPLY in {{Variables}}; do
+                case $REPLY in
+                    {{Own}}) ;;
+                    LC_ALL) declare -p LC_ALL ;;
+                    *) LC_ALL=C declare -p "$REPLY" ;;
+                esac
+            done
+            printf '[ "$PWD" = %q ] || cd %q\n' "$PWD" "$PWD"
+            shopt -p
+            set +o
+            printf '%s\n' {{mark}}
+            """;
 
     private static string Limit(char name)
     {

@@ -29,11 +29,14 @@ internal sealed unsafe class OutputPipe : IDisposable
             return null;
         }
         var both = Posix.Open(ours.Path, (mayBreak ? Posix.WriteOnly : Posix.ReadWrite) | Posix.CloseOnExec, 0);
-        if (both.IsInvalid) both = theirs;
-        else theirs.Dispose();
+        if (both.IsInvalid)
+            both = theirs;
+        else
+            theirs.Dispose();
         _ = Posix.Control(ours, Posix.SetFlags, Posix.NonBlocking);
         // A script of another user may open /dev/stderr, which needs the right to open this pipe.
-        if (owner is not null) _ = Posix.ChangeOwner(both, owner.User, owner.Group);
+        if (owner is not null)
+            _ = Posix.ChangeOwner(both, owner.User, owner.Group);
         return new OutputPipe(ours, both);
     }
 
@@ -41,10 +44,11 @@ internal sealed unsafe class OutputPipe : IDisposable
     internal void Drain(ScriptOutput output, int bytesMax)
     {
         var buffer = stackalloc byte[ChunkBytes];
-        for (var taken = 0; taken < bytesMax;)
+        for (var taken = 0; taken < bytesMax; )
         {
             var count = (int)Posix.Read(Ours, buffer, ChunkBytes);
-            if (count <= 0) return;
+            if (count <= 0)
+                return;
             taken += count;
             output.Append(new ReadOnlySpan<byte>(buffer, count));
         }
@@ -53,7 +57,8 @@ internal sealed unsafe class OutputPipe : IDisposable
     public void Dispose()
     {
         Theirs.Dispose();
-        if (!Ours.IsClosed && IsHeld()) OutputSink.Take(Ours);
+        if (!Ours.IsClosed && IsHeld())
+            OutputSink.Take(Ours);
         Ours.Dispose();
     }
 

@@ -16,6 +16,7 @@ internal static class OutputSink
         // Blocking, as cat expects.
         _ = Posix.Control(pipe, Posix.SetFlags, 0);
         using var nowhere = Posix.Open(Nowhere, Posix.WriteOnly | Posix.CloseOnExec, 0);
-        if (Spawn.Start(Program, ["cat"], [], "/", nowhere, out var id, input: pipe) == 0) UnreapedChildren.Add(id);
+        if (Spawn.Start(Program, ["cat"], [], "/", nowhere, out var id, input: pipe) == 0)
+            UnreapedChildren.Add(id);
     }
 }

@@ -15,10 +15,15 @@ internal sealed class ResourceLogs : IDisposable
     public ResourceLogs(LocalSettings settings, TimeProvider time)
     {
         _time = time;
-        _files = Enum.GetValues<ResourceKind>().ToDictionary(
-            kind => kind,
-            kind => new RotatingFile(
-                Path.Combine(settings.LogDir, kind.LogFile()), settings.MaxLogSize, settings.NumLogsToKeep));
+        _files = Enum.GetValues<ResourceKind>()
+            .ToDictionary(
+                kind => kind,
+                kind => new RotatingFile(
+                    Path.Combine(settings.LogDir, kind.LogFile()),
+                    settings.MaxLogSize,
+                    settings.NumLogsToKeep
+                )
+            );
     }
 
     /// <summary>Null: <see cref="Append"/> waits for the disk.</summary>
@@ -32,22 +37,35 @@ internal sealed class ResourceLogs : IDisposable
         Ended?.Invoke(call, result);
         var stamp = _time.GetUtcNow().ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture);
         var entry = new StringBuilder()
-            .Append(stamp).Append(' ').Append(call.Resource).Append(' ').Append(call.Action.Word())
-            .Append(" token ").Append(call.Context.Token).Append(": ").Append((result with { Output = "" }).Summary).Append('\n');
-        foreach (var line in result.ShownOutput.ToString().AsSpan().TrimEnd().EnumerateLines()) entry.Append("    ").Append(line).Append('\n');
+            .Append(stamp)
+            .Append(' ')
+            .Append(call.Resource)
+            .Append(' ')
+            .Append(call.Action.Word())
+            .Append(" token ")
+            .Append(call.Context.Token)
+            .Append(": ")
+            .Append((result with { Output = "" }).Summary)
+            .Append('\n');
+        foreach (var line in result.ShownOutput.ToString().AsSpan().TrimEnd().EnumerateLines())
+            entry.Append("    ").Append(line).Append('\n');
         var file = _files[call.Resource.Kind];
-        if (Writer is null) file.Append(entry.ToString());
-        else Writer.Write(file.Append, entry.ToString());
+        if (Writer is null)
+            file.Append(entry.ToString());
+        else
+            Writer.Write(file.Append, entry.ToString());
     }
 
     /// <inheritdoc cref="RotatingFile.Reopen"/>
     public void Reopen()
     {
-        foreach (var file in _files.Values) file.Reopen();
+        foreach (var file in _files.Values)
+            file.Reopen();
     }
 
     public void Dispose()
     {
-        foreach (var file in _files.Values) file.Dispose();
+        foreach (var file in _files.Values)
+            file.Dispose();
     }
 }

@@ -12,28 +12,33 @@ internal static class ScriptEnvironment
     private const string Language = "C.UTF-8";
 
     internal static ImmutableArray<string> Of(ScriptCall call, Account account) =>
-    [
-        "PATH=" + StandardPath,
-        "HOME=" + account.Home,
-        "USER=" + account.Name,
-        "LOGNAME=" + account.Name,
-        "SHELL=" + account.Shell,
-        "LANG=" + Language,
-        "DRCM_NODE=" + call.Context.Node,
-        .. OfResource(call),
-        "DRCM_REASON=" + call.Context.Reason.Replace('\0', ' '),
-        .. call.Environment.Select(pair => pair.Replace('\0', ' ')),
-        // The timeout of the action. Some agents limit their own waits to a little less.
-        .. call.IsOcf ? [$"OCF_RESKEY_CRM_meta_timeout={(long)call.Timeout.TotalMilliseconds}"] : Array.Empty<string>(),
-    ];
-
-    private static ImmutableArray<string> OfResource(ScriptCall call) => call.Resource == default
-        ? []
-        :
         [
-            "DRCM_RESOURCE=" + call.Resource, "DRCM_ACTION=" + call.Action.Word(), "DRCM_TOKEN=" + call.Context.Token,
-            .. OfExclusive(call),
+            "PATH=" + StandardPath,
+            "HOME=" + account.Home,
+            "USER=" + account.Name,
+            "LOGNAME=" + account.Name,
+            "SHELL=" + account.Shell,
+            "LANG=" + Language,
+            "DRCM_NODE=" + call.Context.Node,
+            .. OfResource(call),
+            "DRCM_REASON=" + call.Context.Reason.Replace('\0', ' '),
+            .. call.Environment.Select(pair => pair.Replace('\0', ' ')),
+            // The timeout of the action. Some agents limit their own waits to a little less.
+            .. call.IsOcf
+                ? [$"OCF_RESKEY_CRM_meta_timeout={(long)call.Timeout.TotalMilliseconds}"]
+                : Array.Empty<string>(),
         ];
+
+    private static ImmutableArray<string> OfResource(ScriptCall call) =>
+        call.Resource == default
+            ? []
+            :
+            [
+                "DRCM_RESOURCE=" + call.Resource,
+                "DRCM_ACTION=" + call.Action.Word(),
+                "DRCM_TOKEN=" + call.Context.Token,
+                .. OfExclusive(call),
+            ];
 
     /// <summary>The rows of file systems have it themselves: for them, only their own exclusiveness counts.</summary>
     private static string[] OfExclusive(ScriptCall call) =>

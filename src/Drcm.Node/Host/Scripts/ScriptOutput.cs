@@ -28,7 +28,8 @@ internal sealed class ScriptOutput(int max = ScriptOutput.BytesMax, Action<strin
             part.CopyTo(_ring.AsSpan(_next));
             _next += part.Length;
             bytes = bytes[part.Length..];
-            if (_next < max) continue;
+            if (_next < max)
+                continue;
             _next = 0;
             _isFull = true;
         }
@@ -36,7 +37,8 @@ internal sealed class ScriptOutput(int max = ScriptOutput.BytesMax, Action<strin
 
     public override string ToString()
     {
-        if (!_isFull) return Encoding.UTF8.GetString(_ring, 0, _next);
+        if (!_isFull)
+            return Encoding.UTF8.GetString(_ring, 0, _next);
         var all = new byte[max];
         _ring.AsSpan(_next).CopyTo(all);
         _ring.AsSpan(0, _next).CopyTo(all.AsSpan(max - _next));

@@ -43,7 +43,8 @@ internal sealed record ScriptResult(int? ExitCode, bool TimedOut, bool Killed, s
             var how = this switch
             {
                 { HasStarted: false } => "could not be started",
-                { TimedOut: true, IsGroupEmptyAfterKill: false } => $"timed out after {Time} and some of its processes would not die",
+                { TimedOut: true, IsGroupEmptyAfterKill: false } =>
+                    $"timed out after {Time} and some of its processes would not die",
                 { TimedOut: true } => $"timed out after {Time} and was killed",
                 { Killed: true } => $"was killed on request after {Time}",
                 { Meaning.Length: > 0 } => $"{Meaning} (exit {ExitCode} after {Time})",
@@ -57,21 +58,24 @@ internal sealed record ScriptResult(int? ExitCode, bool TimedOut, bool Killed, s
 
     private ShownText Shown(string text) => ShownText.FromString(text, Command);
 
-    private string Time => Elapsed < TimeSpan.FromSeconds(10)
-        ? $"{Elapsed.TotalMilliseconds:0} ms"
-        : $"{Elapsed.TotalSeconds:0.0} s";
+    private string Time =>
+        Elapsed < TimeSpan.FromSeconds(10) ? $"{Elapsed.TotalMilliseconds:0} ms" : $"{Elapsed.TotalSeconds:0.0} s";
 
     /// <summary>The result of an agent's run, in the words of the OCF standard.</summary>
-    internal ScriptResult OfOcf(ScriptAction action) => ExitCode is not { } code || Killed
-        ? this
-        : this with
-        {
-            Degraded = OcfExit.IsDegraded(code) && action != ScriptAction.Stop ? Shown(OcfExit.Reason(Output) ?? "") : null,
-            Meaning = OcfExit.Words(code),
-            IsFinal = IsFinal || OcfExit.IsFinal(code),
-            // The last line of the output is shown to people.
-            Output = code != 0 && OcfExit.Reason(Output) is { } reason ? $"{Output.TrimEnd()}\n{reason}\n" : Output,
-        };
+    internal ScriptResult OfOcf(ScriptAction action) =>
+        ExitCode is not { } code || Killed
+            ? this
+            : this with
+            {
+                Degraded =
+                    OcfExit.IsDegraded(code) && action != ScriptAction.Stop
+                        ? Shown(OcfExit.Reason(Output) ?? "")
+                        : null,
+                Meaning = OcfExit.Words(code),
+                IsFinal = IsFinal || OcfExit.IsFinal(code),
+                // The last line of the output is shown to people.
+                Output = code != 0 && OcfExit.Reason(Output) is { } reason ? $"{Output.TrimEnd()}\n{reason}\n" : Output,
+            };
 
     internal static ScriptResult NotStarted(string why, TimeSpan elapsed) =>
         new(null, false, false, why, elapsed) { HasStarted = false };

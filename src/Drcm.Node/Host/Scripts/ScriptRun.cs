@@ -38,16 +38,24 @@ internal sealed unsafe class ScriptRun(ScriptCall call, ScriptRunnerOptions opti
     {
         UnreapedChildren.Reap();
         var (plan, problem) = LaunchPlan.Make(call);
-        if (plan is null) return ScriptResult.NotStarted(problem!, Elapsed) with { IsFinal = true };
+        if (plan is null)
+            return ScriptResult.NotStarted(problem!, Elapsed) with { IsFinal = true };
         _pipe = OutputPipe.Open(plan.Owner, out problem, call.EndsWithDaemon);
-        if (_pipe is null) return ScriptResult.NotStarted(problem, Elapsed);
-        if ((call.IsAcquirer || call.IsHeld) && (_hold = HeldStart.Open(out problem)) is null) return ScriptResult.NotStarted(problem, Elapsed);
+        if (_pipe is null)
+            return ScriptResult.NotStarted(problem, Elapsed);
+        if ((call.IsAcquirer || call.IsHeld) && (_hold = HeldStart.Open(out problem)) is null)
+            return ScriptResult.NotStarted(problem, Elapsed);
         if (cancellationToken.IsCancellationRequested)
             return ScriptResult.NotStarted("cancelled before it was started", Elapsed) with { Killed = true };
         using var input = InputPipe.Open(call.Input, out problem);
-        if (input is null) return ScriptResult.NotStarted(problem, Elapsed);
+        if (input is null)
+            return ScriptResult.NotStarted(problem, Elapsed);
         var error = Start(plan, input.Theirs, out var pid);
-        if (error != 0) return ScriptResult.NotStarted(Explain(plan, error), Elapsed) with { IsFinal = error is Posix.Eacces or Posix.Enoent or Posix.Enotdir };
+        if (error != 0)
+            return ScriptResult.NotStarted(Explain(plan, error), Elapsed) with
+            {
+                IsFinal = error is Posix.Eacces or Posix.Enoent or Posix.Enotdir,
+            };
 
         // The child is not reaped before the end of the run, so the kernel cannot reuse its number until then.
         var group = ProcessGroups.OfLeader(pid) ?? new ProcessGroup(pid, 0);
@@ -69,21 +77,48 @@ internal sealed unsafe class ScriptRun(ScriptCall call, ScriptRunnerOptions opti
 
     private int Start(LaunchPlan plan, Descriptor? input, out int pid)
     {
-        if (_hold is not null) return StartHeld(plan, input, out pid);
-        var error = Spawn.Start(plan.Path, plan.Arguments, plan.Environment, plan.WorkingDirectory, _pipe!.Theirs, out pid, input: input);
-        if (error != Posix.Enoexec) return error;
+        if (_hold is not null)
+            return StartHeld(plan, input, out pid);
+        var error = Spawn.Start(
+            plan.Path,
+            plan.Arguments,
+            plan.Environment,
+            plan.WorkingDirectory,
+            _pipe!.Theirs,
+            out pid,
+            input: input
+        );
+        if (error != Posix.Enoexec)
+            return error;
         // The file has no "#!" line. A shell would interpret it itself, and older scripts rely on that.
         return Spawn.Start(
-            "/bin/sh", ["sh", plan.Path, .. plan.Arguments.Skip(1)], plan.Environment, plan.WorkingDirectory, _pipe.Theirs, out pid, input: input);
+            "/bin/sh",
+            ["sh", plan.Path, .. plan.Arguments.Skip(1)],
+            plan.Environment,
+            plan.WorkingDirectory,
+            _pipe.Theirs,
+            out pid,
+            input: input
+        );
     }
 
     /// <summary>Checks first whether the file can be executed: otherwise the shell would report the failure in its own words.</summary>
     private int StartHeld(LaunchPlan plan, Descriptor? input, out int pid)
     {
         pid = 0;
-        if (Posix.Access(plan.Path, Posix.MayExecute) != 0) return Marshal.GetLastPInvokeError();
+        if (Posix.Access(plan.Path, Posix.MayExecute) != 0)
+            return Marshal.GetLastPInvokeError();
         var held = HeldStart.Wrap(plan);
-        return Spawn.Start(held.Path, held.Arguments, held.Environment, held.WorkingDirectory, _pipe!.Theirs, out pid, _hold!.Theirs, input);
+        return Spawn.Start(
+            held.Path,
+            held.Arguments,
+            held.Environment,
+            held.WorkingDirectory,
+            _pipe!.Theirs,
+            out pid,
+            _hold!.Theirs,
+            input
+        );
     }
 
     private ScriptResult Watch(ProcessGroup group, CancellationToken cancellationToken)
@@ -100,13 +135,16 @@ internal sealed unsafe class ScriptRun(ScriptCall call, ScriptRunnerOptions opti
                 Wait(TimeSpan.FromMilliseconds(LookMilliseconds), hasEnded ? null : _process, null);
             _pipe!.Drain(_output, ScriptOutput.BytesMax);
             hasEnded = hasEnded || HasEnded(group.Id);
-            if (hasEnded && (phase == Phase.Running || ProcessGroups.IsEmpty(group))) break;
+            if (hasEnded && (phase == Phase.Running || ProcessGroups.IsEmpty(group)))
+                break;
             if (phase == Phase.Running)
             {
-                if (!cancellationToken.IsCancellationRequested && Elapsed < phaseEnd) continue;
+                if (!cancellationToken.IsCancellationRequested && Elapsed < phaseEnd)
+                    continue;
                 isTimedOut = !cancellationToken.IsCancellationRequested;
                 // Other actions may have started the resource itself.
-                if (call.Action == ScriptAction.Status) ProcessGroups.KillOffspring(group);
+                if (call.Action == ScriptAction.Status)
+                    ProcessGroups.KillOffspring(group);
                 if (call.IsAcquirer && !isTimedOut)
                 {
                     (phase, phaseEnd) = (Phase.Killing, Elapsed + options.DeathLimit);
@@ -126,12 +164,14 @@ internal sealed unsafe class ScriptRun(ScriptCall call, ScriptRunnerOptions opti
                 break;
             }
             // Repeated in every round, because a member that forks while the signal is sent leaves a child that did not receive it.
-            if (phase == Phase.Killing) _ = Posix.Kill(-group.Id, Posix.SigKill);
+            if (phase == Phase.Killing)
+                _ = Posix.Kill(-group.Id, Posix.SigKill);
         }
         var isEmpty = phase == Phase.Running || ProcessGroups.IsEmpty(group);
         _pipe.Drain(_output, ScriptOutput.BytesMax);
         int? exitCode = Posix.TryReap(group.Id, out var reaped) ? Posix.ExitCode(reaped) : null;
-        if (exitCode is null) UnreapedChildren.Add(group.Id);
+        if (exitCode is null)
+            UnreapedChildren.Add(group.Id);
         return new ScriptResult(exitCode, isTimedOut, phase != Phase.Running, _output.ToString(), Elapsed)
         {
             IsGroupEmptyAfterKill = isEmpty,
@@ -142,7 +182,8 @@ internal sealed unsafe class ScriptRun(ScriptCall call, ScriptRunnerOptions opti
     /// <summary>Waits until there is output, the process ends, the caller cancels, or the time is over.</summary>
     private void Wait(TimeSpan limit, Descriptor? process, Descriptor? wake)
     {
-        if (_process!.IsInvalid) limit = TimeSpan.FromMilliseconds(Math.Min(limit.TotalMilliseconds, LookMilliseconds));
+        if (_process!.IsInvalid)
+            limit = TimeSpan.FromMilliseconds(Math.Min(limit.TotalMilliseconds, LookMilliseconds));
         var milliseconds = (int)Math.Clamp(Math.Ceiling(limit.TotalMilliseconds), 0, int.MaxValue);
         var descriptors = stackalloc Posix.PollFd[3];
         descriptors[0] = new Posix.PollFd(_pipe!.Ours);
@@ -153,10 +194,12 @@ internal sealed unsafe class ScriptRun(ScriptCall call, ScriptRunnerOptions opti
 
     private static bool HasEnded(int pid) => ProcessStat.Of(pid) is not { IsAlive: true };
 
-    private static string Explain(LaunchPlan plan, int error) => error switch
-    {
-        Posix.Eacces => $"{plan.Path} may not be executed; chmod 755 it, and look for a noexec mount",
-        Posix.Enoent or Posix.Enotdir => $"{plan.Path} cannot be started: its interpreter (the #! line) does not exist; correct it",
-        _ => $"{plan.Path} cannot be started: {Posix.Describe(error)}",
-    };
+    private static string Explain(LaunchPlan plan, int error) =>
+        error switch
+        {
+            Posix.Eacces => $"{plan.Path} may not be executed; chmod 755 it, and look for a noexec mount",
+            Posix.Enoent or Posix.Enotdir =>
+                $"{plan.Path} cannot be started: its interpreter (the #! line) does not exist; correct it",
+            _ => $"{plan.Path} cannot be started: {Posix.Describe(error)}",
+        };
 }

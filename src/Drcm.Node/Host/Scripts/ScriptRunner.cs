@@ -22,11 +22,14 @@ internal sealed class ScriptRunner(ScriptRunnerOptions? options = null)
             {
                 ScriptResult result;
                 // A background process gets a new reader for its output before the end of the script is reported.
-                using (var run = new ScriptRun(call, _options)) result = run.Execute(cancellationToken);
-                if (result.Output.Length > 0) result = result with { Command = CommandOf(call) };
+                using (var run = new ScriptRun(call, _options))
+                    result = run.Execute(cancellationToken);
+                if (result.Output.Length > 0)
+                    result = result with { Command = CommandOf(call) };
                 completion.SetResult(call.IsOcf ? result.OfOcf(call.Action) : result);
             },
-            StackBytes)
+            StackBytes
+        )
         {
             IsBackground = true,
             Name = $"{call.Action.Word()} {call.Resource}",
@@ -39,7 +42,8 @@ internal sealed class ScriptRunner(ScriptRunnerOptions? options = null)
     private static string CommandOf(ScriptCall call)
     {
         string[] words = [.. call.Words, .. call.Environment];
-        if (call.RunAs is not null) return string.Join(' ', words);
+        if (call.RunAs is not null)
+            return string.Join(' ', words);
         var withValues = words.Select(word => string.Join('=', word.Split('=', 2).Select(ShellWords.Quoted)));
         return string.Join(' ', [.. words, .. withValues, .. words.Select(ShellWords.Quoted)]);
     }

@@ -13,14 +13,16 @@ internal static class UnreapedChildren
 
     internal static void Add(int pid)
     {
-        if (Waiting.Count < CountMax) Waiting.Enqueue(pid);
+        if (Waiting.Count < CountMax)
+            Waiting.Enqueue(pid);
     }
 
     internal static void Reap()
     {
         for (var left = Waiting.Count; left > 0 && Waiting.TryDequeue(out var pid); left--)
         {
-            if (!Posix.TryReap(pid, out _)) Waiting.Enqueue(pid);
+            if (!Posix.TryReap(pid, out _))
+                Waiting.Enqueue(pid);
         }
     }
 }

@@ -25,8 +25,10 @@ internal sealed unsafe class SysrqTrigger : IDisposable
         _proc = proc;
         var path = $"{proc}/sysrq-trigger";
         _path = (byte*)Marshal.StringToCoTaskMemUTF8(path);
-        if (!IsOfTheMachine()) _error = Posix.Eperm;
-        else if (Posix.Access(path, MayWrite) != 0) _error = Marshal.GetLastPInvokeError();
+        if (!IsOfTheMachine())
+            _error = Posix.Eperm;
+        else if (Posix.Access(path, MayWrite) != 0)
+            _error = Marshal.GetLastPInvokeError();
     }
 
     /// <summary>0: the trigger can be used.</summary>
@@ -35,9 +37,11 @@ internal sealed unsafe class SysrqTrigger : IDisposable
     /// <summary>Returns only if the kernel did not reset the machine.</summary>
     public void Reset()
     {
-        if (_error != 0) return;
+        if (_error != 0)
+            return;
         var trigger = RawPosix.Open(_path, Posix.WriteOnly | Posix.Append | Posix.CloseOnExec, 0);
-        if (trigger < 0) return;
+        if (trigger < 0)
+            return;
         var letter = (byte)'b';
         _ = RawPosix.Write(trigger, &letter, 1);
         _ = Posix.Close(trigger);

@@ -35,5 +35,8 @@ internal unsafe class WatchdogDriver
     /// <returns>Timeout in seconds that the driver has set; 0: it has no timeout.</returns>
     public virtual int Set(Descriptor device, string path, int seconds) =>
         // A driver may refuse to change its timeout, but still report it.
-        Posix.DeviceControl(device, SetTimeout, &seconds) == 0 || Posix.DeviceControl(device, GetTimeout, &seconds) == 0 ? seconds : 0;
+        Posix.DeviceControl(device, SetTimeout, &seconds) == 0
+        || Posix.DeviceControl(device, GetTimeout, &seconds) == 0
+            ? seconds
+            : 0;
 }

@@ -17,13 +17,26 @@ internal static class ChosenPlaces
     public static async Task<ClusterDefinition> FindAsync(NodeIdentity identity, AppliedConfiguration? applied)
     {
         var own = identity.Definition;
-        if (applied?.Places is not { } former || NodePlaces.AreSame(former, own) || former.Nodes.All(n => n.Id != identity.Id)) return own;
+        if (
+            applied?.Places is not { } former
+            || NodePlaces.AreSame(former, own)
+            || former.Nodes.All(n => n.Id != identity.Id)
+        )
+            return own;
         // The other nodes may have changed while this node was away.
-        return !await IsAnyoneAtAsync(former, identity) && await IsAnyoneAtAsync(own, identity) ? own : NodePlaces.Joined(former, own);
+        return !await IsAnyoneAtAsync(former, identity) && await IsAnyoneAtAsync(own, identity)
+            ? own
+            : NodePlaces.Joined(former, own);
     }
 
     private static async Task<bool> IsAnyoneAtAsync(ClusterDefinition places, NodeIdentity identity) =>
-        (await Task.WhenAll(places.Nodes.Where(n => n.Id != identity.Id).Select(n => IsListeningAsync(NodeAddresses.Of(n, places).Log)))).Any(a => a);
+        (
+            await Task.WhenAll(
+                places
+                    .Nodes.Where(n => n.Id != identity.Id)
+                    .Select(n => IsListeningAsync(NodeAddresses.Of(n, places).Log))
+            )
+        ).Any(a => a);
 
     private static async Task<bool> IsListeningAsync(IPEndPoint log)
     {

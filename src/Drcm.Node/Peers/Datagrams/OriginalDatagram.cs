@@ -38,7 +38,8 @@ internal static class OriginalDatagram
     public static bool TryRead(ReadOnlySpan<byte> datagram, out OriginalCommand command, out string hash)
     {
         (command, hash) = (OriginalCommand.Refused, "");
-        if (datagram.Length != Bytes || BinaryPrimitives.ReadUInt32LittleEndian(datagram) != Mark) return false;
+        if (datagram.Length != Bytes || BinaryPrimitives.ReadUInt32LittleEndian(datagram) != Mark)
+            return false;
         command = (OriginalCommand)BinaryPrimitives.ReadUInt32LittleEndian(datagram[CommandAt..]);
         hash = Encoding.Latin1.GetString(datagram[HashAt..]);
         return true;
@@ -56,5 +57,6 @@ internal static class OriginalDatagram
     }
 
     /// <summary>Whether only the daemon of the original sends this command, not its client and not drcmd.</summary>
-    public static bool IsOfDaemon(OriginalCommand command) => command is OriginalCommand.KeepAlive or OriginalCommand.Acknowledged;
+    public static bool IsOfDaemon(OriginalCommand command) =>
+        command is OriginalCommand.KeepAlive or OriginalCommand.Acknowledged;
 }

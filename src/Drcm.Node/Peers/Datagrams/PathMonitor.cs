@@ -22,7 +22,8 @@ internal sealed class PathMonitor
     {
         _heardAt[path] = MonotonicClock.Now.Ticks;
         var recent = _recent.GetOrAdd(message.From, _ => new Recent());
-        lock (recent) return recent.IsFirst((message.FromIncarnation, message.Sequence), path);
+        lock (recent)
+            return recent.IsFirst((message.FromIncarnation, message.Sequence), path);
     }
 
     /// <summary>Time since something arrived over the path; null: nothing has.</summary>
@@ -31,14 +32,18 @@ internal sealed class PathMonitor
 
     private sealed class Recent
     {
-        private readonly ((Incarnation, long) Message, NetworkPath Path)[] _newest = new ((Incarnation, long), NetworkPath)[RememberedMax];
+        private readonly ((Incarnation, long) Message, NetworkPath Path)[] _newest = new (
+            (Incarnation, long),
+            NetworkPath
+        )[RememberedMax];
         private int _next;
 
         public bool IsFirst((Incarnation, long) message, NetworkPath path)
         {
             foreach (var (known, from) in _newest)
             {
-                if (known == message && from.Own is not null) return from == path;
+                if (known == message && from.Own is not null)
+                    return from == path;
             }
             _newest[_next] = (message, path);
             _next = (_next + 1) % RememberedMax;

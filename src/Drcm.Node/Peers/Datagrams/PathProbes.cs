@@ -22,7 +22,8 @@ internal sealed class PathProbes
     /// <summary>Replaces the token of a node.</summary>
     public void Expect(string node, Guid token)
     {
-        if (_expected.Count >= Limits.NodesMax) _expected.Clear();
+        if (_expected.Count >= Limits.NodesMax)
+            _expected.Clear();
         _expected[node] = new Expected(token);
     }
 
@@ -33,11 +34,13 @@ internal sealed class PathProbes
     /// <returns>False: the datagram is no expected probe.</returns>
     public bool Take(ReadOnlySpan<byte> datagram)
     {
-        if (datagram.Length < BytesMin || !datagram.StartsWith(Mark)) return false;
+        if (datagram.Length < BytesMin || !datagram.StartsWith(Mark))
+            return false;
         var token = new Guid(datagram.Slice(Mark.Length, TokenBytes));
         foreach (var (_, known) in _expected)
         {
-            if (known.Token != token) continue;
+            if (known.Token != token)
+                continue;
             known.Largest = Math.Max(known.Largest, datagram.Length);
             return true;
         }
@@ -46,6 +49,10 @@ internal sealed class PathProbes
 
     private sealed record Expected(Guid Token)
     {
-        public int Largest { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+        public int Largest
+        {
+            get => Volatile.Read(ref field);
+            set => Volatile.Write(ref field, value);
+        }
     }
 }

@@ -18,9 +18,22 @@ internal sealed class PeerAddresses
     /// <param name="isOfCluster">True: as far as this node knows, the cluster uses these places. False: they come only from its own cm.cfg.</param>
     /// <param name="edited">This node's cm.cfg, if it was edited after the configuration of that index; null: it was not.</param>
     /// <param name="changed">Receives all addresses except those of this node.</param>
-    public PeerAddresses(NodeId self, ClusterDefinition places, bool isOfCluster, (LogIndex After, ClusterDefinition Definition)? edited, Action<IReadOnlyDictionary<NodeId, NodeAddresses>> changed)
+    public PeerAddresses(
+        NodeId self,
+        ClusterDefinition places,
+        bool isOfCluster,
+        (LogIndex After, ClusterDefinition Definition)? edited,
+        Action<IReadOnlyDictionary<NodeId, NodeAddresses>> changed
+    )
     {
-        (_self, _changed, _known, _isOfCluster, _edited, Places) = (self, changed, Of(places, self), isOfCluster, edited, places);
+        (_self, _changed, _known, _isOfCluster, _edited, Places) = (
+            self,
+            changed,
+            Of(places, self),
+            isOfCluster,
+            edited,
+            places
+        );
         changed(_known);
     }
 
@@ -34,13 +47,21 @@ internal sealed class PeerAddresses
     /// <returns>False: ports or addresses have changed. The new ones count from the next start, so that the other nodes can still learn of them over the former ones.</returns>
     public bool Follow(ClusterState state)
     {
-        if (_isOfCluster && !NodePlaces.AreSame(Places, state.Definition!)) return false;
-        (_isOfCluster, Places) = (true, _edited is var (after, edited) && after == state.ConfiguredAt ? NodePlaces.Joined(state.Definition!, edited) : state.Definition!);
+        if (_isOfCluster && !NodePlaces.AreSame(Places, state.Definition!))
+            return false;
+        (_isOfCluster, Places) = (
+            true,
+            _edited is var (after, edited) && after == state.ConfiguredAt
+                ? NodePlaces.Joined(state.Definition!, edited)
+                : state.Definition!
+        );
         var next = Of(Places, _self);
         foreach (var node in state.Nodes.Keys.Where(id => id != _self && !next.ContainsKey(id)))
         {
-            if (_known.TryGetValue(node, out var addresses)) next[node] = addresses;
-            else if (Former(node) is { } former) next[node] = NodeAddresses.Of(former, Places);
+            if (_known.TryGetValue(node, out var addresses))
+                next[node] = addresses;
+            else if (Former(node) is { } former)
+                next[node] = NodeAddresses.Of(former, Places);
         }
         _known = next;
         _changed(next);
@@ -56,9 +77,12 @@ internal sealed class PeerAddresses
 internal sealed record NodeAddresses(IPEndPoint[] KeepAlive, IPEndPoint Log)
 {
     /// <summary>The log's port at the node's further addresses.</summary>
-    public ImmutableArray<IPEndPoint> FurtherLog => [.. KeepAlive.Skip(1).Select(k => new IPEndPoint(k.Address, Log.Port))];
+    public ImmutableArray<IPEndPoint> FurtherLog =>
+        [.. KeepAlive.Skip(1).Select(k => new IPEndPoint(k.Address, Log.Port))];
 
-    public static NodeAddresses Of(NodeDefinition node, ClusterDefinition definition) => new(
-        [.. node.KeepAliveAddresses.Select(a => new IPEndPoint(IPAddress.Parse(a), definition.UdpPort))],
-        new IPEndPoint(IPAddress.Parse(node.KeepAliveAddresses[0]), definition.TcpPort));
+    public static NodeAddresses Of(NodeDefinition node, ClusterDefinition definition) =>
+        new(
+            [.. node.KeepAliveAddresses.Select(a => new IPEndPoint(IPAddress.Parse(a), definition.UdpPort))],
+            new IPEndPoint(IPAddress.Parse(node.KeepAliveAddresses[0]), definition.TcpPort)
+        );
 }

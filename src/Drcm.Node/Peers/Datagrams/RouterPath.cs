@@ -13,13 +13,17 @@ internal sealed class RouterPath(Func<ImmutableArray<RouterWay>> ways) : IDispos
     /// <summary>Sends a datagram once to each address of the peer that is on the segment of a router. A datagram that cannot be sent is lost.</summary>
     public void Send(IReadOnlyList<IPEndPoint> peer, ReadOnlySpan<byte> datagram)
     {
-        if (datagram.Length > RouterFrame.DatagramBytesMax) return;
+        if (datagram.Length > RouterFrame.DatagramBytesMax)
+            return;
         foreach (var way in ways())
         {
             foreach (var endPoint in peer)
             {
-                if (endPoint.AddressFamily == AddressFamily.InterNetwork
-                    && FoundRoute.Of(endPoint.Address) is { IsOnLink: true } route && route.Link == way.Link)
+                if (
+                    endPoint.AddressFamily == AddressFamily.InterNetwork
+                    && FoundRoute.Of(endPoint.Address) is { IsOnLink: true } route
+                    && route.Link == way.Link
+                )
                     Send(way, RouterFrame.Of(way, endPoint, SourcePort(endPoint.Port), datagram));
             }
         }
@@ -30,7 +34,8 @@ internal sealed class RouterPath(Func<ImmutableArray<RouterWay>> ways) : IDispos
 
     public void Dispose()
     {
-        foreach (var socket in _sockets.Values) socket.Dispose();
+        foreach (var socket in _sockets.Values)
+            socket.Dispose();
         _sockets.Clear();
     }
 
@@ -38,13 +43,15 @@ internal sealed class RouterPath(Func<ImmutableArray<RouterWay>> ways) : IDispos
     {
         try
         {
-            if (!_sockets.TryGetValue(way.Link, out var socket)) _sockets[way.Link] = socket = PacketSocket.Open(NetlinkAddresses.NameOfLink(way.Link));
+            if (!_sockets.TryGetValue(way.Link, out var socket))
+                _sockets[way.Link] = socket = PacketSocket.Open(NetlinkAddresses.NameOfLink(way.Link));
             socket.Send(frame);
         }
         catch (IOException)
         {
             // The link is down, or the interface has been replaced.
-            if (_sockets.Remove(way.Link, out var gone)) gone.Dispose();
+            if (_sockets.Remove(way.Link, out var gone))
+                gone.Dispose();
         }
     }
 }

@@ -49,21 +49,39 @@ internal sealed class SecondPath
         Why(_frameAt, now, peer, pace, hadTime: now - _unansweredSince.GetOrAdd(peer, now) >= pace / 2);
 
     /// <summary>Why to use <see cref="RouterPath"/> as well, for the same two reasons; null: the datagram is enough.</summary>
-    public SecondPathReason? WhyRouter(TimeSpan now, NodeId peer, TimeSpan pace) => Why(_routerAt, now, peer, pace, hadTime: true);
+    public SecondPathReason? WhyRouter(TimeSpan now, NodeId peer, TimeSpan pace) =>
+        Why(_routerAt, now, peer, pace, hadTime: true);
 
-    private static void Note(ConcurrentDictionary<NodeId, TimeSpan> heard, TimeSpan now, NodeId peer, SecondPathReason reason)
+    private static void Note(
+        ConcurrentDictionary<NodeId, TimeSpan> heard,
+        TimeSpan now,
+        NodeId peer,
+        SecondPathReason reason
+    )
     {
-        if (reason == SecondPathReason.Unheard) heard[peer] = now;
+        if (reason == SecondPathReason.Unheard)
+            heard[peer] = now;
     }
 
-    private SecondPathReason? Why(ConcurrentDictionary<NodeId, TimeSpan> heard, TimeSpan now, NodeId peer, TimeSpan pace, bool hadTime)
+    private SecondPathReason? Why(
+        ConcurrentDictionary<NodeId, TimeSpan> heard,
+        TimeSpan now,
+        NodeId peer,
+        TimeSpan pace,
+        bool hadTime
+    )
     {
         var span = pace * PacesOfSilence;
         // Silence counts from the first message to the peer. Otherwise each start would open a connection to each voter.
-        if (now - _datagramAt.GetOrAdd(peer, now) > span && hadTime) return SecondPathReason.Unheard;
+        if (now - _datagramAt.GetOrAdd(peer, now) > span && hadTime)
+            return SecondPathReason.Unheard;
         return Within(heard, peer, now, span * EchoSilences) ? SecondPathReason.Asked : null;
     }
 
-    private static bool Within(ConcurrentDictionary<NodeId, TimeSpan> heard, NodeId peer, TimeSpan now, TimeSpan span) =>
-        heard.TryGetValue(peer, out var at) && now - at <= span;
+    private static bool Within(
+        ConcurrentDictionary<NodeId, TimeSpan> heard,
+        NodeId peer,
+        TimeSpan now,
+        TimeSpan span
+    ) => heard.TryGetValue(peer, out var at) && now - at <= span;
 }

@@ -37,7 +37,8 @@ internal sealed class UdpLink : IDatagramLink, IDisposable
         {
             throw new StartupException(
                 $"cannot listen on UDP {string.Join(", ", own)}: on no interface",
-                Remedy(SocketError.AddressNotAvailable));
+                Remedy(SocketError.AddressNotAvailable)
+            );
         }
         SetOwn(own);
     }
@@ -46,16 +47,24 @@ internal sealed class UdpLink : IDatagramLink, IDisposable
     {
         var before = _listeners;
         var kept = before.Where(l => own.Contains(l.Asked)).ToArray();
-        if (kept.Length == before.Length && kept.Length == own.Count) return;
+        if (kept.Length == before.Length && kept.Length == own.Count)
+            return;
         _listeners = [.. own.Select(o => Array.Find(kept, l => l.Asked.Equals(o)) ?? new Listener(Bind(o), o))];
-        foreach (var gone in before.Except(kept)) gone.Socket.Dispose();
+        foreach (var gone in before.Except(kept))
+            gone.Socket.Dispose();
     }
 
     /// <summary>Whether one of the addresses is on an interface of this host.</summary>
     internal static bool IsHere(IReadOnlyList<IPEndPoint> own)
     {
         var here = BestEffort.Read(() => NetlinkAddresses.List().Select(a => a.Address).ToHashSet(), null);
-        return here is null || own.Any(o => here.Contains(o.Address) || IPAddress.IsLoopback(o.Address) || o.Address.Equals(IPAddress.Any) || o.Address.Equals(IPAddress.IPv6Any));
+        return here is null
+            || own.Any(o =>
+                here.Contains(o.Address)
+                || IPAddress.IsLoopback(o.Address)
+                || o.Address.Equals(IPAddress.Any)
+                || o.Address.Equals(IPAddress.IPv6Any)
+            );
     }
 
     /// <summary>Datagrams that the kernel did not accept, for example because a link is down or a route is missing.</summary>
@@ -68,7 +77,8 @@ internal sealed class UdpLink : IDatagramLink, IDisposable
     public unsafe bool Wait(Descriptor descriptor, TimeSpan wait)
     {
         var all = stackalloc Posix.PollFd[_listeners.Length + 1];
-        for (var i = 0; i < _listeners.Length; i++) all[i] = new Posix.PollFd(_listeners[i].Handle);
+        for (var i = 0; i < _listeners.Length; i++)
+            all[i] = new Posix.PollFd(_listeners[i].Handle);
         var last = all + _listeners.Length;
         *last = new Posix.PollFd(descriptor);
         _ = Posix.Poll(all, (nuint)_listeners.Length + 1, (int)wait.TotalMilliseconds);
@@ -81,8 +91,15 @@ internal sealed class UdpLink : IDatagramLink, IDisposable
         {
             for (var i = 0; i < most && listener.TryReceive(_buffer, out var count, out var sender); i++)
             {
-                if (sender is null || Probes.Take(_buffer.AsSpan(0, count))) continue;
-                NetworkPath? path = _peerAddresses.ContainsKey(sender.Address) ? new NetworkPath(listener.Own.Address, sender.Address, sender.Port == RouterPath.SourcePort(listener.Own.Port)) : null;
+                if (sender is null || Probes.Take(_buffer.AsSpan(0, count)))
+                    continue;
+                NetworkPath? path = _peerAddresses.ContainsKey(sender.Address)
+                    ? new NetworkPath(
+                        listener.Own.Address,
+                        sender.Address,
+                        sender.Port == RouterPath.SourcePort(listener.Own.Port)
+                    )
+                    : null;
                 _sender = (listener.Socket, sender);
                 received(_buffer.AsMemory(0, count), path);
                 _sender = null;
@@ -93,29 +110,42 @@ internal sealed class UdpLink : IDatagramLink, IDisposable
     /// <summary>Replaces the addresses of the other nodes, from the next datagram on.</summary>
     public void SetPeers(IReadOnlyDictionary<NodeId, IPEndPoint[]> peers)
     {
-        _peerAddresses = peers.SelectMany(p => p.Value.Select(e => (e.Address, Node: p.Key))).DistinctBy(p => p.Address).ToDictionary(p => p.Address, p => p.Node);
+        _peerAddresses = peers
+            .SelectMany(p => p.Value.Select(e => (e.Address, Node: p.Key)))
+            .DistinctBy(p => p.Address)
+            .ToDictionary(p => p.Address, p => p.Node);
         _peers = peers;
     }
 
     /// <summary>Own addresses that are on no interface of this host now.</summary>
-    public IReadOnlyList<IPAddress> Missing => [.. _listeners.Select(l => l.Asked).Where(o => !IsHere([o])).Select(o => o.Address)];
+    public IReadOnlyList<IPAddress> Missing =>
+        [.. _listeners.Select(l => l.Asked).Where(o => !IsHere([o])).Select(o => o.Address)];
 
     public NodeId? NodeAt(IPAddress address) => _peerAddresses.TryGetValue(address, out var node) ? node : null;
 
-    public IReadOnlyList<IPEndPoint> EndPointsOf(NodeId peer) => _peers.TryGetValue(peer, out var endPoints) ? endPoints : [];
+    public IReadOnlyList<IPEndPoint> EndPointsOf(NodeId peer) =>
+        _peers.TryGetValue(peer, out var endPoints) ? endPoints : [];
 
     /// <summary>The paths to a peer, one for each of its addresses, with the time since something arrived over each. The own address of a path is the one that the kernel would
     /// send from, if this node listens there.</summary>
     public IReadOnlyList<(NetworkPath Path, TimeSpan? HeardAgo)> PathsTo(NodeId peer)
     {
-        if (!_peers.TryGetValue(peer, out var endPoints)) return [];
+        if (!_peers.TryGetValue(peer, out var endPoints))
+            return [];
         var own = _listeners.Select(l => l.Own.Address).ToArray();
         return
         [
-            .. endPoints.Select(e => e.Address).Select(other =>
+            .. endPoints
+                .Select(e => e.Address)
+                .Select(other =>
                 {
                     var source = FoundRoute.Of(other)?.Source;
-                    return new NetworkPath(own.FirstOrDefault(o => o.Equals(source)) ?? own.FirstOrDefault(o => o.AddressFamily == other.AddressFamily) ?? own[0], other);
+                    return new NetworkPath(
+                        own.FirstOrDefault(o => o.Equals(source))
+                            ?? own.FirstOrDefault(o => o.AddressFamily == other.AddressFamily)
+                            ?? own[0],
+                        other
+                    );
                 })
                 .Select(path => (path, Paths.HeardAgo(path))),
         ];
@@ -123,12 +153,14 @@ internal sealed class UdpLink : IDatagramLink, IDisposable
 
     public void Send(NodeId to, ReadOnlySpan<byte> datagram)
     {
-        if (!_peers.TryGetValue(to, out var endPoints)) return;
+        if (!_peers.TryGetValue(to, out var endPoints))
+            return;
         foreach (var endPoint in endPoints)
         {
             foreach (var listener in _listeners)
             {
-                if (listener.Own.AddressFamily == endPoint.AddressFamily) Send(listener.Socket, datagram, endPoint);
+                if (listener.Own.AddressFamily == endPoint.AddressFamily)
+                    Send(listener.Socket, datagram, endPoint);
             }
         }
     }
@@ -155,12 +187,14 @@ internal sealed class UdpLink : IDatagramLink, IDisposable
 
     public void Reply(ReadOnlySpan<byte> datagram)
     {
-        if (_sender is var (by, to)) Send(by, datagram, to);
+        if (_sender is var (by, to))
+            Send(by, datagram, to);
     }
 
     public void Dispose()
     {
-        foreach (var listener in _listeners) listener.Socket.Dispose();
+        foreach (var listener in _listeners)
+            listener.Socket.Dispose();
     }
 
     private static Socket Bind(IPEndPoint endPoint)
@@ -177,18 +211,25 @@ internal sealed class UdpLink : IDatagramLink, IDisposable
         catch (SocketException e)
         {
             socket.Dispose();
-            throw new StartupException($"cannot listen on UDP {endPoint}: {e.Message}", Remedy(e.SocketErrorCode, OpenFiles.OnPort("udp", endPoint.Port)), e);
+            throw new StartupException(
+                $"cannot listen on UDP {endPoint}: {e.Message}",
+                Remedy(e.SocketErrorCode, OpenFiles.OnPort("udp", endPoint.Port)),
+                e
+            );
         }
     }
 
     /// <param name="holder">The process that has the port; null: unknown.</param>
-    public static string Remedy(SocketError error, string? holder = null) => error switch
-    {
-        SocketError.AddressAlreadyInUse => $"{holder ?? "another program, or another drcmd,"} holds the port: end it or change udpport/tcpport",
-        SocketError.AddressNotAvailable => "the keep_alive_ip of this node is not on any interface: correct cm.cfg or bring the interface up",
-        SocketError.AccessDenied => "ports below 1024 need root: run as root or change udpport/tcpport",
-        _ => "check keep_alive_ip, udpport and tcpport in cm.cfg",
-    };
+    public static string Remedy(SocketError error, string? holder = null) =>
+        error switch
+        {
+            SocketError.AddressAlreadyInUse =>
+                $"{holder ?? "another program, or another drcmd,"} holds the port: end it or change udpport/tcpport",
+            SocketError.AddressNotAvailable =>
+                "the keep_alive_ip of this node is not on any interface: correct cm.cfg or bring the interface up",
+            SocketError.AccessDenied => "ports below 1024 need root: run as root or change udpport/tcpport",
+            _ => "check keep_alive_ip, udpport and tcpport in cm.cfg",
+        };
 
     private void Send(Socket socket, ReadOnlySpan<byte> datagram, IPEndPoint to)
     {
@@ -222,8 +263,13 @@ internal sealed class UdpLink : IDatagramLink, IDisposable
         public unsafe bool TryReceive(byte[] buffer, out int count, out IPEndPoint? sender)
         {
             var size = (uint)_from.Buffer.Length;
-            fixed (byte* to = buffer, from = _from.Buffer.Span) count = (int)Posix.ReceiveFrom(Handle, to, (nuint)buffer.Length, Posix.DoNotWait, from, &size);
-            if (count >= 0) _from.Size = (int)size;
+            fixed (
+                byte* to = buffer,
+                    from = _from.Buffer.Span
+            )
+                count = (int)Posix.ReceiveFrom(Handle, to, (nuint)buffer.Length, Posix.DoNotWait, from, &size);
+            if (count >= 0)
+                _from.Size = (int)size;
             // A datagram with a wrong checksum, or a peer's ICMP answer to an earlier one (port unreachable), is not an error of this socket.
             sender = count >= 0 ? Sender() : null;
             return count >= 0 || Marshal.GetLastPInvokeError() != Posix.Eagain;
@@ -231,8 +277,10 @@ internal sealed class UdpLink : IDatagramLink, IDisposable
 
         private IPEndPoint Sender()
         {
-            if (_senders.TryGetValue(_from, out var known)) return known;
-            if (_senders.Count == SendersMax) _senders.Clear();
+            if (_senders.TryGetValue(_from, out var known))
+                return known;
+            if (_senders.Count == SendersMax)
+                _senders.Clear();
             var copy = new SocketAddress(_from.Family, _from.Size);
             _from.Buffer[.._from.Size].CopyTo(copy.Buffer);
             return _senders[copy] = (IPEndPoint)Own.Create(_from);

@@ -7,18 +7,28 @@ namespace Drcm.Node.Peers.Requests;
 /// <summary>Both ends of a request between nodes whose question and answer are JSON.</summary>
 /// <param name="kind">One of <see cref="PeerKind"/>.</param>
 internal sealed class PeerCall<TQuestion, TAnswer>(
-    byte kind, JsonTypeInfo<TQuestion> questions, JsonTypeInfo<TAnswer> answers)
+    byte kind,
+    JsonTypeInfo<TQuestion> questions,
+    JsonTypeInfo<TAnswer> answers
+)
     where TQuestion : class
     where TAnswer : class
 {
     /// <exception cref="PeerUnreachableException">There was no answer, or none that can be read.</exception>
     public async Task<TAnswer> AskAsync(
-        IPeerRequests peers, string node, TQuestion question, CancellationToken cancellationToken)
+        IPeerRequests peers,
+        string node,
+        TQuestion question,
+        CancellationToken cancellationToken
+    )
     {
         var body = JsonSerializer.SerializeToUtf8Bytes(question, questions);
         var answer = await peers.AskAsync(node, kind, body, cancellationToken);
-        return Read(answer, answers) ?? throw new PeerUnreachableException(
-            $"{node} gave an answer that this release cannot read", mayHaveArrived: true);
+        return Read(answer, answers)
+            ?? throw new PeerUnreachableException(
+                $"{node} gave an answer that this release cannot read",
+                mayHaveArrived: true
+            );
     }
 
     /// <param name="answer">Receives the name of the node that asks.</param>
@@ -27,8 +37,8 @@ internal sealed class PeerCall<TQuestion, TAnswer>(
     public void Serve(
         IPeerRequests peers,
         Func<string, TQuestion, CancellationToken, Task<TAnswer>> answer,
-        Func<string, TAnswer>? refuse = null) =>
-        peers.Serve(kind, async (asked, cancellationToken) =>
+        Func<string, TAnswer>? refuse = null
+    ) => peers.Serve(kind, async (asked, cancellationToken) =>
         {
             if (Read(asked.Body, questions) is { } question)
                 return Write(await answer(asked.From, question, cancellationToken));

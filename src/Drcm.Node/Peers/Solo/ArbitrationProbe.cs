@@ -34,7 +34,12 @@ internal sealed class ArbitrationProbe : IDisposable
     /// <returns>As soon as all have answered, at the latest after <see cref="SampleQuestion.Timeout"/>. An address that could not be asked counts as not answering. Throws only if
     /// cancelled.</returns>
     public Task<SampleAnswer> AskAsync(SampleQuestion question, CancellationToken cancellationToken) =>
-        Task.Factory.StartNew(() => Ask(question, cancellationToken), cancellationToken, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        Task.Factory.StartNew(
+            () => Ask(question, cancellationToken),
+            cancellationToken,
+            TaskCreationOptions.LongRunning,
+            TaskScheduler.Default
+        );
 
     internal SampleAnswer Ask(SampleQuestion question, CancellationToken cancellationToken)
     {
@@ -69,10 +74,12 @@ internal sealed class ArbitrationProbe : IDisposable
             foreach (var (address, route) in routes)
             {
                 Array.Find(echoes, e => e.Family == address.AddressFamily)?.Ask(address);
-                if (route is { } way && (IsV4(address) || question.Peer.Contains(address))) _neighbours.Ask(address, way);
+                if (route is { } way && (IsV4(address) || question.Peer.Contains(address)))
+                    _neighbours.Ask(address, way);
             }
             AskOnTheWay(arbitrators, routes, question);
-            if (MonotonicClock.Now - question.SentAt > question.Timeout * LatePart) return default;
+            if (MonotonicClock.Now - question.SentAt > question.Timeout * LatePart)
+                return default;
             var until = question.SentAt + (question.Timeout * AnswerPart);
             bool isLast;
             do
@@ -80,35 +87,43 @@ internal sealed class ArbitrationProbe : IDisposable
                 cancellationToken.ThrowIfCancellationRequested();
                 // Reads once more after the end, because answers may have arrived while the kernel did not let this thread run.
                 isLast = !Wait(echoes, until - MonotonicClock.Now);
-                foreach (var echo in echoes) echo.Read(sum.Answered);
+                foreach (var echo in echoes)
+                    echo.Read(sum.Answered);
                 _neighbours.Read(sum.Answered);
-            }
-            while (!isLast && !sum.IsComplete);
+            } while (!isLast && !sum.IsComplete);
             return sum.Answer;
         }
         finally
         {
-            foreach (var echo in echoes) echo.Dispose();
+            foreach (var echo in echoes)
+                echo.Dispose();
         }
     }
 
     /// <summary>Also asks for the other node on the segments on which the arbitrators are reached, even if no keep-alives use them. Otherwise two nodes whose
     /// keep-alives use only a direct cable would declare each other dead when that cable is unplugged.</summary>
     private void AskOnTheWay(
-        IPAddress[] arbitrators, Dictionary<IPAddress, FoundRoute?> routes, SampleQuestion question)
+        IPAddress[] arbitrators,
+        Dictionary<IPAddress, FoundRoute?> routes,
+        SampleQuestion question
+    )
     {
-        IPAddress[] peer = [.. question.Peer.Where(IsV4)], held = [.. question.Held.Where(IsV4)];
+        IPAddress[] peer = [.. question.Peer.Where(IsV4)],
+            held = [.. question.Held.Where(IsV4)];
         foreach (var arbitrator in arbitrators)
         {
             var (router, way) = (arbitrator, routes[arbitrator]);
             if (way is { IsOnLink: false, Gateway: { } gateway })
             {
                 (router, way) = (gateway, FoundRoute.Of(gateway));
-                if (way is { } toGateway && IsV4(gateway)) _neighbours.Ask(gateway, toGateway);
+                if (way is { } toGateway && IsV4(gateway))
+                    _neighbours.Ask(gateway, toGateway);
             }
-            if (way is not { IsOnLink: true } segment || !IsV4(router)) continue;
+            if (way is not { IsOnLink: true } segment || !IsV4(router))
+                continue;
             var elsewhere = peer.Where(p => !(routes[p] is { IsOnLink: true } own && own.Link == segment.Link));
-            foreach (var address in elsewhere.Concat(held)) _neighbours.AskBeside(router, segment, address);
+            foreach (var address in elsewhere.Concat(held))
+                _neighbours.AskBeside(router, segment, address);
         }
     }
 
@@ -117,7 +132,8 @@ internal sealed class ArbitrationProbe : IDisposable
     /// <summary>False: the time is over.</summary>
     private bool Wait(EchoSocket[] echoes, TimeSpan time)
     {
-        if (time <= TimeSpan.Zero) return false;
+        if (time <= TimeSpan.Zero)
+            return false;
         NeighbourQuestions.Wait(echoes.Select(e => e.Descriptor).Concat(_neighbours.Descriptors), time);
         return true;
     }

@@ -23,7 +23,14 @@ internal sealed class NeighbourQuestions : IDisposable
     private bool _isFromOwn;
 
     /// <param name="Router">Null: the routing table shows that the address is on the segment. Otherwise, the router on whose segment the address is asked.</param>
-    private readonly record struct Question(PacketSocket Socket, uint Link, IPAddress Address, IPAddress From, IPAddress? Source, IPAddress? Router);
+    private readonly record struct Question(
+        PacketSocket Socket,
+        uint Link,
+        IPAddress Address,
+        IPAddress From,
+        IPAddress? Source,
+        IPAddress? Router
+    );
 
     /// <summary>Sockets with questions that are not answered yet.</summary>
     public IEnumerable<Descriptor> Descriptors => _asked.Select(a => a.Socket.Descriptor).Distinct();
@@ -39,7 +46,8 @@ internal sealed class NeighbourQuestions : IDisposable
         _isFromOwn = !_isFromOwn;
         foreach (var (place, socket) in _sockets)
         {
-            if (!TryEmpty(socket)) Drop(place);
+            if (!TryEmpty(socket))
+                Drop(place);
         }
     }
 
@@ -61,7 +69,8 @@ internal sealed class NeighbourQuestions : IDisposable
         {
             try
             {
-                for (int count; (count = socket.Receive(_buffer, TimeSpan.Zero)) > 0;) Match(socket, _buffer.AsSpan(0, count), answered);
+                for (int count; (count = socket.Receive(_buffer, TimeSpan.Zero)) > 0; )
+                    Match(socket, _buffer.AsSpan(0, count), answered);
             }
             catch (IOException)
             {
@@ -71,7 +80,8 @@ internal sealed class NeighbourQuestions : IDisposable
         // Checked last, because the router's own answer may have come last.
         foreach (var (question, mac) in _beside)
         {
-            if (WayTo(question.Router!) is { } way && !way.RouterMac.AsSpan().SequenceEqual(mac)) answered(question.Address, question.Link);
+            if (WayTo(question.Router!) is { } way && !way.RouterMac.AsSpan().SequenceEqual(mac))
+                answered(question.Address, question.Link);
         }
     }
 
@@ -79,12 +89,14 @@ internal sealed class NeighbourQuestions : IDisposable
     public static unsafe void Wait(IEnumerable<SafeHandle> descriptors, TimeSpan time)
     {
         Posix.PollFd[] requests = [.. descriptors.Select(d => new Posix.PollFd(d))];
-        fixed (Posix.PollFd* first = requests) _ = Posix.Poll(first, (nuint)requests.Length, (int)Math.Ceiling(time.TotalMilliseconds));
+        fixed (Posix.PollFd* first = requests)
+            _ = Posix.Poll(first, (nuint)requests.Length, (int)Math.Ceiling(time.TotalMilliseconds));
     }
 
     public void Dispose()
     {
-        foreach (var socket in _sockets.Values) socket.Dispose();
+        foreach (var socket in _sockets.Values)
+            socket.Dispose();
         _sockets.Clear();
     }
 
@@ -95,8 +107,13 @@ internal sealed class NeighbourQuestions : IDisposable
         var from = !isV6 && _isFromOwn && route.Source is { } own ? own : IPAddress.Any;
         try
         {
-            if (!_sockets.TryGetValue(place, out var socket)) _sockets[place] = socket = PacketSocket.Open(NetlinkAddresses.NameOfLink(route.Link), place.Item2);
-            socket.Send(isV6 ? AnnouncementFrames.Question(address, socket.Mac) : AnnouncementFrames.Question(address, socket.Mac, from));
+            if (!_sockets.TryGetValue(place, out var socket))
+                _sockets[place] = socket = PacketSocket.Open(NetlinkAddresses.NameOfLink(route.Link), place.Item2);
+            socket.Send(
+                isV6
+                    ? AnnouncementFrames.Question(address, socket.Mac)
+                    : AnnouncementFrames.Question(address, socket.Mac, from)
+            );
             _asked.Add(new Question(socket, route.Link, address, from, route.Source, router));
             return true;
         }
@@ -111,34 +128,39 @@ internal sealed class NeighbourQuestions : IDisposable
     {
         foreach (var question in _asked)
         {
-            if (question.Socket != socket) continue;
+            if (question.Socket != socket)
+                continue;
             if (question.Address.AddressFamily == AddressFamily.InterNetworkV6)
             {
-                if (!AnnouncementFrames.AnswerFor(question.Address, frame).IsEmpty) answered(question.Address, question.Link);
+                if (!AnnouncementFrames.AnswerFor(question.Address, frame).IsEmpty)
+                    answered(question.Address, question.Link);
                 continue;
             }
-            if (!AnnouncementFrames.Answers(question.Address, socket.Mac, question.From, frame)) continue;
+            if (!AnnouncementFrames.Answers(question.Address, socket.Mac, question.From, frame))
+                continue;
             var mac = AnnouncementFrames.SenderOf(frame).ToArray();
             if (question.Router is not null)
             {
-                if (_beside.Count < WaitingFramesMax) _beside.Add((question, mac));
+                if (_beside.Count < WaitingFramesMax)
+                    _beside.Add((question, mac));
                 continue;
             }
-            if (question.Source is { } source) _ways[question.Address] = new RouterWay(question.Link, source, socket.Mac, mac);
+            if (question.Source is { } source)
+                _ways[question.Address] = new RouterWay(question.Link, source, socket.Mac, mac);
             answered(question.Address, question.Link);
         }
     }
 
-    private bool TryEmpty(PacketSocket socket) => BestEffort.Do(() =>
-    {
-        for (var frames = 0; frames < WaitingFramesMax && socket.Receive(_buffer, TimeSpan.Zero) > 0; frames++)
+    private bool TryEmpty(PacketSocket socket) =>
+        BestEffort.Do(() =>
         {
-        }
-    });
+            for (var frames = 0; frames < WaitingFramesMax && socket.Receive(_buffer, TimeSpan.Zero) > 0; frames++) { }
+        });
 
     private void Drop((uint, PacketProtocol) place)
     {
-        if (!_sockets.Remove(place, out var socket)) return;
+        if (!_sockets.Remove(place, out var socket))
+            return;
         _asked.RemoveAll(a => a.Socket == socket);
         socket.Dispose();
     }

@@ -5,7 +5,12 @@ namespace Drcm.Node.Peers.Solo;
 /// <param name="Peer">Every <c>keep_alive_ip</c> of the other node; one answer is enough.</param>
 /// <param name="SentAt">Monotonic time from which the sample counts, taken before anything is sent.</param>
 /// <param name="Timeout">A tenth of D. Later answers do not count.</param>
-internal sealed record SampleQuestion(ImmutableArray<IPAddress> Arbitrators, ImmutableArray<IPAddress> Peer, TimeSpan SentAt, TimeSpan Timeout)
+internal sealed record SampleQuestion(
+    ImmutableArray<IPAddress> Arbitrators,
+    ImmutableArray<IPAddress> Peer,
+    TimeSpan SentAt,
+    TimeSpan Timeout
+)
 {
     /// <summary>All addresses of the cluster, including the floating ones. A gateway among them is no arbitrator (T1).</summary>
     public ImmutableArray<IPAddress> Cluster { get; init; } = [];

@@ -6,7 +6,10 @@ namespace Drcm.Node.Peers.Solo;
 /// <summary>Combines the answers to one sample.</summary>
 /// <param name="routes">Routes to the arbitrators and to the peer's own addresses; null: there is no route.</param>
 internal sealed class SampleSum(
-    SampleQuestion question, IPAddress[] arbitrators, Dictionary<IPAddress, FoundRoute?> routes)
+    SampleQuestion question,
+    IPAddress[] arbitrators,
+    Dictionary<IPAddress, FoundRoute?> routes
+)
 {
     private readonly HashSet<uint> _peerOn = [];
     private readonly uint[] _ways = [.. arbitrators.Select(a => routes[a]?.Link ?? 0).Distinct()];
@@ -22,11 +25,14 @@ internal sealed class SampleSum(
     public void Answered(IPAddress address, uint link)
     {
         var isPeer = question.Peer.Contains(address);
-        if (isPeer && link != 0) _peerOn.Add(link);
+        if (isPeer && link != 0)
+            _peerOn.Add(link);
         Answer = new SampleAnswer(
             Answer.ArbitratorAnswered || arbitrators.Contains(address),
             Answer.PeerAnswered || isPeer || question.Held.Contains(address),
             // The other node must have answered on the links of all arbitrators, because any of them may be the only working link later.
-            _ways.Length > 0 && _ways.All(_peerOn.Contains));
+            _ways.Length > 0
+                && _ways.All(_peerOn.Contains)
+        );
     }
 }

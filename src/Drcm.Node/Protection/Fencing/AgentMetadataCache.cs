@@ -19,7 +19,7 @@ internal sealed class AgentMetadataCache(NodeId self, ScriptRunner runner)
     {
         public bool IsOld(TimeSpan now, bool isNeeded) =>
             Answer is { IsCompletedSuccessfully: true, Result: { Problem: not null, Facts: var facts } }
-                && ((isNeeded && facts is null) || now - AskedAt >= RetryPause);
+            && ((isNeeded && facts is null) || now - AskedAt >= RetryPause);
     }
 
     /// <param name="agent">Name or path.</param>
@@ -27,12 +27,18 @@ internal sealed class AgentMetadataCache(NodeId self, ScriptRunner runner)
     /// <returns>Ends within <see cref="AgentMetadata.Timeout"/>, and never throws.</returns>
     public Task<AgentMetadata> AskAsync(string agent, bool isNeeded)
     {
-        if (LaunchPlan.Find(agent) is not { } path) return Task.FromResult(AgentMetadata.Missing);
+        if (LaunchPlan.Find(agent) is not { } path)
+            return Task.FromResult(AgentMetadata.Missing);
         var changedAt = File.GetLastWriteTimeUtc(path);
         var now = MonotonicClock.Now;
         lock (_lock)
         {
-            if (_entries.TryGetValue(path, out var known) && known.ChangedAt == changedAt && !known.IsOld(now, isNeeded)) return known.Answer;
+            if (
+                _entries.TryGetValue(path, out var known)
+                && known.ChangedAt == changedAt
+                && !known.IsOld(now, isNeeded)
+            )
+                return known.Answer;
             var answer = RunAsync(path);
             _entries[path] = new Entry(changedAt, now, answer);
             return answer;
@@ -40,7 +46,8 @@ internal sealed class AgentMetadataCache(NodeId self, ScriptRunner runner)
     }
 
     /// <summary>The metadata of an agent, if it has answered already; null: it has not.</summary>
-    public AgentMetadata? Known(string agent) => AskAsync(agent, isNeeded: false) is { IsCompletedSuccessfully: true, Result: var answer } ? answer : null;
+    public AgentMetadata? Known(string agent) =>
+        AskAsync(agent, isNeeded: false) is { IsCompletedSuccessfully: true, Result: var answer } ? answer : null;
 
     private async Task<AgentMetadata> RunAsync(string path)
     {
@@ -54,7 +61,10 @@ internal sealed class AgentMetadataCache(NodeId self, ScriptRunner runner)
                 Timeout = AgentMetadata.Timeout,
                 Input = AgentMetadata.Input,
             },
-            CancellationToken.None);
-        return result.HasStarted ? AgentMetadata.Read(path, result.Killed ? null : result.ExitCode, result.Output) : AgentMetadata.NotStarted(path, result.Output);
+            CancellationToken.None
+        );
+        return result.HasStarted
+            ? AgentMetadata.Read(path, result.Killed ? null : result.ExitCode, result.Output)
+            : AgentMetadata.NotStarted(path, result.Output);
     }
 }

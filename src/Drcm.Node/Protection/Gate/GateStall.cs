@@ -24,7 +24,8 @@ internal sealed class GateStall
         lock (_lock)
         {
             // A pause of the whole daemon ends the lease, and is no fault of the gate.
-            if (!(now < _until)) _since = null;
+            if (!(now < _until))
+                _since = null;
             _until = until;
         }
     }
@@ -32,6 +33,7 @@ internal sealed class GateStall
     /// <summary>The kernel lets everything pass that is ordered.</summary>
     public void End()
     {
-        lock (_lock) _since = null;
+        lock (_lock)
+            _since = null;
     }
 }

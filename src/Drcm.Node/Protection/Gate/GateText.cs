@@ -23,18 +23,32 @@ internal static class GateText
 
     /// <summary>The tables of other nodes that have the same run directory.</summary>
     /// <param name="listing">Lines such as <c>table inet NAME</c>.</param>
-    internal static IEnumerable<string> OfOtherNodes(string listing, string own) => listing.Split('\n')
-        .Select(line => line.Split(' ')[^1]).Distinct()
-        .Where(table => table != own && table.StartsWith("drcm-", StringComparison.Ordinal)
-            && table.EndsWith(own[own.LastIndexOf('-')..], StringComparison.Ordinal));
+    internal static IEnumerable<string> OfOtherNodes(string listing, string own) =>
+        listing
+            .Split('\n')
+            .Select(line => line.Split(' ')[^1])
+            .Distinct()
+            .Where(table =>
+                table != own
+                && table.StartsWith("drcm-", StringComparison.Ordinal)
+                && table.EndsWith(own[own.LastIndexOf('-')..], StringComparison.Ordinal)
+            );
 
-    private static string Beginning(string node) => $"drcm-{new string([.. node.Select(c => char.IsAsciiLetterOrDigit(c) ? c : '-')])}";
+    private static string Beginning(string node) =>
+        $"drcm-{new string([.. node.Select(c => char.IsAsciiLetterOrDigit(c) ? c : '-')])}";
 
     /// <summary>Creates the tables, sets and rules, and replaces those of an earlier run.</summary>
-    internal static void AppendTables(StringBuilder text, string table, ImmutableArray<ScopedAddress> gated, bool hasZones)
+    internal static void AppendTables(
+        StringBuilder text,
+        string table,
+        ImmutableArray<ScopedAddress> gated,
+        bool hasZones
+    )
     {
         AppendRemoval(text, table);
-        text.Append(CultureInfo.InvariantCulture, $$"""
+        text.Append(
+            CultureInfo.InvariantCulture,
+            $$"""
             table inet {{table}} {
                 set gated4 { type ipv4_addr; }
                 set gated6 { type ipv6_addr; }
@@ -78,49 +92,60 @@ internal static class GateText
                 }
             }
 
-            """);
-        if (hasZones) AppendZones(text, table);
+            """
+        );
+        if (hasZones)
+            AppendZones(text, table);
         AppendElements(text, table, "gated", "target6", gated);
     }
 
-    private static void AppendZones(StringBuilder text, string table) => text.Append(CultureInfo.InvariantCulture, $$"""
-        table inet {{table}} {
-            set zonegated6 { type ifname . ipv6_addr; }
-            set zoneopen6 { type ifname . ipv6_addr; }
-            chain in {
-                iifname . ip6 daddr @zonegated6 iifname . ip6 daddr != @zoneopen6 fib daddr . iif type local counter drop
-                iifname . ip6 daddr @zonegated6 meta protocol != @lease fib daddr . iif type local counter drop
+    private static void AppendZones(StringBuilder text, string table) =>
+        text.Append(
+            CultureInfo.InvariantCulture,
+            $$"""
+            table inet {{table}} {
+                set zonegated6 { type ifname . ipv6_addr; }
+                set zoneopen6 { type ifname . ipv6_addr; }
+                chain in {
+                    iifname . ip6 daddr @zonegated6 iifname . ip6 daddr != @zoneopen6 fib daddr . iif type local counter drop
+                    iifname . ip6 daddr @zonegated6 meta protocol != @lease fib daddr . iif type local counter drop
+                }
+                chain out {
+                    oifname . ip6 saddr @zonegated6 oifname . ip6 saddr != @zoneopen6 fib saddr . oif type local counter drop
+                    oifname . ip6 saddr @zonegated6 meta protocol != @lease fib saddr . oif type local counter drop
+                }
             }
-            chain out {
-                oifname . ip6 saddr @zonegated6 oifname . ip6 saddr != @zoneopen6 fib saddr . oif type local counter drop
-                oifname . ip6 saddr @zonegated6 meta protocol != @lease fib saddr . oif type local counter drop
+            table arp {{table}} {
+                set zonegated4 { type ifname . ipv4_addr; }
+                set zoneopen4 { type ifname . ipv4_addr; }
+                chain in {
+                    iifname . arp daddr ip @zonegated4 iifname . arp daddr ip != @zoneopen4 iifname . arp saddr ip != @zonegated4 counter drop
+                    iifname . arp daddr ip @zonegated4 meta protocol != @lease iifname . arp saddr ip != @zonegated4 counter drop
+                }
+                chain nameless {
+                    arp operation request arp saddr ip set 0.0.0.0 accept
+                    counter drop
+                }
+                chain out {
+                    oifname . arp saddr ip @zonegated4 oifname . arp saddr ip != @zoneopen4 jump nameless
+                    oifname . arp saddr ip @zonegated4 meta protocol != @lease jump nameless
+                }
             }
-        }
-        table arp {{table}} {
-            set zonegated4 { type ifname . ipv4_addr; }
-            set zoneopen4 { type ifname . ipv4_addr; }
-            chain in {
-                iifname . arp daddr ip @zonegated4 iifname . arp daddr ip != @zoneopen4 iifname . arp saddr ip != @zonegated4 counter drop
-                iifname . arp daddr ip @zonegated4 meta protocol != @lease iifname . arp saddr ip != @zonegated4 counter drop
-            }
-            chain nameless {
-                arp operation request arp saddr ip set 0.0.0.0 accept
-                counter drop
-            }
-            chain out {
-                oifname . arp saddr ip @zonegated4 oifname . arp saddr ip != @zoneopen4 jump nameless
-                oifname . arp saddr ip @zonegated4 meta protocol != @lease jump nameless
-            }
-        }
 
-        """);
+            """
+        );
 
     /// <summary>Lets exactly these addresses pass while there is a lease.</summary>
     internal static void AppendOpen(StringBuilder text, string table, GateOrder order)
     {
-        foreach (var set in (ReadOnlySpan<string>)["open4", "open6", "opentarget6"]) text.Append(CultureInfo.InvariantCulture, $"flush set inet {table} {set}\n");
+        foreach (var set in (ReadOnlySpan<string>)["open4", "open6", "opentarget6"])
+            text.Append(CultureInfo.InvariantCulture, $"flush set inet {table} {set}\n");
         text.Append(CultureInfo.InvariantCulture, $"flush set arp {table} open4\n");
-        if (order.HasZones) text.Append(CultureInfo.InvariantCulture, $"flush set inet {table} zoneopen6\nflush set arp {table} zoneopen4\n");
+        if (order.HasZones)
+            text.Append(
+                CultureInfo.InvariantCulture,
+                $"flush set inet {table} zoneopen6\nflush set arp {table} zoneopen4\n"
+            );
         AppendElements(text, table, "open", "opentarget6", order.Open);
     }
 
@@ -129,9 +154,16 @@ internal static class GateText
     {
         text.Append(CultureInfo.InvariantCulture, $"flush set inet {table} lease\nflush set arp {table} lease\n");
         var milliseconds = (long)time.TotalMilliseconds;
-        if (milliseconds < 1) return;
-        text.Append(CultureInfo.InvariantCulture, $"add element inet {table} lease {{ ip timeout {milliseconds}ms, ip6 timeout {milliseconds}ms }}\n");
-        text.Append(CultureInfo.InvariantCulture, $"add element arp {table} lease {{ arp timeout {milliseconds}ms }}\n");
+        if (milliseconds < 1)
+            return;
+        text.Append(
+            CultureInfo.InvariantCulture,
+            $"add element inet {table} lease {{ ip timeout {milliseconds}ms, ip6 timeout {milliseconds}ms }}\n"
+        );
+        text.Append(
+            CultureInfo.InvariantCulture,
+            $"add element arp {table} lease {{ arp timeout {milliseconds}ms }}\n"
+        );
     }
 
     internal static void AppendRemoval(StringBuilder text, string table)
@@ -141,19 +173,32 @@ internal static class GateText
     }
 
     /// <summary>Uses one command for each set, because the library needs much longer for one command per address.</summary>
-    private static void AppendElements(StringBuilder text, string table, string set, string targetSet, ImmutableArray<ScopedAddress> all)
+    private static void AppendElements(
+        StringBuilder text,
+        string table,
+        string set,
+        string targetSet,
+        ImmutableArray<ScopedAddress> all
+    )
     {
         AppendLimited(text, table, set, all);
         IPAddress[] addresses = [.. all.Where(a => a.Zone.Length == 0).Select(a => a.Address)];
-        var four = string.Join(", ", (object[])[.. addresses.Where(a => a.AddressFamily == AddressFamily.InterNetwork)]);
+        var four = string.Join(
+            ", ",
+            (object[])[.. addresses.Where(a => a.AddressFamily == AddressFamily.InterNetwork)]
+        );
         if (four.Length > 0)
         {
             text.Append(CultureInfo.InvariantCulture, $"add element inet {table} {set}4 {{ {four} }}\n");
             text.Append(CultureInfo.InvariantCulture, $"add element arp {table} {set}4 {{ {four} }}\n");
         }
         IPAddress[] six = [.. addresses.Where(a => a.AddressFamily == AddressFamily.InterNetworkV6)];
-        if (six.Length == 0) return;
-        text.Append(CultureInfo.InvariantCulture, $"add element inet {table} {set}6 {{ {string.Join(", ", (object[])six)} }}\n");
+        if (six.Length == 0)
+            return;
+        text.Append(
+            CultureInfo.InvariantCulture,
+            $"add element inet {table} {set}6 {{ {string.Join(", ", (object[])six)} }}\n"
+        );
         var targets = string.Join(", ", six.Select(a => $"0x{Convert.ToHexStringLower(a.GetAddressBytes())}"));
         text.Append(CultureInfo.InvariantCulture, $"add element inet {table} {targetSet} {{ {targets} }}\n");
     }
@@ -162,8 +207,14 @@ internal static class GateText
     {
         foreach (var family in all.Where(a => a.Zone.Length > 0).GroupBy(a => a.Address.AddressFamily))
         {
-            var elements = string.Join(", ", family.Select(a => $"\"{a.Zone}\" . {new IPAddress(a.Address.GetAddressBytes())}"));
-            text.Append(CultureInfo.InvariantCulture, $"add element {(family.Key == AddressFamily.InterNetwork ? "arp" : "inet")} {table} zone{set}{(family.Key == AddressFamily.InterNetwork ? 4 : 6)} {{ {elements} }}\n");
+            var elements = string.Join(
+                ", ",
+                family.Select(a => $"\"{a.Zone}\" . {new IPAddress(a.Address.GetAddressBytes())}")
+            );
+            text.Append(
+                CultureInfo.InvariantCulture,
+                $"add element {(family.Key == AddressFamily.InterNetwork ? "arp" : "inet")} {table} zone{set}{(family.Key == AddressFamily.InterNetwork ? 4 : 6)} {{ {elements} }}\n"
+            );
         }
     }
 }

@@ -9,7 +9,11 @@ namespace Drcm.Node.Protection.Gate;
 /// <param name="Gated">Floating addresses that this node may own. They pass only while they are open. Those with a zone are gated only on that interface.</param>
 /// <param name="Open">Addresses that this node holds or is about to add.</param>
 /// <param name="Until">When the gate closes, by <see cref="MonotonicClock"/>; null: nothing passes.</param>
-internal sealed record GateOrder(ImmutableArray<ScopedAddress> Gated, ImmutableArray<ScopedAddress> Open, TimeSpan? Until)
+internal sealed record GateOrder(
+    ImmutableArray<ScopedAddress> Gated,
+    ImmutableArray<ScopedAddress> Open,
+    TimeSpan? Until
+)
 {
     /// <summary>Some addresses are gated only on one interface.</summary>
     public bool HasZones => Gated.Any(a => a.Zone.Length > 0);
@@ -19,7 +23,8 @@ internal sealed record GateOrder(ImmutableArray<ScopedAddress> Gated, ImmutableA
         addresses == Open || addresses.SequenceEqual(Open) || !addresses.Except(Open).Any();
 
     /// <summary>Both orders let nothing pass, and gate the same addresses.</summary>
-    public bool IsAsClosedAs(GateOrder other) => Open.IsEmpty && other.Open.IsEmpty && Until is null == other.Until is null && Gated.SequenceEqual(other.Gated);
+    public bool IsAsClosedAs(GateOrder other) =>
+        Open.IsEmpty && other.Open.IsEmpty && Until is null == other.Until is null && Gated.SequenceEqual(other.Gated);
 }
 
 /// <summary>The kernel gate (O18): floating addresses pass only while an element in a set of nftables has not timed out, and each renewal of the lease moves that moment.
@@ -72,7 +77,12 @@ internal sealed partial class KernelGate : IDisposable
         _table = table;
         _logger = logger;
         _renewal = new LeaseRenewal(table);
-        _thread = new Thread(Run) { IsBackground = true, Name = "kernel gate", Priority = ThreadPriority.Highest };
+        _thread = new Thread(Run)
+        {
+            IsBackground = true,
+            Name = "kernel gate",
+            Priority = ThreadPriority.Highest,
+        };
     }
 
     /// <summary>Called after each order, on the gate's thread; false: the order could not be carried out.</summary>
@@ -118,7 +128,8 @@ internal sealed partial class KernelGate : IDisposable
     {
         _isEnding = true;
         _changed.Set();
-        if (_thread.IsAlive) _thread.Join();
+        if (_thread.IsAlive)
+            _thread.Join();
         _changed.Dispose();
     }
 
@@ -128,17 +139,22 @@ internal sealed partial class KernelGate : IDisposable
         while (true)
         {
             GateOrder? order;
-            lock (_lock) (order, _order) = (_order, null);
+            lock (_lock)
+                (order, _order) = (_order, null);
             if (order is not null)
             {
                 var isDone = CarryOut(last = order);
                 // A gate that could not be set up blocks nothing.
-                if (isDone || _written is null) _stall.End();
+                if (isDone || _written is null)
+                    _stall.End();
                 Done?.Invoke(isDone);
             }
-            else if (_isEnding) break;
-            else if (last is null || _written is null) _changed.WaitOne();
-            else if (!_changed.WaitOne(CheckInterval) && _ruleset.HasChanged()) _ = CarryOut(last);
+            else if (_isEnding)
+                break;
+            else if (last is null || _written is null)
+                _changed.WaitOne();
+            else if (!_changed.WaitOne(CheckInterval) && _ruleset.HasChanged())
+                _ = CarryOut(last);
         }
         _renewal.Dispose();
         _ruleset.Dispose();
@@ -149,7 +165,8 @@ internal sealed partial class KernelGate : IDisposable
     {
         if (order.Gated.IsEmpty && (_written is null || _written.Gated.IsEmpty || order.Until is null))
             return RemoveTables();
-        if (_writer is null && !TryOpen()) return false;
+        if (_writer is null && !TryOpen())
+            return false;
         var started = MonotonicClock.Now;
         var hasTables = _lastProblem is null && _written is not null && AreSame(order.Gated, _written.Gated);
         var isToRepair = hasTables && started >= _repairAt && _ruleset.HasChanged();
@@ -162,9 +179,12 @@ internal sealed partial class KernelGate : IDisposable
             var ticks = RepairShare * (MonotonicClock.Now - started).Ticks;
             _repairAt = started + TimeSpan.FromTicks(Math.Clamp(ticks, RepairInterval.Ticks, RepairPauseMax.Ticks));
         }
-        if (problem is not null) _covered = [];
-        else if (!hasTables) _covered = order.Gated.ToFrozenSet();
-        if (problem is not null && !_renewal.HasTables) _written = null;
+        if (problem is not null)
+            _covered = [];
+        else if (!hasTables)
+            _covered = order.Gated.ToFrozenSet();
+        if (problem is not null && !_renewal.HasTables)
+            _written = null;
         Tell(problem);
         return problem is null;
     }
@@ -173,18 +193,22 @@ internal sealed partial class KernelGate : IDisposable
     /// it is not extended while one of them has to close.</summary>
     private bool TryRenew(GateOrder order)
     {
-        if (_written is null || (order.Until is not null && !order.Opens(_written.Open))) return false;
+        if (_written is null || (order.Until is not null && !order.Opens(_written.Open)))
+            return false;
         // The kernel counts from the moment of the change. After a delay, the gate would close that much too late.
-        for (var delay = TimeSpan.Zero; ;)
+        for (var delay = TimeSpan.Zero; ; )
         {
             var (generation, started) = (_ruleset.Generation(), MonotonicClock.Now);
-            if (!_renewal.TryRenew((order.Until - started - delay) ?? TimeSpan.Zero)) return false;
+            if (!_renewal.TryRenew((order.Until - started - delay) ?? TimeSpan.Zero))
+                return false;
             _ruleset.CountOwn(generation);
             var taken = MonotonicClock.Now - started;
-            if (taken <= delay + Tolerance) break;
+            if (taken <= delay + Tolerance)
+                break;
             delay = taken;
         }
-        if (!order.Open.IsEmpty && _written.Opens(order.Open)) _stall.End();
+        if (!order.Open.IsEmpty && _written.Opens(order.Open))
+            _stall.End();
         return true;
     }
 
@@ -192,10 +216,12 @@ internal sealed partial class KernelGate : IDisposable
     /// <returns>The error; null: it is done.</returns>
     private string? Write(GateOrder order, bool isWhole, TimeSpan delay = default)
     {
-        if (isWhole) _ruleset.Reset();
+        if (isWhole)
+            _ruleset.Reset();
         var (generation, started) = (_ruleset.Generation(), MonotonicClock.Now);
         var early = order with { Until = order.Until - delay };
-        if (Call(nft => nft.Run(CommandsOf(nft, early, isWhole)), order.Open) is { } error) return error;
+        if (Call(nft => nft.Run(CommandsOf(nft, early, isWhole)), order.Open) is { } error)
+            return error;
         _ruleset.CountOwn(generation);
         _written = order;
         var taken = MonotonicClock.Now - started;
@@ -216,7 +242,8 @@ internal sealed partial class KernelGate : IDisposable
         while (_writer.IsBusy)
         {
             GateOrder? order;
-            lock (_lock) order = _order;
+            lock (_lock)
+                order = _order;
             if (order is not null && !ReferenceEquals(order, renewed) && (order.Until is null || order.Opens(opening)))
                 _ = TryRenew(renewed = order);
             _changed.WaitOne();
@@ -230,7 +257,8 @@ internal sealed partial class KernelGate : IDisposable
         if (isWhole)
         {
             // A ruleset that was saved on another node, or before a rename, would block the addresses here.
-            foreach (var table in GateText.OfOtherNodes(nft.ListTables(), _table)) GateText.AppendRemoval(text, table);
+            foreach (var table in GateText.OfOtherNodes(nft.ListTables(), _table))
+                GateText.AppendRemoval(text, table);
             GateText.AppendTables(text, _table, order.Gated, order.HasZones);
         }
         GateText.AppendOpen(text, _table, order);
@@ -244,7 +272,8 @@ internal sealed partial class KernelGate : IDisposable
     /// witness can save.</summary>
     private bool TryOpen()
     {
-        if (_isUnusable) return false;
+        if (_isUnusable)
+            return false;
         if (Nftables.TryOpen(out var whyNot) is { } nft)
         {
             _writer = new TableWriter(nft, () => _changed.Set());
@@ -261,26 +290,39 @@ internal sealed partial class KernelGate : IDisposable
 
     private bool RemoveTables()
     {
-        if (_written is null) return true;
+        if (_written is null)
+            return true;
         (_written, _covered) = (null, []);
         var text = new StringBuilder();
         GateText.AppendRemoval(text, _table);
         var problem = Call(nft => nft.Run(BytesOf(text)), []);
-        if (problem is not null) Tell(problem);
+        if (problem is not null)
+            Tell(problem);
         return problem is null;
     }
 
     private void Tell(string? problem)
     {
-        if (problem == _lastProblem) return;
+        if (problem == _lastProblem)
+            return;
         _lastProblem = problem;
-        if (problem is not null) LogNoGate(problem);
-        else LogGate(_table);
+        if (problem is not null)
+            LogNoGate(problem);
+        else
+            LogGate(_table);
     }
 
-    [LoggerMessage(2300, LogLevel.Warning, "floating addresses are not gated in the kernel: {WhyNot}; a frozen drcmd with a frozen guard is not covered")]
+    [LoggerMessage(
+        2300,
+        LogLevel.Warning,
+        "floating addresses are not gated in the kernel: {WhyNot}; a frozen drcmd with a frozen guard is not covered"
+    )]
     private partial void LogNoGate(string whyNot);
 
-    [LoggerMessage(2301, LogLevel.Information, "floating addresses are gated in the kernel, by the tables {Table} of nftables")]
+    [LoggerMessage(
+        2301,
+        LogLevel.Information,
+        "floating addresses are gated in the kernel, by the tables {Table} of nftables"
+    )]
     private partial void LogGate(string table);
 }

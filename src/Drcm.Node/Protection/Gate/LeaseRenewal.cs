@@ -47,7 +47,13 @@ internal sealed class LeaseRenewal(string table) : IDisposable
                 changes.Add(Change(AddElements, Inet, Element(IpV4Packets, time), Element(IpV6Packets, time)));
                 changes.Add(Change(AddElements, Arp, Element(ArpPackets, time)));
             }
-            var first = _socket.Send(Joined([Message(BatchBegin, NetlinkRequest.Request, 0), .. changes, Message(BatchEnd, NetlinkRequest.Request, 0)]));
+            var first = _socket.Send(
+                Joined([
+                    Message(BatchBegin, NetlinkRequest.Request, 0),
+                    .. changes,
+                    Message(BatchEnd, NetlinkRequest.Request, 0),
+                ])
+            );
             return HasTables = AreDone(first, changes.Count);
         }
         catch (IOException)
@@ -72,31 +78,50 @@ internal sealed class LeaseRenewal(string table) : IDisposable
             while (NetlinkSocket.Next(ref rest, out var message))
             {
                 // Answers to an earlier batch that has failed have smaller numbers.
-                if (message.Sequence - first > int.MaxValue) continue;
-                if (message.Errno != 0) return false;
+                if (message.Sequence - first > int.MaxValue)
+                    continue;
+                if (message.Errno != 0)
+                    return false;
                 changes--;
             }
         }
         return true;
     }
 
-    private byte[] Change(ushort type, byte family, params byte[][] elements) => Message(
-        type, NetlinkRequest.Request | NetlinkRequest.Acknowledge, family,
-        [Attribute(ListTable, Text(table)), Attribute(ListSet, Text("lease")), .. elements.Length > 0 ? [Attribute(ListElements, elements)] : Array.Empty<byte[]>()]);
+    private byte[] Change(ushort type, byte family, params byte[][] elements) =>
+        Message(
+            type,
+            NetlinkRequest.Request | NetlinkRequest.Acknowledge,
+            family,
+            [
+                Attribute(ListTable, Text(table)),
+                Attribute(ListSet, Text("lease")),
+                .. elements.Length > 0 ? [Attribute(ListElements, elements)] : Array.Empty<byte[]>(),
+            ]
+        );
 
     private static byte[] Element(ushort packets, TimeSpan time)
     {
         var (key, timeout) = (new byte[sizeof(ushort)], new byte[sizeof(long)]);
         BinaryPrimitives.WriteUInt16BigEndian(key, packets);
         BinaryPrimitives.WriteInt64BigEndian(timeout, (long)time.TotalMilliseconds);
-        return Attribute(ListElement, Attribute(ElementKey, Attribute(DataValue, key)), Attribute(ElementTimeout, timeout));
+        return Attribute(
+            ListElement,
+            Attribute(ElementKey, Attribute(DataValue, key)),
+            Attribute(ElementTimeout, timeout)
+        );
     }
 
     internal static byte[] Message(ushort type, ushort flags, byte family, params byte[][] attributes)
     {
         ReadOnlySpan<byte> about = [family, 0, 0, (byte)Tables];
         var content = Joined(attributes);
-        var request = new NetlinkRequest(new byte[NetlinkSocket.HeaderBytes + about.Length + content.Length], type, flags, about);
+        var request = new NetlinkRequest(
+            new byte[NetlinkSocket.HeaderBytes + about.Length + content.Length],
+            type,
+            flags,
+            about
+        );
         request.Append(content);
         return request.Finish().ToArray();
     }
@@ -104,7 +129,13 @@ internal sealed class LeaseRenewal(string table) : IDisposable
     private static byte[] Attribute(ushort type, params byte[][] content)
     {
         var length = 4 + content.Sum(c => c.Length);
-        return [.. BitConverter.GetBytes((ushort)length), .. BitConverter.GetBytes(type), .. Joined(content), .. new byte[NetlinkSocket.Align(length) - length]];
+        return
+        [
+            .. BitConverter.GetBytes((ushort)length),
+            .. BitConverter.GetBytes(type),
+            .. Joined(content),
+            .. new byte[NetlinkSocket.Align(length) - length],
+        ];
     }
 
     private static byte[] Text(string text) => [.. Encoding.ASCII.GetBytes(text), 0];
@@ -112,7 +143,8 @@ internal sealed class LeaseRenewal(string table) : IDisposable
     private static byte[] Joined(byte[][] parts)
     {
         var joined = new List<byte>();
-        foreach (var part in parts) joined.AddRange(part);
+        foreach (var part in parts)
+            joined.AddRange(part);
         return [.. joined];
     }
 }

@@ -33,7 +33,8 @@ internal sealed unsafe partial class Nftables : IDisposable
             }
             var context = New(0);
             whyNot = context == 0 ? "libnftables has no room for a context" : "";
-            if (context == 0) return null;
+            if (context == 0)
+                return null;
             _ = BufferOutput(context);
             _ = BufferErrors(context);
             return new Nftables(context);
@@ -51,11 +52,13 @@ internal sealed unsafe partial class Nftables : IDisposable
     internal string? Run(ReadOnlySpan<byte> commands)
     {
         int result;
-        fixed (byte* bytes = commands) result = Run(_context, bytes);
+        fixed (byte* bytes = commands)
+            result = Run(_context, bytes);
         // Reading the buffers empties them.
         _ = Output(_context);
         var errors = Errors(_context);
-        if (result == 0) return null;
+        if (result == 0)
+            return null;
         var text = Marshal.PtrToStringUTF8(errors) ?? "";
         return text.Split('\n', 2)[0] is { Length: > 0 } line ? line : "nft gives no reason";
     }
@@ -63,14 +66,16 @@ internal sealed unsafe partial class Nftables : IDisposable
     /// <returns>The output of <c>list tables</c>.</returns>
     internal string ListTables()
     {
-        fixed (byte* command = "list tables\0"u8) _ = Run(_context, command);
+        fixed (byte* command = "list tables\0"u8)
+            _ = Run(_context, command);
         _ = Errors(_context);
         return Marshal.PtrToStringUTF8(Output(_context)) ?? "";
     }
 
     public void Dispose()
     {
-        if (_context != 0) Free(_context);
+        if (_context != 0)
+            Free(_context);
         _context = 0;
     }
 

@@ -26,7 +26,8 @@ internal sealed class RulesetWatch : IDisposable
     /// <param name="before">The <see cref="Generation"/> before the transaction.</param>
     public void CountOwn(uint before)
     {
-        if (Generation() != before) _known++;
+        if (Generation() != before)
+            _known++;
     }
 
     public void Dispose()
@@ -43,7 +44,9 @@ internal sealed class RulesetWatch : IDisposable
             _socket ??= NetlinkSocket.Open(protocol: LeaseRenewal.NetlinkNetfilter);
             _ = _socket.Send(LeaseRenewal.Message(GetGeneration, NetlinkRequest.Request, 0));
             var answer = _socket.Receive();
-            return NetlinkSocket.Next(ref answer, out var message) && message.Type == NewGeneration ? BinaryPrimitives.ReadUInt32BigEndian(message.Body[NumberPlace..]) : 0;
+            return NetlinkSocket.Next(ref answer, out var message) && message.Type == NewGeneration
+                ? BinaryPrimitives.ReadUInt32BigEndian(message.Body[NumberPlace..])
+                : 0;
         }
         catch (IOException)
         {

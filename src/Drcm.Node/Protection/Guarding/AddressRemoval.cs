@@ -60,9 +60,12 @@ internal sealed unsafe class AddressRemoval(GuardTable table)
     public void Remove()
     {
         Index();
-        if (Find() && _holderCount == 0) return;
-        if (_holderCount > 0) Delete();
-        if (!Find()) Array.Fill(_isHere, true);
+        if (Find() && _holderCount == 0)
+            return;
+        if (_holderCount > 0)
+            Delete();
+        if (!Find())
+            Array.Fill(_isHere, true);
     }
 
     private void Index()
@@ -71,7 +74,8 @@ internal sealed unsafe class AddressRemoval(GuardTable table)
         _name = null;
         for (var i = 0; i < table.Count; i++)
         {
-            if (table[i].AddressLength == 0) continue;
+            if (table[i].AddressLength == 0)
+                continue;
             ref var first = ref _first[Place(AddressOf(i))];
             (_next[i], first) = (first, i + 1);
         }
@@ -83,7 +87,8 @@ internal sealed unsafe class AddressRemoval(GuardTable table)
     private static int Place(ReadOnlySpan<byte> address)
     {
         var key = 2_166_136_261U;
-        foreach (var part in address) key = (key ^ part) * 16_777_619U;
+        foreach (var part in address)
+            key = (key ^ part) * 16_777_619U;
         return (int)(key & (PlacesMax - 1));
     }
 
@@ -93,11 +98,14 @@ internal sealed unsafe class AddressRemoval(GuardTable table)
         _holderCount = 0;
         Array.Clear(_isHere);
         var socket = Open();
-        if (socket < 0) return false;
+        if (socket < 0)
+            return false;
         Span<byte> buffer = stackalloc byte[NetlinkRequest.BytesMax];
         Span<byte> header = stackalloc byte[AddressHeaderBytes];
         header.Clear();
-        var isWhole = Send(socket, new NetlinkRequest(buffer, GetAddress, NetlinkRequest.Request | NetlinkRequest.Dump, header)) && Read(socket);
+        var isWhole =
+            Send(socket, new NetlinkRequest(buffer, GetAddress, NetlinkRequest.Request | NetlinkRequest.Dump, header))
+            && Read(socket);
         _ = Posix.Close(socket);
         return isWhole;
     }
@@ -109,16 +117,21 @@ internal sealed unsafe class AddressRemoval(GuardTable table)
         while (true)
         {
             var count = (int)RawPosix.Receive(socket, buffer, BufferBytes, 0);
-            if (count <= 0) return false;
+            if (count <= 0)
+                return false;
             var rest = new ReadOnlySpan<byte>(buffer, count);
             while (NetlinkSocket.Next(ref rest, out var message))
             {
                 isWhole &= !message.IsInterrupted;
-                if (message.Type == Error) return false;
-                if (message.Type == Done) return isWhole && message.Errno == 0;
-                if (message.Type == NewAddress) Note(message.Body);
+                if (message.Type == Error)
+                    return false;
+                if (message.Type == Done)
+                    return isWhole && message.Errno == 0;
+                if (message.Type == NewAddress)
+                    Note(message.Body);
             }
-            if (!rest.IsEmpty) return false;
+            if (!rest.IsEmpty)
+                return false;
         }
     }
 
@@ -127,20 +140,30 @@ internal sealed unsafe class AddressRemoval(GuardTable table)
     {
         ReadOnlySpan<byte> address = default;
         var isLocalSeen = false;
-        for (var attributes = new NetlinkAttributes(message[AddressHeaderBytes..]); attributes.Next();)
+        for (var attributes = new NetlinkAttributes(message[AddressHeaderBytes..]); attributes.Next(); )
         {
-            if (attributes.Type == AttributeLocal || (attributes.Type == AttributeAddress && !isLocalSeen)) address = attributes.Value;
+            if (attributes.Type == AttributeLocal || (attributes.Type == AttributeAddress && !isLocalSeen))
+                address = attributes.Value;
             isLocalSeen |= attributes.Type == AttributeLocal;
         }
-        if (address.IsEmpty) return;
+        if (address.IsEmpty)
+            return;
         var link = BitConverter.ToUInt32(message[4..]);
         for (var entry = _first[Place(address)] - 1; entry >= 0; entry = _next[entry] - 1)
         {
-            if (!address.SequenceEqual(AddressOf(entry))) continue;
-            if (!IsOfRow(ref table[entry], link)) continue;
+            if (!address.SequenceEqual(AddressOf(entry)))
+                continue;
+            if (!IsOfRow(ref table[entry], link))
+                continue;
             _isHere[entry] = true;
-            if (_holderCount == HoldersMax) continue;
-            _holders[_holderCount++] = new Holder { Entry = entry, PrefixLength = message[1], Interface = link };
+            if (_holderCount == HoldersMax)
+                continue;
+            _holders[_holderCount++] = new Holder
+            {
+                Entry = entry,
+                PrefixLength = message[1],
+                Interface = link,
+            };
         }
     }
 
@@ -149,18 +172,23 @@ internal sealed unsafe class AddressRemoval(GuardTable table)
     {
         for (var i = 0; i < entry.LinkCount; i++)
         {
-            if (entry.Link(i) == link) return true;
+            if (entry.Link(i) == link)
+                return true;
         }
         var name = entry.Interfaces;
         for (var i = 0; i < entry.InterfaceCount; i++)
         {
             var length = MemoryMarshal.CreateReadOnlySpanFromNullTerminated(name).Length + 1;
-            if (_name is null || !new ReadOnlySpan<byte>(name, length).SequenceEqual(new ReadOnlySpan<byte>(_name, length)))
+            if (
+                _name is null
+                || !new ReadOnlySpan<byte>(name, length).SequenceEqual(new ReadOnlySpan<byte>(_name, length))
+            )
             {
                 _name = name;
                 _index = RawPosix.InterfaceIndex(name);
             }
-            if (_index == link) return true;
+            if (_index == link)
+                return true;
             name += length;
         }
         const uint loopback = 1;
@@ -171,7 +199,8 @@ internal sealed unsafe class AddressRemoval(GuardTable table)
     private void Delete()
     {
         var socket = Open();
-        if (socket < 0) return;
+        if (socket < 0)
+            return;
         Span<byte> buffer = stackalloc byte[NetlinkRequest.BytesMax];
         Span<byte> header = stackalloc byte[AddressHeaderBytes];
         header.Clear();
@@ -191,7 +220,8 @@ internal sealed unsafe class AddressRemoval(GuardTable table)
     private static int Open()
     {
         var socket = RawPosix.Socket(FamilyNetlink, RawSocket, 0);
-        if (socket < 0) return -1;
+        if (socket < 0)
+            return -1;
         var limit = stackalloc long[2];
         (limit[0], limit[1]) = (0, AnswerMicrosecondsMax);
         _ = RawPosix.SetOption(socket, SocketLevel, ReceiveTimeout, (byte*)limit, 2 * sizeof(long));
@@ -201,6 +231,7 @@ internal sealed unsafe class AddressRemoval(GuardTable table)
     private static bool Send(int socket, NetlinkRequest request)
     {
         var message = request.Finish();
-        fixed (byte* bytes = message) return RawPosix.Send(socket, bytes, (nuint)message.Length, 0) > 0;
+        fixed (byte* bytes = message)
+            return RawPosix.Send(socket, bytes, (nuint)message.Length, 0) > 0;
     }
 }

@@ -16,14 +16,16 @@ internal sealed class FollowedProcess : IDisposable
         if (Descriptor is null || _of != (id, start))
         {
             Forget();
-            if (!GroupKiller.IsSame(id, start)) return false;
+            if (!GroupKiller.IsSame(id, start))
+                return false;
             (Descriptor, _of) = (Posix.PidFdOpen(id), (id, start));
         }
         else if (!Descriptor.IsInvalid)
         {
             return true;
         }
-        if (GroupKiller.IsSame(id, start)) return true;
+        if (GroupKiller.IsSame(id, start))
+            return true;
         Forget();
         return false;
     }

@@ -15,17 +15,20 @@ internal static unsafe class GroupKiller
     /// <returns>Whether the process is gone.</returns>
     public static bool EndProcess(int id, long startTime)
     {
-        if (!IsSame(id, startTime)) return true;
+        if (!IsSame(id, startTime))
+            return true;
         var process = RawPosix.PidFdOpen(id);
         if (process < 0)
         {
             // Linux is older than 5.3, or the process has just ended.
-            if (IsSame(id, startTime)) _ = RawPosix.Kill(id, Posix.SigKill);
+            if (IsSame(id, startTime))
+                _ = RawPosix.Kill(id, Posix.SigKill);
         }
         else
         {
             // Checked again while the descriptor is open, because an open descriptor cannot refer to another process later.
-            if (IsSame(id, startTime)) _ = RawPosix.PidFdSignal(process, Posix.SigKill);
+            if (IsSame(id, startTime))
+                _ = RawPosix.PidFdSignal(process, Posix.SigKill);
             _ = Posix.Close(process);
         }
         return !IsSame(id, startTime);
@@ -35,7 +38,8 @@ internal static unsafe class GroupKiller
     /// <returns>Whether the script has ended.</returns>
     public static bool EndIfLed(int id, long startTime)
     {
-        if (!IsSame(id, startTime)) return true;
+        if (!IsSame(id, startTime))
+            return true;
         _ = RawPosix.Kill(-id, Posix.SigKill);
         return !IsSame(id, startTime);
     }
@@ -45,9 +49,12 @@ internal static unsafe class GroupKiller
     public static bool EndGroup(int id, long startTime)
     {
         // A cheap check for the usual case that no such process exists.
-        if (RawPosix.Kill(-id, 0) != 0) return true;
-        if (ProcessStat.Of(id) is { } leader && leader.StartTime != startTime) return true;
-        if (!HasMember(id, startTime)) return true;
+        if (RawPosix.Kill(-id, 0) != 0)
+            return true;
+        if (ProcessStat.Of(id) is { } leader && leader.StartTime != startTime)
+            return true;
+        if (!HasMember(id, startTime))
+            return true;
         _ = RawPosix.Kill(-id, Posix.SigKill);
         return !HasMember(id, startTime);
     }
@@ -62,7 +69,8 @@ internal static unsafe class GroupKiller
         "/proc"u8.CopyTo(new Span<byte>(path, 8));
         path[5] = 0;
         var directory = RawPosix.Open(path, Posix.CloseOnExec, 0);
-        if (directory < 0) return true;
+        if (directory < 0)
+            return true;
         var buffer = stackalloc byte[BufferBytes];
         var found = false;
         int count;
@@ -70,9 +78,12 @@ internal static unsafe class GroupKiller
         {
             for (var at = 0; at < count && !found; at += Unsafe.ReadUnaligned<ushort>(buffer + at + LengthPlace))
             {
-                found = Number(buffer + at + NamePlace) is var member and > 0
+                found =
+                    Number(buffer + at + NamePlace) is var member and > 0
                     && ProcessStat.Of(member) is { IsAlive: true } look
-                    && look.Group == id && look.Session == id && look.StartTime >= startTime;
+                    && look.Group == id
+                    && look.Session == id
+                    && look.StartTime >= startTime;
             }
         }
         _ = Posix.Close(directory);
@@ -85,7 +96,8 @@ internal static unsafe class GroupKiller
         var number = 0;
         for (; *name != 0; name++)
         {
-            if (*name is < (byte)'0' or > (byte)'9') return 0;
+            if (*name is < (byte)'0' or > (byte)'9')
+                return 0;
             number = (number * 10) + (*name - '0');
         }
         return number;

@@ -26,7 +26,8 @@ internal sealed record GuardArguments(string RunDir, bool Stays)
         var options = new OptionWords(words, message => new StartupException(message, Remedy));
         while (options.Next())
         {
-            if (options.Name is "--help" or "-h") return null;
+            if (options.Name is "--help" or "-h")
+                return null;
             arguments = options.Name switch
             {
                 "--stay" => arguments with { Stays = true },

@@ -5,7 +5,13 @@ using Drcm.StateMachine.Leases.Guarding;
 namespace Drcm.Node.Protection.Guarding;
 
 /// <summary>Carries out the decisions of the guard's core on this host. Allocates no memory.</summary>
-internal sealed unsafe class GuardEffects(GuardMemory memory, GuardTable table, StopScripts scripts, HostFence fence, GuardLog log) : IGuardEffects
+internal sealed unsafe class GuardEffects(
+    GuardMemory memory,
+    GuardTable table,
+    StopScripts scripts,
+    HostFence fence,
+    GuardLog log
+) : IGuardEffects
 {
     private const int WorkingDirectory = -100;
     private const int Exists = 0;
@@ -37,7 +43,8 @@ internal sealed unsafe class GuardEffects(GuardMemory memory, GuardTable table, 
     {
         var id = (int)memory.Header->DaemonId;
         var start = memory.Header->DaemonStart;
-        if (!GroupKiller.IsSame(id, start)) return true;
+        if (!GroupKiller.IsSame(id, start))
+            return true;
         if (!_isKillSaid)
         {
             log.Begin("the lease is over and drcmd "u8).Add(id).Add(" has not acknowledged: killed"u8).End();
@@ -51,7 +58,8 @@ internal sealed unsafe class GuardEffects(GuardMemory memory, GuardTable table, 
     {
         ref var it = ref table[entry];
         var areGone = true;
-        for (var i = 0; i < it.GroupCount; i++) areGone &= GroupKiller.EndIfLed(it.GroupId(i), it.GroupStart(i));
+        for (var i = 0; i < it.GroupCount; i++)
+            areGone &= GroupKiller.EndIfLed(it.GroupId(i), it.GroupStart(i));
         return areGone;
     }
 
@@ -69,17 +77,23 @@ internal sealed unsafe class GuardEffects(GuardMemory memory, GuardTable table, 
         isGone &= RemoveFiles(ref it);
         if (it.HasScript)
         {
-            if (LeavesScripts || !scripts.Step(entry, ref it, Now, log, out var hasSucceeded)) return false;
+            if (LeavesScripts || !scripts.Step(entry, ref it, Now, log, out var hasSucceeded))
+                return false;
             // If the resource is visibly gone, the exit code of the script does not matter.
             isGone &= hasSucceeded || it.AddressLength > 0 || it.FileCount > 0;
         }
-        for (var i = 0; i < it.GroupCount; i++) isGone &= GroupKiller.EndGroup(it.GroupId(i), it.GroupStart(i));
+        for (var i = 0; i < it.GroupCount; i++)
+            isGone &= GroupKiller.EndGroup(it.GroupId(i), it.GroupStart(i));
         return isGone;
     }
 
     public void EndHost(int entry)
     {
-        if (!_isEndSaid) log.Begin(""u8).Add(table[entry].Resource).Add(" is still here after its release budget: this host is reset"u8).End();
+        if (!_isEndSaid)
+            log.Begin(""u8)
+                .Add(table[entry].Resource)
+                .Add(" is still here after its release budget: this host is reset"u8)
+                .End();
         _isEndSaid = true;
         fence.End();
     }
@@ -88,7 +102,8 @@ internal sealed unsafe class GuardEffects(GuardMemory memory, GuardTable table, 
     {
         var areGone = true;
         var file = entry.Files;
-        if (entry.FileCount > 1) Keep(file);
+        if (entry.FileCount > 1)
+            Keep(file);
         for (var i = 0; i < entry.FileCount; i++)
         {
             _ = RawPosix.Unlink(file);
@@ -108,6 +123,7 @@ internal sealed unsafe class GuardEffects(GuardMemory memory, GuardTable table, 
         var hidden = MemoryMarshal.CreateReadOnlySpanFromNullTerminated(files + installed.Length + 1);
         var name = stackalloc byte[pathBytesMax];
         var room = new Span<byte>(name, pathBytesMax);
-        if (hidden.TryCopyTo(room) && "-released\0"u8.TryCopyTo(room[hidden.Length..])) _ = RawPosix.Link(files, name);
+        if (hidden.TryCopyTo(room) && "-released\0"u8.TryCopyTo(room[hidden.Length..]))
+            _ = RawPosix.Link(files, name);
     }
 }

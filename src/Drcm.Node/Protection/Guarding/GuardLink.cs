@@ -30,7 +30,15 @@ internal sealed unsafe class GuardLink : IDisposable
     /// <param name="adopted">Resources that an earlier daemon left. They are listed before anything else happens.</param>
     /// <exception cref="StartupException">The shared memory cannot be created in the run directory.</exception>
     public GuardLink(
-        string runDir, string bootId, NodeId self, StartedGroups groups, InterfaceRecord interfaces, RunTable adopted, ClusterDefinition definition, string watchdog)
+        string runDir,
+        string bootId,
+        NodeId self,
+        StartedGroups groups,
+        InterfaceRecord interfaces,
+        RunTable adopted,
+        ClusterDefinition definition,
+        string watchdog
+    )
     {
         RunDir = runDir;
         _self = self;
@@ -39,7 +47,10 @@ internal sealed unsafe class GuardLink : IDisposable
         RecordInterfaces(adopted);
         _running = adopted;
         _memory = StartupException.Unless(
-            () => new GuardMemory(runDir, bootId), "cannot share memory with the guard", $"give {runDir} to the account that runs drcmd, and see that it is not full");
+            () => new GuardMemory(runDir, bootId),
+            "cannot share memory with the guard",
+            $"give {runDir} to the account that runs drcmd, and see that it is not full"
+        );
         _wake = new GuardWake(runDir);
         FormerStoodStillFor = _memory.StoodStillFor;
         Attach(watchdog);
@@ -69,7 +80,8 @@ internal sealed unsafe class GuardLink : IDisposable
     {
         _isWitness = definition.Nodes.Any(n => n.Id == _self && n.IsWitness);
         Volatile.Write(ref _memory.Header->Lease, definition.Timing.Lease.Ticks);
-        if (definition.Timing.StopBudget.Ticks > _memory.Header->StopBudget) Volatile.Write(ref _memory.Header->StopBudget, definition.Timing.StopBudget.Ticks);
+        if (definition.Timing.StopBudget.Ticks > _memory.Header->StopBudget)
+            Volatile.Write(ref _memory.Header->StopBudget, definition.Timing.StopBudget.Ticks);
         lock (_lock)
         {
             _selfFence = ReleaseRules.SelfFenceOf(definition, _self);
@@ -83,7 +95,8 @@ internal sealed unsafe class GuardLink : IDisposable
     /// Null: the start may continue.</summary>
     public string? WhyNot(ResourceDefinition resource)
     {
-        if (ReleaseRules.BudgetOf(resource, (SelfFence)_memory.Header->SelfFence) == TimeSpan.Zero) return null;
+        if (ReleaseRules.BudgetOf(resource, (SelfFence)_memory.Header->SelfFence) == TimeSpan.Zero)
+            return null;
         return FenceProblem is { } problem ? $"self_fence cannot be carried out on this host: {problem}" : null;
     }
 
@@ -94,14 +107,22 @@ internal sealed unsafe class GuardLink : IDisposable
         {
             var asked = (SelfFence)_memory.Header->SelfFence;
             var state = Volatile.Read(ref _memory.Header->FenceState);
-            if (asked == SelfFence.Off || state == GuardHeader.FenceReady) return null;
-            if (state == 0) return $"{Means(asked)}: the guard has not opened it yet";
-            var words = asked == SelfFence.Watchdog ? System.Text.Encoding.UTF8.GetString(WatchdogDevice.Words((int)-state)) : "";
+            if (asked == SelfFence.Off || state == GuardHeader.FenceReady)
+                return null;
+            if (state == 0)
+                return $"{Means(asked)}: the guard has not opened it yet";
+            var words =
+                asked == SelfFence.Watchdog
+                    ? System.Text.Encoding.UTF8.GetString(WatchdogDevice.Words((int)-state))
+                    : "";
             return $"{Means(asked)}: {(words.Length > 0 ? words : Posix.Describe((int)-state))}";
         }
     }
 
-    private string? Means(SelfFence asked) => asked == SelfFence.Watchdog ? System.Runtime.InteropServices.Marshal.PtrToStringUTF8((nint)_memory.Header->WatchdogPath) : "sysrq";
+    private string? Means(SelfFence asked) =>
+        asked == SelfFence.Watchdog
+            ? System.Runtime.InteropServices.Marshal.PtrToStringUTF8((nint)_memory.Header->WatchdogPath)
+            : "sysrq";
 
     /// <summary>Privileges that the host has refused to the guard.</summary>
     public Privileges Refused => (Privileges)Volatile.Read(ref _memory.Header->Refused);
@@ -114,19 +135,22 @@ internal sealed unsafe class GuardLink : IDisposable
         _timer.Set(order.IsAcknowledged ? null : order.Deadline - MonotonicClock.Now);
         _memory.Write(order);
         // The guard checks by itself when the deadline that it knows has come. Only an earlier deadline, or the end of a release, cannot wait for that.
-        if (order.Deadline < before.Deadline || (before.IsAcknowledged && !order.IsAcknowledged)) _wake.Ring();
+        if (order.Deadline < before.Deadline || (before.IsAcknowledged && !order.IsAcknowledged))
+            _wake.Ring();
     }
 
     /// <summary>Lists a resource for the guard before its start begins.</summary>
     public void Write(RunTable running)
     {
         RecordInterfaces(running);
-        lock (_lock) _running = running;
+        lock (_lock)
+            _running = running;
         WriteTable();
     }
 
     /// <summary>Leaves the message that the guard sends when this daemon is dead and nothing exclusive is left; empty: none. Call only on the loop's thread.</summary>
-    public void LeaveWord(ReadOnlySpan<byte> word, IReadOnlyList<System.Net.IPEndPoint> to) => _memory.WriteWord(word, to);
+    public void LeaveWord(ReadOnlySpan<byte> word, IReadOnlyList<System.Net.IPEndPoint> to) =>
+        _memory.WriteWord(word, to);
 
     /// <summary>Records that the loop is running.</summary>
     public void Beat(TimeSpan now) => Volatile.Write(ref _memory.Header->DaemonBeat, now.Ticks);
@@ -174,9 +198,11 @@ internal sealed unsafe class GuardLink : IDisposable
             var table = _writer.Write(entries);
             IsTableComplete = table.Length > 0;
             _isAnythingListed = entries.Count > 0;
-            if (IsTableComplete) _memory.Write(table);
+            if (IsTableComplete)
+                _memory.Write(table);
             // Other nodes may take resources over because they rely on self_fence here. It is therefore turned off only when nothing is listed any more.
-            if (_selfFence != SelfFence.Off || entries.Count == 0) Volatile.Write(ref _memory.Header->SelfFence, (long)_selfFence);
+            if (_selfFence != SelfFence.Off || entries.Count == 0)
+                Volatile.Write(ref _memory.Header->SelfFence, (long)_selfFence);
         }
         _wake.Ring();
     }

@@ -22,13 +22,15 @@ internal sealed unsafe class GuardLog(int descriptor = GuardLog.StandardError) :
     public GuardLog Begin(ReadOnlySpan<byte> text)
     {
         _length = 0;
-        if (Utf8Formatter.TryFormat(DateTime.UtcNow, Rest, out var written, 'O')) _length += written;
+        if (Utf8Formatter.TryFormat(DateTime.UtcNow, Rest, out var written, 'O'))
+            _length += written;
         return Add(" "u8).Add(text);
     }
 
     public GuardLog Add(ReadOnlySpan<byte> text)
     {
-        if (text.TryCopyTo(Rest)) _length += text.Length;
+        if (text.TryCopyTo(Rest))
+            _length += text.Length;
         return this;
     }
 
@@ -36,7 +38,8 @@ internal sealed unsafe class GuardLog(int descriptor = GuardLog.StandardError) :
 
     public GuardLog Add(long number)
     {
-        if (Utf8Formatter.TryFormat(number, Rest, out var written)) _length += written;
+        if (Utf8Formatter.TryFormat(number, Rest, out var written))
+            _length += written;
         return this;
     }
 
@@ -44,7 +47,8 @@ internal sealed unsafe class GuardLog(int descriptor = GuardLog.StandardError) :
     {
         _line[_length++] = (byte)'\n';
         _written += _length;
-        if (_written <= BytesMax) _ = RawPosix.Write(descriptor, _line, (nuint)_length);
+        if (_written <= BytesMax)
+            _ = RawPosix.Write(descriptor, _line, (nuint)_length);
     }
 
     public void Dispose()

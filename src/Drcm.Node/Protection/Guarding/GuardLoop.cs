@@ -51,11 +51,17 @@ internal sealed unsafe class GuardLoop : IDisposable
         _proof = new GuardProofSender(memory, log);
         _primaries = StartupException.Unless(
             () => new GuardedPrimaries(memory, runDir, log),
-            $"the guard cannot use {PrimaryTable.FileName} in {runDir}", "see that it may write there");
+            $"the guard cannot use {PrimaryTable.FileName} in {runDir}",
+            "see that it may write there"
+        );
         _effects = new GuardEffects(memory, _table, _scripts, _fence, log);
         _timer = RawPosix.TimerDescriptor(RawPosix.ClockBoottime, Posix.CloseOnExec | Posix.NonBlocking);
         _wake = OpenWake(Path.Combine(runDir, WakeName));
-        if (_timer.IsInvalid || _wake.IsInvalid) throw new StartupException($"the guard cannot make its timer or {WakeName} in {runDir}", "see that it may write there");
+        if (_timer.IsInvalid || _wake.IsInvalid)
+            throw new StartupException(
+                $"the guard cannot make its timer or {WakeName} in {runDir}",
+                "see that it may write there"
+            );
     }
 
     /// <summary>Runs until it is stopped, the run directory is gone, or the daemon has ended in order and left nothing.</summary>
@@ -85,21 +91,33 @@ internal sealed unsafe class GuardLoop : IDisposable
     {
         var header = _memory.Header;
         Volatile.Write(ref header->GuardBeat, now.Ticks);
-        if (_fence.Follow()) SetLimits();
+        if (_fence.Follow())
+            SetLimits();
         Load();
         _ = _daemon.IsThere((int)Volatile.Read(ref header->DaemonId), header->DaemonStart);
         var order = _memory.Order;
-        if (order.Deadline != _deadline) Renew(order);
+        if (order.Deadline != _deadline)
+            Renew(order);
         _effects.Now = now;
-        _effects.LeavesScripts = order.IsAcknowledged && now.Ticks - Volatile.Read(ref header->DaemonBeat) <= header->Lease
+        _effects.LeavesScripts =
+            order.IsAcknowledged
+            && now.Ticks - Volatile.Read(ref header->DaemonBeat) <= header->Lease
             && GroupKiller.IsSame((int)header->DaemonId, header->DaemonStart);
         _core.Step(now, order, _effects);
         _primaries.Step(now);
-        if (!_core.IsOverdue) _fence.Feed(now);
-        if (order.Deadline is { } deadline && now >= deadline) Tell(now - deadline);
+        if (!_core.IsOverdue)
+            _fence.Feed(now);
+        if (order.Deadline is { } deadline && now >= deadline)
+            Tell(now - deadline);
         Volatile.Write(ref header->IsReleasing, _core.IsReleasing ? 1 : 0);
         // The table is the newest one, because the only process that could write another is dead.
-        if (_core.HoldsNothing && header->DaemonId != 0 && !GroupKiller.IsSame((int)header->DaemonId, header->DaemonStart) && _memory.TableNumber == _loaded) _proof.Speak();
+        if (
+            _core.HoldsNothing
+            && header->DaemonId != 0
+            && !GroupKiller.IsSame((int)header->DaemonId, header->DaemonStart)
+            && _memory.TableNumber == _loaded
+        )
+            _proof.Speak();
     }
 
     public void Dispose()
@@ -138,8 +156,16 @@ internal sealed unsafe class GuardLoop : IDisposable
         for (var i = 0; i < _table.Count; i++)
         {
             var limit = TimeSpan.FromMilliseconds(_table[i].LimitMilliseconds);
-            _core.Limit(i, _fence.IsOn && limit > TimeSpan.Zero ? ReleaseSchedule.AfterDeadline(limit - _fence.Excess, stopBudget) : TimeSpan.MaxValue);
-            _core.Wait(i, ReleaseSchedule.AfterDeadline(TimeSpan.FromMilliseconds(_table[i].UsersMilliseconds), stopBudget));
+            _core.Limit(
+                i,
+                _fence.IsOn && limit > TimeSpan.Zero
+                    ? ReleaseSchedule.AfterDeadline(limit - _fence.Excess, stopBudget)
+                    : TimeSpan.MaxValue
+            );
+            _core.Wait(
+                i,
+                ReleaseSchedule.AfterDeadline(TimeSpan.FromMilliseconds(_table[i].UsersMilliseconds), stopBudget)
+            );
         }
     }
 
@@ -154,11 +180,17 @@ internal sealed unsafe class GuardLoop : IDisposable
     {
         for (var i = 0; i < _table.Count; i++)
         {
-            if (_isSaid[i] || !_core.IsGone(i)) continue;
+            if (_isSaid[i] || !_core.IsGone(i))
+                continue;
             _isSaid[i] = true;
             _memory.Header->ReleasedCount++;
             _memory.Header->ReleasedAt = _effects.Now.Ticks;
-            _log.Begin("released "u8).Add(_table[i].Resource).Add(", "u8).Add((long)late.TotalMilliseconds).Add(" ms after the deadline"u8).End();
+            _log.Begin("released "u8)
+                .Add(_table[i].Resource)
+                .Add(", "u8)
+                .Add((long)late.TotalMilliseconds)
+                .Add(" ms after the deadline"u8)
+                .End();
         }
     }
 
@@ -167,23 +199,34 @@ internal sealed unsafe class GuardLoop : IDisposable
         // The guard's own file no longer has a name: the run directory was removed, and a new file there belongs to another program.
         var answer = stackalloc byte[BufferBytes];
         *answer = 0;
-        if (RawPosix.Status((int)_memory.Handle.DangerousGetHandle(), answer, EmptyPath, LinkCount, answer) == 0
-            && System.Runtime.CompilerServices.Unsafe.ReadUnaligned<int>(answer + LinkCountPlace) == 0) return true;
+        if (
+            RawPosix.Status((int)_memory.Handle.DangerousGetHandle(), answer, EmptyPath, LinkCount, answer) == 0
+            && System.Runtime.CompilerServices.Unsafe.ReadUnaligned<int>(answer + LinkCountPlace) == 0
+        )
+            return true;
         // The guard first has to send its message often enough. Without it, the other node of a pair assumes that a host with a silent daemon may still run something.
-        return !_stays && Volatile.Read(ref _memory.Header->HasLeft) != 0 && _memory.TableNumber == _loaded
-            && _table.Count == 0 && !_proof.HasMore && !_primaries.HasAny;
+        return !_stays
+            && Volatile.Read(ref _memory.Header->HasLeft) != 0
+            && _memory.TableNumber == _loaded
+            && _table.Count == 0
+            && !_proof.HasMore
+            && !_primaries.HasAny;
     }
 
     private void Wait()
     {
         var lease = new TimeSpan(Volatile.Read(ref _memory.Header->Lease));
         var beat = lease / BeatsPerLease;
-        if (beat < BeatLeast) beat = BeatLeast;
-        if (beat > BeatMax || lease == TimeSpan.Zero) beat = BeatMax;
+        if (beat < BeatLeast)
+            beat = BeatLeast;
+        if (beat > BeatMax || lease == TimeSpan.Zero)
+            beat = BeatMax;
         var wake = _primaries.NextWake < _core.NextWake ? _primaries.NextWake : _core.NextWake;
         var left = wake == TimeSpan.MaxValue ? beat : wake - MonotonicClock.Now;
-        if (left > beat) left = beat;
-        if (left <= TimeSpan.Zero) return;
+        if (left > beat)
+            left = beat;
+        if (left <= TimeSpan.Zero)
+            return;
         var time = RawPosix.TimerTime.Of(left);
         _ = RawPosix.SetTimerDescriptor(_timer, 0, &time, null);
         var descriptors = stackalloc Posix.PollFd[3];

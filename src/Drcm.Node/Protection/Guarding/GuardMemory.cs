@@ -32,7 +32,14 @@ internal sealed unsafe class GuardMemory : IDisposable
         // The guard and the daemon may open the file at the same time. The first one initialises it, and the second one waits.
         _handle = FileLock.Wait(Path.Combine(runDir, FileName));
         RandomAccess.SetLength(_handle, FileBytes);
-        _file = MemoryMappedFile.CreateFromFile(_handle, null, FileBytes, MemoryMappedFileAccess.ReadWrite, HandleInheritability.None, leaveOpen: true);
+        _file = MemoryMappedFile.CreateFromFile(
+            _handle,
+            null,
+            FileBytes,
+            MemoryMappedFileAccess.ReadWrite,
+            HandleInheritability.None,
+            leaveOpen: true
+        );
         _view = _file.CreateViewAccessor();
         _view.SafeMemoryMappedViewHandle.AcquirePointer(ref _start);
         MakeReady(bootId);
@@ -61,7 +68,12 @@ internal sealed unsafe class GuardMemory : IDisposable
         {
             var endedAt = new TimeSpan(Header->DaemonEndedAt);
             var ranAt = new TimeSpan(Header->DaemonBeat);
-            return endedAt > ranAt && Order is { IsAcknowledged: false, Deadline: { } deadline } && endedAt > deadline - ClocksApart ? endedAt - ranAt : TimeSpan.Zero;
+            return
+                endedAt > ranAt
+                && Order is { IsAcknowledged: false, Deadline: { } deadline }
+                && endedAt > deadline - ClocksApart
+                ? endedAt - ranAt
+                : TimeSpan.Zero;
         }
     }
 
@@ -112,7 +124,8 @@ internal sealed unsafe class GuardMemory : IDisposable
 
     public void Dispose()
     {
-        if (_start is null) return;
+        if (_start is null)
+            return;
         _start = null;
         _view.SafeMemoryMappedViewHandle.ReleasePointer();
         _view.Dispose();
@@ -126,7 +139,8 @@ internal sealed unsafe class GuardMemory : IDisposable
         id.Clear();
         _ = Encoding.UTF8.TryGetBytes(bootId.AsSpan(0, Math.Min(bootId.Length, GuardHeader.BootIdBytes)), id, out _);
         var stored = new Span<byte>(Header->BootId, GuardHeader.BootIdBytes);
-        if (Header->Magic == GuardHeader.MagicOfLayout3 && stored.SequenceEqual(id)) return;
+        if (Header->Magic == GuardHeader.MagicOfLayout3 && stored.SequenceEqual(id))
+            return;
         new Span<byte>(_start, HeaderBytes).Clear();
         Table(0)[..GuardTable.HeaderBytes].Clear();
         id.CopyTo(stored);

@@ -26,9 +26,11 @@ internal static unsafe class GuardPrivileges
     {
         var refused = Privileges.None;
         var reasons = new List<string>();
-        if (RawPosix.LockMemory(LockCurrent | LockFuture | LockOnFault) != 0) Refuse(Privileges.LockedMemory, $"locked memory ({Why()})");
+        if (RawPosix.LockMemory(LockCurrent | LockFuture | LockOnFault) != 0)
+            Refuse(Privileges.LockedMemory, $"locked memory ({Why()})");
         var priority = Priority;
-        if (RawPosix.SetScheduler(0, RoundRobinNotInherited, &priority) != 0) Refuse(Privileges.RealTime, $"real-time priority ({Why()})");
+        if (RawPosix.SetScheduler(0, RoundRobinNotInherited, &priority) != 0)
+            Refuse(Privileges.RealTime, $"real-time priority ({Why()})");
         try
         {
             File.WriteAllText("/proc/self/oom_score_adj", "-1000");

@@ -23,8 +23,11 @@ internal static unsafe class GuardProcess
             return 0;
         }
         _ = RawPosix.NewSession();
-        using var instance = Use(arguments.RunDir, () => FileLock.TryTake(Path.Combine(arguments.RunDir, "guard.lock")));
-        if (instance is null) return ExitOther;
+        using var instance = Use(arguments.RunDir, () =>
+            FileLock.TryTake(Path.Combine(arguments.RunDir, "guard.lock"))
+        );
+        if (instance is null)
+            return ExitOther;
         using var memory = Use(arguments.RunDir, () => new GuardMemory(arguments.RunDir, IdentityReader.ReadBootId()));
         using var log = new GuardLog();
         using var loop = new GuardLoop(memory, arguments.RunDir, log, fence(memory, log), arguments.Stays);
@@ -38,16 +41,25 @@ internal static unsafe class GuardProcess
         var refused = GuardPrivileges.Take(out var words);
         loop.Prepare();
         Introduce(memory, refused);
-        log.Begin("guard "u8).Add(Environment.ProcessId).Add(" of "u8).Add(Encoding.UTF8.GetBytes(arguments.RunDir)).End();
-        if (words.Length > 0) log.Begin("not allowed here: "u8).Add(Encoding.UTF8.GetBytes(words)).End();
+        log.Begin("guard "u8)
+            .Add(Environment.ProcessId)
+            .Add(" of "u8)
+            .Add(Encoding.UTF8.GetBytes(arguments.RunDir))
+            .End();
+        if (words.Length > 0)
+            log.Begin("not allowed here: "u8).Add(Encoding.UTF8.GetBytes(words)).End();
         loop.Run();
         GuardPrivileges.GiveMemoryBack();
         log.Begin("guard "u8).Add(Environment.ProcessId).Add(" ends"u8).End();
         return 0;
     }
 
-    private static T Use<T>(string runDir, Func<T> use) => StartupException.Unless(
-        use, $"the guard cannot use the run directory {runDir}", "name the run_dir of cm.cfg with --run-dir, and run it as the account of drcmd");
+    private static T Use<T>(string runDir, Func<T> use) =>
+        StartupException.Unless(
+            use,
+            $"the guard cannot use the run directory {runDir}",
+            "name the run_dir of cm.cfg with --run-dir, and run it as the account of drcmd"
+        );
 
     /// <summary>Writes the heartbeat before the process id, so that a reader that sees the id also sees the guard alive.</summary>
     private static void Introduce(GuardMemory memory, Privileges refused)

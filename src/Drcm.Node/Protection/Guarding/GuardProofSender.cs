@@ -26,14 +26,18 @@ internal sealed unsafe class GuardProofSender(GuardMemory memory, GuardLog log) 
     /// <summary>Sends the message once, if there is one. It may be lost.</summary>
     public void Speak()
     {
-        if (!IsThere(out var number, out var length, out var targets)) return;
+        if (!IsThere(out var number, out var length, out var targets))
+            return;
         var header = memory.Header;
         new ReadOnlySpan<byte>(header->Word, length).CopyTo(_word);
         new ReadOnlySpan<byte>(header->Targets, targets * GuardHeader.TargetBytes).CopyTo(_targets);
         Interlocked.MemoryBarrier();
-        if (Volatile.Read(ref header->WordNumber) != number) return;
-        for (var i = 0; i < targets; i++) Send(_word.AsSpan(0, length), _targets.AsSpan(i * GuardHeader.TargetBytes, GuardHeader.TargetBytes));
-        if (_said != number) log.Begin("the daemon is dead and nothing exclusive is left: reported to the other node"u8).End();
+        if (Volatile.Read(ref header->WordNumber) != number)
+            return;
+        for (var i = 0; i < targets; i++)
+            Send(_word.AsSpan(0, length), _targets.AsSpan(i * GuardHeader.TargetBytes, GuardHeader.TargetBytes));
+        if (_said != number)
+            log.Begin("the daemon is dead and nothing exclusive is left: reported to the other node"u8).End();
         _times = _said == number ? _times + 1 : 1;
         _said = number;
     }
@@ -44,23 +48,29 @@ internal sealed unsafe class GuardProofSender(GuardMemory memory, GuardLog log) 
         _socketV6.Dispose();
     }
 
-    private static Descriptor Open(int family) => Posix.Socket(family, Datagram | Posix.CloseOnExec | Posix.NonBlocking, 0);
+    private static Descriptor Open(int family) =>
+        Posix.Socket(family, Datagram | Posix.CloseOnExec | Posix.NonBlocking, 0);
 
     private bool IsThere(out long number, out int length, out int targets)
     {
         var header = memory.Header;
         number = Volatile.Read(ref header->WordNumber);
         (length, targets) = ((int)header->WordLength, (int)header->WordTargets);
-        return number != 0 && (number & 1) == 0 && length is > 0 and <= GuardHeader.WordBytesMax && targets is > 0 and <= GuardHeader.WordTargetsMax;
+        return number != 0
+            && (number & 1) == 0
+            && length is > 0 and <= GuardHeader.WordBytesMax
+            && targets is > 0 and <= GuardHeader.WordTargetsMax;
     }
 
     private void Send(ReadOnlySpan<byte> word, ReadOnlySpan<byte> target)
     {
         int length = target[0];
         var family = BitConverter.ToUInt16(target[1..]);
-        if (length > GuardHeader.TargetBytes - 1) return;
+        if (length > GuardHeader.TargetBytes - 1)
+            return;
         var socket = family == FamilyV6 ? _socketV6 : _socketV4;
         fixed (byte* bytes = word)
-        fixed (byte* to = target) _ = Posix.SendTo(socket, bytes, (nuint)word.Length, 0, to + 1, length);
+        fixed (byte* to = target)
+            _ = Posix.SendTo(socket, bytes, (nuint)word.Length, 0, to + 1, length);
     }
 }

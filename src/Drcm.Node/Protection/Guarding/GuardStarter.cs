@@ -23,11 +23,18 @@ internal static class GuardStarter
     public static string? Start(string program, string runDir)
     {
         var path = Path.Combine(runDir, "guard.log");
-        if (new FileInfo(path) is { Exists: true, Length: > LogBytesMax } full) full.Delete();
-        using var log = Posix.Open(path, Posix.WriteOnly | Posix.Create | Posix.Append | Posix.CloseOnExec, OwnerAndGroup);
-        if (log.IsInvalid) return $"{path} cannot be opened";
+        if (new FileInfo(path) is { Exists: true, Length: > LogBytesMax } full)
+            full.Delete();
+        using var log = Posix.Open(
+            path,
+            Posix.WriteOnly | Posix.Create | Posix.Append | Posix.CloseOnExec,
+            OwnerAndGroup
+        );
+        if (log.IsInvalid)
+            return $"{path} cannot be opened";
         var error = Spawn.Start(program, ["drcmd", "guard", "--run-dir", runDir], Environment(), "/", log, out var id);
-        if (error != 0) return $"{program}: {Posix.Describe(error)}";
+        if (error != 0)
+            return $"{program}: {Posix.Describe(error)}";
         // The end of the guard is noticed through /proc. Its process id is released at the next script.
         UnreapedChildren.Add(id);
         return null;
@@ -40,7 +47,8 @@ internal static class GuardStarter
         foreach (DictionaryEntry variable in System.Environment.GetEnvironmentVariables())
         {
             var name = (string)variable.Key;
-            if (name != "NOTIFY_SOCKET" && !Settings.Any(s => s.StartsWith(name + "=", StringComparison.Ordinal))) variables.Add($"{name}={variable.Value}");
+            if (name != "NOTIFY_SOCKET" && !Settings.Any(s => s.StartsWith(name + "=", StringComparison.Ordinal)))
+                variables.Add($"{name}={variable.Value}");
         }
         return variables;
     }

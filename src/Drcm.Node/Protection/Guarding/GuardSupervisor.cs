@@ -33,6 +33,7 @@ internal sealed unsafe partial class GuardSupervisor : IDisposable
     private readonly Descriptor _stop = Posix.EventFd(0, Posix.CloseOnExec | Posix.NonBlocking);
     private volatile bool _isStopping;
     private TimeSpan? _startedAt;
+
     /// <summary>Not guarded at first, as in the core.</summary>
     private volatile GuardStatus _status = new("its guard has not been checked yet", "");
     private long _guard;
@@ -63,7 +64,8 @@ internal sealed unsafe partial class GuardSupervisor : IDisposable
     {
         _isStopping = true;
         _stop.Ring();
-        if (_thread.IsAlive) _thread.Join();
+        if (_thread.IsAlive)
+            _thread.Join();
         _process.Dispose();
         _stop.Dispose();
     }
@@ -111,20 +113,31 @@ internal sealed unsafe partial class GuardSupervisor : IDisposable
     private void Follow(int id)
     {
         _startedAt = null;
-        if (_guard != id) LogAttached(_guard = id);
-        if (Volatile.Read(ref _link.Memory.Header->IsReleasing) != 0) Tell("the guard is releasing resources whose lease has ended", "");
-        else if (!_link.IsTableComplete) Tell("the guard's memory is full: no further exclusive resources are started", "move some resources to other nodes");
-        else Tell(null, "");
+        if (_guard != id)
+            LogAttached(_guard = id);
+        if (Volatile.Read(ref _link.Memory.Header->IsReleasing) != 0)
+            Tell("the guard is releasing resources whose lease has ended", "");
+        else if (!_link.IsTableComplete)
+            Tell(
+                "the guard's memory is full: no further exclusive resources are started",
+                "move some resources to other nodes"
+            );
+        else
+            Tell(null, "");
     }
 
     private void Replace(TimeSpan now)
     {
-        if (_startedAt is { } since && now - since < StartTimeout) return;
-        if (_startedAt is not null) LogNoGuard(StartTimeout.TotalSeconds, Remedy);
+        if (_startedAt is { } since && now - since < StartTimeout)
+            return;
+        if (_startedAt is not null)
+            LogNoGuard(StartTimeout.TotalSeconds, Remedy);
         _startedAt = now;
-        if (_isExternal) return;
+        if (_isExternal)
+            return;
         var problem = GuardStarter.Start(GuardStarter.Program, _link.RunDir);
-        if (problem is not null) LogNotStarted(problem);
+        if (problem is not null)
+            LogNotStarted(problem);
     }
 
     private string Remedy => _isExternal ? "start drcm-guard.service" : $"see guard.log in {_link.RunDir}";
@@ -133,7 +146,8 @@ internal sealed unsafe partial class GuardSupervisor : IDisposable
     private void Tell(string? problem, string remedy)
     {
         var before = _status;
-        if (before.Problem == problem) return;
+        if (before.Problem == problem)
+            return;
         _status = new GuardStatus(problem, remedy);
         if (before.IsGuarded != _status.IsGuarded)
             _changed(_status.IsGuarded, problem ?? $"guarded by process {_guard}");
@@ -143,7 +157,8 @@ internal sealed unsafe partial class GuardSupervisor : IDisposable
     private void TellOfThePast()
     {
         var header = _link.Memory.Header;
-        if (_link.FormerStoodStillFor > TimeSpan.Zero) LogKilledAtDeadline(_link.FormerStoodStillFor.TotalSeconds);
+        if (_link.FormerStoodStillFor > TimeSpan.Zero)
+            LogKilledAtDeadline(_link.FormerStoodStillFor.TotalSeconds);
         // The count itself says little: the guard counts a resource again with each new table.
         if (header->ReleasedCount > 0)
             LogReleased((MonotonicClock.Now - new TimeSpan(header->ReleasedAt)).TotalSeconds, _kills);
@@ -155,15 +170,23 @@ internal sealed unsafe partial class GuardSupervisor : IDisposable
         var descriptors = stackalloc Posix.PollFd[2];
         descriptors[0] = new Posix.PollFd(_stop);
         descriptors[1] = new Posix.PollFd(_process.Descriptor);
-        var interval = isThere ? Silence / 2 : _link.IsNeeded ? StartLookInterval : IdleLookInterval;
+        var interval =
+            isThere ? Silence / 2
+            : _link.IsNeeded ? StartLookInterval
+            : IdleLookInterval;
         _ = Posix.Poll(descriptors, 2, (int)interval.TotalMilliseconds);
-        if (descriptors[1].IsReady) _process.Forget();
+        if (descriptors[1].IsReady)
+            _process.Forget();
     }
 
     [LoggerMessage(2300, LogLevel.Information, "guarded by process {Guard}")]
     private partial void LogAttached(long guard);
 
-    [LoggerMessage(2301, LogLevel.Warning, "the guard {Guard} has not moved for {Milliseconds} ms: it is killed and replaced")]
+    [LoggerMessage(
+        2301,
+        LogLevel.Warning,
+        "the guard {Guard} has not moved for {Milliseconds} ms: it is killed and replaced"
+    )]
     private partial void LogFrozen(int guard, double milliseconds);
 
     [LoggerMessage(2302, LogLevel.Error, "no guard within {Seconds} s, so nothing exclusive is started here: {Remedy}")]
@@ -172,11 +195,19 @@ internal sealed unsafe partial class GuardSupervisor : IDisposable
     [LoggerMessage(2303, LogLevel.Error, "the guard cannot be started: {Problem}")]
     private partial void LogNotStarted(string problem);
 
-    [LoggerMessage(2304, LogLevel.Warning, "since the last boot, a guard has released resources of this node whose "
-        + "lease had ended, the last one {Seconds} s ago, and killed {Kills} daemons")]
+    [LoggerMessage(
+        2304,
+        LogLevel.Warning,
+        "since the last boot, a guard has released resources of this node whose "
+            + "lease had ended, the last one {Seconds} s ago, and killed {Kills} daemons"
+    )]
     private partial void LogReleased(double seconds, long kills);
 
-    [LoggerMessage(2305, LogLevel.Error, "the previous drcmd was killed at its deadline: it had not run for {Seconds:0.#} s, so its host was overloaded or frozen. Find out what kept the processors busy, or raise dead_node_count")]
+    [LoggerMessage(
+        2305,
+        LogLevel.Error,
+        "the previous drcmd was killed at its deadline: it had not run for {Seconds:0.#} s, so its host was overloaded or frozen. Find out what kept the processors busy, or raise dead_node_count"
+    )]
     private partial void LogKilledAtDeadline(double seconds);
 }
 

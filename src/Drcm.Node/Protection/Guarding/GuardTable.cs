@@ -52,7 +52,8 @@ internal sealed unsafe class GuardTable : IDisposable
 
         public readonly int GroupId(int place) => Unsafe.ReadUnaligned<int>(Groups + (place * GroupBytes));
 
-        public readonly long GroupStart(int place) => Unsafe.ReadUnaligned<long>(Groups + (place * GroupBytes) + sizeof(int));
+        public readonly long GroupStart(int place) =>
+            Unsafe.ReadUnaligned<long>(Groups + (place * GroupBytes) + sizeof(int));
     }
 
     private const int GroupBytes = sizeof(int) + sizeof(long);
@@ -66,16 +67,19 @@ internal sealed unsafe class GuardTable : IDisposable
     {
         var source = memory.Table(number);
         var length = Unsafe.ReadUnaligned<int>(ref MemoryMarshal.GetReference(source));
-        if (length < HeaderBytes || length > source.Length) length = HeaderBytes;
+        if (length < HeaderBytes || length > source.Length)
+            length = HeaderBytes;
         source[..length].CopyTo(new Span<byte>(_bytes, GuardMemory.TableBytesMax));
         Interlocked.MemoryBarrier();
         // Two tables take turns, so this one is overwritten only when the table after the next is written.
-        if (memory.TableNumber > number + 1) return false;
+        if (memory.TableNumber > number + 1)
+            return false;
         Count = 0;
         _pointerCount = 0;
         var count = Unsafe.ReadUnaligned<int>(_bytes + sizeof(int));
         var at = _bytes + HeaderBytes;
-        for (var i = 0; i < count && i < EntriesMax && at < _bytes + length; i++) at = Read(at, ref _entries[i]);
+        for (var i = 0; i < count && i < EntriesMax && at < _bytes + length; i++)
+            at = Read(at, ref _entries[i]);
         Count = Math.Min(count, EntriesMax);
         return true;
     }
@@ -101,19 +105,25 @@ internal sealed unsafe class GuardTable : IDisposable
         entry.Resource = Text(ref at);
         entry.FileCount = Number(ref at);
         entry.Files = at;
-        for (var i = 0; i < entry.FileCount; i++) _ = Text(ref at);
-        if (Number(ref at) != 0) ReadScript(ref at, ref entry);
+        for (var i = 0; i < entry.FileCount; i++)
+            _ = Text(ref at);
+        if (Number(ref at) != 0)
+            ReadScript(ref at, ref entry);
         // A daemon of the first release ends the entry here. A guard of the first release ignores what follows.
-        if (at >= end) return end;
+        if (at >= end)
+            return end;
         entry.InterfaceCount = Number(ref at);
         entry.Interfaces = at;
-        for (var i = 0; i < entry.InterfaceCount; i++) _ = Text(ref at);
+        for (var i = 0; i < entry.InterfaceCount; i++)
+            _ = Text(ref at);
         // A daemon of the second feature level ends the entry here.
-        if (at >= end) return end;
+        if (at >= end)
+            return end;
         entry.LinkCount = Number(ref at);
         entry.Links = Skip(ref at, entry.LinkCount * sizeof(uint));
         // A daemon of the third feature level ends the entry here.
-        if (at < end) entry.UsersMilliseconds = Number(ref at);
+        if (at < end)
+            entry.UsersMilliseconds = Number(ref at);
         return end;
     }
 
@@ -131,8 +141,10 @@ internal sealed unsafe class GuardTable : IDisposable
     {
         var count = Number(ref at);
         var vector = _pointers + _pointerCount;
-        if (_pointerCount + count + 1 > PointersMax) return null;
-        for (var i = 0; i < count; i++) _pointers[_pointerCount++] = Text(ref at);
+        if (_pointerCount + count + 1 > PointersMax)
+            return null;
+        for (var i = 0; i < count; i++)
+            _pointers[_pointerCount++] = Text(ref at);
         _pointers[_pointerCount++] = null;
         return vector;
     }

@@ -12,11 +12,13 @@ internal sealed class GuardTableWriter
     /// <returns>Empty: the entries do not fit.</returns>
     public ReadOnlySpan<byte> Write(IReadOnlyCollection<ReleaseEntry> entries)
     {
-        if (entries.Count > GuardTable.EntriesMax) return [];
+        if (entries.Count > GuardTable.EntriesMax)
+            return [];
         _at = GuardTable.HeaderBytes;
         foreach (var entry in entries)
         {
-            if (!TryWrite(entry)) return [];
+            if (!TryWrite(entry))
+                return [];
         }
         BinaryPrimitives.WriteInt32LittleEndian(_bytes, _at);
         BinaryPrimitives.WriteInt32LittleEndian(_bytes.AsSpan(sizeof(int)), entries.Count);
@@ -30,16 +32,28 @@ internal sealed class GuardTableWriter
         return TryWrite(0)
             && TryWrite((int)Math.Clamp(entry.Timeout.TotalMilliseconds, 0, int.MaxValue))
             && TryWrite((int)Math.Clamp(entry.Limit.TotalMilliseconds, 0, int.MaxValue))
-            && TryWrite(entry.Address.Length) && TryWrite(entry.Address.AsSpan())
-            && TryWrite(entry.Groups.Length) && entry.Groups.All(g => TryWrite(g.Id) && TryWrite(g.StartTime))
+            && TryWrite(entry.Address.Length)
+            && TryWrite(entry.Address.AsSpan())
+            && TryWrite(entry.Groups.Length)
+            && entry.Groups.All(g => TryWrite(g.Id) && TryWrite(g.StartTime))
             && TryWrite([entry.Resource.ToString()])
-            && TryWrite(entry.Files.Length) && TryWrite(entry.Files)
+            && TryWrite(entry.Files.Length)
+            && TryWrite(entry.Files)
             && TryWrite(script is null ? 0 : 1)
-            && (script is null || (TryWrite([script.Path, script.WorkingDirectory])
-                && TryWrite(script.Arguments.Length) && TryWrite(script.Arguments)
-                && TryWrite(script.Environment.Length) && TryWrite(script.Environment)))
-            && TryWrite(entry.Interfaces.Length) && TryWrite(entry.Interfaces)
-            && TryWrite(entry.Links.Length) && entry.Links.All(link => TryWrite((int)link))
+            && (
+                script is null
+                || (
+                    TryWrite([script.Path, script.WorkingDirectory])
+                    && TryWrite(script.Arguments.Length)
+                    && TryWrite(script.Arguments)
+                    && TryWrite(script.Environment.Length)
+                    && TryWrite(script.Environment)
+                )
+            )
+            && TryWrite(entry.Interfaces.Length)
+            && TryWrite(entry.Interfaces)
+            && TryWrite(entry.Links.Length)
+            && entry.Links.All(link => TryWrite((int)link))
             && TryWrite((int)Math.Clamp(entry.UsersTime.TotalMilliseconds, 0, int.MaxValue))
             && BinaryPrimitives.TryWriteInt32LittleEndian(_bytes.AsSpan(start), _at - start);
     }
@@ -49,7 +63,11 @@ internal sealed class GuardTableWriter
         foreach (var word in words)
         {
             // One byte is kept for the zero.
-            if (_at >= _bytes.Length || !Encoding.UTF8.TryGetBytes(word, _bytes.AsSpan(_at, _bytes.Length - _at - 1), out var written)) return false;
+            if (
+                _at >= _bytes.Length
+                || !Encoding.UTF8.TryGetBytes(word, _bytes.AsSpan(_at, _bytes.Length - _at - 1), out var written)
+            )
+                return false;
             _at += written;
             _bytes[_at++] = 0;
         }

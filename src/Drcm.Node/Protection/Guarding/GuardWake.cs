@@ -15,15 +15,22 @@ internal sealed unsafe class GuardWake(string runDir) : IDisposable
         lock (_lock)
         {
             // The first guard creates the FIFO, and every later guard uses the same one.
-            if (_pipe is null or { IsInvalid: true }) _pipe = Posix.Open(_path, Posix.WriteOnly | Posix.NonBlocking | Posix.CloseOnExec, 0);
+            if (_pipe is null or { IsInvalid: true })
+                _pipe = Posix.Open(_path, Posix.WriteOnly | Posix.NonBlocking | Posix.CloseOnExec, 0);
             byte one = 1;
-            if (!_pipe.IsInvalid && Posix.Write(_pipe, &one, 1) < 0 && System.Runtime.InteropServices.Marshal.GetLastPInvokeError() == BrokenPipe) Drop();
+            if (
+                !_pipe.IsInvalid
+                && Posix.Write(_pipe, &one, 1) < 0
+                && System.Runtime.InteropServices.Marshal.GetLastPInvokeError() == BrokenPipe
+            )
+                Drop();
         }
     }
 
     public void Dispose()
     {
-        lock (_lock) Drop();
+        lock (_lock)
+            Drop();
     }
 
     private const int BrokenPipe = 32;

@@ -8,7 +8,9 @@ internal sealed unsafe class GuardedPrimaries(GuardMemory memory, string runDir,
 {
     private readonly PrimaryTable _table = new(runDir);
     private readonly PrimaryDeadline[] _deadlines =
-        [.. Enumerable.Range(0, PrimaryTable.Places).Select(_ => PrimaryDeadline.OfGuard())];
+    [
+        .. Enumerable.Range(0, PrimaryTable.Places).Select(_ => PrimaryDeadline.OfGuard()),
+    ];
 
     /// <summary>For each place, the server whose stop is in the log.</summary>
     private readonly int[] _said = new int[PrimaryTable.Places];
@@ -23,7 +25,8 @@ internal sealed unsafe class GuardedPrimaries(GuardMemory memory, string runDir,
         {
             for (var place = 0; IsCurrent && place < PrimaryTable.Places; place++)
             {
-                if (_table.IsRunning(place)) return true;
+                if (_table.IsRunning(place))
+                    return true;
             }
             return false;
         }
@@ -37,9 +40,12 @@ internal sealed unsafe class GuardedPrimaries(GuardMemory memory, string runDir,
         for (var place = 0; place < PrimaryTable.Places; place++)
         {
             var deadline = _deadlines[place];
-            if (!IsCurrent || _table.ServerAt(place) == 0) deadline.Forget();
-            else if (deadline.IsDue(now, _table.BackedUntil(place))) Stop(place);
-            else if (deadline.NextWake < NextWake) NextWake = deadline.NextWake;
+            if (!IsCurrent || _table.ServerAt(place) == 0)
+                deadline.Forget();
+            else if (deadline.IsDue(now, _table.BackedUntil(place)))
+                Stop(place);
+            else if (deadline.NextWake < NextWake)
+                NextWake = deadline.NextWake;
         }
     }
 
@@ -48,9 +54,12 @@ internal sealed unsafe class GuardedPrimaries(GuardMemory memory, string runDir,
     private void Stop(int place)
     {
         var server = _table.ServerAt(place);
-        if (!_table.Stop(place) || _said[place] == server) return;
+        if (!_table.Stop(place) || _said[place] == server)
+            return;
         _said[place] = server;
         log.Begin("the lease is over, and drcmd reports no confirmation of replicas: stopped the primary of "u8)
-            .Add("a database, process "u8).Add(server).End();
+            .Add("a database, process "u8)
+            .Add(server)
+            .End();
     }
 }

@@ -40,10 +40,16 @@ internal sealed unsafe class HostFence(GuardMemory memory, GuardLog log, Watchdo
             SelfFence.Sysrq => sysrq.Error,
             SelfFence.Off => 0,
         };
-        if (error != 0 && error != _error) Refuse(error);
+        if (error != 0 && error != _error)
+            Refuse(error);
         var isReady = error == 0 && (isNew || _error != 0);
         _error = error;
-        Volatile.Write(ref memory.Header->FenceState, error != 0 ? -error : IsOn ? GuardHeader.FenceReady : 0);
+        Volatile.Write(
+            ref memory.Header->FenceState,
+            error != 0 ? -error
+                : IsOn ? GuardHeader.FenceReady
+                : 0
+        );
         return isNew || isReady;
     }
 
@@ -53,7 +59,8 @@ internal sealed unsafe class HostFence(GuardMemory memory, GuardLog log, Watchdo
     /// <summary>Resets this host: with sysrq at once, with a watchdog because the guard no longer feeds it.</summary>
     public void End()
     {
-        if (_kind == SelfFence.Sysrq) sysrq.Reset();
+        if (_kind == SelfFence.Sysrq)
+            sysrq.Reset();
     }
 
     /// <param name="isNothingHeld">False: the watchdog continues, and resets this host unless the next guard feeds it in time.</param>
@@ -62,7 +69,8 @@ internal sealed unsafe class HostFence(GuardMemory memory, GuardLog log, Watchdo
         if (device.IsOpen && !isNothingHeld)
         {
             log.Begin("the watchdog continues, because exclusive resources are left: "u8)
-                .Add("this host resets unless another guard starts in time"u8).End();
+                .Add("this host resets unless another guard starts in time"u8)
+                .End();
         }
         device.Close(isNothingHeld);
     }
@@ -72,16 +80,31 @@ internal sealed unsafe class HostFence(GuardMemory memory, GuardLog log, Watchdo
     private int Open()
     {
         var error = device.Open(memory.Header->WatchdogPath);
-        if (error != 0) return error;
-        log.Begin("the watchdog "u8).Add(memory.Header->WatchdogPath).Add(" resets this host when it is not fed for "u8)
-            .Add((long)device.Timeout.TotalSeconds).Add(" s"u8).End();
+        if (error != 0)
+            return error;
+        log.Begin("the watchdog "u8)
+            .Add(memory.Header->WatchdogPath)
+            .Add(" resets this host when it is not fed for "u8)
+            .Add((long)device.Timeout.TotalSeconds)
+            .Add(" s"u8)
+            .End();
         return 0;
     }
 
     private void Refuse(int error)
     {
         log.Begin("self_fence cannot be carried out: "u8);
-        if (_kind == SelfFence.Watchdog) log.Add(memory.Header->WatchdogPath).Add(": error "u8).Add(error).Add(" "u8).Add(WatchdogDevice.Words(error)).End();
-        else log.Add("sysrq: error "u8).Add(error).Add(error == Posix.Eperm ? " (not seen to be in the machine's own namespaces)"u8 : ""u8).End();
+        if (_kind == SelfFence.Watchdog)
+            log.Add(memory.Header->WatchdogPath)
+                .Add(": error "u8)
+                .Add(error)
+                .Add(" "u8)
+                .Add(WatchdogDevice.Words(error))
+                .End();
+        else
+            log.Add("sysrq: error "u8)
+                .Add(error)
+                .Add(error == Posix.Eperm ? " (not seen to be in the machine's own namespaces)"u8 : ""u8)
+                .End();
     }
 }

@@ -17,16 +17,23 @@ internal sealed unsafe class PrimaryTable : IDisposable
     public const int Places = ReplicaReport.CountMax;
 
     /// <summary>The first words: number and start time of the daemon, and the end of its lease.</summary>
-    private const int DaemonId = 0, DaemonStart = 1, LeaseEnd = 2, HeaderWords = 3;
+    private const int DaemonId = 0,
+        DaemonStart = 1,
+        LeaseEnd = 2,
+        HeaderWords = 3;
 
     /// <summary>The words of each place: number and start time of the main process, and the newest confirmation.
     /// </summary>
-    private const int ServerId = 0, ServerStart = 1, Confirmed = 2, PlaceWords = 3;
+    private const int ServerId = 0,
+        ServerStart = 1,
+        Confirmed = 2,
+        PlaceWords = 3;
 
     private const int FileBytes = 4096;
 
     /// <summary>SIGQUIT is PostgreSQL's <c>immediate</c>. SIGCONT ends the halt of a planned move.</summary>
-    private const int Quit = 3, Continue = 18;
+    private const int Quit = 3,
+        Continue = 18;
 
     private readonly SafeFileHandle _handle;
     private readonly MemoryMappedFile _file;
@@ -38,9 +45,16 @@ internal sealed unsafe class PrimaryTable : IDisposable
     {
         _handle = FileLock.Wait(Path.Combine(runDir, FileName));
         // A full run directory would otherwise show as a signal at the first access.
-        if (RandomAccess.GetLength(_handle) != FileBytes) RandomAccess.Write(_handle, new byte[FileBytes], 0);
+        if (RandomAccess.GetLength(_handle) != FileBytes)
+            RandomAccess.Write(_handle, new byte[FileBytes], 0);
         _file = MemoryMappedFile.CreateFromFile(
-            _handle, null, 0, MemoryMappedFileAccess.ReadWrite, HandleInheritability.None, leaveOpen: true);
+            _handle,
+            null,
+            0,
+            MemoryMappedFileAccess.ReadWrite,
+            HandleInheritability.None,
+            leaveOpen: true
+        );
         _view = _file.CreateViewAccessor();
         FileLock.Release(_handle);
     }
@@ -58,8 +72,10 @@ internal sealed unsafe class PrimaryTable : IDisposable
     /// <param name="leaseEnd">Of the earlier daemon; null: it had no lease.</param>
     public void Attach(bool isSameBoot, TimeSpan? leaseEnd)
     {
-        for (var word = 0; !isSameBoot && word < WordOf(Places, 0); word++) Write(word, 0);
-        if (leaseEnd > LeasedUntil) LeasedUntil = leaseEnd.Value;
+        for (var word = 0; !isSameBoot && word < WordOf(Places, 0); word++)
+            Write(word, 0);
+        if (leaseEnd > LeasedUntil)
+            LeasedUntil = leaseEnd.Value;
         Write(DaemonStart, ProcessStat.Of(Environment.ProcessId)!.Value.StartTime);
         Write(DaemonId, Environment.ProcessId);
     }
@@ -93,7 +109,8 @@ internal sealed unsafe class PrimaryTable : IDisposable
     public bool Stop(int place)
     {
         var server = ServerAt(place);
-        if (!GroupKiller.IsSame(server, Read(WordOf(place, ServerStart)))) return false;
+        if (!GroupKiller.IsSame(server, Read(WordOf(place, ServerStart))))
+            return false;
         _ = RawPosix.Kill(server, Quit);
         _ = RawPosix.Kill(server, Continue);
         return true;

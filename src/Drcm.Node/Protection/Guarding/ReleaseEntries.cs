@@ -14,7 +14,10 @@ internal sealed class ReleaseEntries(NodeId self, StartedGroups groups, Interfac
     private const string Reason = "the lease is over: released by the guard";
 
     /// <summary>Entries that are made once for each definition and token; as many as there are entries in the run table.</summary>
-    private readonly Dictionary<ResourceId, (ResourceDefinition Definition, LogIndex Token, ReleaseEntry Entry)> _known = [];
+    private readonly Dictionary<
+        ResourceId,
+        (ResourceDefinition Definition, LogIndex Token, ReleaseEntry Entry)
+    > _known = [];
 
     /// <summary>Longest time until the users of a file system have stopped, so that it can be unmounted.</summary>
     public Func<ResourceId, TimeSpan> UsersTime { get; set; } = _ => TimeSpan.Zero;
@@ -27,31 +30,49 @@ internal sealed class ReleaseEntries(NodeId self, StartedGroups groups, Interfac
         var entries = new List<ReleaseEntry>();
         foreach (var running in table.Entries)
         {
-            if (running.Definition is not { } definition || !(definition.IsExclusive || IsInTheWay(definition.Id))) continue;
-            if (!_known.TryGetValue(definition.Id, out var known) || !ReferenceEquals(known.Definition, definition) || known.Token != running.Token)
+            if (running.Definition is not { } definition || !(definition.IsExclusive || IsInTheWay(definition.Id)))
+                continue;
+            if (
+                !_known.TryGetValue(definition.Id, out var known)
+                || !ReferenceEquals(known.Definition, definition)
+                || known.Token != running.Token
+            )
                 _known[definition.Id] = known = (definition, running.Token, Make(definition, running.Token));
-            entries.Add(known.Entry with
-            {
-                Limit = ReleaseRules.EndsHostAfter(definition, UsersTime(definition.Id)),
-                UsersTime = UsersTime(definition.Id),
-                Groups = [.. groups.Of(definition.Id)],
-                Links = definition is IpAddressDefinition ip && interfaces is not null ? interfaces.Of(ip) : [],
-                Script = known.Entry.Script is { } stop ? LenientStop.Of(stop, definition, groups.HomesOf(definition.Id)) : null,
-            });
+            entries.Add(
+                known.Entry with
+                {
+                    Limit = ReleaseRules.EndsHostAfter(definition, UsersTime(definition.Id)),
+                    UsersTime = UsersTime(definition.Id),
+                    Groups = [.. groups.Of(definition.Id)],
+                    Links = definition is IpAddressDefinition ip && interfaces is not null ? interfaces.Of(ip) : [],
+                    Script = known.Entry.Script is { } stop
+                        ? LenientStop.Of(stop, definition, groups.HomesOf(definition.Id))
+                        : null,
+                }
+            );
         }
-        foreach (var gone in _known.Keys.Except(entries.Select(e => e.Resource)).ToArray()) _known.Remove(gone);
+        foreach (var gone in _known.Keys.Except(entries.Select(e => e.Resource)).ToArray())
+            _known.Remove(gone);
         return entries;
     }
 
     /// <summary>A script that cannot be run here is left out. The guard's own steps and the process groups remain.</summary>
     private ReleaseEntry Make(ResourceDefinition definition, LogIndex token)
     {
-        var entry = new ReleaseEntry(definition.Id, []) { Address = Bytes(definition.HeldAddress), Interfaces = definition.HeldOn, Files = definition.HeldFiles };
-        if (definition is ScriptedDefinition scripted && BuiltInScript.Is(scripted)) return entry;
+        var entry = new ReleaseEntry(definition.Id, [])
+        {
+            Address = Bytes(definition.HeldAddress),
+            Interfaces = definition.HeldOn,
+            Files = definition.HeldFiles,
+        };
+        if (definition is ScriptedDefinition scripted && BuiltInScript.Is(scripted))
+            return entry;
         var context = new ScriptContext(self, token, Reason) { IsAlone = true };
-        if (ResourceCalls.For(definition, ScriptAction.Stop, context) is not { } call) return entry;
+        if (ResourceCalls.For(definition, ScriptAction.Stop, context) is not { } call)
+            return entry;
         return entry with { Script = LaunchPlan.Make(call).Plan, Timeout = call.Timeout };
     }
 
-    private static ImmutableArray<byte> Bytes(string address) => IPAddress.TryParse(address, out var it) ? [.. it.GetAddressBytes()] : [];
+    private static ImmutableArray<byte> Bytes(string address) =>
+        IPAddress.TryParse(address, out var it) ? [.. it.GetAddressBytes()] : [];
 }

@@ -52,7 +52,8 @@ internal sealed unsafe class StopScripts : IDisposable
             _others[i] = new Run { Resource = key };
             for (var j = 0; j < _count; j++)
             {
-                if (_runs[j].Resource != key) continue;
+                if (_runs[j].Resource != key)
+                    continue;
                 _others[i] = _runs[j];
                 _runs[j].Phase = Phase.NotRun;
                 break;
@@ -68,7 +69,8 @@ internal sealed unsafe class StopScripts : IDisposable
     {
         for (var i = 0; i < _count; i++)
         {
-            if (_runs[i].Phase == Phase.Running) Kill(_runs[i].Id);
+            if (_runs[i].Phase == Phase.Running)
+                Kill(_runs[i].Id);
             _runs[i].Phase = Phase.NotRun;
         }
     }
@@ -79,8 +81,10 @@ internal sealed unsafe class StopScripts : IDisposable
     public bool Step(int place, ref GuardTable.Entry entry, TimeSpan now, GuardLog log, out bool hasSucceeded)
     {
         ref var run = ref _runs[place];
-        if (run.Phase == Phase.NotRun || (run.Phase == Phase.Failed && now - run.Since >= Pause)) Start(ref run, ref entry, now, log);
-        else if (run.Phase == Phase.Running) Reap(ref run, ref entry, now, log);
+        if (run.Phase == Phase.NotRun || (run.Phase == Phase.Failed && now - run.Since >= Pause))
+            Start(ref run, ref entry, now, log);
+        else if (run.Phase == Phase.Running)
+            Reap(ref run, ref entry, now, log);
         hasSucceeded = run.Phase == Phase.Succeeded;
         return run.Phase is Phase.Succeeded or Phase.Failed;
     }
@@ -115,7 +119,8 @@ internal sealed unsafe class StopScripts : IDisposable
         run.Id = id;
         run.Since = now;
         run.Phase = error == 0 ? Phase.Running : Phase.Failed;
-        if (error != 0) log.Begin("cannot start the stop script of "u8).Add(entry.Resource).Add(": error "u8).Add(error).End();
+        if (error != 0)
+            log.Begin("cannot start the stop script of "u8).Add(entry.Resource).Add(": error "u8).Add(error).End();
     }
 
     private static void Reap(ref Run run, ref GuardTable.Entry entry, TimeSpan now, GuardLog log)
@@ -123,7 +128,8 @@ internal sealed unsafe class StopScripts : IDisposable
         int status;
         if (RawPosix.WaitPid(run.Id, &status, WaitNoHang) == 0)
         {
-            if (now - run.Since < TimeSpan.FromMilliseconds(entry.TimeoutMilliseconds)) return;
+            if (now - run.Since < TimeSpan.FromMilliseconds(entry.TimeoutMilliseconds))
+                return;
             log.Begin("the stop script of "u8).Add(entry.Resource).Add(" takes too long: killed"u8).End();
             Kill(run.Id);
             run.Phase = Phase.Failed;
@@ -131,7 +137,12 @@ internal sealed unsafe class StopScripts : IDisposable
         else
         {
             run.Phase = status == 0 ? Phase.Succeeded : Phase.Failed;
-            if (status != 0) log.Begin("the stop script of "u8).Add(entry.Resource).Add(" failed: "u8).Add(Posix.ExitCode(status)).End();
+            if (status != 0)
+                log.Begin("the stop script of "u8)
+                    .Add(entry.Resource)
+                    .Add(" failed: "u8)
+                    .Add(Posix.ExitCode(status))
+                    .End();
         }
         run.Since = now;
     }
@@ -148,7 +159,8 @@ internal sealed unsafe class StopScripts : IDisposable
     private static ulong KeyOf(byte* name)
     {
         var key = 14_695_981_039_346_656_037UL;
-        for (; *name != 0; name++) key = (key ^ *name) * 1_099_511_628_211UL;
+        for (; *name != 0; name++)
+            key = (key ^ *name) * 1_099_511_628_211UL;
         return key;
     }
 }

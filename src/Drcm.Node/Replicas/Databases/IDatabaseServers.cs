@@ -11,8 +11,13 @@ internal interface IDatabaseServers
     /// <exception cref="ReplicaException">There is none, or this node cannot run it. It may be repeated.</exception>
     /// <exception cref="IOException">A disk refuses.</exception>
     Task<IReplicaDriver> OpenAsync(
-        DatabaseDefinition row, Func<bool> hasBegun, bool isMaintained, MoveCommands moves, Action progressed,
-        CancellationToken cancellationToken);
+        DatabaseDefinition row,
+        Func<bool> hasBegun,
+        bool isMaintained,
+        MoveCommands moves,
+        Action progressed,
+        CancellationToken cancellationToken
+    );
 
     /// <summary>Ends the server of a row at once, if drcm has started it. The data stay.</summary>
     Task EndAsync(DatabaseDefinition row);

@@ -30,4 +30,9 @@ internal sealed record UpgradeGoal(int Version, long After);
 /// <param name="Copy">Name of the upgraded data as a copy; empty: there are none yet.</param>
 /// <param name="Position">End of their WAL.</param>
 internal sealed record UpgradeFacts(
-    string Cluster, string[] Warnings, string[] Tasks, string Copy = "", long Position = 0);
+    string Cluster,
+    string[] Warnings,
+    string[] Tasks,
+    string Copy = "",
+    long Position = 0
+);

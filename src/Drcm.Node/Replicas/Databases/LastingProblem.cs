@@ -19,10 +19,14 @@ internal sealed class LastingProblem(TimeProvider time)
     /// <returns>Whether <see cref="Text"/> has changed.</returns>
     public bool See(string? problem)
     {
-        if (problem != _seen.Text) _seen = (problem, time.GetTimestamp());
-        if (problem is null) _fineAt = time.GetTimestamp();
-        else if (time.GetElapsedTime(Text is null ? _fineAt : _seen.Since) < Timeout) return false;
-        if (WithoutFigures(problem) == WithoutFigures(Text)) return false;
+        if (problem != _seen.Text)
+            _seen = (problem, time.GetTimestamp());
+        if (problem is null)
+            _fineAt = time.GetTimestamp();
+        else if (time.GetElapsedTime(Text is null ? _fineAt : _seen.Since) < Timeout)
+            return false;
+        if (WithoutFigures(problem) == WithoutFigures(Text))
+            return false;
         Text = problem;
         return true;
     }

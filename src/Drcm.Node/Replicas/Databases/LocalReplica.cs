@@ -53,9 +53,18 @@ internal sealed class LocalReplica : IAsyncDisposable
     /// <param name="former">The end of the copy before an upgrade, which has the same files in the spool.</param>
     /// <param name="watch">Null: a primary runs on without a lease.</param>
     public LocalReplica(
-        NodeId self, DatabaseDefinition row, DatabaseState? database, bool isMaintained, IDatabaseServers servers,
-        Action tell, Action<int> isRunning, MoveCommands moves, Task? former = null, IPrimaryWatch? watch = null,
-        TimeProvider? time = null)
+        NodeId self,
+        DatabaseDefinition row,
+        DatabaseState? database,
+        bool isMaintained,
+        IDatabaseServers servers,
+        Action tell,
+        Action<int> isRunning,
+        MoveCommands moves,
+        Task? former = null,
+        IPrimaryWatch? watch = null,
+        TimeProvider? time = null
+    )
     {
         Time = time ?? TimeProvider.System;
         _changedAt = Time.GetTimestamp();
@@ -87,24 +96,33 @@ internal sealed class LocalReplica : IAsyncDisposable
     public bool IsProblemOld => _problem.IsOld;
 
     /// <summary>The problems that have lasted, as the leader receives them: at most one text per subject.</summary>
-    public IEnumerable<UnfitReport> Unfit => (((string What, string? Why)[])
-    [
-        (Row.Id.ToString(), _ofCopy.Text),
-        (DatabaseRemarks.Archive(Row.Id.Nickname), _ofArchive.Text),
-        (DatabaseRemarks.Settings(Row.Id.Nickname), _ofSettings.Text),
-        (DatabaseRemarks.Promotion(Row.Id.Nickname), _ofPromotion.Text),
-        (DatabaseRemarks.Clients(Row.Id.Nickname), _ofClients.Text),
-    ]).Where(u => u.Why is not null).Select(u => new UnfitReport(u.What, u.Why!));
+    public IEnumerable<UnfitReport> Unfit =>
+        (
+            ((string What, string? Why)[])
+                [
+                    (Row.Id.ToString(), _ofCopy.Text),
+                    (DatabaseRemarks.Archive(Row.Id.Nickname), _ofArchive.Text),
+                    (DatabaseRemarks.Settings(Row.Id.Nickname), _ofSettings.Text),
+                    (DatabaseRemarks.Promotion(Row.Id.Nickname), _ofPromotion.Text),
+                    (DatabaseRemarks.Clients(Row.Id.Nickname), _ofClients.Text),
+                ]
+        )
+            .Where(u => u.Why is not null)
+            .Select(u => new UnfitReport(u.What, u.Why!));
 
     /// <summary>The copy serves clients under the newest promotion.</summary>
-    public bool IsPrimary => _database is { AwaitsPrimary: false } database && Report is { Role: ReplicaRole.Primary } report
-        && database.Last.Node == _self && report.Used == database.Last.At;
+    public bool IsPrimary =>
+        _database is { AwaitsPrimary: false } database
+        && Report is { Role: ReplicaRole.Primary } report
+        && database.Last.Node == _self
+        && report.Used == database.Last.At;
 
     /// <summary>The log has promoted another node, or is about to.</summary>
     public bool IsPassedOver => _database is { } database && database.PrimaryNode != _self;
 
     /// <summary>The log has ordered this primary to hand over, so the end of its server is no failure.</summary>
-    public bool IsSwitchingOver => _database is { Move: { } move } database && database.Last.Node == _self && move.Node != _self;
+    public bool IsSwitchingOver =>
+        _database is { Move: { } move } database && database.Last.Node == _self && move.Node != _self;
 
     /// <summary>An operator wants the servers of the database stopped.</summary>
     public bool IsStopWanted
@@ -128,7 +146,8 @@ internal sealed class LocalReplica : IAsyncDisposable
 
     public void LookAgain()
     {
-        if (_news.CurrentCount == 0) _news.Release();
+        if (_news.CurrentCount == 0)
+            _news.Release();
     }
 
     /// <summary>Completes after the next look.</summary>
@@ -141,7 +160,8 @@ internal sealed class LocalReplica : IAsyncDisposable
     public async Task UntilPrimaryStoppedAsync(CancellationToken cancellationToken)
     {
         LookAgain();
-        while (StopsFirst && _driver?.Server is not null) await NextLook.WaitAsync(cancellationToken);
+        while (StopsFirst && _driver?.Server is not null)
+            await NextLook.WaitAsync(cancellationToken);
     }
 
     /// <summary>Restarts the server of a replica. Returns when it receives WAL again.</summary>
@@ -160,10 +180,13 @@ internal sealed class LocalReplica : IAsyncDisposable
     public async Task ReloadAsync(CancellationToken cancellationToken)
     {
         var reloaded = Ordered().ReloadAsync();
-        await ((Task)reloaded.WaitAsync(ReloadTimeout, Time, cancellationToken))
-            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (!reloaded.IsCompleted) throw new ReplicaException(Problem ?? "its server is not ready");
-        if (await reloaded is { } why) throw new ReplicaException($"it keeps its former settings: {why}");
+        await ((Task)reloaded.WaitAsync(ReloadTimeout, Time, cancellationToken)).ConfigureAwait(
+            ConfigureAwaitOptions.SuppressThrowing
+        );
+        if (!reloaded.IsCompleted)
+            throw new ReplicaException(Problem ?? "its server is not ready");
+        if (await reloaded is { } why)
+            throw new ReplicaException($"it keeps its former settings: {why}");
     }
 
     /// <exception cref="ReplicaException">The last start of the server has failed with the settings of
@@ -180,8 +203,8 @@ internal sealed class LocalReplica : IAsyncDisposable
     /// <exception cref="ReplicaException">The node does not find its copy.</exception>
     public IUpgrader Upgrader => Found.Upgrader;
 
-    private IReplicaDriver Found => _driver
-        ?? throw new ReplicaException(Problem ?? $"{_self} has not found its copy of {Row.Id} yet");
+    private IReplicaDriver Found =>
+        _driver ?? throw new ReplicaException(Problem ?? $"{_self} has not found its copy of {Row.Id} yet");
 
     /// <summary>See <see cref="IReplicaDriver.HasOtherDatabase"/>.</summary>
     public bool HasOtherDatabase => _driver?.HasOtherDatabase == true;
@@ -198,20 +221,23 @@ internal sealed class LocalReplica : IAsyncDisposable
     public async Task ReplaceAsync(CancellationToken cancellationToken)
     {
         var former = Report?.Copy;
-        if (_database is not null && _driver is null) _servers.GiveUpReplica(Row);
+        if (_database is not null && _driver is null)
+            _servers.GiveUpReplica(Row);
         else
         {
             var replaced = Ordered().ReplaceAsync();
             LookAgain();
             while (!replaced.IsCompleted && !_running.IsCompleted && !IsStopWanted)
                 await Task.WhenAny(replaced, NextLook, _running).WaitAsync(cancellationToken);
-            if (replaced.IsCompleted && await replaced is { } why) throw new ReplicaException(why);
+            if (replaced.IsCompleted && await replaced is { } why)
+                throw new ReplicaException(why);
         }
         await UntilStreamingAsync(() => Report?.Copy != former, cancellationToken);
     }
 
-    private IReplicaDriver Ordered() => _database is null || _driver is not { } driver
-        ? throw new ReplicaException(Problem ?? $"{Row.Id} has not begun; see {Row.Id.Kind.Command("status")}")
+    private IReplicaDriver Ordered() =>
+        _database is null || _driver is not { } driver
+            ? throw new ReplicaException(Problem ?? $"{Row.Id} has not begun; see {Row.Id.Kind.Command("status")}")
         : IsStopWanted ? throw new ReplicaException(WhyStopped)
         : driver;
 
@@ -220,12 +246,17 @@ internal sealed class LocalReplica : IAsyncDisposable
         var seen = Time.GetTimestamp();
         while (!isNew() || Report is not { Receipt: StreamState.Streaming })
         {
-            if (IsStopWanted) throw new ReplicaException(WhyStopped);
-            if (_running.IsCompleted) throw new ReplicaException($"{_self} no longer has a copy of {Row.Id}");
-            if (IsPrimary) throw new ReplicaException($"{_self} has become the primary");
+            if (IsStopWanted)
+                throw new ReplicaException(WhyStopped);
+            if (_running.IsCompleted)
+                throw new ReplicaException($"{_self} no longer has a copy of {Row.Id}");
+            if (IsPrimary)
+                throw new ReplicaException($"{_self} has become the primary");
             var timeout = _driver?.Server is null ? 2 * LastingProblem.Timeout : ReloadTimeout;
-            if (Report?.Copied is not null || Problem is not { } problem) seen = Time.GetTimestamp();
-            else if (Time.GetElapsedTime(seen) > timeout) throw new ReplicaException(problem);
+            if (Report?.Copied is not null || Problem is not { } problem)
+                seen = Time.GetTimestamp();
+            else if (Time.GetElapsedTime(seen) > timeout)
+                throw new ReplicaException(problem);
             await Task.WhenAny(NextLook, _running).WaitAsync(cancellationToken);
         }
     }
@@ -243,7 +274,8 @@ internal sealed class LocalReplica : IAsyncDisposable
     {
         await _end.CancelAsync();
         await _running;
-        if (_driver is { } driver) await driver.DisposeAsync();
+        if (_driver is { } driver)
+            await driver.DisposeAsync();
         _driver = null;
         await Moves.DisposeAsync();
     }
@@ -258,7 +290,8 @@ internal sealed class LocalReplica : IAsyncDisposable
             {
                 _driver = await DriverAsync();
                 // The order comes first: a takeover should not wait for an answer of the server.
-                if (Report is { } last) Order(_driver, last);
+                if (Report is { } last)
+                    Order(_driver, last);
                 var report = await _driver.ReportAsync(_end.Token);
                 Order(_driver, report);
                 problem = _driver.Problems.TextFor(ProblemEffects.HindersOrder);
@@ -284,8 +317,14 @@ internal sealed class LocalReplica : IAsyncDisposable
     {
         var isMaintained = _isMaintained;
         // The administrator may have moved the data, or changed the port before the beginning. Or the log has withdrawn the database.
-        if (_driver is { } idle && !isMaintained
-            && ((idle.IsMaintained && idle.MayHaveMoved) || (_database is null ? idle.IsBeginning : idle.IsOpenedBeforeInit)))
+        if (
+            _driver is { } idle
+            && !isMaintained
+            && (
+                (idle.IsMaintained && idle.MayHaveMoved)
+                || (_database is null ? idle.IsBeginning : idle.IsOpenedBeforeInit)
+            )
+        )
         {
             _driver = null;
             await idle.DisposeAsync();
@@ -306,38 +345,54 @@ internal sealed class LocalReplica : IAsyncDisposable
         await _running;
         var driver = _driver;
         await DisposeAsync();
-        if (driver is not null) await driver.StopServerAsync(cancellationToken);
+        if (driver is not null)
+            await driver.StopServerAsync(cancellationToken);
     }
 
-    private string WhyStopped => $"{Row.Id} is stopped by an operator; drcm why {ShellWords.Quoted(Row.Id.ToString())} says how to start it";
+    private string WhyStopped =>
+        $"{Row.Id} is stopped by an operator; drcm why {ShellWords.Quoted(Row.Id.ToString())} says how to start it";
 
     private bool HasStopped() => _isStopping && (_database is null || _driver is null or { HasStopped: true });
 
     private void Order(IReplicaDriver driver, ReplicaReport report)
     {
-        if (_isAnotherHistory) driver.Forget();
+        if (_isAnotherHistory)
+            driver.Forget();
         _isAnotherHistory = false;
-        if (_database is not { } database || (driver.IsOpenedBeforeInit && !_isMaintained)) return;
-        driver.Take(ReplicaOrders.Of(_isStopping ? null : StopsFirst ? database with { IsStopped = true } : database, _self, report));
+        if (_database is not { } database || (driver.IsOpenedBeforeInit && !_isMaintained))
+            return;
+        driver.Take(
+            ReplicaOrders.Of(
+                _isStopping ? null
+                    : StopsFirst ? database with { IsStopped = true }
+                    : database,
+                _self,
+                report
+            )
+        );
     }
 
     private void See(ReplicaReport report)
     {
         if (HasOtherDatabase)
         {
-            if (Report is null) return;
+            if (Report is null)
+                return;
             Report = null;
             _tell();
             return;
         }
         if (_driver!.Server is { } server)
         {
-            if (server != _server) _isRunning(_server = server);
+            if (server != _server)
+                _isRunning(_server = server);
             _watch?.See(server, PrimaryDeadline.Applies(_database, report, _isMaintained));
         }
-        if (report.Equals(Report)) return;
+        if (report.Equals(Report))
+            return;
         // A server that is written to has a new position at each look.
-        if (Report is not { } former || !former.Steady().Equals(report.Steady())) _changedAt = Time.GetTimestamp();
+        if (Report is not { } former || !former.Steady().Equals(report.Steady()))
+            _changedAt = Time.GetTimestamp();
         Report = report;
         _tell();
     }
@@ -354,14 +409,18 @@ internal sealed class LocalReplica : IAsyncDisposable
             _ofPromotion.See(problems.TextFor(ProblemEffects.PromotionAtRisk)),
             _ofClients.See(Moves.Problem),
         ];
-        if (changes.Contains(true)) _tell();
+        if (changes.Contains(true))
+            _tell();
     }
 
     private TimeSpan Pace()
     {
         // The next look waits for the open answer itself.
-        if (_driver is { IsAsking: true }) return PollIntervalMin;
+        if (_driver is { IsAsking: true })
+            return PollIntervalMin;
         var wait = Time.GetElapsedTime(_changedAt) * LookShare;
-        return wait < PollIntervalMin ? PollIntervalMin : wait > PollIntervalMax ? PollIntervalMax : wait;
+        return wait < PollIntervalMin ? PollIntervalMin
+            : wait > PollIntervalMax ? PollIntervalMax
+            : wait;
     }
 }

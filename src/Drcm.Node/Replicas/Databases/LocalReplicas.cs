@@ -48,10 +48,17 @@ internal sealed class LocalReplicas(NodeId self, Incarnation incarnation) : IAsy
     {
         lock (_lock)
         {
-            if (_isDiscarded || state.Version < _removedAt) return;
+            if (_isDiscarded || state.Version < _removedAt)
+                return;
             // Entries before the node's own introduction are history (O9): their promotions are over.
-            if (state.Nodes.TryGetValue(self, out var node) ? node.Incarnation != incarnation : !_state.Nodes.ContainsKey(self)) return;
-            foreach (var (id, copy) in _copies) copy.IsStopWanted = Stops.EndsServers(state, id);
+            if (
+                state.Nodes.TryGetValue(self, out var node)
+                    ? node.Incarnation != incarnation
+                    : !_state.Nodes.ContainsKey(self)
+            )
+                return;
+            foreach (var (id, copy) in _copies)
+                copy.IsStopWanted = Stops.EndsServers(state, id);
             if (!IsSameForCopies(state))
             {
                 _state = state;
@@ -59,13 +66,16 @@ internal sealed class LocalReplicas(NodeId self, Incarnation incarnation) : IAsy
                 foreach (var (id, copy) in _copies)
                     copy.Follow(state.Databases.GetValueOrDefault(id.Nickname), Maintenance.Covers(state, id, self));
             }
-            foreach (var (id, copy) in _copies) copy.Moves.Follow(SwitchoverFacts.Of(state, id, self));
+            foreach (var (id, copy) in _copies)
+                copy.Moves.Follow(SwitchoverFacts.Of(state, id, self));
         }
     }
 
     private bool IsSameForCopies(ClusterState state) =>
-        ReferenceEquals(state.Definition, _state.Definition) && ReferenceEquals(state.Databases, _state.Databases)
-        && state.InMaintenance == _state.InMaintenance && ReferenceEquals(state.Maintained, _state.Maintained);
+        ReferenceEquals(state.Definition, _state.Definition)
+        && ReferenceEquals(state.Databases, _state.Databases)
+        && state.InMaintenance == _state.InMaintenance
+        && ReferenceEquals(state.Maintained, _state.Maintained);
 
     /// <summary>The log has another history, in which the same index may mean something else.</summary>
     public void BeginAnew(ClusterState state)
@@ -73,7 +83,8 @@ internal sealed class LocalReplicas(NodeId self, Incarnation incarnation) : IAsy
         lock (_lock)
         {
             _state = ClusterState.Empty;
-            foreach (var copy in _copies.Values) copy.BeginAnew();
+            foreach (var copy in _copies.Values)
+                copy.BeginAnew();
         }
         Follow(state);
     }
@@ -110,7 +121,8 @@ internal sealed class LocalReplicas(NodeId self, Incarnation incarnation) : IAsy
     /// <param name="copy">Null: this daemon has given the server no order, but an earlier one may have.</param>
     private async Task EndAsync(DatabaseDefinition row, LocalReplica? copy)
     {
-        if (copy is not null) await copy.DisposeAsync();
+        if (copy is not null)
+            await copy.DisposeAsync();
         await Servers[row.Id.Kind].EndAsync(row);
     }
 
@@ -120,7 +132,8 @@ internal sealed class LocalReplicas(NodeId self, Incarnation incarnation) : IAsy
     /// <returns>Null: this node has no copy.</returns>
     public LocalReplica? Of(ResourceId database)
     {
-        lock (_lock) return _copies.GetValueOrDefault(database);
+        lock (_lock)
+            return _copies.GetValueOrDefault(database);
     }
 
     /// <summary>The host shuts down, or has left the cluster: stops all servers in order. One that takes too long goes
@@ -128,9 +141,11 @@ internal sealed class LocalReplicas(NodeId self, Incarnation incarnation) : IAsy
     public async Task ShutDownAsync()
     {
         LocalReplica[] copies;
-        lock (_lock) copies = [.. _copies.Values];
+        lock (_lock)
+            copies = [.. _copies.Values];
         using var timeout = new CancellationTokenSource(ShutdownTimeout, Time);
-        await Task.WhenAll(copies.Select(c => c.ShutDownAsync(timeout.Token))).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await Task.WhenAll(copies.Select(c => c.ShutDownAsync(timeout.Token)))
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     /// <summary>The servers continue to run. The removal of a copy is repeated until it succeeds, so the wait for
@@ -145,26 +160,39 @@ internal sealed class LocalReplicas(NodeId self, Incarnation incarnation) : IAsy
         }
         var ended = Task.WhenAll(ending);
         await ended.WaitAsync(ShutdownTimeout, Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (Watch is { } watch) await watch.DisposeAsync();
-        if (ended.IsCompleted) await ended;
-        else Notice("drcm ends, although its work on a database is not finished; see whether the server has stopped");
+        if (Watch is { } watch)
+            await watch.DisposeAsync();
+        if (ended.IsCompleted)
+            await ended;
+        else
+            Notice("drcm ends, although its work on a database is not finished; see whether the server has stopped");
     }
 
     private void Configure(ClusterDefinition definition)
     {
         // A node that is no longer listed keeps the primary until another one has it.
-        var rows = Topology.Of(definition).InOrder.Where(s => s.Lists(definition, self) || _state.Databases.GetValueOrDefault(s.Id.Resource.Nickname)?.Last.Node == self)
-            .Select(s => s.Resource).OfType<DatabaseDefinition>().DistinctBy(r => r.Id).ToDictionary(r => r.Id);
+        var rows = Topology
+            .Of(definition)
+            .InOrder.Where(s =>
+                s.Lists(definition, self)
+                || _state.Databases.GetValueOrDefault(s.Id.Resource.Nickname)?.Last.Node == self
+            )
+            .Select(s => s.Resource)
+            .OfType<DatabaseDefinition>()
+            .DistinctBy(r => r.Id)
+            .ToDictionary(r => r.Id);
         var upgraded = new Dictionary<ResourceId, Task>();
         foreach (var (id, copy) in _copies.ToArray())
         {
-            if (rows.TryGetValue(id, out var row) && row.Cluster == copy.Row.Cluster) continue;
+            if (rows.TryGetValue(id, out var row) && row.Cluster == copy.Row.Cluster)
+                continue;
             _copies.Remove(id);
             _ending.RemoveAll(e => e.IsCompleted);
             // Only an upgrade lets a database continue under another row.
             if (row is not null && _state.Databases.GetValueOrDefault(id.Nickname)?.Loss is not null)
                 upgraded[id] = Task.Run(() => copy.DisposeAsync().AsTask());
-            else _ending.Add(copy.StopAsync());
+            else
+                _ending.Add(copy.StopAsync());
         }
         foreach (var row in rows.Values.Where(r => !_copies.ContainsKey(r.Id)))
         {
@@ -172,14 +200,26 @@ internal sealed class LocalReplicas(NodeId self, Incarnation incarnation) : IAsy
             // The first order may be a handover.
             moves.Follow(SwitchoverFacts.Of(_state, row.Id, self));
             var copy = new LocalReplica(
-                self, row, _state.Databases.GetValueOrDefault(row.Id.Nickname),
-                Maintenance.Covers(_state, row.Id, self), Servers[row.Id.Kind], Tell,
-                server => Running?.Invoke(row.Id, server), moves, upgraded.GetValueOrDefault(row.Id), Watch, Time);
+                self,
+                row,
+                _state.Databases.GetValueOrDefault(row.Id.Nickname),
+                Maintenance.Covers(_state, row.Id, self),
+                Servers[row.Id.Kind],
+                Tell,
+                server => Running?.Invoke(row.Id, server),
+                moves,
+                upgraded.GetValueOrDefault(row.Id),
+                Watch,
+                Time
+            );
             copy.IsStopWanted = Stops.EndsServers(_state, row.Id);
             _copies.Add(row.Id, copy);
             _ = copy.Ended.ContinueWith(
-                e => _failed.TrySetException(e.Exception!.InnerExceptions), CancellationToken.None,
-                TaskContinuationOptions.OnlyOnFaulted, TaskScheduler.Default);
+                e => _failed.TrySetException(e.Exception!.InnerExceptions),
+                CancellationToken.None,
+                TaskContinuationOptions.OnlyOnFaulted,
+                TaskScheduler.Default
+            );
         }
     }
 
@@ -189,10 +229,12 @@ internal sealed class LocalReplicas(NodeId self, Incarnation incarnation) : IAsy
         lock (_telling)
         {
             LocalReplica[] copies;
-            lock (_lock) copies = [.. _copies.Values];
+            lock (_lock)
+                copies = [.. _copies.Values];
             Changed?.Invoke(
                 [.. copies.Select(c => c.Report).OfType<ReplicaReport>()],
-                [.. copies.SelectMany(c => c.Unfit)]);
+                [.. copies.SelectMany(c => c.Unfit)]
+            );
         }
     }
 }

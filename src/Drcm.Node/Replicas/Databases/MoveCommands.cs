@@ -47,7 +47,8 @@ internal sealed class MoveCommands(NodeId self, TimeProvider time, Action<string
     {
         lock (_lock)
         {
-            if (scene?.Last != _scene?.Last) _isPrimary = false;
+            if (scene?.Last != _scene?.Last)
+                _isPrimary = false;
             _scene = scene;
             Step();
         }
@@ -73,7 +74,8 @@ internal sealed class MoveCommands(NodeId self, TimeProvider time, Action<string
         TimeSpan limit;
         lock (_lock)
         {
-            if (_isDisposed || _scene is not { Row.BeforeMove.Length: > 0 } scene) return;
+            if (_isDisposed || _scene is not { Row.BeforeMove.Length: > 0 } scene)
+                return;
             (_undo, _debt, limit) = (scene.Row.AfterMove, null, scene.Row.BeforeMoveTimeout);
             Start(Call(scene, "before_move", scene.Row.BeforeMove, limit), result =>
             {
@@ -92,9 +94,11 @@ internal sealed class MoveCommands(NodeId self, TimeProvider time, Action<string
     {
         lock (_lock)
         {
-            if (_undo is null) return;
+            if (_undo is null)
+                return;
             _debt = new Debt(time.GetTimestamp()) { Undo = _undo, Ended = isSwitchedOver ? _scene?.Last : null };
-            if (_scene is { } scene) _served = (scene.Last, scene.Row.AfterMove);
+            if (_scene is { } scene)
+                _served = (scene.Last, scene.Row.AfterMove);
             _undo = null;
             Step();
         }
@@ -105,7 +109,8 @@ internal sealed class MoveCommands(NodeId self, TimeProvider time, Action<string
     {
         lock (_lock)
         {
-            if (_isDisposed) return;
+            if (_isDisposed)
+                return;
             _isDisposed = true;
         }
         await _cancel.CancelAsync();
@@ -115,17 +120,20 @@ internal sealed class MoveCommands(NodeId self, TimeProvider time, Action<string
 
     private void Step()
     {
-        if (_isDisposed || _undo is not null || _scene is not { } scene) return;
+        if (_isDisposed || _undo is not null || _scene is not { } scene)
+            return;
         var isOwn = scene.Last.Node == self;
         if (isOwn && _isPrimary && !scene.IsMaintained && _served != (scene.Last, scene.Row.AfterMove))
         {
             _served = (scene.Last, scene.Row.AfterMove);
             _debt = new Debt(time.GetTimestamp()) { Undo = _debt?.Undo ?? "" };
         }
-        if (_debt is not { IsRunning: false } debt) return;
+        if (_debt is not { IsRunning: false } debt)
+            return;
         var command = scene.Row.AfterMove.Length > 0 ? scene.Row.AfterMove : debt.Undo;
         var isServed = scene.IsReachable && scene.Last != debt.Ended && (_isPrimary || !isOwn);
-        if (command.Length == 0) (_debt, Problem) = (null, null);
+        if (command.Length == 0)
+            (_debt, Problem) = (null, null);
         else if (time.GetElapsedTime(debt.Since) >= (debt.Pause ?? (isServed ? TimeSpan.Zero : ReachTimeout)))
         {
             var running = _debt = debt with { IsRunning = true };
@@ -138,11 +146,13 @@ internal sealed class MoveCommands(NodeId self, TimeProvider time, Action<string
         string news;
         lock (_lock)
         {
-            if (_isDisposed || !ReferenceEquals(debt, _debt)) return;
+            if (_isDisposed || !ReferenceEquals(debt, _debt))
+                return;
             var seconds = Math.Min(2 * debt.Pause?.TotalSeconds ?? 1, RetryIntervalMax.TotalSeconds);
             _debt = result.Succeeded ? null : new Debt(time.GetTimestamp()) { Pause = TimeSpan.FromSeconds(seconds) };
             Problem = result.Succeeded ? null : $"after_move fails on {self}, and is repeated: {result.Summary}";
-            if (Problem is null || debt.Pause is not null) return;
+            if (Problem is null || debt.Pause is not null)
+                return;
             news = $"{_scene?.Row.Id}: {Problem}";
         }
         notice(news);
@@ -161,20 +171,22 @@ internal sealed class MoveCommands(NodeId self, TimeProvider time, Action<string
                 await former;
                 ended(await Runner.RunAsync(call, token));
             },
-            CancellationToken.None);
+            CancellationToken.None
+        );
     }
 
-    private ScriptCall Call(SwitchoverFacts scene, string key, string command, TimeSpan limit) => new()
-    {
-        Resource = default,
-        Action = ScriptAction.Start,
-        Context = new ScriptContext(self, LogIndex.None, $"{key} of {scene.Row.Id}"),
-        Problem = ShellWords.TrySplit(command, out var words, out var problem) ? null : problem,
-        Words = words,
-        Environment = [$"DRCM_RESOURCE={scene.Row.Id}", $"DRCM_ACTION={key}", $"DRCM_PRIMARY={scene.Last.Node}"],
-        Timeout = limit,
-        Grace = TimeSpan.Zero,
-    };
+    private ScriptCall Call(SwitchoverFacts scene, string key, string command, TimeSpan limit) =>
+        new()
+        {
+            Resource = default,
+            Action = ScriptAction.Start,
+            Context = new ScriptContext(self, LogIndex.None, $"{key} of {scene.Row.Id}"),
+            Problem = ShellWords.TrySplit(command, out var words, out var problem) ? null : problem,
+            Words = words,
+            Environment = [$"DRCM_RESOURCE={scene.Row.Id}", $"DRCM_ACTION={key}", $"DRCM_PRIMARY={scene.Last.Node}"],
+            Timeout = limit,
+            Grace = TimeSpan.Zero,
+        };
 
     /// <summary>A run of <c>after_move</c> that is due.</summary>
     private sealed record Debt(long Since)

@@ -15,30 +15,38 @@ internal sealed class PrimaryWork(DatabaseDefinition row, LocalReplicas? copies)
 
     public override ProbeResult Probe() =>
         copies?.Of(row.Id) is { HasRole: true } and ({ IsPrimary: true } or { IsSwitchingOver: true })
-        ? new ProbeResult(ProbeState.Active, "")
-        : new ProbeResult(ProbeState.Absent, $"{row.Id} is not the primary here");
+            ? new ProbeResult(ProbeState.Active, "")
+            : new ProbeResult(ProbeState.Absent, $"{row.Id} is not the primary here");
 
     public override async Task<ProbeResult> ProbeAsync()
     {
-        if (copies?.Of(row.Id) is { Report: null } copy) await copy.NextLook;
+        if (copies?.Of(row.Id) is { Report: null } copy)
+            await copy.NextLook;
         return Probe();
     }
 
     /// <summary>A start waits for the promotion. A stop waits only for a server that an operator stops: an old primary acknowledges
     /// nothing that the next one lacks.</summary>
-    public override async Task<WorkStep> ActAsync(ScriptAction action, LogIndex token, CancellationToken cancellationToken)
+    public override async Task<WorkStep> ActAsync(
+        ScriptAction action,
+        LogIndex token,
+        CancellationToken cancellationToken
+    )
     {
         if (copies?.Of(row.Id) is not { } copy)
             return action == ScriptAction.Stop ? WorkStep.Done : new WorkStep($"this node has no copy of {row.Id}");
         copy.HasRole = action == ScriptAction.Start;
-        if (action == ScriptAction.Stop) await AwaitEndAsync(copy, cancellationToken);
+        if (action == ScriptAction.Stop)
+            await AwaitEndAsync(copy, cancellationToken);
         // Otherwise a start right after a repair would count the old problem as a new failure.
         var (began, grace) = (copy.Time.GetTimestamp(), copy.IsProblemOld ? LastingProblem.Timeout : TimeSpan.Zero);
         while (copy is { HasRole: true, IsPrimary: false })
         {
-            if (copy.Problem is { } problem && copy.Time.GetElapsedTime(began) >= grace) return new WorkStep(problem);
+            if (copy.Problem is { } problem && copy.Time.GetElapsedTime(began) >= grace)
+                return new WorkStep(problem);
             // Otherwise the group would follow the primary only after the time limit of this start.
-            if (copy.IsPassedOver) return new WorkStep($"another node has become the primary of {row.Id}");
+            if (copy.IsPassedOver)
+                return new WorkStep($"another node has become the primary of {row.Id}");
             try
             {
                 await copy.NextLook.WaitAsync(cancellationToken);

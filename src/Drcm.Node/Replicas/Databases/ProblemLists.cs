@@ -13,7 +13,8 @@ internal static class ProblemLists
     public static string? TextFor(this IEnumerable<ReplicaProblem> problems, ProblemEffects effect)
     {
         ReplicaProblem[] matching = [.. problems.Where(problem => problem.Effects.HasFlag(effect))];
-        if (matching is not [var first, ..]) return null;
+        if (matching is not [var first, ..])
+            return null;
         return first.IsFromCheck
             ? matching.Where(problem => problem.IsFromCheck).Select(problem => problem.Text).Aggregate(JoinIfRoom)
             : first.Text;

@@ -21,8 +21,10 @@ internal static unsafe class ChangeTimes
         Stack<byte[]> paths = new([Encoding.UTF8.GetBytes(FileFacts.RealPath(directory) + '\0')]);
         while (paths.TryPop(out var path))
         {
-            if (MonotonicClock.Now >= end || Status(path) is not { } file || file.Changed > ticks) return false;
-            if (file.IsDirectory && !TryPushEntries(path, paths)) return false;
+            if (MonotonicClock.Now >= end || Status(path) is not { } file || file.Changed > ticks)
+                return false;
+            if (file.IsDirectory && !TryPushEntries(path, paths))
+                return false;
         }
         return true;
     }
@@ -32,29 +34,47 @@ internal static unsafe class ChangeTimes
     public static (long Changed, bool IsDirectory, bool IsMountRoot)? Status(byte[] path)
     {
         // statx(2)
-        const int currentDirectory = -100, noFollow = 0x100, bytes = 256, attributes = 8, mode = 28, changed = 96;
-        const uint wanted = 0x81, mountRoot = 0x2000, types = 0xF000, directory = 0x4000;
+        const int currentDirectory = -100,
+            noFollow = 0x100,
+            bytes = 256,
+            attributes = 8,
+            mode = 28,
+            changed = 96;
+        const uint wanted = 0x81,
+            mountRoot = 0x2000,
+            types = 0xF000,
+            directory = 0x4000;
         var answer = stackalloc byte[bytes];
         fixed (byte* name = path)
         {
-            if (RawPosix.Status(currentDirectory, name, noFollow, wanted, answer) != 0) return null;
+            if (RawPosix.Status(currentDirectory, name, noFollow, wanted, answer) != 0)
+                return null;
         }
-        var ticks = DateTime.UnixEpoch.Ticks + (Unsafe.ReadUnaligned<long>(answer + changed) * TimeSpan.TicksPerSecond)
+        var ticks =
+            DateTime.UnixEpoch.Ticks
+            + (Unsafe.ReadUnaligned<long>(answer + changed) * TimeSpan.TicksPerSecond)
             + (Unsafe.ReadUnaligned<uint>(answer + changed + sizeof(long)) / TimeSpan.NanosecondsPerTick);
         return (
-            ticks, (Unsafe.ReadUnaligned<ushort>(answer + mode) & types) == directory,
-            (Unsafe.ReadUnaligned<ulong>(answer + attributes) & mountRoot) != 0);
+            ticks,
+            (Unsafe.ReadUnaligned<ushort>(answer + mode) & types) == directory,
+            (Unsafe.ReadUnaligned<ulong>(answer + attributes) & mountRoot) != 0
+        );
     }
 
     /// <returns>False: the directory cannot be read.</returns>
     private static bool TryPushEntries(byte[] directory, Stack<byte[]> paths)
     {
         // getdents64(2)
-        const int bytes = 16 * 1024, lengthPlace = 16, namePlace = 19;
-        int opened, count;
+        const int bytes = 16 * 1024,
+            lengthPlace = 16,
+            namePlace = 19;
+        int opened,
+            count;
         // A pipe that has just taken the place of the directory must not block.
-        fixed (byte* name = directory) opened = RawPosix.Open(name, Posix.CloseOnExec | Posix.NonBlocking, 0);
-        if (opened < 0) return false;
+        fixed (byte* name = directory)
+            opened = RawPosix.Open(name, Posix.CloseOnExec | Posix.NonBlocking, 0);
+        if (opened < 0)
+            return false;
         var buffer = stackalloc byte[bytes];
         while ((count = RawPosix.ReadDirectory(opened, buffer, bytes)) > 0)
         {

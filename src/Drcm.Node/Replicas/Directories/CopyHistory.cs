@@ -22,7 +22,8 @@ internal sealed class CopyHistory(string spoolDir)
     {
         get
         {
-            lock (_lock) return field ??= new CopyRecords(_directory, Write);
+            lock (_lock)
+                return field ??= new CopyRecords(_directory, Write);
         }
     }
 
@@ -33,10 +34,13 @@ internal sealed class CopyHistory(string spoolDir)
     public CopyLineage Of(CopyName name)
     {
         var key = KeyOf(name);
-        if (_known.TryGetValue(key, out var known)) return known;
+        if (_known.TryGetValue(key, out var known))
+            return known;
         var path = Path.Combine(_directory, key);
-        if (!File.Exists(path)) return CopyLineage.None;
-        var lineage = CopyLineage.Parse(File.ReadAllText(path)) ?? throw new IOException($"{path} is damaged; compare the copies, then remove it");
+        if (!File.Exists(path))
+            return CopyLineage.None;
+        var lineage = CopyLineage.Parse(File.ReadAllText(path))
+            ?? throw new IOException($"{path} is damaged; compare the copies, then remove it");
         return _known.GetOrAdd(key, lineage);
     }
 
@@ -48,7 +52,8 @@ internal sealed class CopyHistory(string spoolDir)
         lock (_lock)
         {
             var before = Of(name);
-            if (before.Writing(token) is var after && after != before) Store(name, after);
+            if (before.Writing(token) is var after && after != before)
+                Store(name, after);
         }
     }
 
@@ -57,7 +62,8 @@ internal sealed class CopyHistory(string spoolDir)
     /// <exception cref="UnauthorizedAccessException">The record is not on disk.</exception>
     public void Became(CopyName name, CopyLineage lineage)
     {
-        lock (_lock) Store(name, lineage);
+        lock (_lock)
+            Store(name, lineage);
     }
 
     private void Store(CopyName name, CopyLineage lineage)

@@ -27,7 +27,11 @@ internal sealed class CopyRecords(string folder, Action<string, string> store)
 
     private readonly Lock _lock = new();
 
-    public string BootId { get => field ??= IdentityReader.ReadBootId(); set; }
+    public string BootId
+    {
+        get => field ??= IdentityReader.ReadBootId();
+        set;
+    }
 
     public DirectoryFacts FactsOf(CopyPlace place) => DirectoryLook.FactsOf(place.Directory, place.Rules, BootId);
 
@@ -44,7 +48,8 @@ internal sealed class CopyRecords(string folder, Action<string, string> store)
 
     public void MarkComplete(CopyName name)
     {
-        if (!AreComplete(name) && Files(name).Length > 0) store(MarkOf(name), "");
+        if (!AreComplete(name) && Files(name).Length > 0)
+            store(MarkOf(name), "");
     }
 
     /// <summary>A push that leaves no records makes the former ones untrue.</summary>
@@ -52,8 +57,10 @@ internal sealed class CopyRecords(string folder, Action<string, string> store)
     {
         lock (_lock)
         {
-            if (Files(name) is not [_, ..] files) return;
-            foreach (var file in files.Append(Path.Combine(folder, MarkOf(name)))) File.Delete(file);
+            if (Files(name) is not [_, ..] files)
+                return;
+            foreach (var file in files.Append(Path.Combine(folder, MarkOf(name))))
+                File.Delete(file);
             DurableFile.FlushDirectory(folder);
         }
     }
@@ -121,12 +128,18 @@ internal sealed class CopyRecords(string folder, Action<string, string> store)
 
     private static string MarkOf(CopyName name) => $"{CopyHistory.KeyOf(name)}@";
 
-    private static string KeyOf(CopyPlace place) => MarkOf(place.Name)
+    private static string KeyOf(CopyPlace place) =>
+        MarkOf(place.Name)
         + Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(place.Directory)), 0, NameBytes);
 
-    private string[] Files(CopyName name) => Directory.Exists(folder)
-        ? [.. Directory.EnumerateFiles(folder, $"{MarkOf(name)}*")
-            .Where(path => Path.GetFileName(path).Length == MarkOf(name).Length + (2 * NameBytes))
-            .Where(path => !path.EndsWith(PlacedFiles.Unfinished, StringComparison.Ordinal))]
-        : [];
+    private string[] Files(CopyName name) =>
+        Directory.Exists(folder)
+            ?
+            [
+                .. Directory
+                    .EnumerateFiles(folder, $"{MarkOf(name)}*")
+                    .Where(path => Path.GetFileName(path).Length == MarkOf(name).Length + (2 * NameBytes))
+                    .Where(path => !path.EndsWith(PlacedFiles.Unfinished, StringComparison.Ordinal)),
+            ]
+            : [];
 }

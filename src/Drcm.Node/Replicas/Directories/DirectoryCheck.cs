@@ -10,7 +10,8 @@ internal static class DirectoryCheck
 {
     public static string? WhyNotSource(ReplicationDefinition row)
     {
-        if (WhyNotTarget(row) is { } whyNot) return whyNot;
+        if (WhyNotTarget(row) is { } whyNot)
+            return whyNot;
         try
         {
             return !DirectoryLook.IsEmpty(row.Directory)
@@ -25,11 +26,23 @@ internal static class DirectoryCheck
 
     public static string? WhyNotTarget(ReplicationDefinition row)
     {
-        if (row.MustBeMounted && !IsMounted(row.Directory)) return $"nothing is mounted on {row.Directory} (mounted=yes)";
-        return Directory.Exists(row.Directory) ? null : $"the directory {row.Directory} does not exist; create or mount it";
+        if (row.MustBeMounted && !IsMounted(row.Directory))
+            return $"nothing is mounted on {row.Directory} (mounted=yes)";
+        return Directory.Exists(row.Directory)
+            ? null
+            : $"the directory {row.Directory} does not exist; create or mount it";
     }
 
     private static bool IsMounted(string directory) =>
-        FilesystemProbe.Of(new FilesystemDefinition { Id = default, Source = "", Target = directory, Script = "" })
+        FilesystemProbe
+            .Of(
+                new FilesystemDefinition
+                {
+                    Id = default,
+                    Source = "",
+                    Target = directory,
+                    Script = "",
+                }
+            )
             .State != ProbeState.Absent;
 }

@@ -20,21 +20,29 @@ internal static partial class DirectoryLook
         // and stays the same for a new file system.
         var below = MountsBelow(directory);
         var points = string.Concat(
-            below.Select(mount => $" {Uri.EscapeDataString(mount.Point)} {FileFacts.Of(mount.Point)?.Birth}"));
+            below.Select(mount => $" {Uri.EscapeDataString(mount.Point)} {FileFacts.Of(mount.Point)?.Birth}")
+        );
         var devices = string.Concat(below.Select(mount => $" {mount.Device}"));
         return new DirectoryFacts(
             Place: $"{facts.Inode} {facts.Birth}{points} {Uri.EscapeDataString(rules)}",
             Mount: $"{bootId} {facts.Device} {(IsMountPoint(directory) ? facts.Birth : -1)}{points}{devices}",
-            TimeProvider.System.GetUtcNow().UtcTicks, IsEmpty(directory));
+            TimeProvider.System.GetUtcNow().UtcTicks,
+            IsEmpty(directory)
+        );
     }
 
     /// <summary>The rules from which a <see cref="DirectoryFacts.Place"/> was made.</summary>
     public static string RulesOf(string place) => Uri.UnescapeDataString(place.Split(' ')[^1]);
 
     /// <summary>A new file system, which has only an empty <c>lost+found</c>, is empty too.</summary>
-    public static bool IsEmpty(string directory) => Directory.EnumerateFileSystemEntries(directory).All(entry =>
-        Path.GetFileName(entry) == "lost+found" && Directory.Exists(entry)
-        && !Directory.EnumerateFileSystemEntries(entry).Any());
+    public static bool IsEmpty(string directory) =>
+        Directory
+            .EnumerateFileSystemEntries(directory)
+            .All(entry =>
+                Path.GetFileName(entry) == "lost+found"
+                && Directory.Exists(entry)
+                && !Directory.EnumerateFileSystemEntries(entry).Any()
+            );
 
     /// <summary>Whether some file cannot be renamed from the directory to a place beside it.</summary>
     public static bool HasMounts(string directory) => IsMountPoint(directory) || MountsBelow(directory).Length > 0;

@@ -8,13 +8,27 @@ namespace Drcm.Node.Replicas.Directories;
 
 /// <summary>Runs the script of a list as cron does, as the user whose crontab contains it. The script belongs to a resource that moves, and ends with that resource
 /// (O17).</summary>
-internal sealed class ListScripts(NodeId self, string configurationDirectory, ScriptRunner runner, StartedGroups groups, ResourceLogs logs)
+internal sealed class ListScripts(
+    NodeId self,
+    string configurationDirectory,
+    ScriptRunner runner,
+    StartedGroups groups,
+    ResourceLogs logs
+)
 {
     /// <returns>Null: nothing has to be pushed, because the list has no script of its own.</returns>
-    public async Task<ScriptResult?> RunAsync(string list, uint user, ResourceId follows, LogIndex token, TimeSpan limit, CancellationToken cancellationToken)
+    public async Task<ScriptResult?> RunAsync(
+        string list,
+        uint user,
+        ResourceId follows,
+        LogIndex token,
+        TimeSpan limit,
+        CancellationToken cancellationToken
+    )
     {
         var script = Path.Combine(configurationDirectory, "file_system_sync", $"sync_{list}.sh");
-        if (!File.Exists(script) || !Accounts.TryFindUser(user, out var account)) return null;
+        if (!File.Exists(script) || !Accounts.TryFindUser(user, out var account))
+            return null;
         var call = new ScriptCall
         {
             Resource = follows,

@@ -17,9 +17,11 @@ internal sealed class PushGates(string runDir, string clusterGroup)
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(10);
 
-    private const UnixFileMode Passable = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute | UnixFileMode.GroupExecute;
+    private const UnixFileMode Passable =
+        UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute | UnixFileMode.GroupExecute;
 
-    private const UnixFileMode Shared = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead | UnixFileMode.GroupWrite;
+    private const UnixFileMode Shared =
+        UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead | UnixFileMode.GroupWrite;
 
     private readonly string _directory = Path.Combine(runDir, "sync");
     private readonly uint? _group = Accounts.TryFindGroup(clusterGroup, out var group) ? group : null;
@@ -36,11 +38,14 @@ internal sealed class PushGates(string runDir, string clusterGroup)
         var directory = Path.Combine(_directory, gate, $"{token}");
         foreach (var step in new[] { _directory, Path.Combine(_directory, gate), directory })
         {
-            if (!Directory.Exists(step)) Mark(Directory.CreateDirectory(step).FullName, Passable);
+            if (!Directory.Exists(step))
+                Mark(Directory.CreateDirectory(step).FullName, Passable);
         }
         var path = Path.Combine(directory, "lock");
-        if (File.Exists(path)) return path;
-        using (File.Create(path)) Mark(path, Shared);
+        if (File.Exists(path))
+            return path;
+        using (File.Create(path))
+            Mark(path, Shared);
         return path;
     }
 
@@ -49,30 +54,40 @@ internal sealed class PushGates(string runDir, string clusterGroup)
     public async Task<bool> CloseAsync(string gate, long? exceptToken, CancellationToken cancellationToken)
     {
         var directory = Path.Combine(_directory, gate);
-        if (!Directory.Exists(directory)) return true;
+        if (!Directory.Exists(directory))
+            return true;
         var closed = new List<Descriptor>();
         try
         {
-            foreach (var token in Directory.GetDirectories(directory).Where(d => Path.GetFileName(d) != $"{exceptToken}"))
+            foreach (
+                var token in Directory.GetDirectories(directory).Where(d => Path.GetFileName(d) != $"{exceptToken}")
+            )
             {
                 var path = Path.Combine(token, "lock");
                 // Kept open here, so that /proc shows its name until all processes have ended. Not opened as a stream of the runtime, because that would need the lock.
-                if (Posix.Open(path, Posix.CloseOnExec, 0) is { IsInvalid: false } file) closed.Add(file);
+                if (Posix.Open(path, Posix.CloseOnExec, 0) is { IsInvalid: false } file)
+                    closed.Add(file);
 #pragma warning disable RS0030 // Lock files in run_dir.
                 Directory.Delete(token, recursive: true);
 #pragma warning restore RS0030
             }
             var since = MonotonicClock.Now;
-            for (var signal = Posix.SigTerm; EndAll(closed, signal); signal = MonotonicClock.Now - since < Grace ? 0 : Posix.SigKill)
+            for (
+                var signal = Posix.SigTerm;
+                EndAll(closed, signal);
+                signal = MonotonicClock.Now - since < Grace ? 0 : Posix.SigKill
+            )
             {
-                if (MonotonicClock.Now - since > DeathLimit) return false;
+                if (MonotonicClock.Now - since > DeathLimit)
+                    return false;
                 await Task.Delay(PollInterval, TimeProvider.System, cancellationToken);
             }
             return true;
         }
         finally
         {
-            foreach (var file in closed) file.Dispose();
+            foreach (var file in closed)
+                file.Dispose();
         }
     }
 
@@ -80,7 +95,8 @@ internal sealed class PushGates(string runDir, string clusterGroup)
     private static bool EndAll(List<Descriptor> files, int signal)
     {
         var found = false;
-        foreach (var file in files) found |= EndHolders(file, signal);
+        foreach (var file in files)
+            found |= EndHolders(file, signal);
         return found;
     }
 
@@ -89,11 +105,17 @@ internal sealed class PushGates(string runDir, string clusterGroup)
     private static bool EndHolders(Descriptor file, int signal)
     {
         var name = new FileInfo(file.Path).LinkTarget;
-        if (name is null) return false;
+        if (name is null)
+            return false;
         var found = false;
         foreach (var process in Directory.EnumerateDirectories("/proc"))
         {
-            if (!int.TryParse(Path.GetFileName(process), out var pid) || pid == Environment.ProcessId || !Has(process, name)) continue;
+            if (
+                !int.TryParse(Path.GetFileName(process), out var pid)
+                || pid == Environment.ProcessId
+                || !Has(process, name)
+            )
+                continue;
             found = true;
             _ = Posix.Kill(pid, signal);
         }
@@ -102,11 +124,18 @@ internal sealed class PushGates(string runDir, string clusterGroup)
 
     /// <summary>Whether a process has the lock file open. The kernel also shows names of deleted files, and each name contains a token that is never reused.</summary>
     private static bool Has(string process, string name) =>
-        BestEffort.Read(() => Directory.EnumerateFileSystemEntries(Path.Combine(process, "fd")).Any(d => new FileInfo(d).LinkTarget == name), false);
+        BestEffort.Read(
+            () =>
+                Directory
+                    .EnumerateFileSystemEntries(Path.Combine(process, "fd"))
+                    .Any(d => new FileInfo(d).LinkTarget == name),
+            false
+        );
 
     private void Mark(string path, UnixFileMode mode)
     {
-        if (_group is { } group) PeerCredentials.GiveTo(path, group);
+        if (_group is { } group)
+            PeerCredentials.GiveTo(path, group);
         File.SetUnixFileMode(path, mode);
     }
 }

@@ -17,9 +17,21 @@ namespace Drcm.Node.Replicas.Directories;
 /// <param name="IsDirectoryDone">The push of the directory is complete. A list may have further ones.</param>
 /// <param name="IsNewList">The directory is from a list that scripts before feature level 5 did not read.</param>
 internal sealed record PeerQuestion(
-    string Name, long Token, string Lineage, bool IsDone, string Primary, string Backup, bool IsOverwriting = false,
-    bool SetsAside = false, string Directory = "", string Rules = "", string Versions = "", string User = "",
-    bool IsDirectoryDone = false, bool IsNewList = false);
+    string Name,
+    long Token,
+    string Lineage,
+    bool IsDone,
+    string Primary,
+    string Backup,
+    bool IsOverwriting = false,
+    bool SetsAside = false,
+    string Directory = "",
+    string Rules = "",
+    string Versions = "",
+    string User = "",
+    bool IsDirectoryDone = false,
+    bool IsNewList = false
+);
 
 /// <param name="WhyNot">The reason for a refusal, one sentence; empty: the push may begin, or its end was recorded.</param>
 /// <param name="Lock">Lock file that the receiving rsync has to hold.</param>
@@ -27,9 +39,18 @@ internal sealed record PeerQuestion(
 /// <param name="Aside">Folder that keeps what the push replaces; empty: nothing has to be kept, or was.</param>
 /// <param name="Room">Bytes that fit into that folder; null: the push need not measure what it keeps.</param>
 internal sealed record PeerAnswer(
-    string WhyNot, string Lock, bool IsJudged = false, string Aside = "", long? Room = null);
+    string WhyNot,
+    string Lock,
+    bool IsJudged = false,
+    string Aside = "",
+    long? Room = null
+);
 
-[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower, RespectNullableAnnotations = true, RespectRequiredConstructorParameters = true)]
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower,
+    RespectNullableAnnotations = true,
+    RespectRequiredConstructorParameters = true
+)]
 [JsonSerializable(typeof(PeerQuestion))]
 [JsonSerializable(typeof(PeerAnswer))]
 internal sealed partial class PushJson : JsonSerializerContext;

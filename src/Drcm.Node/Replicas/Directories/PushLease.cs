@@ -5,7 +5,9 @@ namespace Drcm.Node.Replicas.Directories;
 /// <summary>The right to one push, which can end before the push does.</summary>
 internal sealed class PushLease(string row, LogIndex token, CancellationToken cancellationToken) : IDisposable
 {
-    private readonly CancellationTokenSource _ended = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+    private readonly CancellationTokenSource _ended = CancellationTokenSource.CreateLinkedTokenSource(
+        cancellationToken
+    );
     private readonly Lock _lock = new();
     private bool _isOver;
 
@@ -20,13 +22,15 @@ internal sealed class PushLease(string row, LogIndex token, CancellationToken ca
     {
         lock (_lock)
         {
-            if (!_isOver) _ended.Cancel();
+            if (!_isOver)
+                _ended.Cancel();
         }
     }
 
     public void Dispose()
     {
-        lock (_lock) _isOver = true;
+        lock (_lock)
+            _isOver = true;
         _ended.Dispose();
     }
 }

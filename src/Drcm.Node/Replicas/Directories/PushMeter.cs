@@ -16,12 +16,30 @@ internal sealed class PushMeter : IDisposable
     {
         _meter.CreateObservableCounter(
             "drcm_sync_pushes",
-            () => results.Counts().Select(c => new Measurement<long>(c.Count, Label("replication", c.Name), Label("outcome", StatusReport.Word(c.Outcome)))),
-            "", "Pushes of replicated directories by this node, by result.");
+            () =>
+                results
+                    .Counts()
+                    .Select(c => new Measurement<long>(
+                        c.Count,
+                        Label("replication", c.Name),
+                        Label("outcome", StatusReport.Word(c.Outcome))
+                    )),
+            "",
+            "Pushes of replicated directories by this node, by result."
+        );
         _meter.CreateObservableGauge(
             "drcm_sync_complete_age",
-            () => results.Complete().Select(c => new Measurement<double>((MonotonicClock.Now - c.At).TotalSeconds, Label("replication", c.Name), Label("to", c.To.Value))),
-            "s", "Since this node's newest complete push to that node.");
+            () =>
+                results
+                    .Complete()
+                    .Select(c => new Measurement<double>(
+                        (MonotonicClock.Now - c.At).TotalSeconds,
+                        Label("replication", c.Name),
+                        Label("to", c.To.Value)
+                    )),
+            "s",
+            "Since this node's newest complete push to that node."
+        );
     }
 
     public void Dispose() => _meter.Dispose();

@@ -12,8 +12,11 @@ namespace Drcm.Node.Replicas.Directories;
 /// to other nodes.</summary>
 internal sealed class PushReceiver
 {
-    private static readonly PeerCall<PeerQuestion, PeerAnswer> Call =
-        new(PeerKind.Push, PushJson.Default.PeerQuestion, PushJson.Default.PeerAnswer);
+    private static readonly PeerCall<PeerQuestion, PeerAnswer> Call = new(
+        PeerKind.Push,
+        PushJson.Default.PeerQuestion,
+        PushJson.Default.PeerAnswer
+    );
 
     private readonly NodeId _self;
     private readonly IPeerRequests _peers;
@@ -24,8 +27,13 @@ internal sealed class PushReceiver
 
     /// <param name="look">Returns the present projection.</param>
     public PushReceiver(
-        NodeId self, IPeerRequests peers, CopyHistory copies, PushGates gates, DataSafety safety,
-        Func<Task<ClusterState>> look)
+        NodeId self,
+        IPeerRequests peers,
+        CopyHistory copies,
+        PushGates gates,
+        DataSafety safety,
+        Func<Task<ClusterState>> look
+    )
     {
         (_self, _peers, _copies, _gates, _look) = (self, peers, copies, gates, look);
         _received = new ReceivedCopies(self, copies, safety);
@@ -50,24 +58,34 @@ internal sealed class PushReceiver
     /// <returns>In <see cref="PeerAnswer.Aside"/>, a new folder for each push, so that none overwrites what another
     /// one has kept.</returns>
     public async Task<PeerAnswer> AskToBeginAsync(
-        NodeId node, PeerQuestion question, CancellationToken cancellationToken)
+        NodeId node,
+        PeerQuestion question,
+        CancellationToken cancellationToken
+    )
     {
         var leave = await AskAsync(node, question, cancellationToken);
-        if (leave.WhyNot.Length > 0) return leave;
+        if (leave.WhyNot.Length > 0)
+            return leave;
         // Such a node accepts an empty lineage only if it has none, and a single token if that is its newest.
-        if (!leave.IsJudged
-            && (question.IsNewList || await AcceptsAsync("") || !await AcceptsAsync($"{question.Token}")))
+        if (
+            !leave.IsJudged
+            && (question.IsNewList || await AcceptsAsync("") || !await AcceptsAsync($"{question.Token}"))
+        )
             leave = leave with { Aside = AsideRule.FolderOf(question.Directory, new LogIndex(question.Token)) };
         var now = TimeProvider.System.GetUtcNow().ToString("yyyyMMdd'T'HHmmss'Z'", CultureInfo.InvariantCulture);
         return leave.Aside.Length == 0 ? leave : leave with { Aside = $"{leave.Aside}/{now}-{CopyRecords.NewName()}" };
 
         async Task<bool> AcceptsAsync(string lineage) =>
             (await AskAsync(node, question with { Lineage = lineage, IsOverwriting = false }, cancellationToken))
-            .WhyNot.Length == 0;
+                .WhyNot
+                .Length == 0;
     }
 
     private async Task<PeerAnswer> AnswerOrRefuseAsync(
-        string from, PeerQuestion question, CancellationToken cancellationToken)
+        string from,
+        PeerQuestion question,
+        CancellationToken cancellationToken
+    )
     {
         try
         {
@@ -89,35 +107,44 @@ internal sealed class PushReceiver
         var state = await _look();
         var token = new LogIndex(question.Token);
         var row = name.IsList ? null : state.Definition?.Replications.FirstOrDefault(r => r.Name == name.Name);
-        if (!name.IsList && row is null) return No($"{_self} knows of no replication {name.Name} yet");
+        if (!name.IsList && row is null)
+            return No($"{_self} knows of no replication {name.Name} yet");
         var side = row is not null
             ? ActiveSide.OfResource(state, row.Follows)
             : ActiveSide.OfPair(state, new NodeId(question.Primary), new NodeId(question.Backup));
-        if (PushRule.WhyNotReceive(side, _self, from, token) is { } whyNot) return No(whyNot);
+        if (PushRule.WhyNotReceive(side, _self, from, token) is { } whyNot)
+            return No(whyNot);
         if (!question.IsOverwriting && CopyRule.WhyNot(from, source, _self, _copies.Of(name)) is { } lost)
             return No($"{lost}; compare the two copies, then overwrite that one with {name.Overwriting}");
         var place = new CopyPlace(name, question.Directory, question.Rules);
         if (question.IsDone || question.IsDirectoryDone)
             return await Task.Run(() => Done(question, place, source), cancellationToken);
-        if (row is not null && DirectoryCheck.WhyNotTarget(row) is { } unfit) return No($"{_self}: {unfit}");
+        if (row is not null && DirectoryCheck.WhyNotTarget(row) is { } unfit)
+            return No($"{_self}: {unfit}");
         // Pushes that this node started as the owner, or received under an earlier token, must end.
-        if (!await _gates.CloseAsync(PushGates.Pushing(name), null, cancellationToken)) return No($"{_self} cannot end a push of its own");
+        if (!await _gates.CloseAsync(PushGates.Pushing(name), null, cancellationToken))
+            return No($"{_self} cannot end a push of its own");
         var gate = PushGates.Receiving(name);
         if (!await _gates.CloseAsync(gate, token.Value, cancellationToken))
             return No($"{_self} cannot end an earlier push to it");
         var leave = await Task.Run(() => Begin(from, question, place), cancellationToken);
-        if (leave.WhyNot.Length > 0) return leave;
+        if (leave.WhyNot.Length > 0)
+            return leave;
         // Reading the tree takes time, in which this node may have become the owner.
         return _copies.Of(name).Newest > token
             ? No($"{_self} has become the owner")
-            : leave with { Lock = _gates.Open(gate, token.Value) };
+            : leave with
+            {
+                Lock = _gates.Open(gate, token.Value),
+            };
     }
 
     private PeerAnswer Begin(NodeId from, PeerQuestion question, CopyPlace place)
     {
         if (!question.SetsAside)
             return new PeerAnswer(_received.WhyNotWithoutKeeping(place.Name, from, question.IsOverwriting) ?? "", "");
-        if (place.Directory.Length == 0) return new PeerAnswer("", "", IsJudged: true);
+        if (place.Directory.Length == 0)
+            return new PeerAnswer("", "", IsJudged: true);
         return CopyVersion.ParseAll(question.Versions) is { IsEmpty: false } offered
             ? _received.Begin(place, from, new LogIndex(question.Token), offered, question.User, question.IsNewList)
             : No("a question that makes no sense");
@@ -126,7 +153,8 @@ internal sealed class PushReceiver
     private PeerAnswer Done(PeerQuestion question, CopyPlace place, CopyLineage source)
     {
         var aside = question.IsDirectoryDone ? _received.Complete(place, new LogIndex(question.Token)) : "";
-        if (_copies.Of(place.Name).Newest.Value > question.Token) return No($"{_self} has become the owner");
+        if (_copies.Of(place.Name).Newest.Value > question.Token)
+            return No($"{_self} has become the owner");
         if (question.IsDone)
         {
             _copies.Records.MarkComplete(place.Name);

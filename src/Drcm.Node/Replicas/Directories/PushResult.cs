@@ -33,7 +33,12 @@ internal sealed record PushResult(NodeId To, LogIndex Token, PushOutcome Outcome
 /// <param name="IsDryRun">Nothing is changed.</param>
 /// <param name="IsOverwriting">Replaces changes that only the other node has; they are set aside.</param>
 /// <param name="IsHandover">This is the last push before an orderly handover.</param>
-internal sealed record PushOptions(TimeSpan? Limit = null, bool IsDryRun = false, bool IsOverwriting = false, bool IsHandover = false)
+internal sealed record PushOptions(
+    TimeSpan? Limit = null,
+    bool IsDryRun = false,
+    bool IsOverwriting = false,
+    bool IsHandover = false
+)
 {
     public static PushOptions Scheduled { get; } = new();
 }

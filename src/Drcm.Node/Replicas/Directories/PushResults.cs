@@ -8,7 +8,10 @@ namespace Drcm.Node.Replicas.Directories;
 internal sealed class PushResults
 {
     private readonly ConcurrentDictionary<(string Name, NodeId To), PushResult> _newest = new();
-    private readonly ConcurrentDictionary<(string Name, NodeId To), (LogIndex Token, LogIndex Epoch, string Text)> _told = new();
+    private readonly ConcurrentDictionary<
+        (string Name, NodeId To),
+        (LogIndex Token, LogIndex Epoch, string Text)
+    > _told = new();
     private readonly ConcurrentDictionary<(string Name, PushOutcome Outcome), long> _counts = new();
     private readonly ConcurrentDictionary<(string Name, NodeId To), TimeSpan> _completeAt = new();
 
@@ -17,9 +20,11 @@ internal sealed class PushResults
     /// <summary>Monotonic time of the newest complete push; null: none since the daemon's start.</summary>
     public TimeSpan? CompleteAt(string name, NodeId to) => _completeAt.TryGetValue((name, to), out var at) ? at : null;
 
-    public IEnumerable<(string Name, PushOutcome Outcome, long Count)> Counts() => _counts.Select(c => (c.Key.Name, c.Key.Outcome, c.Value));
+    public IEnumerable<(string Name, PushOutcome Outcome, long Count)> Counts() =>
+        _counts.Select(c => (c.Key.Name, c.Key.Outcome, c.Value));
 
-    public IEnumerable<(string Name, NodeId To, TimeSpan At)> Complete() => _completeAt.Select(c => (c.Key.Name, c.Key.To, c.Value));
+    public IEnumerable<(string Name, NodeId To, TimeSpan At)> Complete() =>
+        _completeAt.Select(c => (c.Key.Name, c.Key.To, c.Value));
 
     /// <summary>The event could not be recorded, so the next result is reported again.</summary>
     public void Untell(string name, NodeId to) => _told.TryRemove((name, to), out _);
@@ -32,9 +37,11 @@ internal sealed class PushResults
         var key = (row.Name, result.To);
         _newest[key] = result;
         _counts.AddOrUpdate((row.Name, result.Outcome), 1, (_, count) => count + 1);
-        if (result.Outcome == PushOutcome.Ended) return false;
+        if (result.Outcome == PushOutcome.Ended)
+            return false;
         var text = result.Outcome == PushOutcome.Complete ? result.Warning : result.Detail;
-        if (result.Outcome == PushOutcome.Complete) _completeAt[key] = result.EndedAt;
+        if (result.Outcome == PushOutcome.Complete)
+            _completeAt[key] = result.EndedAt;
         var isNews = options.IsHandover || !_told.TryGetValue(key, out var told) || told != (result.Token, epoch, text);
         _told[key] = (result.Token, epoch, text);
         return isNews;

@@ -8,11 +8,24 @@ namespace Drcm.Node.Replicas.Directories;
 
 /// <summary>Pushes one row to one node: asks that node for permission, runs rsync, and reports the end to that node. The rsync belongs to the resource that the row follows:
 /// the stop of that resource, the end of the lease and the guard end it (O17).</summary>
-internal sealed class Pusher(NodeId self, CopyHistory copies, PushReceiver receiver, ScriptRunner runner, StartedGroups groups, ResourceLogs logs, TimeProvider time)
+internal sealed class Pusher(
+    NodeId self,
+    CopyHistory copies,
+    PushReceiver receiver,
+    ScriptRunner runner,
+    StartedGroups groups,
+    ResourceLogs logs,
+    TimeProvider time
+)
 {
     /// <param name="cancellationToken">Cancelled: this node may not push any longer, and rsync is killed at once.</param>
     public async Task<PushResult> RunAsync(
-        ReplicationDefinition row, NodeDefinition to, LogIndex token, PushOptions options, CancellationToken cancellationToken)
+        ReplicationDefinition row,
+        NodeDefinition to,
+        LogIndex token,
+        PushOptions options,
+        CancellationToken cancellationToken
+    )
     {
         try
         {
@@ -22,45 +35,71 @@ internal sealed class Pusher(NodeId self, CopyHistory copies, PushReceiver recei
         }
         catch (OperationCanceledException)
         {
-            return Result(PushOutcome.Ended, "this node lost the resource before the push ended; the next owner continues");
+            return Result(
+                PushOutcome.Ended,
+                "this node lost the resource before the push ended; the next owner continues"
+            );
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             return Result(PushOutcome.Refused, e.Message);
         }
 
-        PushResult Result(PushOutcome outcome, string detail) => new(to.Id, token, outcome, detail, time.GetUtcNow()) { EndedAt = MonotonicClock.Now };
+        PushResult Result(PushOutcome outcome, string detail) =>
+            new(to.Id, token, outcome, detail, time.GetUtcNow()) { EndedAt = MonotonicClock.Now };
     }
 
     private async Task<Ending> PushAsync(
-        ReplicationDefinition row, NodeDefinition to, LogIndex token, PushOptions options,
-        CancellationToken cancellationToken)
+        ReplicationDefinition row,
+        NodeDefinition to,
+        LogIndex token,
+        PushOptions options,
+        CancellationToken cancellationToken
+    )
     {
         var place = CopyPlace.Of(row);
-        if (DirectoryCheck.WhyNotSource(row) is { } unfit) return new(PushOutcome.Refused, unfit);
-        if (WhyNoTools(row) is { } missing) return new(PushOutcome.Refused, missing);
+        if (DirectoryCheck.WhyNotSource(row) is { } unfit)
+            return new(PushOutcome.Refused, unfit);
+        if (WhyNoTools(row) is { } missing)
+            return new(PushOutcome.Refused, missing);
         var lineage = copies.Of(place.Name);
         if (lineage.Newest != token)
             return new(PushOutcome.Refused, $"{self} has not noted yet that it owns {row.Follows} under token {token}");
         var question = new PeerQuestion(
-            row.Name, token.Value, lineage.ToString(), IsDone: false, "", "", options.IsOverwriting, SetsAside: true);
+            row.Name,
+            token.Value,
+            lineage.ToString(),
+            IsDone: false,
+            "",
+            "",
+            options.IsOverwriting,
+            SetsAside: true
+        );
         if (!options.IsDryRun)
         {
             var versions = copies.Records.Pushing(place, token);
             question = question with
             {
-                Directory = row.Directory, Rules = place.Rules, Versions = versions, User = row.User,
+                Directory = row.Directory,
+                Rules = place.Rules,
+                Versions = versions,
+                User = row.User,
             };
         }
-        var leave = await (options.IsDryRun
-            ? receiver.AskAsync(to.Id, question, cancellationToken)
-            : receiver.AskToBeginAsync(to.Id, question, cancellationToken));
-        if (leave.WhyNot.Length > 0) return new(PushOutcome.Refused, leave.WhyNot);
+        var leave = await (
+            options.IsDryRun
+                ? receiver.AskAsync(to.Id, question, cancellationToken)
+                : receiver.AskToBeginAsync(to.Id, question, cancellationToken)
+        );
+        if (leave.WhyNot.Length > 0)
+            return new(PushOutcome.Refused, leave.WhyNot);
         var limit = options.Limit is { } shorter && shorter < row.Timeout ? shorter : row.Timeout;
-        var transfer = new Transfer(
-            row, to, leave, limit, (words, left) => RsyncAsync(row, to, token, words, left, cancellationToken));
+        var transfer = new Transfer(row, to, leave, limit, (words, left) =>
+            RsyncAsync(row, to, token, words, left, cancellationToken)
+        );
         var ending = await transfer.RunAsync(options.IsDryRun);
-        if (options.IsDryRun || ending.Outcome != PushOutcome.Complete) return ending;
+        if (options.IsDryRun || ending.Outcome != PushOutcome.Complete)
+            return ending;
         var done = question with { IsDone = true, IsDirectoryDone = true };
         var noted = await receiver.AskAsync(to.Id, done, cancellationToken);
         if (noted.WhyNot.Length > 0)
@@ -69,12 +108,20 @@ internal sealed class Pusher(NodeId self, CopyHistory copies, PushReceiver recei
         var aside = noted.IsJudged ? noted.Aside : Path.GetDirectoryName(leave.Aside);
         return string.IsNullOrEmpty(aside)
             ? ending
-            : ending with { Detail = $"{ending.Detail}; any files that it replaced are in {aside} on {to.Id}" };
+            : ending with
+            {
+                Detail = $"{ending.Detail}; any files that it replaced are in {aside} on {to.Id}",
+            };
     }
 
     private async Task<ScriptResult> RsyncAsync(
-        ReplicationDefinition row, NodeDefinition to, LogIndex token, ImmutableArray<string> words, TimeSpan left,
-        CancellationToken cancellationToken)
+        ReplicationDefinition row,
+        NodeDefinition to,
+        LogIndex token,
+        ImmutableArray<string> words,
+        TimeSpan left,
+        CancellationToken cancellationToken
+    )
     {
         cancellationToken.ThrowIfCancellationRequested();
         var call = new ScriptCall
@@ -100,6 +147,8 @@ internal sealed class Pusher(NodeId self, CopyHistory copies, PushReceiver recei
             if (LaunchPlan.Find(tool) is null)
                 return $"{tool} is not installed on this node; install rsync and openssh-client";
         }
-        return row.KeyFile.Length == 0 || File.Exists(row.KeyFile) ? null : $"the key {row.KeyFile} does not exist; create it with ssh-keygen, and add its public key to authorized_keys of {row.User} on the other nodes";
+        return row.KeyFile.Length == 0 || File.Exists(row.KeyFile)
+            ? null
+            : $"the key {row.KeyFile} does not exist; create it with ssh-keygen, and add its public key to authorized_keys of {row.User} on the other nodes";
     }
 }

@@ -21,15 +21,23 @@ internal sealed class ReceivedCopies(NodeId self, CopyHistory copies, DataSafety
     /// <param name="isNewList">The pushes of earlier releases have left this directory out.</param>
     /// <returns>The answer without its lock.</returns>
     public PeerAnswer Begin(
-        CopyPlace place, NodeId from, LogIndex token, ImmutableArray<CopyVersion> offered, string user, bool isNewList)
+        CopyPlace place,
+        NodeId from,
+        LogIndex token,
+        ImmutableArray<CopyVersion> offered,
+        string user,
+        bool isNewList
+    )
     {
         var (records, lineage) = (copies.Records, copies.Of(place.Name));
         var (record, facts) = (records.Of(place), records.FactsOf(place));
         // An earlier release has recorded a complete push of this owner, but not its version.
-        var verdict = record is null && !isNewList && !records.AreComplete(place.Name) && lineage.Newest == token
-            ? CopyVerdict.Continued
-            : AsideRule.Judge(record, lineage, facts, offered, at => ChangeTimes.IsQuietSince(place.Directory, at));
-        if (record is null) Sweep(place, token);
+        var verdict =
+            record is null && !isNewList && !records.AreComplete(place.Name) && lineage.Newest == token
+                ? CopyVerdict.Continued
+                : AsideRule.Judge(record, lineage, facts, offered, at => ChangeTimes.IsQuietSince(place.Directory, at));
+        if (record is null)
+            Sweep(place, token);
         var answer = new PeerAnswer("", "", IsJudged: true);
         if (verdict.SetsAside())
         {
@@ -37,8 +45,8 @@ internal sealed class ReceivedCopies(NodeId self, CopyHistory copies, DataSafety
             var reason = safety.All.FirstOrDefault(item => item.Path == folder)?.Reason;
             safety.SetAside(place.Name.Name, folder, reason ?? Reason(verdict, place, from));
             // Files are copied out of a mount point. And each push that fails keeps one more version of them.
-            var needsRoom = DirectoryLook.HasMounts(place.Directory)
-                || Directory.EnumerateFileSystemEntries(folder).Any();
+            var needsRoom =
+                DirectoryLook.HasMounts(place.Directory) || Directory.EnumerateFileSystemEntries(folder).Any();
             answer = answer with
             {
                 Aside = folder,
@@ -57,7 +65,8 @@ internal sealed class ReceivedCopies(NodeId self, CopyHistory copies, DataSafety
     {
         var facts = copies.Records.FactsOf(place);
         var (folder, wasKeeping) = (FolderOf(place, token), copies.Records.Of(place) is { AtMost: null });
-        if (wasKeeping) Sweep(place, token);
+        if (wasKeeping)
+            Sweep(place, token);
         var hasKept = wasKeeping && Directory.Exists(folder);
         if (hasKept)
         {
@@ -65,8 +74,10 @@ internal sealed class ReceivedCopies(NodeId self, CopyHistory copies, DataSafety
             DirectoryLook.Flush(folder);
             DirectoryLook.Flush(place.Directory);
         }
-        copies.Records.Change(place, known => known.Received(token, facts)
-            ?? throw new IOException($"no push of {place.Directory} has begun under token {token}"));
+        copies.Records.Change(place, known =>
+            known.Received(token, facts)
+            ?? throw new IOException($"no push of {place.Directory} has begun under token {token}")
+        );
         return hasKept ? folder : "";
     }
 
@@ -82,7 +93,8 @@ internal sealed class ReceivedCopies(NodeId self, CopyHistory copies, DataSafety
                 + $"{(name.IsList ? "the scripts" : "the release")} of {from} cannot set them aside; upgrade {from}, "
                 + $"or compare the two copies and discard those changes with {name.Overwriting}";
         }
-        foreach (var directory in unsent) safety.Confirmed(name.Name, directory, $"an operator on {from}");
+        foreach (var directory in unsent)
+            safety.Confirmed(name.Name, directory, $"an operator on {from}");
         copies.Records.Forget(name);
         return null;
     }
@@ -91,7 +103,8 @@ internal sealed class ReceivedCopies(NodeId self, CopyHistory copies, DataSafety
         AsideRule.FolderOf(FileFacts.RealPath(place.Directory), token);
 
     private string Reason(CopyVerdict verdict, CopyPlace place, NodeId from) =>
-        $"files in {place.Directory} that {from} lacks, or that its push has overwritten; " + verdict switch
+        $"files in {place.Directory} that {from} lacks, or that its push has overwritten; "
+        + verdict switch
         {
             CopyVerdict.Unsent => $"{from} may never have received the newest changes on {self}",
             CopyVerdict.Touched => $"files may have changed on {self} after the last complete push",
@@ -102,7 +115,8 @@ internal sealed class ReceivedCopies(NodeId self, CopyHistory copies, DataSafety
     /// </summary>
     private static string MakeFolder(string folder, string user)
     {
-        if (!Accounts.TryFindUser(user, out var account)) throw new IOException($"there is no account {user}");
+        if (!Accounts.TryFindUser(user, out var account))
+            throw new IOException($"there is no account {user}");
         try
         {
             Directory.CreateDirectory(folder, Private);
@@ -111,7 +125,8 @@ internal sealed class ReceivedCopies(NodeId self, CopyHistory copies, DataSafety
                 var isOwn = FileFacts.Of(open.Place)?.User == account.User;
                 if (!isOwn && Directory.EnumerateFileSystemEntries(open.Place).Any())
                     throw new IOException($"it does not belong to {user}; rename it");
-                if (!isOwn) new Ownership(account.User, account.Group).GiveTo(open.Handle);
+                if (!isOwn)
+                    new Ownership(account.User, account.Group).GiveTo(open.Handle);
                 File.SetUnixFileMode(open.Handle, Private);
             });
             return folder;
@@ -127,7 +142,8 @@ internal sealed class ReceivedCopies(NodeId self, CopyHistory copies, DataSafety
     private void Sweep(CopyPlace place, LogIndex token)
     {
         var (real, newest) = (FileFacts.RealPath(place.Directory), FolderOf(place, token));
-        var folders = Directory.GetDirectories(Path.GetDirectoryName(real) ?? real, $"*{AsideRule.Mark}*")
+        var folders = Directory
+            .GetDirectories(Path.GetDirectoryName(real) ?? real, $"*{AsideRule.Mark}*")
             .Where(path => path.StartsWith(real + AsideRule.Mark, StringComparison.Ordinal))
             .Where(path => new DirectoryInfo(path).LinkTarget is null);
         foreach (var folder in folders)
@@ -139,7 +155,8 @@ internal sealed class ReceivedCopies(NodeId self, CopyHistory copies, DataSafety
             }
             var known = safety.All.FirstOrDefault(item => item.Path == folder);
             var reason = known?.Reason ?? $"files in {place.Directory} that a push has set aside";
-            if (known is null || folder == newest) safety.SetAside(place.Name.Name, folder, reason);
+            if (known is null || folder == newest)
+                safety.SetAside(place.Name.Name, folder, reason);
         }
     }
 }

@@ -18,7 +18,12 @@ internal sealed partial class Replicator
     private const int UsageCode = 2;
 
     /// <param name="user">User that asks.</param>
-    public async Task<ImmutableArray<ControlAnswer>> AnswerAsync(string command, SyncRequest request, uint user, CancellationToken cancellationToken)
+    public async Task<ImmutableArray<ControlAnswer>> AnswerAsync(
+        string command,
+        SyncRequest request,
+        uint user,
+        CancellationToken cancellationToken
+    )
     {
         try
         {
@@ -40,13 +45,17 @@ internal sealed partial class Replicator
     public IEnumerable<UnfitReport> Failures(ClusterState state) =>
         from row in state.Level < FeatureLevel.Fifth ? [] : state.Definition?.Replications ?? []
         let token = ActiveSide.OfResource(state, row.Follows).Token
-        from failed in PushRule.Targets(state, row.Follows, _self).Select(to => Results.Newest(row.Name, to))
+        from failed in PushRule
+            .Targets(state, row.Follows, _self)
+            .Select(to => Results.Newest(row.Name, to))
             .Where(push => push is { Outcome: PushOutcome.Failed or PushOutcome.Refused } && push.Token == token)
             .Take(1)
         select new UnfitReport($"{new HostFault(HostFaultKind.Push, row.Name)}", failed.Detail);
 
     private IEnumerable<ControlAnswer> Status(ClusterState state) =>
-        (state.Definition?.Replications ?? []).SelectMany(row => StatusOf(state, row)).Select(line => new ControlAnswer(Sync: line));
+        (state.Definition?.Replications ?? [])
+            .SelectMany(row => StatusOf(state, row))
+            .Select(line => new ControlAnswer(Sync: line));
 
     private IEnumerable<SyncLine> StatusOf(ClusterState state, ReplicationDefinition row)
     {
@@ -57,38 +66,81 @@ internal sealed partial class Replicator
             yield break;
         }
         var targets = PushRule.Targets(state, row.Follows, _self);
-        if (targets.IsEmpty) yield return Line(row, side, null, "idle", "no other node that may own it is up", null);
+        if (targets.IsEmpty)
+            yield return Line(row, side, null, "idle", "no other node that may own it is up", null);
         foreach (var to in targets)
         {
             var newest = Results.Newest(row.Name, to) is { } result && result.Token == side.Token ? result : null;
-            yield return Line(row, side, to, newest is null ? "never" : StatusReport.Word(newest.Outcome), newest?.Detail ?? "", newest?.At);
+            yield return Line(
+                row,
+                side,
+                to,
+                newest is null ? "never" : StatusReport.Word(newest.Outcome),
+                newest?.Detail ?? "",
+                newest?.At
+            );
         }
     }
 
-    private async Task<ImmutableArray<ControlAnswer>> RunNowAsync(SyncRequest request, CancellationToken cancellationToken)
+    private async Task<ImmutableArray<ControlAnswer>> RunNowAsync(
+        SyncRequest request,
+        CancellationToken cancellationToken
+    )
     {
         var state = await _look();
         var rows = (state.Definition?.Replications ?? []).Select(r => r.Name).ToList();
         if (state.Definition?.Replications.FirstOrDefault(r => r.Name == request.Name) is not { } row)
         {
             var near = Nearest.To(request.Name, rows);
-            return [ControlAnswer.Refused(
-                $"there is no replication {request.Name}",
-                rows.Count == 0 ? "add a row to [CM_REPLICATION]" : near is null ? $"there are {string.Join(", ", rows)}" : $"did you mean {near}?",
-                UsageCode)];
+            return
+            [
+                ControlAnswer.Refused(
+                    $"there is no replication {request.Name}",
+                    rows.Count == 0 ? "add a row to [CM_REPLICATION]"
+                        : near is null ? $"there are {string.Join(", ", rows)}"
+                        : $"did you mean {near}?",
+                    UsageCode
+                ),
+            ];
         }
         var side = ActiveSide.OfResource(state, row.Follows);
-        if (PushRule.WhyNotPush(side, _self, LeaseLeft) is { } whyNot) return [ControlAnswer.Refused($"{row.Name} is not pushed from here: {whyNot}", "ask there", RefusedCode)];
+        if (PushRule.WhyNotPush(side, _self, LeaseLeft) is { } whyNot)
+            return [ControlAnswer.Refused($"{row.Name} is not pushed from here: {whyNot}", "ask there", RefusedCode)];
         _copies.Writing(new CopyName(row.Name, IsList: false), side.Token);
         var options = new PushOptions(IsDryRun: request.DryRun, IsOverwriting: request.Overwrite);
         var results = await PushToAllAsync(state, row, side.Token, options, cancellationToken);
         return results.Count == 0
             ? [ControlAnswer.Refused($"no other node that may own {row.Follows} is up", "start one", RefusedCode)]
-            : [.. results.Select(r => new ControlAnswer(Sync: Line(row, side, r.To, StatusReport.Word(r.Outcome), r.Detail, r.At)))];
+            :
+            [
+                .. results.Select(r => new ControlAnswer(
+                    Sync: Line(row, side, r.To, StatusReport.Word(r.Outcome), r.Detail, r.At)
+                )),
+            ];
     }
 
-    private SyncLine Line(ReplicationDefinition row, ActiveSide side, NodeId? to, string result, string detail, DateTimeOffset? at) => new(
-        row.Name, row.Follows.ToString(), row.Directory, row.Mode == ReplicationMode.Mirror ? "mirror" : "copy", side.Node?.Value, side.Token.Value, to?.Value, result, detail, at,
-        to is { } node && Results.CompleteAt(row.Name, node) is { } complete ? Math.Round((MonotonicClock.Now - complete).TotalMilliseconds) : null,
-        _copies.Of(new CopyName(row.Name, IsList: false)).Newest.Value);
+    private SyncLine Line(
+        ReplicationDefinition row,
+        ActiveSide side,
+        NodeId? to,
+        string result,
+        string detail,
+        DateTimeOffset? at
+    ) =>
+        new(
+            row.Name,
+            row.Follows.ToString(),
+            row.Directory,
+            row.Mode == ReplicationMode.Mirror ? "mirror" : "copy",
+            side.Node?.Value,
+            side.Token.Value,
+            to?.Value,
+            result,
+            detail,
+            at,
+            to is { } node && Results.CompleteAt(row.Name, node) is { } complete
+                ? Math.Round((MonotonicClock.Now - complete).TotalMilliseconds)
+                : null,
+            _copies.Of(new CopyName(row.Name, IsList: false)).Newest.Value
+        );
 }

@@ -33,13 +33,22 @@ internal sealed partial class Replicator
         }
     }
 
-    private Task JoinLastPushAsync(NodePair pair, LogIndex token, ResourceId stopped, CancellationToken cancellationToken)
+    private Task JoinLastPushAsync(
+        NodePair pair,
+        LogIndex token,
+        ResourceId stopped,
+        CancellationToken cancellationToken
+    )
     {
         lock (_lastPushesLock)
         {
-            if (!_lastPushes.TryGetValue(pair, out var last) || last.Token != token) _lastPushes[pair] = last = new LastPush(token);
+            if (!_lastPushes.TryGetValue(pair, out var last) || last.Token != token)
+                _lastPushes[pair] = last = new LastPush(token);
             last.Stopped[stopped] = true;
-            return last.Running ??= Task.Run(() => PushListsAsync(pair, last, stopped, cancellationToken), CancellationToken.None);
+            return last.Running ??= Task.Run(
+                () => PushListsAsync(pair, last, stopped, cancellationToken),
+                CancellationToken.None
+            );
         }
     }
 
@@ -47,20 +56,32 @@ internal sealed partial class Replicator
     {
         var began = MonotonicClock.Now;
         var to = (_self == pair.Primary ? pair.Backup : pair.Primary).Value;
-        return UnderLeaseAsync($"lists of {pair.Primary} and {pair.Backup}", last.Token, to, PushAllAsync, cancellationToken);
+        return UnderLeaseAsync(
+            $"lists of {pair.Primary} and {pair.Backup}",
+            last.Token,
+            to,
+            PushAllAsync,
+            cancellationToken
+        );
 
         async Task PushAllAsync(CancellationToken ended)
         {
-            while (MonotonicClock.Now - began < StopsMax && !Moving(await _look(), pair).All(last.Stopped.ContainsKey)) await Task.Delay(StopsLookInterval, TimeProvider.System, ended);
-            await Task.WhenAll(_lists.Where(l => l.Value.Pair == pair).Select(l => PushListAsync(l.Key, l.Value.User, ended)));
+            while (MonotonicClock.Now - began < StopsMax && !Moving(await _look(), pair).All(last.Stopped.ContainsKey))
+                await Task.Delay(StopsLookInterval, TimeProvider.System, ended);
+            await Task.WhenAll(
+                _lists.Where(l => l.Value.Pair == pair).Select(l => PushListAsync(l.Key, l.Value.User, ended))
+            );
         }
 
         async Task PushListAsync(string list, uint user, CancellationToken ended)
         {
             NoteStopped(new CopyName(list, IsList: true), last.Token);
-            if (await _scripts!.RunAsync(list, user, follows, last.Token, LastPushMax, ended) is not { } result) return;
-            if (result.Succeeded) LogPushed($"list {list}", to, StatusReport.Word(PushOutcome.Complete), "last push before the move");
-            else LogNotHandedOver(list, result.Summary);
+            if (await _scripts!.RunAsync(list, user, follows, last.Token, LastPushMax, ended) is not { } result)
+                return;
+            if (result.Succeeded)
+                LogPushed($"list {list}", to, StatusReport.Word(PushOutcome.Complete), "last push before the move");
+            else
+                LogNotHandedOver(list, result.Summary);
         }
     }
 
@@ -75,5 +96,10 @@ internal sealed partial class Replicator
     }
 
     private static List<ResourceId> Moving(ClusterState state, NodePair pair) =>
-        [.. ActiveSide.SlotsOfPair(state, pair.Primary, pair.Backup).Where(s => s.Phase == SlotPhase.Revoked).Select(s => s.Id.Resource)];
+        [
+            .. ActiveSide
+                .SlotsOfPair(state, pair.Primary, pair.Backup)
+                .Where(s => s.Phase == SlotPhase.Revoked)
+                .Select(s => s.Id.Resource),
+        ];
 }

@@ -28,8 +28,13 @@ internal sealed partial class Replicator
             {
                 if (side.Node == _self)
                 {
-                    if (TryNote(name, side.Token)) await _gates.CloseAsync(PushGates.Receiving(name), null, cancellationToken);
-                    await _gates.CloseAsync(PushGates.Pushing(name), LeaseLeft > TimeSpan.Zero ? side.Token.Value : null, cancellationToken);
+                    if (TryNote(name, side.Token))
+                        await _gates.CloseAsync(PushGates.Receiving(name), null, cancellationToken);
+                    await _gates.CloseAsync(
+                        PushGates.Pushing(name),
+                        LeaseLeft > TimeSpan.Zero ? side.Token.Value : null,
+                        cancellationToken
+                    );
                 }
                 else
                 {
@@ -43,92 +48,164 @@ internal sealed partial class Replicator
         }
     }
 
-    private async Task<ImmutableArray<ControlAnswer>> BeginListAsync(SyncRequest request, uint user, CancellationToken cancellationToken)
+    private async Task<ImmutableArray<ControlAnswer>> BeginListAsync(
+        SyncRequest request,
+        uint user,
+        CancellationToken cancellationToken
+    )
     {
         var state = await _look();
-        if (Pair(state, request, out var primary, out var backup) is { } refusal) return [refusal];
+        if (Pair(state, request, out var primary, out var backup) is { } refusal)
+            return [refusal];
         var name = new CopyName(request.Name, IsList: true);
-        if (!_lists.ContainsKey(request.Name) && _lists.Count >= ListsMax) return [ControlAnswer.Refused($"more than {ListsMax} lists", "put several directories into one", RefusedCode)];
+        if (!_lists.ContainsKey(request.Name) && _lists.Count >= ListsMax)
+            return
+            [
+                ControlAnswer.Refused($"more than {ListsMax} lists", "put several directories into one", RefusedCode),
+            ];
         _lists[request.Name] = new ListUse(new NodePair(primary, backup), user);
         var side = ActiveSide.OfPair(state, primary, backup);
-        if (side.Node == _self) _copies.Writing(name, side.Token);
-        if (PushRule.WhyNotPush(side, _self, LeaseLeft) is { } whyNot) return [Grant(whyNot)];
-        if (request.Directory.Length == 0) _copies.Records.NoteMissing(name);
+        if (side.Node == _self)
+            _copies.Writing(name, side.Token);
+        if (PushRule.WhyNotPush(side, _self, LeaseLeft) is { } whyNot)
+            return [Grant(whyNot)];
+        if (request.Directory.Length == 0)
+            _copies.Records.NoteMissing(name);
         var other = _self == primary ? backup : primary;
-        if (state.Nodes.GetValueOrDefault(other)?.Status != NodeStatus.Up) return [Grant($"{other} is down")];
+        if (state.Nodes.GetValueOrDefault(other)?.Status != NodeStatus.Up)
+            return [Grant($"{other} is down")];
         var question = Question(request, side.Token, primary, backup);
         if (request.Directory.Length > 0)
         {
             var versions = _copies.Records.Pushing(new CopyPlace(name, request.Directory, request.Rules), side.Token);
             question = question with { Versions = versions, User = request.User, IsNewList = request.NewList };
         }
-        var leave = await (request.Directory.Length == 0
-            ? _receiver!.AskAsync(other, question, cancellationToken)
-            : _receiver!.AskToBeginAsync(other, question, cancellationToken));
-        if (leave.WhyNot.Length > 0) return [Grant(leave.WhyNot)];
+        var leave = await (
+            request.Directory.Length == 0
+                ? _receiver!.AskAsync(other, question, cancellationToken)
+                : _receiver!.AskToBeginAsync(other, question, cancellationToken)
+        );
+        if (leave.WhyNot.Length > 0)
+            return [Grant(leave.WhyNot)];
         var gate = PushGates.Pushing(name);
         await _gates.CloseAsync(gate, side.Token.Value, cancellationToken);
         var ownLock = _gates.Open(gate, side.Token.Value);
         var grant = new SyncGrant(
-            Side(), Active(), true, "", side.Token.Value, leave.Lock, ownLock, leave.Aside, leave.Room);
+            Side(),
+            Active(),
+            true,
+            "",
+            side.Token.Value,
+            leave.Lock,
+            ownLock,
+            leave.Aside,
+            leave.Room
+        );
         return [new ControlAnswer(Grant: grant)];
 
         ControlAnswer Grant(string why) => new(Grant: new SyncGrant(Side(), Active(), false, why, side.Token.Value));
         string Side() => _self == primary ? "primary" : "backup";
         // Without a lease, a node only knows which node was active last.
-        string Active() => side.Node is not { } node || (node == _self && LeaseLeft <= TimeSpan.Zero) ? "none" : node == primary ? "primary" : "backup";
+        string Active() =>
+            side.Node is not { } node || (node == _self && LeaseLeft <= TimeSpan.Zero) ? "none"
+            : node == primary ? "primary"
+            : "backup";
     }
 
-    private async Task<ImmutableArray<ControlAnswer>> EndListAsync(SyncRequest request, CancellationToken cancellationToken)
+    private async Task<ImmutableArray<ControlAnswer>> EndListAsync(
+        SyncRequest request,
+        CancellationToken cancellationToken
+    )
     {
         var state = await _look();
-        if (Pair(state, request, out var primary, out var backup) is { } refusal) return [refusal];
+        if (Pair(state, request, out var primary, out var backup) is { } refusal)
+            return [refusal];
         var side = ActiveSide.OfPair(state, primary, backup);
-        if (PushRule.WhyNotPush(side, _self, LeaseLeft) is { } whyNot) return [Refused(whyNot)];
-        if (side.Token.Value != request.Token) return [Refused($"the push was begun under token {request.Token}, it is {side.Token} by now")];
+        if (PushRule.WhyNotPush(side, _self, LeaseLeft) is { } whyNot)
+            return [Refused(whyNot)];
+        if (side.Token.Value != request.Token)
+            return [Refused($"the push was begun under token {request.Token}, it is {side.Token} by now")];
         var isDirectory = request.Directory.Length > 0;
         var question = Question(request, side.Token, primary, backup) with
         {
-            IsDone = !isDirectory, IsDirectoryDone = isDirectory,
+            IsDone = !isDirectory,
+            IsDirectoryDone = isDirectory,
         };
         var noted = await _receiver!.AskAsync(_self == primary ? backup : primary, question, cancellationToken);
-        if (noted.WhyNot.Length > 0) return [Refused(noted.WhyNot)];
+        if (noted.WhyNot.Length > 0)
+            return [Refused(noted.WhyNot)];
         var place = new CopyPlace(new CopyName(request.Name, IsList: true), request.Directory);
-        if (isDirectory) BestEffort.Do(() => _copies.Records.Change(place, record => record.Pushed()));
+        if (isDirectory)
+            BestEffort.Do(() => _copies.Records.Change(place, record => record.Pushed()));
         var own = _self == primary ? "primary" : "backup";
         return [new ControlAnswer(Grant: new SyncGrant(own, own, true, "", side.Token.Value, Aside: noted.Aside))];
 
-        static ControlAnswer Refused(string why) => ControlAnswer.Refused(why, "the next run of the script pushes again", RefusedCode);
+        static ControlAnswer Refused(string why) =>
+            ControlAnswer.Refused(why, "the next run of the script pushes again", RefusedCode);
     }
 
-    private PeerQuestion Question(SyncRequest request, LogIndex token, NodeId primary, NodeId backup) => new(
-        request.Name, token.Value, _copies.Of(new CopyName(request.Name, IsList: true)).ToString(), IsDone: false,
-        primary.Value, backup.Value, request.Overwrite, request.SetsAside || request.Directory.Length > 0,
-        request.Directory, request.Rules);
+    private PeerQuestion Question(SyncRequest request, LogIndex token, NodeId primary, NodeId backup) =>
+        new(
+            request.Name,
+            token.Value,
+            _copies.Of(new CopyName(request.Name, IsList: true)).ToString(),
+            IsDone: false,
+            primary.Value,
+            backup.Value,
+            request.Overwrite,
+            request.SetsAside || request.Directory.Length > 0,
+            request.Directory,
+            request.Rules
+        );
 
     private ControlAnswer? Pair(ClusterState state, SyncRequest request, out NodeId primary, out NodeId backup)
     {
         (primary, backup) = (default, default);
-        if (!ReplicationDefinition.IsName(request.Name)) return ControlAnswer.Refused($"'{request.Name}' is not the name of a list", "use letters, digits, . _ and -", UsageCode);
+        if (!ReplicationDefinition.IsName(request.Name))
+            return ControlAnswer.Refused(
+                $"'{request.Name}' is not the name of a list",
+                "use letters, digits, . _ and -",
+                UsageCode
+            );
         if (request.Directory.Length > 0 && !ReplicationDefinition.IsDirectory(request.Directory))
         {
             return ControlAnswer.Refused(
                 $"'{request.Directory}' is not a directory to replicate",
-                "name an absolute path below /, without .. and quotes", UsageCode);
+                "name an absolute path below /, without .. and quotes",
+                UsageCode
+            );
         }
-        if (state.Definition is not { } definition) return ControlAnswer.Refused("the cluster is not configured yet", "wait until it is", RefusedCode);
-        if (Node(definition, request.Primary) is not { } first) return Unknown(request.Primary, "PRIMARY_FILESYSTEMS_IP");
-        if (Node(definition, request.Backup) is not { } second) return Unknown(request.Backup, "BACKUP_FILESYSTEMS_IP");
+        if (state.Definition is not { } definition)
+            return ControlAnswer.Refused("the cluster is not configured yet", "wait until it is", RefusedCode);
+        if (Node(definition, request.Primary) is not { } first)
+            return Unknown(request.Primary, "PRIMARY_FILESYSTEMS_IP");
+        if (Node(definition, request.Backup) is not { } second)
+            return Unknown(request.Backup, "BACKUP_FILESYSTEMS_IP");
         (primary, backup) = (first.Id, second.Id);
-        if (first == second) return ControlAnswer.Refused($"primary and backup are both {first.Id}", "correct my_cluster_info.sh", UsageCode);
+        if (first == second)
+            return ControlAnswer.Refused(
+                $"primary and backup are both {first.Id}",
+                "correct my_cluster_info.sh",
+                UsageCode
+            );
         return first.Id == _self || second.Id == _self
             ? null
-            : ControlAnswer.Refused($"{_self} is neither {first.Id} nor {second.Id}", "run it on one of the two", UsageCode);
+            : ControlAnswer.Refused(
+                $"{_self} is neither {first.Id} nor {second.Id}",
+                "run it on one of the two",
+                UsageCode
+            );
 
         static ControlAnswer Unknown(string name, string variable) =>
-            ControlAnswer.Refused($"{variable} is '{name}', which is not a node of this cluster", $"set {variable[..^2]}KEEPALIVE_IP in my_cluster_info.sh to the keep_alive_ip, hostname or nodename of that node", UsageCode);
+            ControlAnswer.Refused(
+                $"{variable} is '{name}', which is not a node of this cluster",
+                $"set {variable[..^2]}KEEPALIVE_IP in my_cluster_info.sh to the keep_alive_ip, hostname or nodename of that node",
+                UsageCode
+            );
     }
 
     private static NodeDefinition? Node(ClusterDefinition definition, string name) =>
-        definition.Nodes.FirstOrDefault(n => n.Id.Value == name || n.Hostname == name || n.KeepAliveAddresses.Contains(name));
+        definition.Nodes.FirstOrDefault(n =>
+            n.Id.Value == name || n.Hostname == name || n.KeepAliveAddresses.Contains(name)
+        );
 }

@@ -13,15 +13,18 @@ internal sealed partial class Replicator
     /// <returns>Why the resource may not start; null: it may.</returns>
     public async Task<string?> BeforeStartAsync(ActionRequest request, CancellationToken cancellationToken)
     {
-        if (!_followed.Contains(request.Resource.Id)) return null;
+        if (!_followed.Contains(request.Resource.Id))
+            return null;
         var state = await _look();
         foreach (var row in Rows(state, request))
         {
             var name = new CopyName(row.Name, IsList: false);
             try
             {
-                if (!await _gates.CloseAsync(PushGates.Receiving(name), null, cancellationToken)) return $"a push of {row.Name} to this node does not end";
-                if (request.Token != LogIndex.None) _copies.Writing(name, request.Token);
+                if (!await _gates.CloseAsync(PushGates.Receiving(name), null, cancellationToken))
+                    return $"a push of {row.Name} to this node does not end";
+                if (request.Token != LogIndex.None)
+                    _copies.Writing(name, request.Token);
             }
             catch (Exception e) when (e is IOException or UnauthorizedAccessException)
             {
@@ -39,17 +42,29 @@ internal sealed partial class Replicator
     public async Task HandOverAsync(ActionRequest request, CancellationToken cancellationToken)
     {
         // A stop with a limit is a release: there is no time for a push, and the right to push ends soon.
-        if (request.Limit is not null || (_lists.IsEmpty && !_followed.Contains(request.Resource.Id))) return;
+        if (request.Limit is not null || (_lists.IsEmpty && !_followed.Contains(request.Resource.Id)))
+            return;
         var state = await _look();
         foreach (var row in Rows(state, request).Where(r => r.Handover > TimeSpan.Zero))
         {
             var side = ActiveSide.OfResource(state, row.Follows);
-            if (side.Token != request.Token || !IsRevoked(state, row.Follows) || PushRule.WhyNotPush(side, _self, LeaseLeft) is not null) continue;
+            if (
+                side.Token != request.Token
+                || !IsRevoked(state, row.Follows)
+                || PushRule.WhyNotPush(side, _self, LeaseLeft) is not null
+            )
+                continue;
             // Without this record, the next push to this node sets files aside.
             BestEffort.Do(() => _copies.Records.Stopping(CopyPlace.Of(row), side.Token));
             using var timeout = new CancellationTokenSource(row.Handover, _time);
             using var timeLimit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, timeout.Token);
-            await PushToAllAsync(state, row, side.Token, new PushOptions(Limit: row.Handover, IsHandover: true), timeLimit.Token);
+            await PushToAllAsync(
+                state,
+                row,
+                side.Token,
+                new PushOptions(Limit: row.Handover, IsHandover: true),
+                timeLimit.Token
+            );
         }
         await HandOverListsAsync(state, request.Resource.Id, cancellationToken);
     }
@@ -57,5 +72,6 @@ internal sealed partial class Replicator
     private static IEnumerable<ReplicationDefinition> Rows(ClusterState state, ActionRequest request) =>
         (state.Definition?.Replications ?? []).Where(r => r.Follows == request.Resource.Id);
 
-    private static bool IsRevoked(ClusterState state, ResourceId resource) => state.Slots.Values.Any(s => s.Id.Resource == resource && s.Phase == SlotPhase.Revoked);
+    private static bool IsRevoked(ClusterState state, ResourceId resource) =>
+        state.Slots.Values.Any(s => s.Id.Resource == resource && s.Phase == SlotPhase.Revoked);
 }

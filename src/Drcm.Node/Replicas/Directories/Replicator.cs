@@ -53,8 +53,13 @@ internal sealed partial class Replicator : IReplicatedDirectories, IDisposable
     /// <summary>Adds the parts that need the node loop, which is created together with this object.</summary>
     /// <param name="look">Returns the present projection.</param>
     /// <param name="tell">Sends the result of a push to the leader, for the log; false: it did not arrive.</param>
-    public void Connect(Func<Task<ClusterState>> look, Func<ReportPush, CancellationToken, Task<bool>> tell, PushReceiver receiver, Pusher pusher, ListScripts scripts) =>
-        (_look, _tell, _receiver, _pusher, _scripts) = (look, tell, receiver, pusher, scripts);
+    public void Connect(
+        Func<Task<ClusterState>> look,
+        Func<ReportPush, CancellationToken, Task<bool>> tell,
+        PushReceiver receiver,
+        Pusher pusher,
+        ListScripts scripts
+    ) => (_look, _tell, _receiver, _pusher, _scripts) = (look, tell, receiver, pusher, scripts);
 
     /// <summary>Sets the configuration in force; on the loop's thread.</summary>
     public void Follow(ClusterDefinition definition) => _followed = [.. definition.Replications.Select(r => r.Follows)];
@@ -63,7 +68,8 @@ internal sealed partial class Replicator : IReplicatedDirectories, IDisposable
     public void LeaseMoved(TimeSpan? leaseEnd)
     {
         Interlocked.Exchange(ref _leaseEndTicks, leaseEnd?.Ticks ?? 0);
-        if (!_pushes.IsEmpty) LookAtLease();
+        if (!_pushes.IsEmpty)
+            LookAtLease();
     }
 
     /// <summary>Runs until the daemon ends. That also ends a push under way.</summary>
@@ -75,13 +81,15 @@ internal sealed partial class Replicator : IReplicatedDirectories, IDisposable
             while (true)
             {
                 await CommonPause.EndAsync(IsIdle() ? IdleLookInterval : PollInterval, cancellationToken);
-                if (IsIdle()) continue;
+                if (IsIdle())
+                    continue;
                 var state = await _look().WaitAsync(cancellationToken);
                 // Awaited, so that an unexpected exception ends the daemon visibly instead of silently stopping all pushes.
                 var ended = due.FindAll(t => t.IsCompleted);
                 due.RemoveAll(ended.Contains);
                 await Task.WhenAll(ended);
-                foreach (var row in state.Definition?.Replications ?? []) Advance(state, row, due, cancellationToken);
+                foreach (var row in state.Definition?.Replications ?? [])
+                    Advance(state, row, due, cancellationToken);
                 await LookAtListsAsync(state, cancellationToken);
             }
         }
@@ -101,27 +109,52 @@ internal sealed partial class Replicator : IReplicatedDirectories, IDisposable
 
     /// <summary>Records what this node owns, starts pushes that are due, and ends those that this node may no longer run.</summary>
     private void Advance(
-        ClusterState state, ReplicationDefinition row, List<Task> due, CancellationToken cancellationToken)
+        ClusterState state,
+        ReplicationDefinition row,
+        List<Task> due,
+        CancellationToken cancellationToken
+    )
     {
         var side = ActiveSide.OfResource(state, row.Follows);
-        if (side.Node == _self && !TryNote(new CopyName(row.Name, IsList: false), side.Token)) return;
-        foreach (var push in _pushes.Keys.Where(p => p.Row == row.Name && (side.Node != _self || side.Token != p.Token))) push.End();
+        if (side.Node == _self && !TryNote(new CopyName(row.Name, IsList: false), side.Token))
+            return;
+        foreach (
+            var push in _pushes.Keys.Where(p => p.Row == row.Name && (side.Node != _self || side.Token != p.Token))
+        )
+            push.End();
         var standing = _rows.GetOrAdd(row.Name, _ => new RowState());
-        if (PushRule.WhyNotPush(side, _self, LeaseLeft) is not null || !IsStarted(state, row.Follows)) return;
-        if (standing.Busy.CurrentCount == 0) return;
-        var targets = PushRule.Targets(state, row.Follows, _self).Where(t => standing.IsDue(row, t, side.Token, state.Nodes[t].Epoch)).ToList();
+        if (PushRule.WhyNotPush(side, _self, LeaseLeft) is not null || !IsStarted(state, row.Follows))
+            return;
+        if (standing.Busy.CurrentCount == 0)
+            return;
+        var targets = PushRule
+            .Targets(state, row.Follows, _self)
+            .Where(t => standing.IsDue(row, t, side.Token, state.Nodes[t].Epoch))
+            .ToList();
         // A round without targets still notices an empty directory, for the nodes that return.
-        if (targets.Count == 0 && !standing.IsDue(row, _self, side.Token, LogIndex.None)) return;
+        if (targets.Count == 0 && !standing.IsDue(row, _self, side.Token, LogIndex.None))
+            return;
         standing.Begin(_self, side.Token, LogIndex.None);
         due.Add(PushAsync(state, row, side.Token, targets, PushOptions.Scheduled, cancellationToken));
     }
 
-    private Task<IReadOnlyList<PushResult>> PushToAllAsync(ClusterState state, ReplicationDefinition row, LogIndex token, PushOptions options, CancellationToken cancellationToken) =>
-        PushAsync(state, row, token, PushRule.Targets(state, row.Follows, _self), options, cancellationToken);
+    private Task<IReadOnlyList<PushResult>> PushToAllAsync(
+        ClusterState state,
+        ReplicationDefinition row,
+        LogIndex token,
+        PushOptions options,
+        CancellationToken cancellationToken
+    ) => PushAsync(state, row, token, PushRule.Targets(state, row.Follows, _self), options, cancellationToken);
 
     /// <returns>One result for each target.</returns>
     private async Task<IReadOnlyList<PushResult>> PushAsync(
-        ClusterState state, ReplicationDefinition row, LogIndex token, IEnumerable<NodeId> targets, PushOptions options, CancellationToken cancellationToken)
+        ClusterState state,
+        ReplicationDefinition row,
+        LogIndex token,
+        IEnumerable<NodeId> targets,
+        PushOptions options,
+        CancellationToken cancellationToken
+    )
     {
         var standing = _rows.GetOrAdd(row.Name, _ => new RowState());
         var results = new List<PushResult>();
@@ -137,16 +170,22 @@ internal sealed partial class Replicator : IReplicatedDirectories, IDisposable
                 foreach (var target in targets)
                 {
                     var (to, epoch) = (state.Definition!.Nodes.First(n => n.Id == target), state.Nodes[target].Epoch);
-                    if (!options.IsDryRun) standing.Begin(target, token, epoch);
+                    if (!options.IsDryRun)
+                        standing.Begin(target, token, epoch);
                     var result = await _pusher!.RunAsync(row, to, token, options, ended);
                     results.Add(result);
-                    if (options.IsDryRun) continue;
+                    if (options.IsDryRun)
+                        continue;
                     var isNews = Results.Add(row, result, options, epoch);
-                    if (isNews || result.Outcome != PushOutcome.Refused) LogPushed(row.Name, target.Value, StatusReport.Word(result.Outcome), result.Detail);
-                    if (isNews && result.Warning.Length > 0) LogIncomplete(row.Name, result.Warning);
+                    if (isNews || result.Outcome != PushOutcome.Refused)
+                        LogPushed(row.Name, target.Value, StatusReport.Word(result.Outcome), result.Detail);
+                    if (isNews && result.Warning.Length > 0)
+                        LogIncomplete(row.Name, result.Warning);
                     var isTold = !isNews || await _tell(Report(state, row, result, options), cancellationToken);
-                    if (!isTold) Results.Untell(row.Name, target);
-                    if (!isTold || result.Outcome == PushOutcome.Refused) standing.SoonAgain(target);
+                    if (!isTold)
+                        Results.Untell(row.Name, target);
+                    if (!isTold || result.Outcome == PushOutcome.Refused)
+                        standing.SoonAgain(target);
                 }
             }
             finally
@@ -157,7 +196,13 @@ internal sealed partial class Replicator : IReplicatedDirectories, IDisposable
     }
 
     /// <summary>Runs a push that is cancelled when the lease, or the ownership under the token, ends.</summary>
-    private async Task UnderLeaseAsync(string name, LogIndex token, string to, Func<CancellationToken, Task> push, CancellationToken cancellationToken)
+    private async Task UnderLeaseAsync(
+        string name,
+        LogIndex token,
+        string to,
+        Func<CancellationToken, Task> push,
+        CancellationToken cancellationToken
+    )
     {
         using var lease = new PushLease(name, token, cancellationToken);
         _pushes[lease] = true;
@@ -180,10 +225,19 @@ internal sealed partial class Replicator : IReplicatedDirectories, IDisposable
     {
         var slot = state.Slots.Keys.First(s => s.Resource == row.Follows);
         var detail = options.IsHandover ? $"last push before the handover: {result.Detail}" : result.Detail;
-        return new ReportPush(row.Name, slot, result.Token, _self, result.To, result.Outcome == PushOutcome.Complete, detail);
+        return new ReportPush(
+            row.Name,
+            slot,
+            result.Token,
+            _self,
+            result.To,
+            result.Outcome == PushOutcome.Complete,
+            detail
+        );
     }
 
-    private bool TryNote(CopyName name, LogIndex token) => BestEffort.Do(() => _copies.Writing(name, token), why => LogNotNoted(name.Name, why));
+    private bool TryNote(CopyName name, LogIndex token) =>
+        BestEffort.Do(() => _copies.Writing(name, token), why => LogNotNoted(name.Name, why));
 
     private void LookAtLease()
     {
@@ -193,12 +247,18 @@ internal sealed partial class Replicator : IReplicatedDirectories, IDisposable
             _leaseTimer.Change(left, Timeout.InfiniteTimeSpan);
             return;
         }
-        foreach (var push in _pushes.Keys) push.End();
+        foreach (var push in _pushes.Keys)
+            push.End();
     }
 
-    private static bool IsStarted(ClusterState state, ResourceId resource) => state.Slots.Values.Any(s => s.Id.Resource == resource && s.Phase == SlotPhase.Started);
+    private static bool IsStarted(ClusterState state, ResourceId resource) =>
+        state.Slots.Values.Any(s => s.Id.Resource == resource && s.Phase == SlotPhase.Started);
 
-    [LoggerMessage(2802, LogLevel.Warning, "sync_{List}.sh failed before the move, so the other node lacks the newest changes: {Why}")]
+    [LoggerMessage(
+        2802,
+        LogLevel.Warning,
+        "sync_{List}.sh failed before the move, so the other node lacks the newest changes: {Why}"
+    )]
     private partial void LogNotHandedOver(string list, string why);
 
     [LoggerMessage(2803, LogLevel.Warning, "push of {Name}: {Warning}")]

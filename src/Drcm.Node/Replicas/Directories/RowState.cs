@@ -19,11 +19,14 @@ internal sealed class RowState
     /// <summary>Whether the schedule requires a push now. A node that has just come up gets one at once, because it may need it to take its resources home.</summary>
     public bool IsDue(ReplicationDefinition row, NodeId to, LogIndex token, LogIndex epoch)
     {
-        if (!_turns.TryGetValue(to, out var last) || last.Token != token || last.Epoch != epoch) return true;
-        return MonotonicClock.Now - last.BeganAt >= (last.IsSoonAgain && RefusedPause < row.Every ? RefusedPause : row.Every);
+        if (!_turns.TryGetValue(to, out var last) || last.Token != token || last.Epoch != epoch)
+            return true;
+        return MonotonicClock.Now - last.BeganAt
+            >= (last.IsSoonAgain && RefusedPause < row.Every ? RefusedPause : row.Every);
     }
 
-    public void Begin(NodeId to, LogIndex token, LogIndex epoch) => _turns[to] = new Turn(token, epoch, MonotonicClock.Now, IsSoonAgain: false);
+    public void Begin(NodeId to, LogIndex token, LogIndex epoch) =>
+        _turns[to] = new Turn(token, epoch, MonotonicClock.Now, IsSoonAgain: false);
 
     public void SoonAgain(NodeId to) => _turns[to] = _turns[to] with { IsSoonAgain = true };
 

@@ -14,15 +14,20 @@ internal sealed record Ending(PushOutcome Outcome, string Detail, string Warning
 /// <param name="limit">Time for all runs together.</param>
 /// <param name="rsync">Runs the words within a time.</param>
 internal sealed class Transfer(
-    ReplicationDefinition row, NodeDefinition to, PeerAnswer leave, TimeSpan limit,
-    Func<ImmutableArray<string>, TimeSpan, Task<ScriptResult>> rsync)
+    ReplicationDefinition row,
+    NodeDefinition to,
+    PeerAnswer leave,
+    TimeSpan limit,
+    Func<ImmutableArray<string>, TimeSpan, Task<ScriptResult>> rsync
+)
 {
     private readonly TimeSpan _end = MonotonicClock.Now + limit;
     private readonly RsyncTarget _target = new(row.AddressOf(to), leave.Lock, leave.Aside);
 
     public async Task<Ending> RunAsync(bool isDryRun)
     {
-        if (leave.Room is { } room && await WithoutRoomAsync(room) is { } stopped) return stopped;
+        if (leave.Room is { } room && await WithoutRoomAsync(room) is { } stopped)
+            return stopped;
         // A source that cannot have ACLs would remove those of the other copy.
         var extras = DirectoryLook.ExtrasOf(row.Directory);
         var result = await StartAsync(RsyncWords.Of(row, _target, extras, isDryRun));
@@ -35,7 +40,8 @@ internal sealed class Transfer(
         }
         if (!RsyncOutput.IsComplete(result.ExitCode) || result.TimedOut || RsyncOutput.HasNotKept(result.Output))
             return Failure(result);
-        if (await WithoutLeftoversAsync() is { } failed) return failed;
+        if (await WithoutLeftoversAsync() is { } failed)
+            return failed;
         var warning = RsyncOutput.Warning(refused, to.Id);
         var detail = isDryRun ? $"would push {first.Text}" : first.Text;
         return new(PushOutcome.Complete, warning.Length == 0 ? detail : $"{detail}; warning: {warning}", warning);
@@ -45,7 +51,8 @@ internal sealed class Transfer(
     private async Task<Ending?> WithoutRoomAsync(long room)
     {
         var result = await StartAsync(RsyncWords.Measuring(row, _target));
-        if (result.TimedOut || !RsyncOutput.HasStatistics(result.Output)) return Failure(result);
+        if (result.TimedOut || !RsyncOutput.HasStatistics(result.Output))
+            return Failure(result);
         return RsyncOutput.Read(result.Output).DiskBytes is var needed && needed > room
             ? new(PushOutcome.Failed, NoRoom($"the {Words.Size(needed)}"))
             : null;
@@ -54,7 +61,8 @@ internal sealed class Transfer(
     /// <returns>Null: the files that only the other node has are set aside, or need not be.</returns>
     private async Task<Ending?> WithoutLeftoversAsync()
     {
-        if (row.Mode == ReplicationMode.Mirror || _target.Aside.Length == 0) return null;
+        if (row.Mode == ReplicationMode.Mirror || _target.Aside.Length == 0)
+            return null;
         var result = await StartAsync(RsyncWords.KeepingLeftovers(row, _target));
         return result.Succeeded ? null : Failure(result);
     }
@@ -62,17 +70,30 @@ internal sealed class Transfer(
     private Task<ScriptResult> StartAsync(ImmutableArray<string> words) =>
         rsync(words, TimeSpan.FromTicks(Math.Max((_end - MonotonicClock.Now).Ticks, TimeSpan.TicksPerMillisecond)));
 
-    private Ending Failure(ScriptResult result) => new(PushOutcome.Failed, result switch
-    {
-        { TimedOut: true } =>
-            $"it took longer than {limit.TotalSeconds:0} s and was ended; allow more, or less at a time",
-        { HasStarted: false } => result.Output,
-        _ when RsyncOutput.HasNotKept(result.Output) => RsyncOutput.IsFull(result.Output)
-            ? NoRoom("the files")
-            : $"{row.User} cannot move the files that the push replaces to {Folder} on {to.Id}, so they stay; "
-                + (leave.IsJudged ? "correct the permissions there" : $"upgrade {to.Id}, which then makes that folder"),
-        _ => RsyncOutput.Explain(result.ExitCode, result.Output, $"{row.User}@{_target.Address}", row.Directory),
-    });
+    private Ending Failure(ScriptResult result) =>
+        new(
+            PushOutcome.Failed,
+            result switch
+            {
+                { TimedOut: true } =>
+                    $"it took longer than {limit.TotalSeconds:0} s and was ended; allow more, or less at a time",
+                { HasStarted: false } => result.Output,
+                _ when RsyncOutput.HasNotKept(result.Output) => RsyncOutput.IsFull(result.Output)
+                    ? NoRoom("the files")
+                    : $"{row.User} cannot move the files that the push replaces to {Folder} on {to.Id}, so they stay; "
+                        + (
+                            leave.IsJudged
+                                ? "correct the permissions there"
+                                : $"upgrade {to.Id}, which then makes that folder"
+                        ),
+                _ => RsyncOutput.Explain(
+                    result.ExitCode,
+                    result.Output,
+                    $"{row.User}@{_target.Address}",
+                    row.Directory
+                ),
+            }
+        );
 
     private string? Folder => Path.GetDirectoryName(leave.Aside);
 

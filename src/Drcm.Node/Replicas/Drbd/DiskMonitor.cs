@@ -23,6 +23,7 @@ internal sealed class DiskMonitor(NodeId self, DrbdPrograms programs)
     private readonly Dictionary<string, DiskReport> _reports = new(StringComparer.Ordinal);
     private readonly Dictionary<string, (bool? IsThere, LogIndex? Token)> _guards = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, string> _held = new(StringComparer.Ordinal);
+
     /// <summary>Default: the first look is not over, so the node has reported that it knows nothing.</summary>
     private (ImmutableArray<DiskReport> Reports, ImmutableArray<UnfitReport> Unfit) _told;
     private long _dueLooks;
@@ -55,25 +56,31 @@ internal sealed class DiskMonitor(NodeId self, DrbdPrograms programs)
     /// <summary>Whether a file system of this node is on the resource, or has been.</summary>
     public bool Watches(string disk)
     {
-        lock (_watches) return _watches.ContainsKey(disk);
+        lock (_watches)
+            return _watches.ContainsKey(disk);
     }
 
     /// <summary>Whether this host was primary at the last check, and not only for a command.</summary>
     public bool WasPrimary(string disk)
     {
-        lock (_watches) return !_held.ContainsKey(disk) && _watches.GetValueOrDefault(disk)?.Seen?.IsPrimary == true;
+        lock (_watches)
+            return !_held.ContainsKey(disk) && _watches.GetValueOrDefault(disk)?.Seen?.IsPrimary == true;
     }
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         await using var events = new DrbdEvents(programs);
-        for (var due = Task.CompletedTask; ;)
+        for (var due = Task.CompletedTask; ; )
         {
             cancellationToken.ThrowIfCancellationRequested();
             var (isDue, next) = (due.IsCompleted, events.NextAsync());
             await ReadDisksAsync(isDue, cancellationToken);
-            await events.FollowAsync(_told.Reports.IsDefault ? [] : [.. _told.Reports.Select(r => r.Disk)], mayRetry: isDue);
-            if (isDue) due = CommonPause.EndAsync(Interval, cancellationToken);
+            await events.FollowAsync(
+                _told.Reports.IsDefault ? [] : [.. _told.Reports.Select(r => r.Disk)],
+                mayRetry: isDue
+            );
+            if (isDue)
+                due = CommonPause.EndAsync(Interval, cancellationToken);
             await Task.WhenAny(due, next);
         }
     }
@@ -81,17 +88,30 @@ internal sealed class DiskMonitor(NodeId self, DrbdPrograms programs)
     /// <param name="isDue">False: an event has caused this look.</param>
     private async Task ReadDisksAsync(bool isDue, CancellationToken cancellationToken)
     {
-        if (State().Definition is not { } definition) return;
-        if (isDue) _dueLooks++;
-        var (reports, unfit) = (ImmutableArray.CreateBuilder<DiskReport>(), ImmutableArray.CreateBuilder<UnfitReport>());
+        if (State().Definition is not { } definition)
+            return;
+        if (isDue)
+            _dueLooks++;
+        var (reports, unfit) = (
+            ImmutableArray.CreateBuilder<DiskReport>(),
+            ImmutableArray.CreateBuilder<UnfitReport>()
+        );
         foreach (var slot in Topology.Of(definition).InOrder)
         {
-            if (slot.Resource is not FilesystemDefinition { ReplicatedDisk: { } disk }) continue;
-            if (!slot.Lists(definition, self)) continue;
+            if (slot.Resource is not FilesystemDefinition { ReplicatedDisk: { } disk })
+                continue;
+            if (!slot.Lists(definition, self))
+                continue;
             // The log first, then DRBD: what DRBD says must be newer than the entry that it ends.
             var state = State();
             var watch = WatchOf(disk);
-            var news = watch.See(state, slot.Id, await programs.StateAsync(disk, cancellationToken), IsLeading(), isDue);
+            var news = watch.See(
+                state,
+                slot.Id,
+                await programs.StateAsync(disk, cancellationToken),
+                IsLeading(),
+                isDue
+            );
             if ((_held.GetValueOrDefault(disk) ?? watch.Fault) is { } why)
                 unfit.Add(new UnfitReport(DiskSource.NameOf(disk), why));
             if (watch.Seen is not { } seen)
@@ -99,13 +119,16 @@ internal sealed class DiskMonitor(NodeId self, DrbdPrograms programs)
                 _guards.Remove(disk);
                 continue;
             }
-            if (watch.MayThaw) await programs.ResumeAsync(seen, cancellationToken);
-            foreach (var report in news) await TellAsync(report, cancellationToken);
+            if (watch.MayThaw)
+                await programs.ResumeAsync(seen, cancellationToken);
+            foreach (var report in news)
+                await TellAsync(report, cancellationToken);
             await CheckGuardAsync(state, slot.Id, disk, isDue, cancellationToken);
             reports.Add(ReportOf(disk, seen) with { IsGuarded = _guards.GetValueOrDefault(disk).IsThere == true });
         }
         var all = (Reports: reports.ToImmutable(), Unfit: unfit.ToImmutable());
-        if (!_told.Unfit.IsDefault && all.Reports.SequenceEqual(_told.Reports) && all.Unfit.SequenceEqual(_told.Unfit)) return;
+        if (!_told.Unfit.IsDefault && all.Reports.SequenceEqual(_told.Reports) && all.Unfit.SequenceEqual(_told.Unfit))
+            return;
         _told = all;
         Changed?.Invoke(all.Reports, all.Unfit);
     }
@@ -114,28 +137,39 @@ internal sealed class DiskMonitor(NodeId self, DrbdPrograms programs)
     /// was cut off returns with its newest look, and the leader decides with that.</summary>
     private async Task TellAsync(ReportDisk report, CancellationToken cancellationToken)
     {
-        if (!_telling.IsCompleted) return;
+        if (!_telling.IsCompleted)
+            return;
         // Throws if the former report has failed.
         await _telling;
         _telling = Tell(report, cancellationToken);
-        await _telling.WaitAsync(AnswerWithin, Time, cancellationToken)
+        await _telling
+            .WaitAsync(AnswerWithin, Time, cancellationToken)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     private DiskReport ReportOf(string disk, DrbdState seen)
     {
         var former = _reports.GetValueOrDefault(disk);
-        return _reports[disk] = seen.ToReport(disk, former?.OutOfSync == seen.OutOfSync ? former.ChangedAt : Time.GetUtcNow());
+        return _reports[disk] = seen.ToReport(
+            disk,
+            former?.OutOfSync == seen.OutOfSync ? former.ChangedAt : Time.GetUtcNow()
+        );
     }
 
     private DiskWatch WatchOf(string disk)
     {
-        lock (_watches) return _watches.TryGetValue(disk, out var watch) ? watch : _watches[disk] = new DiskWatch(self, disk);
+        lock (_watches)
+            return _watches.TryGetValue(disk, out var watch) ? watch : _watches[disk] = new DiskWatch(self, disk);
     }
 
     /// <summary>Asks DRBD now and then, for each new token, and while the log lacks the guard of this owner.</summary>
     private async Task CheckGuardAsync(
-        ClusterState state, SlotId id, string disk, bool isDue, CancellationToken cancellationToken)
+        ClusterState state,
+        SlotId id,
+        string disk,
+        bool isDue,
+        CancellationToken cancellationToken
+    )
     {
         var own = state.Slots.GetValueOrDefault(id) is { } slot && slot.IsPlacedOn(self) ? slot : null;
         var isLogged = own is not null && state.Disks.GetValueOrDefault(disk)?.GuardedFor == own.Token;
@@ -143,10 +177,13 @@ internal sealed class DiskMonitor(NodeId self, DrbdPrograms programs)
         var known = _guards.GetValueOrDefault(disk);
         var isOld = isNew && (known.IsThere is null || _dueLooks % GuardLooks == 0);
         var isMissing = own is not null && !isLogged;
-        if (!(isNew && known.Token != own?.Token) && !(isDue && (isOld || isMissing))) return;
+        if (!(isNew && known.Token != own?.Token) && !(isDue && (isOld || isMissing)))
+            return;
         var isGuarded = await programs.IsGuardedAsync(disk, cancellationToken);
-        if (isNew) _guards[disk] = (isGuarded, own?.Token);
-        if (own is null || isGuarded != !isLogged) return;
+        if (isNew)
+            _guards[disk] = (isGuarded, own?.Token);
+        if (own is null || isGuarded != !isLogged)
+            return;
         var news = isLogged ? DiskNews.Unguarded : DiskNews.Guarded;
         await TellAsync(new ReportDisk(news, disk, self, id, own.Token), cancellationToken);
     }

@@ -11,7 +11,8 @@ internal sealed class DrbdEvents(DrbdPrograms programs) : IAsyncDisposable
     /// <summary>Ends with the first event after this call. Call it before a look, so that no change during the look is missed.</summary>
     public Task NextAsync()
     {
-        if (_next.Task.IsCompleted) _next = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        if (_next.Task.IsCompleted)
+            _next = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         return _next.Task;
     }
 
@@ -19,7 +20,8 @@ internal sealed class DrbdEvents(DrbdPrograms programs) : IAsyncDisposable
     /// <param name="mayRetry">Followers that have failed start again. Their error counts as an event, so this must not be true after each one.</param>
     public async Task FollowAsync(ImmutableArray<string> disks, bool mayRetry)
     {
-        if (disks.SequenceEqual(_disks) && !(mayRetry && _followers.Any(f => f.IsCompleted))) return;
+        if (disks.SequenceEqual(_disks) && !(mayRetry && _followers.Any(f => f.IsCompleted)))
+            return;
         await DisposeAsync();
         (_stop, _disks) = (new CancellationTokenSource(), disks);
         _followers = [.. disks.Select(disk => programs.FollowAsync(disk, () => _next.TrySetResult(), _stop.Token))];

@@ -20,15 +20,23 @@ internal sealed class OutdatedMark(NodeId self, DrbdPrograms programs, DiskMonit
     /// <returns>A line for the operator; empty: there was no mark.</returns>
     public async Task<string> LiftAsync(string disk)
     {
-        if (!monitor.Watches(disk) || await programs.StateAsync(disk, CancellationToken.None) is not { Disk: DrbdState.Outdated, IsPrimary: false } seen) return "";
-        if (seen.Peers.Any(p => p.IsCurrent)) return $"DRBD on {self} has connected to a newer copy of {disk}, so its own mark stays until it has copied that";
-        if (!monitor.TryHold(disk, $"drcm drbd accept-loss still works on {disk}")) return $"another command still works on {disk} on {self}";
+        if (
+            !monitor.Watches(disk)
+            || await programs.StateAsync(disk, CancellationToken.None)
+                is not { Disk: DrbdState.Outdated, IsPrimary: false } seen
+        )
+            return "";
+        if (seen.Peers.Any(p => p.IsCurrent))
+            return $"DRBD on {self} has connected to a newer copy of {disk}, so its own mark stays until it has copied that";
+        if (!monitor.TryHold(disk, $"drcm drbd accept-loss still works on {disk}"))
+            return $"another command still works on {disk} on {self}";
         try
         {
             var problem = await programs.ForcePrimaryAsync(disk, seen, CancellationToken.None);
             // Of several volumes, some may be primary also after a failure.
             var stays = await DemoteAsync(disk, seen);
-            return problem is not null ? Stays(disk, self.Value, problem)
+            return problem is not null
+                ? Stays(disk, self.Value, problem)
                 : $"DRBD on {self} no longer calls that copy Outdated{(stays is null ? "" : $", but the host is still primary: {stays}")}";
         }
         finally
@@ -42,7 +50,8 @@ internal sealed class OutdatedMark(NodeId self, DrbdPrograms programs, DiskMonit
         for (var left = DemotionsMax; ; left--, await Task.Delay(Pause, monitor.Time))
         {
             var problem = await programs.DemoteAsync(disk, seen, CancellationToken.None);
-            if (problem is null || left == 0) return problem;
+            if (problem is null || left == 0)
+                return problem;
         }
     }
 }

@@ -24,7 +24,13 @@ internal sealed class OrderRunner
     private readonly LostFiles _lost;
     private bool _hasRun;
 
-    public OrderRunner(ReplicaContext context, LocalSession local, MaintenanceHold hold, ServerUpkeep upkeep, WorkState state)
+    public OrderRunner(
+        ReplicaContext context,
+        LocalSession local,
+        MaintenanceHold hold,
+        ServerUpkeep upkeep,
+        WorkState state
+    )
     {
         (_context, _local, _hold, _upkeep, _state) = (context, local, hold, upkeep, state);
         _own = new OwnServer(context, local, hold, upkeep.Archive);
@@ -42,7 +48,8 @@ internal sealed class OrderRunner
     public async Task RunAsync(ReplicaOrder order, CancellationToken cancellationToken)
     {
         _state.Progress = new OrderProgress(order.Entry) { Loss = order.Loss };
-        if (order is Follow) (_state.FailedPromotion, _state.Pause) = (null, null);
+        if (order is Follow)
+            (_state.FailedPromotion, _state.Pause) = (null, null);
         _state.KeepOnlyFailedPromotion();
         await new RestoredExchange(_context).RunAsync(order, _hold, cancellationToken);
         if (order is StopReplica && _replica.Other.MayBeThere)
@@ -50,26 +57,34 @@ internal sealed class OrderRunner
             ForgetCopy();
             return;
         }
-        if (order is not StopReplica) await _replica.Other.BeforeOrderAsync(order, cancellationToken);
-        if (_own.Server.Running is { } server) await PrepareRunningServerAsync(server);
-        else _own.Origin.IsCompared = false;
+        if (order is not StopReplica)
+            await _replica.Other.BeforeOrderAsync(order, cancellationToken);
+        if (_own.Server.Running is { } server)
+            await PrepareRunningServerAsync(server);
+        else
+            _own.Origin.IsCompared = false;
         _hasRun = true;
         await new ForeignServer(_context, _own.Server, _hold).EndAsync(order, cancellationToken);
         // Without new sessions, no list is proven and no handover is made. The stop leads to a takeover.
-        if (order is Serve or SwitchOver && await _lost.StopsServerAsync(mayLackSocket: false, cancellationToken)) throw new DatabaseException("PostgreSQL does not run");
-        if (order is Follow && !_hold.IsOn) await _upkeep.Shared.BeginAsync(cancellationToken);
-        if (order is not Follow) _state.TakeReplacement()?.SetResult(WorkState.Interrupted);
-        await (order switch
-        {
-            Follow follow => _replica.FollowAsync(follow, cancellationToken),
-            DetachReplica silent => _replica.FallSilentAsync(silent, cancellationToken),
-            Promote promote => _primary.PromoteAsync(promote),
-            Serve serve => _primary.ServeAsync(serve, cancellationToken),
-            SwitchOver switchOver => _primary.SwitchOverAsync(switchOver, cancellationToken),
-            StayStopped => StayStoppedAsync(cancellationToken),
-            StopReplica => LeaveAsync(cancellationToken),
-            _ => throw new ArgumentOutOfRangeException(nameof(order), order, null),
-        });
+        if (order is Serve or SwitchOver && await _lost.StopsServerAsync(mayLackSocket: false, cancellationToken))
+            throw new DatabaseException("PostgreSQL does not run");
+        if (order is Follow && !_hold.IsOn)
+            await _upkeep.Shared.BeginAsync(cancellationToken);
+        if (order is not Follow)
+            _state.TakeReplacement()?.SetResult(WorkState.Interrupted);
+        await (
+            order switch
+            {
+                Follow follow => _replica.FollowAsync(follow, cancellationToken),
+                DetachReplica silent => _replica.FallSilentAsync(silent, cancellationToken),
+                Promote promote => _primary.PromoteAsync(promote),
+                Serve serve => _primary.ServeAsync(serve, cancellationToken),
+                SwitchOver switchOver => _primary.SwitchOverAsync(switchOver, cancellationToken),
+                StayStopped => StayStoppedAsync(cancellationToken),
+                StopReplica => LeaveAsync(cancellationToken),
+                _ => throw new ArgumentOutOfRangeException(nameof(order), order, null),
+            }
+        );
     }
 
     /// <summary>Keeps the order carried out.</summary>
@@ -77,10 +92,13 @@ internal sealed class OrderRunner
     /// <exception cref="IOException">The disk refuses; it may be repeated.</exception>
     public async Task LookAfterAsync(ReplicaOrder order, CancellationToken cancellationToken)
     {
-        if (order is DetachReplica && !_own.Running.IsReady) return;
-        if (order is Follow) await _replica.RefuseWithoutTablespaceAsync(cancellationToken);
+        if (order is DetachReplica && !_own.Running.IsReady)
+            return;
+        if (order is Follow)
+            await _replica.RefuseWithoutTablespaceAsync(cancellationToken);
         // The order is repeated for a server that has ended.
-        if (await _lost.StopsServerAsync(mayLackSocket: order is not (Follow or DetachReplica), cancellationToken)) return;
+        if (await _lost.StopsServerAsync(mayLackSocket: order is not (Follow or DetachReplica), cancellationToken))
+            return;
         var gone = await _lost.FindAsync(_own.Running, cancellationToken);
         var session = await _local.GetAsync(cancellationToken);
         if (order is Follow or DetachReplica && await _own.Limits.HoldUpAsync(session, cancellationToken))
@@ -88,7 +106,8 @@ internal sealed class OrderRunner
             await _own.StopAtOnceAsync();
             return;
         }
-        if (order is Follow or DetachReplica) await _own.Holds.EndAsync(session, cancellationToken);
+        if (order is Follow or DetachReplica)
+            await _own.Holds.EndAsync(session, cancellationToken);
         _own.EndOverrides();
         var access = await _upkeep.KeepAccessAsync(session, cancellationToken);
         if (order is Follow follow)
@@ -100,8 +119,7 @@ internal sealed class OrderRunner
             await _upkeep.Shared.KeepAsync(order, await _local.GetAsync(cancellationToken), cancellationToken);
         var remedy = order is Follow ? "drcm postgres restart" : "a move of the primary";
         var lostFile = gone is null ? null : $"{gone}; {remedy} makes it again";
-        _state.SetCheckResult(
-        [
+        _state.SetCheckResult([
             .. ReplicaProblem.IfAny(ProblemCode.Files, ProblemEffects.None, lostFile),
             .. ReplicaProblem.IfAny(ProblemCode.Logins, ProblemEffects.None, access),
             .. await _upkeep.RunAsync(order, session, cancellationToken),
@@ -118,18 +136,24 @@ internal sealed class OrderRunner
         if (!_hasRun && server.IsOwn(_context.Files) && BestEffort.Read(_own.Settings.WriteIncluded, false))
             _own.Server.Reload();
         // In maintenance, the order may be refused before it asks for the session.
-        if (server.IsStopping) await _local.DisposeAsync();
+        if (server.IsStopping)
+            await _local.DisposeAsync();
     }
 
     private async Task StayStoppedAsync(CancellationToken cancellationToken)
     {
-        if (_hold.IsOn || _own.Server.Running is not { } server) return;
+        if (_hold.IsOn || _own.Server.Running is not { } server)
+            return;
         await _own.Server.StopAsync(cancellationToken);
         // Rule 11: the last look at the primary may have missed its last rows.
-        if (server.IsPrimary && ControlFile.Of(_context.Files) is { IsStoppedPrimary: true } control
-            && _context.Memory.Stored is { Known.Timeline: > 0 } memory)
+        if (
+            server.IsPrimary
+            && ControlFile.Of(_context.Files) is { IsStoppedPrimary: true } control
+            && _context.Memory.Stored is { Known.Timeline: > 0 } memory
+        )
             _context.Memory.Know(memory.Name, memory.Known with { Position = control.Checkpoint });
-        if (server.IsPrimary && _upkeep.Shared.Report.HasLowerLimit) await LimitLowering.RunAsync(_context);
+        if (server.IsPrimary && _upkeep.Shared.Report.HasLowerLimit)
+            await LimitLowering.RunAsync(_context);
         _upkeep.Archive.NoteStop();
     }
 
@@ -142,9 +166,12 @@ internal sealed class OrderRunner
         ReplicaSlots.RemoveAll(_context.Files);
         DatabaseSettings.Remove(_context.Files);
         ForgetCopy();
-        if (!isPrimary) return;
-        _context.Notice($"{_context.Database}: this node had the primary; to run it without drcm, "
-            + $"remove {_context.Files.StandbySignal}, then unmask and start its unit");
+        if (!isPrimary)
+            return;
+        _context.Notice(
+            $"{_context.Database}: this node had the primary; to run it without drcm, "
+                + $"remove {_context.Files.StandbySignal}, then unmask and start its unit"
+        );
     }
 
     private void ForgetCopy()

@@ -74,8 +74,9 @@ internal sealed class PostgresDriver : IReplicaDriver
         _lostPrimary = new LostPrimary(context);
         _server = new DatabaseServer(context.Files);
         _upkeep = new ServerUpkeep(context, _hold);
-        _upgrader = new Upgrader(
-            context, _dataLock, () => _order is StayStopped && _done is StayStopped stop ? stop.Entry : null);
+        _upgrader = new Upgrader(context, _dataLock, () =>
+            _order is StayStopped && _done is StayStopped stop ? stop.Entry : null
+        );
         _state = new WorkState(context.Time, () => Progressed?.Invoke());
         _work = new OrderRunner(context, _workSession, _hold, _upkeep, _state);
     }
@@ -99,19 +100,25 @@ internal sealed class PostgresDriver : IReplicaDriver
     public bool HasStopped => _order is null || (_order is StopReplica && _running.IsCompleted);
 
     public IReadOnlyList<ReplicaProblem> Problems =>
-    [
-        .. ReplicaProblem.IfAny(ProblemCode.ServerHangs, ProblemEffects.HindersOrder, WhyHung),
-        .. ReplicaProblem.IfAny(ProblemCode.TablespaceMissing, ProblemEffects.HindersOrder, WhyTablespaceMissing),
-        .. ReplicaProblem.IfAny(ProblemCode.DiskFull, ProblemEffects.HindersOrder, _whyDiskFull),
-        .. ReplicaProblem.IfAny(ProblemCode.ServerHangs, ProblemEffects.HindersOrder, _idle.Problem),
-        .. _state.Problems,
-        .. ReplicaProblem.IfAny(ProblemCode.ServerCrashes, ProblemEffects.NeedsRepair, _crashes.Problem),
-        .. ReplicaProblem.IfAny(
-            ProblemCode.Archive, ProblemEffects.BackupsAtRisk,
-            _order is Serve or SwitchOver ? _upkeep.Archive.Problem : null),
-        .. DifferencesFromPrimary(isFollowing: _order is Follow),
-        .. ReplicaProblem.IfAny(ProblemCode.Settings, ProblemEffects.KeepsFormerSettings, _context.Settings.Refused?.Why),
-    ];
+        [
+            .. ReplicaProblem.IfAny(ProblemCode.ServerHangs, ProblemEffects.HindersOrder, WhyHung),
+            .. ReplicaProblem.IfAny(ProblemCode.TablespaceMissing, ProblemEffects.HindersOrder, WhyTablespaceMissing),
+            .. ReplicaProblem.IfAny(ProblemCode.DiskFull, ProblemEffects.HindersOrder, _whyDiskFull),
+            .. ReplicaProblem.IfAny(ProblemCode.ServerHangs, ProblemEffects.HindersOrder, _idle.Problem),
+            .. _state.Problems,
+            .. ReplicaProblem.IfAny(ProblemCode.ServerCrashes, ProblemEffects.NeedsRepair, _crashes.Problem),
+            .. ReplicaProblem.IfAny(
+                ProblemCode.Archive,
+                ProblemEffects.BackupsAtRisk,
+                _order is Serve or SwitchOver ? _upkeep.Archive.Problem : null
+            ),
+            .. DifferencesFromPrimary(isFollowing: _order is Follow),
+            .. ReplicaProblem.IfAny(
+                ProblemCode.Settings,
+                ProblemEffects.KeepsFormerSettings,
+                _context.Settings.Refused?.Why
+            ),
+        ];
 
     public bool HasLowerLimit => _upkeep.Shared.Report.HasLowerLimit;
 
@@ -134,12 +141,18 @@ internal sealed class PostgresDriver : IReplicaDriver
     {
         // A replica would otherwise keep trying with a demand that cm.cfg has taken back.
         var tls = _context.Tls();
-        var isSame = _order?.Entry == order.Entry && _order.GetType() == order.GetType()
-            && !Interlocked.Exchange(ref _isToRepeat, false) && (tls == _tls || order is not Follow);
+        var isSame =
+            _order?.Entry == order.Entry
+            && _order.GetType() == order.GetType()
+            && !Interlocked.Exchange(ref _isToRepeat, false)
+            && (tls == _tls || order is not Follow);
         _tls = tls;
-        if (isSame && !(ReferenceEquals(_done, _order) && IsUndone(order))) return;
-        if (!isSame) _unconnectedAt = 0;
-        else if (order is Follow && _hold is { IsOn: false, MayStart: false } && Server is null) _crashes.Count();
+        if (isSame && !(ReferenceEquals(_done, _order) && IsUndone(order)))
+            return;
+        if (!isSame)
+            _unconnectedAt = 0;
+        else if (order is Follow && _hold is { IsOn: false, MayStart: false } && Server is null)
+            _crashes.Count();
         _order = order;
         _cancel.Cancel();
         _cancel = new CancellationTokenSource();
@@ -176,7 +189,8 @@ internal sealed class PostgresDriver : IReplicaDriver
     public async Task<ReplicaReport> ReportAsync(CancellationToken cancellationToken)
     {
         // A mistake in the program ends the daemon. Otherwise nobody would look after the copy any more.
-        if (_running.IsFaulted) await _running;
+        if (_running.IsFaulted)
+            await _running;
         // The memory is read first, because a promotion is in the progress before it is in the memory. Read the other way
         // round, a promotion could look like a stopped primary.
         var before = _context.Memory.Stored;
@@ -187,17 +201,26 @@ internal sealed class PostgresDriver : IReplicaDriver
         var answer = await _watch.AskServerAsync(server, progress, cancellationToken);
         await _state.PortClosed;
         var look = answer?.Facts ?? (server is { IsReady: false } ? progress.Closed : null);
-        if (look is { IsPrimary: false }) await HearPrimaryAsync(cancellationToken);
-        if (look is not null) _context.Memory.Know(copy, look.Known);
+        if (look is { IsPrimary: false })
+            await HearPrimaryAsync(cancellationToken);
+        if (look is not null)
+            _context.Memory.Know(copy, look.Known);
         var memory = _context.Memory.Stored;
-        if (look is { IsStreaming: true }) _unconnectedAt = 0;
+        if (look is { IsStreaming: true })
+            _unconnectedAt = 0;
         // A query that waits for a lock says nothing about the stream. The primary reports a replica that hangs.
-        else if (_unconnectedAt == 0 && !_watch.IsAsking) _unconnectedAt = _context.Time.GetTimestamp();
+        else if (_unconnectedAt == 0 && !_watch.IsAsking)
+            _unconnectedAt = _context.Time.GetTimestamp();
         var isPrimary = look is { IsPrimary: true };
         var lacksTablespace = _tablespace.Look(progress.InForceSince is not null || isPrimary);
         // A disk that hangs or is missing is not asked for its free space.
         _whyDiskFull = _watch.IsHung || WhyTablespaceMissing is not null ? null : WalRoom.WhyFull(_context.Files);
-        var report = new ReplicaReport(_context.Database, memory.Name, RoleOf(progress, look), EndOf(progress, look, memory))
+        var report = new ReplicaReport(
+            _context.Database,
+            memory.Name,
+            RoleOf(progress, look),
+            EndOf(progress, look, memory)
+        )
         {
             Used = memory.Name == before.Name ? before.Used : memory.Used,
             IsStray = memory.IsStray,
@@ -209,7 +232,8 @@ internal sealed class PostgresDriver : IReplicaDriver
 
     public async Task StopServerAsync(CancellationToken cancellationToken)
     {
-        if (Postmaster.Of(Files)?.IsOwn(Files) == true) await new DatabaseServer(Files).StopAsync(cancellationToken);
+        if (Postmaster.Of(Files)?.IsOwn(Files) == true)
+            await new DatabaseServer(Files).StopAsync(cancellationToken);
     }
 
     /// <summary>Ends the work on the order. PostgreSQL continues to run.</summary>
@@ -228,9 +252,10 @@ internal sealed class PostgresDriver : IReplicaDriver
     /// <summary>The node tries nothing more meanwhile, so that the log does not withdraw a database that serves.</summary>
     private bool HasGivenUp => _hasFailedToBegin && _context.MayGiveUp();
 
-    private string? WhyHung => _watch.IsHung
-        ? $"PostgreSQL hangs: it has not answered for {_context.HungAfter().TotalSeconds:0} s (hang_timeout)"
-        : null;
+    private string? WhyHung =>
+        _watch.IsHung
+            ? $"PostgreSQL hangs: it has not answered for {_context.HungAfter().TotalSeconds:0} s (hang_timeout)"
+            : null;
 
     private string? WhyTablespaceMissing => _state.Progress.IsReturning ? null : _tablespace.Problem;
 
@@ -249,12 +274,13 @@ internal sealed class PostgresDriver : IReplicaDriver
     private WalEnd EndOf(OrderProgress progress, ServerFacts? look, StoredReplica memory)
     {
         // Without a primary, a replica shows only what it has replayed.
-        var end = progress.Silent ?? look switch
-        {
-            { End.Timeline: > 0 } => look.End,
-            null => memory.Known,
-            _ => BestEffort.Read(() => TimelineFile.Corrected(_context.Files, memory.Known), memory.Known),
-        };
+        var end = progress.Silent
+            ?? look switch
+            {
+                { End.Timeline: > 0 } => look.End,
+                null => memory.Known,
+                _ => BestEffort.Read(() => TimelineFile.Corrected(_context.Files, memory.Known), memory.Known),
+            };
         return memory.Follows(progress.Loss) || memory.IsStray ? end : default;
     }
 
@@ -278,26 +304,28 @@ internal sealed class PostgresDriver : IReplicaDriver
         };
     }
 
-    private ReplicaReport WithProgress(ReplicaReport report, OrderProgress progress, ServerFacts? look) => report with
-    {
-        Entry = progress.Entry,
-        IsSilent = progress.Silent is not null && look is not { IsPrimary: true },
-        Receipt = ReceiptOf(progress, look),
-        ReachesLostPrimary = _lostPrimary.IsReached(_order, progress, look),
-        Replayed = look?.Replayed ?? 0,
-        DelayMs = look is { IsPrimary: false } ? DelayOf(progress, look) : null,
-        Copied = progress.IsReturning ? (int)(100 * _state.Copied) : null,
-    };
+    private ReplicaReport WithProgress(ReplicaReport report, OrderProgress progress, ServerFacts? look) =>
+        report with
+        {
+            Entry = progress.Entry,
+            IsSilent = progress.Silent is not null && look is not { IsPrimary: true },
+            Receipt = ReceiptOf(progress, look),
+            ReachesLostPrimary = _lostPrimary.IsReached(_order, progress, look),
+            Replayed = look?.Replayed ?? 0,
+            DelayMs = look is { IsPrimary: false } ? DelayOf(progress, look) : null,
+            Copied = progress.IsReturning ? (int)(100 * _state.Copied) : null,
+        };
 
-    private ReplicaReport WithPrimaryFacts(ReplicaReport report, OrderProgress progress) => report with
-    {
-        IsInForce = progress.InForceSince is not null,
-        InForceSince = progress.InForceSince ?? 0,
-        Stalled = _watch.Stalled,
-        Late = _watch.Late,
-        UserSlots = _upkeep.Slots.Left,
-        IsArchiveBehind = _upkeep.Archive.IsBehind,
-    };
+    private ReplicaReport WithPrimaryFacts(ReplicaReport report, OrderProgress progress) =>
+        report with
+        {
+            IsInForce = progress.InForceSince is not null,
+            InForceSince = progress.InForceSince ?? 0,
+            Stalled = _watch.Stalled,
+            Late = _watch.Late,
+            UserSlots = _upkeep.Slots.Left,
+            IsArchiveBehind = _upkeep.Archive.IsBehind,
+        };
 
     private long? DelayOf(OrderProgress progress, ServerFacts replica) =>
         _delay.At(MonotonicClock.Now, PrimaryEndOf(progress, replica), replica.Replayed) is { } delay
@@ -321,43 +349,55 @@ internal sealed class PostgresDriver : IReplicaDriver
     }
 
     /// <summary>A replica has ended by itself, somebody has promoted it, or somebody has started a stopped server.</summary>
-    private bool IsUndone(ReplicaOrder order) => order is StayStopped ? !_hold.IsOn && _server.Running is not null
-        : order is Follow or DetachReplica && !(_server.Running is { IsPrimary: false } server && server.IsOwn(_context.Files));
+    private bool IsUndone(ReplicaOrder order) =>
+        order is StayStopped
+            ? !_hold.IsOn && _server.Running is not null
+            : order is Follow or DetachReplica
+                && !(_server.Running is { IsPrimary: false } server && server.IsOwn(_context.Files));
 
-    private static ReplicaRole RoleOf(OrderProgress progress, ServerFacts? look) => look switch
-    {
-        _ when progress.IsPromoting => ReplicaRole.Promoting,
-        _ when progress.IsSwitchedOver => ReplicaRole.Down,
-        null => ReplicaRole.Down,
-        { IsPrimary: true } => ReplicaRole.Primary,
-        _ => ReplicaRole.Standby,
-    };
+    private static ReplicaRole RoleOf(OrderProgress progress, ServerFacts? look) =>
+        look switch
+        {
+            _ when progress.IsPromoting => ReplicaRole.Promoting,
+            _ when progress.IsSwitchedOver => ReplicaRole.Down,
+            null => ReplicaRole.Down,
+            { IsPrimary: true } => ReplicaRole.Primary,
+            _ => ReplicaRole.Standby,
+        };
 
-    private StreamState ReceiptOf(OrderProgress progress, ServerFacts? look) => look switch
-    {
-        { IsStreaming: true } => StreamState.Streaming,
-        _ when progress.IsReturning => StreamState.Lost,
-        _ when _unconnectedAt is not 0 and var at && _context.Time.GetElapsedTime(at) >= _context.LostAfter => StreamState.Lost,
-        _ => StreamState.Waiting,
-    };
+    private StreamState ReceiptOf(OrderProgress progress, ServerFacts? look) =>
+        look switch
+        {
+            { IsStreaming: true } => StreamState.Streaming,
+            _ when progress.IsReturning => StreamState.Lost,
+            _ when _unconnectedAt is not 0 and var at && _context.Time.GetElapsedTime(at) >= _context.LostAfter =>
+                StreamState.Lost,
+            _ => StreamState.Waiting,
+        };
 
     private async Task RunAsync(Task former, ReplicaOrder order, CancellationToken cancellationToken)
     {
         await former;
-        if (!HasGivenUp) _state.LastError = null;
+        if (!HasGivenUp)
+            _state.LastError = null;
         var retry = RetryInterval;
         while (!cancellationToken.IsCancellationRequested)
         {
             var isCostly = false;
             try
             {
-                if (!HasGivenUp || order is StopReplica) await StepUnderLockAsync(order, cancellationToken);
-                if (order is StopReplica) return;
+                if (!HasGivenUp || order is StopReplica)
+                    await StepUnderLockAsync(order, cancellationToken);
+                if (order is StopReplica)
+                    return;
             }
-            catch (Exception e) when (e is DatabaseException or IOException or UnauthorizedAccessException or OperationCanceledException)
+            catch (Exception e)
+                when (e is DatabaseException or IOException or UnauthorizedAccessException or OperationCanceledException
+                )
             {
                 _state.IsErrorOfStart = e is DatabaseException { IsOfStart: true };
-                if (!cancellationToken.IsCancellationRequested || e is not OperationCanceledException) Fail(e.Message);
+                if (!cancellationToken.IsCancellationRequested || e is not OperationCanceledException)
+                    Fail(e.Message);
                 isCostly = _state.IsErrorCostly = e is DatabaseException { IsCostly: true };
             }
             retry = isCostly ? TimeSpan.FromTicks(Math.Min(2 * retry.Ticks, RetryIntervalMax.Ticks)) : RetryInterval;
@@ -371,11 +411,13 @@ internal sealed class PostgresDriver : IReplicaDriver
     {
         // An upgrade needs a stopped database. Any other order shows that the log continues with the former version.
         var endsUpgrade = order is not StayStopped;
-        if (endsUpgrade) await _upgrader.CancelAsync();
+        if (endsUpgrade)
+            await _upgrader.CancelAsync();
         await _dataLock.WaitAsync(cancellationToken);
         try
         {
-            if (endsUpgrade) await _upgrader.UndoAsync();
+            if (endsUpgrade)
+                await _upgrader.UndoAsync();
             await StepAsync(order, cancellationToken);
         }
         finally
@@ -394,7 +436,8 @@ internal sealed class PostgresDriver : IReplicaDriver
         }
         _done = order;
         _state.LastError = null;
-        if (order is not (StopReplica or StayStopped)) await _work.LookAfterAsync(order, cancellationToken);
+        if (order is not (StopReplica or StayStopped))
+            await _work.LookAfterAsync(order, cancellationToken);
     }
 
     /// <returns>Why the order was abandoned as hung; null: it is carried out.</returns>

@@ -13,14 +13,20 @@ internal sealed class PostgresServers(Func<PostgresDefinition, CancellationToken
     : IDatabaseServers
 {
     public async Task<IReplicaDriver> OpenAsync(
-        DatabaseDefinition row, Func<bool> hasBegun, bool isMaintained, MoveCommands moves, Action progressed,
-        CancellationToken cancellationToken)
+        DatabaseDefinition row,
+        Func<bool> hasBegun,
+        bool isMaintained,
+        MoveCommands moves,
+        Action progressed,
+        CancellationToken cancellationToken
+    )
     {
         var context = await contextOf((PostgresDefinition)row, cancellationToken) with { Moves = moves };
         var isEarly = !hasBegun();
         if (isEarly)
         {
-            if (!isMaintained) await new FormerServer(context).PutBackAsync(cancellationToken);
+            if (!isMaintained)
+                await new FormerServer(context).PutBackAsync(cancellationToken);
             // What the node remembers is about a former database of that name.
             context.Memory.BeginAnew();
             context.Settings.Forget();
@@ -28,10 +34,17 @@ internal sealed class PostgresServers(Func<PostgresDefinition, CancellationToken
         _ = BestEffort.Do(() => KeptData.SetAsideUnrecorded(context));
         if (KeptData.Unrecorded(context) is [_, ..] folders)
         {
-            context.Notice($"{context.Database}: drcm has no record of {string.Join(", ", folders)}, "
-                + "and never deletes what it has not recorded");
+            context.Notice(
+                $"{context.Database}: drcm has no record of {string.Join(", ", folders)}, "
+                    + "and never deletes what it has not recorded"
+            );
         }
-        return new PostgresDriver(context) { Progressed = progressed, IsMaintained = isMaintained, IsOpenedBeforeInit = isEarly };
+        return new PostgresDriver(context)
+        {
+            Progressed = progressed,
+            IsMaintained = isMaintained,
+            IsOpenedBeforeInit = isEarly,
+        };
     }
 
     /// <summary>Receives the nickname of a database, see <see cref="GiveUpReplica"/>.</summary>
@@ -44,7 +57,8 @@ internal sealed class PostgresServers(Func<PostgresDefinition, CancellationToken
         try
         {
             var files = await new DatabaseSearch().FindAsync(row.Cluster, CancellationToken.None);
-            if (Postmaster.Of(files)?.IsOwn(files) == true) await new DatabaseServer(files).StopAtOnceAsync();
+            if (Postmaster.Of(files)?.IsOwn(files) == true)
+                await new DatabaseServer(files).StopAtOnceAsync();
         }
         catch (DatabaseException)
         {

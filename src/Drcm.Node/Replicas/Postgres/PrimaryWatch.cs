@@ -29,7 +29,8 @@ internal sealed class PrimaryWatch : IPrimaryWatch
     public PrimaryWatch(PrimaryTable table, Action<string> notice)
     {
         (_table, _notice) = (table, notice);
-        foreach (var place in Places.Where(place => table.ServerAt(place) != 0)) Begin(place);
+        foreach (var place in Places.Where(place => table.ServerAt(place) != 0))
+            Begin(place);
     }
 
     private static IEnumerable<int> Places => Enumerable.Range(0, PrimaryTable.Places);
@@ -38,7 +39,8 @@ internal sealed class PrimaryWatch : IPrimaryWatch
     {
         lock (_lock)
         {
-            if (_isEnded) return;
+            if (_isEnded)
+                return;
             _table.LeasedUntil = PrimaryDeadline.LeasedUntil(_table.LeasedUntil, end, MonotonicClock.Now);
         }
     }
@@ -47,14 +49,19 @@ internal sealed class PrimaryWatch : IPrimaryWatch
     {
         lock (_lock)
         {
-            if (_isEnded) return;
+            if (_isEnded)
+                return;
             // A mistake in the program ends the daemon.
-            if (_watches.FirstOrDefault(watch => watch.IsFaulted) is { } failed) throw failed.Exception!;
+            if (_watches.FirstOrDefault(watch => watch.IsFaulted) is { } failed)
+                throw failed.Exception!;
             var listed = Places.FirstOrDefault(place => _table.ServerAt(place) == server, -1);
-            if (listed >= 0 && !needsBacking) _table.Free(listed);
-            if (listed >= 0 || !needsBacking || ProcessStat.Of(server) is not { } process) return;
+            if (listed >= 0 && !needsBacking)
+                _table.Free(listed);
+            if (listed >= 0 || !needsBacking || ProcessStat.Of(server) is not { } process)
+                return;
             // Without a free place, the next look tries again.
-            if (Array.FindIndex(_watches, watch => watch.IsCompleted) is not (>= 0 and var free)) return;
+            if (Array.FindIndex(_watches, watch => watch.IsCompleted) is not (>= 0 and var free))
+                return;
             _table.List(free, process, MonotonicClock.Now);
             Begin(free);
         }
@@ -65,7 +72,8 @@ internal sealed class PrimaryWatch : IPrimaryWatch
     {
         lock (_lock)
         {
-            if (_isEnded) return;
+            if (_isEnded)
+                return;
             _isEnded = true;
         }
         await _end.CancelAsync();
@@ -88,27 +96,33 @@ internal sealed class PrimaryWatch : IPrimaryWatch
             var leased = _table.LeasedUntil - now;
             if (asked.IsCompleted)
             {
-                if (await asked) _table.Confirm(place, now);
-                asked = leased > TimeSpan.Zero
-                    ? CloseAsync(probe)
-                    : Task.Run(() => probe.IsConfirmedAsync(end), CancellationToken.None);
+                if (await asked)
+                    _table.Confirm(place, now);
+                asked =
+                    leased > TimeSpan.Zero
+                        ? CloseAsync(probe)
+                        : Task.Run(() => probe.IsConfirmedAsync(end), CancellationToken.None);
             }
             if (deadline.IsDue(now, _table.BackedUntil(place)) && _table.Stop(place))
             {
-                _notice($"the primary of PostgreSQL (process {server}) is stopped: this node has no lease, and too few "
-                    + "replicas confirm its commits, so another node may have taken over. It returns by itself when "
-                    + "this node reaches the cluster again");
+                _notice(
+                    $"the primary of PostgreSQL (process {server}) is stopped: this node has no lease, and too few "
+                        + "replicas confirm its commits, so another node may have taken over. It returns by itself when "
+                        + "this node reaches the cluster again"
+                );
                 await UntilEndedAsync(place, end);
             }
             await PauseAsync(leased, end);
         }
-        if (!end.IsCancellationRequested) _table.Free(place);
+        if (!end.IsCancellationRequested)
+            _table.Free(place);
         _ = asked.ContinueWith(_ => CloseAsync(probe), TaskScheduler.Default);
     }
 
     private async Task UntilEndedAsync(int place, CancellationToken end)
     {
-        while (!end.IsCancellationRequested && _table.IsRunning(place)) await PauseAsync(TimeSpan.Zero, end);
+        while (!end.IsCancellationRequested && _table.IsRunning(place))
+            await PauseAsync(TimeSpan.Zero, end);
     }
 
     /// <summary>A session would take one of the few places that PostgreSQL reserves for superusers.</summary>
@@ -121,6 +135,7 @@ internal sealed class PrimaryWatch : IPrimaryWatch
     private static async Task PauseAsync(TimeSpan leased, CancellationToken end)
     {
         var ticks = Math.Clamp(leased.Ticks, PrimaryDeadline.ProbeInterval.Ticks, PollIntervalMax.Ticks);
-        await Task.Delay(new TimeSpan(ticks), TimeProvider.System, end).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await Task.Delay(new TimeSpan(ticks), TimeProvider.System, end)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 }

@@ -18,7 +18,12 @@ namespace Drcm.Node.Replicas.Postgres;
 /// changes, unless its own row does.</param>
 /// <param name="notice">Receives what an administrator should know.</param>
 internal sealed class ReplicaContexts(
-    NodeId self, string spool, KeyRing keys, Func<ClusterDefinition> configured, Action<string> notice)
+    NodeId self,
+    string spool,
+    KeyRing keys,
+    Func<ClusterDefinition> configured,
+    Action<string> notice
+)
 {
     private const string DirectoryName = "postgres";
 
@@ -44,7 +49,8 @@ internal sealed class ReplicaContexts(
     /// <summary>These four are as in <see cref="ReplicaContext"/>, with the nickname of the database first.</summary>
     public Func<string, bool> MayGiveUp { get; init; } = _ => false;
 
-    public Func<string, Task<ReplicaReport[]>> ReplicaReports { get; init; } = _ => Task.FromResult<ReplicaReport[]>([]);
+    public Func<string, Task<ReplicaReport[]>> ReplicaReports { get; init; } =
+        _ => Task.FromResult<ReplicaReport[]>([]);
 
     public Action<string, string> Deleted { get; init; } = (_, _) => { };
 
@@ -62,7 +68,8 @@ internal sealed class ReplicaContexts(
         await new UpgradeStateFile(Memory(name)).TakeOverAsync(row, Safety, text => notice($"{name}: {text}"));
         if (IsCopied(name) && await EmptyCluster.OfAsync(row.Cluster, cancellationToken) is { } missing)
         {
-            if (Memory(name).WhyMissing(missing.Name, missing.State) is { } why) throw new DatabaseException(why);
+            if (Memory(name).WhyMissing(missing.Name, missing.State) is { } why)
+                throw new DatabaseException(why);
             await missing.CreateAsync(cancellationToken);
         }
         var files = await _search.FindAsync(row.Cluster, cancellationToken);
@@ -80,8 +87,13 @@ internal sealed class ReplicaContexts(
         var name = row.Id.Nickname;
         WantedSlots Slots() => WantedSlots.Of(Present(row), files.Version);
         return new ReplicaContext(
-            name, files, Memory(name), node => AddressOf(node, Present(row), files.Port), configured().Timing.DeadAfter,
-            notice)
+            name,
+            files,
+            Memory(name),
+            node => AddressOf(node, Present(row), files.Port),
+            configured().Timing.DeadAfter,
+            notice
+        )
         {
             Self = self,
             IsDown = IsDown,
@@ -113,7 +125,8 @@ internal sealed class ReplicaContexts(
         {
             _ = BestEffort.Do(
                 () => KeptData.Migrate(Safety, record, Time.GetUtcNow()),
-                why => notice($"the status does not name the folders in {record} yet: {why}"));
+                why => notice($"the status does not name the folders in {record} yet: {why}")
+            );
         }
         Safety.InUse.Add(path => KeptData.WhyNeeded(Safety, LiveData(), path));
         Safety.Deleted += (subject, path) =>
@@ -125,8 +138,11 @@ internal sealed class ReplicaContexts(
 
     public Agreement AgreementOf(string database) => new(PathOf(database), Time);
 
-    private IEnumerable<string> LiveData() => configured().Resources.OfType<PostgresDefinition>()
-        .Select(row => _found.GetValueOrDefault(row.Cluster)).OfType<string>();
+    private IEnumerable<string> LiveData() =>
+        configured()
+            .Resources.OfType<PostgresDefinition>()
+            .Select(row => _found.GetValueOrDefault(row.Cluster))
+            .OfType<string>();
 
     /// <summary>Also of rows that do not list this node: the site may run them here by itself.</summary>
     private async Task<string[]> OtherFoldersAsync(ResourceId own, CancellationToken cancellationToken)
@@ -135,7 +151,8 @@ internal sealed class ReplicaContexts(
         List<string> folders = [.. definition.Replications.Select(row => row.Directory)];
         foreach (var row in definition.Resources.OfType<PostgresDefinition>().Where(row => row.Id != own))
         {
-            if (await _search.DataOfAsync(row.Cluster, cancellationToken) is { } data) folders.Add(data);
+            if (await _search.DataOfAsync(row.Cluster, cancellationToken) is { } data)
+                folders.Add(data);
         }
         return [.. folders];
     }
@@ -146,14 +163,18 @@ internal sealed class ReplicaContexts(
     /// <summary>All copies of a database have the same port, because clients reach each of them through one address.</summary>
     private PrimaryAddress AddressOf(NodeId node, PostgresDefinition row, int port)
     {
-        foreach (var known in configured().Nodes) _known[known.Id] = known;
-        if (!_known.ContainsKey(node) && FormerNodes.Find(spool, node) is { } former) _known[node] = former;
+        foreach (var known in configured().Nodes)
+            _known[known.Id] = known;
+        if (!_known.ContainsKey(node) && FormerNodes.Find(spool, node) is { } former)
+            _known[node] = former;
         return _known.TryGetValue(node, out var host)
             ? new(host.KeepAliveAddresses[0], port, PrimaryAddress.Role, keys.PasswordOf(row.Id.Nickname))
             {
                 Tls = TlsDemand.Of(row, host.Hostname),
             }
-            : throw new DatabaseException($"{node} has the primary, but is no longer in cm.cfg; this node waits for the next primary");
+            : throw new DatabaseException(
+                $"{node} has the primary, but is no longer in cm.cfg; this node waits for the next primary"
+            );
     }
 
     /// <summary>The nodes that are listed for the database. The route decides from which of its addresses a node
@@ -172,5 +193,8 @@ internal sealed class ReplicaContexts(
     private ReplicaStateFile Memory(string database) => new(PathOf(database), self);
 
     private string PathOf(string database) =>
-        Path.Combine(Directory.CreateDirectory(Path.Combine(spool, DirectoryName)).FullName, Uri.EscapeDataString(database));
+        Path.Combine(
+            Directory.CreateDirectory(Path.Combine(spool, DirectoryName)).FullName,
+            Uri.EscapeDataString(database)
+        );
 }

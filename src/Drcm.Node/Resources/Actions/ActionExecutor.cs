@@ -16,7 +16,14 @@ namespace Drcm.Node.Resources.Actions;
 /// <param name="workOf">What this node does itself for a resource, besides running its script.</param>
 /// <param name="turn">Length of a turn in <see cref="ScriptTurns"/>; null: the default.</param>
 internal sealed partial class ActionExecutor(
-    NodeId self, ScriptRunner runner, Func<ResourceDefinition, ResourceWork> workOf, StartedGroups groups, ResourceLogs logs, ILogger<ActionExecutor> logger, TimeSpan? turn = null)
+    NodeId self,
+    ScriptRunner runner,
+    Func<ResourceDefinition, ResourceWork> workOf,
+    StartedGroups groups,
+    ResourceLogs logs,
+    ILogger<ActionExecutor> logger,
+    TimeSpan? turn = null
+)
 {
     private readonly ScriptTurns _turns = new(runner, turn ?? ScriptTurns.Turn);
 
@@ -37,23 +44,48 @@ internal sealed partial class ActionExecutor(
     private readonly LoginShells _logins = new(self, runner);
 
     private readonly ShutdownOrder _shutdown = new(self, ControlGroups.Unit, words => runner.RunAsync(
-        new ScriptCall { Resource = default, Action = ScriptAction.Status, Context = new ScriptContext(self, LogIndex.None, "orders a shutdown of the host"), Words = words, Timeout = StatusLimit },
-        CancellationToken.None));
+            new ScriptCall
+            {
+                Resource = default,
+                Action = ScriptAction.Status,
+                Context = new ScriptContext(self, LogIndex.None, "orders a shutdown of the host"),
+                Words = words,
+                Timeout = StatusLimit,
+            },
+            CancellationToken.None
+        ));
 
     /// <summary>Rows that name the same unit in different ways.</summary>
-    public UnitAliases Aliases { get; } = new(async words => (await runner.RunAsync(
-        new ScriptCall
-        {
-            Resource = default, Action = ScriptAction.Status, Words = words, Timeout = StatusLimit,
-            Context = new ScriptContext(self, LogIndex.None, "compares the names of units"),
-        },
-        CancellationToken.None)).Output);
+    public UnitAliases Aliases { get; } =
+        new(async words =>
+            (
+                await runner.RunAsync(
+                    new ScriptCall
+                    {
+                        Resource = default,
+                        Action = ScriptAction.Status,
+                        Words = words,
+                        Timeout = StatusLimit,
+                        Context = new ScriptContext(self, LogIndex.None, "compares the names of units"),
+                    },
+                    CancellationToken.None
+                )
+            ).Output
+        );
 
     private readonly ConcurrentDictionary<long, CancellationTokenSource> _running = new();
 
-    private ResourceProbe Probe => new(async (call, cancellationToken) => await runner.RunAsync(await _logins.PrepareAsync(call, cancellationToken), cancellationToken));
+    private ResourceProbe Probe =>
+        new(
+            async (call, cancellationToken) =>
+                await runner.RunAsync(await _logins.PrepareAsync(call, cancellationToken), cancellationToken)
+        );
 
-    private ResourceProbe PatientProbe => new(async (call, cancellationToken) => await _patientTurns.RunAsync(await _logins.PrepareAsync(call, cancellationToken), cancellationToken));
+    private ResourceProbe PatientProbe =>
+        new(
+            async (call, cancellationToken) =>
+                await _patientTurns.RunAsync(await _logins.PrepareAsync(call, cancellationToken), cancellationToken)
+        );
 
     private readonly CustomScripts _site = new(r => workOf(r).Probe());
 
@@ -76,7 +108,11 @@ internal sealed partial class ActionExecutor(
     public void Prepare(ResourceDefinition resource)
     {
         workOf(resource).Prepare();
-        if (resource is ApplicationDefinition && ResourceCalls.For(resource, ScriptAction.Start, new ScriptContext(self, LogIndex.None, "")) is { } call) _logins.Read(call);
+        if (
+            resource is ApplicationDefinition
+            && ResourceCalls.For(resource, ScriptAction.Start, new ScriptContext(self, LogIndex.None, "")) is { } call
+        )
+            _logins.Read(call);
     }
 
     /// <summary>Does not throw if a script fails. Cancelling ends the action as <see cref="Kill"/> does.</summary>
@@ -96,12 +132,24 @@ internal sealed partial class ActionExecutor(
         {
             // Leaves the thread of the node loop: the next steps wait for the kernel, files and scripts.
             await Task.Yield();
-            var whyNot = request.Kind == ActionKind.Look ? null : await _unfinished.EndAsync(
-                request, request.Kind == ActionKind.Stop ? cancellationToken : killed.Token);
-            if (request.Kind == ActionKind.Start) whyNot ??= await WhyNotStartAsync(request, killed.Token);
-            if (whyNot is not null) return new ActionResult(request.Id, killed.IsCancellationRequested
-                ? ActionOutcome.Killed
-                : ActionOutcome.Failed, whyNot) { HasBegun = false };
+            var whyNot =
+                request.Kind == ActionKind.Look
+                    ? null
+                    : await _unfinished.EndAsync(
+                        request,
+                        request.Kind == ActionKind.Stop ? cancellationToken : killed.Token
+                    );
+            if (request.Kind == ActionKind.Start)
+                whyNot ??= await WhyNotStartAsync(request, killed.Token);
+            if (whyNot is not null)
+                return new ActionResult(
+                    request.Id,
+                    killed.IsCancellationRequested ? ActionOutcome.Killed : ActionOutcome.Failed,
+                    whyNot
+                )
+                {
+                    HasBegun = false,
+                };
             var result = request.Kind switch
             {
                 ActionKind.Start => await StartAsync(request, killed.Token),
@@ -111,7 +159,8 @@ internal sealed partial class ActionExecutor(
             };
             if (killed.IsCancellationRequested && request.Kind != ActionKind.Stop)
                 return result with { Outcome = ActionOutcome.Killed };
-            if (request.Kind == ActionKind.Start && result.Outcome == ActionOutcome.Succeeded) _ = AnnounceAsync(request.Resource, cancellationToken);
+            if (request.Kind == ActionKind.Start && result.Outcome == ActionOutcome.Succeeded)
+                _ = AnnounceAsync(request.Resource, cancellationToken);
             return result;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
@@ -126,7 +175,8 @@ internal sealed partial class ActionExecutor(
 
     public void Kill(long actionId)
     {
-        if (!_running.TryGetValue(actionId, out var killed)) return;
+        if (!_running.TryGetValue(actionId, out var killed))
+            return;
         try
         {
             killed.Cancel();
@@ -153,10 +203,15 @@ internal sealed partial class ActionExecutor(
         }
         _logins.Forget(request.Resource.Id);
         // Another call of the start program would start a second copy of the application.
-        if (request.Resource is ApplicationDefinition { AnswersStatus: true } && (await Probe.AskAsync(request.Resource, Context(request), StatusLimit, cancellationToken)).State == ProbeState.Active)
+        if (
+            request.Resource is ApplicationDefinition { AnswersStatus: true }
+            && (await Probe.AskAsync(request.Resource, Context(request), StatusLimit, cancellationToken)).State
+                == ProbeState.Active
+        )
             return new ActionResult(request.Id, ActionOutcome.Succeeded, "it ran already");
         var result = await CallAsync(request, ScriptAction.Start, cancellationToken);
-        if (result.Outcome != ActionOutcome.Succeeded || !CanSee(request.Resource)) return result;
+        if (result.Outcome != ActionOutcome.Succeeded || !CanSee(request.Resource))
+            return result;
         var seen = await SeeAsync(request, cancellationToken);
         if (!_site.IsHere(request.Resource, seen, isStart: true))
             return new ActionResult(request.Id, ActionOutcome.Failed, $"the script reported success, but {seen.Why}");
@@ -166,7 +221,8 @@ internal sealed partial class ActionExecutor(
 
     private async Task AnnounceAsync(ResourceDefinition resource, CancellationToken cancellationToken)
     {
-        if (await workOf(resource).AnnounceAsync(cancellationToken) is { } warning) LogNotAnnounced(warning);
+        if (await workOf(resource).AnnounceAsync(cancellationToken) is { } warning)
+            LogNotAnnounced(warning);
     }
 
     private async Task<ActionResult> MonitorAsync(ActionRequest request, CancellationToken cancellationToken)
@@ -178,13 +234,16 @@ internal sealed partial class ActionExecutor(
             var watched = await CallAsync(request, ScriptAction.Watch, cancellationToken);
             return watched with
             {
-                HasCrashed = watched.Outcome == ActionOutcome.Succeeded
+                HasCrashed =
+                    watched.Outcome == ActionOutcome.Succeeded
                     && await _main.Crashes.HasCrashedAsync(request.Resource.Id, cancellationToken),
             };
         }
         var seen = await SeeAsync(request, cancellationToken);
-        if (_site.IsHere(request.Resource, seen, isStart: false) && seen.State != ProbeState.Active) return new ActionResult(request.Id, ActionOutcome.Succeeded, "");
-        if (seen.IsEdited) return new ActionResult(request.Id, ActionOutcome.Succeeded, seen.Why) { IsEdited = true };
+        if (_site.IsHere(request.Resource, seen, isStart: false) && seen.State != ProbeState.Active)
+            return new ActionResult(request.Id, ActionOutcome.Succeeded, "");
+        if (seen.IsEdited)
+            return new ActionResult(request.Id, ActionOutcome.Succeeded, seen.Why) { IsEdited = true };
         if (workOf(request.Resource).WhyRemoved(seen) is { } why)
             return new ActionResult(request.Id, ActionOutcome.Removed, why);
         return seen.State == ProbeState.Active
@@ -198,9 +257,17 @@ internal sealed partial class ActionExecutor(
     {
         if (!request.Resource.Id.Kind.CanBeSeen())
         {
-            var answer = await PatientProbe.AskAsync(request.Resource, Context(request), StatusLimit, cancellationToken);
+            var answer = await PatientProbe.AskAsync(
+                request.Resource,
+                Context(request),
+                StatusLimit,
+                cancellationToken
+            );
             if (answer.State != ProbeState.Active)
-                return new ActionResult(request.Id, ActionOutcome.Failed, "") { IsKnown = answer.State != ProbeState.Unknown };
+                return new ActionResult(request.Id, ActionOutcome.Failed, "")
+                {
+                    IsKnown = answer.State != ProbeState.Unknown,
+                };
             var triggers = await _triggers.OfAsync(request.Resource, Context(request), cancellationToken);
             return new ActionResult(request.Id, ActionOutcome.Succeeded, "") { Triggers = triggers };
         }
@@ -210,7 +277,11 @@ internal sealed partial class ActionExecutor(
             : new ActionResult(request.Id, ActionOutcome.Succeeded, seen.Why);
     }
 
-    private async Task<ActionResult> CallAsync(ActionRequest request, ScriptAction action, CancellationToken cancellationToken)
+    private async Task<ActionResult> CallAsync(
+        ActionRequest request,
+        ScriptAction action,
+        CancellationToken cancellationToken
+    )
     {
         var resource = request.Resource;
         if (action is ScriptAction.Start or ScriptAction.Stop)
@@ -221,9 +292,12 @@ internal sealed partial class ActionExecutor(
             resource = step.Script;
         }
         var call = ResourceCalls.For(resource, action, Context(request));
-        if (call is null) return new ActionResult(request.Id, ActionOutcome.Succeeded, "");
-        if (await _agents.TimeoutAsync(resource, action) is { } advised) call = call with { Timeout = advised };
-        if (request.Limit is { } limit) call = call with { Timeout = limit < call.Timeout ? limit : call.Timeout, Grace = TimeSpan.Zero };
+        if (call is null)
+            return new ActionResult(request.Id, ActionOutcome.Succeeded, "");
+        if (await _agents.TimeoutAsync(resource, action) is { } advised)
+            call = call with { Timeout = advised };
+        if (request.Limit is { } limit)
+            call = call with { Timeout = limit < call.Timeout ? limit : call.Timeout, Grace = TimeSpan.Zero };
         var isAcquiring = action is ScriptAction.Start or ScriptAction.Watch;
         call = request.Limit is null ? await _logins.PrepareAsync(call, cancellationToken) : _logins.PrepareNow(call);
         call = call with
@@ -233,17 +307,23 @@ internal sealed partial class ActionExecutor(
             // The script waits until its process group is recorded. A release has no time for that.
             IsHeld = request.Limit is null,
         };
-        var result = await (isAcquiring ? TurnsOf(request.Resource).RunAsync(call, cancellationToken) : runner.RunAsync(call, cancellationToken));
+        var result = await (
+            isAcquiring
+                ? TurnsOf(request.Resource).RunAsync(call, cancellationToken)
+                : runner.RunAsync(call, cancellationToken)
+        );
         logs.Append(call, result);
         groups.Tidy(request.Resource.Id, isAcquiring && result.Succeeded ? request.Resource : null);
-        if (isAcquiring && result.Succeeded) await FollowAsync(request, cancellationToken);
+        if (isAcquiring && result.Succeeded)
+            await FollowAsync(request, cancellationToken);
         return Told(request, result);
     }
 
     private void Begun(ActionRequest request, ProcessGroup group, GroupWork work)
     {
         groups.Remember(request.Resource.Id, group, work);
-        if (!request.Resource.Id.Kind.CanBeSeen() && work is GroupWork.Start or GroupWork.Watch) ControlGroups.Hold(group);
+        if (!request.Resource.Id.Kind.CanBeSeen() && work is GroupWork.Start or GroupWork.Watch)
+            ControlGroups.Hold(group);
     }
 
     /// <summary>Starts to follow the main processes before the result is reported, so that any later end is noticed. Services without a monitor are not
@@ -252,39 +332,48 @@ internal sealed partial class ActionExecutor(
     {
         var resource = request.Resource;
         var hasMonitor = resource.ScriptFor(ScriptAction.Watch) is not null;
-        if (Exits is null || resource.Id.Kind.CanBeSeen() || Exits.IsFollowing(resource.Id)) return;
-        if (!hasMonitor && resource is not ApplicationDefinition) return;
+        if (Exits is null || resource.Id.Kind.CanBeSeen() || Exits.IsFollowing(resource.Id))
+            return;
+        if (!hasMonitor && resource is not ApplicationDefinition)
+            return;
         // If nothing is found now, for example because systemd is slow to answer, the search is repeated after the next monitor.
-        if (await _main.OfAsync(resource, Context(request), cancellationToken) is { Count: > 0 } processes) Exits.Follow(resource.Id, processes, isAsked: !hasMonitor);
+        if (await _main.OfAsync(resource, Context(request), cancellationToken) is { Count: > 0 } processes)
+            Exits.Follow(resource.Id, processes, isAsked: !hasMonitor);
     }
 
-    private static GroupWork WorkOf(ScriptAction action) => action switch
-    {
-        ScriptAction.Start => GroupWork.Start,
-        ScriptAction.Watch => GroupWork.Watch,
-        ScriptAction.Stop => GroupWork.Stop,
-        ScriptAction.Status or ScriptAction.CatchUp or ScriptAction.Push => GroupWork.Job,
-    };
+    private static GroupWork WorkOf(ScriptAction action) =>
+        action switch
+        {
+            ScriptAction.Start => GroupWork.Start,
+            ScriptAction.Watch => GroupWork.Watch,
+            ScriptAction.Stop => GroupWork.Stop,
+            ScriptAction.Status or ScriptAction.CatchUp or ScriptAction.Push => GroupWork.Job,
+        };
 
     private static ActionResult Told(ActionRequest request, ScriptResult result)
     {
         var told = result switch
         {
-            { Succeeded: true } => new ActionResult(request.Id, ActionOutcome.Succeeded, "") { Degraded = result.Degraded },
+            { Succeeded: true } => new ActionResult(request.Id, ActionOutcome.Succeeded, "")
+            {
+                Degraded = result.Degraded,
+            },
             { TimedOut: true } => new ActionResult(request.Id, ActionOutcome.TimedOut, result.Summary),
             _ => new ActionResult(request.Id, ActionOutcome.Failed, result.Summary),
         };
         return told with { HasBegun = result.HasStarted, IsFinal = result.IsFinal };
     }
 
-    private ScriptTurns TurnsOf(ResourceDefinition resource) => resource.Id.Kind.IsAlwaysExclusive() ? _quickTurns : _turns;
+    private ScriptTurns TurnsOf(ResourceDefinition resource) =>
+        resource.Id.Kind.IsAlwaysExclusive() ? _quickTurns : _turns;
 
-    private static bool CanSee(ResourceDefinition resource) => resource.Probe == ProbeKind.Script || resource.Id.Kind.CanBeSeen();
+    private static bool CanSee(ResourceDefinition resource) =>
+        resource.Probe == ProbeKind.Script || resource.Id.Kind.CanBeSeen();
 
     private Task<ProbeResult> SeeAsync(ActionRequest request, CancellationToken cancellationToken) =>
         request.Resource.Probe == ProbeKind.Script && request.Resource.ScriptFor(ScriptAction.Status) is not null
-        ? Probe.AskAsync(request.Resource, Context(request), request.Resource.MonitorTimeout, cancellationToken)
-        : workOf(request.Resource).ProbeAsync();
+            ? Probe.AskAsync(request.Resource, Context(request), request.Resource.MonitorTimeout, cancellationToken)
+            : workOf(request.Resource).ProbeAsync();
 
     [LoggerMessage(2200, LogLevel.Warning, "{Warning}")]
     private partial void LogNotAnnounced(string warning);

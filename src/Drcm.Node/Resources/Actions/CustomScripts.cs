@@ -28,7 +28,8 @@ internal sealed class CustomScripts(Func<ResourceDefinition, ProbeResult> look)
             _unseen.TryRemove(resource.Id, out _);
             return seen.State == ProbeState.Active;
         }
-        if (isStart) _unseen[resource.Id] = 0;
+        if (isStart)
+            _unseen[resource.Id] = 0;
         return _unseen.ContainsKey(resource.Id);
     }
 
@@ -37,15 +38,22 @@ internal sealed class CustomScripts(Func<ResourceDefinition, ProbeResult> look)
     /// <returns>Why the resource cannot start; null: it can.</returns>
     public async Task<string?> AwaitFilesystemsAsync(ResourceDefinition resource, CancellationToken cancellationToken)
     {
-        if (_topology is not { } topology || !topology.After.TryGetValue(resource.Id, out var before)) return null;
+        if (_topology is not { } topology || !topology.After.TryGetValue(resource.Id, out var before))
+            return null;
         var began = MonotonicClock.Now;
-        foreach (var filesystem in before.Where(b => b.Kind == ResourceKind.Filesystem).Select(b => topology.Resources[b]))
+        foreach (
+            var filesystem in before.Where(b => b.Kind == ResourceKind.Filesystem).Select(b => topology.Resources[b])
+        )
         {
             while (look(filesystem) is { State: not ProbeState.Active } seen && BuiltInScript.IsCustom(filesystem))
             {
-                if (cancellationToken.IsCancellationRequested || MonotonicClock.Now - began > resource.StartTimeout.Time)
+                if (
+                    cancellationToken.IsCancellationRequested
+                    || MonotonicClock.Now - began > resource.StartTimeout.Time
+                )
                     return $"{filesystem.Id} has started, but {seen.Why}";
-                await Task.Delay(PollInterval, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                await Task.Delay(PollInterval, cancellationToken)
+                    .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
         }
         return null;

@@ -28,7 +28,8 @@ internal sealed class ExitMonitor<T> : IDisposable
     /// <summary>True while the processes of the resource are followed and none has ended.</summary>
     public bool IsFollowing(T resource)
     {
-        lock (_lock) return _followed.ContainsKey(resource);
+        lock (_lock)
+            return _followed.ContainsKey(resource);
     }
 
     /// <param name="isAsked">True if <see cref="HasFailedAsync"/> will be called when the processes have ended.</param>
@@ -38,13 +39,16 @@ internal sealed class ExitMonitor<T> : IDisposable
         lock (_lock)
         {
             Remove(resource);
-            if (isAsked) _ended.TryAdd(resource, []);
+            if (isAsked)
+                _ended.TryAdd(resource, []);
             var room = ProcessesMax - _followed.Values.Sum(d => d.Length);
             _followed[resource] = followed = [.. processes.Take(room).Select(Posix.PidFdOpen).Where(d => !d.IsInvalid)];
-            if (_thread is null && !_isEnding) (_thread = new Thread(Run) { IsBackground = true, Name = "exit monitor" }).Start();
+            if (_thread is null && !_isEnding)
+                (_thread = new Thread(Run) { IsBackground = true, Name = "exit monitor" }).Start();
         }
         // A process may have ended before its descriptor was opened.
-        if (processes.Any(p => ProcessStat.Of(p) is not { IsAlive: true })) Tell(resource, followed);
+        if (processes.Any(p => ProcessStat.Of(p) is not { IsAlive: true }))
+            Tell(resource, followed);
         _wake.Ring();
     }
 
@@ -53,7 +57,8 @@ internal sealed class ExitMonitor<T> : IDisposable
         lock (_lock)
         {
             Remove(resource);
-            if (_ended.Remove(resource, out var ended)) Close(ended);
+            if (_ended.Remove(resource, out var ended))
+                Close(ended);
         }
         _wake.Ring();
     }
@@ -63,24 +68,29 @@ internal sealed class ExitMonitor<T> : IDisposable
     public async Task<(bool? HasFailed, string How)> HasFailedAsync(T resource, CancellationToken cancellationToken)
     {
         Descriptor[] ended;
-        lock (_lock) ended = _ended.TryGetValue(resource, out var all) ? [.. all] : [];
+        lock (_lock)
+            ended = _ended.TryGetValue(resource, out var all) ? [.. all] : [];
         ProcessExit? last = null;
         foreach (var process in ended)
         {
-            if (last is not { IsFailure: true } && await ProcessExit.OfAsync(process, cancellationToken) is { } exit) last = exit;
+            if (last is not { IsFailure: true } && await ProcessExit.OfAsync(process, cancellationToken) is { } exit)
+                last = exit;
         }
         return (last?.IsFailure, last?.ToString() ?? "");
     }
 
     public void Dispose()
     {
-        lock (_lock) _isEnding = true;
+        lock (_lock)
+            _isEnding = true;
         _wake.Ring();
         _thread?.Join();
         lock (_lock)
         {
-            foreach (var resource in _followed.Keys.ToArray()) Remove(resource);
-            foreach (var ended in _ended.Values) Close(ended);
+            foreach (var resource in _followed.Keys.ToArray())
+                Remove(resource);
+            foreach (var ended in _ended.Values)
+                Close(ended);
             _ended.Clear();
         }
         _wake.Dispose();
@@ -91,15 +101,22 @@ internal sealed class ExitMonitor<T> : IDisposable
         while (!_isEnding)
         {
             KeyValuePair<T, Descriptor[]>[] followed;
-            lock (_lock) followed = [.. _followed];
-            Posix.PollFd[] requests = [new(_wake), .. followed.SelectMany(f => f.Value).Select(d => new Posix.PollFd(d))];
-            fixed (Posix.PollFd* first = requests) _ = Posix.Poll(first, (nuint)requests.Length, -1);
+            lock (_lock)
+                followed = [.. _followed];
+            Posix.PollFd[] requests =
+            [
+                new(_wake),
+                .. followed.SelectMany(f => f.Value).Select(d => new Posix.PollFd(d)),
+            ];
+            fixed (Posix.PollFd* first = requests)
+                _ = Posix.Poll(first, (nuint)requests.Length, -1);
             ulong rung;
             _ = Posix.Read(_wake, (byte*)&rung, sizeof(ulong));
             var next = 1;
             foreach (var (resource, processes) in followed)
             {
-                if (requests.Skip(next).Take(processes.Length).Any(r => r.IsReady)) Tell(resource, processes);
+                if (requests.Skip(next).Take(processes.Length).Any(r => r.IsReady))
+                    Tell(resource, processes);
                 next += processes.Length;
             }
         }
@@ -110,7 +127,8 @@ internal sealed class ExitMonitor<T> : IDisposable
         lock (_lock)
         {
             // The resource may have been stopped meanwhile, or runs in other processes by now.
-            if (_followed.GetValueOrDefault(resource) != processes) return;
+            if (_followed.GetValueOrDefault(resource) != processes)
+                return;
             if (_ended.TryGetValue(resource, out var ended) && ended.Count + processes.Length <= EndedMax)
             {
                 _followed.Remove(resource);
@@ -126,11 +144,13 @@ internal sealed class ExitMonitor<T> : IDisposable
 
     private void Remove(T resource)
     {
-        if (_followed.Remove(resource, out var processes)) Close(processes);
+        if (_followed.Remove(resource, out var processes))
+            Close(processes);
     }
 
     private static void Close(IEnumerable<Descriptor> processes)
     {
-        foreach (var process in processes) process.Dispose();
+        foreach (var process in processes)
+            process.Dispose();
     }
 }

@@ -17,16 +17,24 @@ internal sealed class HostShutdown(bool isSystemd, Func<ImmutableArray<string>, 
     {
         var runner = new ScriptRunner();
         var context = new ScriptContext(self, LogIndex.None, "asks whether the host shuts down");
-        return new HostShutdown(Directory.Exists("/run/systemd/system"), async words => (await runner.RunAsync(
-            new ScriptCall
-            {
-                Resource = default, Action = ScriptAction.Status, Context = context, Words = words, Timeout = Timeout,
-            },
-            CancellationToken.None)).Output);
+        return new HostShutdown(Directory.Exists("/run/systemd/system"), async words => (
+                await runner.RunAsync(
+                    new ScriptCall
+                    {
+                        Resource = default,
+                        Action = ScriptAction.Status,
+                        Context = context,
+                        Words = words,
+                        Timeout = Timeout,
+                    },
+                    CancellationToken.None
+                )
+            ).Output);
     }
 
-    public async Task<bool> HasBegunAsync() => isSystemd
-        ? (await run(["systemctl", "is-system-running"])).Trim() == "stopping"
-        // The former and the present runlevel. 0 and 6 halt and reboot the host.
-        : (await run(["runlevel"])).Trim().Split(' ') is [_, "0" or "6"];
+    public async Task<bool> HasBegunAsync() =>
+        isSystemd
+            ? (await run(["systemctl", "is-system-running"])).Trim() == "stopping"
+            // The former and the present runlevel. 0 and 6 halt and reboot the host.
+            : (await run(["runlevel"])).Trim().Split(' ') is [_, "0" or "6"];
 }

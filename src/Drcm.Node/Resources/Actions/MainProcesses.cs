@@ -15,31 +15,51 @@ internal sealed class MainProcesses(NodeId self, StartedGroups groups, ScriptRun
     /// <summary>A large journal may have to be read from the disk.</summary>
     private static readonly TimeSpan JournalTimeout = TimeSpan.FromSeconds(5);
 
-    public UnitCrashes Crashes { get; } = new(async (words, cancellationToken) => (await runner.RunAsync(
-        new ScriptCall
-        {
-            Resource = default, Action = ScriptAction.Status, Words = [.. words], Timeout = JournalTimeout,
-            Context = new ScriptContext(self, LogIndex.None, "asks why a unit was restarted"),
-        },
-        cancellationToken)).Output);
+    public UnitCrashes Crashes { get; } =
+        new(
+            async (words, cancellationToken) =>
+                (
+                    await runner.RunAsync(
+                        new ScriptCall
+                        {
+                            Resource = default,
+                            Action = ScriptAction.Status,
+                            Words = [.. words],
+                            Timeout = JournalTimeout,
+                            Context = new ScriptContext(self, LogIndex.None, "asks why a unit was restarted"),
+                        },
+                        cancellationToken
+                    )
+                ).Output
+        );
 
     /// <summary>The processes that the start of the resource has left running, without their children. If it left none, the main process of the systemd unit.
     /// Empty: the end of the resource cannot be noticed.</summary>
-    public async Task<IReadOnlyCollection<int>> OfAsync(ResourceDefinition resource, ScriptContext context, CancellationToken cancellationToken)
+    public async Task<IReadOnlyCollection<int>> OfAsync(
+        ResourceDefinition resource,
+        ScriptContext context,
+        CancellationToken cancellationToken
+    )
     {
         var homes = groups.HomesOf(resource.Id);
         if (homes.Count > 0)
         {
             var held = homes.SelectMany(ControlGroups.ProcessesIn).ToHashSet();
-            var left = ProcessStat.All().Where(p => p.IsAlive && (held.Contains(p.Id) || homes.Any(h => ProcessGroups.IsMember(p, h)))).ToDictionary(p => p.Id);
+            var left = ProcessStat
+                .All()
+                .Where(p => p.IsAlive && (held.Contains(p.Id) || homes.Any(h => ProcessGroups.IsMember(p, h))))
+                .ToDictionary(p => p.Id);
             return [.. left.Values.Where(p => !left.ContainsKey(p.Parent)).Select(p => p.Id)];
         }
         // The directory is there only when systemd is the running init.
-        if (resource is not ServiceDefinition service || !Directory.Exists("/run/systemd/system")) return [];
+        if (resource is not ServiceDefinition service || !Directory.Exists("/run/systemd/system"))
+            return [];
         var unit = await ShowAsync([service.ServiceName]);
         // Debian's postgresql.service has no process, but one unit for each database, which is PartOf it.
-        if (unit is ([], [_, ..], _)) unit = await ShowAsync(unit.Parts);
-        if (unit.Processes.Length > 0) Crashes.Follow(resource.Id, unit.Invocations);
+        if (unit is ([], [_, ..], _))
+            unit = await ShowAsync(unit.Parts);
+        if (unit.Processes.Length > 0)
+            Crashes.Follow(resource.Id, unit.Invocations);
         return unit.Processes;
 
         async Task<(int[] Processes, string[] Parts, string[] Invocations)> ShowAsync(string[] units)
@@ -47,15 +67,29 @@ internal sealed class MainProcesses(NodeId self, StartedGroups groups, ScriptRun
             var result = await runner.RunAsync(
                 new ScriptCall
                 {
-                    Resource = resource.Id, Action = ScriptAction.Status, Context = context, Timeout = UnitTimeout,
+                    Resource = resource.Id,
+                    Action = ScriptAction.Status,
+                    Context = context,
+                    Timeout = UnitTimeout,
                     Words = ["systemctl", "show", "-p", "MainPID,ConsistsOf,InvocationID", "--", .. units],
                 },
-                cancellationToken);
-            var values = result.Succeeded ? result.Output.Split('\n').Select(line => line.Split('=', 2)).Where(l => l.Length == 2).ToLookup(l => l[0], l => l[1]) : null;
+                cancellationToken
+            );
+            var values = result.Succeeded
+                ? result
+                    .Output.Split('\n')
+                    .Select(line => line.Split('=', 2))
+                    .Where(l => l.Length == 2)
+                    .ToLookup(l => l[0], l => l[1])
+                : null;
             return (
-                [.. values?["MainPID"].Select(v => int.Parse(v, CultureInfo.InvariantCulture)).Where(id => id > 0) ?? []],
+                [
+                    .. values?["MainPID"].Select(v => int.Parse(v, CultureInfo.InvariantCulture)).Where(id => id > 0)
+                        ?? [],
+                ],
                 [.. values?["ConsistsOf"].SelectMany(v => v.Split(' ', StringSplitOptions.RemoveEmptyEntries)) ?? []],
-                [.. values?["InvocationID"].Where(id => id.Length > 0) ?? []]);
+                [.. values?["InvocationID"].Where(id => id.Length > 0) ?? []]
+            );
         }
     }
 }

@@ -13,13 +13,23 @@ internal sealed class OcfAgents(NodeId self, ScriptRunner runner)
     private const string StateDirectory = "/run/resource-agents";
 
     private const UnixFileMode StateMode =
-        UnixFileMode.StickyBit | UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute | UnixFileMode.GroupRead | UnixFileMode.GroupExecute | UnixFileMode.OtherRead | UnixFileMode.OtherExecute;
+        UnixFileMode.StickyBit
+        | UnixFileMode.UserRead
+        | UnixFileMode.UserWrite
+        | UnixFileMode.UserExecute
+        | UnixFileMode.GroupRead
+        | UnixFileMode.GroupExecute
+        | UnixFileMode.OtherRead
+        | UnixFileMode.OtherExecute;
 
-    private readonly ConcurrentDictionary<string, (DateTime ChangedAt, Task<OcfMetadata> Answer)> _known = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, (DateTime ChangedAt, Task<OcfMetadata> Answer)> _known = new(
+        StringComparer.Ordinal
+    );
 
     public void Follow(ClusterDefinition definition)
     {
-        foreach (var agent in definition.Resources.OfType<ScriptedDefinition>().Select(r => r.Agent).OfType<OcfAgent>()) _ = AskAsync(agent);
+        foreach (var agent in definition.Resources.OfType<ScriptedDefinition>().Select(r => r.Agent).OfType<OcfAgent>())
+            _ = AskAsync(agent);
     }
 
     /// <summary>Null: the agent may start the resource, or the resource has no agent.</summary>
@@ -35,9 +45,11 @@ internal sealed class OcfAgents(NodeId self, ScriptRunner runner)
         {
             ScriptAction.Start => resource.StartTimeout,
             ScriptAction.Stop => resource.StopTimeout,
-            ScriptAction.Watch or ScriptAction.Status or ScriptAction.CatchUp or ScriptAction.Push => resource.MonitorTimeout,
+            ScriptAction.Watch or ScriptAction.Status or ScriptAction.CatchUp or ScriptAction.Push =>
+                resource.MonitorTimeout,
         };
-        if (!limit.IsOpen || AgentOf(resource) is not { } agent || resource.ScriptFor(action) is not { } script) return null;
+        if (!limit.IsOpen || AgentOf(resource) is not { } agent || resource.ScriptFor(action) is not { } script)
+            return null;
         return (await AskAsync(agent)).TimeoutOf(script.Arguments[^1]);
     }
 
@@ -47,15 +59,20 @@ internal sealed class OcfAgents(NodeId self, ScriptRunner runner)
     {
         // For a missing file, this is a date long ago.
         var changedAt = File.GetLastWriteTimeUtc(agent.Path);
-        if (_known.TryGetValue(agent.Path, out var known) && known.ChangedAt == changedAt
-            && !(known.Answer is { IsCompletedSuccessfully: true, Result.Problem: not null })) return known.Answer;
+        if (
+            _known.TryGetValue(agent.Path, out var known)
+            && known.ChangedAt == changedAt
+            && !(known.Answer is { IsCompletedSuccessfully: true, Result.Problem: not null })
+        )
+            return known.Answer;
         var answer = RunAsync(agent);
         _known[agent.Path] = (changedAt, answer);
         return answer;
     }
 
     /// <summary>If this fails, an agent that needs the directory reports the problem itself.</summary>
-    private static void MakeStateDirectory() => BestEffort.Do(() => Directory.CreateDirectory(StateDirectory, StateMode));
+    private static void MakeStateDirectory() =>
+        BestEffort.Do(() => Directory.CreateDirectory(StateDirectory, StateMode));
 
     private async Task<OcfMetadata> RunAsync(OcfAgent agent)
     {
@@ -70,7 +87,8 @@ internal sealed class OcfAgents(NodeId self, ScriptRunner runner)
                 Environment = OcfCall.Common,
                 Timeout = OcfMetadata.Timeout,
             },
-            CancellationToken.None);
+            CancellationToken.None
+        );
         return OcfMetadata.Read(result.Killed ? null : result.ExitCode ?? -1, result.Output);
     }
 }

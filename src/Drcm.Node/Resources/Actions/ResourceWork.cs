@@ -20,21 +20,18 @@ internal class ResourceWork(ResourceDefinition resource)
     public virtual string? WhyNotStart() => null;
 
     /// <summary>The resource starts here soon. Begins what its start would have to wait for, and changes nothing.</summary>
-    public virtual void Prepare()
-    {
-    }
+    public virtual void Prepare() { }
 
     /// <summary>Before the first start: why the resource counts as started already, so that a start would do harm.
     /// Null: it has to be started.</summary>
     public virtual string? WhyStarted() => null;
 
     /// <summary>Starts or stops the resource in place of its script, or prepares it for the script.</summary>
-    public virtual Task<WorkStep> ActAsync(ScriptAction action, LogIndex token, CancellationToken cancellationToken) => Task.FromResult(WorkStep.ByScript(resource));
+    public virtual Task<WorkStep> ActAsync(ScriptAction action, LogIndex token, CancellationToken cancellationToken) =>
+        Task.FromResult(WorkStep.ByScript(resource));
 
     /// <summary>Called after a start and before a stop. Notes what will show whether the stop is complete.</summary>
-    public virtual void Remember()
-    {
-    }
+    public virtual void Remember() { }
 
     /// <summary>Runs after a start, in parallel with the next actions.</summary>
     /// <returns>A warning; null: none.</returns>
@@ -57,9 +54,10 @@ internal readonly record struct WorkStep(ShownText? Problem, ResourceDefinition?
     /// <summary>Another host uses the address, so it was not added.</summary>
     public bool IsConflict { get; init; }
 
-    public ActionOutcome Outcome => Problem is null
-        ? ActionOutcome.Succeeded
-        : IsConflict ? ActionOutcome.Conflicted : ActionOutcome.Failed;
+    public ActionOutcome Outcome =>
+        Problem is null ? ActionOutcome.Succeeded
+        : IsConflict ? ActionOutcome.Conflicted
+        : ActionOutcome.Failed;
 
     public static WorkStep ByScript(ResourceDefinition resource) => new(Problem: null, resource);
 }

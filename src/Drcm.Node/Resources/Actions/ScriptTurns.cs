@@ -23,7 +23,10 @@ internal sealed class ScriptTurns(ScriptRunner runner, TimeSpan turn)
         }
         catch (OperationCanceledException)
         {
-            return new ScriptResult(null, TimedOut: false, Killed: true, "killed before its turn", TimeSpan.Zero) { HasStarted = false };
+            return new ScriptResult(null, TimedOut: false, Killed: true, "killed before its turn", TimeSpan.Zero)
+            {
+                HasStarted = false,
+            };
         }
         var run = runner.RunAsync(call, cancellationToken);
         await Task.WhenAny(run, Task.Delay(turn, CancellationToken.None));

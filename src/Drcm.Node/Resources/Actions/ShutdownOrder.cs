@@ -18,7 +18,18 @@ internal sealed class ShutdownOrder(NodeId self, string ownUnit, Func<ImmutableA
     /// <summary>What a unit's name may contain besides letters and digits (systemd.unit(5)).</summary>
     private const string UnitCharacters = @":-_.\@";
 
-    private static readonly string[] UnitTypes = [".service", ".socket", ".target", ".timer", ".path", ".mount", ".automount", ".swap", ".slice"];
+    private static readonly string[] UnitTypes =
+    [
+        ".service",
+        ".socket",
+        ".target",
+        ".timer",
+        ".path",
+        ".mount",
+        ".automount",
+        ".swap",
+        ".slice",
+    ];
 
     private readonly Lock _lock = new();
     private ImmutableArray<string> _units = [];
@@ -28,15 +39,20 @@ internal sealed class ShutdownOrder(NodeId self, string ownUnit, Func<ImmutableA
     /// <returns>Ends when systemd knows the order.</returns>
     public Task FollowAsync(ClusterDefinition definition)
     {
-        if (ownUnit != PackagedUnit || definition.Nodes.FirstOrDefault(n => n.Id == self) is not { } node) return Task.CompletedTask;
+        if (ownUnit != PackagedUnit || definition.Nodes.FirstOrDefault(n => n.Id == self) is not { } node)
+            return Task.CompletedTask;
         ImmutableArray<string> units =
         [
-            .. definition.Resources.OfType<ServiceDefinition>()
-                .Where(s => ReleaseRules.MayRun(node, s.Id) && BuiltInScript.StopsAtShutdown(s)).Select(s => UnitOf(s.ServiceName)).OfType<string>(),
+            .. definition
+                .Resources.OfType<ServiceDefinition>()
+                .Where(s => ReleaseRules.MayRun(node, s.Id) && BuiltInScript.StopsAtShutdown(s))
+                .Select(s => UnitOf(s.ServiceName))
+                .OfType<string>(),
         ];
         lock (_lock)
         {
-            if (!units.SequenceEqual(_units)) _last = OrderAsync(_last, units);
+            if (!units.SequenceEqual(_units))
+                _last = OrderAsync(_last, units);
             _units = units;
             return _last;
         }
@@ -48,18 +64,26 @@ internal sealed class ShutdownOrder(NodeId self, string ownUnit, Func<ImmutableA
         await before;
         // An earlier daemon may have left the unit with another list.
         await run(["systemctl", "stop", Unit]);
-        if (units.IsEmpty) return;
-        await run(
-        [
-            "systemd-run", "--quiet", $"--unit={Unit}", "--description=Services that drcm hands over before systemd stops them", "--property=Type=oneshot",
-            "--property=RemainAfterExit=yes", $"--property=Before={ownUnit}", .. units.Select(u => $"--property=After={u}"), "/bin/true",
+        if (units.IsEmpty)
+            return;
+        await run([
+            "systemd-run",
+            "--quiet",
+            $"--unit={Unit}",
+            "--description=Services that drcm hands over before systemd stops them",
+            "--property=Type=oneshot",
+            "--property=RemainAfterExit=yes",
+            $"--property=Before={ownUnit}",
+            .. units.Select(u => $"--property=After={u}"),
+            "/bin/true",
         ]);
     }
 
     /// <summary>Full name of the unit that systemctl means by a name; null: there is no such unit, and the site's script knows what the name means.</summary>
     private static string? UnitOf(string name)
     {
-        if (!name.All(c => char.IsAsciiLetterOrDigit(c) || UnitCharacters.Contains(c, StringComparison.Ordinal))) return null;
+        if (!name.All(c => char.IsAsciiLetterOrDigit(c) || UnitCharacters.Contains(c, StringComparison.Ordinal)))
+            return null;
         return UnitTypes.Contains(Path.GetExtension(name)) ? name : $"{name}.service";
     }
 }

@@ -28,8 +28,16 @@ internal sealed class UnfinishedActions(StartedGroups groups)
                 _ => TimeSpan.Zero,
             };
             await WaitAsync(unfinished.Group, timeout, cancellationToken);
-            if (!ProcessGroups.IsLed(unfinished.Group)) continue;
-            if (!await ProcessGroups.KillAndWaitEmptyAsync(unfinished.Group, next.Limit is null ? Grace : TimeSpan.Zero, DeathLimit, CancellationToken.None))
+            if (!ProcessGroups.IsLed(unfinished.Group))
+                continue;
+            if (
+                !await ProcessGroups.KillAndWaitEmptyAsync(
+                    unfinished.Group,
+                    next.Limit is null ? Grace : TimeSpan.Zero,
+                    DeathLimit,
+                    CancellationToken.None
+                )
+            )
                 return $"an earlier {unfinished.Work.ToString().ToLowerInvariant()} of it is still at work, and process group {unfinished.Group.Id} does not die";
         }
         return null;
@@ -41,7 +49,8 @@ internal sealed class UnfinishedActions(StartedGroups groups)
         limit.CancelAfter(timeout);
         try
         {
-            while (ProcessGroups.IsLed(group)) await Task.Delay(PollInterval, limit.Token);
+            while (ProcessGroups.IsLed(group))
+                await Task.Delay(PollInterval, limit.Token);
         }
         catch (OperationCanceledException)
         {

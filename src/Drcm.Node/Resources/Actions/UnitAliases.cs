@@ -16,21 +16,33 @@ internal sealed class UnitAliases(Func<ImmutableArray<string>, Task<string>> run
     /// <summary>Asks about the services that this node may run. One service alone cannot be named twice.</summary>
     public async Task FollowAsync(NodeId self, ClusterDefinition definition)
     {
-        if (definition.Nodes.FirstOrDefault(n => n.Id == self) is not { } node) return;
+        if (definition.Nodes.FirstOrDefault(n => n.Id == self) is not { } node)
+            return;
         ImmutableArray<string> names =
         [
-            .. definition.Resources.OfType<ServiceDefinition>().Where(s => ReleaseRules.MayRun(node, s.Id))
-                .Select(s => s.Unit).OfType<string>().Where(IsName).Distinct().Order(StringComparer.Ordinal),
+            .. definition
+                .Resources.OfType<ServiceDefinition>()
+                .Where(s => ReleaseRules.MayRun(node, s.Id))
+                .Select(s => s.Unit)
+                .OfType<string>()
+                .Where(IsName)
+                .Distinct()
+                .Order(StringComparer.Ordinal),
         ];
-        if (names.SequenceEqual(_asked)) return;
+        if (names.SequenceEqual(_asked))
+            return;
         _asked = names;
-        Changed?.Invoke(names.Length < 2
-            ? UnitNames.None
-            : UnitNames.Read(names, await run(["systemctl", "show", "--no-pager", "--property=Id", "--", .. names])));
+        Changed?.Invoke(
+            names.Length < 2
+                ? UnitNames.None
+                : UnitNames.Read(names, await run(["systemctl", "show", "--no-pager", "--property=Id", "--", .. names]))
+        );
     }
 
     /// <summary>systemctl refuses a call with a name that no unit can have, and takes some for patterns.</summary>
     private static bool IsName(string name) =>
-        name.Length > 0 && name[0] != '-' && name[^1] != '@'
+        name.Length > 0
+        && name[0] != '-'
+        && name[^1] != '@'
         && name.All(c => char.IsAsciiLetterOrDigit(c) || ":_.@-\\".Contains(c, StringComparison.Ordinal));
 }

@@ -38,14 +38,26 @@ internal sealed class UnitCrashes(Func<string[], CancellationToken, Task<string>
     /// <summary>Call after a good monitor. Each crash is returned once.</summary>
     public async Task<bool> HasCrashedAsync(ResourceId service, CancellationToken cancellationToken)
     {
-        if (!_ended.TryRemove(service, out var ended)) return false;
+        if (!_ended.TryRemove(service, out var ended))
+            return false;
         foreach (var (id, _) in ended)
         {
             var logged = await run(
-                ["journalctl", "-q", "-o", "json", "--output-fields=MESSAGE_ID", "_PID=1", $"INVOCATION_ID={id}",
-                    $"MESSAGE_ID={Failed}", $"MESSAGE_ID={Restarted}"],
-                cancellationToken);
-            if (Array.TrueForAll([Failed, Restarted], m => logged.Contains(m, StringComparison.Ordinal))) return true;
+                [
+                    "journalctl",
+                    "-q",
+                    "-o",
+                    "json",
+                    "--output-fields=MESSAGE_ID",
+                    "_PID=1",
+                    $"INVOCATION_ID={id}",
+                    $"MESSAGE_ID={Failed}",
+                    $"MESSAGE_ID={Restarted}",
+                ],
+                cancellationToken
+            );
+            if (Array.TrueForAll([Failed, Restarted], m => logged.Contains(m, StringComparison.Ordinal)))
+                return true;
         }
         _ended[service] = [.. ended.Where(e => e.Asked + 1 < QuestionsMax).Select(e => (e.Id, e.Asked + 1))];
         return false;

@@ -68,7 +68,8 @@ internal sealed class AddressHolder
         try
         {
             var (place, answer, _) = await _turns.TakeAsync(turn => Plan(turn, ip, CancellationToken.None));
-            if (place is not { } there) return;
+            if (place is not { } there)
+                return;
             _asked[there] = (answer, MonotonicClock.Now);
             await answer;
         }
@@ -80,7 +81,9 @@ internal sealed class AddressHolder
 
     /// <summary>The answer of the neighbours, if they were asked for this start already.</summary>
     private Task<byte[]?> AnswerAsync(LinkState link, PlacedAddress place, CancellationToken cancellationToken) =>
-        _asked.TryRemove(place, out var asked) && MonotonicClock.Now - asked.At < EarlyMax ? asked.Answer : Probe.AskAsync(link.Name, place.Address, cancellationToken);
+        _asked.TryRemove(place, out var asked) && MonotonicClock.Now - asked.At < EarlyMax
+            ? asked.Answer
+            : Probe.AskAsync(link.Name, place.Address, cancellationToken);
 
     /// <summary>Adds the address. Asks the neighbours first whether another host uses it, unless this host has it already.</summary>
     public async Task<WorkStep> StartAsync(IpAddressDefinition ip, CancellationToken cancellationToken)
@@ -88,9 +91,13 @@ internal sealed class AddressHolder
         try
         {
             var (place, answer, problem) = await _turns.TakeAsync(turn => Plan(turn, ip, cancellationToken));
-            if (place is not { } there) return new WorkStep(problem);
+            if (place is not { } there)
+                return new WorkStep(problem);
             if (await answer is { } holder)
-                return new WorkStep($"{there.Address} is in use by another host ({NeighbourProbe.Text(holder)})") { IsConflict = true };
+                return new WorkStep($"{there.Address} is in use by another host ({NeighbourProbe.Text(holder)})")
+                {
+                    IsConflict = true,
+                };
             return new WorkStep(await _turns.TakeAsync(turn => Put(turn, ip, there, cancellationToken)));
         }
         catch (IOException e)
@@ -118,7 +125,8 @@ internal sealed class AddressHolder
                 {
                     Remove(turn, held, result =>
                     {
-                        if (!result.IsDone && !result.WasGone) problem = $"{held.Address} could not be taken from {held.Interface}: {result}";
+                        if (!result.IsDone && !result.WasGone)
+                            problem = $"{held.Address} could not be taken from {held.Interface}: {result}";
                     });
                 }
                 return () => problem;
@@ -139,7 +147,8 @@ internal sealed class AddressHolder
             {
                 var seen = ProbeIn(turn, ip);
                 // An earlier daemon may have placed it.
-                if (ip.IsAuto && seen.State == ProbeState.Active && !_found.ContainsKey(ip.Id)) Remember(turn, ip);
+                if (ip.IsAuto && seen.State == ProbeState.Active && !_found.ContainsKey(ip.Id))
+                    Remember(turn, ip);
                 return () => seen;
             });
         }
@@ -155,7 +164,10 @@ internal sealed class AddressHolder
         InterfaceAddress[] places = [.. turn.Of(ip)];
         InterfaceAddress[] named = Array.FindAll(places, a => turn.IsNamed(ip, a));
         return named.Length == 0 && places.Length > 0 && ip.Devices.Any(d => turn.Link(d) is not null)
-            ? new ProbeResult(ProbeState.Unknown, $"{ip.Address} is on {places[0].Interface}, which was renamed, and not on {ip.BareInterface}")
+            ? new ProbeResult(
+                ProbeState.Unknown,
+                $"{ip.Address} is on {places[0].Interface}, which was renamed, and not on {ip.BareInterface}"
+            )
             : IpAddressProbe.Of(ip, named.Length > 0 ? named : places);
     }
 
@@ -178,24 +190,29 @@ internal sealed class AddressHolder
     }
 
     /// <summary>Whether an address of this host is the floating one of the row. Otherwise it belongs to the host.</summary>
-    public bool IsOf(IpAddressDefinition ip, InterfaceAddress address) => address.IsOn(ip) || (address.Link != 0 && LinksOf(ip).Contains(address.Link));
+    public bool IsOf(IpAddressDefinition ip, InterfaceAddress address) =>
+        address.IsOn(ip) || (address.Link != 0 && LinksOf(ip).Contains(address.Link));
 
     /// <summary>Whether at least one of these addresses has a lifetime that must be renewed or removed, or needs one.</summary>
-    public bool IsToRefresh(IReadOnlyCollection<ScopedAddress> addresses) => _hasLifetimes || addresses.Any(a => !IsGated(a));
+    public bool IsToRefresh(IReadOnlyCollection<ScopedAddress> addresses) =>
+        _hasLifetimes || addresses.Any(a => !IsGated(a));
 
     /// <summary>Renews the lifetimes of the addresses on this host, until a little after the end of the lease. Does not add missing ones.</summary>
     /// <exception cref="IOException">The task fails with it if the kernel did not answer.</exception>
-    public Task RefreshAsync(IReadOnlyCollection<IpAddressDefinition> rows) => _turns.TakeAsync<bool>(turn =>
-    {
-        if (IsLeaseOver(out var rest)) return () => false;
-        _hasLifetimes = false;
-        foreach (var held in rows.SelectMany(turn.Of))
+    public Task RefreshAsync(IReadOnlyCollection<IpAddressDefinition> rows) =>
+        _turns.TakeAsync<bool>(turn =>
         {
-            var lifetime = LifetimeOf(held.Scoped, rest);
-            if (lifetime is not null || held.Expires) turn.Change(AddressChange.Refresh(WithoutSharedRoute(held.Placed, turn.All), lifetime), _ => { });
-        }
-        return () => true;
-    });
+            if (IsLeaseOver(out var rest))
+                return () => false;
+            _hasLifetimes = false;
+            foreach (var held in rows.SelectMany(turn.Of))
+            {
+                var lifetime = LifetimeOf(held.Scoped, rest);
+                if (lifetime is not null || held.Expires)
+                    turn.Change(AddressChange.Refresh(WithoutSharedRoute(held.Placed, turn.All), lifetime), _ => { });
+            }
+            return () => true;
+        });
 
     /// <summary>Outgoing connections use the first IPv4 address of a network. If the host's own one was added after
     /// floating ones, these are removed and added again.</summary>
@@ -208,13 +225,17 @@ internal sealed class AddressHolder
             var network = turn.All.FindAll(a => a.Link == own.Link && a.Placed.Network == own.Placed.Network);
             // A stop in the same batch must not be undone.
             var first = network.TakeWhile(rows.Contains).ExceptBy(turn.Removed, a => a.Address).ToArray();
-            if (first.Length == 0 || network.TrueForAll(rows.Contains)) return () => false;
-            if (IsLeaseOver(out var rest) || !Secondaries.Keep(own.Interface, own.Address)) return () => false;
+            if (first.Length == 0 || network.TrueForAll(rows.Contains))
+                return () => false;
+            if (IsLeaseOver(out var rest) || !Secondaries.Keep(own.Interface, own.Address))
+                return () => false;
             foreach (var address in first)
             {
                 var row = rows[address].First().Row.In([own.Network]);
-                if (row is null || AddressPlace.Of(turn.Link, row, out _, out _) is not { } place) continue;
-                if (place.Link != address.Link) continue;
+                if (row is null || AddressPlace.Of(turn.Link, row, out _, out _) is not { } place)
+                    continue;
+                if (place.Link != address.Link)
+                    continue;
                 Remove(turn, address, _ => { });
                 turn.Change(AddressChange.Add(place, LifetimeOf(place.Scoped, rest)), _ => { });
             }
@@ -223,24 +244,35 @@ internal sealed class AddressHolder
 
     /// <returns>The place for the address, and the answer of the neighbours. They are not asked for an address on loopback or one that is already here.</returns>
     private Func<(PlacedAddress? Place, Task<byte[]?> Answer, string? Problem)> Plan(
-        AddressTurn turn, IpAddressDefinition ip, CancellationToken cancellationToken)
+        AddressTurn turn,
+        IpAddressDefinition ip,
+        CancellationToken cancellationToken
+    )
     {
         var networks = ip.IsAuto ? turn.All.Select(a => a.Network) : [];
         var row = ip.In(networks) ?? _found.GetValueOrDefault(ip.Id, ip);
         if (ip.IsAuto && row.FaultIn(networks) is var (what, remedy))
             return () => (null, Task.FromResult<byte[]?>(null), $"{what}; {remedy}");
         var place = AddressPlace.Of(turn.Link, row, out var link, out var problem);
-        if (place is { } found) Secondaries.Keep(link!.Name, found.Address);
-        var isAsked = place is { } there && link is { IsLoopback: false } && !turn.Of(ip).Any(a => a.Link == there.Link);
+        if (place is { } found)
+            Secondaries.Keep(link!.Name, found.Address);
+        var isAsked =
+            place is { } there && link is { IsLoopback: false } && !turn.Of(ip).Any(a => a.Link == there.Link);
         var answer = isAsked ? AnswerAsync(link!, place!.Value, cancellationToken) : Task.FromResult<byte[]?>(null);
         return () => (place, answer, problem);
     }
 
     private Func<string?> Put(
-        AddressTurn turn, IpAddressDefinition ip, PlacedAddress place, CancellationToken cancellationToken)
+        AddressTurn turn,
+        IpAddressDefinition ip,
+        PlacedAddress place,
+        CancellationToken cancellationToken
+    )
     {
-        if (cancellationToken.IsCancellationRequested) return () => EndedBefore;
-        if (IsLeaseOver(out var rest)) return () => $"the lease ended before {place.Address} was put there";
+        if (cancellationToken.IsCancellationRequested)
+            return () => EndedBefore;
+        if (IsLeaseOver(out var rest))
+            return () => $"the lease ended before {place.Address} was put there";
         if (ip.IsAuto)
         {
             Found(ip, place.Link);
@@ -250,34 +282,40 @@ internal sealed class AddressHolder
         foreach (var held in turn.Of(ip))
         {
             // An earlier run left the address on another interface of the row, or with another prefix length. The kernel would answer on both.
-            if (held.Link != place.Link || held.IsDuplicate || held.PrefixLength != place.PrefixLength) Remove(turn, held, _ => { });
-            else isHere = true;
+            if (held.Link != place.Link || held.IsDuplicate || held.PrefixLength != place.PrefixLength)
+                Remove(turn, held, _ => { });
+            else
+                isHere = true;
         }
         place = WithoutSharedRoute(place, turn.All);
         var lifetime = LifetimeOf(place.Scoped, rest);
         string? problem = null;
         turn.Change(isHere ? AddressChange.Refresh(place, lifetime) : AddressChange.Add(place, lifetime), result =>
         {
-            if (!result.IsDone && !result.WasThere) problem = $"{place.Address} could not be put on its interface: {result}";
+            if (!result.IsDone && !result.WasThere)
+                problem = $"{place.Address} could not be put on its interface: {result}";
         });
         return () => problem;
     }
 
     private void Remember(AddressTurn turn, IpAddressDefinition ip)
     {
-        if (ip.In(turn.All.Select(a => a.Network)) is { } row) _found[ip.Id] = row;
+        if (ip.In(turn.All.Select(a => a.Network)) is { } row)
+            _found[ip.Id] = row;
     }
 
     /// <summary>Whether the kernel reports a removal by this object. Each removal matches one report.</summary>
     public bool WasOwn(InterfaceAddress gone)
     {
-        lock (_lock) return _own.Take(gone);
+        lock (_lock)
+            return _own.Take(gone);
     }
 
     /// <summary>Call when notifications were lost or have just started: removals before this point will not be reported.</summary>
     public void ForgetOwn()
     {
-        lock (_lock) _own.Clear();
+        lock (_lock)
+            _own.Clear();
     }
 
     private void Remove(AddressTurn turn, InterfaceAddress held, Action<RouteResult> done)
@@ -286,7 +324,8 @@ internal sealed class AddressHolder
         turn.Change(AddressChange.Remove(held.Placed), result =>
         {
             // The monitor processes the report of this removal only after the turn.
-            if (result.IsDone) _own.Add(held);
+            if (result.IsDone)
+                _own.Add(held);
             done(result);
         });
     }
@@ -301,7 +340,8 @@ internal sealed class AddressHolder
     /// <returns>Null: no limit.</returns>
     private TimeSpan? LifetimeOf(ScopedAddress address, TimeSpan rest)
     {
-        if (IsGated(address)) return null;
+        if (IsGated(address))
+            return null;
         _hasLifetimes = true;
         return rest + TimingRules.LifetimeReserve;
     }
@@ -309,12 +349,19 @@ internal sealed class AddressHolder
     /// <summary>If the interface has a permanent address in the same network, the route to that network belongs to the permanent address, not to the floating one.</summary>
     private PlacedAddress WithoutSharedRoute(PlacedAddress place, List<InterfaceAddress> all)
     {
-        if (place.Address.AddressFamily != AddressFamily.InterNetworkV6) return place;
+        if (place.Address.AddressFamily != AddressFamily.InterNetworkV6)
+            return place;
         var network = place.Network;
         return place with
         {
             HasPrefixRoute = !all.Exists(a =>
-                a.Link == place.Link && !a.Expires && !IsGated(a.Scoped) && a.PrefixLength == place.PrefixLength && !a.Address.Equals(place.Address) && network.Contains(a.Address)),
+                a.Link == place.Link
+                && !a.Expires
+                && !IsGated(a.Scoped)
+                && a.PrefixLength == place.PrefixLength
+                && !a.Address.Equals(place.Address)
+                && network.Contains(a.Address)
+            ),
         };
     }
 }

@@ -28,7 +28,11 @@ internal sealed partial class AddressMonitor : IDisposable
     private readonly HashSet<uint> _changedLinks = [];
     private NetlinkSocket? _watch;
     private volatile IReadOnlyList<IpAddressDefinition> _refreshed = [];
-    private (IReadOnlyList<IpAddressDefinition>? Held, IpAddressDefinition[] Rows, HashSet<ScopedAddress> Addresses) _refreshing = (null, [], []);
+    private (
+        IReadOnlyList<IpAddressDefinition>? Held,
+        IpAddressDefinition[] Rows,
+        HashSet<ScopedAddress> Addresses
+    ) _refreshing = (null, [], []);
     private volatile bool _isToList = true;
     private volatile bool _isEnding;
 
@@ -37,7 +41,12 @@ internal sealed partial class AddressMonitor : IDisposable
     public AddressMonitor(AddressHolder holder, Action<InterfaceAddress> removed, ILogger<AddressMonitor> logger)
     {
         (_holder, _removed, _logger) = (holder, removed, logger);
-        _thread = new Thread(Run) { IsBackground = true, Name = "address monitor", Priority = ThreadPriority.AboveNormal };
+        _thread = new Thread(Run)
+        {
+            IsBackground = true,
+            Name = "address monitor",
+            Priority = ThreadPriority.AboveNormal,
+        };
     }
 
     /// <summary>Receives each address that is added to an interface or refreshed there; on the same threads as removals.</summary>
@@ -55,7 +64,8 @@ internal sealed partial class AddressMonitor : IDisposable
     /// <summary>Only the first call has an effect. One caller at a time.</summary>
     public void Start()
     {
-        if (_thread.ThreadState.HasFlag(ThreadState.Unstarted)) _thread.Start();
+        if (_thread.ThreadState.HasFlag(ThreadState.Unstarted))
+            _thread.Start();
     }
 
     /// <summary>Sets the addresses whose lifetimes are renewed from now on. Addresses that a custom script adds are left out.</summary>
@@ -68,7 +78,8 @@ internal sealed partial class AddressMonitor : IDisposable
         {
             lock (_reading)
             {
-                while (_watch?.Wait(TimeSpan.Zero) == true) Read(_watch);
+                while (_watch?.Wait(TimeSpan.Zero) == true)
+                    Read(_watch);
             }
         }
         catch (IOException e)
@@ -81,7 +92,8 @@ internal sealed partial class AddressMonitor : IDisposable
     {
         _isEnding = true;
         _end.Ring();
-        if (_thread.IsAlive) _thread.Join();
+        if (_thread.IsAlive)
+            _thread.Join();
         _end.Dispose();
     }
 
@@ -102,7 +114,8 @@ internal sealed partial class AddressMonitor : IDisposable
                 }
                 due = MonotonicClock.Now + RefreshInterval;
                 Refresh();
-                if (!_isToList) continue;
+                if (!_isToList)
+                    continue;
                 List();
             }
             catch (IOException e)
@@ -129,7 +142,8 @@ internal sealed partial class AddressMonitor : IDisposable
         }
         var all = NetlinkAddresses.List();
         Listed?.Invoke(all);
-        foreach (var address in all.Where(a => changed.Contains(a.Link))) Relinked?.Invoke(address);
+        foreach (var address in all.Where(a => changed.Contains(a.Link)))
+            Relinked?.Invoke(address);
     }
 
     private void Refresh()
@@ -138,10 +152,16 @@ internal sealed partial class AddressMonitor : IDisposable
         if (held != _refreshing.Held)
         {
             // Reads each script once, however many addresses use it.
-            IpAddressDefinition[] rows = [.. held.GroupBy(ip => ip.Script, StringComparer.Ordinal).Where(s => BuiltInScript.Is(s.First())).SelectMany(s => s)];
+            IpAddressDefinition[] rows =
+            [
+                .. held.GroupBy(ip => ip.Script, StringComparer.Ordinal)
+                    .Where(s => BuiltInScript.Is(s.First()))
+                    .SelectMany(s => s),
+            ];
             _refreshing = (held, rows, [.. rows.SelectMany(ip => ScopedAddress.Of(ip))]);
         }
-        if (_refreshing.Rows.Length > 0 && _holder.IsToRefresh(_refreshing.Addresses)) _ = _holder.RefreshAsync(_refreshing.Rows);
+        if (_refreshing.Rows.Length > 0 && _holder.IsToRefresh(_refreshing.Addresses))
+            _ = _holder.RefreshAsync(_refreshing.Rows);
     }
 
     private NetlinkSocket OpenWatch()
@@ -159,7 +179,8 @@ internal sealed partial class AddressMonitor : IDisposable
         try
         {
             var here = NetlinkAddresses.List().Select(a => a.Scoped).ToHashSet();
-            foreach (var missing in _refreshed.SelectMany(ip => ScopedAddress.Of(ip)).Where(a => !here.Contains(a))) _removed(new InterfaceAddress(missing.Zone, missing.Address, IsDuplicate: false));
+            foreach (var missing in _refreshed.SelectMany(ip => ScopedAddress.Of(ip)).Where(a => !here.Contains(a)))
+                _removed(new InterfaceAddress(missing.Zone, missing.Address, IsDuplicate: false));
         }
         catch (IOException)
         {
@@ -179,12 +200,22 @@ internal sealed partial class AddressMonitor : IDisposable
                 _isToList = true;
                 _changedLinks.Add(BitConverter.ToUInt32(message.Body[LinkIndexAt..]));
             }
-            if (message.Type is not (NetlinkAddresses.NewAddress or NetlinkAddresses.DeletedAddress) || NetlinkAddresses.Read(message.Body, _names) is not { } changed) continue;
-            if (message.Type == NetlinkAddresses.NewAddress) Added?.Invoke(changed);
-            else if (!_holder.WasOwn(changed)) _removed(changed);
+            if (
+                message.Type is not (NetlinkAddresses.NewAddress or NetlinkAddresses.DeletedAddress)
+                || NetlinkAddresses.Read(message.Body, _names) is not { } changed
+            )
+                continue;
+            if (message.Type == NetlinkAddresses.NewAddress)
+                Added?.Invoke(changed);
+            else if (!_holder.WasOwn(changed))
+                _removed(changed);
         }
     }
 
-    [LoggerMessage(2310, LogLevel.Warning, "the kernel's reports of address changes were lost: {Reason}; all addresses are checked")]
+    [LoggerMessage(
+        2310,
+        LogLevel.Warning,
+        "the kernel's reports of address changes were lost: {Reason}; all addresses are checked"
+    )]
     private partial void LogLost(string reason);
 }

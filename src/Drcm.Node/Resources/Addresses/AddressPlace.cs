@@ -13,11 +13,16 @@ internal static class AddressPlace
     /// <param name="links">Finds an interface by its name.</param>
     /// <exception cref="IOException">The kernel did not answer.</exception>
     internal static PlacedAddress? Of(
-        Func<string, LinkState?> links, IpAddressDefinition ip, out LinkState? link, out string? problem)
+        Func<string, LinkState?> links,
+        IpAddressDefinition ip,
+        out LinkState? link,
+        out string? problem
+    )
     {
         link = null;
         problem = $"{ip.Address} is not an IP address; correct its row in cm.cfg";
-        if (!IPAddress.TryParse(ip.Address, out var address)) return null;
+        if (!IPAddress.TryParse(ip.Address, out var address))
+            return null;
         if (PrefixLength(ip.Netmask, address) is not { } prefix)
         {
             problem = $"netmask {ip.Netmask} is not valid for {address}; correct its row in cm.cfg";
@@ -29,15 +34,18 @@ internal static class AddressPlace
             return null;
         }
         (link, problem) = (chosen, null);
-        var isLabelled = address.AddressFamily == AddressFamily.InterNetwork && label.Length <= PlacedAddress.LabelCharsMax;
+        var isLabelled =
+            address.AddressFamily == AddressFamily.InterNetwork && label.Length <= PlacedAddress.LabelCharsMax;
         return new PlacedAddress(chosen.Index, address, prefix) { Label = isLabelled ? label : "" };
     }
 
     /// <summary>Prefix length of a netmask such as 24 or 255.255.255.0; null: it is neither.</summary>
     internal static int? PrefixLength(string netmask, IPAddress address)
     {
-        if (!StateMachine.Configuration.Syntax.Addresses.IsNetmask(netmask, address.ToString())) return null;
-        if (int.TryParse(netmask, NumberStyles.None, CultureInfo.InvariantCulture, out var bits)) return bits;
+        if (!StateMachine.Configuration.Syntax.Addresses.IsNetmask(netmask, address.ToString()))
+            return null;
+        if (int.TryParse(netmask, NumberStyles.None, CultureInfo.InvariantCulture, out var bits))
+            return bits;
         return BitOperations.PopCount(BitConverter.ToUInt32(IPAddress.Parse(netmask).GetAddressBytes()));
     }
 
@@ -49,17 +57,19 @@ internal static class AddressPlace
         label = "";
         foreach (var entry in column.Split('|', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries))
         {
-            if (links(entry.Split(':')[0]) is not { } link || Rank(link) <= Rank(best)) continue;
+            if (links(entry.Split(':')[0]) is not { } link || Rank(link) <= Rank(best))
+                continue;
             (best, label) = (link, entry);
         }
         return best;
     }
 
-    private static int Rank(LinkState? link) => link switch
-    {
-        null => 0,
-        { HasCarrier: true } => 3,
-        { IsUp: true } => 2,
-        _ => 1,
-    };
+    private static int Rank(LinkState? link) =>
+        link switch
+        {
+            null => 0,
+            { HasCarrier: true } => 3,
+            { IsUp: true } => 2,
+            _ => 1,
+        };
 }

@@ -19,13 +19,16 @@ internal sealed class AddressTurn(RouteSocket route, Func<IpAddressDefinition, I
 
     /// <summary>The interfaces that have the address.</summary>
     /// <exception cref="IOException">The kernel did not answer.</exception>
-    public IEnumerable<InterfaceAddress> Of(IPAddress address) => (_byAddress ??= All.ToLookup(a => a.Address))[address];
+    public IEnumerable<InterfaceAddress> Of(IPAddress address) =>
+        (_byAddress ??= All.ToLookup(a => a.Address))[address];
 
     /// <summary>Where the host has the address of a row on an interface of the row, whatever that is called now. An equal address on another interface
     /// belongs to the host.</summary>
     /// <exception cref="IOException">The kernel did not answer.</exception>
     public IEnumerable<InterfaceAddress> Of(IpAddressDefinition ip) =>
-        IPAddress.TryParse(ip.Address, out var address) ? Of(address).Where(a => IsNamed(ip, a) || linksOf(ip).Contains(a.Link)) : [];
+        IPAddress.TryParse(ip.Address, out var address)
+            ? Of(address).Where(a => IsNamed(ip, a) || linksOf(ip).Contains(a.Link))
+            : [];
 
     /// <summary>Whether the interface has one of the row's names now, or the network of a row without any.</summary>
     /// <exception cref="IOException">The kernel did not answer.</exception>
@@ -34,10 +37,12 @@ internal sealed class AddressTurn(RouteSocket route, Func<IpAddressDefinition, I
 
     /// <summary>Null: there is no interface of that name.</summary>
     /// <exception cref="IOException">The kernel did not answer.</exception>
-    public LinkState? Link(string name) => _links.TryGetValue(name, out var link) ? link : _links[name] = route.Link(name);
+    public LinkState? Link(string name) =>
+        _links.TryGetValue(name, out var link) ? link : _links[name] = route.Link(name);
 
     /// <summary>The addresses that this batch removes.</summary>
-    public IEnumerable<IPAddress> Removed => _changes.Where(c => c.Change.IsRemoval).Select(c => c.Change.Address.Address);
+    public IEnumerable<IPAddress> Removed =>
+        _changes.Where(c => c.Change.IsRemoval).Select(c => c.Change.Address.Address);
 
     /// <summary>Queues a change. <see cref="CarryOut"/> sends all of them, in this order.</summary>
     public void Change(AddressChange change, Action<RouteResult> done) => _changes.Add((change, done));
@@ -46,10 +51,12 @@ internal sealed class AddressTurn(RouteSocket route, Func<IpAddressDefinition, I
     /// <exception cref="IOException">The kernel did not answer.</exception>
     public List<HostRoute> CarryOut(LostRoutes routes)
     {
-        if (_changes.Count == 0) return [];
+        if (_changes.Count == 0)
+            return [];
         var before = _changes.Exists(c => c.Change.IsRemoval) ? LostRoutes.Present() : [];
         var results = route.Change([.. _changes.Select(c => c.Change)]);
-        for (var i = 0; i < results.Length; i++) _changes[i].Done(results[i]);
+        for (var i = 0; i < results.Length; i++)
+            _changes[i].Done(results[i]);
         return routes.Restore(before);
     }
 }

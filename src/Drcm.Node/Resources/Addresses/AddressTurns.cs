@@ -14,6 +14,7 @@ internal sealed class AddressTurns(Lock kernel, Func<IpAddressDefinition, Immuta
     private static readonly TimeSpan IdleMax = TimeSpan.FromSeconds(10);
 
     private readonly object _lock = new();
+
     /// <summary>More routes do not fit into an event.</summary>
     private const int RoutesNamedMax = 2;
 
@@ -39,15 +40,22 @@ internal sealed class AddressTurns(Lock kernel, Func<IpAddressDefinition, Immuta
                 var end = work(turn);
                 return () => result.SetResult(end());
             },
-            e => result.TrySetException(e));
+            e => result.TrySetException(e)
+        );
         lock (_lock)
         {
             _waiting.Add(waiting);
             Monitor.Pulse(_lock);
-            if (_isAtWork) return result.Task;
+            if (_isAtWork)
+                return result.Task;
             _isAtWork = true;
         }
-        new Thread(Run) { IsBackground = true, Name = "addresses", Priority = ThreadPriority.AboveNormal }.Start();
+        new Thread(Run)
+        {
+            IsBackground = true,
+            Name = "addresses",
+            Priority = ThreadPriority.AboveNormal,
+        }.Start();
         return result.Task;
     }
 
@@ -58,9 +66,11 @@ internal sealed class AddressTurns(Lock kernel, Func<IpAddressDefinition, Immuta
             List<Waiting> together;
             lock (_lock)
             {
-                if (_waiting.Count == 0) Monitor.Wait(_lock, IdleMax);
+                if (_waiting.Count == 0)
+                    Monitor.Wait(_lock, IdleMax);
                 _isAtWork = _waiting.Count > 0;
-                if (!_isAtWork) return;
+                if (!_isAtWork)
+                    return;
                 (together, _waiting) = (_waiting, []);
             }
             Take(together);
@@ -78,21 +88,27 @@ internal sealed class AddressTurns(Lock kernel, Func<IpAddressDefinition, Immuta
             {
                 using var route = new RouteSocket();
                 var turn = new AddressTurn(route, linksOf);
-                foreach (var waiting in together) ends.Add(waiting.Begin(turn));
+                foreach (var waiting in together)
+                    ends.Add(waiting.Begin(turn));
                 lost = turn.CarryOut(_routes);
                 removed = [.. turn.Removed];
             }
         }
         catch (IOException e)
         {
-            foreach (var waiting in together) waiting.Fail(e);
+            foreach (var waiting in together)
+                waiting.Fail(e);
             return;
         }
-        foreach (var end in ends) end();
+        foreach (var end in ends)
+            end();
         foreach (var routes in lost.GroupBy(r => r.Source ?? removed[0]))
         {
             var rest = routes.Count() - RoutesNamedMax;
-            RoutesLost?.Invoke(routes.Key, string.Join(", ", routes.Take(RoutesNamedMax)) + (rest > 0 ? $" and {rest} more" : ""));
+            RoutesLost?.Invoke(
+                routes.Key,
+                string.Join(", ", routes.Take(RoutesNamedMax)) + (rest > 0 ? $" and {rest} more" : "")
+            );
         }
     }
 }

@@ -8,19 +8,32 @@ using Drcm.StateMachine.Configuration.Model;
 namespace Drcm.Node.Resources.Addresses;
 
 /// <param name="takeRemoval">Returns the interface from which somebody has removed the address since the last call.</param>
-internal sealed class AddressWork(IpAddressDefinition ip, AddressHolder holder, AddressAnnouncer announcer, Func<IpAddressDefinition, string?> takeRemoval) : ResourceWork(ip)
+internal sealed class AddressWork(
+    IpAddressDefinition ip,
+    AddressHolder holder,
+    AddressAnnouncer announcer,
+    Func<IpAddressDefinition, string?> takeRemoval
+) : ResourceWork(ip)
 {
     public override Task<ProbeResult> ProbeAsync() => holder.ProbeAsync(ip);
 
     public override void Prepare()
     {
-        if (BuiltInScript.Is(ip)) _ = holder.PrepareAsync(ip);
+        if (BuiltInScript.Is(ip))
+            _ = holder.PrepareAsync(ip);
     }
 
-    public override async Task<WorkStep> ActAsync(ScriptAction action, LogIndex token, CancellationToken cancellationToken)
+    public override async Task<WorkStep> ActAsync(
+        ScriptAction action,
+        LogIndex token,
+        CancellationToken cancellationToken
+    )
     {
-        if (!BuiltInScript.Is(ip)) return WorkStep.ByScript(action == ScriptAction.Stop ? await holder.AsNamedNowAsync(ip) : ip);
-        return action == ScriptAction.Start ? await holder.StartAsync(ip, cancellationToken) : new WorkStep(await holder.StopAsync(ip));
+        if (!BuiltInScript.Is(ip))
+            return WorkStep.ByScript(action == ScriptAction.Stop ? await holder.AsNamedNowAsync(ip) : ip);
+        return action == ScriptAction.Start
+            ? await holder.StartAsync(ip, cancellationToken)
+            : new WorkStep(await holder.StopAsync(ip));
     }
 
     public override async Task<string?> AnnounceAsync(CancellationToken cancellationToken) =>
@@ -32,8 +45,10 @@ internal sealed class AddressWork(IpAddressDefinition ip, AddressHolder holder, 
     {
         var (device, isAbsent) = (takeRemoval(ip), seen.State == ProbeState.Absent);
         // The address may be on its interface, and a provider sends it elsewhere.
-        if (isAbsent && device is null && ip.Probe == ProbeKind.Script && seen.Why.Length > 0) return seen.Why;
-        if (isAbsent) device ??= ip.Devices.FirstOrDefault();
+        if (isAbsent && device is null && ip.Probe == ProbeKind.Script && seen.Why.Length > 0)
+            return seen.Why;
+        if (isAbsent)
+            device ??= ip.Devices.FirstOrDefault();
         return device is not null && (isAbsent || (seen.State == ProbeState.Active && BuiltInScript.Is(ip)))
             ? $"{ip.Address} was removed from {device}, not by drcm{NetworkPrograms.Hint(device)}"
             : null;

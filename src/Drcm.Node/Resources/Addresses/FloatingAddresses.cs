@@ -54,8 +54,14 @@ internal sealed class FloatingAddresses : IDisposable
     private bool _isRemoved;
 
     public FloatingAddresses(
-        NodeId self, AddressHolder holder, InterfaceRecord interfaces, KernelGate gate, AddressAnnouncer announcer, ClaimMonitor claims,
-        Func<Action<InterfaceAddress>, AddressMonitor> monitor)
+        NodeId self,
+        AddressHolder holder,
+        InterfaceRecord interfaces,
+        KernelGate gate,
+        AddressAnnouncer announcer,
+        ClaimMonitor claims,
+        Func<Action<InterfaceAddress>, AddressMonitor> monitor
+    )
     {
         (_self, _holder, _interfaces, _gate, _announcer, _claims) = (self, holder, interfaces, gate, announcer, claims);
         _monitor = monitor(Removed);
@@ -85,7 +91,8 @@ internal sealed class FloatingAddresses : IDisposable
     {
         get
         {
-            lock (_lock) return !_gated.IsEmpty;
+            lock (_lock)
+                return !_gated.IsEmpty;
         }
     }
 
@@ -104,7 +111,8 @@ internal sealed class FloatingAddresses : IDisposable
         Follow(definition);
         Follow(adopted);
         _monitor.ListAgain();
-        if (announceInterval > TimeSpan.Zero) _ = PeriodicAnnouncements.RunAsync(announceInterval, Leased, _announcer.AnnounceOnce, _ending.Token);
+        if (announceInterval > TimeSpan.Zero)
+            _ = PeriodicAnnouncements.RunAsync(announceInterval, Leased, _announcer.AnnounceOnce, _ending.Token);
     }
 
     public void LeaseMoved(TimeSpan? leaseEnd)
@@ -114,7 +122,8 @@ internal sealed class FloatingAddresses : IDisposable
         lock (_lock)
         {
             _leaseEnd = leaseEnd;
-            if (!IsGateOpenFor(leaseEnd)) Order();
+            if (!IsGateOpenFor(leaseEnd))
+                Order();
         }
     }
 
@@ -124,13 +133,20 @@ internal sealed class FloatingAddresses : IDisposable
         {
             IpAddressDefinition[] held = [.. table.Entries.Select(e => e.Definition).OfType<IpAddressDefinition>()];
             _held = new Rows(held);
-            _assigned = new Rows(table.Entries.Where(e => e.Token != LogIndex.None).Select(e => e.Definition).OfType<IpAddressDefinition>());
+            _assigned = new Rows(
+                table
+                    .Entries.Where(e => e.Token != LogIndex.None)
+                    .Select(e => e.Definition)
+                    .OfType<IpAddressDefinition>()
+            );
             _monitor.Refresh(held);
             // Addresses on lo have lifetimes, because no gate covers them.
-            if (held.Length > 0) _monitor.Start();
+            if (held.Length > 0)
+                _monitor.Start();
             if (!_removedFrom.IsEmpty)
             {
-                foreach (var gone in _removedFrom.Keys.Except(held.Select(ip => ip.Id))) _removedFrom.TryRemove(gone, out _);
+                foreach (var gone in _removedFrom.Keys.Except(held.Select(ip => ip.Id)))
+                    _removedFrom.TryRemove(gone, out _);
             }
             Arrange();
         }
@@ -160,17 +176,21 @@ internal sealed class FloatingAddresses : IDisposable
             from ip in _listed.All.Concat(_held.All).Where(ip => ip.Row.IsAuto)
             from named in _listed.Of(ip.Address).Concat(_held.Of(ip.Address)).Where(row => !row.IsAuto)
             from link in _interfaces.Of(named)
-            select (ip.Row, link));
+            select (ip.Row, link)
+        );
         _open = [.. _assigned.All.SelectMany(ip => PlacesOf(ip))];
         _gated = [.. _listed.All.SelectMany(ip => PlacesOf(ip)).Union(_open)];
-        if (!_gated.IsEmpty) _monitor.Start();
+        if (!_gated.IsEmpty)
+            _monitor.Start();
         _claims.Hold(_open);
         Order();
     }
 
     /// <summary>If the host has an equal address as its own, the gate and the announcements are limited to the interfaces of the row.</summary>
     private ImmutableArray<ScopedAddress> PlacesOf((IPAddress Address, IpAddressDefinition Row) ip) =>
-        ip.Address.IsIPv6LinkLocal || _ownOfHost.ContainsKey(ip.Address) ? ScopedAddress.OnEach(ip.Address, ip.Row, _interfaces.Of(ip.Row)) : [ip.Address];
+        ip.Address.IsIPv6LinkLocal || _ownOfHost.ContainsKey(ip.Address)
+            ? ScopedAddress.OnEach(ip.Address, ip.Row, _interfaces.Of(ip.Row))
+            : [ip.Address];
 
     /// <summary>The interface from which somebody has removed the address since the last call; null: none. A refresh may have added it again meanwhile, but
     /// it was missing.</summary>
@@ -186,7 +206,8 @@ internal sealed class FloatingAddresses : IDisposable
     {
         lock (_lock)
         {
-            if (!_open.IsEmpty) return;
+            if (!_open.IsEmpty)
+                return;
             _isRemoved = true;
             _gate.Remove();
         }
@@ -205,16 +226,22 @@ internal sealed class FloatingAddresses : IDisposable
     /// <summary>The gate closes some time after the end of the lease for which it was set. Most renewals fall into that time, so the kernel is not asked
     /// for each of them.</summary>
     private bool IsGateOpenFor(TimeSpan? leaseEnd) =>
-        leaseEnd is { } end && _orderedFor is { } ordered && end >= ordered && end <= ReleaseSchedule.Deadline(ordered, _stopBudget);
+        leaseEnd is { } end
+        && _orderedFor is { } ordered
+        && end >= ordered
+        && end <= ReleaseSchedule.Deadline(ordered, _stopBudget);
 
     private void Order()
     {
-        if (_isRemoved) return;
+        if (_isRemoved)
+            return;
         _orderedFor = _leaseEnd;
         TimeSpan? until = _leaseEnd is { } end ? ReleaseSchedule.Deadline(end, _stopBudget) : null;
-        if (_gate.Order(new GateOrder(_gated, _open, until)) is not { } stalled) return;
+        if (_gate.Order(new GateOrder(_gated, _open, until)) is not { } stalled)
+            return;
         var isStuck = stalled >= _deadAfter && stalled >= GateStallMin;
-        if (isStuck != _isGateStuck) GateChanged?.Invoke(_isGateStuck = isStuck);
+        if (isStuck != _isGateStuck)
+            GateChanged?.Invoke(_isGateStuck = isStuck);
     }
 
     private void Removed(InterfaceAddress gone)
@@ -223,13 +250,15 @@ internal sealed class FloatingAddresses : IDisposable
         lock (_lock)
         {
             held = _held;
-            if (_ownOfHost.ContainsKey(gone.Address)) _monitor.ListAgain();
+            if (_ownOfHost.ContainsKey(gone.Address))
+                _monitor.ListAgain();
         }
         // The name of a deleted interface is no longer known. Every row with the address is then checked.
         var isUnknown = gone.Link == 0 || NetlinkAddresses.IndexOf(gone.Interface) != gone.Link;
         foreach (var row in held.Of(gone.Address).Where(ip => isUnknown || _holder.IsOf(ip, gone)))
         {
-            if (gone.Link != 0) _removedFrom[row.Id] = gone.Interface;
+            if (gone.Link != 0)
+                _removedFrom[row.Id] = gone.Interface;
             Disturbed?.Invoke(row.Id);
         }
     }
@@ -241,37 +270,52 @@ internal sealed class FloatingAddresses : IDisposable
         lock (_lock)
         {
             assigned = _assigned;
-            if (_held.Of(added.Address).Any(ip => _holder.IsOf(ip, added))) return;
+            if (_held.Of(added.Address).Any(ip => _holder.IsOf(ip, added)))
+                return;
             row = _listed.Of(added.Address).FirstOrDefault(ip => _holder.IsOf(ip, added));
-            if (row is null && _listed.Of(added.Address).Any()) _monitor.ListAgain();
+            if (row is null && _listed.Of(added.Address).Any())
+                _monitor.ListAgain();
         }
-        if (row is null) PutBehind(added, assigned);
+        if (row is null)
+            PutBehind(added, assigned);
         // drcm may have removed the address since this report.
-        if (row is null || !IsStillThere(added)) return;
-        Noticed?.Invoke(row.Id, AddressTrouble.Added, $"{added.Address} was put on {added.Interface}, not by drcm, and is removed; delete it from the network configuration of this host");
+        if (row is null || !IsStillThere(added))
+            return;
+        Noticed?.Invoke(
+            row.Id,
+            AddressTrouble.Added,
+            $"{added.Address} was put on {added.Interface}, not by drcm, and is removed; delete it from the network configuration of this host"
+        );
     }
 
     private void PutBehind(InterfaceAddress own, Rows assigned)
     {
-        if (own.Address.AddressFamily != AddressFamily.InterNetwork) return;
+        if (own.Address.AddressFamily != AddressFamily.InterNetwork)
+            return;
         var near = assigned.All.Where(ip => own.Placed.Network.Contains(ip.Address)).Select(ip => ip.Row);
-        if (near.Where(BuiltInScript.Is).ToArray() is [_, ..] rows) _ = _holder.PutBehindAsync(own, rows);
+        if (near.Where(BuiltInScript.Is).ToArray() is [_, ..] rows)
+            _ = _holder.PutBehindAsync(own, rows);
     }
 
     /// <summary>For own addresses that were added without a report, for example while no daemon ran.</summary>
     private void CorrectOrder(List<InterfaceAddress> all)
     {
         Rows assigned;
-        lock (_lock) assigned = _assigned;
+        lock (_lock)
+            assigned = _assigned;
         bool IsFloating(InterfaceAddress address) => assigned.Of(address.Address).Any();
         foreach (var network in all.GroupBy(a => (a.Link, a.Placed.Network)).Where(n => IsFloating(n.First())))
         {
-            if (network.SkipWhile(IsFloating).ToArray() is [var own, ..]) PutBehind(own, assigned);
+            if (network.SkipWhile(IsFloating).ToArray() is [var own, ..])
+                PutBehind(own, assigned);
         }
     }
 
     private static bool IsStillThere(InterfaceAddress added) =>
-        BestEffort.Read(() => NetlinkAddresses.List().Exists(a => a.Link == added.Link && a.Address.Equals(added.Address)), false);
+        BestEffort.Read(
+            () => NetlinkAddresses.List().Exists(a => a.Link == added.Link && a.Address.Equals(added.Address)),
+            false
+        );
 
     private void Listed(List<InterfaceAddress> all)
     {
@@ -282,19 +326,30 @@ internal sealed class FloatingAddresses : IDisposable
             _interfaces.Record(
                 from ip in _listed.All.Where(ip => ip.Row.IsAuto)
                 from device in ip.Row.In(all.Select(a => a.Network))?.Devices ?? []
-                select (ip.Row, NetlinkAddresses.IndexOf(device)));
+                select (ip.Row, NetlinkAddresses.IndexOf(device))
+            );
             var own = new Dictionary<IPAddress, string>();
             // If its row was changed, a held address may still be on its former interface.
-            foreach (var address in all.Where(a => !a.Address.IsIPv6LinkLocal && !_held.Of(a.Address).Any(ip => _holder.IsOf(ip, a))))
+            foreach (
+                var address in all.Where(a =>
+                    !a.Address.IsIPv6LinkLocal && !_held.Of(a.Address).Any(ip => _holder.IsOf(ip, a))
+                )
+            )
             {
-                foreach (var row in _listed.Of(address.Address).Where(ip => !_holder.IsOf(ip, address) && own.TryAdd(address.Address, address.Interface)))
+                foreach (
+                    var row in _listed
+                        .Of(address.Address)
+                        .Where(ip => !_holder.IsOf(ip, address) && own.TryAdd(address.Address, address.Interface))
+                )
                     reports.Add(new AddressReport(row.Id.Nickname, AddressTrouble.OwnOfHost, OwnOfHost(row, address)));
             }
             var isSame = own.Count == _ownOfHost.Count && own.All(_ownOfHost.Contains);
             _ownOfHost = own;
             // The gate knows interfaces by their names, which may have changed.
-            if (!isSame || _gated.Any(a => a.Zone.Length > 0)) Arrange();
-            if (isSame) return;
+            if (!isSame || _gated.Any(a => a.Zone.Length > 0))
+                Arrange();
+            if (isSame)
+                return;
         }
         OwnAddressesSeen?.Invoke(reports.ToImmutable());
     }
@@ -305,22 +360,40 @@ internal sealed class FloatingAddresses : IDisposable
     private void RoutesLost(IPAddress address, string routes)
     {
         Rows listed;
-        lock (_lock) listed = _listed;
+        lock (_lock)
+            listed = _listed;
         if (listed.Of(address).FirstOrDefault() is { } row)
-            Noticed?.Invoke(row.Id, AddressTrouble.TookRoutes, $"the kernel removed routes together with {address}, and drcm restores them with it: {routes}");
+            Noticed?.Invoke(
+                row.Id,
+                AddressTrouble.TookRoutes,
+                $"the kernel removed routes together with {address}, and drcm restores them with it: {routes}"
+            );
     }
 
     private void Claimed(ScopedAddress address, string mac)
     {
         Rows assigned;
-        lock (_lock) assigned = _assigned;
-        foreach (var row in assigned.Of(address.Address).Where(ip => address.Zone.Length == 0 || ScopedAddress.OnEach(address.Address, ip, _interfaces.Of(ip)).Contains(address)))
-            Noticed?.Invoke(row.Id, AddressTrouble.Claimed, $"the machine with the MAC address {mac} answers for {address.Address} as well; find it and give it another address");
+        lock (_lock)
+            assigned = _assigned;
+        foreach (
+            var row in assigned
+                .Of(address.Address)
+                .Where(ip =>
+                    address.Zone.Length == 0
+                    || ScopedAddress.OnEach(address.Address, ip, _interfaces.Of(ip)).Contains(address)
+                )
+        )
+            Noticed?.Invoke(
+                row.Id,
+                AddressTrouble.Claimed,
+                $"the machine with the MAC address {mac} answers for {address.Address} as well; find it and give it another address"
+            );
     }
 
     private ImmutableArray<ScopedAddress> Leased()
     {
-        lock (_lock) return _leaseEnd is { } end && MonotonicClock.Now < end ? _open : [];
+        lock (_lock)
+            return _leaseEnd is { } end && MonotonicClock.Now < end ? _open : [];
     }
 
     /// <summary>The neighbours may have a former MAC address of its interface.</summary>
@@ -333,12 +406,15 @@ internal sealed class FloatingAddresses : IDisposable
     /// <summary>Rows by their address. Rows with <c>probe=script</c> are left out, because only their script knows what the address is.</summary>
     private sealed class Rows(IEnumerable<IpAddressDefinition> rows)
     {
-        private readonly ILookup<IPAddress, IpAddressDefinition> _byAddress =
-            rows.Where(ip => ip.Probe == ProbeKind.BuiltIn && ip.BareInterface != Loopback && IPAddress.TryParse(ip.Address, out _)).ToLookup(ip => IPAddress.Parse(ip.Address));
+        private readonly ILookup<IPAddress, IpAddressDefinition> _byAddress = rows.Where(ip =>
+                ip.Probe == ProbeKind.BuiltIn && ip.BareInterface != Loopback && IPAddress.TryParse(ip.Address, out _)
+            )
+            .ToLookup(ip => IPAddress.Parse(ip.Address));
 
         public static Rows None { get; } = new([]);
 
-        public IEnumerable<(IPAddress Address, IpAddressDefinition Row)> All => _byAddress.SelectMany(rows => rows.Select(ip => (rows.Key, ip)));
+        public IEnumerable<(IPAddress Address, IpAddressDefinition Row)> All =>
+            _byAddress.SelectMany(rows => rows.Select(ip => (rows.Key, ip)));
 
         public IEnumerable<IpAddressDefinition> Of(IPAddress address) => _byAddress[address];
     }

@@ -56,8 +56,10 @@ internal sealed partial class LinkMonitor : IDisposable
     /// <summary>Does not wait for the thread, which ends within <see cref="QuietInterval"/>.</summary>
     public void Dispose() => _isEnding = true;
 
-    internal TimeSpan Pause => _quickChecks > 0 ? MissingInterval
-        : _needs.Neighbours.IsEmpty ? QuietInterval : Interval;
+    internal TimeSpan Pause =>
+        _quickChecks > 0 ? MissingInterval
+        : _needs.Neighbours.IsEmpty ? QuietInterval
+        : Interval;
 
     private void Run()
     {
@@ -68,13 +70,16 @@ internal sealed partial class LinkMonitor : IDisposable
             {
                 news ??= NetlinkSocket.Open(Group);
                 Tell();
-                if (news.Wait(Pause)) news.Receive();
-                else if (_quickChecks > 0) _quickChecks--;
+                if (news.Wait(Pause))
+                    news.Receive();
+                else if (_quickChecks > 0)
+                    _quickChecks--;
             }
             catch (IOException e)
             {
                 // Reports that the kernel dropped do not matter: the next check sees the current state.
-                if (e.Message != _lastProblem) LogNotSeen(_lastProblem = e.Message);
+                if (e.Message != _lastProblem)
+                    LogNotSeen(_lastProblem = e.Message);
                 Thread.Sleep(news is null ? Interval : TimeSpan.FromMilliseconds(50));
             }
         }
@@ -85,7 +90,8 @@ internal sealed partial class LinkMonitor : IDisposable
     private void Tell()
     {
         var seen = ReadLinks(_needs, mayAsk: true);
-        if (seen.AsSpan().SequenceEqual(_told.AsSpan())) return;
+        if (seen.AsSpan().SequenceEqual(_told.AsSpan()))
+            return;
         Remember(seen);
         Changed?.Invoke(seen);
     }
@@ -93,15 +99,18 @@ internal sealed partial class LinkMonitor : IDisposable
     private void Remember(ImmutableArray<SeenLink> seen)
     {
         _told = seen;
-        if (seen.Any(link => link.Fault == LinkFault.Missing)) _quickChecks = (int)(QuietInterval / MissingInterval);
+        if (seen.Any(link => link.Fault == LinkFault.Missing))
+            _quickChecks = (int)(QuietInterval / MissingInterval);
     }
 
     private ImmutableArray<SeenLink> ReadLinks(Needs needs, bool mayAsk)
     {
-        if (needs.Links.IsEmpty) return [];
+        if (needs.Links.IsEmpty)
+            return [];
         using var route = new RouteSocket();
         var networks = new Lazy<List<HostNetwork>>(() => NetlinkAddresses.List().ConvertAll(a => a.Network));
-        var states = needs.Links.Select(n => n.DevicesIn(networks).Select(route.Link).OfType<LinkState>().ToArray())
+        var states = needs
+            .Links.Select(n => n.DevicesIn(networks).Select(route.Link).OfType<LinkState>().ToArray())
             .ToArray();
         var silent = mayAsk && !needs.Neighbours.IsEmpty ? Silent(needs, states) : [];
         return [.. needs.Links.Select((need, i) => new SeenLink(need.Name, FaultOf(states[i], silent)))];
@@ -110,10 +119,13 @@ internal sealed partial class LinkMonitor : IDisposable
     /// <summary>One working interface of several is enough.</summary>
     private static LinkFault? FaultOf(LinkState[] devices, HashSet<uint> silent)
     {
-        if (devices.Length == 0) return LinkFault.Missing;
-        if (!Array.Exists(devices, d => d.IsUp)) return LinkFault.Off;
+        if (devices.Length == 0)
+            return LinkFault.Missing;
+        if (!Array.Exists(devices, d => d.IsUp))
+            return LinkFault.Off;
         var working = Array.FindAll(devices, d => d.HasCarrier);
-        if (working.Length == 0) return LinkFault.NoCarrier;
+        if (working.Length == 0)
+            return LinkFault.NoCarrier;
         return Array.TrueForAll(working, d => silent.Contains(d.Index)) ? LinkFault.Silent : null;
     }
 
@@ -126,14 +138,23 @@ internal sealed partial class LinkMonitor : IDisposable
         {
             foreach (var device in states[i].Where(d => d.HasCarrier))
             {
-                IPNetwork[] networks = [.. own.Where(a => a.Link == device.Index).Select(a => a.Placed.Network), .. needs.Links[i].Networks];
-                foreach (var neighbour in needs.Neighbours.Where(n => Array.Exists(networks, w => w.Contains(n)))) questions.Add((device.Index, neighbour));
+                IPNetwork[] networks =
+                [
+                    .. own.Where(a => a.Link == device.Index).Select(a => a.Placed.Network),
+                    .. needs.Links[i].Networks,
+                ];
+                foreach (var neighbour in needs.Neighbours.Where(n => Array.Exists(networks, w => w.Contains(n))))
+                    questions.Add((device.Index, neighbour));
             }
         }
         return _questions.SilentOf(questions);
     }
 
-    [LoggerMessage(2330, LogLevel.Warning, "the interfaces for floating addresses could not be looked at: {Reason}; tried again")]
+    [LoggerMessage(
+        2330,
+        LogLevel.Warning,
+        "the interfaces for floating addresses could not be looked at: {Reason}; tried again"
+    )]
     private partial void LogNotSeen(string reason);
 
     /// <param name="Row">One of the rows with that link.</param>
@@ -148,16 +169,27 @@ internal sealed partial class LinkMonitor : IDisposable
         public static Needs Of(NodeId self, ClusterDefinition definition)
         {
             var node = definition.Nodes.FirstOrDefault(n => n.Id == self);
-            var listed = node is null ? [] : node.HomeResources.Concat(node.Backups.Select(b => b.Resource)).ToHashSet();
-            var rows = definition.Resources.OfType<IpAddressDefinition>().Where(ip => listed.Contains(ip.Id))
+            var listed = node is null
+                ? []
+                : node.HomeResources.Concat(node.Backups.Select(b => b.Resource)).ToHashSet();
+            var rows = definition
+                .Resources.OfType<IpAddressDefinition>()
+                .Where(ip => listed.Contains(ip.Id))
                 .Where(ip => ip.IsAuto || (!ip.Devices.Contains(Loopback) && !ip.Devices.IsEmpty));
             return new Needs(
-                [.. rows.GroupBy(ip => ip.Link, StringComparer.Ordinal).OrderBy(g => g.Key, StringComparer.Ordinal)
-                    .Select(g => new Need(g.Key, g.First(), [.. g.SelectMany(NetworksOf).Distinct()]))],
-                [.. definition.LinkCheckAddresses.Select(IPAddress.Parse)]);
+                [
+                    .. rows.GroupBy(ip => ip.Link, StringComparer.Ordinal)
+                        .OrderBy(g => g.Key, StringComparer.Ordinal)
+                        .Select(g => new Need(g.Key, g.First(), [.. g.SelectMany(NetworksOf).Distinct()])),
+                ],
+                [.. definition.LinkCheckAddresses.Select(IPAddress.Parse)]
+            );
         }
 
         private static IEnumerable<IPNetwork> NetworksOf(IpAddressDefinition ip) =>
-            IPAddress.TryParse(ip.Address, out var address) && AddressPlace.PrefixLength(ip.Netmask, address) is { } prefix ? [new PlacedAddress(0, address, prefix).Network] : [];
+            IPAddress.TryParse(ip.Address, out var address)
+            && AddressPlace.PrefixLength(ip.Netmask, address) is { } prefix
+                ? [new PlacedAddress(0, address, prefix).Network]
+                : [];
     }
 }

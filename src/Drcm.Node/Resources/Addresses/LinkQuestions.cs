@@ -18,15 +18,19 @@ internal sealed class LinkQuestions : IDisposable
     public HashSet<uint> SilentOf(IReadOnlyCollection<(uint Link, IPAddress Neighbour)> questions)
     {
         var silent = new HashSet<uint>();
-        if (questions.Count == 0) return silent;
+        if (questions.Count == 0)
+            return silent;
         _neighbours.Begin();
         for (var round = 0; round < Rounds && (round == 0 || silent.Count > 0); round++)
         {
             foreach (var (link, neighbour) in questions)
             {
-                if ((round == 0 || silent.Contains(link))
+                if (
+                    (round == 0 || silent.Contains(link))
                     && _neighbours.Ask(neighbour, new FoundRoute(link, null, IsOnLink: true, null))
-                    && round == 0) silent.Add(link);
+                    && round == 0
+                )
+                    silent.Add(link);
             }
             var until = MonotonicClock.Now + Interval;
             for (var rest = Interval; rest > TimeSpan.Zero && silent.Count > 0; rest = until - MonotonicClock.Now)

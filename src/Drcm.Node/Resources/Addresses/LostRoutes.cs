@@ -34,15 +34,19 @@ internal sealed class LostRoutes
     public List<HostRoute> Restore(HashSet<HostRoute> before)
     {
         var gone = new List<HostRoute>();
-        if (before.Count == 0 && _lost.Count == 0) return gone;
+        if (before.Count == 0 && _lost.Count == 0)
+            return gone;
         var now = Present();
         foreach (var route in before.Where(r => !now.Contains(r) && _lost.Count < CountMax))
         {
-            if (_lost.TryAdd(route, false)) gone.Add(route);
+            if (_lost.TryAdd(route, false))
+                gone.Add(route);
         }
-        if (_lost.Count == 0) return gone;
+        if (_lost.Count == 0)
+            return gone;
         using var socket = NetlinkSocket.Open();
-        foreach (var (route, hasSubstitute) in _lost) Restore(socket, route, hasSubstitute && now.Contains(route.WithoutSource), now);
+        foreach (var (route, hasSubstitute) in _lost)
+            Restore(socket, route, hasSubstitute && now.Contains(route.WithoutSource), now);
         gone.RemoveAll(r => !_lost.TryGetValue(r, out var hasSubstitute) || hasSubstitute);
         return gone;
     }
@@ -51,7 +55,8 @@ internal sealed class LostRoutes
     {
         var result = route.Add(socket, isReplacing);
         // The route is restored, or another route to the same destination exists, or the interface is gone.
-        if (result.IsDone || result.WasThere || result.WasGone) _lost.Remove(route);
+        if (result.IsDone || result.WasThere || result.WasGone)
+            _lost.Remove(route);
         else if (route.Source is not null && !isReplacing)
         {
             var substitute = route.WithoutSource;

@@ -13,8 +13,10 @@ internal sealed class OwnRemovals
     /// <summary>True for as many reports of this address as there were removals.</summary>
     public bool Take(InterfaceAddress gone)
     {
-        if (!_counts.Remove(Key(gone), out var count)) return false;
-        if (count > 1) _counts[Key(gone)] = count - 1;
+        if (!_counts.Remove(Key(gone), out var count))
+            return false;
+        if (count > 1)
+            _counts[Key(gone)] = count - 1;
         return true;
     }
 

@@ -12,14 +12,17 @@ internal static class Secondaries
     /// <returns>Whether the setting is on.</returns>
     public static bool Keep(string link, IPAddress address)
     {
-        if (address.AddressFamily != AddressFamily.InterNetwork) return false;
+        if (address.AddressFamily != AddressFamily.InterNetwork)
+            return false;
         var path = $"/proc/sys/net/ipv4/conf/{link}/promote_secondaries";
         return BestEffort.Read(
             () =>
             {
-                if (File.ReadAllText(path).Trim() != On) File.WriteAllText(path, On);
+                if (File.ReadAllText(path).Trim() != On)
+                    File.WriteAllText(path, On);
                 return true;
             },
-            false);
+            false
+        );
     }
 }

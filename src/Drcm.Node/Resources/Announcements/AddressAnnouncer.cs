@@ -12,7 +12,10 @@ internal sealed class AddressAnnouncer
     /// <summary>Times of the announcements after the call. The first one is sent at once.</summary>
     internal static readonly ImmutableArray<TimeSpan> Schedule =
     [
-        TimeSpan.Zero, TimeSpan.FromMilliseconds(50), TimeSpan.FromMilliseconds(200), TimeSpan.FromSeconds(1),
+        TimeSpan.Zero,
+        TimeSpan.FromMilliseconds(50),
+        TimeSpan.FromMilliseconds(200),
+        TimeSpan.FromSeconds(1),
     ];
 
     /// <summary>Addresses in one burst. Hosts and switches queue some hundred frames and drop the rest.</summary>
@@ -32,13 +35,19 @@ internal sealed class AddressAnnouncer
     {
         if (!IPAddress.TryParse(resource.Address, out var address))
             return Task.FromResult(new AnnouncementResult(0, $"{resource.Address} is not an IP address"));
-        var announcement = new Announcement(address, ScopedAddress.OnEach(address, resource), Schedule, cancellationToken);
+        var announcement = new Announcement(
+            address,
+            ScopedAddress.OnEach(address, resource),
+            Schedule,
+            cancellationToken
+        );
         Add(announcement);
         return announcement.Result.Task;
     }
 
     /// <summary>Repeats the announcement once, for hosts that missed the earlier ones. Does nothing if the address is not on this host.</summary>
-    public void AnnounceOnce(ScopedAddress address) => Add(new Announcement(address.Address, [address], [TimeSpan.Zero], CancellationToken.None));
+    public void AnnounceOnce(ScopedAddress address) =>
+        Add(new Announcement(address.Address, [address], [TimeSpan.Zero], CancellationToken.None));
 
     private void Add(Announcement announcement)
     {
@@ -46,7 +55,8 @@ internal sealed class AddressAnnouncer
         {
             _due.Enqueue(announcement, announcement.Due);
             Monitor.Pulse(_lock);
-            if (_isAtWork) return;
+            if (_isAtWork)
+                return;
             _isAtWork = true;
         }
         new Thread(Run) { IsBackground = true, Name = "announcements" }.Start();
@@ -56,13 +66,16 @@ internal sealed class AddressAnnouncer
     {
         while (Next() is { } burst)
         {
-            if (burst.Count == 0) continue;
+            if (burst.Count == 0)
+                continue;
             SendBurst(burst);
             lock (_lock)
             {
-                foreach (var left in burst.Where(a => !a.Result.Task.IsCompleted)) _due.Enqueue(left, left.Due);
+                foreach (var left in burst.Where(a => !a.Result.Task.IsCompleted))
+                    _due.Enqueue(left, left.Due);
             }
-            if (burst.Count == BurstMax) Thread.Sleep(BurstPause);
+            if (burst.Count == BurstMax)
+                Thread.Sleep(BurstPause);
         }
     }
 
@@ -73,14 +86,16 @@ internal sealed class AddressAnnouncer
         lock (_lock)
         {
             _isAtWork = _due.Count > 0;
-            if (!_isAtWork) return null;
+            if (!_isAtWork)
+                return null;
             var now = MonotonicClock.Now;
             while (burst.Count < BurstMax && _due.TryPeek(out var next, out var due) && due <= now)
             {
                 _due.Dequeue();
                 burst.Add(next);
             }
-            if (burst.Count == 0 && _due.TryPeek(out _, out var first)) Monitor.Wait(_lock, first - now + TimeSpan.FromMilliseconds(1));
+            if (burst.Count == 0 && _due.TryPeek(out _, out var first))
+                Monitor.Wait(_lock, first - now + TimeSpan.FromMilliseconds(1));
         }
         return burst;
     }
@@ -92,22 +107,33 @@ internal sealed class AddressAnnouncer
         try
         {
             // A loopback cluster has no neighbours.
-            var all = NetlinkAddresses.List().Where(a => a.Interface != "lo").ToLookup(a => a.Address, a => a.Interface);
-            foreach (var announcement in burst) announcement.Send(all[announcement.Address].FirstOrDefault(announcement.IsFor), sockets);
+            var all = NetlinkAddresses
+                .List()
+                .Where(a => a.Interface != "lo")
+                .ToLookup(a => a.Address, a => a.Interface);
+            foreach (var announcement in burst)
+                announcement.Send(all[announcement.Address].FirstOrDefault(announcement.IsFor), sockets);
         }
         catch (IOException e)
         {
             // For example, the list changes faster than it can be read, because many addresses are being added.
-            foreach (var announcement in burst) announcement.Skip(e);
+            foreach (var announcement in burst)
+                announcement.Skip(e);
         }
         finally
         {
-            foreach (var socket in sockets.Values) socket.Dispose();
+            foreach (var socket in sockets.Values)
+                socket.Dispose();
         }
     }
 
     /// <param name="places">The interfaces for which the announcement is meant.</param>
-    private sealed class Announcement(IPAddress address, ImmutableArray<ScopedAddress> places, ImmutableArray<TimeSpan> schedule, CancellationToken cancellationToken)
+    private sealed class Announcement(
+        IPAddress address,
+        ImmutableArray<ScopedAddress> places,
+        ImmutableArray<TimeSpan> schedule,
+        CancellationToken cancellationToken
+    )
     {
         private readonly TimeSpan _begun = MonotonicClock.Now;
         private int _next;
@@ -115,7 +141,8 @@ internal sealed class AddressAnnouncer
 
         public IPAddress Address => address;
 
-        public TaskCompletionSource<AnnouncementResult> Result { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        public TaskCompletionSource<AnnouncementResult> Result { get; } =
+            new(TaskCreationOptions.RunContinuationsAsynchronously);
 
         public TimeSpan Due => _begun + schedule[_next];
 
@@ -132,10 +159,13 @@ internal sealed class AddressAnnouncer
             }
             try
             {
-                if (!sockets.TryGetValue(device, out var socket)) sockets[device] = socket = PacketSocket.Open(device);
-                foreach (var frame in AnnouncementFrames.For(address, socket.Mac)) socket.Send(frame);
+                if (!sockets.TryGetValue(device, out var socket))
+                    sockets[device] = socket = PacketSocket.Open(device);
+                foreach (var frame in AnnouncementFrames.For(address, socket.Mac))
+                    socket.Send(frame);
                 _sent++;
-                if (++_next == schedule.Length) End(warning: null);
+                if (++_next == schedule.Length)
+                    End(warning: null);
             }
             catch (IOException e)
             {
@@ -146,11 +176,14 @@ internal sealed class AddressAnnouncer
         /// <summary>Leaves this round out; the next one follows at its time.</summary>
         public void Skip(IOException why)
         {
-            if (++_next == schedule.Length) Fail(why);
+            if (++_next == schedule.Length)
+                Fail(why);
         }
 
         private void Fail(IOException why) =>
-            End($"{address} was not announced to the neighbours ({why.Message}); clients on its link may take longer to find it");
+            End(
+                $"{address} was not announced to the neighbours ({why.Message}); clients on its link may take longer to find it"
+            );
 
         private void End(string? warning) => Result.TrySetResult(new AnnouncementResult(_sent, warning));
     }

@@ -64,7 +64,8 @@ internal sealed partial class ClaimMonitor : IDisposable
     public void Dispose()
     {
         End();
-        if (_thread.IsAlive) _thread.Join();
+        if (_thread.IsAlive)
+            _thread.Join();
         _changed.Dispose();
     }
 
@@ -83,7 +84,8 @@ internal sealed partial class ClaimMonitor : IDisposable
             }
             catch (IOException e)
             {
-                if (e.Message != _lastProblem) LogNotWatched(_lastProblem = e.Message);
+                if (e.Message != _lastProblem)
+                    LogNotWatched(_lastProblem = e.Message);
                 // Tries again when the held addresses change.
                 _changed.Wait(null);
             }
@@ -97,15 +99,18 @@ internal sealed partial class ClaimMonitor : IDisposable
         HashSet<ScopedAddress>? filtered = null;
         while (!_isEnding && _held is { Count: > 0 } wanted)
         {
-            if (wanted != filtered) arp.Filter(FrameFilter.Claims((filtered = wanted).Select(a => a.Address)));
+            if (wanted != filtered)
+                arp.Filter(FrameFilter.Claims((filtered = wanted).Select(a => a.Address)));
             _changed.Wait(NextDue() - MonotonicClock.Now, arp.Handle, advertisements.Handle);
             var held = _held;
             Take(arp, held);
             Take(advertisements, held);
             foreach (var (address, claim) in _claims)
             {
-                if (!held.Contains(address)) _claims.Remove(address);
-                else if (claim.IsOpen && MonotonicClock.Now >= claim.Due) Answer(address, claim);
+                if (!held.Contains(address))
+                    _claims.Remove(address);
+                else if (claim.IsOpen && MonotonicClock.Now >= claim.Due)
+                    Answer(address, claim);
             }
         }
         _claims.Clear();
@@ -117,7 +122,8 @@ internal sealed partial class ClaimMonitor : IDisposable
         TimeSpan? next = null;
         foreach (var claim in _claims.Values)
         {
-            if (claim.IsOpen && !(claim.Due >= next)) next = claim.Due;
+            if (claim.IsOpen && !(claim.Due >= next))
+                next = claim.Due;
         }
         return next;
     }
@@ -126,13 +132,18 @@ internal sealed partial class ClaimMonitor : IDisposable
     private void Take(PacketSocket socket, HashSet<ScopedAddress> held)
     {
         var count = socket.Receive(_frame, TimeSpan.Zero, out var link);
-        if (AnnouncementFrames.Claimed(_frame.AsSpan(0, count), out var mac) is not { } claimed) return;
+        if (AnnouncementFrames.Claimed(_frame.AsSpan(0, count), out var mac) is not { } claimed)
+            return;
         ScopedAddress address = claimed;
-        if (_limited.Contains(claimed)) address = new ScopedAddress(claimed, NetlinkAddresses.NameOfLink(link));
-        if (!held.Contains(address)) return;
-        if (!_claims.TryGetValue(address, out var claim)) _claims[address] = claim = new Claim();
+        if (_limited.Contains(claimed))
+            address = new ScopedAddress(claimed, NetlinkAddresses.NameOfLink(link));
+        if (!held.Contains(address))
+            return;
+        if (!_claims.TryGetValue(address, out var claim))
+            _claims[address] = claim = new Claim();
         claim.Count++;
-        if (claim.IsOpen || NeighbourProbe.IsOwn(mac)) return;
+        if (claim.IsOpen || NeighbourProbe.IsOwn(mac))
+            return;
         (claim.IsOpen, claim.Mac) = (true, mac.ToArray());
     }
 
@@ -141,10 +152,12 @@ internal sealed partial class ClaimMonitor : IDisposable
         claim.IsOpen = false;
         var now = MonotonicClock.Now;
         claim.Due = now + Interval;
-        if (now.Ticks >= Interlocked.Read(ref _leaseEndTicks)) return;
+        if (now.Ticks >= Interlocked.Read(ref _leaseEndTicks))
+            return;
         _announce(address);
         Notice(address, claim, now);
-        if (now < claim.NextLine && claim.Mac.AsSpan().SequenceEqual(claim.LoggedMac)) return;
+        if (now < claim.NextLine && claim.Mac.AsSpan().SequenceEqual(claim.LoggedMac))
+            return;
         LogClaimed(address, NeighbourProbe.Text(claim.Mac), claim.Count);
         (claim.NextLine, claim.LoggedMac, claim.Count) = (now + LogInterval, claim.Mac, 0);
     }
@@ -154,12 +167,17 @@ internal sealed partial class ClaimMonitor : IDisposable
     {
         var isRepeated = now - claim.AnsweredAt < NoticeInterval;
         claim.AnsweredAt = now;
-        if (!isRepeated || now < claim.NextNotice) return;
+        if (!isRepeated || now < claim.NextNotice)
+            return;
         claim.NextNotice = now + NoticeInterval;
         Claimed?.Invoke(address, NeighbourProbe.Text(claim.Mac));
     }
 
-    [LoggerMessage(2320, LogLevel.Warning, "{Address} is also claimed by {Mac} ({Count} frames since the last such message): announced again, because this node holds it under a lease")]
+    [LoggerMessage(
+        2320,
+        LogLevel.Warning,
+        "{Address} is also claimed by {Mac} ({Count} frames since the last such message): announced again, because this node holds it under a lease"
+    )]
     private partial void LogClaimed(ScopedAddress address, string mac, int count);
 
     [LoggerMessage(2321, LogLevel.Warning, "other hosts that claim a floating address are not noticed here: {Problem}")]

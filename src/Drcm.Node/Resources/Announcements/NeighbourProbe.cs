@@ -14,7 +14,8 @@ internal sealed class NeighbourProbe
 
     /// <summary>A living host on the same segment answers within 1 or 2 ms. <see cref="ClaimMonitor"/> notices later
     /// answers.</summary>
-    private const double IntervalLeastMs = 4, IntervalMostMs = 10;
+    private const double IntervalLeastMs = 4,
+        IntervalMostMs = 10;
 
     /// <summary>Pause after each question.</summary>
     internal TimeSpan Interval { get; set; } = TimeSpan.FromMilliseconds(IntervalMostMs);
@@ -29,12 +30,17 @@ internal sealed class NeighbourProbe
 
     /// <summary>A cluster that sends its keep-alives faster has a fast network, and waits less for answers.</summary>
     public void Follow(TimeSpan keepAliveInterval) =>
-        Interval = TimeSpan.FromMilliseconds(Math.Clamp(keepAliveInterval.TotalMilliseconds / 5, IntervalLeastMs, IntervalMostMs));
+        Interval = TimeSpan.FromMilliseconds(
+            Math.Clamp(keepAliveInterval.TotalMilliseconds / 5, IntervalLeastMs, IntervalMostMs)
+        );
 
     /// <summary>Hardware address of another host that answers; null: none answered, or this node cannot ask (no permission, or not Ethernet).</summary>
     public Task<byte[]?> AskAsync(string device, IPAddress address, CancellationToken cancellationToken)
     {
-        var place = (device, address.AddressFamily == AddressFamily.InterNetworkV6 ? PacketProtocol.IpV6 : PacketProtocol.Arp);
+        var place = (
+            device,
+            address.AddressFamily == AddressFamily.InterNetworkV6 ? PacketProtocol.IpV6 : PacketProtocol.Arp
+        );
         var question = new Question(address, Interval, cancellationToken);
         lock (_lock)
         {
@@ -45,20 +51,27 @@ internal sealed class NeighbourProbe
             }
             _new[place] = [question];
         }
-        new Thread(() => Run(place)) { IsBackground = true, Name = "neighbour probe", Priority = ThreadPriority.AboveNormal }.Start();
+        new Thread(() => Run(place))
+        {
+            IsBackground = true,
+            Name = "neighbour probe",
+            Priority = ThreadPriority.AboveNormal,
+        }.Start();
         return question.Answer.Task;
     }
 
-    internal static string Text(ReadOnlySpan<byte> mac) => Convert.ToHexStringLower(mac) is var hex
-        ? string.Join(':', Enumerable.Range(0, hex.Length / 2).Select(i => hex.Substring(2 * i, 2)))
-        : "";
+    internal static string Text(ReadOnlySpan<byte> mac) =>
+        Convert.ToHexStringLower(mac) is var hex
+            ? string.Join(':', Enumerable.Range(0, hex.Length / 2).Select(i => hex.Substring(2 * i, 2)))
+            : "";
 
     /// <summary>Whether an interface of this host has the hardware address.</summary>
     internal static bool IsOwn(ReadOnlySpan<byte> mac)
     {
         foreach (var own in NetworkInterface.GetAllNetworkInterfaces())
         {
-            if (mac.SequenceEqual(own.GetPhysicalAddress().GetAddressBytes())) return true;
+            if (mac.SequenceEqual(own.GetPhysicalAddress().GetAddressBytes()))
+                return true;
         }
         return false;
     }
@@ -69,7 +82,8 @@ internal sealed class NeighbourProbe
         try
         {
             using var socket = PacketSocket.Open(place.Device, place.Protocol);
-            while (TakeNew(place, open)) Ask(socket, open);
+            while (TakeNew(place, open))
+                Ask(socket, open);
         }
         catch (IOException)
         {
@@ -79,7 +93,8 @@ internal sealed class NeighbourProbe
                 _new.Remove(place, out var waiting);
                 open[IPAddress.None] = waiting ?? [];
             }
-            foreach (var question in open.Values.SelectMany(q => q)) question.Answer.TrySetResult(null);
+            foreach (var question in open.Values.SelectMany(q => q))
+                question.Answer.TrySetResult(null);
         }
     }
 
@@ -90,7 +105,8 @@ internal sealed class NeighbourProbe
         {
             foreach (var question in _new[place])
             {
-                if (!open.TryGetValue(question.Address, out var same)) open[question.Address] = same = [];
+                if (!open.TryGetValue(question.Address, out var same))
+                    open[question.Address] = same = [];
                 same.Add(question);
             }
             _new[place].Clear();
@@ -107,10 +123,12 @@ internal sealed class NeighbourProbe
         foreach (var (address, questions) in open)
         {
             questions.RemoveAll(q => q.IsOver(now));
-            if (questions.Count == 0) open.Remove(address);
+            if (questions.Count == 0)
+                open.Remove(address);
             foreach (var question in questions)
             {
-                if (question.Send(socket, now) is var due && due < next) next = due;
+                if (question.Send(socket, now) is var due && due < next)
+                    next = due;
             }
         }
         Hear(socket, open, next);
@@ -123,8 +141,14 @@ internal sealed class NeighbourProbe
         var rest = TimeSpan.FromTicks(Math.Clamp((until - MonotonicClock.Now).Ticks, 0, PollInterval.Ticks));
         for (var count = socket.Receive(frame, rest); count > 0; count = socket.Receive(frame, TimeSpan.Zero))
         {
-            if (AnnouncementFrames.Claimed(frame[..count], out var mac) is not { } address || !open.TryGetValue(address, out var questions) || IsOwn(mac)) continue;
-            foreach (var question in questions) question.Answer.TrySetResult(mac.ToArray());
+            if (
+                AnnouncementFrames.Claimed(frame[..count], out var mac) is not { } address
+                || !open.TryGetValue(address, out var questions)
+                || IsOwn(mac)
+            )
+                continue;
+            foreach (var question in questions)
+                question.Answer.TrySetResult(mac.ToArray());
             open.Remove(address);
         }
     }
@@ -142,8 +166,10 @@ internal sealed class NeighbourProbe
         /// <summary>No host answered in time, or the caller cancelled the question.</summary>
         public bool IsOver(TimeSpan now)
         {
-            if (cancellationToken.IsCancellationRequested) Answer.TrySetCanceled(cancellationToken);
-            else if (_sent >= Rounds && now >= _due) Answer.TrySetResult(null);
+            if (cancellationToken.IsCancellationRequested)
+                Answer.TrySetCanceled(cancellationToken);
+            else if (_sent >= Rounds && now >= _due)
+                Answer.TrySetResult(null);
             return Answer.Task.IsCompleted;
         }
 
@@ -152,7 +178,8 @@ internal sealed class NeighbourProbe
         /// <returns>Time of its next round.</returns>
         public TimeSpan Send(PacketSocket socket, TimeSpan now)
         {
-            if (now < _due) return _due;
+            if (now < _due)
+                return _due;
             socket.Send(_frame ??= AnnouncementFrames.Question(address, socket.Mac));
             _sent++;
             return _due = MonotonicClock.Now + interval;

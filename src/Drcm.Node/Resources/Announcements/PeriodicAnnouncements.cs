@@ -9,14 +9,19 @@ internal static class PeriodicAnnouncements
     /// <param name="held">Called before each round; returns the addresses that are held under a lease.</param>
     /// <param name="announce">Announces an address once.</param>
     internal static async Task RunAsync(
-        TimeSpan interval, Func<ImmutableArray<ScopedAddress>> held, Action<ScopedAddress> announce, CancellationToken cancellationToken)
+        TimeSpan interval,
+        Func<ImmutableArray<ScopedAddress>> held,
+        Action<ScopedAddress> announce,
+        CancellationToken cancellationToken
+    )
     {
         using var timer = new PeriodicTimer(interval);
         try
         {
             while (await timer.WaitForNextTickAsync(cancellationToken))
             {
-                foreach (var address in held()) announce(address);
+                foreach (var address in held())
+                    announce(address);
             }
         }
         catch (OperationCanceledException)

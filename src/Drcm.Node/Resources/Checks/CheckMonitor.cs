@@ -55,9 +55,11 @@ internal sealed partial class CheckMonitor : IDisposable
         var wanted = Topology.Of(definition).ChecksOn(_self);
         lock (_lock)
         {
-            if (wanted.SequenceEqual(_wanted)) return;
+            if (wanted.SequenceEqual(_wanted))
+                return;
             _wanted = wanted;
-            if (_hasStarted) Renew();
+            if (_hasStarted)
+                Renew();
         }
     }
 
@@ -65,7 +67,8 @@ internal sealed partial class CheckMonitor : IDisposable
     {
         lock (_lock)
         {
-            foreach (var run in _runs.Values) run.Dispose();
+            foreach (var run in _runs.Values)
+                run.Dispose();
             _runs.Clear();
         }
         _units.Dispose();
@@ -83,20 +86,29 @@ internal sealed partial class CheckMonitor : IDisposable
                 former.Remove(check.Nickname);
                 continue;
             }
-            _runs.Add(check.Nickname, run = new CheckRun(run?.Record.For(check) ?? new CheckRecord(check), ProbeOf(check), Tell));
+            _runs.Add(
+                check.Nickname,
+                run = new CheckRun(run?.Record.For(check) ?? new CheckRecord(check), ProbeOf(check), Tell)
+            );
             run.Start();
         }
-        foreach (var gone in former.Values) gone.Dispose();
+        foreach (var gone in former.Values)
+            gone.Dispose();
         Tell(areRenewed: true);
     }
 
     private Probe ProbeOf(CheckDefinition check)
     {
         // The reader of cm.cfg has refused everything that cannot be parsed. A later release may have written the log.
-        if (CheckTarget.Parse(check.Target) is not { } target) return new UnknownProbe(check.Target);
+        if (CheckTarget.Parse(check.Target) is not { } target)
+            return new UnknownProbe(check.Target);
         return target.Kind switch
         {
-            CheckKind.Service => new UnitProbe(_units, target.Of, new ProgramProbe(_self, check, ["systemctl", "is-active", "--", target.Of], _runner)),
+            CheckKind.Service => new UnitProbe(
+                _units,
+                target.Of,
+                new ProgramProbe(_self, check, ["systemctl", "is-active", "--", target.Of], _runner)
+            ),
             CheckKind.Process => new ProcessProbe(target.Of),
             CheckKind.Tcp => new TcpProbe(target.Of),
             CheckKind.Http => new HttpProbe(new Uri(target.Of)),
@@ -115,14 +127,28 @@ internal sealed partial class CheckMonitor : IDisposable
         lock (_lock)
         {
             ImmutableArray<UnfitReport> unfit = [.. _runs.Values.Select(r => r.Report).OfType<UnfitReport>()];
-            ImmutableArray<UnfitReport> unsteady = [.. _runs.Values.Select(r => r.Record.Unsteady).OfType<UnfitReport>()];
+            ImmutableArray<UnfitReport> unsteady =
+            [
+                .. _runs.Values.Select(r => r.Record.Unsteady).OfType<UnfitReport>(),
+            ];
             ImmutableArray<string> wavering =
-                [.. _runs.Values.Where(r => r.Record.IsWavering).Select(r => r.Record.Check.Name)];
-            var isSame = unfit.SequenceEqual(_told) && unsteady.SequenceEqual(_unsteady)
-                && wavering.SequenceEqual(_wavering);
-            if (isSame && !areRenewed) return;
-            foreach (var bad in unfit.Where(u => u.Why.Length > 0 && !_told.Contains(u))) LogBad(bad.What, bad.Why);
-            foreach (var good in _told.Where(t => t.Why.Length > 0 && !unfit.Any(u => u.What == t.What) && _runs.Values.Any(r => r.Record.Check.Name == t.What))) LogGood(good.What);
+            [
+                .. _runs.Values.Where(r => r.Record.IsWavering).Select(r => r.Record.Check.Name),
+            ];
+            var isSame =
+                unfit.SequenceEqual(_told) && unsteady.SequenceEqual(_unsteady) && wavering.SequenceEqual(_wavering);
+            if (isSame && !areRenewed)
+                return;
+            foreach (var bad in unfit.Where(u => u.Why.Length > 0 && !_told.Contains(u)))
+                LogBad(bad.What, bad.Why);
+            foreach (
+                var good in _told.Where(t =>
+                    t.Why.Length > 0
+                    && !unfit.Any(u => u.What == t.What)
+                    && _runs.Values.Any(r => r.Record.Check.Name == t.What)
+                )
+            )
+                LogGood(good.What);
             (_told, _unsteady, _wavering) = (unfit, unsteady, wavering);
             Changed?.Invoke(new CheckResults(unfit.AddRange(unsteady)) { Made = _wanted, Wavering = wavering });
         }

@@ -51,9 +51,12 @@ internal sealed class CheckRun : IDisposable
                 var look = await CheckOnceAsync();
                 _end.Token.ThrowIfCancellationRequested();
                 var wasWavering = _record.IsWavering;
-                if (_record.Take(look, MonotonicClock.Now) || _record.IsWavering != wasWavering) _changed();
+                if (_record.Take(look, MonotonicClock.Now) || _record.IsWavering != wasWavering)
+                    _changed();
                 var isSettled = _probe.TellsChanges && _record.IsSettled && interval < SettledInterval;
-                var left = (isSettled ? SettledInterval : interval) - TimeSpan.FromMilliseconds(Environment.TickCount64 - began);
+                var left =
+                    (isSettled ? SettledInterval : interval)
+                    - TimeSpan.FromMilliseconds(Environment.TickCount64 - began);
                 await _news.WaitAsync(left > TimeSpan.Zero ? left : TimeSpan.Zero, _end.Token);
             }
         }

@@ -42,15 +42,20 @@ internal sealed class HttpProbe(Uri url) : Probe
 {
     private const int PageBytesMax = 64 * 1024;
 
-    private readonly HttpClient _client = new(new SocketsHttpHandler
-    {
-        AllowAutoRedirect = false, UseProxy = false, UseCookies = false, PooledConnectionLifetime = TimeSpan.Zero,
-        SslOptions =
+    private readonly HttpClient _client = new(
+        new SocketsHttpHandler
         {
-            CertificateChainPolicy = HostAuthorities.None(),
-            RemoteCertificateValidationCallback = (_, certificate, _, _) => certificate is not null,
-        },
-    })
+            AllowAutoRedirect = false,
+            UseProxy = false,
+            UseCookies = false,
+            PooledConnectionLifetime = TimeSpan.Zero,
+            SslOptions =
+            {
+                CertificateChainPolicy = HostAuthorities.None(),
+                RemoteCertificateValidationCallback = (_, certificate, _, _) => certificate is not null,
+            },
+        }
+    )
     {
         Timeout = Timeout.InfiniteTimeSpan,
     };
@@ -61,8 +66,13 @@ internal sealed class HttpProbe(Uri url) : Probe
         {
             using var request = new HttpRequestMessage(HttpMethod.Get, url);
             // HttpClient ignores the user and password of a URL.
-            if (url.UserInfo.Length > 0) request.Headers.Authorization = Login(url.UserInfo);
-            using var answer = await _client.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellationToken);
+            if (url.UserInfo.Length > 0)
+                request.Headers.Authorization = Login(url.UserInfo);
+            using var answer = await _client.SendAsync(
+                request,
+                HttpCompletionOption.ResponseHeadersRead,
+                cancellationToken
+            );
             if ((int)answer.StatusCode >= 400)
                 return new CheckResult($"{url.AbsoluteUri} answers {(int)answer.StatusCode}");
             await ReadAsync(answer.Content, cancellationToken);
@@ -83,14 +93,20 @@ internal sealed class HttpProbe(Uri url) : Probe
     /// <summary>A server may send its status, and hang before the page. A stream of events has no end.</summary>
     private static async Task ReadAsync(HttpContent page, CancellationToken cancellationToken)
     {
-        if (page.Headers.ContentType?.MediaType is "text/event-stream") return;
+        if (page.Headers.ContentType?.MediaType is "text/event-stream")
+            return;
         await using var body = await page.ReadAsStreamAsync(cancellationToken);
         using var room = MemoryPool<byte>.Shared.Rent(PageBytesMax);
         _ = await body.ReadAtLeastAsync(room.Memory, PageBytesMax, throwOnEndOfStream: false, cancellationToken);
     }
 
-    private static AuthenticationHeaderValue Login(string account) => new(
-        "Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes(Uri.UnescapeDataString(account.Contains(':') ? account : $"{account}:"))));
+    private static AuthenticationHeaderValue Login(string account) =>
+        new(
+            "Basic",
+            Convert.ToBase64String(
+                Encoding.UTF8.GetBytes(Uri.UnescapeDataString(account.Contains(':') ? account : $"{account}:"))
+            )
+        );
 }
 
 internal sealed class FileProbe(string path) : Probe
@@ -103,7 +119,11 @@ internal sealed class FileProbe(string path) : Probe
         if (_exists.IsCompleted)
         {
             _exists = Task.Factory.StartNew(
-                Exists, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+                Exists,
+                CancellationToken.None,
+                TaskCreationOptions.LongRunning,
+                TaskScheduler.Default
+            );
         }
 
         return await _exists.WaitAsync(cancellationToken) ? CheckResult.Good : new CheckResult($"there is no {path}");
@@ -136,10 +156,14 @@ internal sealed class InterfaceProbe(string names) : Probe
         var present = Array.FindAll(_names, n => Path.Exists($"/sys/class/net/{n}"));
         foreach (var name in present)
         {
-            if (await HasCarrierAsync(name, cancellationToken)) return CheckResult.Good;
+            if (await HasCarrierAsync(name, cancellationToken))
+                return CheckResult.Good;
         }
-        return new CheckResult(present.Length == 0 ? $"there is no interface {string.Join(" or ", _names)}"
-            : $"{string.Join(" and ", present)} has no carrier, or is switched off");
+        return new CheckResult(
+            present.Length == 0
+                ? $"there is no interface {string.Join(" or ", _names)}"
+                : $"{string.Join(" and ", present)} has no carrier, or is switched off"
+        );
     }
 
     private static async Task<bool> HasCarrierAsync(string name, CancellationToken cancellationToken)

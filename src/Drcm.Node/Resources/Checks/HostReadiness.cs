@@ -26,15 +26,26 @@ internal sealed class HostReadiness(NodeId self, string program, string configFi
 
     /// <summary>A finding if the node is in the configuration, and its daemon would not find it there at a start.</summary>
     public ImmutableArray<UnfitReport> OfHostname(ClusterDefinition? definition) =>
-        Hostname?.Invoke() is { } name && definition?.Nodes.FirstOrDefault(n => n.Id == self) is { } here && definition.NodeOf(name)?.Id != self
-            ? [new UnfitReport(new HostFault(HostFaultKind.Hostname).ToString(), $"uname -n prints {name}, and cm.cfg has {here.Hostname}")]
+        Hostname?.Invoke() is { } name
+        && definition?.Nodes.FirstOrDefault(n => n.Id == self) is { } here
+        && definition.NodeOf(name)?.Id != self
+            ?
+            [
+                new UnfitReport(
+                    new HostFault(HostFaultKind.Hostname).ToString(),
+                    $"uname -n prints {name}, and cm.cfg has {here.Hostname}"
+                ),
+            ]
             : [];
 
     /// <summary>With this node's cm.cfg. What the daemon watches all the time is left out.</summary>
     /// <returns>Each finding with its first reason; null: the program has failed, or an upgrade is replacing it.</returns>
-    public Task<ImmutableArray<UnfitReport>?> CheckAsync(CancellationToken cancellationToken) => RunAsync(
-        configFile, f => f.GetProperty("is_watched").GetBoolean() ? "" : Text(f, "prevents") + Text(f, "fault"),
-        cancellationToken);
+    public Task<ImmutableArray<UnfitReport>?> CheckAsync(CancellationToken cancellationToken) =>
+        RunAsync(
+            configFile,
+            f => f.GetProperty("is_watched").GetBoolean() ? "" : Text(f, "prevents") + Text(f, "fault"),
+            cancellationToken
+        );
 
     /// <summary>What this host could not start with another cm.cfg: resources, or the daemon itself.</summary>
     /// <exception cref="IOException">The run directory cannot be written.</exception>
@@ -62,11 +73,12 @@ internal sealed class HostReadiness(NodeId self, string program, string configFi
         var known = AddressesIn(now).Select(ip => IPAddress.Parse(ip.Address)).ToHashSet();
         var present = BestEffort.Read(NetlinkAddresses.List, []);
         return from ip in AddressesIn(next)
-               join own in present on IPAddress.Parse(ip.Address) equals own.Address
-               where !known.Contains(own.Address) && ip.In(present.Select(a => a.Network)) is { } row && own.IsOn(row)
-               select new UnfitReport(
-                   ip.Id.ToString(),
-                   $"it has {own.Address} on {own.Interface} already, and will answer for it only as its owner");
+            join own in present on IPAddress.Parse(ip.Address) equals own.Address
+            where !known.Contains(own.Address) && ip.In(present.Select(a => a.Network)) is { } row && own.IsOn(row)
+            select new UnfitReport(
+                ip.Id.ToString(),
+                $"it has {own.Address} on {own.Interface} already, and will answer for it only as its owner"
+            );
 
         static IEnumerable<IpAddressDefinition> AddressesIn(ClusterDefinition? definition) =>
             definition?.Resources.OfType<IpAddressDefinition>() ?? [];
@@ -75,29 +87,40 @@ internal sealed class HostReadiness(NodeId self, string program, string configFi
     /// <summary>Only those that change, because options of the daemon may override the others.</summary>
     private static IEnumerable<UnfitReport> OfDirectories(LocalSettings now, LocalSettings next)
     {
-        (string Key, string Now, string Next)[] all = [("run_dir", now.RunDir, next.RunDir), ("log_dir", now.LogDir, next.LogDir), ("spool_dir", now.SpoolDir, next.SpoolDir)];
+        (string Key, string Now, string Next)[] all =
+        [
+            ("run_dir", now.RunDir, next.RunDir),
+            ("log_dir", now.LogDir, next.LogDir),
+            ("spool_dir", now.SpoolDir, next.SpoolDir),
+        ];
         return from directory in all
-               where directory.Next != directory.Now
-               let why = IdentityReader.WhyNotUsable(directory.Key, directory.Next)
-               where why is not null
-               select new UnfitReport(new HostFault(HostFaultKind.Directory, directory.Key).ToString(), why);
+            where directory.Next != directory.Now
+            let why = IdentityReader.WhyNotUsable(directory.Key, directory.Next)
+            where why is not null
+            select new UnfitReport(new HostFault(HostFaultKind.Directory, directory.Key).ToString(), why);
     }
 
     private static string Text(JsonElement finding, string field) => finding.GetProperty(field).GetString() ?? "";
 
     /// <param name="nameOf">Name under which a finding is reported; empty: it is not.</param>
     private async Task<ImmutableArray<UnfitReport>?> RunAsync(
-        string path, Func<JsonElement, string> nameOf, CancellationToken cancellationToken)
+        string path,
+        Func<JsonElement, string> nameOf,
+        CancellationToken cancellationToken
+    )
     {
         var result = await runner.RunAsync(
             new ScriptCall
             {
-                Resource = default, Action = ScriptAction.Status, Timeout = Limit,
+                Resource = default,
+                Action = ScriptAction.Status,
+                Timeout = Limit,
                 OutputMax = OutputMax,
                 Context = new ScriptContext(self, LogIndex.None, "looks whether this host could take over"),
                 Words = [program, "config", "check", "--json", "--config", path, "--node", self.Value],
             },
-            cancellationToken);
+            cancellationToken
+        );
         try
         {
             using var report = JsonDocument.Parse(result.Output);
@@ -106,7 +129,8 @@ internal sealed class HostReadiness(NodeId self, string program, string configFi
                 let name = nameOf(finding)
                 where name.Length > 0
                 group Text(finding, "what") by name into reasons
-                select new UnfitReport(reasons.Key, reasons.First()));
+                select new UnfitReport(reasons.Key, reasons.First())
+            );
         }
         catch (Exception e) when (e is JsonException or KeyNotFoundException)
         {

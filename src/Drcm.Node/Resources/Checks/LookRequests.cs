@@ -24,7 +24,9 @@ internal sealed class LookRequests(NodeId self, ReadinessMonitor monitor, HostRe
 
     private async ValueTask<ReadOnlyMemory<byte>> AnswerAsync(PeerRequest request, CancellationToken cancellationToken)
     {
-        var look = BeginAsync(JsonSerializer.Deserialize(request.Body.Span, VisitJson.Default.LookQuestion) ?? throw new JsonException());
+        var look = BeginAsync(
+            JsonSerializer.Deserialize(request.Body.Span, VisitJson.Default.LookQuestion) ?? throw new JsonException()
+        );
         try
         {
             var answer = await look.WaitAsync(AnswerWithin, cancellationToken) is { } found
@@ -42,15 +44,20 @@ internal sealed class LookRequests(NodeId self, ReadinessMonitor monitor, HostRe
     {
         lock (_looks)
         {
-            if (_looks.TryGetValue(question.Id, out var known)) return known;
+            if (_looks.TryGetValue(question.Id, out var known))
+                return known;
             foreach (var (id, look) in _looks)
             {
-                if (look.IsCompleted) _looks.Remove(id);
+                if (look.IsCompleted)
+                    _looks.Remove(id);
             }
-            if (_looks.Count >= LooksMax) throw new IOException("it is busy with other checks");
-            return _looks[question.Id] = Task.Run(async () => question.File is { } file
-                ? await host.TryAsync(file, CancellationToken.None)
-                : await monitor.CheckAsync(isAsked: true, CancellationToken.None));
+            if (_looks.Count >= LooksMax)
+                throw new IOException("it is busy with other checks");
+            return _looks[question.Id] = Task.Run(async () =>
+                question.File is { } file
+                    ? await host.TryAsync(file, CancellationToken.None)
+                    : await monitor.CheckAsync(isAsked: true, CancellationToken.None)
+            );
         }
     }
 }

@@ -14,8 +14,11 @@ namespace Drcm.Node.Resources.Checks;
 /// <summary>Tests the way to another node and asks it for its clock and its files; answers the same questions.</summary>
 internal sealed class PeerVisits
 {
-    private static readonly PeerCall<VisitQuestion, VisitAnswer> Call =
-        new(PeerKind.Visit, VisitJson.Default.VisitQuestion, VisitJson.Default.VisitAnswer);
+    private static readonly PeerCall<VisitQuestion, VisitAnswer> Call = new(
+        PeerKind.Visit,
+        VisitJson.Default.VisitQuestion,
+        VisitJson.Default.VisitAnswer
+    );
 
     /// <summary>A lost datagram is no closed port.</summary>
     private const int Rounds = 4;
@@ -49,17 +52,26 @@ internal sealed class PeerVisits
     /// <summary>Digests of the scripts and templates of this node, by path. Compiled programs are left out, because they
     /// differ between processors.</summary>
     public Dictionary<string, string> OwnFiles(ClusterDefinition definition) =>
-        SharedFiles.Of(definition, _self).Take(FilesMax).Select(path => (path, digest: BestEffort.Read(() => Digest(path), "")))
-            .Where(f => f.digest.Length > 0).ToDictionary(f => f.path, f => f.digest, StringComparer.Ordinal);
+        SharedFiles
+            .Of(definition, _self)
+            .Take(FilesMax)
+            .Select(path => (path, digest: BestEffort.Read(() => Digest(path), "")))
+            .Where(f => f.digest.Length > 0)
+            .ToDictionary(f => f.path, f => f.digest, StringComparer.Ordinal);
 
     /// <summary>What could not be found out, for example because the node is busy, is missing in the result.</summary>
-    public async Task<PeerSight> VisitAsync(NodeId peer, ClusterDefinition definition, CancellationToken cancellationToken)
+    public async Task<PeerSight> VisitAsync(
+        NodeId peer,
+        ClusterDefinition definition,
+        CancellationToken cancellationToken
+    )
     {
         var sight = new PeerSight(peer);
         var places = NodeAddresses.Of(definition.Nodes.First(n => n.Id == peer), definition);
         try
         {
-            foreach (var place in places.KeepAlive) sight = await ProbeAsync(sight, place, cancellationToken);
+            foreach (var place in places.KeepAlive)
+                sight = await ProbeAsync(sight, place, cancellationToken);
             var files = await AskAsync(peer, new VisitQuestion(VisitStep.Files), cancellationToken);
             return sight with { Files = files.Files ?? [] };
         }
@@ -81,7 +93,8 @@ internal sealed class PeerVisits
         var (mtu, arrived) = (0, 0);
         for (var round = 0; round < Rounds; round++)
         {
-            if (round > 0) await Task.Delay(RoundPause, cancellationToken);
+            if (round > 0)
+                await Task.Delay(RoundPause, cancellationToken);
             // A router may have reported a smaller MTU meanwhile. That works, and is no fault.
             mtu = MtuTo(place);
             _udp.SendProbe(place, PathProbes.Datagram(token, PathProbes.BytesMin));
@@ -89,7 +102,8 @@ internal sealed class PeerVisits
             var before = TimeProvider.System.GetUtcNow();
             var answer = await AskAsync(sight.Node, new VisitQuestion(VisitStep.Count, token), cancellationToken);
             sight = sight with { Clock = ClockOffset.Of(before, answer.Clock, TimeProvider.System.GetUtcNow()) };
-            if (answer.Largest is not { } largest || largest >= Math.Max(1, mtu - headers)) return sight;
+            if (answer.Largest is not { } largest || largest >= Math.Max(1, mtu - headers))
+                return sight;
             arrived = largest;
         }
         return arrived == 0
@@ -101,9 +115,13 @@ internal sealed class PeerVisits
         Call.AskAsync(_requests, peer.Value, question, cancellationToken);
 
     private async Task<VisitAnswer> AnswerAsync(
-        string from, VisitQuestion question, CancellationToken cancellationToken)
+        string from,
+        VisitQuestion question,
+        CancellationToken cancellationToken
+    )
     {
-        if (question.Step == VisitStep.Announce) _udp.Probes.Expect(from, question.Token);
+        if (question.Step == VisitStep.Announce)
+            _udp.Probes.Expect(from, question.Token);
         var definition = await _definition().WaitAsync(cancellationToken);
         return new VisitAnswer(TimeProvider.System.GetUtcNow(), _udp.Probes.Largest(from, question.Token))
         {
@@ -120,7 +138,8 @@ internal sealed class PeerVisits
         try
         {
             using var socket = new Socket(place.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
-            if (_udp.OwnAddress(place.AddressFamily) is { } own) socket.Bind(new IPEndPoint(own, 0));
+            if (_udp.OwnAddress(place.AddressFamily) is { } own)
+                socket.Bind(new IPEndPoint(own, 0));
             await socket.ConnectAsync(place, timeout.Token);
             return null;
         }
@@ -157,9 +176,12 @@ internal sealed class PeerVisits
     private static string Digest(string path)
     {
         var file = File.ResolveLinkTarget(path, returnFinalTarget: true) as FileInfo ?? new FileInfo(path);
-        if (file.Length > FileBytesMax) return "";
+        if (file.Length > FileBytesMax)
+            return "";
         // A pipe or a device has no length either, and opening it may never return.
         var content = file.Length == 0 ? [] : File.ReadAllBytes(path);
-        return content.AsSpan().StartsWith("\u007fELF"u8) ? "" : Convert.ToHexStringLower(SHA256.HashData(content), 0, 8);
+        return content.AsSpan().StartsWith("\u007fELF"u8)
+            ? ""
+            : Convert.ToHexStringLower(SHA256.HashData(content), 0, 8);
     }
 }

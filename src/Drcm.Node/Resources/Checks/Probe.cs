@@ -15,7 +15,5 @@ internal abstract class Probe : IDisposable
     /// <param name="cancellationToken">Cancelled when the look has taken too long, or when nobody wants it any more.</param>
     public abstract ValueTask<CheckResult> CheckAsync(CancellationToken cancellationToken);
 
-    public virtual void Dispose()
-    {
-    }
+    public virtual void Dispose() { }
 }

@@ -11,7 +11,9 @@ namespace Drcm.Node.Resources.Checks;
 /// <param name="isLogged">Whether the log has a finding of that name for this node.</param>
 [SuppressMessage("Design", "CA1001", Justification = "The semaphore has no handle, and a look may outlast the daemon.")]
 internal sealed class ReadinessMonitor(
-    Func<CancellationToken, Task<ImmutableArray<UnfitReport>>> look, Func<string, bool> isLogged)
+    Func<CancellationToken, Task<ImmutableArray<UnfitReport>>> look,
+    Func<string, bool> isLogged
+)
 {
     /// <summary>A starting daemon has more urgent work.</summary>
     private static readonly TimeSpan FirstDelay = TimeSpan.FromSeconds(20);
@@ -43,9 +45,12 @@ internal sealed class ReadinessMonitor(
             Volatile.Write(ref _woken, new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
             var found = await CheckAsync(isAsked: false, cancellationToken);
             using var pause = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-            await Task.WhenAny(_woken.Task, found.All(IsRemark)
-                ? CommonPause.EndAsync(Interval, pause.Token)
-                : Task.Delay(ShortInterval, pause.Token));
+            await Task.WhenAny(
+                _woken.Task,
+                found.All(IsRemark)
+                    ? CommonPause.EndAsync(Interval, pause.Token)
+                    : Task.Delay(ShortInterval, pause.Token)
+            );
             await pause.CancelAsync();
             cancellationToken.ThrowIfCancellationRequested();
         }
@@ -63,9 +68,18 @@ internal sealed class ReadinessMonitor(
             // A look at a file on a disk that hangs must not keep the daemon from ending.
             var found = await Task.Run(() => look(cancellationToken), cancellationToken).WaitAsync(cancellationToken);
             var former = _found.Select(f => f.What).ToHashSet(StringComparer.Ordinal);
-            Changed?.Invoke([.. found.Where(f => isAsked || IsRemark(f) || HostFault.Of(f.What) is { Kind: HostFaultKind.Hostname } || former.Contains(f.What) || isLogged(f.What))]);
+            Changed?.Invoke([
+                .. found.Where(f =>
+                    isAsked
+                    || IsRemark(f)
+                    || HostFault.Of(f.What) is { Kind: HostFaultKind.Hostname }
+                    || former.Contains(f.What)
+                    || isLogged(f.What)
+                ),
+            ]);
             // The pause of the loop depends on whether there are findings.
-            if (isAsked && !found.All(IsRemark) && _found.All(IsRemark)) LookAgain();
+            if (isAsked && !found.All(IsRemark) && _found.All(IsRemark))
+                LookAgain();
             return _found = found;
         }
         finally

@@ -13,15 +13,18 @@ internal sealed class ReplicaProbe(string of, Func<string, ReplicaReport?> copyO
     {
         var (database, limit) = CheckTarget.Standby(of)!.Value;
         var id = ResourceKinds.Database(database);
-        return new(copyOf(database) switch
-        {
-            null => new CheckResult($"this node has no copy of {id}"),
-            { Role: ReplicaRole.Primary or ReplicaRole.Promoting } => new CheckResult($"{id} is the primary here"),
-            { Role: ReplicaRole.Down } => new CheckResult($"{id} does not run here"),
-            { DelayMs: null } => new CheckResult($"it is not known how old the data of {id} are"),
-            { DelayMs: var delay } when delay > limit.TotalMilliseconds =>
-                new CheckResult($"{id} is more than {limit.TotalSeconds:0} s behind"),
-            _ => CheckResult.Good,
-        });
+        return new(
+            copyOf(database) switch
+            {
+                null => new CheckResult($"this node has no copy of {id}"),
+                { Role: ReplicaRole.Primary or ReplicaRole.Promoting } => new CheckResult($"{id} is the primary here"),
+                { Role: ReplicaRole.Down } => new CheckResult($"{id} does not run here"),
+                { DelayMs: null } => new CheckResult($"it is not known how old the data of {id} are"),
+                { DelayMs: var delay } when delay > limit.TotalMilliseconds => new CheckResult(
+                    $"{id} is more than {limit.TotalSeconds:0} s behind"
+                ),
+                _ => CheckResult.Good,
+            }
+        );
     }
 }

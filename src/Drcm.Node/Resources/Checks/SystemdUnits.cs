@@ -20,7 +20,10 @@ internal sealed partial class SystemdUnits(ILogger logger) : IDisposable
     /// <param name="changed">Receives the properties of the unit that have changed; null: the connection has ended.</param>
     /// <returns>All present properties of the unit; null: there is no bus, or it does not answer.</returns>
     public async Task<IReadOnlyDictionary<string, VariantValue>?> FollowAsync(
-        string name, Action<IReadOnlyDictionary<string, VariantValue>?> changed, CancellationToken cancellationToken)
+        string name,
+        Action<IReadOnlyDictionary<string, VariantValue>?> changed,
+        CancellationToken cancellationToken
+    )
     {
         await _turn.WaitAsync(cancellationToken);
         try
@@ -28,7 +31,14 @@ internal sealed partial class SystemdUnits(ILogger logger) : IDisposable
             var bus = _bus ??= await ConnectAsync();
             var path = await PathAsync(bus, name);
             _ = await bus.AddMatchAsync(
-                new MatchRule { Type = MessageType.Signal, Path = path, Interface = Properties, Member = "PropertiesChanged", Arg0 = UnitInterface },
+                new MatchRule
+                {
+                    Type = MessageType.Signal,
+                    Path = path,
+                    Interface = Properties,
+                    Member = "PropertiesChanged",
+                    Arg0 = UnitInterface,
+                },
                 static (message, _) =>
                 {
                     var body = message.GetBodyReader();
@@ -37,13 +47,17 @@ internal sealed partial class SystemdUnits(ILogger logger) : IDisposable
                 },
                 (Notification<Dictionary<string, VariantValue>> news) => changed(news.HasValue ? news.Value : null),
                 emitOnCapturedContext: false,
-                ObserverFlags.EmitOnConnectionClosed | ObserverFlags.EmitOnConnectionFailed | ObserverFlags.EmitOnReaderFailed);
+                ObserverFlags.EmitOnConnectionClosed
+                    | ObserverFlags.EmitOnConnectionFailed
+                    | ObserverFlags.EmitOnReaderFailed
+            );
             // Asked after the match was added, so that no change is missed.
             return await PropertiesAsync(bus, path);
         }
         catch (DBusExceptionBase e)
         {
-            if (e.Message != _problem) LogNoBus(_problem = e.Message);
+            if (e.Message != _problem)
+                LogNoBus(_problem = e.Message);
             _bus?.Dispose();
             _bus = null;
             return null;
@@ -55,11 +69,17 @@ internal sealed partial class SystemdUnits(ILogger logger) : IDisposable
     }
 
     /// <returns>The present properties of the unit; null: systemd does not answer in time, so they are unknown.</returns>
-    public async Task<IReadOnlyDictionary<string, VariantValue>?> ReadAsync(string name, CancellationToken cancellationToken)
+    public async Task<IReadOnlyDictionary<string, VariantValue>?> ReadAsync(
+        string name,
+        CancellationToken cancellationToken
+    )
     {
         try
         {
-            return _bus is { } bus ? await PropertiesAsync(bus, await PathAsync(bus, name).WaitAsync(cancellationToken)).WaitAsync(cancellationToken) : null;
+            return _bus is { } bus
+                ? await PropertiesAsync(bus, await PathAsync(bus, name).WaitAsync(cancellationToken))
+                    .WaitAsync(cancellationToken)
+                : null;
         }
         catch (Exception e) when (e is DBusExceptionBase or ObjectDisposedException or OperationCanceledException)
         {
@@ -70,7 +90,8 @@ internal sealed partial class SystemdUnits(ILogger logger) : IDisposable
     /// <returns>Null: systemd does not answer in time.</returns>
     public async Task<PartState?> ReadPartAsync(string name, CancellationToken cancellationToken)
     {
-        if (_bus is not { } bus) return null;
+        if (_bus is not { } bus)
+            return null;
         try
         {
             var path = await PathAsync(bus, name).WaitAsync(cancellationToken);
@@ -108,23 +129,41 @@ internal sealed partial class SystemdUnits(ILogger logger) : IDisposable
     }
 
     private static Task<string> PathAsync(DBusConnection bus, string name) =>
-        CallAsync(bus, Call(bus, "/org/freedesktop/systemd1", $"{Systemd}.Manager", "LoadUnit", name), static (m, _) => m.GetBodyReader().ReadObjectPathAsString());
+        CallAsync(bus, Call(bus, "/org/freedesktop/systemd1", $"{Systemd}.Manager", "LoadUnit", name), static (m, _) =>
+            m.GetBodyReader().ReadObjectPathAsString()
+        );
 
     private static Task<Dictionary<string, VariantValue>> PropertiesAsync(
-        DBusConnection bus, string path, string of = UnitInterface) =>
-        CallAsync(bus, Call(bus, path, Properties, "GetAll", of),
-            static (m, _) => m.GetBodyReader().ReadDictionaryOfStringToVariantValue());
+        DBusConnection bus,
+        string path,
+        string of = UnitInterface
+    ) =>
+        CallAsync(bus, Call(bus, path, Properties, "GetAll", of), static (m, _) =>
+            m.GetBodyReader().ReadDictionaryOfStringToVariantValue()
+        );
 
-    private static Task<T> CallAsync<T>(DBusConnection bus, MessageBuffer call, MessageValueReader<T> read) => bus.CallMethodAsync(call, read);
+    private static Task<T> CallAsync<T>(DBusConnection bus, MessageBuffer call, MessageValueReader<T> read) =>
+        bus.CallMethodAsync(call, read);
 
-    private static MessageBuffer Call(DBusConnection bus, string path, string @interface, string member, string? argument = null)
+    private static MessageBuffer Call(
+        DBusConnection bus,
+        string path,
+        string @interface,
+        string member,
+        string? argument = null
+    )
     {
         using var writer = bus.GetMessageWriter();
         writer.WriteMethodCallHeader(Systemd, path, @interface, member, argument is null ? null : "s");
-        if (argument is not null) writer.WriteString(argument);
+        if (argument is not null)
+            writer.WriteString(argument);
         return writer.CreateMessage();
     }
 
-    [LoggerMessage(2342, LogLevel.Warning, "systemd does not tell changes of its units, so systemctl is asked in each interval of a check: {Reason}")]
+    [LoggerMessage(
+        2342,
+        LogLevel.Warning,
+        "systemd does not tell changes of its units, so systemctl is asked in each interval of a check: {Reason}"
+    )]
     private partial void LogNoBus(string reason);
 }

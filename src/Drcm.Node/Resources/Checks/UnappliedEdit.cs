@@ -13,15 +13,18 @@ internal static class UnappliedEdit
     /// <param name="unwritten">Why the file could not be written; null: it could.</param>
     public static ImmutableArray<UnfitReport> Of(ClusterState state, string configFile, string? unwritten)
     {
-        if (state.Definition is not { } inForce) return [];
+        if (state.Definition is not { } inForce)
+            return [];
         var file = OwnFile.Of(OwnFile.Text(configFile));
-        if (file.Definition is { } same && ConfigDigest.Of(same) == ConfigDigest.OfText(state.DefinitionText)) return [];
+        if (file.Definition is { } same && ConfigDigest.Of(same) == ConfigDigest.OfText(state.DefinitionText))
+            return [];
         if (unwritten is not null)
             return [new UnfitReport(new HostFault(HostFaultKind.Unwritten).ToString(), unwritten)];
         var why = file.Definition is { } own
             ? string.Join("; ", DefinitionChanges.Between(inForce, own, isPublic: true))
             : "it has errors";
-        if (why.Length == 0) return [];
+        if (why.Length == 0)
+            return [];
         // The log keeps the first reason of a finding, so each edit has a name of its own.
         return [new UnfitReport(new HostFault(HostFaultKind.Edit, ConfigDigest.OfText(why)[..8]).ToString(), why)];
     }

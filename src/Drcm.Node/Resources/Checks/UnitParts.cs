@@ -16,7 +16,8 @@ internal sealed record UnitParts(ImmutableArray<string> Wanted, ImmutableArray<s
         var started = All.Intersect(Wanted, StringComparer.Ordinal).ToImmutableArray();
         foreach (var part in (started.IsEmpty ? All : started).Order(StringComparer.Ordinal).Take(CountMax))
         {
-            if (await read(part) is not (var state, var isDone)) continue;
+            if (await read(part) is not (var state, var isDone))
+                continue;
             // A part that nobody has started is inactive, too.
             if (state is "failed" or "deactivating" || (state == "inactive" && !isDone && !started.IsEmpty))
                 return $"{part} is {state}";

@@ -33,11 +33,15 @@ internal sealed class UnitProbe(SystemdUnits units, string name, Probe otherwise
         {
             if (await units.FollowAsync(_unit, Take, cancellationToken) is not { } present)
                 return await otherwise.CheckAsync(cancellationToken);
-            lock (_lock) Read(present);
+            lock (_lock)
+                Read(present);
             _isFollowed = true;
         }
-        else if (!_hasNews && !await AskBusAsync(cancellationToken)
-            && await AskOtherwiseAsync(cancellationToken) is { } answer)
+        else if (
+            !_hasNews
+            && !await AskBusAsync(cancellationToken)
+            && await AskOtherwiseAsync(cancellationToken) is { } answer
+        )
         {
             return answer;
         }
@@ -48,7 +52,8 @@ internal sealed class UnitProbe(SystemdUnits units, string name, Probe otherwise
         {
             var hasEnded = _hasEnded;
             _hasEnded = _hasNews = false;
-            if (dead is not null) return new CheckResult(dead, hasEnded);
+            if (dead is not null)
+                return new CheckResult(dead, hasEnded);
             return !IsActive ? new CheckResult($"{_unit} is {_state}", hasEnded)
                 : hasEnded ? new CheckResult($"{_unit} has ended, and was started again", IsEnd: true)
                 : CheckResult.Good;
@@ -66,11 +71,13 @@ internal sealed class UnitProbe(SystemdUnits units, string name, Probe otherwise
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(BusTimeout);
-        if (await units.ReadAsync(_unit, limit.Token) is not { } asked) return false;
+        if (await units.ReadAsync(_unit, limit.Token) is not { } asked)
+            return false;
         // News that came meanwhile may be newer than this answer.
         lock (_lock)
         {
-            if (!_hasNews) Read(asked);
+            if (!_hasNews)
+                Read(asked);
         }
         return true;
     }
@@ -89,8 +96,19 @@ internal sealed class UnitProbe(SystemdUnits units, string name, Probe otherwise
     }
 
     /// <summary>A name without the suffix of a kind of units means a service, as for systemctl.</summary>
-    private static string FullName(string name) => Path.GetExtension(name) is
-        ".service" or ".socket" or ".timer" or ".target" or ".mount" or ".automount" or ".path" or ".slice" or ".scope" or ".swap" or ".device"
+    private static string FullName(string name) =>
+        Path.GetExtension(name)
+            is ".service"
+                or ".socket"
+                or ".timer"
+                or ".target"
+                or ".mount"
+                or ".automount"
+                or ".path"
+                or ".slice"
+                or ".scope"
+                or ".swap"
+                or ".device"
             ? name
             : $"{name}.service";
 
@@ -99,10 +117,13 @@ internal sealed class UnitProbe(SystemdUnits units, string name, Probe otherwise
         lock (_lock)
         {
             var before = (_state, _activeSince, _hasExited);
-            if (news is null) _isFollowed = false;
-            else Read(news);
+            if (news is null)
+                _isFollowed = false;
+            else
+                Read(news);
             // To ask about a part may load it, which systemd tells as a change of this unit.
-            if (news is not null && before == (_state, _activeSince, _hasExited)) return;
+            if (news is not null && before == (_state, _activeSince, _hasExited))
+                return;
             _hasNews = true;
         }
         Changed?.Invoke();
@@ -112,11 +133,17 @@ internal sealed class UnitProbe(SystemdUnits units, string name, Probe otherwise
     private void Read(IReadOnlyDictionary<string, VariantValue> properties)
     {
         var wasActive = IsActive;
-        if (properties.TryGetValue("ActiveState", out var state)) _state = state.GetString();
-        if (properties.TryGetValue("SubState", out var detail)) _hasExited = detail.GetString() == "exited";
+        if (properties.TryGetValue("ActiveState", out var state))
+            _state = state.GetString();
+        if (properties.TryGetValue("SubState", out var detail))
+            _hasExited = detail.GetString() == "exited";
         if (properties.TryGetValue("Wants", out var wanted) && properties.TryGetValue("ConsistsOf", out var all))
             _parts = new UnitParts([.. wanted.GetArray<string>()], [.. all.GetArray<string>()]);
-        if (properties.TryGetValue("ActiveEnterTimestampMonotonic", out var since) && since.GetUInt64() is var time && time != _activeSince)
+        if (
+            properties.TryGetValue("ActiveEnterTimestampMonotonic", out var since)
+            && since.GetUInt64() is var time
+            && time != _activeSince
+        )
         {
             _hasEnded |= wasActive && IsActive;
             _activeSince = time;

@@ -28,7 +28,9 @@ internal sealed record VisitAnswer(DateTimeOffset Clock, int? Largest)
 internal sealed record LookQuestion(Guid Id, string? File);
 
 [JsonSourceGenerationOptions(
-    PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower, RespectRequiredConstructorParameters = true)]
+    PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower,
+    RespectRequiredConstructorParameters = true
+)]
 [JsonSerializable(typeof(VisitQuestion))]
 [JsonSerializable(typeof(VisitAnswer))]
 [JsonSerializable(typeof(LookQuestion))]

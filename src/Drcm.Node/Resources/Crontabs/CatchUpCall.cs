@@ -13,36 +13,62 @@ internal static class CatchUpCall
     /// <summary>No time limit, as for cron's own runs. Only the end of the ownership ends the run.</summary>
     private static readonly TimeSpan NoLimit = TimeSpan.MaxValue;
 
-    private static readonly UTF8Encoding Strict = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
+    private static readonly UTF8Encoding Strict = new(
+        encoderShouldEmitUTF8Identifier: false,
+        throwOnInvalidBytes: true
+    );
 
     /// <param name="crontab">The row. In cron's spool, the name of the file is that of the user.</param>
     public static ScriptCall Of(CrontabDefinition crontab, CronJob job, string runDir, ScriptContext context)
     {
-        var call = new ScriptCall { Resource = crontab.Id, Action = ScriptAction.CatchUp, Context = context, Words = [], Timeout = NoLimit, IsAcquirer = true };
+        var call = new ScriptCall
+        {
+            Resource = crontab.Id,
+            Action = ScriptAction.CatchUp,
+            Context = context,
+            Words = [],
+            Timeout = NoLimit,
+            IsAcquirer = true,
+        };
         var user = crontab.Form == CrontabForm.System ? job.User : Path.GetFileName(crontab.TemplateFile);
         if (!Accounts.TryFindUser(user, out var account))
-            return call with { Problem = $"unknown user {user} in line {job.Line} of {crontab.TemplateFile}; create the account on this node" };
+            return call with
+            {
+                Problem =
+                    $"unknown user {user} in line {job.Line} of {crontab.TemplateFile}; create the account on this node",
+            };
         try
         {
             return call with
             {
                 Words =
                 [
-                    .. AsUser(account), "env", "-i", .. Home(job, account), .. Environment(job, account),
-                    .. GuardProgram.WordsForMissed(runDir, crontab.Id.ToString()), "--", Utf8(CronCommand.Text(job)),
+                    .. AsUser(account),
+                    "env",
+                    "-i",
+                    .. Home(job, account),
+                    .. Environment(job, account),
+                    .. GuardProgram.WordsForMissed(runDir, crontab.Id.ToString()),
+                    "--",
+                    Utf8(CronCommand.Text(job)),
                 ],
                 Input = Utf8(CronCommand.Input(job)),
             };
         }
         catch (DecoderFallbackException)
         {
-            return call with { Problem = $"line {job.Line} of {crontab.TemplateFile} is not UTF-8; write it so, or put the command into a script" };
+            return call with
+            {
+                Problem =
+                    $"line {job.Line} of {crontab.TemplateFile} is not UTF-8; write it so, or put the command into a script",
+            };
         }
     }
 
-    private static ImmutableArray<string> AsUser(Account account) => account.User == Posix.EffectiveUser()
-        ? []
-        : ["setpriv", $"--reuid={account.User}", $"--regid={account.Group}", "--init-groups"];
+    private static ImmutableArray<string> AsUser(Account account) =>
+        account.User == Posix.EffectiveUser()
+            ? []
+            : ["setpriv", $"--reuid={account.User}", $"--regid={account.Group}", "--init-groups"];
 
     private static ImmutableArray<string> Home(CronJob job, Account account)
     {
@@ -55,7 +81,14 @@ internal static class CatchUpCall
     {
         string[] cron = ["SHELL=/bin/sh", "PATH=/usr/bin:/bin", $"HOME={account.Home}"];
         string[] user = [$"LOGNAME={account.Name}", $"USER={account.Name}"];
-        return [.. cron, .. job.Environment.Where(v => v.Key.Length > 0 && v.Key[0] != '-').Select(v => $"{Utf8(v.Key)}={Utf8(v.Value)}"), .. user];
+        return
+        [
+            .. cron,
+            .. job
+                .Environment.Where(v => v.Key.Length > 0 && v.Key[0] != '-')
+                .Select(v => $"{Utf8(v.Key)}={Utf8(v.Value)}"),
+            .. user,
+        ];
     }
 
     /// <summary>Decodes text of a crontab, which has one character for each byte.</summary>

@@ -9,7 +9,14 @@ namespace Drcm.Node.Resources.Crontabs;
 
 /// <summary><c>catch_up = once</c>: runs each line that missed runs once, after the log has reported them. Every run checks the lease, as cron's own runs do.
 /// The stop of the crontab and the guard know its process group before it begins, so it ends with the ownership, unlike cron's own runs.</summary>
-internal sealed class CatchUpRunner(string runDir, string bootId, NodeId self, ScriptRunner runner, StartedGroups groups, ResourceLogs logs)
+internal sealed class CatchUpRunner(
+    string runDir,
+    string bootId,
+    NodeId self,
+    ScriptRunner runner,
+    StartedGroups groups,
+    ResourceLogs logs
+)
 {
     /// <summary>Most runs at the same time. After a long outage, the runs of a whole day must not start at once.</summary>
     private const int AtOnceMax = 4;
@@ -20,14 +27,21 @@ internal sealed class CatchUpRunner(string runDir, string bootId, NodeId self, S
 
     /// <summary>Call when the log contains the missed runs of this token. That permits one attempt to run them.</summary>
     /// <returns>Null: there was nothing to run, or it was begun before.</returns>
-    public async Task<CatchUpResult?> RunAsync(CrontabDefinition crontab, LogIndex token, CancellationToken cancellationToken)
+    public async Task<CatchUpResult?> RunAsync(
+        CrontabDefinition crontab,
+        LogIndex token,
+        CancellationToken cancellationToken
+    )
     {
         if (Begin(crontab, token, out var whyNot) is not { } jobs)
             return whyNot is null ? null : new CatchUpResult(0, whyNot);
         var ends = new string[jobs.Length];
         await Parallel.ForEachAsync(
-            Enumerable.Range(0, jobs.Length), new ParallelOptions { MaxDegreeOfParallelism = AtOnceMax },
-            async (i, _) => ends[i] = $"line {jobs[i].Line}: {await RunAsync(crontab, jobs[i], token, cancellationToken)}");
+            Enumerable.Range(0, jobs.Length),
+            new ParallelOptions { MaxDegreeOfParallelism = AtOnceMax },
+            async (i, _) =>
+                ends[i] = $"line {jobs[i].Line}: {await RunAsync(crontab, jobs[i], token, cancellationToken)}"
+        );
         return new CatchUpResult(jobs.Length, string.Join("; ", ends));
     }
 
@@ -38,7 +52,8 @@ internal sealed class CatchUpRunner(string runDir, string bootId, NodeId self, S
         try
         {
             // Checked first: a catch-up that an earlier run of the daemon began is not reported again.
-            if (!CatchUpRecord.IsOwed(runDir, crontab.Id, token)) return null;
+            if (!CatchUpRecord.IsOwed(runDir, crontab.Id, token))
+                return null;
             if (WhyNot(crontab, token) is { } reason)
             {
                 whyNot = reason;
@@ -47,7 +62,8 @@ internal sealed class CatchUpRunner(string runDir, string bootId, NodeId self, S
             var template = CrontabText.Normal(File.ReadAllText(crontab.TemplateFile, Encoding.Latin1));
             lock (_lock)
             {
-                if (!CatchUpRecord.TryBegin(runDir, crontab.Id, token, template, out var lines, out whyNot)) return null;
+                if (!CatchUpRecord.TryBegin(runDir, crontab.Id, token, template, out var lines, out whyNot))
+                    return null;
                 return [.. Crontab.Read(template, crontab.Form).Jobs.Where(j => lines.Contains(j.Line))];
             }
         }
@@ -58,21 +74,36 @@ internal sealed class CatchUpRunner(string runDir, string bootId, NodeId self, S
         }
     }
 
-    private async Task<string> RunAsync(CrontabDefinition crontab, CronJob job, LogIndex token, CancellationToken cancellationToken)
+    private async Task<string> RunAsync(
+        CrontabDefinition crontab,
+        CronJob job,
+        LogIndex token,
+        CancellationToken cancellationToken
+    )
     {
         // Checked again, because a run may have waited for a free place.
-        if (WhyNot(crontab, token) is { } whyNot) return $"did not run: {whyNot}";
-        var call = CatchUpCall.Of(crontab, job, runDir, new ScriptContext(self, token, Reason)) with { OnStarted = group => groups.Remember(crontab.Id, group) };
+        if (WhyNot(crontab, token) is { } whyNot)
+            return $"did not run: {whyNot}";
+        var call = CatchUpCall.Of(crontab, job, runDir, new ScriptContext(self, token, Reason)) with
+        {
+            OnStarted = group => groups.Remember(crontab.Id, group),
+        };
         var result = await runner.RunAsync(call, cancellationToken);
         logs.Append(call, result);
         groups.Tidy(crontab.Id);
-        return result is { HasStarted: true, ExitCode: CronExec.MayNotRun } ? result.Summary : (result.HasStarted ? result with { Output = "" } : result).Summary;
+        return result is { HasStarted: true, ExitCode: CronExec.MayNotRun }
+            ? result.Summary
+            : (result.HasStarted ? result with { Output = "" } : result).Summary;
     }
 
     /// <summary>Null: this node owns the crontab under this token now.</summary>
     private string? WhyNot(CrontabDefinition crontab, LogIndex token)
     {
-        if (CronPass.Ask(runDir, crontab.Id, bootId, MonotonicClock.Now, FirstMinute.Never, out var whyNot) is not { } pass) return whyNot;
+        if (
+            CronPass.Ask(runDir, crontab.Id, bootId, MonotonicClock.Now, FirstMinute.Never, out var whyNot)
+            is not { } pass
+        )
+            return whyNot;
         return pass.Token == token ? null : $"it is owned under token {pass.Token} by now";
     }
 }

@@ -41,24 +41,38 @@ internal static class CronExec
             return 0;
         }
         var isMissed = words is [MissedOption, ..];
-        if ((isMissed ? words[1..] : words) is not [var runDir, var name, "--", _] || !ResourceId.TryParse(name, out var resource))
+        if (
+            (isMissed ? words[1..] : words) is not [var runDir, var name, "--", _]
+            || !ResourceId.TryParse(name, out var resource)
+        )
         {
-            Console.Error.WriteLine("drcmd: cron-exec needs a run directory, a crontab, -- and one command; see drcmd cron-exec --help");
+            Console.Error.WriteLine(
+                "drcmd: cron-exec needs a run directory, a crontab, -- and one command; see drcmd cron-exec --help"
+            );
             return BadUsage;
         }
         var bootId = IdentityReader.ReadBootId();
-        if (Ask(out var whyNot) is not { } first) return Skip(resource, isMissed, whyNot);
+        if (Ask(out var whyNot) is not { } first)
+            return Skip(resource, isMissed, whyNot);
         // Before the second look: a stop that does not find the mark has refused the job, so no run counts as missed that has begun.
-        if (!isMissed) JobMark.Set(runDir, resource);
+        if (!isMissed)
+            JobMark.Set(runDir, resource);
         using var end = new KillTimer();
         end.Set(first.LeaseEnd - MonotonicClock.Now);
-        if (Ask(out whyNot) is not { } pass || pass.LeaseEnd < first.LeaseEnd) return Skip(resource, isMissed, whyNot);
+        if (Ask(out whyNot) is not { } pass || pass.LeaseEnd < first.LeaseEnd)
+            return Skip(resource, isMissed, whyNot);
         Console.Error.WriteLine($"drcmd: {JobProcess.Become(resource, pass.Token)}");
         return CannotExecute;
 
         CronPass? Ask(out string whyNot) =>
             CronPass.Ask(
-                runDir, resource, bootId, MonotonicClock.Now, isMissed ? FirstMinute.Never : FirstMinute.Of(TimeProvider.System.GetUtcNow()), out whyNot);
+                runDir,
+                resource,
+                bootId,
+                MonotonicClock.Now,
+                isMissed ? FirstMinute.Never : FirstMinute.Of(TimeProvider.System.GetUtcNow()),
+                out whyNot
+            );
     }
 
     private static int Skip(ResourceId resource, bool isMissed, string whyNot)

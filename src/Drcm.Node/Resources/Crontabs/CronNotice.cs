@@ -9,7 +9,8 @@ internal static class CronNotice
     {
         var directory = Path.GetDirectoryName(path)!;
         var next = Later(Directory.GetLastWriteTimeUtc(directory));
-        if (File.Exists(path)) File.SetLastWriteTimeUtc(path, next);
+        if (File.Exists(path))
+            File.SetLastWriteTimeUtc(path, next);
         Directory.SetLastWriteTimeUtc(directory, next);
     }
 

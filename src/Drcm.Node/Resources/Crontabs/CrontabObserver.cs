@@ -21,40 +21,60 @@ internal sealed class CrontabObserver(string runDir, bool isGuarded, TimeProvide
     /// <returns>Null: nothing to report.</returns>
     public CrontabReport? After(ActionRequest request, ActionResult result, CrontabRecord? record)
     {
-        if (!isGuarded || result.Outcome != ActionOutcome.Succeeded || request.Resource is not CrontabDefinition crontab) return null;
+        if (
+            !isGuarded
+            || result.Outcome != ActionOutcome.Succeeded
+            || request.Resource is not CrontabDefinition crontab
+        )
+            return null;
         // If the template or the run directory has disappeared in the meantime, the monitor reports that.
         return BestEffort.Read(
-            () => request.Kind switch
-            {
-                ActionKind.Start when record is not null => Missed(request, crontab, record),
-                ActionKind.Stop => Stopped(request, crontab),
-                _ => null,
-            },
-            null);
+            () =>
+                request.Kind switch
+                {
+                    ActionKind.Start when record is not null => Missed(request, crontab, record),
+                    ActionKind.Stop => Stopped(request, crontab),
+                    _ => null,
+                },
+            null
+        );
     }
 
     private CrontabReport? Missed(ActionRequest request, CrontabDefinition definition, CrontabRecord record)
     {
-        if (record.ReleasedAt == default || record.MissedAt >= request.Token) return null;
-        if (FirstMinute.Read(runDir, request.Resource.Id) is not { } first || first.Token != request.Token) return null;
+        if (record.ReleasedAt == default || record.MissedAt >= request.Token)
+            return null;
+        if (FirstMinute.Read(runDir, request.Resource.Id) is not { } first || first.Token != request.Token)
+            return null;
         var text = TextOf(definition);
         var last = DateTimeOffset.FromUnixTimeSeconds(first.Minute * SecondsPerMinute);
         var missed = RunsOf(definition, text, record.ReleasedAt, last);
-        if (missed.Count == 0) return null;
+        if (missed.Count == 0)
+            return null;
         // Written before the report, because the event in the log permits these lines to run.
-        if (definition.CatchUp == CatchUp.Once) CatchUpRecord.Owe(runDir, definition.Id, request.Token, missed.Lines, text);
+        if (definition.CatchUp == CatchUp.Once)
+            CatchUpRecord.Owe(runDir, definition.Id, request.Token, missed.Lines, text);
         return new CrontabReport(
-            request.Slot, request.Token, CrontabNews.Missed, record.ReleasedAt.ToUnixTimeSeconds(), last.ToUnixTimeSeconds(), missed.Count,
-            $"{(missed.Lines.Length == 1 ? "line" : "lines")} {string.Join(", ", missed.Lines)} of {Path.GetFileName(definition.TemplateFile)}");
+            request.Slot,
+            request.Token,
+            CrontabNews.Missed,
+            record.ReleasedAt.ToUnixTimeSeconds(),
+            last.ToUnixTimeSeconds(),
+            missed.Count,
+            $"{(missed.Lines.Length == 1 ? "line" : "lines")} {string.Join(", ", missed.Lines)} of {Path.GetFileName(definition.TemplateFile)}"
+        );
     }
 
     private CrontabReport? Stopped(ActionRequest request, CrontabDefinition definition)
     {
         // No token: this removes what the previous boot left, so nothing is running.
-        if (request.Token == LogIndex.None) return null;
+        if (request.Token == LogIndex.None)
+            return null;
         var (count, detail) = RunningJobs.Of(request.Resource.Id);
         var left = BestEffort.Read(() => FirstMinuteLeft(request, definition), null);
-        return count == 0 && left is null ? null : new CrontabReport(request.Slot, request.Token, CrontabNews.Interrupted, left ?? 0, 0, count, detail);
+        return count == 0 && left is null
+            ? null
+            : new CrontabReport(request.Slot, request.Token, CrontabNews.Interrupted, left ?? 0, 0, count, detail);
     }
 
     /// <summary>Cron starts jobs a second after the minute has begun, and the log learns of a stop a moment later. So the time of the stop in the log does not
@@ -62,15 +82,21 @@ internal sealed class CrontabObserver(string runDir, bool isGuarded, TimeProvide
     /// <returns>Unix time of the first minute whose jobs this node has not run; null: no job is due around the stop.</returns>
     private long? FirstMinuteLeft(ActionRequest request, CrontabDefinition definition)
     {
-        if (FirstMinute.Read(runDir, definition.Id) is not { } first || first.Token != request.Token) return null;
-        if (JobMark.Minute(runDir, definition.Id) is not { } marked) return null;
+        if (FirstMinute.Read(runDir, definition.Id) is not { } first || first.Token != request.Token)
+            return null;
+        if (JobMark.Minute(runDir, definition.Id) is not { } marked)
+            return null;
         var now = wallClock.GetUtcNow();
         var minute = FirstMinute.Of(now);
         var left = (minute == marked || minute == first.Minute ? minute + 1 : minute) * SecondsPerMinute;
-        return RunsOf(definition, TextOf(definition), DateTimeOffset.FromUnixTimeSeconds(left), now + ReportTime).Count > 0 ? left : null;
+        return
+            RunsOf(definition, TextOf(definition), DateTimeOffset.FromUnixTimeSeconds(left), now + ReportTime).Count > 0
+            ? left
+            : null;
     }
 
-    private static string TextOf(CrontabDefinition definition) => CrontabText.Normal(File.ReadAllText(definition.TemplateFile, Encoding.Latin1));
+    private static string TextOf(CrontabDefinition definition) =>
+        CrontabText.Normal(File.ReadAllText(definition.TemplateFile, Encoding.Latin1));
 
     private MissedRuns RunsOf(CrontabDefinition definition, string text, DateTimeOffset from, DateTimeOffset last) =>
         MissedRuns.Of(Crontab.Read(text, definition.Form), from, last, wallClock.LocalTimeZone.GetUtcOffset);

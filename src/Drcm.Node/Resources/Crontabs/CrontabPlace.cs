@@ -18,7 +18,11 @@ namespace Drcm.Node.Resources.Crontabs;
 /// <param name="isGuarded">False: <c>cron_guard = 0</c>, lines are installed as they are.</param>
 /// <param name="rules">Rules of the cron on this host; null: those of Debian's cron.</param>
 internal sealed partial class CrontabPlace(
-    string runDir, bool isGuarded, TimeProvider wallClock, CronRules? rules = null)
+    string runDir,
+    bool isGuarded,
+    TimeProvider wallClock,
+    CronRules? rules = null
+)
 {
     private readonly CronRules _rules = rules ?? CronRules.Debian;
 
@@ -42,11 +46,14 @@ internal sealed partial class CrontabPlace(
     {
         try
         {
-            if (!TryContent(crontab, out var content, out var problem)) return new WorkStep(problem);
+            if (!TryContent(crontab, out var content, out var problem))
+                return new WorkStep(problem);
             if (WouldReplaceTemplate(crontab))
             {
-                return new WorkStep($"the template {crontab.TemplateFile} is the installed file; "
-                    + "move it to another directory, and correct its row in cm.cfg");
+                return new WorkStep(
+                    $"the template {crontab.TemplateFile} is the installed file; "
+                        + "move it to another directory, and correct its row in cm.cfg"
+                );
             }
             KeepForeign(crontab);
             _installed[crontab.Id] = content;
@@ -62,14 +69,22 @@ internal sealed partial class CrontabPlace(
                 return WorkStep.ByScript(isGuarded ? kept : crontab);
             }
             if (!Directory.Exists(crontab.InstallLocation))
-                return new WorkStep($"{crontab.InstallLocation} is not a directory; create it or correct the row in cm.cfg");
-            Replace(crontab.HiddenFile, crontab.InstalledFile, content,
-                crontab.Form == CrontabForm.User ? UserMode : SystemMode);
+                return new WorkStep(
+                    $"{crontab.InstallLocation} is not a directory; create it or correct the row in cm.cfg"
+                );
+            Replace(
+                crontab.HiddenFile,
+                crontab.InstalledFile,
+                content,
+                crontab.Form == CrontabForm.User ? UserMode : SystemMode
+            );
             return WorkStep.Done;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            return new WorkStep($"{crontab.InstalledFile} could not be installed: {e.Message}; check for a full or read-only file system");
+            return new WorkStep(
+                $"{crontab.InstalledFile} could not be installed: {e.Message}; check for a full or read-only file system"
+            );
         }
     }
 
@@ -77,7 +92,8 @@ internal sealed partial class CrontabPlace(
     {
         try
         {
-            if (WouldReplaceTemplate(crontab)) return WorkStep.Done;
+            if (WouldReplaceTemplate(crontab))
+                return WorkStep.Done;
             KeepForeign(crontab);
             _installed.TryRemove(crontab.Id, out _);
             if (!BuiltInScript.Is(crontab))
@@ -96,7 +112,9 @@ internal sealed partial class CrontabPlace(
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            return new WorkStep($"{crontab.InstalledFile} could not be removed: {e.Message}; check for a read-only file system");
+            return new WorkStep(
+                $"{crontab.InstalledFile} could not be removed: {e.Message}; check for a read-only file system"
+            );
         }
     }
 
@@ -105,9 +123,12 @@ internal sealed partial class CrontabPlace(
     {
         byte[] content = [];
         var seen = CrontabProbe.Of(
-            crontab, () => TryContent(crontab, out content, out _) ? content : null,
-            _installed.GetValueOrDefault(crontab.Id));
-        if (seen.State == ProbeState.Active) _installed[crontab.Id] = content;
+            crontab,
+            () => TryContent(crontab, out content, out _) ? content : null,
+            _installed.GetValueOrDefault(crontab.Id)
+        );
+        if (seen.State == ProbeState.Active)
+            _installed[crontab.Id] = content;
         return seen;
     }
 
@@ -133,23 +154,27 @@ internal sealed partial class CrontabPlace(
         || (TryContent(crontab, out var content, out _) && text.AsSpan().SequenceEqual(content));
 
     /// <summary>A start would overwrite the only copy of the template, and a stop would delete it.</summary>
-    private static bool WouldReplaceTemplate(CrontabDefinition crontab) => BuiltInScript.Is(crontab)
+    private static bool WouldReplaceTemplate(CrontabDefinition crontab) =>
+        BuiltInScript.Is(crontab)
         && FileFacts.RealPath(crontab.TemplateFile)
             == Path.Combine(FileFacts.RealPath(crontab.InstallLocation), NameOf(crontab));
 
     /// <summary>The lines that begin with a time.</summary>
     private static string[] Jobs(byte[] text) =>
-    [
-        .. Encoding.Latin1.GetString(text).Split('\n', StringSplitOptions.TrimEntries)
-            .Where(line => line is ['*' or '@' or '-' or '~' or (>= '0' and <= '9'), ..]),
-    ];
+        [
+            .. Encoding
+                .Latin1.GetString(text)
+                .Split('\n', StringSplitOptions.TrimEntries)
+                .Where(line => line is ['*' or '@' or '-' or '~' or (>= '0' and <= '9'), ..]),
+        ];
 
     private static bool IsGuarded(string job) => job.Contains($" {GuardProgram.Verb} ", StringComparison.Ordinal);
 
     /// <returns>Null: there is no such file, or it is too large for a crontab.</returns>
     private static byte[]? TextOf(string path)
     {
-        if (FileFacts.Of(path) is not { IsRegular: true }) return null;
+        if (FileFacts.Of(path) is not { IsRegular: true })
+            return null;
         using var file = File.OpenHandle(path);
         return RandomAccess.GetLength(file) <= CrontabProbe.BytesMax ? File.ReadAllBytes(path) : null;
     }
@@ -161,16 +186,21 @@ internal sealed partial class CrontabPlace(
         var prefix = $"{crontab.HiddenFile}-old-";
         foreach (var file in (string[])[crontab.InstalledFile, crontab.ReleasedFile])
         {
-            if (!IsForeign(crontab, file)) continue;
+            if (!IsForeign(crontab, file))
+                continue;
             // The name follows from the text, so a program that keeps putting its file back leaves one copy.
             var copy = prefix + DigestOf(file);
             // A new name needs no room on the disk. An operator's script may need the file.
-            if (BuiltInScript.Is(crontab)) File.Move(file, copy, overwrite: true);
-            else if (!File.Exists(copy)) File.Copy(file, copy);
+            if (BuiltInScript.Is(crontab))
+                File.Move(file, copy, overwrite: true);
+            else if (!File.Exists(copy))
+                File.Copy(file, copy);
             LogKept(Logger, crontab.InstalledFile, copy);
         }
-        if (File.Exists(crontab.ReleasedFile)) File.Delete(crontab.ReleasedFile);
-        if (Safety is not { } safety) return;
+        if (File.Exists(crontab.ReleasedFile))
+            File.Delete(crontab.ReleasedFile);
+        if (Safety is not { } safety)
+            return;
         // The copies are safe without a record, so a full spool does not keep the crontab from running.
         BestEffort.Do(() =>
         {
@@ -179,9 +209,12 @@ internal sealed partial class CrontabPlace(
         });
     }
 
-    private bool IsForeign(CrontabDefinition crontab, string file) => FileFacts.Of(file) is { IsRegular: true }
-        && (TextOf(file) is not { } text
-            || !(IsOwn(crontab, text) || text.AsSpan().SequenceEqual(TextOf(crontab.TemplateFile))));
+    private bool IsForeign(CrontabDefinition crontab, string file) =>
+        FileFacts.Of(file) is { IsRegular: true }
+        && (
+            TextOf(file) is not { } text
+            || !(IsOwn(crontab, text) || text.AsSpan().SequenceEqual(TextOf(crontab.TemplateFile)))
+        );
 
     private static string DigestOf(string path)
     {
@@ -205,8 +238,11 @@ internal sealed partial class CrontabPlace(
         }
         var template = Encoding.Latin1.GetString(File.ReadAllBytes(crontab.TemplateFile));
         content = Encoding.Latin1.GetBytes(CrontabText.Normal(template));
-        if (!isGuarded) return true;
-        var guard = GuardProgram.Words(runDir, crontab.Id.ToString()).Select(w => Encoding.Latin1.GetString(Encoding.UTF8.GetBytes(w)));
+        if (!isGuarded)
+            return true;
+        var guard = GuardProgram
+            .Words(runDir, crontab.Id.ToString())
+            .Select(w => Encoding.Latin1.GetString(Encoding.UTF8.GetBytes(w)));
         var (text, faults) = crontab.Guarded(template, guard, _rules);
         problem = string.Join('\n', faults.Select(f => f.Render(crontab.TemplateFile)));
         content = Encoding.Latin1.GetBytes(text);
@@ -219,16 +255,19 @@ internal sealed partial class CrontabPlace(
     {
         var path = KeptPath(crontab);
         var directory = Directory.CreateDirectory(Path.GetDirectoryName(path)!);
-        foreach (var former in directory.GetFiles()) former.Delete();
+        foreach (var former in directory.GetFiles())
+            former.Delete();
         Replace(path + ".new", path, content, SystemMode);
         return crontab with { TemplateFile = path };
     }
 
     /// <summary>Whether the script was given the template itself, and the template has not changed.</summary>
     private static bool IsTemplate(CrontabDefinition kept, CrontabDefinition crontab) =>
-        File.Exists(crontab.TemplateFile) && File.ReadAllBytes(kept.TemplateFile).AsSpan().SequenceEqual(File.ReadAllBytes(crontab.TemplateFile));
+        File.Exists(crontab.TemplateFile)
+        && File.ReadAllBytes(kept.TemplateFile).AsSpan().SequenceEqual(File.ReadAllBytes(crontab.TemplateFile));
 
-    private string KeptPath(CrontabDefinition crontab) => Path.Combine(runDir, "cron", "templates", crontab.Id.Nickname, NameOf(crontab));
+    private string KeptPath(CrontabDefinition crontab) =>
+        Path.Combine(runDir, "cron", "templates", crontab.Id.Nickname, NameOf(crontab));
 
     private static string NameOf(CrontabDefinition crontab) => Path.GetFileName(crontab.TemplateFile);
 
@@ -236,7 +275,17 @@ internal sealed partial class CrontabPlace(
     private static void Replace(string temporary, string path, byte[] content, UnixFileMode mode)
     {
         File.Delete(temporary);
-        using (var file = new FileStream(temporary, new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write, UnixCreateMode = UserMode }))
+        using (
+            var file = new FileStream(
+                temporary,
+                new FileStreamOptions
+                {
+                    Mode = FileMode.CreateNew,
+                    Access = FileAccess.Write,
+                    UnixCreateMode = UserMode,
+                }
+            )
+        )
         {
             file.Write(content);
             File.SetUnixFileMode(file.SafeFileHandle, mode);

@@ -16,9 +16,13 @@ internal static class CrontabProbe
         var target = resource.InstalledFile;
         try
         {
-            if (!File.Exists(target)) return new ProbeResult(ProbeState.Absent, $"{target} is not there");
+            if (!File.Exists(target))
+                return new ProbeResult(ProbeState.Absent, $"{target} is not there");
             if (!File.Exists(resource.TemplateFile))
-                return new ProbeResult(ProbeState.Unknown, $"{target} is there, but its template {resource.TemplateFile} is not");
+                return new ProbeResult(
+                    ProbeState.Unknown,
+                    $"{target} is there, but its template {resource.TemplateFile} is not"
+                );
             if (content() is { } expected && IsSame(target, expected))
                 return new ProbeResult(ProbeState.Active, $"{target} is installed");
             return new ProbeResult(ProbeState.Unknown, $"{target} differs from its template {resource.TemplateFile}")
@@ -36,6 +40,7 @@ internal static class CrontabProbe
     private static bool IsSame(string target, byte[] content)
     {
         using var file = File.OpenHandle(target);
-        return RandomAccess.GetLength(file) == content.Length && File.ReadAllBytes(target).AsSpan().SequenceEqual(content);
+        return RandomAccess.GetLength(file) == content.Length
+            && File.ReadAllBytes(target).AsSpan().SequenceEqual(content);
     }
 }

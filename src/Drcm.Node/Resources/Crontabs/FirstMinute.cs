@@ -11,8 +11,14 @@ internal static class FirstMinute
     public const long Never = -1;
 
     private const long SecondsPerMinute = 60;
-    private const UnixFileMode DirectoryMode = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute
-        | UnixFileMode.GroupRead | UnixFileMode.GroupExecute | UnixFileMode.OtherRead | UnixFileMode.OtherExecute;
+    private const UnixFileMode DirectoryMode =
+        UnixFileMode.UserRead
+        | UnixFileMode.UserWrite
+        | UnixFileMode.UserExecute
+        | UnixFileMode.GroupRead
+        | UnixFileMode.GroupExecute
+        | UnixFileMode.OtherRead
+        | UnixFileMode.OtherExecute;
 
     public static long Of(DateTimeOffset time) => time.ToUnixTimeSeconds() / SecondsPerMinute;
 
@@ -20,9 +26,11 @@ internal static class FirstMinute
     public static (LogIndex Token, long Minute)? Read(string runDir, ResourceId resource)
     {
         var path = PathOf(runDir, resource);
-        if (!File.Exists(path)) return null;
+        if (!File.Exists(path))
+            return null;
         var words = File.ReadAllText(path).Split(' ', '\n');
-        return words.Length >= 2
+        return
+            words.Length >= 2
             && long.TryParse(words[0], NumberStyles.None, CultureInfo.InvariantCulture, out var token)
             && long.TryParse(words[1], NumberStyles.None, CultureInfo.InvariantCulture, out var minute)
             ? (new LogIndex(token), minute)
@@ -33,7 +41,8 @@ internal static class FirstMinute
     /// <returns>True: this call created the record.</returns>
     public static bool Write(string runDir, ResourceId resource, LogIndex token, DateTimeOffset now)
     {
-        if (Read(runDir, resource) is { } known && known.Token == token) return false;
+        if (Read(runDir, resource) is { } known && known.Token == token)
+            return false;
         var path = PathOf(runDir, resource);
         RunFile.Replace(path, string.Create(CultureInfo.InvariantCulture, $"{token} {Of(now)}\n"));
         return true;
@@ -43,12 +52,14 @@ internal static class FirstMinute
     public static string MakeDirectory(string runDir)
     {
         var mode = File.GetUnixFileMode(runDir);
-        if ((mode & UnixFileMode.OtherExecute) == UnixFileMode.None) File.SetUnixFileMode(runDir, mode | UnixFileMode.OtherExecute);
+        if ((mode & UnixFileMode.OtherExecute) == UnixFileMode.None)
+            File.SetUnixFileMode(runDir, mode | UnixFileMode.OtherExecute);
         var directory = Path.Combine(runDir, "cron");
         Directory.CreateDirectory(directory);
         File.SetUnixFileMode(directory, DirectoryMode);
         return directory;
     }
 
-    private static string PathOf(string runDir, ResourceId resource) => Path.Combine(runDir, "cron", $"{resource.Nickname}.first");
+    private static string PathOf(string runDir, ResourceId resource) =>
+        Path.Combine(runDir, "cron", $"{resource.Nickname}.first");
 }

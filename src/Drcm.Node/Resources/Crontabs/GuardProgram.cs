@@ -11,21 +11,29 @@ internal static class GuardProgram
     private const string Name = "drcmd";
 
     /// <summary>Program and arguments up to the command of the job.</summary>
-    public static ImmutableArray<string> Words(string runDir, string resource) => [.. Program(), Verb, runDir, resource];
+    public static ImmutableArray<string> Words(string runDir, string resource) =>
+        [.. Program(), Verb, runDir, resource];
 
     /// <summary>For a run that cron missed (<c>catch_up</c>).</summary>
-    public static ImmutableArray<string> WordsForMissed(string runDir, string resource) => [.. Program(), Verb, CronExec.MissedOption, runDir, resource];
+    public static ImmutableArray<string> WordsForMissed(string runDir, string resource) =>
+        [.. Program(), Verb, CronExec.MissedOption, runDir, resource];
 
     /// <summary>The running program. If the .NET runtime comes from the environment (<c>DOTNET_ROOT</c>), the runtime followed by the program.</summary>
-    [UnconditionalSuppressMessage("SingleFile", "IL3000", Justification = "Empty where the program is one file, and then that file is named.")]
+    [UnconditionalSuppressMessage(
+        "SingleFile",
+        "IL3000",
+        Justification = "Empty where the program is one file, and then that file is named."
+    )]
     private static ImmutableArray<string> Program()
     {
         var assembly = typeof(GuardProgram).Assembly.Location;
         var process = Environment.ProcessPath ?? "";
-        var needsRuntime = Path.GetFileName(process) != Name || Environment.GetEnvironmentVariable("DOTNET_ROOT") is { Length: > 0 };
+        var needsRuntime =
+            Path.GetFileName(process) != Name || Environment.GetEnvironmentVariable("DOTNET_ROOT") is { Length: > 0 };
         return needsRuntime && assembly.Length > 0 ? [Runtime(), assembly] : [process];
     }
 
     /// <summary>The host program of the runtime's installation, three directories above the base library.</summary>
-    private static string Runtime() => Path.GetFullPath(Path.Combine(RuntimeEnvironment.GetRuntimeDirectory(), "../../../dotnet"));
+    private static string Runtime() =>
+        Path.GetFullPath(Path.Combine(RuntimeEnvironment.GetRuntimeDirectory(), "../../../dotnet"));
 }

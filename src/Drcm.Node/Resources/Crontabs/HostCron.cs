@@ -8,5 +8,9 @@ internal static class HostCron
 {
     private const string Release = "/etc/os-release";
 
-    public static CronRules Rules() => CronRules.Of(File.Exists, File.Exists(Release) ? File.ReadAllText(Release) : null) with { HasUser = name => Accounts.TryFindUser(name, out _) };
+    public static CronRules Rules() =>
+        CronRules.Of(File.Exists, File.Exists(Release) ? File.ReadAllText(Release) : null) with
+        {
+            HasUser = name => Accounts.TryFindUser(name, out _),
+        };
 }

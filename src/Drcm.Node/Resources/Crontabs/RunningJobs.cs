@@ -23,11 +23,21 @@ internal static class RunningJobs
         var buffer = new byte[EnvironmentBytesMax];
         foreach (var directory in Directory.EnumerateDirectories("/proc"))
         {
-            if (!int.TryParse(Path.GetFileName(directory), NumberStyles.None, CultureInfo.InvariantCulture, out var process)) continue;
+            if (
+                !int.TryParse(
+                    Path.GetFileName(directory),
+                    NumberStyles.None,
+                    CultureInfo.InvariantCulture,
+                    out var process
+                )
+            )
+                continue;
             try
             {
-                if (!Belongs(directory, resource, buffer) || ProcessStat.Of(process) is not { Session: var session }) continue;
-                if (sessions.TryGetValue(session, out var known) && known.Process < process) continue;
+                if (!Belongs(directory, resource, buffer) || ProcessStat.Of(process) is not { Session: var session })
+                    continue;
+                if (sessions.TryGetValue(session, out var known) && known.Process < process)
+                    continue;
                 sessions[session] = (process, CommandOf(directory));
             }
             catch (Exception e) when (e is IOException or UnauthorizedAccessException)
@@ -50,7 +60,10 @@ internal static class RunningJobs
 
     private static string CommandOf(string directory)
     {
-        var text = Encoding.Latin1.GetString(File.ReadAllBytes($"{directory}/cmdline")).TrimEnd('\0').Replace('\0', ' ');
+        var text = Encoding
+            .Latin1.GetString(File.ReadAllBytes($"{directory}/cmdline"))
+            .TrimEnd('\0')
+            .Replace('\0', ' ');
         var line = new string([.. text.Select(c => char.IsControl(c) ? ' ' : c)]);
         return line.Length <= CommandCharsMax ? line : line[..(CommandCharsMax - 1)] + "…";
     }

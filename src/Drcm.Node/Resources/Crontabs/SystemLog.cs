@@ -16,7 +16,10 @@ internal static class SystemLog
         {
             using var socket = new Socket(AddressFamily.Unix, SocketType.Dgram, ProtocolType.Unspecified);
             socket.Blocking = false;
-            socket.SendTo(Encoding.UTF8.GetBytes($"<{Priority}>drcmd[{Environment.ProcessId}]: {line}"), new UnixDomainSocketEndPoint(Address));
+            socket.SendTo(
+                Encoding.UTF8.GetBytes($"<{Priority}>drcmd[{Environment.ProcessId}]: {line}"),
+                new UnixDomainSocketEndPoint(Address)
+            );
         }
         catch (SocketException)
         {

@@ -24,9 +24,13 @@ internal static class FilesystemProbe
     internal static ProbeResult Of(FilesystemDefinition resource, IReadOnlyList<string> mountTable)
     {
         var target = resource.Target;
-        if (MountEntry.At(target, [.. mountTable.Select(MountEntry.Read).OfType<MountEntry>()]) is not { } mount) return new ProbeResult(ProbeState.Absent, $"{target} is not mounted");
+        if (MountEntry.At(target, [.. mountTable.Select(MountEntry.Read).OfType<MountEntry>()]) is not { } mount)
+            return new ProbeResult(ProbeState.Absent, $"{target} is not mounted");
         return mount.IsNetwork && !mount.IsFrom(resource.Source)
-            ? new ProbeResult(ProbeState.Unknown, $"{target} is mounted from {mount.Source}, not from {resource.Source}")
+            ? new ProbeResult(
+                ProbeState.Unknown,
+                $"{target} is mounted from {mount.Source}, not from {resource.Source}"
+            )
             : new ProbeResult(ProbeState.Active, $"{target} is mounted");
     }
 }

@@ -9,12 +9,14 @@ internal static class KernelPath
     /// <summary>Never accesses a mount point, because the server of a network mount may be dead. Below a network mount, the path stays as written.</summary>
     public static string Of(string path, IReadOnlyCollection<MountEntry> mounts)
     {
-        if (!path.StartsWith('/')) return path;
+        if (!path.StartsWith('/'))
+            return path;
         var (done, links) = ("", 0);
         var rest = new Stack<string>(path.Split('/').Reverse());
         while (rest.TryPop(out var name))
         {
-            if (name is "" or ".") continue;
+            if (name is "" or ".")
+                continue;
             if (name == "..")
             {
                 done = done[..Math.Max(0, done.LastIndexOf('/'))];
@@ -22,15 +24,22 @@ internal static class KernelPath
             }
             var next = $"{done}/{name}";
             var mount = mounts.LastOrDefault(m => m.Point == next);
-            if (mount is { MayHang: true }) return string.Join('/', rest.Where(n => n.Length > 0).Prepend(next));
-            if (mount is not null || links == LinksMax || BestEffort.Read(() => new FileInfo(next).LinkTarget, null) is not { } target)
+            if (mount is { MayHang: true })
+                return string.Join('/', rest.Where(n => n.Length > 0).Prepend(next));
+            if (
+                mount is not null
+                || links == LinksMax
+                || BestEffort.Read(() => new FileInfo(next).LinkTarget, null) is not { } target
+            )
             {
                 done = next;
                 continue;
             }
             links++;
-            if (target.StartsWith('/')) done = "";
-            foreach (var part in target.Split('/').Reverse()) rest.Push(part);
+            if (target.StartsWith('/'))
+                done = "";
+            foreach (var part in target.Split('/').Reverse())
+                rest.Push(part);
         }
         return done.Length == 0 ? "/" : done;
     }

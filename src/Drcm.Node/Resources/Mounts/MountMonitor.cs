@@ -32,9 +32,11 @@ internal sealed class MountMonitor : IDisposable
     {
         lock (_looking)
         {
-            if (_followed is not { } followed) return;
+            if (_followed is not { } followed)
+                return;
             var table = followed.HasExclusive ? Read() : "";
-            if (followed == _told && table == _table) return;
+            if (followed == _told && table == _table)
+                return;
             (_told, _table) = (followed, table);
             Changed?.Invoke(followed.ConfiguredAt, SeenMounts.Of(followed.Definition, table.Split('\n')));
         }
@@ -44,7 +46,10 @@ internal sealed class MountMonitor : IDisposable
     {
         while (true)
         {
-            await _isAsked.WaitAsync(_followed is { HasExclusive: true } ? Interval : Timeout.InfiniteTimeSpan, cancellationToken);
+            await _isAsked.WaitAsync(
+                _followed is { HasExclusive: true } ? Interval : Timeout.InfiniteTimeSpan,
+                cancellationToken
+            );
             Refresh();
         }
     }
@@ -56,6 +61,7 @@ internal sealed class MountMonitor : IDisposable
 
     private sealed record Followed(LogIndex ConfiguredAt, ClusterDefinition Definition)
     {
-        public bool HasExclusive { get; } = Definition.Resources.Any(r => r is FilesystemDefinition { IsExclusive: true });
+        public bool HasExclusive { get; } =
+            Definition.Resources.Any(r => r is FilesystemDefinition { IsExclusive: true });
     }
 }

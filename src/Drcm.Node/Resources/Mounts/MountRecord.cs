@@ -16,17 +16,20 @@ internal sealed class MountRecord
     public MountRecord(string runDir, bool isSameBoot)
     {
         _path = Path.Combine(runDir, "mounts");
-        if (!isSameBoot || !File.Exists(_path)) return;
+        if (!isSameBoot || !File.Exists(_path))
+            return;
         foreach (var line in File.ReadLines(_path))
         {
             // A nickname may have blanks.
-            if (line.Split(' ', 2) is [var number, var name] && ResourceId.TryParse(name, out var filesystem)) _numbers[filesystem] = number;
+            if (line.Split(' ', 2) is [var number, var name] && ResourceId.TryParse(name, out var filesystem))
+                _numbers[filesystem] = number;
         }
     }
 
     public string? Of(ResourceId filesystem)
     {
-        lock (_lock) return _numbers.GetValueOrDefault(filesystem);
+        lock (_lock)
+            return _numbers.GetValueOrDefault(filesystem);
     }
 
     /// <param name="number">Null: the mount is gone.</param>
@@ -34,9 +37,12 @@ internal sealed class MountRecord
     {
         lock (_lock)
         {
-            if (_numbers.GetValueOrDefault(filesystem) == number) return;
-            if (number is null) _numbers.Remove(filesystem);
-            else _numbers[filesystem] = number;
+            if (_numbers.GetValueOrDefault(filesystem) == number)
+                return;
+            if (number is null)
+                _numbers.Remove(filesystem);
+            else
+                _numbers[filesystem] = number;
             Write();
         }
     }
@@ -44,7 +50,8 @@ internal sealed class MountRecord
     private void Write()
     {
         var text = new StringBuilder();
-        foreach (var (filesystem, number) in _numbers) text.Append(number).Append(' ').Append(filesystem).Append('\n');
+        foreach (var (filesystem, number) in _numbers)
+            text.Append(number).Append(' ').Append(filesystem).Append('\n');
         // If this file cannot be written, the run table in the same directory cannot be written either. That stops every start and is reported.
         BestEffort.Do(() => RunFile.Replace(_path, text.ToString()));
     }

@@ -38,19 +38,22 @@ internal sealed class MountWork(FilesystemDefinition filesystem, MountRecord rec
 
     public override void Remember()
     {
-        if (filesystem.IsExclusive && MountEntry.At(filesystem.Target) is { } mount) record.Set(filesystem.Id, mount.Id);
+        if (filesystem.IsExclusive && MountEntry.At(filesystem.Target) is { } mount)
+            record.Set(filesystem.Id, mount.Id);
     }
 
     /// <summary>After a lazy unmount, processes may still write to the file system.</summary>
     public override async Task<string?> WhyNotGoneAsync(CancellationToken cancellationToken)
     {
-        if (record.Of(filesystem.Id) is not { } number) return null;
+        if (record.Of(filesystem.Id) is not { } number)
+            return null;
         // The kernel reuses the number of a mount only when that mount is gone.
         if (!MountEntry.All().Any(m => m.Id == number) && OpenFiles.On(number) is { } process)
             return $"{process} still has files open on it: it was only detached from its directory; end that process";
         for (var waited = TimeSpan.Zero; BlockDevice.IsInHiddenUse(filesystem.Source); waited += PollInterval)
         {
-            if (waited >= LastWritesMax) return $"{filesystem.Source} is still in use, but no mount of it is visible: end the container that has it mounted";
+            if (waited >= LastWritesMax)
+                return $"{filesystem.Source} is still in use, but no mount of it is visible: end the container that has it mounted";
             await Task.Delay(PollInterval, cancellationToken);
         }
         record.Set(filesystem.Id, null);
@@ -59,5 +62,6 @@ internal sealed class MountWork(FilesystemDefinition filesystem, MountRecord rec
 
     private bool IsOther(MountEntry mount) =>
         !OfSeveralDisks.Contains(mount.Type, StringComparer.Ordinal)
-        && BlockDevice.NameOf(filesystem.Source) is { } wanted && !(BlockDevice.NameOf(mount) is { } found && BlockDevice.IsOn(found, wanted));
+        && BlockDevice.NameOf(filesystem.Source) is { } wanted
+        && !(BlockDevice.NameOf(mount) is { } found && BlockDevice.IsOn(found, wanted));
 }

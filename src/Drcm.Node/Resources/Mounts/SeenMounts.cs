@@ -11,7 +11,10 @@ internal static class SeenMounts
     public static ImmutableArray<SeenMount> Of(ClusterDefinition definition, IEnumerable<string> table)
     {
         var filesystems = definition.Resources.OfType<FilesystemDefinition>().ToArray();
-        var disks = filesystems.Where(f => f.IsExclusive).Select(f => (Filesystem: f, Name: BlockDevice.NameOf(f.Source))).ToArray();
+        var disks = filesystems
+            .Where(f => f.IsExclusive)
+            .Select(f => (Filesystem: f, Name: BlockDevice.NameOf(f.Source)))
+            .ToArray();
         var seen = ImmutableArray.CreateBuilder<SeenMount>();
         MountEntry[] mounts = [.. table.Select(MountEntry.Read).OfType<MountEntry>()];
         var rows = filesystems.ToLookup(f => KernelPath.Of(f.Target, mounts), f => f.Id);
@@ -21,10 +24,18 @@ internal static class SeenMounts
             var name = new Lazy<string?>(() => BlockDevice.NameOf(mount));
             foreach (var (filesystem, disk) in disks)
             {
-                var isIt = disk is not null ? name.Value is { } mounted && BlockDevice.IsOn(mounted, disk) : mount.IsNetwork ? mount.IsFrom(filesystem.Source) : row == filesystem.Id;
-                if (!isIt) continue;
-                var isCovered = mounts.SkipWhile(m => m != mount).Any(m => m.Device != mount.Device
-                    && $"{mount.Point}/".StartsWith($"{m.Point}/", StringComparison.Ordinal));
+                var isIt =
+                    disk is not null ? name.Value is { } mounted && BlockDevice.IsOn(mounted, disk)
+                    : mount.IsNetwork ? mount.IsFrom(filesystem.Source)
+                    : row == filesystem.Id;
+                if (!isIt)
+                    continue;
+                var isCovered = mounts
+                    .SkipWhile(m => m != mount)
+                    .Any(m =>
+                        m.Device != mount.Device
+                        && $"{mount.Point}/".StartsWith($"{m.Point}/", StringComparison.Ordinal)
+                    );
                 seen.Add(new SeenMount(filesystem.Id, mount.Point, row) { IsCovered = isCovered });
             }
         }

@@ -8,7 +8,12 @@ namespace Drcm.Node.Resources.Probes;
 internal sealed class ResourceProbe(Func<ScriptCall, CancellationToken, Task<ScriptResult>> run)
 {
     /// <summary>Runs the script's <c>status</c>, whatever <see cref="ResourceDefinition.Probe"/> says.</summary>
-    public async Task<ProbeResult> AskAsync(ResourceDefinition resource, ScriptContext context, TimeSpan limit, CancellationToken cancellationToken)
+    public async Task<ProbeResult> AskAsync(
+        ResourceDefinition resource,
+        ScriptContext context,
+        TimeSpan limit,
+        CancellationToken cancellationToken
+    )
     {
         if (ResourceCalls.For(resource, ScriptAction.Status, context) is not { } call)
             return new ProbeResult(ProbeState.Unknown, $"{resource.Id} has no script that answers status");
@@ -16,7 +21,8 @@ internal sealed class ResourceProbe(Func<ScriptCall, CancellationToken, Task<Scr
         var state = result switch
         {
             { Succeeded: true } => ProbeState.Active,
-            { Killed: false } when result.ExitCode == resource.ScriptFor(ScriptAction.Status)!.NotActive => ProbeState.Absent,
+            { Killed: false } when result.ExitCode == resource.ScriptFor(ScriptAction.Status)!.NotActive =>
+                ProbeState.Absent,
             _ => ProbeState.Unknown,
         };
         return new ProbeResult(state, result.Summary);

@@ -26,25 +26,37 @@ internal sealed record AlertMessage(string Id, ImmutableArray<AlertItem> Items)
     /// <summary>For incidents in the log. Node, run and time of their alerts make the id unique among clusters.</summary>
     /// <param name="causes">For the key of each incident that follows from another one, the slot of that one.</param>
     public static AlertMessage Of(
-        string row, ImmutableArray<(string Key, IncidentRecord Record)> owed,
-        IReadOnlyDictionary<string, string>? causes = null)
+        string row,
+        ImmutableArray<(string Key, IncidentRecord Record)> owed,
+        IReadOnlyDictionary<string, string>? causes = null
+    )
     {
         var items = owed.Select(o => AlertItem.Of(o.Key, o.Record)).ToList();
-        var down = items.Where(i => Incident.IsCause(i.Kind))
-            .Select(i => (i.Subject, i.Step == AlertStep.Recovered)).ToHashSet();
+        var down = items
+            .Where(i => Incident.IsCause(i.Kind))
+            .Select(i => (i.Subject, i.Step == AlertStep.Recovered))
+            .ToHashSet();
         var effects = items
-            .Where(i => causes?.GetValueOrDefault(i.Key) is { } slot
-                && down.Contains((slot, i.Step == AlertStep.Recovered)))
-            .Select(i => i.Key).ToImmutableHashSet();
-        var parts = owed.Select(
-            o => $"{o.Key} {o.Record.By} {o.Record.Incarnation} {o.Record.RaisedAt} {o.Record.At.UtcTicks}");
+            .Where(i =>
+                causes?.GetValueOrDefault(i.Key) is { } slot && down.Contains((slot, i.Step == AlertStep.Recovered))
+            )
+            .Select(i => i.Key)
+            .ToImmutableHashSet();
+        var parts = owed.Select(o =>
+            $"{o.Key} {o.Record.By} {o.Record.Incarnation} {o.Record.RaisedAt} {o.Record.At.UtcTicks}"
+        );
         return new(
             IdOf([row, .. parts.Order(StringComparer.Ordinal)]),
             [
-                .. items.OrderByDescending(i => i.Step != AlertStep.Recovered).ThenByDescending(i => i.Severity)
-                    .ThenBy(i => effects.Contains(i.Key)).ThenBy(i => i.Kind).ThenByDescending(IsOfDatabase)
+                .. items
+                    .OrderByDescending(i => i.Step != AlertStep.Recovered)
+                    .ThenByDescending(i => i.Severity)
+                    .ThenBy(i => effects.Contains(i.Key))
+                    .ThenBy(i => i.Kind)
+                    .ThenByDescending(IsOfDatabase)
                     .ThenBy(i => i.Key, StringComparer.Ordinal),
-            ])
+            ]
+        )
         {
             Effects = effects,
         };

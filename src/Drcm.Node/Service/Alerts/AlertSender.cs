@@ -34,9 +34,22 @@ internal sealed class AlertSender(NodeId self, string hostname, ScriptRunner run
             return row.Channel switch
             {
                 AlertChannel.Webhook => await _webhook.SendAsync(row, message, text, timeout.Token),
-                AlertChannel.Exec => await new ProgramChannel(self, runner, wallClock).RunAsync(row, message, text, timeout.Token),
-                AlertChannel.Mail or AlertChannel.Text when row.Relay.Length == 0 => await new ProgramChannel(self, runner, wallClock).MailAsync(row, MailPrograms, Mail(row, message, text), timeout.Token),
-                AlertChannel.Mail or AlertChannel.Text => await new RelayChannel(row, hostname).SendAsync(Mail(row, message, text), message.Progress, timeout.Token),
+                AlertChannel.Exec => await new ProgramChannel(self, runner, wallClock).RunAsync(
+                    row,
+                    message,
+                    text,
+                    timeout.Token
+                ),
+                AlertChannel.Mail or AlertChannel.Text when row.Relay.Length == 0 => await new ProgramChannel(
+                    self,
+                    runner,
+                    wallClock
+                ).MailAsync(row, MailPrograms, Mail(row, message, text), timeout.Token),
+                AlertChannel.Mail or AlertChannel.Text => await new RelayChannel(row, hostname).SendAsync(
+                    Mail(row, message, text),
+                    message.Progress,
+                    timeout.Token
+                ),
                 _ => throw new UnreachableException(),
             };
         }
@@ -46,5 +59,6 @@ internal sealed class AlertSender(NodeId self, string hostname, ScriptRunner run
         }
     }
 
-    private MimeKit.MimeMessage Mail(AlertRow row, AlertMessage message, AlertText text) => MailText.Of(row, message, text, hostname, wallClock.GetUtcNow());
+    private MimeKit.MimeMessage Mail(AlertRow row, AlertMessage message, AlertText text) =>
+        MailText.Of(row, message, text, hostname, wallClock.GetUtcNow());
 }

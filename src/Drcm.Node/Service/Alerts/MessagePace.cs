@@ -11,7 +11,8 @@ internal sealed class MessagePace
 
     public bool Allows(TimeSpan now)
     {
-        while (_sentAt.TryPeek(out var first) && now - first >= Pause * BurstMax) _sentAt.Dequeue();
+        while (_sentAt.TryPeek(out var first) && now - first >= Pause * BurstMax)
+            _sentAt.Dequeue();
         return _sentAt.Count < BurstMax || now - _sentAt.Last() >= Pause;
     }
 

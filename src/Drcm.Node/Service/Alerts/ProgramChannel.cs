@@ -16,17 +16,28 @@ internal sealed class ProgramChannel(NodeId self, ScriptRunner runner, TimeProvi
     public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(20);
 
     /// <summary>Runs the program of an exec row, with the worst incident in <c>DRCM_ALERT_*</c> and the incidents as JSON on stdin.</summary>
-    public async Task<AlertResult> RunAsync(AlertRow row, AlertMessage message, AlertText text, CancellationToken cancellationToken)
+    public async Task<AlertResult> RunAsync(
+        AlertRow row,
+        AlertMessage message,
+        AlertText text,
+        CancellationToken cancellationToken
+    )
     {
         var first = message.Items[0];
         var call = Call([row.Program], first.Why, Json(message, text)) with
         {
             Environment =
             [
-                $"DRCM_ALERT_ID={message.Id}", $"DRCM_ALERT_KEY={first.Key}", $"DRCM_ALERT_KIND={first.Kind.Word()}", $"DRCM_ALERT_SUBJECT={first.Subject}",
-                $"DRCM_ALERT_STEP={first.Step.ToString().ToLowerInvariant()}", $"DRCM_ALERT_SEVERITY={first.Severity.ToString().ToLowerInvariant()}",
-                $"DRCM_ALERT_SINCE={first.Since.ToUniversalTime().ToString("yyyy-MM-ddTHH:mm:ssZ", CultureInfo.InvariantCulture)}", $"DRCM_ALERT_WHAT={first.What}",
-                $"DRCM_ALERT_COUNT={message.Items.Length.ToString(CultureInfo.InvariantCulture)}", $"DRCM_ALERT_TEXT={text.Short(message.Items)}",
+                $"DRCM_ALERT_ID={message.Id}",
+                $"DRCM_ALERT_KEY={first.Key}",
+                $"DRCM_ALERT_KIND={first.Kind.Word()}",
+                $"DRCM_ALERT_SUBJECT={first.Subject}",
+                $"DRCM_ALERT_STEP={first.Step.ToString().ToLowerInvariant()}",
+                $"DRCM_ALERT_SEVERITY={first.Severity.ToString().ToLowerInvariant()}",
+                $"DRCM_ALERT_SINCE={first.Since.ToUniversalTime().ToString("yyyy-MM-ddTHH:mm:ssZ", CultureInfo.InvariantCulture)}",
+                $"DRCM_ALERT_WHAT={first.What}",
+                $"DRCM_ALERT_COUNT={message.Items.Length.ToString(CultureInfo.InvariantCulture)}",
+                $"DRCM_ALERT_TEXT={text.Short(message.Items)}",
             ],
         };
         var done = await runner.RunAsync(call, cancellationToken);
@@ -34,10 +45,17 @@ internal sealed class ProgramChannel(NodeId self, ScriptRunner runner, TimeProvi
     }
 
     /// <param name="programs">The first that exists is used.</param>
-    public async Task<AlertResult> MailAsync(AlertRow row, ImmutableArray<string> programs, MimeMessage mail, CancellationToken cancellationToken)
+    public async Task<AlertResult> MailAsync(
+        AlertRow row,
+        ImmutableArray<string> programs,
+        MimeMessage mail,
+        CancellationToken cancellationToken
+    )
     {
         if (programs.FirstOrDefault(File.Exists) is not { } program)
-            return AlertResult.Failed($"{self} has no mail program ({string.Join(", ", programs)}): install one, or name a relay in the row");
+            return AlertResult.Failed(
+                $"{self} has no mail program ({string.Join(", ", programs)}): install one, or name a relay in the row"
+            );
         // No "--" before the recipients, because s-nail ends their list there. No recipient starts with a dash; the reader of cm.cfg refuses that.
         var isSendmail = program.EndsWith("/sendmail", StringComparison.Ordinal);
         var subject = mail.Subject is { Length: > 0 } given ? given : "drcm";
@@ -46,28 +64,47 @@ internal sealed class ProgramChannel(NodeId self, ScriptRunner runner, TimeProvi
             : [program, "-s", subject, .. row.From.Length > 0 ? ["-r", row.From] : Array.Empty<string>(), .. row.To];
         var done = await runner.RunAsync(
             // Some of these programs (msmtp) do not queue the mail, but wait for the relay themselves.
-            Call(words, subject, isSendmail ? Whole(mail) : mail.TextBody ?? "") with { Timeout = AlertSender.RelayTimeout }, cancellationToken);
-        return done.Succeeded ? new AlertResult(true, $"{program} accepted it for {string.Join(", ", row.To)}") : AlertResult.Failed($"{program}: {done.Summary}");
+            Call(words, subject, isSendmail ? Whole(mail) : mail.TextBody ?? "") with
+            {
+                Timeout = AlertSender.RelayTimeout,
+            },
+            cancellationToken
+        );
+        return done.Succeeded
+            ? new AlertResult(true, $"{program} accepted it for {string.Join(", ", row.To)}")
+            : AlertResult.Failed($"{program}: {done.Summary}");
     }
 
-    private ScriptCall Call(ImmutableArray<string> words, string reason, string input) => new()
-    {
-        Resource = default,
-        Action = ScriptAction.Start,
-        Context = new ScriptContext(self, LogIndex.None, reason),
-        Words = words,
-        Timeout = Timeout,
-        Input = input,
-    };
+    private ScriptCall Call(ImmutableArray<string> words, string reason, string input) =>
+        new()
+        {
+            Resource = default,
+            Action = ScriptAction.Start,
+            Context = new ScriptContext(self, LogIndex.None, reason),
+            Words = words,
+            Timeout = Timeout,
+            Input = input,
+        };
 
     /// <summary>JSON with as many incidents as fit into one page of a pipe.</summary>
     private string Json(AlertMessage message, AlertText text)
     {
         for (var most = Math.Min(message.Items.Length, AlertPayload.IncidentsMax); ; most--)
         {
-            var json = JsonSerializer.Serialize(
-                AlertPayload.Of(message.Id, self, wallClock.GetUtcNow(), text.Subject(message.Items), message.Items, most), ControlJson.Default.AlertPayload) + "\n";
-            if (most == 0 || Encoding.UTF8.GetByteCount(json) <= InputPipe.BytesMax) return json;
+            var json =
+                JsonSerializer.Serialize(
+                    AlertPayload.Of(
+                        message.Id,
+                        self,
+                        wallClock.GetUtcNow(),
+                        text.Subject(message.Items),
+                        message.Items,
+                        most
+                    ),
+                    ControlJson.Default.AlertPayload
+                ) + "\n";
+            if (most == 0 || Encoding.UTF8.GetByteCount(json) <= InputPipe.BytesMax)
+                return json;
         }
     }
 

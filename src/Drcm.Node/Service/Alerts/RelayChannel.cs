@@ -37,7 +37,11 @@ internal sealed class RelayChannel(AlertRow row, string hostname)
     private const int PortTls = 465;
 
     /// <param name="before">Result of the earlier attempts; null: the mail is for all recipients.</param>
-    public async Task<AlertResult> SendAsync(MimeMessage mail, MailProgress? before, CancellationToken cancellationToken)
+    public async Task<AlertResult> SendAsync(
+        MimeMessage mail,
+        MailProgress? before,
+        CancellationToken cancellationToken
+    )
     {
         using var client = new TolerantClient(row.Tls) { Timeout = (int)ReplyTimeout.TotalMilliseconds };
         var (host, port) = Endpoint();
@@ -46,14 +50,35 @@ internal sealed class RelayChannel(AlertRow row, string hostname)
         {
             using var socket = await ConnectAsync(host, port, cancellationToken);
             // A name without a dot is not a full host name; RFC 5321 then asks for the address.
-            client.LocalDomain = hostname.Contains('.', StringComparison.Ordinal) ? hostname : Plain(((IPEndPoint)socket.LocalEndPoint!).Address);
+            client.LocalDomain = hostname.Contains('.', StringComparison.Ordinal)
+                ? hostname
+                : Plain(((IPEndPoint)socket.LocalEndPoint!).Address);
             await client.ConnectAsync(socket, host, port, Security(), cancellationToken);
-            if (row.User.Length > 0) await client.AuthenticateAsync(row.User, await PasswordAsync(cancellationToken), cancellationToken);
-            await client.SendAsync(FormatOptions.Default, mail, mail.From.Mailboxes.First(), to.Select(a => new MailboxAddress("", a)), cancellationToken, client);
+            if (row.User.Length > 0)
+                await client.AuthenticateAsync(row.User, await PasswordAsync(cancellationToken), cancellationToken);
+            await client.SendAsync(
+                FormatOptions.Default,
+                mail,
+                mail.From.Mailboxes.First(),
+                to.Select(a => new MailboxAddress("", a)),
+                cancellationToken,
+                client
+            );
             await QuitAsync(client, cancellationToken);
         }
-        catch (Exception e) when (e is IOException or SocketException or UnauthorizedAccessException or CommandException or ProtocolException or TimeoutException
-            or SslHandshakeException or AuthenticationException or NotSupportedException or InvalidOperationException)
+        catch (Exception e)
+            when (e
+                    is IOException
+                        or SocketException
+                        or UnauthorizedAccessException
+                        or CommandException
+                        or ProtocolException
+                        or TimeoutException
+                        or SslHandshakeException
+                        or AuthenticationException
+                        or NotSupportedException
+                        or InvalidOperationException
+            )
         {
             return NotTaken(client, before, to, e);
         }
@@ -62,7 +87,11 @@ internal sealed class RelayChannel(AlertRow row, string hostname)
 
     private AlertResult Taken(TolerantClient client, MailProgress? before)
     {
-        var progress = new MailProgress([.. client.Deferred.Select(d => d.Address)], [.. before?.Refused ?? [], .. client.Refused.Select(r => r.Why)], HasArrived: true);
+        var progress = new MailProgress(
+            [.. client.Deferred.Select(d => d.Address)],
+            [.. before?.Refused ?? [], .. client.Refused.Select(r => r.Why)],
+            HasArrived: true
+        );
         return progress is { Left.IsEmpty: true, Refused.IsEmpty: true }
             ? new AlertResult(true, $"{row.Relay} took it for {string.Join(", ", row.To)}")
             : InPart(progress, client.Deferred.Select(d => d.Why));
@@ -72,19 +101,34 @@ internal sealed class RelayChannel(AlertRow row, string hostname)
     private AlertResult NotTaken(TolerantClient client, MailProgress? before, ImmutableArray<string> to, Exception e)
     {
         var progress = new MailProgress(
-            [.. to.Except(client.Refused.Select(r => r.Address), StringComparer.Ordinal)], [.. before?.Refused ?? [], .. client.Refused.Select(r => r.Why)], before?.HasArrived == true);
-        if (progress is { Left.IsEmpty: true, HasArrived: true }) return InPart(progress, []);
+            [.. to.Except(client.Refused.Select(r => r.Address), StringComparer.Ordinal)],
+            [.. before?.Refused ?? [], .. client.Refused.Select(r => r.Why)],
+            before?.HasArrived == true
+        );
+        if (progress is { Left.IsEmpty: true, HasArrived: true })
+            return InPart(progress, []);
         var isOfRecipients = !client.WasAnyTaken && client.Refused.Count + client.Deferred.Count > 0;
-        var why = isOfRecipients ? string.Join("; ", client.Refused.Concat(client.Deferred).Select(r => r.Why)) : OneLine(e.Message);
+        var why = isOfRecipients
+            ? string.Join("; ", client.Refused.Concat(client.Deferred).Select(r => r.Why))
+            : OneLine(e.Message);
         return AlertResult.Failed($"{row.Relay}: {why}") with
         {
-            IsForGood = isOfRecipients ? progress.Left.IsEmpty : e is SmtpCommandException { StatusCode: >= (SmtpStatusCode)500 },
+            IsForGood = isOfRecipients
+                ? progress.Left.IsEmpty
+                : e is SmtpCommandException { StatusCode: >= (SmtpStatusCode)500 },
             Progress = progress.Left.IsEmpty ? null : progress,
         };
     }
 
     private AlertResult InPart(MailProgress progress, IEnumerable<string> deferred) =>
-        new(true, $"{row.Relay}: {string.Join("; ", progress.Refused.Concat(deferred))}; the other recipients have it", IsWhole: false) { Progress = progress };
+        new(
+            true,
+            $"{row.Relay}: {string.Join("; ", progress.Refused.Concat(deferred))}; the other recipients have it",
+            IsWhole: false
+        )
+        {
+            Progress = progress,
+        };
 
     private static async Task<Socket> ConnectAsync(string host, int port, CancellationToken cancellationToken)
     {
@@ -117,7 +161,15 @@ internal sealed class RelayChannel(AlertRow row, string hostname)
         {
             await client.DisconnectAsync(quit: true, timeout.Token);
         }
-        catch (Exception e) when (e is IOException or SocketException or CommandException or ProtocolException or TimeoutException or OperationCanceledException)
+        catch (Exception e)
+            when (e
+                    is IOException
+                        or SocketException
+                        or CommandException
+                        or ProtocolException
+                        or TimeoutException
+                        or OperationCanceledException
+            )
         {
             // The relay may close the connection first.
         }
@@ -128,17 +180,19 @@ internal sealed class RelayChannel(AlertRow row, string hostname)
         var port = row.Tls == AlertTls.Tls ? PortTls : PortPlain;
         var colon = row.Relay.LastIndexOf(':');
         var hasPort = colon > row.Relay.LastIndexOf(']');
-        if (hasPort) port = int.Parse(row.Relay.AsSpan(colon + 1), System.Globalization.CultureInfo.InvariantCulture);
+        if (hasPort)
+            port = int.Parse(row.Relay.AsSpan(colon + 1), System.Globalization.CultureInfo.InvariantCulture);
         return ((hasPort ? row.Relay[..colon] : row.Relay).Trim('[', ']'), port);
     }
 
-    private SecureSocketOptions Security() => row.Tls switch
-    {
-        AlertTls.Auto => SecureSocketOptions.StartTlsWhenAvailable,
-        AlertTls.StartTls => SecureSocketOptions.StartTls,
-        AlertTls.Tls => SecureSocketOptions.SslOnConnect,
-        AlertTls.None => SecureSocketOptions.None,
-    };
+    private SecureSocketOptions Security() =>
+        row.Tls switch
+        {
+            AlertTls.Auto => SecureSocketOptions.StartTlsWhenAvailable,
+            AlertTls.StartTls => SecureSocketOptions.StartTls,
+            AlertTls.Tls => SecureSocketOptions.SslOnConnect,
+            AlertTls.None => SecureSocketOptions.None,
+        };
 
     private async Task<string> PasswordAsync(CancellationToken cancellationToken)
     {
@@ -147,7 +201,8 @@ internal sealed class RelayChannel(AlertRow row, string hostname)
     }
 
     /// <summary>The address without a scope; an IPv4 address is not written as IPv6.</summary>
-    private static string Plain(IPAddress address) => (address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : new IPAddress(address.GetAddressBytes())).ToString();
+    private static string Plain(IPAddress address) =>
+        (address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : new IPAddress(address.GetAddressBytes())).ToString();
 
     private static string OneLine(string text) => text.ReplaceLineEndings(" ").Trim();
 
@@ -155,12 +210,17 @@ internal sealed class RelayChannel(AlertRow row, string hostname)
     {
         private readonly bool _isChecked;
 
-        [SuppressMessage("Security", "CA5359", Justification = "Only where plain text would be taken as well; nothing secret goes that way, the reader refuses a user without tls.")]
+        [SuppressMessage(
+            "Security",
+            "CA5359",
+            Justification = "Only where plain text would be taken as well; nothing secret goes that way, the reader refuses a user without tls."
+        )]
         public TolerantClient(AlertTls tls)
         {
             // Auto also sends plain text, and an unsigned certificate is not worse than that.
             _isChecked = tls != AlertTls.Auto;
-            if (!_isChecked) ServerCertificateValidationCallback = (_, _, _, _) => true;
+            if (!_isChecked)
+                ServerCertificateValidationCallback = (_, _, _, _) => true;
             // Lists of revoked certificates are on the internet, which a site may not reach.
             CheckCertificateRevocation = false;
         }
@@ -179,7 +239,10 @@ internal sealed class RelayChannel(AlertRow row, string hostname)
         public void Report(long bytesTransferred) => Timeout = (int)LastReplyTimeout.TotalMilliseconds;
 
         /// <summary>Missing issuers are fetched only if the certificate is checked.</summary>
-        protected override SslClientAuthenticationOptions GetSslClientAuthenticationOptions(string host, RemoteCertificateValidationCallback remoteCertificateValidationCallback)
+        protected override SslClientAuthenticationOptions GetSslClientAuthenticationOptions(
+            string host,
+            RemoteCertificateValidationCallback remoteCertificateValidationCallback
+        )
         {
             var options = base.GetSslClientAuthenticationOptions(host, remoteCertificateValidationCallback);
             options.CertificateChainPolicy = _isChecked ? HostAuthorities.Policy() : HostAuthorities.None();
@@ -187,14 +250,24 @@ internal sealed class RelayChannel(AlertRow row, string hostname)
             return options;
         }
 
-        protected override void OnRecipientNotAccepted(MimeMessage message, MailboxAddress mailbox, SmtpResponse response)
+        protected override void OnRecipientNotAccepted(
+            MimeMessage message,
+            MailboxAddress mailbox,
+            SmtpResponse response
+        )
         {
             var why = $"{mailbox.Address} was refused: {(int)response.StatusCode} {OneLine(response.Response)}";
             // Some relays use 552 for "too many recipients", which is temporary (4.5.3.1.10).
-            if ((int)response.StatusCode is < 500 or 552) Deferred.Add((mailbox.Address, why));
-            else Refused.Add((mailbox.Address, why));
+            if ((int)response.StatusCode is < 500 or 552)
+                Deferred.Add((mailbox.Address, why));
+            else
+                Refused.Add((mailbox.Address, why));
         }
 
-        protected override void OnRecipientAccepted(MimeMessage message, MailboxAddress mailbox, SmtpResponse response) => WasAnyTaken = true;
+        protected override void OnRecipientAccepted(
+            MimeMessage message,
+            MailboxAddress mailbox,
+            SmtpResponse response
+        ) => WasAnyTaken = true;
     }
 }

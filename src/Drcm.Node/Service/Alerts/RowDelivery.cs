@@ -27,7 +27,11 @@ internal sealed class RowDelivery(NodeId self, RowSender sender)
 
     /// <returns>The result to record in the log; null: none.</returns>
     public async Task<AlertsDeliveredRequest?> StepAsync(
-        TimeSpan now, AlertRow row, ImmutableArray<(string Key, IncidentRecord Record)> owed, CancellationToken cancellationToken)
+        TimeSpan now,
+        AlertRow row,
+        ImmutableArray<(string Key, IncidentRecord Record)> owed,
+        CancellationToken cancellationToken
+    )
     {
         var items = owed.ToDictionary(o => AlertItem.Of(o.Key, o.Record), o => o);
         Delivery? failure = null;
@@ -35,53 +39,86 @@ internal sealed class RowDelivery(NodeId self, RowSender sender)
             items.ContainsKey(item) && !(item.Step == AlertStep.Recovered && Rising.Contains(item.Key));
         foreach (var delivery in await sender.StepAsync(now, row, IsDue, cancellationToken))
         {
-            if (delivery.Outcome == DeliveryOutcome.Failing) failure = delivery;
-            else _ended.Add(delivery);
+            if (delivery.Outcome == DeliveryOutcome.Failing)
+                failure = delivery;
+            else
+                _ended.Add(delivery);
         }
         _ended.RemoveAll(d => d.Outcome != DeliveryOutcome.Disabled && !d.Message.Items.Any(items.ContainsKey));
         ImmutableArray<(string Key, IncidentRecord Record)> due =
         [
-            .. items.Where(i => IsDue(i.Key) && !sender.Has(i.Key))
-                .Where(i => !_ended.Exists(d => d.Message.Items.Contains(i.Key))).Select(i => i.Value)
-                .OrderBy(o => o.Record.RaisedAt).ThenBy(o => o.Key, StringComparer.Ordinal),
+            .. items
+                .Where(i => IsDue(i.Key) && !sender.Has(i.Key))
+                .Where(i => !_ended.Exists(d => d.Message.Items.Contains(i.Key)))
+                .Select(i => i.Value)
+                .OrderBy(o => o.Record.RaisedAt)
+                .ThenBy(o => o.Key, StringComparer.Ordinal),
         ];
-        if (!due.IsEmpty) sender.TryBegin(now, row, AlertMessage.Of(row.Label, due, Causes), cancellationToken);
+        if (!due.IsEmpty)
+            sender.TryBegin(now, row, AlertMessage.Of(row.Label, due, Causes), cancellationToken);
         return failure is not null ? Report(row, failure, UpTo(failure, items)) : Settled(row, items);
     }
 
     /// <summary>The log records up to which index all alerts are sent. The result of a message therefore waits until all older ones have ended.</summary>
     private AlertsDeliveredRequest? Settled(
-        AlertRow row, Dictionary<AlertItem, (string Key, IncidentRecord Record)> items)
+        AlertRow row,
+        Dictionary<AlertItem, (string Key, IncidentRecord Record)> items
+    )
     {
         if (_ended.Find(d => d.Outcome == DeliveryOutcome.Disabled) is { } disabled)
         {
             _ended.Clear();
             return Report(row, disabled, LogIndex.None);
         }
-        var open = items.Where(i => !_ended.Exists(d => d.Message.Items.Contains(i.Key))).Select(i => i.Value.Record.RaisedAt).DefaultIfEmpty(new LogIndex(long.MaxValue)).Min();
-        return _ended.Select(d => (Delivery: d, UpTo: UpTo(d, items))).Where(d => d.UpTo < open).OrderBy(d => d.UpTo)
-            .Select(d => Report(row, d.Delivery, d.UpTo)).FirstOrDefault();
+        var open = items
+            .Where(i => !_ended.Exists(d => d.Message.Items.Contains(i.Key)))
+            .Select(i => i.Value.Record.RaisedAt)
+            .DefaultIfEmpty(new LogIndex(long.MaxValue))
+            .Min();
+        return _ended
+            .Select(d => (Delivery: d, UpTo: UpTo(d, items)))
+            .Where(d => d.UpTo < open)
+            .OrderBy(d => d.UpTo)
+            .Select(d => Report(row, d.Delivery, d.UpTo))
+            .FirstOrDefault();
     }
 
     private static LogIndex UpTo(Delivery delivery, Dictionary<AlertItem, (string Key, IncidentRecord Record)> items) =>
-        delivery.Message.Items.Where(items.ContainsKey).Select(i => items[i].Record.RaisedAt).DefaultIfEmpty(LogIndex.None).Max();
+        delivery
+            .Message.Items.Where(items.ContainsKey)
+            .Select(i => items[i].Record.RaisedAt)
+            .DefaultIfEmpty(LogIndex.None)
+            .Max();
 
     private AlertsDeliveredRequest Report(AlertRow row, Delivery delivery, LogIndex upTo) =>
-        Report(self, row, upTo, delivery.Outcome, delivery.Outcome == DeliveryOutcome.Sent ? string.Join("; ", delivery.Message.Items.Select(i => i.What)) : delivery.Detail);
+        Report(
+            self,
+            row,
+            upTo,
+            delivery.Outcome,
+            delivery.Outcome == DeliveryOutcome.Sent
+                ? string.Join("; ", delivery.Message.Items.Select(i => i.What))
+                : delivery.Detail
+        );
 
     /// <summary>Reports that a message has arrived that is not in the log.</summary>
     public static AlertsDeliveredRequest Arrived(NodeId self, AlertRow row, string what) =>
         Report(self, row, LogIndex.None, DeliveryOutcome.Sent, what);
 
     private static AlertsDeliveredRequest Report(
-        NodeId self, AlertRow row, LogIndex upTo, DeliveryOutcome outcome, string text) =>
-        new(self.Value, row.Label, upTo.Value, Word(outcome), text);
+        NodeId self,
+        AlertRow row,
+        LogIndex upTo,
+        DeliveryOutcome outcome,
+        string text
+    ) => new(self.Value, row.Label, upTo.Value, Word(outcome), text);
 
-    internal static string Word(DeliveryOutcome outcome) => outcome switch
-    {
-        DeliveryOutcome.Sent => "sent",
-        DeliveryOutcome.Failing => "failing",
-        DeliveryOutcome.GivenUp => "given_up",
-        DeliveryOutcome.Disabled => "disabled",
-    };
+    internal static string Word(DeliveryOutcome outcome) =>
+        outcome switch
+        {
+            DeliveryOutcome.Sent => "sent",
+            DeliveryOutcome.Failing => "failing",
+            DeliveryOutcome.GivenUp => "given_up",
+            DeliveryOutcome.Disabled => "disabled",
+        };
 }

@@ -44,7 +44,12 @@ internal sealed class RowSender(AlertSender sender)
     /// <summary>Does nothing if the row's limits do not allow another message now.</summary>
     public void TryBegin(TimeSpan now, AlertRow row, AlertMessage message, CancellationToken cancellationToken)
     {
-        if (now < _closedUntil || _pending.Count >= (message.IsCritical ? MessagePace.BurstMax : 1) || !PaceOf(message).Allows(now)) return;
+        if (
+            now < _closedUntil
+            || _pending.Count >= (message.IsCritical ? MessagePace.BurstMax : 1)
+            || !PaceOf(message).Allows(now)
+        )
+            return;
         var pending = new PendingMessage(message);
         _pending.Add(pending);
         Start(now, pending, row, cancellationToken);
@@ -52,18 +57,33 @@ internal sealed class RowSender(AlertSender sender)
 
     /// <summary>Collects results and starts the attempts that are due.</summary>
     /// <param name="isOwed">Whether the row still has to receive this incident as it is. A message with an outdated one is dropped, because another message replaces it.</param>
-    public async Task<ImmutableArray<Delivery>> StepAsync(TimeSpan now, AlertRow row, Func<AlertItem, bool> isOwed, CancellationToken cancellationToken)
+    public async Task<ImmutableArray<Delivery>> StepAsync(
+        TimeSpan now,
+        AlertRow row,
+        Func<AlertItem, bool> isOwed,
+        CancellationToken cancellationToken
+    )
     {
         var news = ImmutableArray.CreateBuilder<Delivery>();
         foreach (var pending in _pending.ToArray())
         {
-            if (pending.Running is { IsCompleted: true } ended && End(now, pending, await ended) is { } delivery) news.Add(delivery);
+            if (pending.Running is { IsCompleted: true } ended && End(now, pending, await ended) is { } delivery)
+                news.Add(delivery);
             if (pending.Running is not null)
             {
-                if (now - pending.BegunAt >= SlowAfter && TellFailure(pending)) news.Add(new Delivery(pending.Message, DeliveryOutcome.Failing, $"no answer for {SlowAfter.TotalMinutes:0} minutes, and it still waits"));
+                if (now - pending.BegunAt >= SlowAfter && TellFailure(pending))
+                    news.Add(
+                        new Delivery(
+                            pending.Message,
+                            DeliveryOutcome.Failing,
+                            $"no answer for {SlowAfter.TotalMinutes:0} minutes, and it still waits"
+                        )
+                    );
             }
-            else if (!pending.Message.Items.All(isOwed)) _pending.Remove(pending);
-            else if (now >= pending.NextTry && now >= _closedUntil && _pending.Contains(pending)) Start(now, pending, row, cancellationToken);
+            else if (!pending.Message.Items.All(isOwed))
+                _pending.Remove(pending);
+            else if (now >= pending.NextTry && now >= _closedUntil && _pending.Contains(pending))
+                Start(now, pending, row, cancellationToken);
         }
         return news.ToImmutable();
     }
@@ -71,22 +91,32 @@ internal sealed class RowSender(AlertSender sender)
     private void Start(TimeSpan now, PendingMessage pending, AlertRow row, CancellationToken cancellationToken)
     {
         pending.BegunAt = now;
-        pending.Running = Task.Run(() => sender.SendAsync(row, pending.Message, cancellationToken), CancellationToken.None);
+        pending.Running = Task.Run(
+            () => sender.SendAsync(row, pending.Message, cancellationToken),
+            CancellationToken.None
+        );
     }
 
     /// <returns>Null: there is no result for the log yet.</returns>
     private Delivery? End(TimeSpan now, PendingMessage pending, AlertResult result)
     {
         pending.Running = null;
-        if (result.Pause > TimeSpan.Zero) _closedUntil = now + result.Pause;
-        if (result.IsSent && pending.Message.Progress?.HasArrived != true) PaceOf(pending.Message).Sent(now);
+        if (result.Pause > TimeSpan.Zero)
+            _closedUntil = now + result.Pause;
+        if (result.IsSent && pending.Message.Progress?.HasArrived != true)
+            PaceOf(pending.Message).Sent(now);
         if (result.IsDone)
         {
             _pending.Remove(pending);
             _isFailureTold = false;
             // The row works again, so earlier failures need not wait.
-            foreach (var other in _pending) other.NextTry = now;
-            return new Delivery(pending.Message, result.IsWhole ? DeliveryOutcome.Sent : DeliveryOutcome.GivenUp, result.Detail);
+            foreach (var other in _pending)
+                other.NextTry = now;
+            return new Delivery(
+                pending.Message,
+                result.IsWhole ? DeliveryOutcome.Sent : DeliveryOutcome.GivenUp,
+                result.Detail
+            );
         }
         if (result.IsUnwanted)
         {
@@ -102,7 +132,9 @@ internal sealed class RowSender(AlertSender sender)
             _pending.Remove(pending);
             return new Delivery(pending.Message, DeliveryOutcome.GivenUp, result.Detail);
         }
-        return (result.IsForGood || pending.Failures >= FailuresTold) && TellFailure(pending) ? new Delivery(pending.Message, DeliveryOutcome.Failing, result.Detail) : null;
+        return (result.IsForGood || pending.Failures >= FailuresTold) && TellFailure(pending)
+            ? new Delivery(pending.Message, DeliveryOutcome.Failing, result.Detail)
+            : null;
     }
 
     /// <summary>Whether to report this failure: once for each message, and once for all of them until one arrives.</summary>
@@ -119,7 +151,8 @@ internal sealed class RowSender(AlertSender sender)
     internal static TimeSpan Pause(int failures)
     {
         var pause = PauseFirst;
-        for (var i = 1; i < failures && pause < PauseMax; i++) pause *= 3;
+        for (var i = 1; i < failures && pause < PauseMax; i++)
+            pause *= 3;
         return pause < PauseMax ? pause : PauseMax;
     }
 

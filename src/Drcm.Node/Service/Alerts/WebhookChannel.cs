@@ -24,68 +24,124 @@ internal sealed class WebhookChannel(NodeId self, TimeProvider wallClock)
     /// <summary>Longest <c>retry-after</c> that counts, so that critical alerts do not wait for longer.</summary>
     public static readonly TimeSpan PauseMax = TimeSpan.FromHours(1);
 
-    public async Task<AlertResult> SendAsync(AlertRow row, AlertMessage message, AlertText text, CancellationToken cancellationToken)
+    public async Task<AlertResult> SendAsync(
+        AlertRow row,
+        AlertMessage message,
+        AlertText text,
+        CancellationToken cancellationToken
+    )
     {
         try
         {
             var now = wallClock.GetUtcNow();
             var body = JsonSerializer.SerializeToUtf8Bytes(
-                AlertPayload.Of(message.Id, self, now, text.Subject(message.Items), message.Items, AlertPayload.IncidentsMax), ControlJson.Default.AlertPayload);
-            using var request = new HttpRequestMessage(HttpMethod.Post, row.Url) { Content = new ByteArrayContent(body) };
+                AlertPayload.Of(
+                    message.Id,
+                    self,
+                    now,
+                    text.Subject(message.Items),
+                    message.Items,
+                    AlertPayload.IncidentsMax
+                ),
+                ControlJson.Default.AlertPayload
+            );
+            using var request = new HttpRequestMessage(HttpMethod.Post, row.Url)
+            {
+                Content = new ByteArrayContent(body),
+            };
             request.Content.Headers.ContentType = new MediaTypeHeaderValue("application/json", "utf-8");
             var timestamp = now.ToUnixTimeSeconds().ToString(CultureInfo.InvariantCulture);
             request.Headers.Add("webhook-id", message.Id);
             request.Headers.Add("webhook-timestamp", timestamp);
             if (row.SecretFile.Length > 0)
-                request.Headers.Add("webhook-signature", Signature(await SecretAsync(row.SecretFile, cancellationToken), message.Id, timestamp, body));
+                request.Headers.Add(
+                    "webhook-signature",
+                    Signature(await SecretAsync(row.SecretFile, cancellationToken), message.Id, timestamp, body)
+                );
             using var client = Client();
-            using var response = await client.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellationToken);
+            using var response = await client.SendAsync(
+                request,
+                HttpCompletionOption.ResponseHeadersRead,
+                cancellationToken
+            );
             return ResultOf(response, now);
         }
-        catch (Exception e) when (e is HttpRequestException or IOException or UnauthorizedAccessException or FormatException)
+        catch (Exception e)
+            when (e is HttpRequestException or IOException or UnauthorizedAccessException or FormatException)
         {
-            return AlertResult.Failed(e is HttpRequestException { HttpRequestError: HttpRequestError.SecureConnectionError, InnerException: { } tls }
-                ? $"no TLS connection: {tls.Message}" : e.Message);
+            return AlertResult.Failed(
+                e
+                    is HttpRequestException
+                    {
+                        HttpRequestError: HttpRequestError.SecureConnectionError,
+                        InnerException: { } tls
+                    }
+                    ? $"no TLS connection: {tls.Message}"
+                    : e.Message
+            );
         }
     }
 
-    private static HttpClient Client() => new(new SocketsHttpHandler
-    {
-        AllowAutoRedirect = false,
-        UseCookies = false,
-        SslOptions = { CertificateChainPolicy = HostAuthorities.Policy() },
-    })
-    {
-        Timeout = Timeout.InfiniteTimeSpan,
-    };
+    private static HttpClient Client() =>
+        new(
+            new SocketsHttpHandler
+            {
+                AllowAutoRedirect = false,
+                UseCookies = false,
+                SslOptions = { CertificateChainPolicy = HostAuthorities.Policy() },
+            }
+        )
+        {
+            Timeout = Timeout.InfiniteTimeSpan,
+        };
 
     private static AlertResult ResultOf(HttpResponseMessage response, DateTimeOffset now)
     {
         var answer = $"it answered {(int)response.StatusCode}";
-        if (response.IsSuccessStatusCode) return new AlertResult(true, answer);
+        if (response.IsSuccessStatusCode)
+            return new AlertResult(true, answer);
         var failed = AlertResult.Failed($"{answer} {response.ReasonPhrase}");
-        if (response.StatusCode == HttpStatusCode.Gone) return failed with { IsUnwanted = true };
+        if (response.StatusCode == HttpStatusCode.Gone)
+            return failed with { IsUnwanted = true };
         var asked = response.Headers.RetryAfter switch
         {
             { Delta: { } delta } => delta,
             // The date is relative to the clock of the receiver.
             { Date: { } date } => date - (response.Headers.Date ?? now),
-            _ => response.StatusCode is HttpStatusCode.TooManyRequests or HttpStatusCode.BadGateway or HttpStatusCode.GatewayTimeout ? PauseDefault : TimeSpan.Zero,
+            _ => response.StatusCode
+                is HttpStatusCode.TooManyRequests
+                    or HttpStatusCode.BadGateway
+                    or HttpStatusCode.GatewayTimeout
+                ? PauseDefault
+                : TimeSpan.Zero,
         };
         var pause = asked < PauseMax ? asked : PauseMax;
-        return pause <= TimeSpan.Zero ? failed : failed with { Pause = pause, Detail = $"{failed.Detail}, and gets nothing for {pause.TotalSeconds:0} s" };
+        return pause <= TimeSpan.Zero
+            ? failed
+            : failed with
+            {
+                Pause = pause,
+                Detail = $"{failed.Detail}, and gets nothing for {pause.TotalSeconds:0} s",
+            };
     }
 
     internal static string Signature(byte[] secret, string id, string timestamp, byte[] body) =>
-        "v1," + Convert.ToBase64String(HMACSHA256.HashData(secret, (byte[])[.. Encoding.UTF8.GetBytes($"{id}.{timestamp}."), .. body]));
+        "v1,"
+        + Convert.ToBase64String(
+            HMACSHA256.HashData(secret, (byte[])[.. Encoding.UTF8.GetBytes($"{id}.{timestamp}."), .. body])
+        );
 
     /// <exception cref="IOException">The file cannot be read, is empty, or is too long.</exception>
     /// <exception cref="FormatException">It begins with <c>whsec_</c>, but the rest is not valid base64.</exception>
     private static async Task<byte[]> SecretAsync(string path, CancellationToken cancellationToken)
     {
-        if (new FileInfo(path).Length > SecretBytesMax) throw new IOException($"secret_file {path} is longer than {SecretBytesMax} bytes");
+        if (new FileInfo(path).Length > SecretBytesMax)
+            throw new IOException($"secret_file {path} is longer than {SecretBytesMax} bytes");
         var text = (await File.ReadAllTextAsync(path, cancellationToken)).TrimEnd('\r', '\n');
-        if (text.Length == 0) throw new IOException($"secret_file {path} is empty");
-        return text.StartsWith(EncodedPrefix, StringComparison.Ordinal) ? Convert.FromBase64String(text[EncodedPrefix.Length..]) : Encoding.UTF8.GetBytes(text);
+        if (text.Length == 0)
+            throw new IOException($"secret_file {path} is empty");
+        return text.StartsWith(EncodedPrefix, StringComparison.Ordinal)
+            ? Convert.FromBase64String(text[EncodedPrefix.Length..])
+            : Encoding.UTF8.GetBytes(text);
     }
 }

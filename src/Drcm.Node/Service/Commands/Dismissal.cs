@@ -35,7 +35,8 @@ internal sealed class Dismissal(NodeId self, IReplicatedLog log, NodeLoop loop, 
         var former = CmConfigReader.Read(request.FormerConfigText ?? "").Definition;
         if (former?.Nodes.FirstOrDefault(n => n.Id.Value == request.Node) is not { Id: var id } node)
             return CommandAnswer.Refused(RefusalCode.Invalid, "the request has no cm.cfg with that node");
-        if (WhyNeeded(id) is { } why) return CommandAnswer.Refused(RefusalCode.NotYet, why);
+        if (WhyNeeded(id) is { } why)
+            return CommandAnswer.Refused(RefusalCode.NotYet, why);
         var place = new Dictionary<string, IPEndPoint> { [id.Value] = NodeAddresses.Of(node, former).Log };
         await using var asking = new PeerAsking(keys.Transport, place, ConnectTimeout);
         try
@@ -48,7 +49,8 @@ internal sealed class Dismissal(NodeId self, IReplicatedLog log, NodeLoop loop, 
         {
             return Done(
                 $"{id} has left the cluster. Its daemon could not be asked to end: {e.Message}",
-                "As soon as that host is up, run there: systemctl disable --now drcm");
+                "As soon as that host is up, run there: systemctl disable --now drcm"
+            );
         }
 
         static CommandAnswer Done(params string[] lines) => new(CommandOutcome.Committed, 0, [.. lines]);
@@ -58,7 +60,8 @@ internal sealed class Dismissal(NodeId self, IReplicatedLog log, NodeLoop loop, 
     private string? WhyNeeded(NodeId node)
     {
         var state = loop.State;
-        if (state.Voters.Contains(node) || log.Members.Any(m => m.Name == node.Value)) return $"{node} still votes";
+        if (state.Voters.Contains(node) || log.Members.Any(m => m.Name == node.Value))
+            return $"{node} still votes";
         return state.Nodes.ContainsKey(node) ? $"{node} may still run resources" : null;
     }
 

@@ -15,8 +15,11 @@ namespace Drcm.Node.Service.Commands;
 /// is no leader.</summary>
 internal sealed class FailedStopHandler
 {
-    private static readonly PeerCall<ForwardedCommand, CommandAnswer> Call =
-        new(PeerKind.FailedStop, ControlJson.Default.ForwardedCommand, ControlJson.Default.CommandAnswer);
+    private static readonly PeerCall<ForwardedCommand, CommandAnswer> Call = new(
+        PeerKind.FailedStop,
+        ControlJson.Default.ForwardedCommand,
+        ControlJson.Default.CommandAnswer
+    );
 
     private readonly string _self;
     private readonly IPeerRequests _peers;
@@ -25,48 +28,76 @@ internal sealed class FailedStopHandler
     public FailedStopHandler(string self, IPeerRequests peers, NodeLoop loop)
     {
         (_self, _peers, _loop) = (self, peers, loop);
-        Call.Serve(peers, (_, asked, cancellationToken) => HelpAsync(
-            asked.Actor,
-            RequestCodec.ReadAs<FailedStopRequest>(asked.Request, ControlProtocol.ResourceStopByNewRow),
-            cancellationToken));
+        Call.Serve(peers, (_, asked, cancellationToken) =>
+            HelpAsync(
+                asked.Actor,
+                RequestCodec.ReadAs<FailedStopRequest>(asked.Request, ControlProtocol.ResourceStopByNewRow),
+                cancellationToken
+            )
+        );
     }
 
     /// <param name="actor"><c>operator:NAME</c>.</param>
     public async Task<CommandAnswer> RunAsync(
-        string actor, FailedStopRequest request, CancellationToken cancellationToken)
+        string actor,
+        FailedStopRequest request,
+        CancellationToken cancellationToken
+    )
     {
         if (ResourceOf(request, out var slot) is null)
-            return CommandAnswer.Refused(RefusalCode.Invalid, $"'{request.Resource}' is not a resource; drcm status lists them");
+            return CommandAnswer.Refused(
+                RefusalCode.Invalid,
+                $"'{request.Resource}' is not a resource; drcm status lists them"
+            );
         var state = await _loop.AskAsync((core, _) => core.State).WaitAsync(cancellationToken);
         var node = request.Node ?? (slot is { } id ? state.Slots.GetValueOrDefault(id)?.Owner?.Value : null) ?? _self;
-        if (node == _self) return await HelpAsync(actor, request, cancellationToken);
+        if (node == _self)
+            return await HelpAsync(actor, request, cancellationToken);
         try
         {
             return await Call.AskAsync(_peers, node, new ForwardedCommand(actor, request), cancellationToken);
         }
         catch (PeerUnreachableException e)
         {
-            return Refused($"{node}, where it may run, cannot be asked: {e.Message}", $"if that host is switched off, confirm it: drcm node confirm-down {ShellWords.Quoted(node)}");
+            return Refused(
+                $"{node}, where it may run, cannot be asked: {e.Message}",
+                $"if that host is switched off, confirm it: drcm node confirm-down {ShellWords.Quoted(node)}"
+            );
         }
     }
 
     private async Task<CommandAnswer> HelpAsync(
-        string actor, FailedStopRequest request, CancellationToken cancellationToken)
+        string actor,
+        FailedStopRequest request,
+        CancellationToken cancellationToken
+    )
     {
         if (ResourceOf(request, out _) is not { } resource)
             return CommandAnswer.Refused(RefusalCode.Invalid, $"'{request.Resource}' is not a resource");
         var help = request is ResourceStoppedRequest ? StopHelp.IsStopped : StopHelp.WithNewRow;
         var by = OperatorCommands.By(actor, request.Reason);
-        var whyNot = await _loop.AskAsync((core, now) => core.HelpStop(now, resource, help, by)).WaitAsync(cancellationToken);
-        if (whyNot is not null) return Refused(whyNot);
+        var whyNot = await _loop
+            .AskAsync((core, now) => core.HelpStop(now, resource, help, by))
+            .WaitAsync(cancellationToken);
+        if (whyNot is not null)
+            return Refused(whyNot);
         return new CommandAnswer(
-            CommandOutcome.Committed, 0, [help == StopHelp.IsStopped ? $"{resource} counts as stopped on {_self}" : $"{_self} stops {resource} with its new row; drcm status shows the result"]);
+            CommandOutcome.Committed,
+            0,
+            [
+                help == StopHelp.IsStopped
+                    ? $"{resource} counts as stopped on {_self}"
+                    : $"{_self} stops {resource} with its new row; drcm status shows the result",
+            ]
+        );
     }
 
     private static ResourceId? ResourceOf(FailedStopRequest request, out SlotId? slot)
     {
         slot = SlotId.TryParse(request.Resource ?? "", out var listed) ? listed : null;
-        return slot is { } known ? known.Resource : ResourceId.TryParse(request.Resource ?? "", out var resource) ? resource : null;
+        return slot is { } known ? known.Resource
+            : ResourceId.TryParse(request.Resource ?? "", out var resource) ? resource
+            : null;
     }
 
     private static CommandAnswer Refused(params ImmutableArray<string> lines) =>

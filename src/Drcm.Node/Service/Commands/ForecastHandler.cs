@@ -19,8 +19,11 @@ namespace Drcm.Node.Service.Commands;
 /// did, so it makes the forecast.</summary>
 internal sealed class ForecastHandler
 {
-    private static readonly PeerCall<ForwardedCommand, ControlAnswer> Call =
-        new(PeerKind.Forecast, ControlJson.Default.ForwardedCommand, ControlJson.Default.ControlAnswer);
+    private static readonly PeerCall<ForwardedCommand, ControlAnswer> Call = new(
+        PeerKind.Forecast,
+        ControlJson.Default.ForwardedCommand,
+        ControlJson.Default.ControlAnswer
+    );
 
     /// <summary>How much of the history is read for the times of starts and stops.</summary>
     private const int EntriesMax = 5_000;
@@ -41,19 +44,26 @@ internal sealed class ForecastHandler
     /// <param name="actor"><c>operator:NAME</c>.</param>
     /// <returns>The forecast, or why there is none.</returns>
     public async Task<ControlAnswer> RunAsync(
-        string actor, ForecastRequest request, CancellationToken cancellationToken)
+        string actor,
+        ForecastRequest request,
+        CancellationToken cancellationToken
+    )
     {
         if (_log.Leadership.Leader is not { } leader)
             return Refusal("there is no leader, so the cluster would do nothing now");
         var asked = new ForwardedCommand(actor, request);
-        if (leader != _self && Read(asked).Command is { } command
-            && await CommandForwarder.WhyNotReadByAsync(_loop, leader, command, cancellationToken) is [var why, ..])
+        if (
+            leader != _self
+            && Read(asked).Command is { } command
+            && await CommandForwarder.WhyNotReadByAsync(_loop, leader, command, cancellationToken) is [var why, ..]
+        )
             return Refusal(why);
         try
         {
-            var answer = leader == _self
-                ? await AnswerAsync(_self, asked, cancellationToken)
-                : await Call.AskAsync(_peers, leader, asked, cancellationToken);
+            var answer =
+                leader == _self
+                    ? await AnswerAsync(_self, asked, cancellationToken)
+                    : await Call.AskAsync(_peers, leader, asked, cancellationToken);
             return answer.Forecast is null ? Refusal(answer.Error ?? $"{leader} gave an empty answer") : answer;
         }
         catch (PeerUnreachableException e)
@@ -67,22 +77,29 @@ internal sealed class ForecastHandler
     {
         var state = await _loop.AskAsync((core, _) => core.State).WaitAsync(cancellationToken);
         return await Task.Run(
-            () => StateFile.Of(state, Times(_history, state), ProductVersion.Short, TimeProvider.System.GetUtcNow()), cancellationToken);
+            () => StateFile.Of(state, Times(_history, state), ProductVersion.Short, TimeProvider.System.GetUtcNow()),
+            cancellationToken
+        );
     }
 
     private static ControlAnswer Refusal(string why) => ControlAnswer.Refused(why, "see drcm status", 1);
 
     private static (Command? Command, ImmutableArray<string> WhyNot) Read(ForwardedCommand asked) =>
         OperatorCommands.Read(
-            asked.Actor, RequestCodec.ReadAs<ForecastRequest>(asked.Request, ControlProtocol.Forecast).Change);
+            asked.Actor,
+            RequestCodec.ReadAs<ForecastRequest>(asked.Request, ControlProtocol.Forecast).Change
+        );
 
     private async Task<ControlAnswer> AnswerAsync(string _, ForwardedCommand asked, CancellationToken cancellationToken)
     {
         var (command, whyNot) = Read(asked);
-        if (command is null) return Refusal(string.Join("; ", whyNot));
-        var (state, view) = await _loop.AskAsync((core, now) => (core.State, core.Seen(now)))
+        if (command is null)
+            return Refusal(string.Join("; ", whyNot));
+        var (state, view) = await _loop
+            .AskAsync((core, now) => (core.State, core.Seen(now)))
             .WaitAsync(cancellationToken);
-        if (state.Definition is null) return Refusal("the cluster is not configured yet");
+        if (state.Definition is null)
+            return Refusal("the cluster is not configured yet");
         // Not on the loop: a forecast for a large cluster takes longer than a keep-alive may wait.
         var result = await Task.Run(() => Make(state, view, command), cancellationToken);
         return new ControlAnswer(Forecast: ForecastAnswer.Of(result));
@@ -95,17 +112,24 @@ internal sealed class ForecastHandler
     /// <param name="path">Path of audit.db.</param>
     public static RunTimes Times(string path, ClusterState state)
     {
-        if (state.Definition is null) return RunTimes.None;
+        if (state.Definition is null)
+            return RunTimes.None;
         try
         {
             using var history = AuditQueries.Open(path);
             var past = new PastTimes(Topology.Of(state.Definition));
             var upTo = history.Applied;
-            var span = new AuditSpan(Math.Max(0, upTo - EntriesMax), upTo, upTo, DateTimeOffset.MinValue,
-                DateTimeOffset.MaxValue);
+            var span = new AuditSpan(
+                Math.Max(0, upTo - EntriesMax),
+                upTo,
+                upTo,
+                DateTimeOffset.MinValue,
+                DateTimeOffset.MaxValue
+            );
             foreach (var line in history.Events(span).Where(l => l.IsEffective))
             {
-                if (SlotId.TryParse(line.Slot ?? "", out var slot)) past.Add(line.Event, slot, line.At);
+                if (SlotId.TryParse(line.Slot ?? "", out var slot))
+                    past.Add(line.Event, slot, line.At);
             }
             return past.Result();
         }

@@ -31,7 +31,8 @@ internal static class AskProgram
         var host = arguments.Node ?? definition.NodeOf(Dns.GetHostName())?.Id.Value;
         await using var asking = new PeerAsking(ring.Transport, nodes, ConnectTimeout, host);
         var answers = await Task.WhenAll(nodes.Select(n => AskAsync(asking, n.Key, n.Value)));
-        foreach (var answer in answers) await Console.Out.WriteLineAsync(JsonSerializer.Serialize(answer, ControlJson.Default.NodeAnswer));
+        foreach (var answer in answers)
+            await Console.Out.WriteLineAsync(JsonSerializer.Serialize(answer, ControlJson.Default.NodeAnswer));
         return 0;
     }
 
@@ -40,7 +41,11 @@ internal static class AskProgram
         try
         {
             var answer = await asking.AskAsync(node, PeerKind.Status, CancellationToken.None);
-            return new NodeAnswer(node, JsonSerializer.Deserialize(answer.Span, ControlJson.Default.ClusterStatus), null);
+            return new NodeAnswer(
+                node,
+                JsonSerializer.Deserialize(answer.Span, ControlJson.Default.ClusterStatus),
+                null
+            );
         }
         catch (Exception e) when (e is PeerUnreachableException or JsonException)
         {

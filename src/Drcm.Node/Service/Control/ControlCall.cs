@@ -12,20 +12,25 @@ internal sealed record ControlCall(
     ControlRequest Request,
     uint User,
     Func<ControlAnswer, CancellationToken, Task> Send,
-    Func<CancellationTokenSource, Task> CancelWhenGone)
+    Func<CancellationTokenSource, Task> CancelWhenGone
+)
 {
     /// <summary><c>operator:NAME</c>.</summary>
-    public string Actor => Accounts.TryFindUser(User, out var account)
-        ? $"operator:{account.Name}"
-        : string.Create(CultureInfo.InvariantCulture, $"operator:{User}");
+    public string Actor =>
+        Accounts.TryFindUser(User, out var account)
+            ? $"operator:{account.Name}"
+            : string.Create(CultureInfo.InvariantCulture, $"operator:{User}");
 
     /// <returns>The refusal that has ended the parts; null: all were sent.</returns>
     public async Task<ControlAnswer?> SendAllAsync(
-        IEnumerable<ControlAnswer> parts, CancellationToken cancellationToken)
+        IEnumerable<ControlAnswer> parts,
+        CancellationToken cancellationToken
+    )
     {
         foreach (var part in parts)
         {
-            if (part.Error is not null) return part;
+            if (part.Error is not null)
+                return part;
             await Send(part, cancellationToken);
         }
         return null;

@@ -32,15 +32,21 @@ internal sealed class ControlConnection(Socket socket, ControlOptions options, u
                 rest = await routes.AnswerAsync(call, cancellationToken);
             }
         }
-        catch (Exception e) when (e is IOException or OperationCanceledException && !cancellationToken.IsCancellationRequested)
+        catch (Exception e)
+            when (e is IOException or OperationCanceledException && !cancellationToken.IsCancellationRequested)
         {
             // For example, the log is opened again while this node becomes a voter.
             rest = ControlAnswer.Refused(
-                $"the daemon could not finish its answer: {e.Message}", "see drcm status, then try again", Unavailable);
+                $"the daemon could not finish its answer: {e.Message}",
+                "see drcm status, then try again",
+                Unavailable
+            );
         }
 
-        if (rest is not null) await SendAsync(rest, cancellationToken);
-        if (rest?.Error is null) await SendAsync(ControlAnswer.End, cancellationToken);
+        if (rest is not null)
+            await SendAsync(rest, cancellationToken);
+        if (rest?.Error is null)
+            await SendAsync(ControlAnswer.End, cancellationToken);
     }
 
     /// <summary>Cancels when the client leaves. A client sends nothing after its request, so anything that can be read is the end of the connection.</summary>
@@ -70,16 +76,22 @@ internal sealed class ControlConnection(Socket socket, ControlOptions options, u
         {
             if (length == ControlProtocol.RequestBytesMax)
             {
-                return (null, ControlAnswer.Refused(
-                    $"the request is longer than {ControlProtocol.RequestBytesMax} bytes",
-                    "send one JSON object on one line",
-                    Usage));
+                return (
+                    null,
+                    ControlAnswer.Refused(
+                        $"the request is longer than {ControlProtocol.RequestBytesMax} bytes",
+                        "send one JSON object on one line",
+                        Usage
+                    )
+                );
             }
-            if (length == buffer.Length) Array.Resize(ref buffer, Math.Min(length * 2, ControlProtocol.RequestBytesMax));
+            if (length == buffer.Length)
+                Array.Resize(ref buffer, Math.Min(length * 2, ControlProtocol.RequestBytesMax));
             var read = await socket.ReceiveAsync(buffer.AsMemory(length), limit.Token);
             var newline = buffer.AsSpan(length, read).IndexOf((byte)'\n');
             length += newline < 0 ? read : newline;
-            if (newline >= 0 || read == 0) return Parse(buffer.AsSpan(0, length));
+            if (newline >= 0 || read == 0)
+                return Parse(buffer.AsSpan(0, length));
         }
     }
 
@@ -96,24 +108,36 @@ internal sealed class ControlConnection(Socket socket, ControlOptions options, u
         }
         if (request is null)
         {
-            return (null, ControlAnswer.Refused(
-                "the request is not a JSON object with protocol and command",
-                "see docs/internals/control-protocol.md",
-                Usage));
+            return (
+                null,
+                ControlAnswer.Refused(
+                    "the request is not a JSON object with protocol and command",
+                    "see docs/internals/control-protocol.md",
+                    Usage
+                )
+            );
         }
         if (request.Protocol != ControlProtocol.Version)
         {
-            return (null, ControlAnswer.Refused(
-                $"the request speaks protocol {request.Protocol}, this daemon {ControlProtocol.Version}",
-                $"use the drcm of release {Version}",
-                Refused));
+            return (
+                null,
+                ControlAnswer.Refused(
+                    $"the request speaks protocol {request.Protocol}, this daemon {ControlProtocol.Version}",
+                    $"use the drcm of release {Version}",
+                    Refused
+                )
+            );
         }
         if (request.Last is < 0 or > ControlProtocol.LastEventsMax)
         {
-            return (null, ControlAnswer.Refused(
-                $"'last' must be from 0 to {ControlProtocol.LastEventsMax}",
-                "ask for fewer events, or for all by leaving it out",
-                Usage));
+            return (
+                null,
+                ControlAnswer.Refused(
+                    $"'last' must be from 0 to {ControlProtocol.LastEventsMax}",
+                    "ask for fewer events, or for all by leaving it out",
+                    Usage
+                )
+            );
         }
         return (RequestCodec.Decode(request), null);
     }
@@ -123,6 +147,7 @@ internal sealed class ControlConnection(Socket socket, ControlOptions options, u
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(options.AnswerTimeout);
         ReadOnlyMemory<byte> rest = Encode(answer);
-        while (!rest.IsEmpty) rest = rest[await socket.SendAsync(rest, limit.Token)..];
+        while (!rest.IsEmpty)
+            rest = rest[await socket.SendAsync(rest, limit.Token)..];
     }
 }

@@ -7,12 +7,15 @@ namespace Drcm.Node.Service.Control;
 internal sealed class ControlRoutes
 {
     /// <summary>Exit codes of <c>drcm</c> for a refusal.</summary>
-    public const int Refused = 1, Usage = 2, Unavailable = 3;
+    public const int Refused = 1,
+        Usage = 2,
+        Unavailable = 3;
 
     private static readonly ControlAnswer NoLeader = ControlAnswer.Refused(
         "there is no leader: no majority of the voters is connected, so nothing can be changed",
         "bring nodes or links back, then try again",
-        Unavailable);
+        Unavailable
+    );
 
     private readonly List<(Predicate<ControlRequest> Takes, Route Answer)> _routes = [];
 
@@ -29,8 +32,7 @@ internal sealed class ControlRoutes
 
     /// <param name="run">Returns null if there is no leader.</param>
     public void AddCommand<T>(Func<ControlCall, T, CancellationToken, Task<CommandAnswer?>> run)
-        where T : ControlRequest =>
-        Add<T>(async (call, request, stop) => AnswerOf(await run(call, request, stop)));
+        where T : ControlRequest => Add<T>(async (call, request, stop) => AnswerOf(await run(call, request, stop)));
 
     /// <param name="run">Returns null if there is no leader.</param>
     public void AddCommand(string word, Func<ControlCall, CancellationToken, Task<CommandAnswer?>> run) =>
@@ -40,7 +42,10 @@ internal sealed class ControlRoutes
         _routes.FindLast(r => r.Takes(call.Request)).Answer is { } route
             ? await route(call, cancellationToken)
             : ControlAnswer.Refused(
-                $"this daemon knows no command '{call.Request.Command}'", "use a drcm of the same release", Usage);
+                $"this daemon knows no command '{call.Request.Command}'",
+                "use a drcm of the same release",
+                Usage
+            );
 
     private static ControlAnswer AnswerOf(CommandAnswer? result) =>
         result is null ? NoLeader : new ControlAnswer(Command: result);

@@ -9,8 +9,7 @@ using Microsoft.Extensions.Logging;
 namespace Drcm.Node.Service.Control;
 
 /// <summary>Answers <c>drcm</c> on the control socket: docs/internals/control-protocol.md. One request per connection.</summary>
-internal sealed partial class ControlServer(
-    ControlOptions options, ControlRoutes routes, ILogger<ControlServer> logger)
+internal sealed partial class ControlServer(ControlOptions options, ControlRoutes routes, ILogger<ControlServer> logger)
     : BackgroundService
 {
     private readonly SemaphoreSlim _places = new(options.ConnectionsMax, options.ConnectionsMax);
@@ -25,7 +24,8 @@ internal sealed partial class ControlServer(
     /// <exception cref="StartupException">The socket cannot be opened.</exception>
     public override Task StartAsync(CancellationToken cancellationToken)
     {
-        if (_group is null) LogNoGroup(options.Group, options.SocketPath);
+        if (_group is null)
+            LogNoGroup(options.Group, options.SocketPath);
         _listener = ControlSocket.Open(options.SocketPath, _group);
         return base.StartAsync(cancellationToken);
     }
@@ -47,7 +47,8 @@ internal sealed partial class ControlServer(
             {
                 var connection = await AcceptAsync(listener, stoppingToken);
                 open.RemoveWhere(task => task.IsCompleted);
-                if (connection is not null && TakePlace(connection)) open.Add(ServeAsync(connection, stoppingToken));
+                if (connection is not null && TakePlace(connection))
+                    open.Add(ServeAsync(connection, stoppingToken));
             }
         }
         catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
@@ -82,11 +83,13 @@ internal sealed partial class ControlServer(
             Refuse(connection, "you may not use this daemon", $"become root or a member of the group {options.Group}");
             return false;
         }
-        if (_places.Wait(0, CancellationToken.None)) return true;
+        if (_places.Wait(0, CancellationToken.None))
+            return true;
         Refuse(
             connection,
             $"{options.ConnectionsMax} control connections are open already",
-            "try again, or end a drcm events tail -f");
+            "try again, or end a drcm events tail -f"
+        );
         return false;
     }
 
@@ -128,6 +131,10 @@ internal sealed partial class ControlServer(
     [LoggerMessage(2100, LogLevel.Debug, "control connection ended early: {Reason}")]
     private partial void LogBroken(string reason);
 
-    [LoggerMessage(2101, LogLevel.Warning, "there is no group {Group}: only root and drcmd's own user may use {Path}; set cluster_group to an existing group")]
+    [LoggerMessage(
+        2101,
+        LogLevel.Warning,
+        "there is no group {Group}: only root and drcmd's own user may use {Path}; set cluster_group to an existing group"
+    )]
     private partial void LogNoGroup(string group, string path);
 }

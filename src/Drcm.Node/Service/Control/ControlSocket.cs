@@ -14,7 +14,10 @@ internal static class ControlSocket
     {
         if (Encoding.UTF8.GetByteCount(path) > ControlOptions.PathBytesMax)
         {
-            throw new StartupException($"the control socket {path} has a path longer than {ControlOptions.PathBytesMax} bytes", "choose a shorter run_dir");
+            throw new StartupException(
+                $"the control socket {path} has a path longer than {ControlOptions.PathBytesMax} bytes",
+                "choose a shorter run_dir"
+            );
         }
         RemoveStale(path);
         var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
@@ -22,21 +25,27 @@ internal static class ControlSocket
         {
             socket.Bind(new UnixDomainSocketEndPoint(path));
             File.SetUnixFileMode(path, Mode);
-            if (group is { } gid) PeerCredentials.GiveTo(path, gid);
+            if (group is { } gid)
+                PeerCredentials.GiveTo(path, gid);
             socket.Listen(backlog: 64);
             return socket;
         }
         catch (Exception e) when (e is SocketException or IOException or UnauthorizedAccessException)
         {
             socket.Dispose();
-            throw new StartupException($"the control socket {path} cannot be opened: {e.Message}", "make sure that run_dir exists and that drcmd may write to it", e);
+            throw new StartupException(
+                $"the control socket {path} cannot be opened: {e.Message}",
+                "make sure that run_dir exists and that drcmd may write to it",
+                e
+            );
         }
     }
 
     /// <summary>Removes the socket file of a daemon that was killed. Fails if a daemon still answers there.</summary>
     private static void RemoveStale(string path)
     {
-        if (!File.Exists(path)) return;
+        if (!File.Exists(path))
+            return;
         using var probe = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
         try
         {
@@ -50,10 +59,17 @@ internal static class ControlSocket
             }
             catch (Exception e) when (e is IOException or UnauthorizedAccessException)
             {
-                throw new StartupException($"the stale control socket {path} cannot be removed: {e.Message}", "remove it by hand", e);
+                throw new StartupException(
+                    $"the stale control socket {path} cannot be removed: {e.Message}",
+                    "remove it by hand",
+                    e
+                );
             }
             return;
         }
-        throw new StartupException($"another drcmd answers at {path}", "stop it first, or start this one with its own --run-dir");
+        throw new StartupException(
+            $"another drcmd answers at {path}",
+            "stop it first, or start this one with its own --run-dir"
+        );
     }
 }

@@ -13,13 +13,26 @@ namespace Drcm.Node.Service.Control;
 /// <summary>Answers <c>drcm why</c> from this node's projection, the reports that it has received, and the events that it still has.</summary>
 internal sealed class ExplanationHandler(NodeIdentity identity, NodeLoop loop, IReplicatedLog log, INodeView events)
 {
-    public async Task<(ImmutableArray<Explanation> Answers, string WhyNot)> AnswerAsync(string name, DateTimeOffset? at, CancellationToken cancellationToken)
+    public async Task<(ImmutableArray<Explanation> Answers, string WhyNot)> AnswerAsync(
+        string name,
+        DateTimeOffset? at,
+        CancellationToken cancellationToken
+    )
     {
-        if (at is { } then) return await PastAsync(name, then, cancellationToken);
-        var (seen, view, isLeading) = await loop.AskAsync((core, now) => (core.SnapshotAt(now), core.Seen(now), core.IsLeading)).WaitAsync(cancellationToken);
+        if (at is { } then)
+            return await PastAsync(name, then, cancellationToken);
+        var (seen, view, isLeading) = await loop.AskAsync(
+                (core, now) => (core.SnapshotAt(now), core.Seen(now), core.IsLeading)
+            )
+            .WaitAsync(cancellationToken);
         var lines = new List<EventLine>();
-        await foreach (var line in events.EventsAsync(0, follow: false, cancellationToken)) lines.Add(line);
-        var facts = new WhyFacts(view, StatusReport.HasQuorum(identity, seen, seen.State.Definition ?? identity.Definition, log.Leadership), isLeading);
+        await foreach (var line in events.EventsAsync(0, follow: false, cancellationToken))
+            lines.Add(line);
+        var facts = new WhyFacts(
+            view,
+            StatusReport.HasQuorum(identity, seen, seen.State.Definition ?? identity.Definition, log.Leadership),
+            isLeading
+        );
         var answers = Why.Of(seen.State, facts, lines, name, out var whyNot);
         var status = await events.StatusAsync(cancellationToken);
         return ([.. answers.Select(a => a with { Findings = Health.About(status, a.Subject) })], whyNot);
@@ -27,7 +40,11 @@ internal sealed class ExplanationHandler(NodeIdentity identity, NodeLoop loop, I
 
     /// <summary>The state after the newest entry that is not stamped later than <paramref name="at"/>, rebuilt from the beginning of this node's
     /// log.</summary>
-    private async Task<(ImmutableArray<Explanation> Answers, string WhyNot)> PastAsync(string name, DateTimeOffset at, CancellationToken cancellationToken)
+    private async Task<(ImmutableArray<Explanation> Answers, string WhyNot)> PastAsync(
+        string name,
+        DateTimeOffset at,
+        CancellationToken cancellationToken
+    )
     {
         var newest = await loop.AskAsync((core, _) => core.State.Version).WaitAsync(cancellationToken);
         var (state, past) = (ClusterState.Empty, (ClusterState?)null);
@@ -37,17 +54,24 @@ internal sealed class ExplanationHandler(NodeIdentity identity, NodeLoop loop, I
         {
             var index = new LogIndex(entry.Index);
             (state, var applied) = AppliedEntry.Take(state, entry);
-            if (applied is null) begins = index;
+            if (applied is null)
+                begins = index;
             else
             {
                 lines.AddRange(applied.Lines);
-                if (applied.Batch.At <= at) (past, linesThen) = (state, lines.Count);
+                if (applied.Batch.At <= at)
+                    (past, linesThen) = (state, lines.Count);
             }
-            if (index >= newest) break;
+            if (index >= newest)
+                break;
         }
-        if (past is not null) return (Why.Of(past, WhyFacts.Past, lines.Take(linesThen), name, out var whyNot), whyNot);
-        return ([], begins == LogIndex.None
-            ? "this node's log begins later than that"
-            : $"this node's log begins after entry {begins}, later than that; drcm audit --at shows the owners at that time");
+        if (past is not null)
+            return (Why.Of(past, WhyFacts.Past, lines.Take(linesThen), name, out var whyNot), whyNot);
+        return (
+            [],
+            begins == LogIndex.None
+                ? "this node's log begins later than that"
+                : $"this node's log begins after entry {begins}, later than that; drcm audit --at shows the owners at that time"
+        );
     }
 }

@@ -30,14 +30,20 @@ internal interface INodeView
     /// <summary>The newest events that are committed now and that a filter accepts.</summary>
     /// <returns>The events, and the index of the newest entry that was checked.</returns>
     async Task<(IReadOnlyCollection<EventLine> Lines, long UpTo)> NewestEventsAsync(
-        long afterIndex, int count, EventFilter filter, CancellationToken cancellationToken)
+        long afterIndex,
+        int count,
+        EventFilter filter,
+        CancellationToken cancellationToken
+    )
     {
         var newest = new Queue<EventLine>(count);
         await foreach (var line in EventsAsync(afterIndex, follow: false, cancellationToken))
         {
             afterIndex = line.Index;
-            if (count == 0 || !filter.Accepts(line)) continue;
-            if (newest.Count == count) newest.Dequeue();
+            if (count == 0 || !filter.Accepts(line))
+                continue;
+            if (newest.Count == count)
+                newest.Dequeue();
             newest.Enqueue(line);
         }
         return (newest, afterIndex);

@@ -16,16 +16,17 @@ internal sealed class LeaderWhy(NodeId self, ClusterLog log, ExplanationHandler 
     /// <summary>After this time, the node answers itself.</summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
 
-    public void Open() => log.Requests.Serve(
-        PeerKind.Why,
-        async (asked, cancellationToken) =>
+    public void Open() => log.Requests.Serve(PeerKind.Why, async (asked, cancellationToken) =>
         {
             var answer = await OwnAsync(Encoding.UTF8.GetString(asked.Body.Span), null, cancellationToken);
             return JsonSerializer.SerializeToUtf8Bytes(answer, ControlJson.Default.WhyAnswer);
         });
 
     public async Task<ControlAnswer?> AnswerAsync(
-        ControlCall call, WhyRequest request, CancellationToken cancellationToken)
+        ControlCall call,
+        WhyRequest request,
+        CancellationToken cancellationToken
+    )
     {
         var (answers, whyNot) = await FindAsync(request.Subject ?? "", request.At, cancellationToken);
         return answers.IsEmpty
@@ -37,7 +38,8 @@ internal sealed class LeaderWhy(NodeId self, ClusterLog log, ExplanationHandler 
     {
         if (at is not null || log.Leadership.Leader is not { } leader || leader == self.Value)
             return await OwnAsync(name, at, cancellationToken);
-        if (await AskAsync(log.Requests, leader, name, cancellationToken) is { } told) return told;
+        if (await AskAsync(log.Requests, leader, name, cancellationToken) is { } told)
+            return told;
         var (answers, whyNot) = await OwnAsync(name, null, cancellationToken);
         return new WhyAnswer(Instead(answers, self, leader), whyNot);
     }
@@ -57,7 +59,11 @@ internal sealed class LeaderWhy(NodeId self, ClusterLog log, ExplanationHandler 
 
     /// <returns>Null: the leader does not answer, or runs a release that does not know the question.</returns>
     internal static async Task<WhyAnswer?> AskAsync(
-        IPeerRequests requests, string leader, string name, CancellationToken cancellationToken)
+        IPeerRequests requests,
+        string leader,
+        string name,
+        CancellationToken cancellationToken
+    )
     {
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         timeout.CancelAfter(Timeout);
@@ -66,8 +72,10 @@ internal sealed class LeaderWhy(NodeId self, ClusterLog log, ExplanationHandler 
             var told = await requests.AskAsync(leader, PeerKind.Why, Encoding.UTF8.GetBytes(name), timeout.Token);
             return JsonSerializer.Deserialize(told.Span, ControlJson.Default.WhyAnswer);
         }
-        catch (Exception e) when (e is PeerUnreachableException or JsonException
-            || (e is OperationCanceledException && !cancellationToken.IsCancellationRequested))
+        catch (Exception e)
+            when (e is PeerUnreachableException or JsonException
+                || (e is OperationCanceledException && !cancellationToken.IsCancellationRequested)
+            )
         {
             return null;
         }

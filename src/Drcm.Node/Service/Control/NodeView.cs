@@ -33,7 +33,8 @@ internal sealed class NodeView(
     FenceAgents agents,
     ForecastHandler forecasts,
     ReportGenerator reports,
-    SetAsideKeeper aside) : INodeView
+    SetAsideKeeper aside
+) : INodeView
 {
     /// <summary>Members try to connect several times a second. One that was not refused for this long was
     /// accepted, or is gone.</summary>
@@ -50,35 +51,60 @@ internal sealed class NodeView(
         var means = agents.Means(definition);
         var facts = protection();
         var status = StatusReport.Of(
-            identity, seen, log.Leadership, loop.LeaderChanges, Counters(seen), means.All(m => m.EndsHost));
+            identity,
+            seen,
+            log.Leadership,
+            loop.LeaderChanges,
+            Counters(seen),
+            means.All(m => m.EndsHost)
+        );
         var (flapping, conflictAt) = history.LastHour(status.At);
         var tries = seen.Fencing.IsEmpty ? ReportedFencing(seen.State, status.At) : seen.Fencing;
         var rotation = seen.State.KeyRotation;
-        return Removed.AddTo(status with
-        {
-            Nodes = [.. status.Nodes.Select(n => n with
+        return Removed.AddTo(
+            status with
             {
-                Paths = StatusReport.Paths(udp, new NodeId(n.Name), status.Cluster.DeadAfterMs),
-            })],
-            Refused = [.. log.RefusedPeers.Within(RefusedWindow)
-                .Select(r => StatusReport.Refused(identity, r.Address, r.Reason, r.Ago))],
-            MissingAddresses = [.. udp.Missing.Select(a => a.ToString())],
-            LogTrouble = log.Trouble,
-            LogWaiting = log.Waiting,
-            Unstopped = [.. seen.Unstopped
-                .Select(u => new UnstoppedLine(u.Resource.ToString(), u.Detail, u.HasNewRow))],
-            Protection = facts.Lines(definition, identity.Id),
-            Without = RefusalLine.Of(facts.Refused, definition, identity.Id),
-            Fencing = FenceLine.Of(definition, means, tries, status.At),
-            Flapping = flapping,
-            SetAside = SetAsideLine.Of(seen.State, identity.Id, aside.Own),
-            Cluster = status.Cluster.Pair is { } pair
-                ? status.Cluster with { Pair = pair with { ConflictAt = conflictAt } }
-                : status.Cluster,
-            HistoryBeginsAfter = history.BeginsAfter.Value,
-            Key = new KeyLine(
-                ring.Fingerprint, rotation?.Fingerprint, StatusReport.Word(rotation?.Step ?? KeyStep.Done)),
-        });
+                Nodes =
+                [
+                    .. status.Nodes.Select(n =>
+                        n with
+                        {
+                            Paths = StatusReport.Paths(udp, new NodeId(n.Name), status.Cluster.DeadAfterMs),
+                        }
+                    ),
+                ],
+                Refused =
+                [
+                    .. log
+                        .RefusedPeers.Within(RefusedWindow)
+                        .Select(r => StatusReport.Refused(identity, r.Address, r.Reason, r.Ago)),
+                ],
+                MissingAddresses = [.. udp.Missing.Select(a => a.ToString())],
+                LogTrouble = log.Trouble,
+                LogWaiting = log.Waiting,
+                Unstopped =
+                [
+                    .. seen.Unstopped.Select(u => new UnstoppedLine(u.Resource.ToString(), u.Detail, u.HasNewRow)),
+                ],
+                Protection = facts.Lines(definition, identity.Id),
+                Without = RefusalLine.Of(facts.Refused, definition, identity.Id),
+                Fencing = FenceLine.Of(definition, means, tries, status.At),
+                Flapping = flapping,
+                SetAside = SetAsideLine.Of(seen.State, identity.Id, aside.Own),
+                Cluster = status.Cluster.Pair is { } pair
+                    ? status.Cluster with
+                    {
+                        Pair = pair with { ConflictAt = conflictAt },
+                    }
+                    : status.Cluster,
+                HistoryBeginsAfter = history.BeginsAfter.Value,
+                Key = new KeyLine(
+                    ring.Fingerprint,
+                    rotation?.Fingerprint,
+                    StatusReport.Word(rotation?.Step ?? KeyStep.Done)
+                ),
+            }
+        );
     }
 
     public Task<StateFile> StateAsync(CancellationToken cancellationToken) => forecasts.StateAsync(cancellationToken);
@@ -89,7 +115,10 @@ internal sealed class NodeView(
     /// <summary>Reads events from memory if they are still there, otherwise by replaying the log from its newest
     /// snapshot.</summary>
     public async IAsyncEnumerable<EventLine> EventsAsync(
-        long afterIndex, bool follow, [EnumeratorCancellation] CancellationToken cancellationToken)
+        long afterIndex,
+        bool follow,
+        [EnumeratorCancellation] CancellationToken cancellationToken
+    )
     {
         var after = new LogIndex(afterIndex);
         while (true)
@@ -97,23 +126,31 @@ internal sealed class NodeView(
             // Checked in each round: the projection may jump ahead by a snapshot, or be faster than a slow reader.
             if (history.DroppedUpTo is var dropped && after < dropped)
             {
-                await foreach (var line in ReplayAsync(after, dropped, cancellationToken)) yield return line;
+                await foreach (var line in ReplayAsync(after, dropped, cancellationToken))
+                    yield return line;
                 after = dropped;
             }
             var (entries, more) = history.After(after);
-            if (after < history.DroppedUpTo) continue;
+            if (after < history.DroppedUpTo)
+                continue;
             foreach (var entry in entries)
             {
-                foreach (var line in entry.Lines) yield return line;
+                foreach (var line in entry.Lines)
+                    yield return line;
                 after = entry.Index;
             }
-            if (entries.IsEmpty && !follow) yield break;
-            if (entries.IsEmpty) await more.WaitAsync(cancellationToken);
+            if (entries.IsEmpty && !follow)
+                yield break;
+            if (entries.IsEmpty)
+                await more.WaitAsync(cancellationToken);
         }
     }
 
     private async IAsyncEnumerable<EventLine> ReplayAsync(
-        LogIndex after, LogIndex upTo, [EnumeratorCancellation] CancellationToken cancellationToken)
+        LogIndex after,
+        LogIndex upTo,
+        [EnumeratorCancellation] CancellationToken cancellationToken
+    )
     {
         var state = ClusterState.Empty;
         await foreach (var entry in log.ReadCommittedAsync(0, cancellationToken))
@@ -124,27 +161,33 @@ internal sealed class NodeView(
             {
                 if (applied is null)
                     yield return EventLines.Gap(after, index < upTo ? index : upTo, new Term(entry.Term), state);
-                else foreach (var line in applied.Lines) yield return line;
+                else
+                    foreach (var line in applied.Lines)
+                        yield return line;
             }
-            if (index >= upTo) yield break;
+            if (index >= upTo)
+                yield break;
         }
     }
 
     private ImmutableSortedDictionary<NodeId, FenceTries> ReportedFencing(ClusterState state, DateTimeOffset now) =>
         FenceLine.Reported(
             state,
-            history.After(LogIndex.None).Entries
-                .SelectMany(e => e.Events.Where(a => a.IsEffective).Select(a => (e.Batch.At, a.Event.Event))),
-            now);
+            history
+                .After(LogIndex.None)
+                .Entries.SelectMany(e => e.Events.Where(a => a.IsEffective).Select(a => (e.Batch.At, a.Event.Event))),
+            now
+        );
 
     private ImmutableArray<CounterLine> Counters(NodeSnapshot seen) =>
-    [
-        .. loop.Counts.Rejected()
-            .Select(r => new CounterLine("datagrams_rejected", StatusReport.Word(r.Reason), r.Count)),
-        new("datagrams_dropped", "queue_full", loop.Counts.Dropped),
-        new("datagrams_unsent", "", udp.Unsent),
-        new("keep_alives_replayed", "", seen.Counters.Replayed),
-        new("keep_alives_stale", "", seen.Counters.StaleIncarnation),
-        new("connections_rejected", "", log.Counters.RejectedConnections),
-    ];
+        [
+            .. loop
+                .Counts.Rejected()
+                .Select(r => new CounterLine("datagrams_rejected", StatusReport.Word(r.Reason), r.Count)),
+            new("datagrams_dropped", "queue_full", loop.Counts.Dropped),
+            new("datagrams_unsent", "", udp.Unsent),
+            new("keep_alives_replayed", "", seen.Counters.Replayed),
+            new("keep_alives_stale", "", seen.Counters.StaleIncarnation),
+            new("connections_rejected", "", log.Counters.RejectedConnections),
+        ];
 }

@@ -8,8 +8,11 @@ namespace Drcm.Node.Service.Control;
 /// <summary>Answers clients that have the auth key with this node's status, on the log's port. It is the same answer as that of the control socket.</summary>
 internal static class PeerStatusHandler
 {
-    public static void Open(IPeerRequests requests, INodeView view) => requests.Serve(
-        PeerKind.Status,
-        async (_, cancellationToken) => JsonSerializer.SerializeToUtf8Bytes(
-            await view.StatusAsync(cancellationToken), ControlJson.Default.ClusterStatus));
+    public static void Open(IPeerRequests requests, INodeView view) =>
+        requests.Serve(PeerKind.Status, async (_, cancellationToken) =>
+            JsonSerializer.SerializeToUtf8Bytes(
+                await view.StatusAsync(cancellationToken),
+                ControlJson.Default.ClusterStatus
+            )
+        );
 }

@@ -40,7 +40,8 @@ internal static class ReadyProgram
         var question = new LookQuestion(Guid.NewGuid(), file.Length > 0 ? file : null);
         if (Body(question).Length > RequestLimits.BytesMax)
             throw new StartupException("the file is too large to send", "run drcm config check with it on each node");
-        var nodes = definition.Nodes.Where(n => n.IsActive)
+        var nodes = definition
+            .Nodes.Where(n => n.IsActive)
             .ToDictionary(n => n.Id.Value, n => NodeAddresses.Of(n, definition).Log);
         var ring = new KeyRing(new AuthKeyStore(AuthKeyRules.KeyedBy(arguments.ConfigFile, File.Exists), key));
         var host = arguments.Node ?? definition.NodeOf(Dns.GetHostName())?.Id.Value;
@@ -61,12 +62,15 @@ internal static class ReadyProgram
             try
             {
                 var answer = await asking.AskAsync(node, PeerKind.HostCheck, Body(question), CancellationToken.None);
-                if (answer.IsEmpty) continue;
-                return JsonSerializer.Deserialize(answer.Span, ReadinessJson.Default.ReadinessAnswer) ?? throw new JsonException();
+                if (answer.IsEmpty)
+                    continue;
+                return JsonSerializer.Deserialize(answer.Span, ReadinessJson.Default.ReadinessAnswer)
+                    ?? throw new JsonException();
             }
             catch (Exception e) when (e is PeerUnreachableException or JsonException)
             {
-                if (++failures == AttemptsMax) return new ReadinessAnswer(node, [], e.Message);
+                if (++failures == AttemptsMax)
+                    return new ReadinessAnswer(node, [], e.Message);
             }
         }
         return new ReadinessAnswer(node, [], "its check takes too long");

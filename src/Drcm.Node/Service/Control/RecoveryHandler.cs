@@ -28,7 +28,13 @@ internal sealed class RecoveryHandler
     private readonly EventHistory _history;
     private readonly TimeProvider _wallClock;
 
-    public RecoveryHandler(NodeIdentity identity, ClusterLog log, NodeLoop loop, EventHistory history, TimeProvider wallClock)
+    public RecoveryHandler(
+        NodeIdentity identity,
+        ClusterLog log,
+        NodeLoop loop,
+        EventHistory history,
+        TimeProvider wallClock
+    )
     {
         (_identity, _log, _loop, _history, _wallClock) = (identity, log, loop, history, wallClock);
         log.Requests.Serve(PeerKind.LogTip, (_, _) => ValueTask.FromResult<ReadOnlyMemory<byte>>(BytesOf(log.Tip)));
@@ -36,30 +42,56 @@ internal sealed class RecoveryHandler
 
     public async Task<RecoveryPlan> PlanAsync(CancellationToken cancellationToken)
     {
-        var (outlook, state) = await _loop.AskAsync((core, now) => (core.RecoveryAt(now), core.State)).WaitAsync(cancellationToken);
-        var refusal = outlook.Refusal ?? WhyNotYet(state.Version)
+        var (outlook, state) = await _loop
+            .AskAsync((core, now) => (core.RecoveryAt(now), core.State))
+            .WaitAsync(cancellationToken);
+        var refusal = outlook.Refusal
+            ?? WhyNotYet(state.Version)
             ?? await WhyNotHereAsync(outlook.Remaining, cancellationToken);
         return new RecoveryPlan(
-            _identity.Id.Value, refusal?.WhyNot ?? "", refusal?.Remedy ?? "",
-            [.. outlook.Lost.Select(l => new MissingLine(l.Node.Value, l.SilentFor is { } silence ? Math.Round(silence.TotalMilliseconds, 1) : null, l.DownSince, l.HasNewSpool))],
+            _identity.Id.Value,
+            refusal?.WhyNot ?? "",
+            refusal?.Remedy ?? "",
+            [
+                .. outlook.Lost.Select(l => new MissingLine(
+                    l.Node.Value,
+                    l.SilentFor is { } silence ? Math.Round(silence.TotalMilliseconds, 1) : null,
+                    l.DownSince,
+                    l.HasNewSpool
+                )),
+            ],
             [.. outlook.Remaining.Select(n => n.Value)],
             [.. outlook.Starts.Select(s => s.ToString())],
-            state.Version.Value, NewestAt(state), _identity.Local.SpoolDir);
+            state.Version.Value,
+            NewestAt(state),
+            _identity.Local.SpoolDir
+        );
     }
 
     /// <param name="actor">Who asked: <c>operator:NAME</c>.</param>
     public async Task<CommandAnswer> RecoverAsync(
-        string actor, ClusterRecoverRequest request, CancellationToken cancellationToken)
+        string actor,
+        ClusterRecoverRequest request,
+        CancellationToken cancellationToken
+    )
     {
         if (OperatorCommands.WhyNot(request.Reason) is { } wrong)
             return CommandAnswer.Refused(RefusalCode.Invalid, wrong);
         var plan = await PlanAsync(cancellationToken);
-        if (plan.WhyNot.Length > 0) return CommandAnswer.Refused(RefusalCode.NotYet, $"{plan.WhyNot}; {plan.Remedy}");
+        if (plan.WhyNot.Length > 0)
+            return CommandAnswer.Refused(RefusalCode.NotYet, $"{plan.WhyNot}; {plan.Remedy}");
         var order = new RecoveryOrder(
             [.. (request.LostNodes ?? []).Select(name => new NodeId(name))],
-            OperatorCommands.By(actor, request.Reason), _wallClock.GetUtcNow());
+            OperatorCommands.By(actor, request.Reason),
+            _wallClock.GetUtcNow()
+        );
         var answer = await _loop.RecoverAsync(order, cancellationToken);
-        return answer.Outcome == CommandOutcome.Committed ? answer with { Lines = [.. answer.Lines, .. RecoveryText.Afterwards(plan)] } : answer;
+        return answer.Outcome == CommandOutcome.Committed
+            ? answer with
+            {
+                Lines = [.. answer.Lines, .. RecoveryText.Afterwards(plan)],
+            }
+            : answer;
     }
 
     private (string WhyNot, string Remedy)? WhyNotYet(LogIndex applied) =>
@@ -69,18 +101,30 @@ internal sealed class RecoveryHandler
 
     /// <summary>Refuses if another remaining node has a newer log, or may have one: its entries would be lost if the cluster continued from here.</summary>
     private async Task<(string WhyNot, string Remedy)?> WhyNotHereAsync(
-        ImmutableArray<NodeId> remaining, CancellationToken cancellationToken)
+        ImmutableArray<NodeId> remaining,
+        CancellationToken cancellationToken
+    )
     {
         var own = _log.Tip;
-        var tips = await Task.WhenAll(remaining.Where(n => n != _identity.Id).Select(async n => (Node: n, Tip: await TipOfAsync(n, cancellationToken))));
+        var tips = await Task.WhenAll(
+            remaining
+                .Where(n => n != _identity.Id)
+                .Select(async n => (Node: n, Tip: await TipOfAsync(n, cancellationToken)))
+        );
         foreach (var (node, tip) in tips)
         {
-            if (tip is null) return ($"{node} is reachable by keep-alives, and does not answer over TCP: its log may be newer", $"open tcpport to {node} (docs/installing.md), or switch {node} off");
+            if (tip is null)
+                return (
+                    $"{node} is reachable by keep-alives, and does not answer over TCP: its log may be newer",
+                    $"open tcpport to {node} (docs/installing.md), or switch {node} off"
+                );
         }
         var (best, newest) = tips.Append((Node: _identity.Id, Tip: ((long, long)?)own)).MaxBy(t => t.Tip!.Value);
         return newest!.Value.CompareTo(own) > 0
-            ? ($"{best} has a newer log than this node",
-                $"run it there: drcm cluster recover on {best}; this node joins it by itself")
+            ? (
+                $"{best} has a newer log than this node",
+                $"run it there: drcm cluster recover on {best}; this node joins it by itself"
+            )
             : null;
     }
 
@@ -91,9 +135,17 @@ internal sealed class RecoveryHandler
         try
         {
             var answer = await _log.Requests.AskAsync(node.Value, PeerKind.LogTip, default, timeout.Token);
-            return answer.Length < 2 * sizeof(long) ? null : (BinaryPrimitives.ReadInt64BigEndian(answer.Span), BinaryPrimitives.ReadInt64BigEndian(answer.Span[sizeof(long)..]));
+            return answer.Length < 2 * sizeof(long)
+                ? null
+                : (
+                    BinaryPrimitives.ReadInt64BigEndian(answer.Span),
+                    BinaryPrimitives.ReadInt64BigEndian(answer.Span[sizeof(long)..])
+                );
         }
-        catch (Exception e) when (e is PeerUnreachableException || (e is OperationCanceledException && !cancellationToken.IsCancellationRequested))
+        catch (Exception e)
+            when (e is PeerUnreachableException
+                || (e is OperationCanceledException && !cancellationToken.IsCancellationRequested)
+            )
         {
             return null;
         }
@@ -110,8 +162,13 @@ internal sealed class RecoveryHandler
     /// <summary>Time of the newest known change. After a snapshot, only the times that are part of the state are known.</summary>
     private DateTimeOffset? NewestAt(ClusterState state)
     {
-        if (_history.After(LogIndex.None).Entries is [.., var newest]) return newest.Batch.At;
-        var shown = state.Nodes.Values.Select(n => n.Since).Concat(state.Slots.Values.Select(s => s.Since)).DefaultIfEmpty().Max();
+        if (_history.After(LogIndex.None).Entries is [.., var newest])
+            return newest.Batch.At;
+        var shown = state
+            .Nodes.Values.Select(n => n.Since)
+            .Concat(state.Slots.Values.Select(s => s.Since))
+            .DefaultIfEmpty()
+            .Max();
         return shown == default ? null : shown;
     }
 }

@@ -39,7 +39,10 @@ internal sealed class ViewRoutes(INodeView view)
     }
 
     private async Task<ControlAnswer?> SendReportAsync(
-        ControlCall call, AuditReportRequest request, CancellationToken cancellationToken)
+        ControlCall call,
+        AuditReportRequest request,
+        CancellationToken cancellationToken
+    )
     {
         try
         {
@@ -58,13 +61,17 @@ internal sealed class ViewRoutes(INodeView view)
     }
 
     private async Task<ControlAnswer?> SendEventsAsync(
-        ControlCall call, EventsRequest request, CancellationToken cancellationToken)
+        ControlCall call,
+        EventsRequest request,
+        CancellationToken cancellationToken
+    )
     {
         using var gone = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         using var over = CancellationTokenSource.CreateLinkedTokenSource(gone.Token);
         var left = request.Until - TimeProvider.System.GetUtcNow();
         var isFollowed = request.Follow && left is null or { Ticks: > 0 };
-        if (isFollowed && left < TimerMax) over.CancelAfter(left.Value);
+        if (isFollowed && left < TimerMax)
+            over.CancelAfter(left.Value);
         var watch = isFollowed ? call.CancelWhenGone(gone) : Task.CompletedTask;
         try
         {
@@ -73,12 +80,15 @@ internal sealed class ViewRoutes(INodeView view)
             if (request.Last is { } last)
             {
                 (var newest, after) = await view.NewestEventsAsync(after, last, filter, gone.Token);
-                foreach (var line in newest) await call.Send(new ControlAnswer(Event: line), gone.Token);
+                foreach (var line in newest)
+                    await call.Send(new ControlAnswer(Event: line), gone.Token);
             }
-            if (request.Last is not null && !isFollowed) return null;
+            if (request.Last is not null && !isFollowed)
+                return null;
             await foreach (var line in view.EventsAsync(after, isFollowed, over.Token))
             {
-                if (filter.Accepts(line)) await call.Send(new ControlAnswer(Event: line), gone.Token);
+                if (filter.Accepts(line))
+                    await call.Send(new ControlAnswer(Event: line), gone.Token);
             }
         }
         catch (OperationCanceledException) when (over.IsCancellationRequested && !gone.IsCancellationRequested)

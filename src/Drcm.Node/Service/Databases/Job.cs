@@ -18,8 +18,13 @@ namespace Drcm.Node.Service.Databases;
 
 /// <summary>What the jobs of a daemon work with.</summary>
 internal sealed record JobParts(
-    NodeLoop Loop, INodeView View, CommandForwarder Commands, ForecastHandler Forecasts, NodeJobSteps Copies,
-    string ConfigFile);
+    NodeLoop Loop,
+    INodeView View,
+    CommandForwarder Commands,
+    ForecastHandler Forecasts,
+    NodeJobSteps Copies,
+    string ConfigFile
+);
 
 /// <summary>The steps of one job. It is refused before the first of them has run.</summary>
 internal interface IJobPlan
@@ -49,7 +54,13 @@ internal sealed class JobException(RefusalCode code, string message) : Exception
 /// <param name="actor"><c>operator:NAME</c>.</param>
 /// <param name="say">Receives its progress.</param>
 internal sealed class Job(
-    JobParts parts, ResourceId database, string actor, JobMark mark, Func<string, Task> say, CancellationToken stop)
+    JobParts parts,
+    ResourceId database,
+    string actor,
+    JobMark mark,
+    Func<string, Task> say,
+    CancellationToken stop
+)
 {
     private static readonly TimeSpan AskInterval = TimeSpan.FromMilliseconds(50);
 
@@ -103,7 +114,11 @@ internal sealed class Job(
     /// <param name="meanwhile">Called about once a second.</param>
     /// <exception cref="JobException">It has failed, or the node does not answer any more.</exception>
     public async Task<JobStepAnswer> OnAsync(
-        string node, NodeJobStep step, Func<Task>? meanwhile = null, UpgradeGoal? goal = null)
+        string node,
+        NodeJobStep step,
+        Func<Task>? meanwhile = null,
+        UpgradeGoal? goal = null
+    )
     {
         var question = Question(step) with { Number = Interlocked.Increment(ref _steps), Goal = goal };
         for (var heard = Stopwatch.GetTimestamp(); ; await Task.Delay(AskInterval, stop))
@@ -111,10 +126,13 @@ internal sealed class Job(
             try
             {
                 var answer = await parts.Copies.AskAsync(node, question, stop);
-                if (answer.Problem is { } problem) throw new JobException(RefusalCode.CannotRun, $"{node}: {problem}");
-                if (answer.IsDone) return answer;
+                if (answer.Problem is { } problem)
+                    throw new JobException(RefusalCode.CannotRun, $"{node}: {problem}");
+                if (answer.IsDone)
+                    return answer;
                 heard = Stopwatch.GetTimestamp();
-                if (meanwhile is not null) await meanwhile();
+                if (meanwhile is not null)
+                    await meanwhile();
             }
             catch (PeerUnreachableException e)
             {
@@ -125,17 +143,20 @@ internal sealed class Job(
     }
 
     /// <summary>Renews or ends the hold of nodes. One that does not answer forgets it by itself.</summary>
-    public Task TellAsync(IEnumerable<string> nodes, NodeJobStep step) => Task.WhenAll(nodes.Select(async node =>
-    {
-        try
-        {
-            _ = await parts.Copies.AskAsync(node, Question(step), stop);
-        }
-        catch (PeerUnreachableException)
-        {
-            // The next step on that node says so.
-        }
-    }));
+    public Task TellAsync(IEnumerable<string> nodes, NodeJobStep step) =>
+        Task.WhenAll(
+            nodes.Select(async node =>
+            {
+                try
+                {
+                    _ = await parts.Copies.AskAsync(node, Question(step), stop);
+                }
+                catch (PeerUnreachableException)
+                {
+                    // The next step on that node says so.
+                }
+            })
+        );
 
     /// <summary>Gives a command. That nothing had to change is no failure.</summary>
     /// <exception cref="JobException">It was refused, or its result is not known.</exception>

@@ -32,13 +32,15 @@ internal sealed partial class JobHandler(NodeId self, JobParts parts, ILogger lo
             var steps = plan.StepsAsync();
             // What would be refused at any step is refused before the first one.
             var texts = await steps.SelectMany(step => step.Text.Split('\n')).ToListAsync(stop);
-            if (request.IsDryRun) return new CommandAnswer(CommandOutcome.Committed, 0, [.. texts]);
+            if (request.IsDryRun)
+                return new CommandAnswer(CommandOutcome.Committed, 0, [.. texts]);
             await WhileHeldAsync(job, plan.Nodes, steps, stop);
             return new CommandAnswer(CommandOutcome.Committed, 0, await plan.ResultAsync());
         }
         catch (Exception e) when (e is JobException or ReplicaException or IOException or UnauthorizedAccessException)
         {
-            if (!request.IsDryRun) LogProgress(title, $"not done: {e.Message}");
+            if (!request.IsDryRun)
+                LogProgress(title, $"not done: {e.Message}");
             return CommandAnswer.Refused((e as JobException)?.Code ?? RefusalCode.CannotRun, e.Message);
         }
     }
@@ -56,20 +58,26 @@ internal sealed partial class JobHandler(NodeId self, JobParts parts, ILogger lo
     }
 
     /// <summary>The command that the operator has typed, for the title of the job.</summary>
-    private static string? CommandWord(DatabaseJobRequest request) => request switch
-    {
-        RestoreRequest => DatabaseJobs.Restore,
-        UpgradeRequest => DatabaseJobs.Upgrade,
-        _ => request.Job,
-    };
+    private static string? CommandWord(DatabaseJobRequest request) =>
+        request switch
+        {
+            RestoreRequest => DatabaseJobs.Restore,
+            UpgradeRequest => DatabaseJobs.Upgrade,
+            _ => request.Job,
+        };
 
     private static async Task WhileHeldAsync(
-        Job job, ImmutableArray<string> nodes, IAsyncEnumerable<JobStep> steps, CancellationToken stop)
+        Job job,
+        ImmutableArray<string> nodes,
+        IAsyncEnumerable<JobStep> steps,
+        CancellationToken stop
+    )
     {
         try
         {
             // In the same order for all jobs, so that one of two gets all nodes.
-            foreach (var node in nodes) await job.OnAsync(node, NodeJobStep.Hold);
+            foreach (var node in nodes)
+                await job.OnAsync(node, NodeJobStep.Hold);
             var work = RunAsync(job, steps);
             while (await Task.WhenAny(work, Task.Delay(RenewInterval, CancellationToken.None)) != work)
                 await job.TellAsync(nodes, NodeJobStep.Hold);
@@ -77,7 +85,8 @@ internal sealed partial class JobHandler(NodeId self, JobParts parts, ILogger lo
         }
         finally
         {
-            if (!stop.IsCancellationRequested) await job.TellAsync(nodes, NodeJobStep.Release);
+            if (!stop.IsCancellationRequested)
+                await job.TellAsync(nodes, NodeJobStep.Release);
         }
     }
 

@@ -14,8 +14,11 @@ internal sealed class NodeJobSteps
     /// <summary>A job whose daemon has died no longer counts after this time.</summary>
     public static readonly TimeSpan HoldTime = TimeSpan.FromSeconds(10);
 
-    private static readonly PeerCall<JobStepRequest, JobStepAnswer> Call =
-        new(PeerKind.DatabaseJob, JobJson.Default.JobStepRequest, JobJson.Default.JobStepAnswer);
+    private static readonly PeerCall<JobStepRequest, JobStepAnswer> Call = new(
+        PeerKind.DatabaseJob,
+        JobJson.Default.JobStepRequest,
+        JobJson.Default.JobStepAnswer
+    );
 
     /// <summary>An answer waits so long for the end of a step.</summary>
     private static readonly TimeSpan AnswerTime = TimeSpan.FromSeconds(1);
@@ -47,11 +50,20 @@ internal sealed class NodeJobSteps
     private async Task<JobStepAnswer> AnswerAsync(JobStepRequest question, CancellationToken cancellationToken)
     {
         if (!ResourceId.TryParse(question.Database, out var id) || _copies.Of(id) is not { } copy)
-            return new JobStepAnswer(true, $"it has restarted, or has no copy of {question.Database}; repeat the command");
+            return new JobStepAnswer(
+                true,
+                $"it has restarted, or has no copy of {question.Database}; repeat the command"
+            );
         var work = WorkAsync(id, copy, question);
-        await ((Task)work.WaitAsync(AnswerTime, cancellationToken))
-            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        return work.IsCompleted ? await work with { HasLowerLimit = copy.HasLowerLimit } : new JobStepAnswer(false, null);
+        await ((Task)work.WaitAsync(AnswerTime, cancellationToken)).ConfigureAwait(
+            ConfigureAwaitOptions.SuppressThrowing
+        );
+        return work.IsCompleted
+            ? await work with
+            {
+                HasLowerLimit = copy.HasLowerLimit,
+            }
+            : new JobStepAnswer(false, null);
     }
 
     private Task<JobStepAnswer> WorkAsync(ResourceId id, LocalReplica copy, JobStepRequest question)
@@ -62,7 +74,8 @@ internal sealed class NodeJobSteps
             if (held is not null && held.Newest.Job != question.Job)
             {
                 var other = $"{held.Newest.Title} is under way, or its node has died in the last seconds";
-                if (held.IsInForce) return Task.FromResult(new JobStepAnswer(true, other));
+                if (held.IsInForce)
+                    return Task.FromResult(new JobStepAnswer(true, other));
                 held = null;
             }
             held ??= new Held(question, Task.FromResult(Done));
@@ -79,18 +92,22 @@ internal sealed class NodeJobSteps
             return new JobStepAnswer(true, "it has become the primary");
         try
         {
-            if (goal is not null) return Done with { Upgrade = await UpgradeAsync(copy.Upgrader, step, goal) };
-            if (step == NodeJobStep.CheckSettings) copy.CheckSettings();
-            await (step switch
-            {
-                NodeJobStep.Reload => copy.ReloadAsync(CancellationToken.None),
-                NodeJobStep.Restart => copy.RestartAsync(CancellationToken.None),
-                NodeJobStep.Replace => copy.ReplaceAsync(CancellationToken.None),
-                NodeJobStep.Flush => copy.FlushAsync(CancellationToken.None),
-                NodeJobStep.Archive => copy.Restorer.ArchiveAsync(CancellationToken.None),
-                NodeJobStep.DiscardUpgrade => copy.Upgrader.DiscardAsync(),
-                _ => Task.CompletedTask,
-            });
+            if (goal is not null)
+                return Done with { Upgrade = await UpgradeAsync(copy.Upgrader, step, goal) };
+            if (step == NodeJobStep.CheckSettings)
+                copy.CheckSettings();
+            await (
+                step switch
+                {
+                    NodeJobStep.Reload => copy.ReloadAsync(CancellationToken.None),
+                    NodeJobStep.Restart => copy.RestartAsync(CancellationToken.None),
+                    NodeJobStep.Replace => copy.ReplaceAsync(CancellationToken.None),
+                    NodeJobStep.Flush => copy.FlushAsync(CancellationToken.None),
+                    NodeJobStep.Archive => copy.Restorer.ArchiveAsync(CancellationToken.None),
+                    NodeJobStep.DiscardUpgrade => copy.Upgrader.DiscardAsync(),
+                    _ => Task.CompletedTask,
+                }
+            );
             return Done;
         }
         catch (Exception e) when (e is ReplicaException or IOException or UnauthorizedAccessException)
@@ -137,11 +154,22 @@ internal enum NodeJobStep
 /// <param name="Number">Tells two equal steps of a job apart.</param>
 /// <param name="Goal">For the steps of an upgrade.</param>
 internal sealed record JobStepRequest(
-    Guid Job, string Title, string Database, NodeJobStep Step, int Number, UpgradeGoal? Goal = null);
+    Guid Job,
+    string Title,
+    string Database,
+    NodeJobStep Step,
+    int Number,
+    UpgradeGoal? Goal = null
+);
 
 /// <param name="Problem">Why the step has failed; null: it has not.</param>
 /// <param name="HasLowerLimit">See <see cref="IReplicaDriver.HasLowerLimit"/>; newer than the status.</param>
-internal sealed record JobStepAnswer(bool IsDone, string? Problem, [property: JsonPropertyName("lowers")] bool HasLowerLimit = false, UpgradeFacts? Upgrade = null);
+internal sealed record JobStepAnswer(
+    bool IsDone,
+    string? Problem,
+    [property: JsonPropertyName("lowers")] bool HasLowerLimit = false,
+    UpgradeFacts? Upgrade = null
+);
 
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower)]
 [JsonSerializable(typeof(JobStepRequest))]

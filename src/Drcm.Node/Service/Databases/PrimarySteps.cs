@@ -24,9 +24,8 @@ internal sealed class PrimarySteps(Job job, SlotId slot)
 
     /// <summary>All servers stop, and the same one becomes the primary again.</summary>
     /// <param name="why">What follows "so that".</param>
-    public JobStep StopAndStart(string primary, string why) => new(
-        $"All servers stop and start, so that {why}: writes pause, and {primary} stays the primary.",
-        async () =>
+    public JobStep StopAndStart(string primary, string why) =>
+        new($"All servers stop and start, so that {why}: writes pause, and {primary} stays the primary.", async () =>
         {
             await job.OnAsync(primary, NodeJobStep.Flush);
             await WhileStoppedAsync(() => Task.CompletedTask);
@@ -37,8 +36,8 @@ internal sealed class PrimarySteps(Job job, SlotId slot)
         });
 
     /// <summary>Stops all servers and what needs them, does the work, and has them start again.</summary>
-    public Task WhileStoppedAsync(Func<Task> work) => WhileRequestedAsync(
-        Stop, new JobStartRequest($"{slot}", job.Mark), async () =>
+    public Task WhileStoppedAsync(Func<Task> work) =>
+        WhileRequestedAsync(Stop, new JobStartRequest($"{slot}", job.Mark), async () =>
         {
             await job.UntilAsync(StopTimeout, _ => IsStopped ? null : "the primary has not stopped");
             var running = work();
@@ -92,8 +91,8 @@ internal sealed class PrimarySteps(Job job, SlotId slot)
     }
 
     /// <summary>The slots that move with the primary.</summary>
-    public IEnumerable<SlotState> Together => job.State is var state
-        && Topology.Of(state.Definition!).Slots.TryGetValue(slot, out var topology)
+    public IEnumerable<SlotState> Together =>
+        job.State is var state && Topology.Of(state.Definition!).Slots.TryGetValue(slot, out var topology)
             ? topology.Unit.Members.Select(m => state.Slots.GetValueOrDefault(m.Id)).OfType<SlotState>()
             : [];
 }

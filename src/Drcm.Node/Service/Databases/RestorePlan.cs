@@ -60,49 +60,61 @@ internal sealed class RestorePlan : IJobPlan
             yield return new($"The server on {Folder} ends{deletion}.", () => _restorer.DiscardAsync(Folder));
             yield break;
         }
-        if (RestoredCopy.WhyNot(_database, _view) is { } why) throw new JobException(RefusalCode.NotYet, why);
+        if (RestoredCopy.WhyNot(_database, _view) is { } why)
+            throw new JobException(RefusalCode.NotYet, why);
         if (Maintenance.Covers(_job.State, _job.Database, new NodeId(_self)))
             throw new JobException(RefusalCode.Maintenance, $"{_self} is in maintenance; see drcm maintenance off");
-        if (_request.Time is null == _request.Folder is null) throw Invalid("name either a time or a folder");
+        if (_request.Time is null == _request.Folder is null)
+            throw Invalid("name either a time or a folder");
         if (_database.Last.Node is var last && !_view.Up.Contains(last))
         {
             yield return new(
                 $"warning: {last}, the last primary, is down. Switch it off: it may still acknowledge rows.",
-                () => Task.CompletedTask);
+                () => Task.CompletedTask
+            );
         }
         if (_request.Time is { } time && !_restorer.HasRestored(time))
         {
-            foreach (var step in await RestoreAsync(time)) yield return step;
+            foreach (var step in await RestoreAsync(time))
+                yield return step;
         }
-        else await _restorer.CheckAsync(Folder, _job.Stop);
-        yield return new(
-            $"A server that only {_self} can read starts on {Folder}, and replays the WAL.",
-            async () => _opened = await _restorer.OpenAsync(Folder, _job.SayAsync, _job.Stop));
-        if (_request.Job != DatabaseJobs.UseRestored) yield break;
+        else
+            await _restorer.CheckAsync(Folder, _job.Stop);
+        yield return new($"A server that only {_self} can read starts on {Folder}, and replays the WAL.", async () =>
+            _opened = await _restorer.OpenAsync(Folder, _job.SayAsync, _job.Stop)
+        );
+        if (_request.Job != DatabaseJobs.UseRestored)
+            yield break;
         yield return new("That server begins a new timeline, and ends.", FinishAsync);
         yield return new(
             $"All servers stop, and these data replace {_job.Database}. Each node sets aside what it has.",
-            ReplaceAsync);
-        if (!_staysStopped) yield return new($"{_self} becomes the primary.", UntilServingAsync);
+            ReplaceAsync
+        );
+        if (!_staysStopped)
+            yield return new($"{_self} becomes the primary.", UntilServingAsync);
     }
 
-    public Task<ImmutableArray<string>> ResultAsync() => Task.FromResult<ImmutableArray<string>>(_request.Job switch
-    {
-        DatabaseJobs.Restore =>
-        [
-            .. _opened, $"{_job.Database} is unchanged.",
-            $"To replace it:        {Command} --from {Quoted}",
-            $"To end that server:   {Command} --discard{(_request.Folder is null ? "" : $" --from {Quoted}")}",
-        ],
-        DatabaseJobs.UseRestored =>
-        [
-            _staysStopped
-                ? $"Done. {_job.Database} stays stopped; drcm why {_job.Database} says how to start it."
-                : $"Done. {_self} is the primary of {_job.Database}, and the other nodes copy its data.",
-            "Take a full backup now. A consumer of a physical slot, such as Barman, has to begin anew.",
-        ],
-        _ => [Directory.Exists(Folder) ? $"Done. {Folder} stays, because drcm has not made it." : "Done."],
-    });
+    public Task<ImmutableArray<string>> ResultAsync() =>
+        Task.FromResult<ImmutableArray<string>>(
+            _request.Job switch
+            {
+                DatabaseJobs.Restore =>
+                [
+                    .. _opened,
+                    $"{_job.Database} is unchanged.",
+                    $"To replace it:        {Command} --from {Quoted}",
+                    $"To end that server:   {Command} --discard{(_request.Folder is null ? "" : $" --from {Quoted}")}",
+                ],
+                DatabaseJobs.UseRestored =>
+                [
+                    _staysStopped
+                        ? $"Done. {_job.Database} stays stopped; drcm why {_job.Database} says how to start it."
+                        : $"Done. {_self} is the primary of {_job.Database}, and the other nodes copy its data.",
+                    "Take a full backup now. A consumer of a physical slot, such as Barman, has to begin anew.",
+                ],
+                _ => [Directory.Exists(Folder) ? $"Done. {Folder} stays, because drcm has not made it." : "Done."],
+            }
+        );
 
     private string Quoted => ShellWords.Quoted(Folder);
 
@@ -123,7 +135,8 @@ internal sealed class RestorePlan : IJobPlan
         var restore = new JobStep(
             $"The backup {backup.Label} ({Words.Size(backup.Bytes)}) is restored into {Folder}, "
                 + $"for {TimeText.Exact(time)}.",
-            () => _restorer.RestoreAsync(backup, _job.Stop));
+            () => _restorer.RestoreAsync(backup, _job.Stop)
+        );
         return _primary is { } primary
             ? [new($"{primary} archives its newest WAL.", () => _job.OnAsync(primary, NodeJobStep.Archive)), restore]
             : [restore];
@@ -146,11 +159,11 @@ internal sealed class RestorePlan : IJobPlan
     /// <summary>This node may apply the entries later than the leader has answered.</summary>
     private async Task UntilServingAsync()
     {
-        await _job.UntilAsync(
-            NodeJobSteps.HoldTime,
-            _ => _job.State.Databases.GetValueOrDefault(_database.Name)?.Loss?.Copy == _finished.Copy
+        await _job.UntilAsync(NodeJobSteps.HoldTime, _ =>
+            _job.State.Databases.GetValueOrDefault(_database.Name)?.Loss?.Copy == _finished.Copy
                 ? null
-                : "this node has not read the entry of the restore");
+                : "this node has not read the entry of the restore"
+        );
         await new PrimarySteps(_job, _slot).UntilServingAsync();
     }
 }

@@ -26,7 +26,9 @@ internal sealed class RunningDatabase
         if (Line.Copies.FirstOrDefault(c => Maintenance.Covers(state, id, new NodeId(c.Node))) is { } maintained)
         {
             throw new JobException(
-                RefusalCode.Maintenance, $"{id} is in maintenance on {maintained.Node}; see drcm maintenance off");
+                RefusalCode.Maintenance,
+                $"{id} is in maintenance on {maintained.Node}; see drcm maintenance off"
+            );
         }
         var up = status.Nodes.Where(n => n.Status == NodeStatus.Up).Select(n => n.Name);
         Nodes = [.. Line.Copies.Select(c => c.Node).Intersect(up, StringComparer.Ordinal)];
@@ -50,7 +52,9 @@ internal sealed class RunningDatabase
         if (node is not null && !all.Contains(node))
         {
             throw new JobException(
-                RefusalCode.NotFound, $"{node} has no copy of {Line.Database}; {Nearest.Remedy(node, all)}");
+                RefusalCode.NotFound,
+                $"{node} has no copy of {Line.Database}; {Nearest.Remedy(node, all)}"
+            );
         }
     }
 
@@ -59,25 +63,27 @@ internal sealed class RunningDatabase
 
     /// <summary>Waits until commits wait for the node again, if they did before the job.</summary>
     public Task UntilFollowsAsync(string node) => _job.UntilAsync(FollowTimeout, status =>
-    {
-        var line = _job.LineIn(status);
-        var copy = line?.Copies.FirstOrDefault(c => c.Node == node);
-        var wasAwaited = Line.Copies.Any(c => c.IsAwaited && (c.Node == node || node == Primary))
-            && copy?.IsRemote != true;
-        var follows = copy is { Role: ReplicaRole.Standby, DelayMs: not null }
-            && (!wasAwaited || (copy.IsAwaited && line!.IsListInForce));
-        // With failback, the primary may have returned already.
-        return follows || line?.Primary == node ? null : $"{node} does not follow the primary: {copy?.Note}";
-    });
+        {
+            var line = _job.LineIn(status);
+            var copy = line?.Copies.FirstOrDefault(c => c.Node == node);
+            var wasAwaited =
+                Line.Copies.Any(c => c.IsAwaited && (c.Node == node || node == Primary)) && copy?.IsRemote != true;
+            var follows =
+                copy is { Role: ReplicaRole.Standby, DelayMs: not null }
+                && (!wasAwaited || (copy.IsAwaited && line!.IsListInForce));
+            // With failback, the primary may have returned already.
+            return follows || line?.Primary == node ? null : $"{node} does not follow the primary: {copy?.Note}";
+        });
 
     /// <inheritdoc cref="IJobPlan.ResultAsync"/>
     public async Task<ImmutableArray<string>> ResultAsync(bool namesPrimary) =>
         _job.LineIn(await _job.StatusAsync()) switch
         {
             { } line when DatabaseFindings.PendingRestart(line) is { } pending =>
-                [$"Done. {pending}: {DatabaseFindings.RestartOf(line)}"],
-            { Primary: { } primary } line when namesPrimary =>
-                [$"Done. {primary} is the primary of {line.Database}."],
+            [
+                $"Done. {pending}: {DatabaseFindings.RestartOf(line)}",
+            ],
+            { Primary: { } primary } line when namesPrimary => [$"Done. {primary} is the primary of {line.Database}."],
             _ => ["Done."],
         };
 

@@ -39,8 +39,10 @@ internal sealed class ServerJobPlan : IJobPlan
     public ImmutableArray<string> Nodes => _database.Nodes;
 
     /// <summary>Those that differ from the primary come last, because they take over last.</summary>
-    private IEnumerable<CopyLine> Replicas => _line.Copies
-        .Where(c => c is { Role: ReplicaRole.Standby, Copied: null, DelayMs: not null }).OrderBy(c => c.Note.Length > 0);
+    private IEnumerable<CopyLine> Replicas =>
+        _line
+            .Copies.Where(c => c is { Role: ReplicaRole.Standby, Copied: null, DelayMs: not null })
+            .OrderBy(c => c.Note.Length > 0);
 
     private string[] Running => [.. Replicas.Select(c => c.Node), _primary];
 
@@ -54,9 +56,12 @@ internal sealed class ServerJobPlan : IJobPlan
         switch (word)
         {
             case DatabaseJobs.Reload or DatabaseJobs.Restart:
-                foreach (var step in LeftOut().Append(Reload())) yield return step;
-                if (word == DatabaseJobs.Reload) break;
-                foreach (var step in await RestartAsync()) yield return step;
+                foreach (var step in LeftOut().Append(Reload()))
+                    yield return step;
+                if (word == DatabaseJobs.Reload)
+                    break;
+                foreach (var step in await RestartAsync())
+                    yield return step;
                 break;
             case DatabaseJobs.Reinit when node is not null:
                 yield return Replace(node);
@@ -69,15 +74,17 @@ internal sealed class ServerJobPlan : IJobPlan
     private IEnumerable<JobStep> LeftOut() =>
         from copy in _line.Copies
         where copy.Node != _primary && Replicas.All(s => s.Node != copy.Node)
-        select new JobStep($"{copy.Node} is left out, because it does not follow the primary now.",
-            () => Task.CompletedTask);
+        select new JobStep($"{copy.Node} is left out, because it does not follow the primary now.", () =>
+            Task.CompletedTask
+        );
 
     private JobStep Reload()
     {
         return new JobStep($"The settings are checked and read on {string.Join(", then ", Running)}.", async () =>
         {
             // The answer of the primary is the last one.
-            foreach (var node in Running) _lowers = (await _job.OnAsync(node, NodeJobStep.Reload)).HasLowerLimit;
+            foreach (var node in Running)
+                _lowers = (await _job.OnAsync(node, NodeJobStep.Reload)).HasLowerLimit;
         });
     }
 
@@ -100,7 +107,8 @@ internal sealed class ServerJobPlan : IJobPlan
 
     private JobStep Restart(string node)
     {
-        var isNeeded = _line.Copies.Count(c => c.IsAwaited) <= _line.Needed
+        var isNeeded =
+            _line.Copies.Count(c => c.IsAwaited) <= _line.Needed
             && _line.Copies.Any(c => c.Node == node && c.IsAwaited);
         return new JobStep($"The replica on {node} restarts{(isNeeded ? ": commits wait for it" : "")}.", async () =>
         {
@@ -110,10 +118,11 @@ internal sealed class ServerJobPlan : IJobPlan
     }
 
     private JobStep AllInForce() => new("Each server reports its settings.", async () =>
-    {
-        foreach (var node in Running) await _job.OnAsync(node, NodeJobStep.CheckSettings);
-        await _job.UntilAsync(ReportTimeout, status => _job.LineIn(status) is { } line ? WhyPending(line) : null);
-    });
+        {
+            foreach (var node in Running)
+                await _job.OnAsync(node, NodeJobStep.CheckSettings);
+            await _job.UntilAsync(ReportTimeout, status => _job.LineIn(status) is { } line ? WhyPending(line) : null);
+        });
 
     private string? WhyPending(DatabaseLine line) =>
         DatabaseFindings.PendingRestart(line with { Copies = line.Copies.RemoveAll(c => !Running.Contains(c.Node)) })
@@ -128,12 +137,14 @@ internal sealed class ServerJobPlan : IJobPlan
             var move = _job.Database.Kind.Command($"{DatabaseJobs.Switchover} {_job.Database.Nickname}");
             throw new JobException(RefusalCode.Invalid, $"{node} has the primary; first run {move}");
         }
-        if (!Nodes.Contains(node)) throw new JobException(RefusalCode.NotYet, $"{node} is down");
+        if (!Nodes.Contains(node))
+            throw new JobException(RefusalCode.NotYet, $"{node} is down");
         var told = 0;
         async Task TellProgressAsync()
         {
             var copied = _job.LineIn(await _job.StatusAsync())?.Copies.FirstOrDefault(c => c.Node == node)?.Copied;
-            if (copied >= told + ProgressStep) await _job.SayAsync($"{node} has copied {told = copied.Value} %.");
+            if (copied >= told + ProgressStep)
+                await _job.SayAsync($"{node} has copied {told = copied.Value} %.");
         }
         return new JobStep($"{node} copies all data from {_primary}. What it has now is set aside.", async () =>
         {

@@ -19,9 +19,10 @@ internal sealed class SwitchoverPlan(Job job, RunningDatabase database, string? 
     private string Slot => $"{database.Slot}";
 
     /// <summary>The nodes to try, in order. Replicas that differ from the primary come last.</summary>
-    private IEnumerable<string> Candidates => target is null
-        ? Line.Copies.Where(c => c.Node != database.Primary).OrderBy(c => c.Note.Length > 0).Select(c => c.Node)
-        : [target];
+    private IEnumerable<string> Candidates =>
+        target is null
+            ? Line.Copies.Where(c => c.Node != database.Primary).OrderBy(c => c.Note.Length > 0).Select(c => c.Node)
+            : [target];
 
     public async IAsyncEnumerable<JobStep> StepsAsync()
     {
@@ -55,7 +56,8 @@ internal sealed class SwitchoverPlan(Job job, RunningDatabase database, string? 
         }
         throw new JobException(
             RefusalCode.CannotRun,
-            refusals.Count > 0 ? string.Join("; ", refusals.Distinct()) : $"{Line.Database} has no replica");
+            refusals.Count > 0 ? string.Join("; ", refusals.Distinct()) : $"{Line.Database} has no replica"
+        );
     }
 
     /// <summary>Requests the move, waits until the node serves, and withdraws the request.</summary>
@@ -73,10 +75,9 @@ internal sealed class SwitchoverPlan(Job job, RunningDatabase database, string? 
             hasSeenRequest |= isRequested;
             return _primary.WhyNotServing(status, node);
         }
-        return _primary.WhileRequestedAsync(
-            MoveTo(node),
-            end: new ResourceMoveRequest(Slot, Target: null),
-            () => job.UntilAsync(PrimarySteps.ServingTimeout, WhyNotDone));
+        return _primary.WhileRequestedAsync(MoveTo(node), end: new ResourceMoveRequest(Slot, Target: null), () =>
+            job.UntilAsync(PrimarySteps.ServingTimeout, WhyNotDone)
+        );
     }
 
     /// <summary>The request to the leader. It expires, so that it does not stay behind if this daemon ends.</summary>

@@ -34,7 +34,9 @@ internal sealed class UpgradePlan : IJobPlan
         (_job, _ofPrimary, _isCheck) = (job, new PrimarySteps(job, slot), request.Job == DatabaseJobs.CheckUpgrade);
         if (!int.TryParse(request.MajorVersion, NumberStyles.None, CultureInfo.InvariantCulture, out var version))
             throw new JobException(
-                RefusalCode.Invalid, $"'{request.MajorVersion}' is no major version; write for example 18");
+                RefusalCode.Invalid,
+                $"'{request.MajorVersion}' is no major version; write for example 18"
+            );
         _line = job.LineIn(status) ?? throw NotYet($"{id} is stopped by an operator; see drcm why {id}");
         if (_line.Primary is not { } primary || !seen.State.Databases.TryGetValue(id.Nickname, out var database))
             throw NotYet(_line.WhyNoPrimary ?? $"{id} has no primary at this moment");
@@ -48,8 +50,10 @@ internal sealed class UpgradePlan : IJobPlan
             throw new JobException(RefusalCode.Maintenance, $"{held} is in maintenance; see drcm maintenance off");
         if (_line.Copies.FirstOrDefault(copy => copy.Node != primary && !Follows(copy)) is { } missing)
         {
-            throw NotYet($"{missing.Node} does not follow the primary, so it cannot be checked; "
-                + $"see {id.Kind.Command("status")}, or take that node out of the database in cm.cfg");
+            throw NotYet(
+                $"{missing.Node} does not follow the primary, so it cannot be checked; "
+                    + $"see {id.Kind.Command("status")}, or take that node out of the database in cm.cfg"
+            );
         }
     }
 
@@ -66,24 +70,27 @@ internal sealed class UpgradePlan : IJobPlan
     private string Undecided => $"{_row.Id} continues with {_row.Cluster}";
 
     private string[] Plan =>
-    [
-        $"All servers stop, and {_primary} upgrades its data: clients get errors. "
+        [
+            $"All servers stop, and {_primary} upgrades its data: clients get errors. "
                 + $"After a failure, {Undecided}.",
-        $"The point of no return: cm.cfg gets {Cluster} for {_row.Cluster}, and {_primary} starts the new version.",
-        Replicas.Length == 0
-            ? $"warning: {_row.Id} has no replica, so only a backup is the way back."
-            : $"{string.Join(", ", Replicas)}: all data are copied again, and {_row.Cluster} stays as the way back. "
-                + (_row.Sync == SyncMode.Always
-                    ? "Commits wait for the copies."
-                    : $"Until the first copy is complete, only {_primary} has new rows."),
-    ];
+            $"The point of no return: cm.cfg gets {Cluster} for {_row.Cluster}, and {_primary} starts the new version.",
+            Replicas.Length == 0
+                ? $"warning: {_row.Id} has no replica, so only a backup is the way back."
+                : $"{string.Join(", ", Replicas)}: all data are copied again, and {_row.Cluster} stays as the way back. "
+                    + (
+                        _row.Sync == SyncMode.Always
+                            ? "Commits wait for the copies."
+                            : $"Until the first copy is complete, only {_primary} has new rows."
+                    ),
+        ];
 
     private IEnumerable<string> Warnings =>
         _facts.Values.SelectMany(facts => facts.Warnings).Distinct(StringComparer.Ordinal).Select(w => $"warning: {w}");
 
     public async IAsyncEnumerable<JobStep> StepsAsync()
     {
-        if (_facts.Count == 0) await InspectAsync();
+        if (_facts.Count == 0)
+            await InspectAsync();
         foreach (var node in Replicas.Prepend(_primary))
             yield return new($"{node} makes the empty cluster {Cluster}, and checks it.", () => PrepareAsync(node));
         if (_isCheck)
@@ -95,15 +102,24 @@ internal sealed class UpgradePlan : IJobPlan
         yield return new($"{_primary} becomes the primary.", _ofPrimary.UntilServingAsync);
     }
 
-    public Task<ImmutableArray<string>> ResultAsync() => Task.FromResult<ImmutableArray<string>>(_isCheck
-        ? [$"All checks have passed, and {_row.Id} is unchanged. The upgrade would do this:", .. Plan, .. Warnings]
-        :
-        [
-            $"Done. {Record?.Last.Node} is the primary of {_row.Id} with {Cluster}. "
-                + $"{_row.Id.Kind.Command("status")} shows how the other nodes copy its data.",
-            .. _facts[_primary].Tasks, .. _upgraded!.Tasks,
-            $"When you need no way back any more, delete {_row.Cluster} on each node. Never start it on {_primary}.",
-        ]);
+    public Task<ImmutableArray<string>> ResultAsync() =>
+        Task.FromResult<ImmutableArray<string>>(
+            _isCheck
+                ?
+                [
+                    $"All checks have passed, and {_row.Id} is unchanged. The upgrade would do this:",
+                    .. Plan,
+                    .. Warnings,
+                ]
+                :
+                [
+                    $"Done. {Record?.Last.Node} is the primary of {_row.Id} with {Cluster}. "
+                        + $"{_row.Id.Kind.Command("status")} shows how the other nodes copy its data.",
+                    .. _facts[_primary].Tasks,
+                    .. _upgraded!.Tasks,
+                    $"When you need no way back any more, delete {_row.Cluster} on each node. Never start it on {_primary}.",
+                ]
+        );
 
     private static JobException NotYet(string why) => new(RefusalCode.NotYet, why);
 
@@ -131,8 +147,11 @@ internal sealed class UpgradePlan : IJobPlan
         _ = NewFile();
     }
 
-    private string NewFile() => UpgradedFile.Of(_job.Configuration, _job.State, _row, Cluster) ?? throw NotYet(
-        "cm.cfg of this node is not the configuration in force; apply it, or restore it, and repeat the command");
+    private string NewFile() =>
+        UpgradedFile.Of(_job.Configuration, _job.State, _row, Cluster)
+        ?? throw NotYet(
+            "cm.cfg of this node is not the configuration in force; apply it, or restore it, and repeat the command"
+        );
 
     private async Task<UpgradeFacts> OnAsync(string node, NodeJobStep step) =>
         (await _job.OnAsync(node, step, goal: _goal)).Upgrade ?? throw NotYet($"drcmd on {node} has restarted");
@@ -157,21 +176,32 @@ internal sealed class UpgradePlan : IJobPlan
     private async Task UpgradeAsync()
     {
         await _job.OnAsync(_primary, NodeJobStep.Flush);
-        if (Stops.EndsServers(_job.State, _row.Id)) throw NotYet($"an operator has stopped {_row.Id} meanwhile");
-        if (Record?.Last.At.Value != _goal.After) throw NotYet("the primary has changed meanwhile; repeat the command");
+        if (Stops.EndsServers(_job.State, _row.Id))
+            throw NotYet($"an operator has stopped {_row.Id} meanwhile");
+        if (Record?.Last.At.Value != _goal.After)
+            throw NotYet("the primary has changed meanwhile; repeat the command");
         try
         {
             await _ofPrimary.WhileStoppedAsync(async () =>
             {
                 _upgraded = await OnAsync(_primary, NodeJobStep.Upgrade);
-                await _job.CommandAsync(new DatabaseUpgradedRequest(
-                    _row.Id.Nickname, _primary, _upgraded.Copy, _upgraded.Position, _goal.After, NewFile()));
+                await _job.CommandAsync(
+                    new DatabaseUpgradedRequest(
+                        _row.Id.Nickname,
+                        _primary,
+                        _upgraded.Copy,
+                        _upgraded.Position,
+                        _goal.After,
+                        NewFile()
+                    )
+                );
             });
         }
         catch (JobException e)
         {
             // The entry may be committed although its answer is missing.
-            var outcome = _upgraded is null ? Undecided
+            var outcome =
+                _upgraded is null ? Undecided
                 : IsDecided ? $"{_row.Id} is upgraded, and starts by itself"
                 : $"{Undecided}, unless drcm config history shows {Cluster}";
             throw new JobException(e.Code, $"{e.Message}\n{outcome}");

@@ -16,8 +16,10 @@ internal static class UpgradedFile
         for (var at = 0; (at = file.IndexOf(row.Cluster, at, StringComparison.Ordinal)) >= 0; at++)
         {
             var changed = file[..at] + cluster + file[(at + row.Cluster.Length)..];
-            if (CmConfigReader.Read(changed).Definition is { } read
-                && UpgradeDatabase.HasOnlyNewRow(state, row.Id.Nickname, cluster, CanonicalText.Render(read)))
+            if (
+                CmConfigReader.Read(changed).Definition is { } read
+                && UpgradeDatabase.HasOnlyNewRow(state, row.Id.Nickname, cluster, CanonicalText.Render(read))
+            )
                 return changed;
         }
         return null;

@@ -28,12 +28,16 @@ internal sealed class AcceptLossHandler
 
     /// <returns>Null: there is no leader.</returns>
     public async Task<CommandAnswer?> RunAsync(
-        string actor, DiskAcceptLossRequest request, CancellationToken cancellationToken)
+        string actor,
+        DiskAcceptLossRequest request,
+        CancellationToken cancellationToken
+    )
     {
         var (disk, node) = (request.Disk ?? "", request.Node ?? "");
         var before = _loop.State;
         var answer = await _commands.RunAsync(actor, request, cancellationToken);
-        if (answer is not { Outcome: CommandOutcome.Committed }) return answer;
+        if (answer is not { Outcome: CommandOutcome.Committed })
+            return answer;
         string line;
         try
         {
@@ -56,7 +60,9 @@ internal sealed class AcceptLossHandler
         }
         catch (TimeoutException)
         {
-            return Encoding.UTF8.GetBytes($"DRBD is still lifting its own mark from {disk}; if drcm status keeps calling the copy Outdated, repeat this command");
+            return Encoding.UTF8.GetBytes(
+                $"DRBD is still lifting its own mark from {disk}; if drcm status keeps calling the copy Outdated, repeat this command"
+            );
         }
     }
 }

@@ -34,13 +34,26 @@ internal sealed class DiskInit(NodeDefinition self, DrbdPrograms programs, DiskM
     public async Task<DiskHost> InspectAsync(DrbdSetup setup, CancellationToken cancellationToken)
     {
         var (disk, isFirst) = (DiskOf(setup), IsFirst(setup));
-        var host = new DiskHost(Node, "") { Hostname = Dns.GetHostName(), Address = self.KeepAliveAddresses[^1], Bytes = EmptyDisk.SizeOf(disk) };
+        var host = new DiskHost(Node, "")
+        {
+            Hostname = Dns.GetHostName(),
+            Address = self.KeepAliveAddresses[^1],
+            Bytes = EmptyDisk.SizeOf(disk),
+        };
         var known = await programs.RunAsync(["drbdadm", "dump-xml"], Limit, cancellationToken);
-        if (!known.HasStarted) return host with { Problem = "drbdadm is missing; install drbd-utils" };
-        if (!known.Succeeded) return host with { Problem = $"drbdadm cannot read its files: {known.Summary}" };
+        if (!known.HasStarted)
+            return host with { Problem = "drbdadm is missing; install drbd-utils" };
+        if (!known.Succeeded)
+            return host with { Problem = $"drbdadm cannot read its files: {known.Summary}" };
         DrbdFile[] files = [.. DrbdFile.ReadAll(known.Output)];
-        host = host with { Minors = [.. files.SelectMany(f => f.Minors)], Ports = [.. files.SelectMany(f => f.Ports)], Version = await VersionAsync(cancellationToken) };
-        var problem = host.Version == 0 ? "the kernel module drbd is missing; install it"
+        host = host with
+        {
+            Minors = [.. files.SelectMany(f => f.Minors)],
+            Ports = [.. files.SelectMany(f => f.Ports)],
+            Version = await VersionAsync(cancellationToken),
+        };
+        var problem =
+            host.Version == 0 ? "the kernel module drbd is missing; install it"
             : files.Any(f => f.Name == setup.Name) || File.Exists(setup.File)
                 ? $"it has a resource {setup.Name} already, which drcm can use as it is; {Undoing(setup)}"
             : isFirst && !HasMaker(setup.Type) ? $"mkfs.{setup.Type} is missing; install it, or choose another --type"
@@ -52,7 +65,8 @@ internal sealed class DiskInit(NodeDefinition self, DrbdPrograms programs, DiskM
     public async Task<string?> CreateAsync(DiskOrder order, CancellationToken cancellationToken)
     {
         var (run, setup) = (order.Run, order.Setup);
-        if (await EmptyDisk.WhyNotAsync(DiskOf(setup), programs, cancellationToken) is { } whyNot) return whyNot;
+        if (await EmptyDisk.WhyNotAsync(DiskOf(setup), programs, cancellationToken) is { } whyNot)
+            return whyNot;
         try
         {
             using var file = new StreamWriter(new FileStream(setup.File, FileMode.CreateNew));
@@ -64,32 +78,41 @@ internal sealed class DiskInit(NodeDefinition self, DrbdPrograms programs, DiskM
         }
         _created = run;
         safety.Confirmed(DiskSource.NameOf(setup.Name), DiskOf(setup), order.By ?? "an operator");
-        if (!IsFirst(setup)) _ = StayBehindAsync(run, setup);
+        if (!IsFirst(setup))
+            _ = StayBehindAsync(run, setup);
         return await DoAsync(MetadataCommand(setup.Name, await VersionAsync(cancellationToken)), cancellationToken)
             ?? await DoAsync(["drbdadm", "up", setup.Name], cancellationToken)
-            ?? (Directory.Exists("/run/systemd/system")
-                ? await DoAsync(["systemctl", "enable", "drbd"], cancellationToken)
-                : null);
+            ?? (
+                Directory.Exists("/run/systemd/system")
+                    ? await DoAsync(["systemctl", "enable", "drbd"], cancellationToken)
+                    : null
+            );
     }
 
     /// <returns>Why it failed; null: it did not.</returns>
     public async Task<string?> UndoAsync(string run, DrbdSetup setup, CancellationToken cancellationToken)
     {
-        if (_created != run) return null;
+        if (_created != run)
+            return null;
         _created = "";
         // The first host is asked first. It keeps the resource once it has written to it.
-        if (!IsFirst(setup) && await programs.StateAsync(setup.Name, cancellationToken) is { Peers: [{ IsCurrent: true }] })
+        if (
+            !IsFirst(setup)
+            && await programs.StateAsync(setup.Name, cancellationToken) is { Peers: [{ IsCurrent: true }] }
+        )
             return null;
         var problem = await DoAsync(["drbdadm", "down", setup.Name], cancellationToken)
             ?? await DoAsync(["wipefs", "--all", "--types", "drbd", DiskOf(setup)], cancellationToken);
-        if (problem is not null) return $"{problem}; {Undoing(setup)}";
+        if (problem is not null)
+            return $"{problem}; {Undoing(setup)}";
         return BestEffort.Do(() => File.Delete(setup.File)) ? null : $"{setup.File} could not be removed";
     }
 
     /// <returns>Why it failed; null: it did not.</returns>
     public async Task<string?> BeginAsync(string run, DrbdSetup setup, CancellationToken cancellationToken)
     {
-        if (_created != run) return $"{setup.Name} was not created by this command";
+        if (_created != run)
+            return $"{setup.Name} was not created by this command";
         if (!await IsConnectedAsync(setup.Name, cancellationToken))
             return $"DRBD reaches no {setup.Hosts.First(h => h.Node != Node).Hostname}; open TCP port {setup.Port} between the hosts";
         _created = "";
@@ -114,7 +137,11 @@ internal sealed class DiskInit(NodeDefinition self, DrbdPrograms programs, DiskM
     public async Task<DiskHost> ProgressAsync(DrbdSetup setup, CancellationToken cancellationToken)
     {
         var state = await programs.StateAsync(setup.Name, cancellationToken);
-        return new DiskHost(Node, "") { IsDone = state?.IsWhole == true, Synchronised = state?.ToReport(setup.Name, default).Synchronised ?? 0 };
+        return new DiskHost(Node, "")
+        {
+            IsDone = state?.IsWhole == true,
+            Synchronised = state?.ToReport(setup.Name, default).Synchronised ?? 0,
+        };
     }
 
     /// <summary>Not forced: DRBD itself refuses a disk with data.</summary>
@@ -131,7 +158,9 @@ internal sealed class DiskInit(NodeDefinition self, DrbdPrograms programs, DiskM
         + $"&& rm {setup.File}";
 
     private static bool HasMaker(string type) =>
-        (Environment.GetEnvironmentVariable("PATH") ?? "").Split(':').Any(d => File.Exists(Path.Combine(d, $"mkfs.{type}")));
+        (Environment.GetEnvironmentVariable("PATH") ?? "")
+            .Split(':')
+            .Any(d => File.Exists(Path.Combine(d, $"mkfs.{type}")));
 
     private bool IsFirst(DrbdSetup setup) => setup.Hosts[0].Node == Node;
 
@@ -139,10 +168,14 @@ internal sealed class DiskInit(NodeDefinition self, DrbdPrograms programs, DiskM
     /// back at once.</summary>
     private async Task StayBehindAsync(string run, DrbdSetup setup)
     {
-        if (!monitor.TryHold(setup.Name, StillWorks(setup))) return;
+        if (!monitor.TryHold(setup.Name, StillWorks(setup)))
+            return;
         var (began, first) = (Stopwatch.GetTimestamp(), new NodeId(setup.Hosts[0].Node));
-        while (_created == run && Stopwatch.GetElapsedTime(began) < BehindLimit
-            && monitor.State().Nodes.GetValueOrDefault(first)?.Unfit.ContainsKey(DiskSource.NameOf(setup.Name)) == true)
+        while (
+            _created == run
+            && Stopwatch.GetElapsedTime(began) < BehindLimit
+            && monitor.State().Nodes.GetValueOrDefault(first)?.Unfit.ContainsKey(DiskSource.NameOf(setup.Name)) == true
+        )
         {
             await Task.Delay(Pause);
         }
@@ -155,9 +188,14 @@ internal sealed class DiskInit(NodeDefinition self, DrbdPrograms programs, DiskM
 
     private async Task<bool> IsConnectedAsync(string name, CancellationToken cancellationToken)
     {
-        for (var began = Stopwatch.GetTimestamp(); Stopwatch.GetElapsedTime(began) < ConnectLimit; await Task.Delay(Pause, cancellationToken))
+        for (
+            var began = Stopwatch.GetTimestamp();
+            Stopwatch.GetElapsedTime(began) < ConnectLimit;
+            await Task.Delay(Pause, cancellationToken)
+        )
         {
-            if (await programs.StateAsync(name, cancellationToken) is { Peers: [{ IsConnected: true }] }) return true;
+            if (await programs.StateAsync(name, cancellationToken) is { Peers: [{ IsConnected: true }] })
+                return true;
         }
         return false;
     }
@@ -168,7 +206,8 @@ internal sealed class DiskInit(NodeDefinition self, DrbdPrograms programs, DiskM
         for (var left = DemotionsMax; ; left--, await Task.Delay(Pause, cancellationToken))
         {
             var problem = await DoAsync(["drbdadm", "secondary", name], cancellationToken);
-            if (problem is null || left == 0) return problem;
+            if (problem is null || left == 0)
+                return problem;
         }
     }
 
@@ -176,7 +215,10 @@ internal sealed class DiskInit(NodeDefinition self, DrbdPrograms programs, DiskM
     private async Task<int> VersionAsync(CancellationToken cancellationToken)
     {
         var loaded = DrbdPrograms.LoadedVersion();
-        var version = loaded.Length > 0 ? loaded : (await programs.RunAsync(["modinfo", "--field", "version", "drbd"], Limit, cancellationToken)).Output;
+        var version =
+            loaded.Length > 0
+                ? loaded
+                : (await programs.RunAsync(["modinfo", "--field", "version", "drbd"], Limit, cancellationToken)).Output;
         return int.TryParse(version.Split('.')[0], CultureInfo.InvariantCulture, out var major) ? major : 0;
     }
 

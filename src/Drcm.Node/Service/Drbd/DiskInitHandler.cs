@@ -8,8 +8,11 @@ namespace Drcm.Node.Service.Drbd;
 /// <summary>Passes orders of <c>drcm drbd init</c> to their node, and answers those for this one. A long step runs on while it is asked for again.</summary>
 internal sealed class DiskInitHandler
 {
-    private static readonly PeerCall<DiskOrder, DiskHost> Call =
-        new(PeerKind.DiskInit, ControlJson.Default.DiskOrder, ControlJson.Default.DiskHost);
+    private static readonly PeerCall<DiskOrder, DiskHost> Call = new(
+        PeerKind.DiskInit,
+        ControlJson.Default.DiskOrder,
+        ControlJson.Default.DiskHost
+    );
 
     private readonly Lock _lock = new();
     private readonly IPeerRequests _peers;
@@ -36,11 +39,16 @@ internal sealed class DiskInitHandler
 
     private async Task<DiskHost> AnswerAsync(DiskOrder order, CancellationToken cancellationToken)
     {
-        if (DrbdSetup.WhyNot(order.Setup.Name) is { } whyNot) return new DiskHost(_init.Node, whyNot);
-        if (!DrbdSetup.IsType(order.Setup.Type)) return new DiskHost(_init.Node, $"'{order.Setup.Type}' is not a type of file systems");
-        if (order.Step == DiskStep.Look) return await _init.InspectAsync(order.Setup, cancellationToken);
-        if (order.Step == DiskStep.Progress) return await _init.ProgressAsync(order.Setup, cancellationToken);
-        return !TryWorkOn(order, out var work) ? new DiskHost(_init.Node, "another drcm drbd init is at work there")
+        if (DrbdSetup.WhyNot(order.Setup.Name) is { } whyNot)
+            return new DiskHost(_init.Node, whyNot);
+        if (!DrbdSetup.IsType(order.Setup.Type))
+            return new DiskHost(_init.Node, $"'{order.Setup.Type}' is not a type of file systems");
+        if (order.Step == DiskStep.Look)
+            return await _init.InspectAsync(order.Setup, cancellationToken);
+        if (order.Step == DiskStep.Progress)
+            return await _init.ProgressAsync(order.Setup, cancellationToken);
+        return !TryWorkOn(order, out var work)
+            ? new DiskHost(_init.Node, "another drcm drbd init is at work there")
             : new DiskHost(_init.Node, work.IsCompleted ? await work ?? "" : "") { IsDone = work.IsCompleted };
     }
 
@@ -50,14 +58,22 @@ internal sealed class DiskInitHandler
         lock (_lock)
         {
             work = _newest.Work;
-            if ((_newest.Run, _newest.Step) == (order.Run, order.Step)) return true;
-            if (!work.IsCompleted) return false;
-            _newest = (order.Run, order.Step, Task.Run(() => order.Step switch
-            {
-                DiskStep.Create => _init.CreateAsync(order, CancellationToken.None),
-                DiskStep.Begin => _init.BeginAsync(order.Run, order.Setup, CancellationToken.None),
-                _ => _init.UndoAsync(order.Run, order.Setup, CancellationToken.None),
-            }));
+            if ((_newest.Run, _newest.Step) == (order.Run, order.Step))
+                return true;
+            if (!work.IsCompleted)
+                return false;
+            _newest = (
+                order.Run,
+                order.Step,
+                Task.Run(() =>
+                    order.Step switch
+                    {
+                        DiskStep.Create => _init.CreateAsync(order, CancellationToken.None),
+                        DiskStep.Begin => _init.BeginAsync(order.Run, order.Setup, CancellationToken.None),
+                        _ => _init.UndoAsync(order.Run, order.Setup, CancellationToken.None),
+                    }
+                )
+            );
             work = _newest.Work;
             return true;
         }

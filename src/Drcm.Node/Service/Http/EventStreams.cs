@@ -26,11 +26,17 @@ internal sealed class EventStreams(HttpOptions options, INodeView view, Cancella
             await RequestHandler.RefuseAsync(context, StatusCodes.Status400BadRequest, unknown.Error, unknown.Remedy);
             return;
         }
-        if (question.Filter.Resource is not null && await status() is { } now) question = question with { Filter = question.Filter.In(now) };
+        if (question.Filter.Resource is not null && await status() is { } now)
+            question = question with { Filter = question.Filter.In(now) };
         if (Interlocked.Increment(ref _open) > options.EventStreamsMax)
         {
             Interlocked.Decrement(ref _open);
-            await RequestHandler.RefuseAsync(context, StatusCodes.Status503ServiceUnavailable, $"{options.EventStreamsMax} event streams are open already", "close one, or try later");
+            await RequestHandler.RefuseAsync(
+                context,
+                StatusCodes.Status503ServiceUnavailable,
+                $"{options.EventStreamsMax} event streams are open already",
+                "close one, or try later"
+            );
             return;
         }
         try
@@ -47,21 +53,25 @@ internal sealed class EventStreams(HttpOptions options, INodeView view, Cancella
     /// <summary>Checks the names in a filter: with an unknown name, the stream would stay silent without a reason.</summary>
     private static async Task<UnknownName?> UnknownAsync(EventFilter filter, Func<Task<ClusterStatus?>> status)
     {
-        if (EventNamesKnown.Type(filter.Type) is { } type) return type;
-        if (filter is { Node: null, Resource: null }) return null;
+        if (EventNamesKnown.Type(filter.Type) is { } type)
+            return type;
+        if (filter is { Node: null, Resource: null })
+            return null;
         return await status() is { } now ? EventNamesKnown.Subject(filter, now) : null;
     }
 
     private async Task StreamAsync(HttpContext context, EventQuestion question, CancellationToken cancellationToken)
     {
         context.Response.ContentType = "text/event-stream; charset=utf-8";
-        if (HttpMethods.IsHead(context.Request.Method)) return;
+        if (HttpMethods.IsHead(context.Request.Method))
+            return;
         await SendAsync(context, ": events of this cluster\n\n", cancellationToken);
         var after = question.After;
         if (question.Last is { } last)
         {
             (var newest, after) = await view.NewestEventsAsync(after, last, question.Filter, cancellationToken);
-            foreach (var line in newest) await SendAsync(context, Text(line), cancellationToken);
+            foreach (var line in newest)
+                await SendAsync(context, Text(line), cancellationToken);
         }
         using var gone = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         await using var lines = view.EventsAsync(after, question.Follow, gone.Token).GetAsyncEnumerator(gone.Token);
@@ -71,10 +81,13 @@ internal sealed class EventStreams(HttpOptions options, INodeView view, Cancella
             while (true)
             {
                 next = lines.MoveNextAsync().AsTask();
-                while (await Task.WhenAny(next, Task.Delay(options.StreamBeat, cancellationToken)) != next) await SendAsync(context, ": alive\n\n", cancellationToken);
-                if (!await next) return;
+                while (await Task.WhenAny(next, Task.Delay(options.StreamBeat, cancellationToken)) != next)
+                    await SendAsync(context, ": alive\n\n", cancellationToken);
+                if (!await next)
+                    return;
                 var line = lines.Current;
-                if (!question.HasSeen(line) && question.Filter.Accepts(line)) await SendAsync(context, Text(line), cancellationToken);
+                if (!question.HasSeen(line) && question.Filter.Accepts(line))
+                    await SendAsync(context, Text(line), cancellationToken);
             }
         }
         finally
@@ -85,8 +98,11 @@ internal sealed class EventStreams(HttpOptions options, INodeView view, Cancella
         }
     }
 
-    private static string Text(EventLine line) => string.Create(CultureInfo.InvariantCulture,
-        $"id: {line.Index}:{line.Ordinal}\ndata: {JsonSerializer.Serialize(line, ControlJson.Default.EventLine)}\n\n");
+    private static string Text(EventLine line) =>
+        string.Create(
+            CultureInfo.InvariantCulture,
+            $"id: {line.Index}:{line.Ordinal}\ndata: {JsonSerializer.Serialize(line, ControlJson.Default.EventLine)}\n\n"
+        );
 
     /// <summary>Sends one piece. A client that does not accept it in time loses its stream.</summary>
     private async Task SendAsync(HttpContext context, string text, CancellationToken cancellationToken)

@@ -45,14 +45,18 @@ internal sealed class ForecastRoute(INodeView view)
         var status = await ask();
         if (Refusal(status, fail, standby) is var (code, error, remedy))
             await RequestHandler.RefuseAsync(context, code, error, remedy);
-        else if (await AnswerAsync(
-            new Question(status!.Cluster.Applied, fail, standby), context.RequestAborted) is { } json)
+        else if (
+            await AnswerAsync(new Question(status!.Cluster.Applied, fail, standby), context.RequestAborted) is { } json
+        )
             await RequestHandler.WriteAsync(context, "application/json", json);
         else
         {
             await RequestHandler.RefuseAsync(
-                context, StatusCodes.Status503ServiceUnavailable, "the cluster is not configured yet",
-                    "see drcm status");
+                context,
+                StatusCodes.Status503ServiceUnavailable,
+                "the cluster is not configured yet",
+                "see drcm status"
+            );
         }
     }
 
@@ -60,31 +64,45 @@ internal sealed class ForecastRoute(INodeView view)
     {
         if (fail.Length > 0 && standby.Length > 0)
         {
-            return (StatusCodes.Status400BadRequest, "'fail' and 'standby' exclude each other",
-                "use drcm simulate for several steps");
+            return (
+                StatusCodes.Status400BadRequest,
+                "'fail' and 'standby' exclude each other",
+                "use drcm simulate for several steps"
+            );
         }
         if (status is null)
             return (StatusCodes.Status503ServiceUnavailable, NodeHealth.Hung.Reasons[0], "see the log of drcmd");
         if (fail + standby is { Length: > 0 } node && status.Nodes.All(n => n.Name != node))
         {
-            return (StatusCodes.Status400BadRequest, $"the cluster has no node {node}",
-                Nearest.Remedy(node, [.. status.Nodes.Select(n => n.Name)]));
+            return (
+                StatusCodes.Status400BadRequest,
+                $"the cluster has no node {node}",
+                Nearest.Remedy(node, [.. status.Nodes.Select(n => n.Name)])
+            );
         }
-        return status.Slots.Length <= SlotsMax ? null : (StatusCodes.Status503ServiceUnavailable,
-            $"this port makes no forecasts for more than {SlotsMax} resources", "use drcm simulate");
+        return status.Slots.Length <= SlotsMax
+            ? null
+            : (
+                StatusCodes.Status503ServiceUnavailable,
+                $"this port makes no forecasts for more than {SlotsMax} resources",
+                "use drcm simulate"
+            );
     }
 
     /// <summary>Null: the cluster has no configuration.</summary>
     private async Task<string?> AnswerAsync(Question asked, CancellationToken cancellationToken)
     {
-        if (Kept(asked) is { } known) return known;
+        if (Kept(asked) is { } known)
+            return known;
         var done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         var before = Interlocked.Exchange(ref _queue, done.Task);
         try
         {
             await before;
-            if (Kept(asked) is { } meanwhile) return meanwhile;
-            if (_next - MonotonicClock.Now is { Ticks: > 0 } pause) await Task.Delay(pause, cancellationToken);
+            if (Kept(asked) is { } meanwhile)
+                return meanwhile;
+            if (_next - MonotonicClock.Now is { Ticks: > 0 } pause)
+                await Task.Delay(pause, cancellationToken);
             cancellationToken.ThrowIfCancellationRequested();
             return await MakeAsync(asked);
         }
@@ -101,15 +119,19 @@ internal sealed class ForecastRoute(INodeView view)
         var began = MonotonicClock.Now;
         var file = await view.StateAsync(CancellationToken.None);
         var state = file.ToState();
-        if (state.Definition is null) return null;
+        if (state.Definition is null)
+            return null;
         var forecast = new Forecast(state, PredictedView.Of(state, file.At), file.ToTimes());
         var json = JsonSerializer.Serialize(
-            ForecastAnswer.Of(forecast.After(Of(asked))), ControlJson.Default.ForecastAnswer);
+            ForecastAnswer.Of(forecast.After(Of(asked))),
+            ControlJson.Default.ForecastAnswer
+        );
         _next = began + ((MonotonicClock.Now - began) * Spacing);
         lock (_lock)
         {
             _kept.RemoveAll(k => k.Asked.Applied != asked.Applied || k.Asked == asked);
-            if (_kept.Count == KeptMax) _kept.RemoveAt(0);
+            if (_kept.Count == KeptMax)
+                _kept.RemoveAt(0);
             _kept.Add((asked, MonotonicClock.Now, json));
         }
         return json;
@@ -117,12 +139,14 @@ internal sealed class ForecastRoute(INodeView view)
 
     /// <summary>Without a question, nothing happens from outside: a node without a name is no node of the
     /// cluster.</summary>
-    private static WhatIf Of(Question asked) => asked.Fail.Length > 0 ? new WhatIf.NodeLost(new NodeId(asked.Fail))
+    private static WhatIf Of(Question asked) =>
+        asked.Fail.Length > 0 ? new WhatIf.NodeLost(new NodeId(asked.Fail))
         : asked.Standby.Length > 0 ? new WhatIf.Commanded(new SetStandby(new NodeId(asked.Standby)))
         : new WhatIf.NodeBack(new NodeId(""));
 
     private string? Kept(Question asked)
     {
-        lock (_lock) return _kept.Find(k => k.Asked == asked && MonotonicClock.Now - k.At < KeptFor).Json;
+        lock (_lock)
+            return _kept.Find(k => k.Asked == asked && MonotonicClock.Now - k.At < KeptFor).Json;
     }
 }

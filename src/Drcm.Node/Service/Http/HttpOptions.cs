@@ -27,6 +27,10 @@ internal sealed record HttpOptions(IPEndPoint? EndPoint, string OtlpEndpoint, st
     {
         var local = identity.Local;
         var address = local.HttpBind.Length > 0 ? local.HttpBind : identity.Self.KeepAliveAddresses[0];
-        return new HttpOptions(local.HttpPort == 0 ? null : new IPEndPoint(IPAddress.Parse(address), local.HttpPort), local.OtlpEndpoint, $"{identity.Id}@{identity.Self.Hostname}");
+        return new HttpOptions(
+            local.HttpPort == 0 ? null : new IPEndPoint(IPAddress.Parse(address), local.HttpPort),
+            local.OtlpEndpoint,
+            $"{identity.Id}@{identity.Self.Hostname}"
+        );
     }
 }

@@ -15,8 +15,12 @@ namespace Drcm.Node.Service.Http;
 /// <param name="gauges">Creates the instruments that are read at each scrape; disposed with the server.</param>
 /// <param name="refresh">Asks the node for its figures before each scrape.</param>
 internal sealed partial class HttpServer(
-    HttpOptions options, INodeView view, Func<IDisposable> gauges, Func<CancellationToken, Task> refresh,
-    ILoggerFactory loggers) : IAsyncDisposable
+    HttpOptions options,
+    INodeView view,
+    Func<IDisposable> gauges,
+    Func<CancellationToken, Task> refresh,
+    ILoggerFactory loggers
+) : IAsyncDisposable
 {
     /// <summary>Time that answers under way have when the daemon ends. Streams are ended at once.</summary>
     private static readonly TimeSpan EndTimeout = TimeSpan.FromSeconds(1);
@@ -34,7 +38,8 @@ internal sealed partial class HttpServer(
     /// <summary>Returns at once: the web server is loaded and compiled while the daemon works.</summary>
     public void Start()
     {
-        if (options.EndPoint is null && options.OtlpEndpoint.Length == 0) return;
+        if (options.EndPoint is null && options.OtlpEndpoint.Length == 0)
+            return;
         _starting = Task.Run(OpenAsync);
     }
 
@@ -42,7 +47,8 @@ internal sealed partial class HttpServer(
     public Task Started => _starting;
 
     /// <summary>Null: the server does not listen.</summary>
-    public IPEndPoint? EndPoint => _app is { } app && app.Urls.FirstOrDefault() is { } url ? IPEndPoint.Parse(new Uri(url).Authority) : null;
+    public IPEndPoint? EndPoint =>
+        _app is { } app && app.Urls.FirstOrDefault() is { } url ? IPEndPoint.Parse(new Uri(url).Authority) : null;
 
     public async ValueTask DisposeAsync()
     {
@@ -63,7 +69,8 @@ internal sealed partial class HttpServer(
     {
         _gauges = gauges();
         _provider = MetricsExport.Start(options.OtlpEndpoint, options.Instance);
-        if (options.EndPoint is null) return;
+        if (options.EndPoint is null)
+            return;
         var app = Build(_provider);
         try
         {
@@ -73,7 +80,8 @@ internal sealed partial class HttpServer(
         }
         catch (Exception e) when (e is IOException or SocketException or OperationCanceledException)
         {
-            if (e is not OperationCanceledException) LogCannotServe(options.EndPoint.ToString(), e.Message);
+            if (e is not OperationCanceledException)
+                LogCannotServe(options.EndPoint.ToString(), e.Message);
             await app.DisposeAsync();
         }
     }
@@ -82,11 +90,20 @@ internal sealed partial class HttpServer(
     {
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.Services.AddSingleton(loggers);
-        builder.WebHost.UseKestrelCore().UseSockets(sockets => sockets.CreateBoundListenSocket = Bind).ConfigureKestrel(Limit);
+        builder
+            .WebHost.UseKestrelCore()
+            .UseSockets(sockets => sockets.CreateBoundListenSocket = Bind)
+            .ConfigureKestrel(Limit);
         var app = builder.Build();
         var requests = new RequestHandler(options, view, refresh, _stopping.Token);
         app.Use(requests.HandleAsync);
-        app.UseOpenTelemetryPrometheusScrapingEndpoint(provider, predicate: null, RequestHandler.MetricsPath, configureBranchedPipeline: null, optionsName: null);
+        app.UseOpenTelemetryPrometheusScrapingEndpoint(
+            provider,
+            predicate: null,
+            RequestHandler.MetricsPath,
+            configureBranchedPipeline: null,
+            optionsName: null
+        );
         return app;
     }
 
@@ -96,7 +113,8 @@ internal sealed partial class HttpServer(
         var socket = new Socket(endPoint.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
         try
         {
-            if (endPoint is IPEndPoint ip && ip.Address.Equals(IPAddress.IPv6Any)) socket.DualMode = true;
+            if (endPoint is IPEndPoint ip && ip.Address.Equals(IPAddress.IPv6Any))
+                socket.DualMode = true;
             LateAddress.Allow(socket);
             socket.Bind(endPoint);
             return socket;
@@ -119,10 +137,17 @@ internal sealed partial class HttpServer(
         kestrel.Listen(options.EndPoint!, listen => listen.Protocols = HttpProtocols.Http1);
     }
 
-    [LoggerMessage(2900, LogLevel.Information, "HTTP is served on {EndPoint}: status page, /metrics, /healthz, /readyz, /api/v1/status, /api/v1/ownership, /api/v1/forecast, /api/v1/events")]
+    [LoggerMessage(
+        2900,
+        LogLevel.Information,
+        "HTTP is served on {EndPoint}: status page, /metrics, /healthz, /readyz, /api/v1/status, /api/v1/ownership, /api/v1/forecast, /api/v1/events"
+    )]
     private partial void LogServes(string endPoint);
 
-    [LoggerMessage(2901, LogLevel.Warning,
-        "HTTP cannot be served on {EndPoint}: {Reason}; the node continues without it. Set http_port or http_bind to another value (http_port = 0: no HTTP) and restart drcmd")]
+    [LoggerMessage(
+        2901,
+        LogLevel.Warning,
+        "HTTP cannot be served on {EndPoint}: {Reason}; the node continues without it. Set http_port or http_bind to another value (http_port = 0: no HTTP) and restart drcmd"
+    )]
     private partial void LogCannotServe(string endPoint, string reason);
 }

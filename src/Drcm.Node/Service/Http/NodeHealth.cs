@@ -12,13 +12,24 @@ namespace Drcm.Node.Service.Http;
 /// <param name="IsGood">True: HTTP status 200; false: 503.</param>
 /// <param name="Level"><c>good</c>, <c>degraded</c> or <c>critical</c>: of the whole cluster for <c>/healthz</c>, of the node for <c>/readyz</c>.</param>
 /// <param name="Reasons">Sentences: why the answer is not good or, if it is, what else is worth knowing.</param>
-internal sealed record NodeHealth(string Node, [property: JsonPropertyName("ok")] bool IsGood, string Level, ImmutableArray<string> Reasons)
+internal sealed record NodeHealth(
+    string Node,
+    [property: JsonPropertyName("ok")] bool IsGood,
+    string Level,
+    ImmutableArray<string> Reasons
+)
 {
     /// <summary>The reasons as the status page shows them; null: there are only <see cref="Reasons"/>.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<Told>? Causes { get; init; }
 
-    public static NodeHealth Hung { get; } = new("", false, StatusReport.Word(HealthLevel.Critical), ["The daemon's loop does not answer: its process or its host hangs."]);
+    public static NodeHealth Hung { get; } =
+        new(
+            "",
+            false,
+            StatusReport.Word(HealthLevel.Critical),
+            ["The daemon's loop does not answer: its process or its host hangs."]
+        );
 
     /// <summary>Whether the daemon works. A node without a quorum, or one that hands its resources over, is alive too: a restart would not help it.</summary>
     public static NodeHealth Alive(ClusterStatus status)
@@ -45,15 +56,24 @@ internal sealed record NodeHealth(string Node, [property: JsonPropertyName("ok")
     private static IEnumerable<string> WhyNotReady(ClusterStatus status)
     {
         var (cluster, self) = (status.Cluster, status.Nodes.FirstOrDefault(n => n.Name == status.Cluster.Node));
-        if (status.LogWaiting is { } waiting) yield return $"It has no log yet: {waiting}.";
-        if (!cluster.HasQuorum) yield return "It reaches no majority of the voters, or there is no leader.";
-        if (self is null) yield return "The configuration in force does not name it.";
-        else if (!self.IsActive) yield return "The configuration makes it inactive.";
-        else if (self.Status != NodeStatus.Up) yield return "It is not up in the log.";
-        if (self is { Standby: not StandbyKind.None }) yield return $"It stands by: {self.Reason}.";
-        if (cluster.LeaseRemainingMs <= 0 && !status.IsOfWitness) yield return "It has no lease.";
-        if (status.Trouble is { } trouble) yield return $"It has trouble of its own: {trouble}.";
-        foreach (var line in status.Protection.Where(p => p is { By: Protector.Guard, State: ProtectionState.Missing })) yield return $"It is not guarded: {line.Why}.";
+        if (status.LogWaiting is { } waiting)
+            yield return $"It has no log yet: {waiting}.";
+        if (!cluster.HasQuorum)
+            yield return "It reaches no majority of the voters, or there is no leader.";
+        if (self is null)
+            yield return "The configuration in force does not name it.";
+        else if (!self.IsActive)
+            yield return "The configuration makes it inactive.";
+        else if (self.Status != NodeStatus.Up)
+            yield return "It is not up in the log.";
+        if (self is { Standby: not StandbyKind.None })
+            yield return $"It stands by: {self.Reason}.";
+        if (cluster.LeaseRemainingMs <= 0 && !status.IsOfWitness)
+            yield return "It has no lease.";
+        if (status.Trouble is { } trouble)
+            yield return $"It has trouble of its own: {trouble}.";
+        foreach (var line in status.Protection.Where(p => p is { By: Protector.Guard, State: ProtectionState.Missing }))
+            yield return $"It is not guarded: {line.Why}.";
     }
 }
 

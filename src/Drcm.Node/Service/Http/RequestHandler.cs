@@ -10,7 +10,11 @@ namespace Drcm.Node.Service.Http;
 
 /// <summary>One request and its answer; <c>/metrics</c> is passed to the exporter after the node loop has been asked.</summary>
 internal sealed class RequestHandler(
-    HttpOptions options, INodeView view, Func<CancellationToken, Task> refresh, CancellationToken stopping)
+    HttpOptions options,
+    INodeView view,
+    Func<CancellationToken, Task> refresh,
+    CancellationToken stopping
+)
 {
     public const string MetricsPath = "/metrics";
 
@@ -31,14 +35,20 @@ internal sealed class RequestHandler(
         if (!HttpMethods.IsGet(request.Method) && !HttpMethods.IsHead(request.Method))
         {
             response.Headers[HeaderNames.Allow] = "GET, HEAD";
-            await RefuseAsync(context, StatusCodes.Status405MethodNotAllowed, "this port is read-only", "use drcm on a node to change something");
+            await RefuseAsync(
+                context,
+                StatusCodes.Status405MethodNotAllowed,
+                "this port is read-only",
+                "use drcm on a node to change something"
+            );
             return;
         }
         try
         {
             await AnswerAsync(context, next);
         }
-        catch (OperationCanceledException) when (context.RequestAborted.IsCancellationRequested || stopping.IsCancellationRequested)
+        catch (OperationCanceledException)
+            when (context.RequestAborted.IsCancellationRequested || stopping.IsCancellationRequested)
         {
             // The client has left, or the daemon ends.
             context.Abort();
@@ -64,8 +74,19 @@ internal sealed class RequestHandler(
                 await TellAsync(context, NodeHealth.Ready);
                 break;
             case "/api/v1/status":
-                if (await StatusAsync(context.RequestAborted) is { } status) await WriteAsync(context, "application/json", JsonSerializer.Serialize(status.Judged(), ControlJson.Default.ClusterStatus));
-                else await RefuseAsync(context, StatusCodes.Status503ServiceUnavailable, NodeHealth.Hung.Reasons[0], "see the log of drcmd");
+                if (await StatusAsync(context.RequestAborted) is { } status)
+                    await WriteAsync(
+                        context,
+                        "application/json",
+                        JsonSerializer.Serialize(status.Judged(), ControlJson.Default.ClusterStatus)
+                    );
+                else
+                    await RefuseAsync(
+                        context,
+                        StatusCodes.Status503ServiceUnavailable,
+                        NodeHealth.Hung.Reasons[0],
+                        "see the log of drcmd"
+                    );
                 break;
             case "/api/v1/ownership":
                 await TellOwnersAsync(context);
@@ -81,7 +102,11 @@ internal sealed class RequestHandler(
                 break;
             default:
                 await RefuseAsync(
-                    context, StatusCodes.Status404NotFound, "there is nothing here", "ask for / (the status page), /metrics, /healthz, /readyz, /api/v1/status, /api/v1/ownership, /api/v1/forecast or /api/v1/events");
+                    context,
+                    StatusCodes.Status404NotFound,
+                    "there is nothing here",
+                    "ask for / (the status page), /metrics, /healthz, /readyz, /api/v1/status, /api/v1/ownership, /api/v1/forecast or /api/v1/events"
+                );
                 break;
         }
     }
@@ -104,16 +129,28 @@ internal sealed class RequestHandler(
     {
         var asked = context.Request.Query["hours"].ToString();
         var hours = OwnersHours;
-        if (asked.Length > 0 && (!int.TryParse(asked, NumberStyles.None, CultureInfo.InvariantCulture, out hours) || hours is 0 or > OwnersHoursMax))
+        if (
+            asked.Length > 0
+            && (
+                !int.TryParse(asked, NumberStyles.None, CultureInfo.InvariantCulture, out hours)
+                || hours is 0 or > OwnersHoursMax
+            )
+        )
         {
-            await RefuseAsync(context, StatusCodes.Status400BadRequest, $"'hours' must be from 1 to {OwnersHoursMax}", "use drcm audit --owners --since for more");
+            await RefuseAsync(
+                context,
+                StatusCodes.Status400BadRequest,
+                $"'hours' must be from 1 to {OwnersHoursMax}",
+                "use drcm audit --owners --since for more"
+            );
             return;
         }
         var answer = new StringBuilder();
         try
         {
             var report = view.ReportAsync(["--owners", "--json", $"--since={hours}h"], context.RequestAborted);
-            await foreach (var piece in report) answer.Append(piece);
+            await foreach (var piece in report)
+                answer.Append(piece);
         }
         catch (IOException e)
         {
@@ -127,34 +164,57 @@ internal sealed class RequestHandler(
     {
         var asked = route.IsOfPrimary ? "" : context.Request.Query["max_delay"].ToString();
         var delay = RoleRoute.DelayDefault;
-        return asked.Length == 0
+        return
+            asked.Length == 0
             || double.TryParse(asked, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out delay)
-                ? TellAsync(context, status => route.Judge(status, delay))
-                : RefuseAsync(context, StatusCodes.Status400BadRequest, "'max_delay' is no number", "give seconds");
+            ? TellAsync(context, status => route.Judge(status, delay))
+            : RefuseAsync(context, StatusCodes.Status400BadRequest, "'max_delay' is no number", "give seconds");
     }
 
     private async Task TellAsync(HttpContext context, Func<ClusterStatus, NodeHealth> judge)
     {
         var health = await StatusAsync(context.RequestAborted) is { } status ? judge(status) : NodeHealth.Hung;
         context.Response.StatusCode = health.IsGood ? StatusCodes.Status200OK : StatusCodes.Status503ServiceUnavailable;
-        if (WantsJson(context.Request)) await WriteAsync(context, "application/json", JsonSerializer.Serialize(health, HealthJson.Default.NodeHealth));
-        else await WriteAsync(context, "text/plain", $"{(health.IsGood ? "ok" : "not ok")}\n{string.Concat(health.Reasons.Select(r => r + "\n"))}");
+        if (WantsJson(context.Request))
+            await WriteAsync(
+                context,
+                "application/json",
+                JsonSerializer.Serialize(health, HealthJson.Default.NodeHealth)
+            );
+        else
+            await WriteAsync(
+                context,
+                "text/plain",
+                $"{(health.IsGood ? "ok" : "not ok")}\n{string.Concat(health.Reasons.Select(r => r + "\n"))}"
+            );
     }
 
     public static async Task RefuseAsync(HttpContext context, int code, string error, string remedy)
     {
         context.Response.StatusCode = code;
-        await WriteAsync(context, "application/json", JsonSerializer.Serialize(ControlAnswer.Refused(error, remedy, 2) with { Code = null }, ControlJson.Default.ControlAnswer));
+        await WriteAsync(
+            context,
+            "application/json",
+            JsonSerializer.Serialize(
+                ControlAnswer.Refused(error, remedy, 2) with
+                {
+                    Code = null,
+                },
+                ControlJson.Default.ControlAnswer
+            )
+        );
     }
 
     private static bool WantsJson(HttpRequest request) =>
-        request.Headers[HeaderNames.Accept].ToString().Contains("application/json", StringComparison.OrdinalIgnoreCase) || request.Query["format"] == "json";
+        request.Headers[HeaderNames.Accept].ToString().Contains("application/json", StringComparison.OrdinalIgnoreCase)
+        || request.Query["format"] == "json";
 
     public static async Task WriteAsync(HttpContext context, string type, string text)
     {
         var bytes = Encoding.UTF8.GetBytes(text);
         context.Response.ContentType = $"{type}; charset=utf-8";
         context.Response.ContentLength = bytes.Length;
-        if (!HttpMethods.IsHead(context.Request.Method)) await context.Response.Body.WriteAsync(bytes, context.RequestAborted);
+        if (!HttpMethods.IsHead(context.Request.Method))
+            await context.Response.Body.WriteAsync(bytes, context.RequestAborted);
     }
 }

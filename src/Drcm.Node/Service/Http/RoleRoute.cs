@@ -15,7 +15,8 @@ internal sealed record RoleRoute(string Database, bool IsOfPrimary)
     /// <returns>Null: it is another path.</returns>
     public static RoleRoute? Of(string? path) =>
         path?.Split('/') is ["", var word, var nickname, ("primary" or "standby") and var role]
-        && ResourceKinds.TryParse(word, out var kind) && kind.IsDatabase()
+        && ResourceKinds.TryParse(word, out var kind)
+        && kind.IsDatabase()
             ? new RoleRoute(new ResourceId(kind, nickname).ToString(), role == "primary")
             : null;
 

@@ -41,11 +41,17 @@ internal sealed class Admission(NodeIdentity identity, NodeLoop loop, CommandFor
     /// <summary>Returns when the event is in the log.</summary>
     /// <inheritdoc cref="ReportJoin"/>
     public async Task ReportAsync(
-        string actor, JoinNews news, string from, string what, CancellationToken cancellationToken)
+        string actor,
+        JoinNews news,
+        string from,
+        string what,
+        CancellationToken cancellationToken
+    )
     {
         var request = new JoinReportRequest(identity.Id.Value, news, from, what);
         var answer = await commands.RunAsync(actor, request, cancellationToken);
-        if (answer?.Outcome != CommandOutcome.Committed) throw Refusal(answer);
+        if (answer?.Outcome != CommandOutcome.Committed)
+            throw Refusal(answer);
     }
 
     /// <param name="remaining">Until the invitation ends.</param>
@@ -57,9 +63,20 @@ internal sealed class Admission(NodeIdentity identity, NodeLoop loop, CommandFor
         var plan = JoinPlan.Of(state, file, guest.Node, keys.Current);
         var bundle = FileBundle.Read(identity, plan.Definition, plan.Node.IsWitness);
         var mode = BestEffort.Read(() => File.GetUnixFileMode(identity.ConfigFile), AuthKeyRules.FileMode);
-        return (plan, new JoinOffer(
-            plan.Node.Id.Value, plan.Next, mode, plan.Key, bundle.Files, bundle.LeftOut, state.Version.Value,
-            remaining.TotalMilliseconds, IsListed: plan.Former == plan.Next));
+        return (
+            plan,
+            new JoinOffer(
+                plan.Node.Id.Value,
+                plan.Next,
+                mode,
+                plan.Key,
+                bundle.Files,
+                bundle.LeftOut,
+                state.Version.Value,
+                remaining.TotalMilliseconds,
+                IsListed: plan.Former == plan.Next
+            )
+        );
     }
 
     /// <summary>Applies the file, and returns when the node is up. If it does not come up, applies the former file.
@@ -72,34 +89,48 @@ internal sealed class Admission(NodeIdentity identity, NodeLoop loop, CommandFor
             throw new JoinRefusedException("the auth key was replaced meanwhile; repeat the command");
         if (file != plan.Next)
         {
-            if (file != plan.Former) throw new JoinRefusedException("cm.cfg has changed meanwhile; repeat the command");
+            if (file != plan.Former)
+                throw new JoinRefusedException("cm.cfg has changed meanwhile; repeat the command");
             var answer = await ApplyAsync(actor, plan.Next, state, cancellationToken);
-            if (answer?.Outcome is not (CommandOutcome.Committed or CommandOutcome.Unknown)) throw Refusal(answer);
+            if (answer?.Outcome is not (CommandOutcome.Committed or CommandOutcome.Unknown))
+                throw Refusal(answer);
         }
         for (var waited = TimeSpan.Zero; !JoinPlan.IsUp(loop.State, plan.Node.Id); waited += Pace)
         {
-            if (waited >= GuestRequest.ArrivalTimeout) throw await GiveUpAsync(actor, plan, cancellationToken);
+            if (waited >= GuestRequest.ArrivalTimeout)
+                throw await GiveUpAsync(actor, plan, cancellationToken);
             await Task.Delay(Pace, cancellationToken);
         }
     }
 
-    private static JoinRefusedException Refusal(CommandAnswer? answer) => new(
-        answer is null ? "the cluster has no leader; see drcm status on a node" : string.Join("; ", answer.Lines));
+    private static JoinRefusedException Refusal(CommandAnswer? answer) =>
+        new(answer is null ? "the cluster has no leader; see drcm status on a node" : string.Join("; ", answer.Lines));
 
     private Task<CommandAnswer?> ApplyAsync(
-        string actor, string file, ClusterState after, CancellationToken cancellationToken) =>
-        commands.RunAsync(actor, JoinPlan.Apply(file) with { BasedOn = after.ConfiguredAt.Value }, cancellationToken);
+        string actor,
+        string file,
+        ClusterState after,
+        CancellationToken cancellationToken
+    ) => commands.RunAsync(actor, JoinPlan.Apply(file) with { BasedOn = after.ConfiguredAt.Value }, cancellationToken);
 
     private async Task<JoinRefusedException> GiveUpAsync(
-        string actor, JoinPlan plan, CancellationToken cancellationToken)
+        string actor,
+        JoinPlan plan,
+        CancellationToken cancellationToken
+    )
     {
         var (node, state) = (plan.Node.Id, loop.State);
-        var isRestored = plan.Former == plan.Next || (state.ConfigurationFile == plan.Next
-            && (await ApplyAsync(actor, plan.Former, state, cancellationToken))?.Outcome == CommandOutcome.Committed);
+        var isRestored =
+            plan.Former == plan.Next
+            || (
+                state.ConfigurationFile == plan.Next
+                && (await ApplyAsync(actor, plan.Former, state, cancellationToken))?.Outcome == CommandOutcome.Committed
+            );
         return new JoinRefusedException(
             $"{node} does not come up; open UDP port {plan.Definition.UdpPort} and TCP port "
-            + $"{plan.Definition.TcpPort} between all nodes"
-            + (isRestored ? "" : $". drcm status on a node shows whether cm.cfg still has {node}"));
+                + $"{plan.Definition.TcpPort} between all nodes"
+                + (isRestored ? "" : $". drcm status on a node shows whether cm.cfg still has {node}")
+        );
     }
 
     /// <summary>Makes sure that the new daemon runs with the key, and that the log can reach it. In a recovered
@@ -111,7 +142,10 @@ internal sealed class Admission(NodeIdentity identity, NodeLoop loop, CommandFor
         while (true)
         {
             await using var asking = new PeerAsking(
-                keys.Transport, new Dictionary<string, IPEndPoint> { [name] = endPoint }, ConnectTimeout);
+                keys.Transport,
+                new Dictionary<string, IPEndPoint> { [name] = endPoint },
+                ConnectTimeout
+            );
             try
             {
                 await asking.AskAsync(name, PeerKind.Status, cancellationToken);
@@ -125,7 +159,8 @@ internal sealed class Admission(NodeIdentity identity, NodeLoop loop, CommandFor
             {
                 throw new JoinRefusedException(
                     $"{identity.Id} cannot reach the new daemon at {endPoint}: {e.Message}; "
-                    + $"open TCP port {endPoint.Port} between all nodes");
+                        + $"open TCP port {endPoint.Port} between all nodes"
+                );
             }
         }
     }
@@ -141,9 +176,16 @@ internal sealed class Admission(NodeIdentity identity, NodeLoop loop, CommandFor
         if (state.KeyRotation is not null)
             throw new JoinRefusedException("the auth key is being replaced; wait for the end of drcm auth rotate");
         var file = OwnFile.InForce(state, identity.ConfigFile);
-        var isInForce = state.ConfigurationFile.Length > 0 || (OwnFile.Of(file).Definition is { } own
-            && CanonicalText.AreOfSameFile(state.DefinitionText, CanonicalText.Render(own)));
-        return isInForce ? (state, file) : throw new JoinRefusedException(
-            $"cm.cfg of {identity.Id} was edited; first run drcm config apply {identity.ConfigFile} there");
+        var isInForce =
+            state.ConfigurationFile.Length > 0
+            || (
+                OwnFile.Of(file).Definition is { } own
+                && CanonicalText.AreOfSameFile(state.DefinitionText, CanonicalText.Render(own))
+            );
+        return isInForce
+            ? (state, file)
+            : throw new JoinRefusedException(
+                $"cm.cfg of {identity.Id} was edited; first run drcm config apply {identity.ConfigFile} there"
+            );
     }
 }

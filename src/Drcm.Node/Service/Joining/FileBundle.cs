@@ -38,11 +38,17 @@ internal sealed record FileBundle(ImmutableArray<TravellingFile> Files, Immutabl
         var folders = TravellingFiles.FoldersOf(path, directory);
         if (folders.Append(path).FirstOrDefault(p => new FileInfo(p).LinkTarget is not null) is { } link)
             throw new IOException(link == path ? "it is a link" : $"{link} is a link");
-        if (!facts.IsRegular) throw new IOException("it is not a regular file");
+        if (!facts.IsRegular)
+            throw new IOException("it is not a regular file");
         var rights = RightsOf(path);
-        if (TravellingFiles.WhyNot(path, directory, rights.Mode) is { } why) throw new IOException(why);
+        if (TravellingFiles.WhyNot(path, directory, rights.Mode) is { } why)
+            throw new IOException(why);
         return new TravellingFile(
-            path, LimitedFile.Bytes(path, TravellingFiles.BytesMax), rights, [.. folders.Select(RightsOf)]);
+            path,
+            LimitedFile.Bytes(path, TravellingFiles.BytesMax),
+            rights,
+            [.. folders.Select(RightsOf)]
+        );
     }
 
     private static FileRights RightsOf(string path) => new(File.GetUnixFileMode(path), Ownership.Of(path).Names);

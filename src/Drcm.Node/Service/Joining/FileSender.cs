@@ -16,8 +16,11 @@ namespace Drcm.Node.Service.Joining;
 /// stores those that they send.</summary>
 internal sealed class FileSender
 {
-    private static readonly PeerCall<FileOrder, FileCopy> Call =
-        new(PeerKind.TravellingFile, ControlJson.Default.FileOrder, ControlJson.Default.FileCopy);
+    private static readonly PeerCall<FileOrder, FileCopy> Call = new(
+        PeerKind.TravellingFile,
+        ControlJson.Default.FileOrder,
+        ControlJson.Default.FileCopy
+    );
 
     private readonly NodeIdentity _identity;
     private readonly NodeLoop _loop;
@@ -32,26 +35,42 @@ internal sealed class FileSender
 
     /// <summary>Answers with one line for each node and file.</summary>
     public async Task<ControlAnswer?> SendAsync(
-        ControlCall call, string? configText, bool isPreview, CancellationToken cancellationToken)
+        ControlCall call,
+        string? configText,
+        bool isPreview,
+        CancellationToken cancellationToken
+    )
     {
         if (CmConfigReader.Read(configText ?? "").Definition is not { } definition)
         {
             return ControlAnswer.Refused(
-                "the request has no usable cm.cfg", "check the file with drcm config check", ControlRoutes.Usage);
+                "the request has no usable cm.cfg",
+                "check the file with drcm config check",
+                ControlRoutes.Usage
+            );
         }
         var bundle = FileBundle.Read(_identity, definition, isWitness: false);
-        var sent = await Task.WhenAll(definition.Nodes.Where(n => n.IsActive && n.Id != _identity.Id).Select(node =>
-        {
-            var needed = TravellingFiles.Named(definition, FileBundle.DirectoryOf(_identity), node.IsWitness);
-            var orders = bundle.Files.Where(f => needed.Contains(f.Path)).Select(f => new FileOrder(f, isPreview));
-            return SendAsync(node, orders, cancellationToken);
-        }));
+        var sent = await Task.WhenAll(
+            definition
+                .Nodes.Where(n => n.IsActive && n.Id != _identity.Id)
+                .Select(node =>
+                {
+                    var needed = TravellingFiles.Named(definition, FileBundle.DirectoryOf(_identity), node.IsWitness);
+                    var orders = bundle
+                        .Files.Where(f => needed.Contains(f.Path))
+                        .Select(f => new FileOrder(f, isPreview));
+                    return SendAsync(node, orders, cancellationToken);
+                })
+        );
         var copies = bundle.LeftOut.Concat(sent.SelectMany(lines => lines));
         return await call.SendAllAsync(copies.Select(copy => new ControlAnswer(Copy: copy)), cancellationToken);
     }
 
     private async Task<List<FileCopy>> SendAsync(
-        NodeDefinition node, IEnumerable<FileOrder> orders, CancellationToken cancellationToken)
+        NodeDefinition node,
+        IEnumerable<FileOrder> orders,
+        CancellationToken cancellationToken
+    )
     {
         var copies = new List<FileCopy>();
         try
@@ -61,7 +80,8 @@ internal sealed class FileSender
         }
         catch (PeerUnreachableException e)
         {
-            var why = !_loop.State.Nodes.ContainsKey(node.Id) ? "it is not in the cluster yet"
+            var why =
+                !_loop.State.Nodes.ContainsKey(node.Id) ? "it is not in the cluster yet"
                 : e.IsUnknownRequest ? "it runs an earlier release of drcm"
                 : e.Message;
             copies.Add(new(node.Id.Value, "", CopyOutcome.LeftOut, why));
@@ -74,7 +94,8 @@ internal sealed class FileSender
         var self = _identity.Id.Value;
         try
         {
-            lock (_storing) return new PlacedFiles().Receive(self, FileBundle.DirectoryOf(_identity), order);
+            lock (_storing)
+                return new PlacedFiles().Receive(self, FileBundle.DirectoryOf(_identity), order);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

@@ -23,7 +23,8 @@ internal sealed class Invitations(TimeProvider clock)
     /// <param name="actor">Who invites: <c>operator:NAME</c>.</param>
     public Ticket Open(string actor, TimeSpan life)
     {
-        if (OpenCount == 0) _wrong = 0;
+        if (OpenCount == 0)
+            _wrong = 0;
         if (_tickets.Count >= KnownMax && _tickets.Find(t => WhyEnded(t) is not null) is { } oldest)
             _tickets.Remove(oldest);
         var secret = RandomNumberGenerator.GetBytes(InvitationToken.PartBytes);
@@ -32,21 +33,23 @@ internal sealed class Invitations(TimeProvider clock)
     }
 
     /// <returns>Null: this node knows no such token.</returns>
-    public Ticket? Find(byte[] secret) =>
-        _tickets.Find(t => CryptographicOperations.FixedTimeEquals(t.Secret, secret));
+    public Ticket? Find(byte[] secret) => _tickets.Find(t => CryptographicOperations.FixedTimeEquals(t.Secret, secret));
 
     public TimeSpan Remaining(Ticket ticket) => ticket.Life - clock.GetElapsedTime(ticket.OpenedAt);
 
     /// <returns>What follows "the token" in a sentence; null: this host may use it.</returns>
-    public string? WhyNot(Ticket? ticket, string host) => ticket is null
-        ? "is wrong"
-        : WhyEnded(ticket) ?? ((ticket.Host ?? host) == host ? null : "was used by another host");
+    public string? WhyNot(Ticket? ticket, string host) =>
+        ticket is null
+            ? "is wrong"
+            : WhyEnded(ticket) ?? ((ticket.Host ?? host) == host ? null : "was used by another host");
 
     /// <returns>Whether that has ended all invitations.</returns>
     public bool CountWrong()
     {
-        if (++_wrong < WrongMax) return false;
-        foreach (var ticket in _tickets.Where(t => WhyEnded(t) is null)) ticket.IsWithdrawn = true;
+        if (++_wrong < WrongMax)
+            return false;
+        foreach (var ticket in _tickets.Where(t => WhyEnded(t) is null))
+            ticket.IsWithdrawn = true;
         return true;
     }
 

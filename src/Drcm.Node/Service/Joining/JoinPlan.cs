@@ -15,12 +15,18 @@ namespace Drcm.Node.Service.Joining;
 /// <param name="Definition">That of <paramref name="Next"/>.</param>
 /// <param name="Key">The auth key that the host gets.</param>
 internal sealed record JoinPlan(
-    NodeDefinition Node, string Former, string Next, ClusterDefinition Definition, byte[] Key)
+    NodeDefinition Node,
+    string Former,
+    string Next,
+    ClusterDefinition Definition,
+    byte[] Key
+)
 {
     /// <exception cref="JoinRefusedException">The host cannot become a node.</exception>
     public static JoinPlan Of(ClusterState state, string file, NewNode guest, byte[] key)
     {
-        if (guest.WhyNot() is { } fault) throw new JoinRefusedException(fault);
+        if (guest.WhyNot() is { } fault)
+            throw new JoinRefusedException(fault);
         var present = state.Definition!;
         if (present.NodeOf(guest.Hostname) is { } listed)
         {
@@ -32,7 +38,8 @@ internal sealed record JoinPlan(
             throw new JoinRefusedException($"the cluster has a node {guest.Id()}; give another name with --name");
         var next = guest.AddTo(file);
         var (command, whyNot) = OperatorCommands.Read("", Apply(next));
-        if (command is not null) whyNot = [.. Decider.Decide(state, command).Refusals.Select(r => r.Sentence)];
+        if (command is not null)
+            whyNot = [.. Decider.Decide(state, command).Refusals.Select(r => r.Sentence)];
         if (!whyNot.IsEmpty)
             throw new JoinRefusedException($"cm.cfg cannot be applied with {guest.Id()}: {string.Join("; ", whyNot)}");
         var definition = CmConfigReader.Read(next).Definition!;

@@ -26,23 +26,30 @@ internal sealed partial class Reception(Admission admission, TimeProvider clock,
     private readonly Lock _lock = new();
 
     public async Task<ControlAnswer?> InviteAsync(
-        ControlCall call, NodeInviteRequest request, CancellationToken cancellationToken)
+        ControlCall call,
+        NodeInviteRequest request,
+        CancellationToken cancellationToken
+    )
     {
         var life = (request.Until - request.SentAt) ?? InvitationToken.LifeMax;
         if (life <= TimeSpan.Zero || life > InvitationToken.LifeMax)
         {
             return ControlAnswer.Refused(
                 $"an invitation lasts at most {InvitationToken.LifeMax.TotalMinutes} minutes",
-                "give a shorter time with --for", ControlRoutes.Usage);
+                "give a shorter time with --for",
+                ControlRoutes.Usage
+            );
         }
         try
         {
             var endPoint = admission.EndPoint();
-            lock (_lock) CheckRoom();
+            lock (_lock)
+                CheckRoom();
             var what = $"invites a new host for {life.TotalSeconds:0} s, by {OperatorCommands.By(call.Actor, null)}";
             await admission.ReportAsync(call.Actor, JoinNews.Invited, "", what, cancellationToken);
             var pin = InvitationToken.PinOf(
-                _certificate.Value.TargetCertificate.PublicKey.ExportSubjectPublicKeyInfo());
+                _certificate.Value.TargetCertificate.PublicKey.ExportSubjectPublicKeyInfo()
+            );
             var address = endPoint.Port == ConfigDefaults.Port ? $"{endPoint.Address}" : $"{endPoint}";
             lock (_lock)
             {
@@ -63,21 +70,29 @@ internal sealed partial class Reception(Admission admission, TimeProvider clock,
     {
         lock (_lock)
         {
-            if (_invitations.OpenCount == 0) return false;
+            if (_invitations.OpenCount == 0)
+                return false;
         }
         try
         {
             var from = (IPEndPoint)socket.RemoteEndPoint!;
             await using var tls = new SslStream(new NetworkStream(socket));
             var request = await ReadAsync(socket, tls, cancellationToken);
-            if (await AnswerAsync(request, from, cancellationToken) is not { } answer) return false;
+            if (await AnswerAsync(request, from, cancellationToken) is not { } answer)
+                return false;
             using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
             timeout.CancelAfter(GuestWire.Timeout);
             await GuestWire.WriteAsync(tls, answer, ControlJson.Default.GuestAnswer, timeout.Token);
             return true;
         }
-        catch (Exception e) when (e is IOException or SocketException or AuthenticationException
-            or OperationCanceledException or ObjectDisposedException)
+        catch (Exception e)
+            when (e
+                    is IOException
+                        or SocketException
+                        or AuthenticationException
+                        or OperationCanceledException
+                        or ObjectDisposedException
+            )
         {
             LogBroken(e.Message);
             return false;
@@ -88,8 +103,10 @@ internal sealed partial class Reception(Admission admission, TimeProvider clock,
     private static SslStreamCertificateContext NewCertificate()
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        var certificate = new CertificateRequest("CN=drcm", key, HashAlgorithmName.SHA256)
-            .CreateSelfSigned(DateTimeOffset.UnixEpoch, DateTimeOffset.UnixEpoch.AddYears(1000));
+        var certificate = new CertificateRequest("CN=drcm", key, HashAlgorithmName.SHA256).CreateSelfSigned(
+            DateTimeOffset.UnixEpoch,
+            DateTimeOffset.UnixEpoch.AddYears(1000)
+        );
         return SslStreamCertificateContext.Create(certificate, additionalCertificates: null, offline: true);
     }
 
@@ -112,7 +129,11 @@ internal sealed partial class Reception(Admission admission, TimeProvider clock,
         };
         await tls.AuthenticateAsServerAsync(options, timeout.Token);
         return await GuestWire.ReadAsync(
-            tls, ControlJson.Default.GuestRequest, GuestWire.RequestBytesMax, timeout.Token);
+            tls,
+            ControlJson.Default.GuestRequest,
+            GuestWire.RequestBytesMax,
+            timeout.Token
+        );
     }
 
     /// <summary>Judges the token, and does the step.</summary>
@@ -129,7 +150,8 @@ internal sealed partial class Reception(Admission admission, TimeProvider clock,
             // The host has lost the answer. It gets the same one, also if the invitation has ended since.
             if (request.Step == GuestStep.Add && ticket is { Adding: { } adding } && ticket.Host == host)
                 answer = adding;
-            else if (_invitations.OpenCount == 0) return null;
+            else if (_invitations.OpenCount == 0)
+                return null;
             else if ((notRoot ?? _invitations.WhyNot(ticket, host)) is { } why)
             {
                 var isLast = _invitations.CountWrong();
@@ -137,7 +159,8 @@ internal sealed partial class Reception(Admission admission, TimeProvider clock,
             }
             else if (request.Step == GuestStep.Add)
                 answer = ticket!.Adding = Task.Run(() => AddAsync(ticket, stop), stop);
-            else answer = Task.Run(() => FetchAsync(ticket!, host, request, from, stop), stop);
+            else
+                answer = Task.Run(() => FetchAsync(ticket!, host, request, from, stop), stop);
         }
         try
         {
@@ -156,7 +179,12 @@ internal sealed partial class Reception(Admission admission, TimeProvider clock,
         try
         {
             await admission.ReportAsync(
-                admission.Actor, JoinNews.Refused, from, $"refuses the host at {from}: its token {why}{end}", stop);
+                admission.Actor,
+                JoinNews.Refused,
+                from,
+                $"refuses the host at {from}: its token {why}{end}",
+                stop
+            );
         }
         catch (JoinRefusedException)
         {
@@ -166,21 +194,32 @@ internal sealed partial class Reception(Admission admission, TimeProvider clock,
     }
 
     private async Task<GuestAnswer> FetchAsync(
-        Ticket ticket, string host, GuestRequest request, string from, CancellationToken stop)
+        Ticket ticket,
+        string host,
+        GuestRequest request,
+        string from,
+        CancellationToken stop
+    )
     {
         var (plan, offer) = admission.Prepare(request, _invitations.Remaining(ticket));
         lock (_lock)
         {
             // Another host may have come with the same token since it was judged.
-            if (_invitations.WhyNot(ticket, host) is { } why) throw new JoinRefusedException($"the token {why}");
+            if (_invitations.WhyNot(ticket, host) is { } why)
+                throw new JoinRefusedException($"the token {why}");
             if (ticket.Adding is { IsCompleted: false })
                 throw new JoinRefusedException("the cluster still waits for the last attempt; repeat this in a minute");
             (ticket.Host, ticket.Adding) = (host, null);
         }
         await admission.ReportAsync(
-            ticket.Actor, JoinNews.Admitted, from,
-            $"gives the auth key to {request.Node.Hostname} at {from}, which is to become {plan.Node.Id}", stop);
-        lock (_lock) ticket.Plan = plan;
+            ticket.Actor,
+            JoinNews.Admitted,
+            from,
+            $"gives the auth key to {request.Node.Hostname} at {from}, which is to become {plan.Node.Id}",
+            stop
+        );
+        lock (_lock)
+            ticket.Plan = plan;
         return new GuestAnswer(Offer: offer);
     }
 
@@ -188,7 +227,8 @@ internal sealed partial class Reception(Admission admission, TimeProvider clock,
     {
         var plan = ticket.Plan ?? throw new JoinRefusedException("the host has no key yet; repeat the command");
         await admission.AddAsync(ticket.Actor, plan, stop);
-        lock (_lock) ticket.IsUsed = true;
+        lock (_lock)
+            ticket.IsUsed = true;
         return new GuestAnswer();
     }
 

@@ -12,7 +12,12 @@ namespace Drcm.Node.Service.Postgres;
 /// <param name="Problems">Why it cannot, each with the remedy.</param>
 /// <param name="Restarts">Settings for which it restarts.</param>
 internal sealed record DatabaseInspection(
-    ImmutableArray<string> Problems, int Timeline, ImmutableArray<string> Restarts, string Unit, PostgresNeeds Needs)
+    ImmutableArray<string> Problems,
+    int Timeline,
+    ImmutableArray<string> Restarts,
+    string Unit,
+    PostgresNeeds Needs
+)
 {
     private static readonly string Question = $"""
         select pg_is_in_recovery(), (select sum(pg_database_size(oid))::bigint from pg_database),
@@ -35,40 +40,73 @@ internal sealed record DatabaseInspection(
     /// <param name="nodes">How many nodes have a copy.</param>
     /// <exception cref="DatabaseException">There is no PostgreSQL, or it does not answer.</exception>
     public static async Task<DatabaseInspection> TakeAsync(
-        string self, PostgresDefinition row, string address, ImmutableArray<ClientAddress> clients, int nodes,
-        CancellationToken cancellationToken)
+        string self,
+        PostgresDefinition row,
+        string address,
+        ImmutableArray<ClientAddress> clients,
+        int nodes,
+        CancellationToken cancellationToken
+    )
     {
         var files = await new DatabaseSearch().FindAsync(row.Cluster, cancellationToken);
         if (Postmaster.Of(files) is not { } server)
-            throw new DatabaseException($"PostgreSQL {row.Cluster} does not run on {self}; start it as before (after systemctl unmask, if drcm has run it), then repeat the command");
+            throw new DatabaseException(
+                $"PostgreSQL {row.Cluster} does not run on {self}; start it as before (after systemctl unmask, if drcm has run it), then repeat the command"
+            );
         await using var session = await OpenAsync(server, files, cancellationToken);
         var facts = (await session.AskAsync(Question, cancellationToken))[0];
         var problems = (await SettingFaults.FindAsync(session, address, nodes, cancellationToken))
-            .Select(problem => problem.Text).ToList();
+            .Select(problem => problem.Text)
+            .ToList();
         if ((await ListenAddresses.OfAsync(session, cancellationToken))?.WhyNoClients(clients) is { } deaf)
             problems.Add(deaf);
         if (row.Tls != ReplicationTls.Prefer && await session.OneAsync("show ssl", cancellationToken) == "off")
             problems.Add(OwnTls.Off);
         var timeline = int.Parse(facts[2]!, NumberStyles.HexNumber, CultureInfo.InvariantCulture);
-        problems.AddRange(facts[0] == "t"
-            ? [$"PostgreSQL on {self} is a replica; run the command on the node of its primary. If drcm has run the primary here, stop it, remove {files.StandbySignal}, and start it"]
-            : LeftOvers(files, timeline));
-        if (await NodeRole.WhyNotFreeAsync(session, cancellationToken) is { } taken) problems.Add(taken);
+        problems.AddRange(
+            facts[0] == "t"
+                ?
+                [
+                    $"PostgreSQL on {self} is a replica; run the command on the node of its primary. If drcm has run the primary here, stop it, remove {files.StandbySignal}, and start it",
+                ]
+                : LeftOvers(files, timeline)
+        );
+        if (await NodeRole.WhyNotFreeAsync(session, cancellationToken) is { } taken)
+            problems.Add(taken);
         if (server.Manager() is { } manager)
-            problems.Add($"{manager} manages PostgreSQL here, and would start it again; stop and disable it first, and start PostgreSQL without it");
+            problems.Add(
+                $"{manager} manages PostgreSQL here, and would start it again; stop and disable it first, and start PostgreSQL without it"
+            );
         return new DatabaseInspection(
-            [.. problems], timeline, [.. facts[5]!.Split(' ')], server.Unit() ?? "",
+            [.. problems],
+            timeline,
+            [.. facts[5]!.Split(' ')],
+            server.Unit() ?? "",
             new PostgresNeeds(
-                self, row.Cluster, files.Version, server.Port, long.Parse(facts[1]!, CultureInfo.InvariantCulture), facts[3]!,
-                [.. facts[4]!.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)])
+                self,
+                row.Cluster,
+                files.Version,
+                server.Port,
+                long.Parse(facts[1]!, CultureInfo.InvariantCulture),
+                facts[3]!,
+                [.. facts[4]!.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)]
+            )
             {
                 Minimums = [.. facts[6]!.Split(',')],
                 Locales = [.. facts[7]!.Split(',')],
                 Access = HostDifferences.NeededAccess(files),
-            })
+            }
+        )
         {
             Tablespaces = await Tablespace.OfAsync(session, cancellationToken),
-            Warnings = facts[0] == "t" ? [] : [.. await InitWarnings.FindAsync(server, files, session, cancellationToken), .. InitWarnings.OfMounts(self, files)],
+            Warnings =
+                facts[0] == "t"
+                    ? []
+                    :
+                    [
+                        .. await InitWarnings.FindAsync(server, files, session, cancellationToken),
+                        .. InitWarnings.OfMounts(self, files),
+                    ],
         };
     }
 
@@ -84,7 +122,11 @@ internal sealed record DatabaseInspection(
         }
     }
 
-    private static async Task<DatabaseSession> OpenAsync(Postmaster server, DatabaseFiles files, CancellationToken cancellationToken)
+    private static async Task<DatabaseSession> OpenAsync(
+        Postmaster server,
+        DatabaseFiles files,
+        CancellationToken cancellationToken
+    )
     {
         try
         {
@@ -94,7 +136,9 @@ internal sealed record DatabaseInspection(
         {
             throw new DatabaseException(
                 $"{e.Message}; drcm needs the database postgres, and a superuser {files.Owner.Name} that logs in by peer on the socket "
-                + $"(CREATE ROLE \"{files.Owner.Name}\" SUPERUSER LOGIN)", e);
+                    + $"(CREATE ROLE \"{files.Owner.Name}\" SUPERUSER LOGIN)",
+                e
+            );
         }
     }
 }

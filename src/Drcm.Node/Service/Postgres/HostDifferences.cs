@@ -20,8 +20,13 @@ internal sealed class HostDifferences(NodeId self, PostgresNeeds needs)
     /// <summary>Lines for replication name other nodes. Options may have a password.</summary>
     public static IEnumerable<string> AccessOf(DatabaseFiles files) =>
         from line in files.Owner.TextOf(files.Access).Split('\n')
-        let words = line.Split('#')[0].Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries).TakeWhile(w => !w.Contains('=', StringComparison.Ordinal)).ToArray()
-        where words is [var type, not "replication", _, _, ..] && (type == "local" || type.StartsWith("host", StringComparison.Ordinal))
+        let words = line.Split('#')[0]
+            .Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries)
+            .TakeWhile(w => !w.Contains('=', StringComparison.Ordinal))
+            .ToArray()
+        where
+            words is [var type, not "replication", _, _, ..]
+            && (type == "local" || type.StartsWith("host", StringComparison.Ordinal))
         select string.Join(' ', words);
 
     /// <summary>For <see cref="PostgresNeeds.Access"/>.</summary>
@@ -30,9 +35,11 @@ internal sealed class HostDifferences(NodeId self, PostgresNeeds needs)
     /// <summary>A sentence; null: nothing is missing, or the copy brings the file.</summary>
     public string? OfAccess(DatabaseFiles files, bool isReplica)
     {
-        if (!isReplica && files.Access.StartsWith($"{files.Data}/", StringComparison.Ordinal)) return null;
+        if (!isReplica && files.Access.StartsWith($"{files.Data}/", StringComparison.Ordinal))
+            return null;
         string[] lacking = [.. needs.Access.Except(AccessOf(files), StringComparer.Ordinal)];
-        return lacking.Length == 0 ? null
+        return lacking.Length == 0
+            ? null
             : $"{files.Access} on {self} lacks lines of {needs.Node}, so clients may be locked out after a takeover: {string.Join("; ", lacking.Take(ShownMax))}"
                 + $"{(lacking.Length > ShownMax ? $" and {lacking.Length - ShownMax} more" : "")}. Copy the file from {needs.Node}";
     }
@@ -41,15 +48,26 @@ internal sealed class HostDifferences(NodeId self, PostgresNeeds needs)
     public async Task<string?> OfLocalesAsync(CancellationToken cancellationToken)
     {
         string[] needed = [.. needs.Locales.Where(l => l.Split('.')[0] is not ("C" or "POSIX"))];
-        if (needed.Length == 0) return null;
+        if (needed.Length == 0)
+            return null;
         try
         {
             // The whole list of a host with all locales is longer than the output that is kept.
             var installed = await DatabasePrograms.RunHereAsync(
-                ["sh", "-c", "all=$(locale -a) && for l; do echo \"$all\" | grep -iF -- \"$l\"; done; test -n \"$all\"", "sh", .. needed.Select(l => l.Split('.', '@')[0]).Distinct()],
-                Timeout, cancellationToken);
+                [
+                    "sh",
+                    "-c",
+                    "all=$(locale -a) && for l; do echo \"$all\" | grep -iF -- \"$l\"; done; test -n \"$all\"",
+                    "sh",
+                    .. needed.Select(l => l.Split('.', '@')[0]).Distinct(),
+                ],
+                Timeout,
+                cancellationToken
+            );
             string[] lacking = [.. needed.ExceptBy(installed.Split('\n').Select(Plain), Plain)];
-            return lacking.Length == 0 ? null : $"Databases with the locale {string.Join(" or ", lacking)} cannot be opened on {self}. Install it there";
+            return lacking.Length == 0
+                ? null
+                : $"Databases with the locale {string.Join(" or ", lacking)} cannot be opened on {self}. Install it there";
         }
         catch (DatabaseException)
         {
@@ -58,5 +76,6 @@ internal sealed class HostDifferences(NodeId self, PostgresNeeds needs)
     }
 
     /// <summary>The C library takes <c>de_DE.UTF-8</c> for <c>de_DE.utf8</c>.</summary>
-    private static string Plain(string locale) => locale.Replace("-", "", StringComparison.Ordinal).Trim().ToUpperInvariant();
+    private static string Plain(string locale) =>
+        locale.Replace("-", "", StringComparison.Ordinal).Trim().ToUpperInvariant();
 }

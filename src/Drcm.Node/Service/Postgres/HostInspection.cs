@@ -15,13 +15,19 @@ internal sealed class HostInspection(NodeId self, PostgresNeeds needs, string de
     public async Task<PostgresHost> RunAsync(CancellationToken cancellationToken)
     {
         var differences = new HostDifferences(self, needs);
-        var host = new PostgresHost(self.Value, "") { Warnings = await differences.OfLocalesAsync(cancellationToken) is { } locales ? [locales] : [] };
+        var host = new PostgresHost(self.Value, "")
+        {
+            Warnings = await differences.OfLocalesAsync(cancellationToken) is { } locales ? [locales] : [],
+        };
         try
         {
             if (await EmptyCluster.OfAsync(needs.Cluster, cancellationToken, debian) is { } missing)
             {
                 _ = DatabaseSearch.ProgramsOf(missing.Version);
-                return host with { Problem = VersionProblem(missing.Version) ?? NewPortProblem() ?? TakenPortProblem(missing) ?? "" };
+                return host with
+                {
+                    Problem = VersionProblem(missing.Version) ?? NewPortProblem() ?? TakenPortProblem(missing) ?? "",
+                };
             }
             var files = await new DatabaseSearch(debian).FindAsync(needs.Cluster, cancellationToken);
             var (control, hasUserData) = (ControlFile.Of(files), StoredData.HasUserData(files));
@@ -35,9 +41,14 @@ internal sealed class HostInspection(NodeId self, PostgresNeeds needs, string de
                 // The empty clusters of cloned hosts have the same identifier, too.
                 WasPrimary = hasUserData && !control.IsReplica && $"{control.System}" == needs.System,
             };
-            if (differences.OfAccess(files, host.IsReplica) is { } access) host = host with { Warnings = host.Warnings.Add(access) };
-            if (host.IsReplica) host = host with { Warnings = [.. host.Warnings, .. InitWarnings.OfMounts(self.Value, files)] };
-            return host with { Problem = ProblemOf(files, host) ?? await LowProblemAsync(files, cancellationToken) ?? "" };
+            if (differences.OfAccess(files, host.IsReplica) is { } access)
+                host = host with { Warnings = host.Warnings.Add(access) };
+            if (host.IsReplica)
+                host = host with { Warnings = [.. host.Warnings, .. InitWarnings.OfMounts(self.Value, files)] };
+            return host with
+            {
+                Problem = ProblemOf(files, host) ?? await LowProblemAsync(files, cancellationToken) ?? "",
+            };
         }
         catch (DatabaseException e)
         {
@@ -45,12 +56,16 @@ internal sealed class HostInspection(NodeId self, PostgresNeeds needs, string de
         }
     }
 
-    public static long SizeOf(string directory) => BestEffort.Read(
-        () => new DirectoryInfo(directory).EnumerateFiles("*", SearchOption.AllDirectories).Sum(f => f.Length), 0);
+    public static long SizeOf(string directory) =>
+        BestEffort.Read(
+            () => new DirectoryInfo(directory).EnumerateFiles("*", SearchOption.AllDirectories).Sum(f => f.Length),
+            0
+        );
 
     private string? ProblemOf(DatabaseFiles files, PostgresHost host)
     {
-        if (VersionProblem(files.Version) is { } version) return version;
+        if (VersionProblem(files.Version) is { } version)
+            return version;
         if (Postmaster.Of(files)?.Manager() is { } manager)
             return $"{manager} manages its PostgreSQL, and would start it again; stop and disable {manager} there";
         if (files.Port != needs.Port)
@@ -66,28 +81,42 @@ internal sealed class HostInspection(NodeId self, PostgresNeeds needs, string de
         var low = new List<string>();
         foreach (var minimum in needs.Minimums.Select(m => m.Split('=')))
         {
-            var own = await DatabasePrograms.ReadSettingAsync(files.Programs, files.Settings, minimum[0], cancellationToken, files.Owner);
-            if (int.Parse(own, CultureInfo.InvariantCulture) < int.Parse(minimum[1], CultureInfo.InvariantCulture)) low.Add($"{minimum[0]} = {minimum[1]}");
+            var own = await DatabasePrograms.ReadSettingAsync(
+                files.Programs,
+                files.Settings,
+                minimum[0],
+                cancellationToken,
+                files.Owner
+            );
+            if (int.Parse(own, CultureInfo.InvariantCulture) < int.Parse(minimum[1], CultureInfo.InvariantCulture))
+                low.Add($"{minimum[0]} = {minimum[1]}");
         }
-        return low.Count == 0 ? null : $"a replica needs at least the values of {needs.Node}; set {string.Join(", ", low)} in {files.Settings}";
+        return low.Count == 0
+            ? null
+            : $"a replica needs at least the values of {needs.Node}; set {string.Join(", ", low)} in {files.Settings}";
     }
 
     /// <summary>The first copy brings the other settings, but it needs the port before.</summary>
-    private string? NewPortProblem() => needs.Port == PortDefault
-        ? null
-        : $"a new PostgreSQL there would have port {PortDefault}, and that of {needs.Node} is {needs.Port}; create {needs.Cluster} there, with port {needs.Port}";
+    private string? NewPortProblem() =>
+        needs.Port == PortDefault
+            ? null
+            : $"a new PostgreSQL there would have port {PortDefault}, and that of {needs.Node} is {needs.Port}; create {needs.Cluster} there, with port {needs.Port}";
 
     /// <summary>Debian gives a new cluster the first port that no other one has, also if that is stopped.</summary>
-    private string? TakenPortProblem(EmptyCluster missing) => missing.Data.Length == 0 && DebianClusters.WithPort(needs.Port, debian) is { } other
-        ? $"its cluster {other} has port {needs.Port}, so a new one would get another port; remove it with pg_dropcluster {other.Replace('/', ' ')}, or give it another port"
-        : null;
+    private string? TakenPortProblem(EmptyCluster missing) =>
+        missing.Data.Length == 0 && DebianClusters.WithPort(needs.Port, debian) is { } other
+            ? $"its cluster {other} has port {needs.Port}, so a new one would get another port; remove it with pg_dropcluster {other.Replace('/', ' ')}, or give it another port"
+            : null;
 
-    private string? VersionProblem(int version) => version == needs.Version
-        ? null
-        : $"it has PostgreSQL {version}, and {needs.Node} has {needs.Version}; install the same major version, and name it in cm.cfg";
+    private string? VersionProblem(int version) =>
+        version == needs.Version
+            ? null
+            : $"it has PostgreSQL {version}, and {needs.Node} has {needs.Version}; install the same major version, and name it in cm.cfg";
 
     /// <summary>Beside the programs on Debian and in the packages of PostgreSQL, elsewhere on Red Hat.</summary>
     private static bool HasLibrary(DatabaseFiles files, string library) =>
         library.Contains('/', StringComparison.Ordinal)
-        || new[] { Path.Combine(files.Programs, "../lib"), "/usr/lib64/pgsql", "/usr/lib/pgsql" }.Any(d => File.Exists(Path.Combine(d, $"{library}.so")));
+        || new[] { Path.Combine(files.Programs, "../lib"), "/usr/lib64/pgsql", "/usr/lib/pgsql" }.Any(d =>
+            File.Exists(Path.Combine(d, $"{library}.so"))
+        );
 }

@@ -19,8 +19,11 @@ namespace Drcm.Node.Service.Postgres;
 /// promotion in the log makes the nodes do the rest.</summary>
 internal sealed class InitHandler
 {
-    private static readonly PeerCall<PostgresNeeds, PostgresHost> Call =
-        new(PeerKind.DatabaseInit, ControlJson.Default.PostgresNeeds, ControlJson.Default.PostgresHost);
+    private static readonly PeerCall<PostgresNeeds, PostgresHost> Call = new(
+        PeerKind.DatabaseInit,
+        ControlJson.Default.PostgresNeeds,
+        ControlJson.Default.PostgresHost
+    );
 
     private readonly NodeId _self;
     private readonly IPeerRequests _peers;
@@ -32,7 +35,8 @@ internal sealed class InitHandler
     {
         (_self, _peers, _loop, _copies, _commands) = (self, peers, loop, copies, commands);
         Call.Serve(peers, (_, needs, cancellationToken) =>
-            new HostInspection(_self, needs).RunAsync(cancellationToken));
+            new HostInspection(_self, needs).RunAsync(cancellationToken)
+        );
         TablespaceCheck.Serve(peers);
     }
 
@@ -46,7 +50,8 @@ internal sealed class InitHandler
     {
         var state = await StateAsync(cancellationToken);
         var (plan, own) = await PlanAsync(name, state, cancellationToken);
-        if (own is null || !plan.WhyNot.IsEmpty) return CommandAnswer.Refused(RefusalCode.NotYet, plan.WhyNot);
+        if (own is null || !plan.WhyNot.IsEmpty)
+            return CommandAnswer.Refused(RefusalCode.NotYet, plan.WhyNot);
         var copy = await CopyAsync(new ResourceId(ResourceKind.Postgres, name), cancellationToken);
         var begin = new PostgresBeginRequest(name, _self.Value, copy, own.Timeline);
         return await _commands.RunAsync(actor, begin, cancellationToken);
@@ -56,41 +61,67 @@ internal sealed class InitHandler
         _loop.AskAsync((core, _) => core.State).WaitAsync(cancellationToken);
 
     private async Task<(PostgresPlan Plan, DatabaseInspection? Own)> PlanAsync(
-        string name, ClusterState state, CancellationToken cancellationToken)
+        string name,
+        ClusterState state,
+        CancellationToken cancellationToken
+    )
     {
         var id = new ResourceId(ResourceKind.Postgres, name);
         var plan = new PostgresPlan(_self.Value, id.ToString(), [], 0, [], "", []);
         var refused = Decider.Decide(state, new BeginDatabase(name, _self, "", 1)).Refusals;
-        if (!refused.IsEmpty) return (plan with { WhyNot = [.. refused.Select(r => r.Sentence)] }, null);
+        if (!refused.IsEmpty)
+            return (plan with { WhyNot = [.. refused.Select(r => r.Sentence)] }, null);
         var topology = Topology.Of(state.Definition!);
         var row = (PostgresDefinition)topology.Resources[id];
         NodeDefinition[] nodes =
         [
-            .. topology.SlotsOf(id).SelectMany(s => topology.Slots[s].Candidates).Distinct().Select(c => topology.Definition.Nodes[c]),
+            .. topology
+                .SlotsOf(id)
+                .SelectMany(s => topology.Slots[s].Candidates)
+                .Distinct()
+                .Select(c => topology.Definition.Nodes[c]),
         ];
         try
         {
             var address = nodes.First(n => n.Id == _self).KeepAliveAddresses[0];
             var clients = ClientAddress.Of(topology.Definition, id);
             var own = await DatabaseInspection.TakeAsync(
-                _self.Value, row, address, clients, nodes.Length, cancellationToken);
+                _self.Value,
+                row,
+                address,
+                clients,
+                nodes.Length,
+                cancellationToken
+            );
             if (own.Tablespaces is [var first, ..] && state.Level < FeatureLevel.Fourth)
             {
-                throw new DatabaseException($"the database has a tablespace in {first.Location}, which an earlier "
-                    + "release of drcm cannot copy; first update drcm on all nodes");
+                throw new DatabaseException(
+                    $"the database has a tablespace in {first.Location}, which an earlier "
+                        + "release of drcm cannot copy; first update drcm on all nodes"
+                );
             }
             var others = await Task.WhenAll(
-                nodes.Where(n => n.Id != _self).Select(n => AskAsync(n.Id, own, cancellationToken)));
+                nodes.Where(n => n.Id != _self).Select(n => AskAsync(n.Id, own, cancellationToken))
+            );
             string[] waits = WaitingCommits.AtBeginning(row) is { } wait ? [wait] : [];
-            return (plan with
-            {
-                WhyNot = [.. own.Problems, .. others.Where(o => o.Problem.Length > 0).Select(o => $"{o.Node} cannot copy the data: {o.Problem}")],
-                Bytes = own.Needs.Bytes,
-                Restarts = own.Restarts,
-                Unit = own.Unit,
-                Warnings = [.. waits, .. own.Warnings, .. others.SelectMany(o => o.Warnings)],
-                Others = [.. others],
-            }, own);
+            return (
+                plan with
+                {
+                    WhyNot =
+                    [
+                        .. own.Problems,
+                        .. others
+                            .Where(o => o.Problem.Length > 0)
+                            .Select(o => $"{o.Node} cannot copy the data: {o.Problem}"),
+                    ],
+                    Bytes = own.Needs.Bytes,
+                    Restarts = own.Restarts,
+                    Unit = own.Unit,
+                    Warnings = [.. waits, .. own.Warnings, .. others.SelectMany(o => o.Warnings)],
+                    Others = [.. others],
+                },
+                own
+            );
         }
         catch (Exception e) when (e is DatabaseException or IOException or UnauthorizedAccessException)
         {
@@ -104,7 +135,8 @@ internal sealed class InitHandler
         {
             var inData = own.Needs with { Bytes = own.Needs.Bytes - own.Tablespaces.Sum(space => space.Bytes) };
             var host = await Call.AskAsync(_peers, node.Value, inData, cancellationToken);
-            if (own.Tablespaces.Length == 0 || host.IsReplica || host.Problem.Length > 0) return host;
+            if (own.Tablespaces.Length == 0 || host.IsReplica || host.Problem.Length > 0)
+                return host;
             var needs = new TablespaceNeeds(own.Needs.Cluster, own.Needs.Bytes, own.Tablespaces);
             var problem = await TablespaceCheck.AskAsync(_peers, node.Value, needs, cancellationToken);
             return host with { Problem = problem ?? "" };
@@ -120,7 +152,8 @@ internal sealed class InitHandler
     {
         while (true)
         {
-            if (_copies.Of(database) is { Report: { } report }) return report.Copy;
+            if (_copies.Of(database) is { Report: { } report })
+                return report.Copy;
             await Task.Delay(TimeSpan.FromMilliseconds(20), cancellationToken);
         }
     }

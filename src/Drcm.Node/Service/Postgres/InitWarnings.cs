@@ -37,21 +37,38 @@ internal static class InitWarnings
         select name || case when name = 'primary_conninfo' then '' else ' = ' || quote_literal(current_setting(name)) end
           || coalesce(' in ' || sourcefile || ':' || sourceline, ' on the command line') || ' has no effect from then on, because drcm '
           || case when is_decided then 'decides it' else 'starts PostgreSQL; put it into postgresql.conf' end
-        from (select *, name in ({string.Join(", ", OverridingSettings.Names.Select(n => $"'{n}'"))}) as is_decided from pg_settings) s
+        from (select *, name in ({string.Join(
+            ", ",
+            OverridingSettings.Names.Select(n => $"'{n}'")
+        )}) as is_decided from pg_settings) s
         where (source = 'command line' or (is_decided and setting <> '' and sourcefile is not null)) and not {Unchanged} order by name
         """;
 
     /// <exception cref="DatabaseException">The server does not answer.</exception>
     public static async Task<ImmutableArray<string>> FindAsync(
-        Postmaster server, DatabaseFiles files, DatabaseSession session, CancellationToken cancellationToken)
+        Postmaster server,
+        DatabaseFiles files,
+        DatabaseSession session,
+        CancellationToken cancellationToken
+    )
     {
         var found = ImmutableArray.CreateBuilder<string>();
         var tables = new List<string>();
-        foreach (var row in await session.AskAsync($"select datname from pg_database where datallowconn order by 1 limit {DatabasesMax}", cancellationToken))
+        foreach (
+            var row in await session.AskAsync(
+                $"select datname from pg_database where datallowconn order by 1 limit {DatabasesMax}",
+                cancellationToken
+            )
+        )
         {
             try
             {
-                await using var inner = await DatabaseSession.OpenAsync(server, files.Owner, cancellationToken, row[0]!);
+                await using var inner = await DatabaseSession.OpenAsync(
+                    server,
+                    files.Owner,
+                    cancellationToken,
+                    row[0]!
+                );
                 tables.AddRange((await inner.AskAsync(Unlogged, cancellationToken)).Select(table => table[0]!));
             }
             catch (DatabaseException e)
@@ -63,15 +80,19 @@ internal static class InitWarnings
         {
             found.Add(
                 $"UNLOGGED TABLES ARE EMPTIED, now and at each move or takeover: {string.Join(", ", tables.Take(TablesMax))}"
-                + $"{(tables.Count > TablesMax ? $" and {tables.Count - TablesMax} more" : "")}. To keep their rows, first run ALTER TABLE … SET LOGGED");
+                    + $"{(tables.Count > TablesMax ? $" and {tables.Count - TablesMax} more" : "")}. To keep their rows, first run ALTER TABLE … SET LOGGED"
+            );
         }
-        foreach (var question in (string[])[Overridden, Slots]) found.AddRange((await session.AskAsync(question, cancellationToken)).Select(row => row[0]!));
+        foreach (var question in (string[])[Overridden, Slots])
+            found.AddRange((await session.AskAsync(question, cancellationToken)).Select(row => row[0]!));
         var clauses = (await SettingFaults.OfCommitsAsync(session, cancellationToken)).Select(problem => problem.Text);
         found.AddRange(clauses.Concat(UnreadableFiles.Find(files)).Select(c => char.ToUpperInvariant(c[0]) + c[1..]));
         if (await session.OneAsync("show data_directory", cancellationToken) is { } path && path != files.Data)
         {
-            found.Add($"PostgreSQL will run with the path {files.Data} instead of {path}. "
-                + "If you use pgBackRest, change pg1-path to that, or each backup fails");
+            found.Add(
+                $"PostgreSQL will run with the path {files.Data} instead of {path}. "
+                    + "If you use pgBackRest, change pg1-path to that, or each backup fails"
+            );
         }
         found.AddRange(new ServerEnvironment(files).Ending(server));
         return found.ToImmutable();
@@ -79,9 +100,13 @@ internal static class InitWarnings
 
     /// <summary>For a node that keeps its data at the beginning. It needs a rewind or a new copy only after a failure.</summary>
     /// <exception cref="DatabaseException">The WAL is missing.</exception>
-    public static string[] OfMounts(string node, DatabaseFiles files) => BaseBackup.WhyNotExchangeable(files) is not { } why
-        ? []
+    public static string[] OfMounts(string node, DatabaseFiles files) =>
+        BaseBackup.WhyNotExchangeable(files) is not { } why ? []
         : BestEffort.Read(() => PgRewind.WhyNotSafe(files), null) is { } rewind
-            ? [$"After a crash as the primary, {node} cannot return by itself: {rewind}", $"{node} cannot get a new copy: {why}"]
-            : [$"{node} cannot return by itself if it is away for long, or if a rewind fails: {why}"];
+            ?
+            [
+                $"After a crash as the primary, {node} cannot return by itself: {rewind}",
+                $"{node} cannot get a new copy: {why}",
+            ]
+        : [$"{node} cannot return by itself if it is away for long, or if a rewind fails: {why}"];
 }

@@ -20,8 +20,11 @@ namespace Drcm.Node.Service.Postgres;
 /// </summary>
 internal sealed class OtherDataHandler
 {
-    private static readonly PeerCall<DataQuestion, DataAnswer> Call =
-        new(PeerKind.DatabaseOtherData, OtherDataJson.Default.DataQuestion, OtherDataJson.Default.DataAnswer);
+    private static readonly PeerCall<DataQuestion, DataAnswer> Call = new(
+        PeerKind.DatabaseOtherData,
+        OtherDataJson.Default.DataQuestion,
+        OtherDataJson.Default.DataAnswer
+    );
 
     private readonly NodeId _self;
     private readonly IPeerRequests _peers;
@@ -30,7 +33,11 @@ internal sealed class OtherDataHandler
 
     /// <param name="refuses">Whether this node refuses to copy the database with that nickname.</param>
     public OtherDataHandler(
-        NodeId self, IPeerRequests peers, Func<string, Agreement> agreementOf, Func<string, bool> refuses)
+        NodeId self,
+        IPeerRequests peers,
+        Func<string, Agreement> agreementOf,
+        Func<string, bool> refuses
+    )
     {
         (_self, _peers, _agreementOf, _refuses) = (self, peers, agreementOf, refuses);
         Call.Serve(peers, (_, question, stop) => AnswerAsync(question, stop));
@@ -39,17 +46,24 @@ internal sealed class OtherDataHandler
     /// <summary>With a file: a warning for each node that it adds to a database, and that will not copy it. Otherwise:
     /// what the named node has, if it refuses.</summary>
     public async Task<PostgresPlan> FindAsync(
-        ClusterState state, PostgresOtherDataRequest request, CancellationToken cancellationToken)
+        ClusterState state,
+        PostgresOtherDataRequest request,
+        CancellationToken cancellationToken
+    )
     {
         var plan = new PostgresPlan(_self.Value, "", [], 0, [], "", []);
         if (request.ConfigText is { } file)
         {
             var warnings = await Task.WhenAll(
-                Added(state, file).Select(added => WarningAsync(state, added.Row, added.Node, cancellationToken)));
+                Added(state, file).Select(added => WarningAsync(state, added.Row, added.Node, cancellationToken))
+            );
             return plan with { Warnings = [.. warnings.OfType<string>()] };
         }
-        if (RowOf(state, request.Nickname) is not { } row || request.Node is not { } node
-            || await AskAsync(node, new(row.Id.Nickname, row.Cluster), cancellationToken) is not { Refuses: true } has)
+        if (
+            RowOf(state, request.Nickname) is not { } row
+            || request.Node is not { } node
+            || await AskAsync(node, new(row.Id.Nickname, row.Cluster), cancellationToken) is not { Refuses: true } has
+        )
             return plan;
         var host = new PostgresHost(node, "", has.Directory, has.Bytes, HasUserData: true) { DataName = has.DataName };
         return plan with { Database = row.Id.ToString(), Others = [host] };
@@ -57,7 +71,11 @@ internal sealed class OtherDataHandler
 
     /// <param name="actor"><c>operator:NAME</c>.</param>
     public async Task<CommandAnswer> AgreeAsync(
-        ClusterState state, string actor, PostgresAgreeRequest request, CancellationToken cancellationToken)
+        ClusterState state,
+        string actor,
+        PostgresAgreeRequest request,
+        CancellationToken cancellationToken
+    )
     {
         if (RowOf(state, request.Nickname) is not { } row || request is not { Node: { } node, DataName: { } data })
             return CommandAnswer.Refused(RefusalCode.Invalid, "the request names no database, no node or no data");
@@ -80,28 +98,38 @@ internal sealed class OtherDataHandler
     private static IEnumerable<(PostgresDefinition Row, NodeId Node)> Added(ClusterState state, string file) =>
         state.Definition is { } now && CmConfigReader.Read(file).Definition is { } next
             ? from row in next.Resources.OfType<PostgresDefinition>()
-              where state.Databases.ContainsKey(row.Id.Nickname)
-              from node in next.Nodes
-              where ReleaseRules.MayRun(node, row.Id)
-                  && now.Nodes.Any(former => former.Id == node.Id && !ReleaseRules.MayRun(former, row.Id))
-              select (row, node.Id)
+            where state.Databases.ContainsKey(row.Id.Nickname)
+            from node in next.Nodes
+            where
+                ReleaseRules.MayRun(node, row.Id)
+                && now.Nodes.Any(former => former.Id == node.Id && !ReleaseRules.MayRun(former, row.Id))
+            select (row, node.Id)
             : [];
 
     private async Task<string?> WarningAsync(
-        ClusterState state, PostgresDefinition row, NodeId node, CancellationToken cancellationToken)
+        ClusterState state,
+        PostgresDefinition row,
+        NodeId node,
+        CancellationToken cancellationToken
+    )
     {
         var question = new DataQuestion(row.Id.Nickname, row.Cluster);
         var isUp = state.Nodes.GetValueOrDefault(node)?.Status == NodeStatus.Up;
         if (!isUp || await AskAsync(node.Value, question, cancellationToken) is not { } has)
         {
-            return state.Level >= FeatureLevel.Fifth ? null
+            return state.Level >= FeatureLevel.Fifth
+                ? null
                 : $"{node} does not say what it has in {row.Cluster}. With an earlier release of drcm, it stops and "
                     + "replaces any other databases there, and deletes them after 7 days.";
         }
-        if (has.DataName.Length == 0) return null;
+        if (has.DataName.Length == 0)
+            return null;
         var primary = state.Databases[row.Id.Nickname].Last.Node.Value;
-        if (has.MayBeCopy && (await AskAsync(primary, question, cancellationToken))?.Identifier is var system
-            && (system is null || system == has.Identifier))
+        if (
+            has.MayBeCopy
+            && (await AskAsync(primary, question, cancellationToken))?.Identifier is var system
+            && (system is null || system == has.Identifier)
+        )
             return null;
         return $"{node} has other databases ({Words.Size(has.Bytes)}) in {has.Directory}. It leaves them alone, and is "
             + $"no replica of {row.Id} until you run: drcm postgres reinit {ShellWords.Quoted(row.Id.Nickname)} {node}";
@@ -128,10 +156,16 @@ internal sealed class OtherDataHandler
         {
             var files = await new DatabaseSearch().FindAsync(question.Cluster, cancellationToken);
             var (name, control) = (Agreement.NameOf(files) ?? "", ControlFile.Of(files));
-            if (question.Yes is { } yes && yes.Data == name) _agreementOf(question.Database).Store(yes);
+            if (question.Yes is { } yes && yes.Data == name)
+                _agreementOf(question.Database).Store(yes);
             return new DataAnswer(
-                name, files.Data, HostInspection.SizeOf(Path.Combine(files.Data, "base")), $"{control.System}",
-                control.IsReplica || File.Exists(files.OwnSettings), _refuses(question.Database));
+                name,
+                files.Data,
+                HostInspection.SizeOf(Path.Combine(files.Data, "base")),
+                $"{control.System}",
+                control.IsReplica || File.Exists(files.OwnSettings),
+                _refuses(question.Database)
+            );
         }
         catch (Exception e) when (e is DatabaseException or IOException or UnauthorizedAccessException)
         {
@@ -148,8 +182,14 @@ internal sealed record DataQuestion(string Database, string Cluster, Agreed? Yes
 /// <param name="MayBeCopy">The data are a copy of a primary with the same <paramref name="Identifier"/>.</param>
 /// <param name="Refuses">The node is listed for the database, and does not copy it because of these data.</param>
 internal sealed record DataAnswer(
-    string DataName, string Directory = "", long Bytes = 0, string? Identifier = null, bool MayBeCopy = false,
-    bool Refuses = false, string? Problem = null);
+    string DataName,
+    string Directory = "",
+    long Bytes = 0,
+    string? Identifier = null,
+    bool MayBeCopy = false,
+    bool Refuses = false,
+    string? Problem = null
+);
 
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower)]
 [JsonSerializable(typeof(DataQuestion))]

@@ -15,16 +15,23 @@ internal sealed class RestartHandler(NodeId self, LocalReplicas copies)
     public async Task<CommandAnswer> RunAsync(string name, CancellationToken cancellationToken)
     {
         var id = new ResourceId(ResourceKind.Postgres, name);
-        if (copies.Of(id) is not { } copy) return CommandAnswer.Refused(RefusalCode.NotFound, $"{self} has no copy of {id}");
+        if (copies.Of(id) is not { } copy)
+            return CommandAnswer.Refused(RefusalCode.NotFound, $"{self} has no copy of {id}");
         if (copy.IsPrimary)
         {
             return CommandAnswer.Refused(
-                RefusalCode.NotYet, $"{self} has the primary of {id}; add --all, which moves it to another node");
+                RefusalCode.NotYet,
+                $"{self} has the primary of {id}; add --all, which moves it to another node"
+            );
         }
         try
         {
             await copy.RestartAsync(cancellationToken);
-            return new CommandAnswer(CommandOutcome.Committed, 0, [$"PostgreSQL on {self} has restarted, and receives all changes again."]);
+            return new CommandAnswer(
+                CommandOutcome.Committed,
+                0,
+                [$"PostgreSQL on {self} has restarted, and receives all changes again."]
+            );
         }
         catch (ReplicaException e)
         {

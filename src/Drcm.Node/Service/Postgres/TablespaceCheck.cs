@@ -10,7 +10,10 @@ namespace Drcm.Node.Service.Postgres;
 internal static class TablespaceCheck
 {
     private static readonly PeerCall<TablespaceNeeds, TablespaceAnswer> Call = new(
-        PeerKind.DatabaseTablespaces, TablespaceJson.Default.TablespaceNeeds, TablespaceJson.Default.TablespaceAnswer);
+        PeerKind.DatabaseTablespaces,
+        TablespaceJson.Default.TablespaceNeeds,
+        TablespaceJson.Default.TablespaceAnswer
+    );
 
     public static void Serve(IPeerRequests peers) =>
         Call.Serve(peers, async (_, needs, stop) => new(await WhyNotAsync(needs, stop)));
@@ -18,8 +21,11 @@ internal static class TablespaceCheck
     /// <returns>Why the node cannot copy them, with the remedy; null: it can.</returns>
     /// <exception cref="PeerUnreachableException">There was no answer.</exception>
     public static async Task<string?> AskAsync(
-        IPeerRequests peers, string node, TablespaceNeeds needs, CancellationToken cancellationToken) =>
-        (await Call.AskAsync(peers, node, needs, cancellationToken)).Problem;
+        IPeerRequests peers,
+        string node,
+        TablespaceNeeds needs,
+        CancellationToken cancellationToken
+    ) => (await Call.AskAsync(peers, node, needs, cancellationToken)).Problem;
 
     private static async Task<string?> WhyNotAsync(TablespaceNeeds needs, CancellationToken cancellationToken)
     {

@@ -13,7 +13,8 @@ internal sealed record KeyRequest(string Verb, string Fingerprint = "", KeyStep 
     public byte[] ToBytes() => JsonSerializer.SerializeToUtf8Bytes(this, KeyJson.Default.KeyRequest);
 
     public static KeyRequest Read(ReadOnlyMemory<byte> bytes) =>
-        JsonSerializer.Deserialize(bytes.Span, KeyJson.Default.KeyRequest) ?? throw new JsonException("an empty request");
+        JsonSerializer.Deserialize(bytes.Span, KeyJson.Default.KeyRequest)
+        ?? throw new JsonException("an empty request");
 }
 
 /// <param name="IsDone">The key was accepted, or the step confirmed.</param>

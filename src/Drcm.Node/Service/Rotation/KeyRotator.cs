@@ -42,7 +42,14 @@ internal sealed partial class KeyRotator
     private (LogIndex Index, TimeSpan At) _stepSeen;
     private volatile KeyProgress _progress = KeyProgress.None;
 
-    public KeyRotator(NodeId self, KeyRing ring, NodeLoop loop, IReplicatedLog log, IPeerRequests requests, ILogger<KeyRotator> logger)
+    public KeyRotator(
+        NodeId self,
+        KeyRing ring,
+        NodeLoop loop,
+        IReplicatedLog log,
+        IPeerRequests requests,
+        ILogger<KeyRotator> logger
+    )
     {
         (_self, _ring, _loop, _log, _requests, _logger) = (self, ring, loop, log, requests, logger);
         _requests.Serve(PeerKind.Key, AnswerAsync);
@@ -57,7 +64,8 @@ internal sealed partial class KeyRotator
         while (!_loop.IsRemoved)
         {
             var answer = await AskLeaderOnceAsync(new KeyRequest(verb), cancellationToken);
-            if (answer.Progress is not null || MonotonicClock.Now >= end) return answer;
+            if (answer.Progress is not null || MonotonicClock.Now >= end)
+                return answer;
             await Task.Delay(Pace, cancellationToken);
         }
         return new KeyAnswer(false, PeerDoor.NoSay(_self.Value));
@@ -77,7 +85,8 @@ internal sealed partial class KeyRotator
 
     private async Task<KeyAnswer> AskLeaderOnceAsync(KeyRequest request, CancellationToken cancellationToken)
     {
-        if (_log.Leadership.Leader is not { } leader) return new KeyAnswer(false, "no leader is known");
+        if (_log.Leadership.Leader is not { } leader)
+            return new KeyAnswer(false, "no leader is known");
         try
         {
             return KeyAnswer.Read(await _requests.AskAsync(leader, PeerKind.Key, request.ToBytes(), cancellationToken));
@@ -97,7 +106,8 @@ internal sealed partial class KeyRotator
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            if (_notKept != e.Message) LogNotKept(e.Message);
+            if (_notKept != e.Message)
+                LogNotKept(e.Message);
             _notKept = e.Message;
         }
     }
@@ -105,8 +115,10 @@ internal sealed partial class KeyRotator
     private async Task<bool> AdvanceAsync(CancellationToken cancellationToken)
     {
         KeepForLost(_loop.State);
-        if (!_log.Leadership.IsSelf) _begun = null;
-        if (_loop.State.KeyRotation is null && _begun is null) return false;
+        if (!_log.Leadership.IsSelf)
+            _begun = null;
+        if (_loop.State.KeyRotation is null && _begun is null)
+            return false;
         var seen = await _loop.AskAsync((core, now) => core.SnapshotAt(now)).WaitAsync(cancellationToken);
         if (seen.State.KeyRotation is { } rotation)
         {
@@ -120,7 +132,8 @@ internal sealed partial class KeyRotator
         }
         var step = seen.State.KeyRotation?.Step ?? KeyStep.None;
         var key = seen.State.KeyRotation is { } under ? _ring.Find(under.Fingerprint) : _begun;
-        if (key is null) return step != KeyStep.None;
+        if (key is null)
+            return step != KeyStep.None;
         await LeadAsync(seen, step, key, cancellationToken);
         return true;
     }
@@ -131,8 +144,13 @@ internal sealed partial class KeyRotator
         try
         {
             _ring.KeepForLost(_loop.State.Recovery);
-            if (_ring.Find(rotation.Fingerprint) is null && await FetchAsync(rotation.Fingerprint, cancellationToken) is { } key) _ring.Take(key);
-            if (!_ring.Has(rotation.Step, rotation.Fingerprint)) _ring.Follow(rotation.Step, rotation.Fingerprint);
+            if (
+                _ring.Find(rotation.Fingerprint) is null
+                && await FetchAsync(rotation.Fingerprint, cancellationToken) is { } key
+            )
+                _ring.Take(key);
+            if (!_ring.Has(rotation.Step, rotation.Fingerprint))
+                _ring.Follow(rotation.Step, rotation.Fingerprint);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -143,7 +161,8 @@ internal sealed partial class KeyRotator
     /// <summary>A node that came up during a rotation asks the leader for the new key while its old key is still accepted.</summary>
     private async Task<byte[]?> FetchAsync(string fingerprint, CancellationToken cancellationToken)
     {
-        if (_log.Leadership is not { Leader: { } leader, IsSelf: false }) return null;
+        if (_log.Leadership is not { Leader: { } leader, IsSelf: false })
+            return null;
         var answer = await TryAskAsync(leader, new KeyRequest("give", fingerprint), cancellationToken);
         return answer.Key is { } key && AuthKeyStore.FingerprintOf(key) == fingerprint ? key : null;
     }
@@ -152,18 +171,29 @@ internal sealed partial class KeyRotator
     {
         var fingerprint = AuthKeyStore.FingerprintOf(key);
         var definition = seen.State.Definition;
-        if (definition is null) return;
+        if (definition is null)
+            return;
         var live = Live(seen, definition);
         // A node that leaves gets no key (O22). Without one it would lose its lease, so the rotation waits for it.
-        var asked = live.Select(async node => (Node: node, Answer: IsHandedOut(step) && IsLeaving(seen.State, node)
-            ? new KeyAnswer(false, "it gets no key, and has to leave the cluster first; drcm why shows what it keeps")
-            : await AskAsync(node, step, fingerprint, key, cancellationToken)));
+        var asked = live.Select(async node =>
+            (
+                Node: node,
+                Answer: IsHandedOut(step) && IsLeaving(seen.State, node)
+                    ? new KeyAnswer(
+                        false,
+                        "it gets no key, and has to leave the cluster first; drcm why shows what it keeps"
+                    )
+                    : await AskAsync(node, step, fingerprint, key, cancellationToken)
+            )
+        );
         var answers = await Task.WhenAll(asked);
         var confirmed = answers.Where(a => a.Answer.IsDone).Select(a => a.Node).ToImmutableSortedSet();
         _progress = new KeyProgress(
-            fingerprint, step,
+            fingerprint,
+            step,
             [.. answers.Where(a => !a.Answer.IsDone).Select(a => $"{a.Node}: {a.Answer.Why}")],
-            [.. definition.Nodes.Where(n => n.IsActive && !live.Contains(n.Id)).Select(n => n.Id.Value)]);
+            [.. definition.Nodes.Where(n => n.IsActive && !live.Contains(n.Id)).Select(n => n.Id.Value)]
+        );
         if (confirmed.Count == live.Count && HasSettled(seen.State))
             await _loop.ProposeAsync(new AdvanceKeyRotation(step + 1, fingerprint, live, confirmed), cancellationToken);
     }
@@ -174,21 +204,33 @@ internal sealed partial class KeyRotator
         state.Definition?.Nodes.Any(n => n.Id == node) == false;
 
     private static ImmutableSortedSet<NodeId> Live(NodeSnapshot seen, ClusterDefinition definition) =>
-    [
-        .. seen.State.Nodes.Values.Where(n => n.Status == NodeStatus.Up).Select(n => n.Id),
-        .. definition.Nodes.Where(n => n.IsActive && seen.Heard.TryGetValue(n.Id, out var heard) && heard.Ago < definition.Timing.DeadAfter).Select(n => n.Id),
-    ];
+        [
+            .. seen.State.Nodes.Values.Where(n => n.Status == NodeStatus.Up).Select(n => n.Id),
+            .. definition
+                .Nodes.Where(n =>
+                    n.IsActive && seen.Heard.TryGetValue(n.Id, out var heard) && heard.Ago < definition.Timing.DeadAfter
+                )
+                .Select(n => n.Id),
+        ];
 
     /// <summary>Whether the pause between two steps is over. In it, datagrams that were signed before the last step are still read.</summary>
     private bool HasSettled(ClusterState state)
     {
-        if (state.KeyRotation is not { } rotation) return true;
+        if (state.KeyRotation is not { } rotation)
+            return true;
         var now = MonotonicClock.Now;
-        if (_stepSeen.Index != rotation.Since) _stepSeen = (rotation.Since, now);
+        if (_stepSeen.Index != rotation.Since)
+            _stepSeen = (rotation.Since, now);
         return now - _stepSeen.At >= Settling;
     }
 
-    private Task<KeyAnswer> AskAsync(NodeId node, KeyStep step, string fingerprint, byte[] key, CancellationToken cancellationToken)
+    private Task<KeyAnswer> AskAsync(
+        NodeId node,
+        KeyStep step,
+        string fingerprint,
+        byte[] key,
+        CancellationToken cancellationToken
+    )
     {
         var request = IsHandedOut(step)
             ? new KeyRequest("take", fingerprint, step, key)
@@ -212,21 +254,28 @@ internal sealed partial class KeyRotator
     {
         var request = KeyRequest.Read(asked.Body);
         var state = await _loop.AskAsync((core, _) => core.State).WaitAsync(cancellationToken);
-        return (request.Verb switch
-        {
-            "rotate" => Begin(state),
-            "progress" => _log.Leadership.IsSelf ? new KeyAnswer(true, Progress: Progress(state)) : NoLeader(),
-            "take" => Take(request, state),
-            "confirm" => Confirm(request, state),
-            "give" => new KeyAnswer(true, Key: state.KeyRotation?.Fingerprint == request.Fingerprint ? _ring.Find(request.Fingerprint) : null),
-            _ => new KeyAnswer(false, $"{_self} knows no '{request.Verb}'; update the older release"),
-        }).ToBytes();
+        return (
+            request.Verb switch
+            {
+                "rotate" => Begin(state),
+                "progress" => _log.Leadership.IsSelf ? new KeyAnswer(true, Progress: Progress(state)) : NoLeader(),
+                "take" => Take(request, state),
+                "confirm" => Confirm(request, state),
+                "give" => new KeyAnswer(
+                    true,
+                    Key: state.KeyRotation?.Fingerprint == request.Fingerprint ? _ring.Find(request.Fingerprint) : null
+                ),
+                _ => new KeyAnswer(false, $"{_self} knows no '{request.Verb}'; update the older release"),
+            }
+        ).ToBytes();
     }
 
     private KeyAnswer Begin(ClusterState state)
     {
-        if (!_log.Leadership.IsSelf) return NoLeader();
-        if (IsLeaving(state, _self)) return new KeyAnswer(false, $"{_self} leaves the cluster, so it makes no key");
+        if (!_log.Leadership.IsSelf)
+            return NoLeader();
+        if (IsLeaving(state, _self))
+            return new KeyAnswer(false, $"{_self} leaves the cluster, so it makes no key");
         if (state.KeyRotation is null && _begun is null)
         {
             var key = RandomNumberGenerator.GetBytes(AuthKeyRules.KeyLength);
@@ -237,14 +286,17 @@ internal sealed partial class KeyRotator
         return new KeyAnswer(true, Progress: Progress(state));
     }
 
-    private KeyProgress Progress(ClusterState state) => state.KeyRotation is { } rotation
-        ? _progress with { Fingerprint = rotation.Fingerprint, Step = rotation.Step }
-        : _begun is not null ? _progress with { Step = KeyStep.None } : _progress with { Fingerprint = _ring.Fingerprint, Step = KeyStep.Done, WaitingFor = [] };
+    private KeyProgress Progress(ClusterState state) =>
+        state.KeyRotation is { } rotation ? _progress with { Fingerprint = rotation.Fingerprint, Step = rotation.Step }
+        : _begun is not null ? _progress with { Step = KeyStep.None }
+        : _progress with { Fingerprint = _ring.Fingerprint, Step = KeyStep.Done, WaitingFor = [] };
 
     private KeyAnswer Take(KeyRequest request, ClusterState state)
     {
-        if (request.Key is not { } key || AuthKeyStore.FingerprintOf(key) != request.Fingerprint) return new KeyAnswer(false, "the key did not arrive whole");
-        if (state.KeyRotation is { } other && other.Fingerprint != request.Fingerprint) return new KeyAnswer(false, "another rotation is under way");
+        if (request.Key is not { } key || AuthKeyStore.FingerprintOf(key) != request.Fingerprint)
+            return new KeyAnswer(false, "the key did not arrive whole");
+        if (state.KeyRotation is { } other && other.Fingerprint != request.Fingerprint)
+            return new KeyAnswer(false, "another rotation is under way");
         try
         {
             _ring.Take(key);
@@ -258,7 +310,11 @@ internal sealed partial class KeyRotator
 
     private KeyAnswer Confirm(KeyRequest request, ClusterState state)
     {
-        if (state.KeyRotation is not { } rotation || rotation.Fingerprint != request.Fingerprint || rotation.Step < request.Step)
+        if (
+            state.KeyRotation is not { } rotation
+            || rotation.Fingerprint != request.Fingerprint
+            || rotation.Step < request.Step
+        )
             return new KeyAnswer(false, "has not yet read of this step");
         try
         {
@@ -274,9 +330,17 @@ internal sealed partial class KeyRotator
 
     private KeyAnswer NoLeader() => new(false, $"{_self} does not lead; ask again");
 
-    [LoggerMessage(2301, LogLevel.Error, "cannot store the keys that lost hosts know: {Reason}; the auth key is not rotated here before that: check the disk")]
+    [LoggerMessage(
+        2301,
+        LogLevel.Error,
+        "cannot store the keys that lost hosts know: {Reason}; the auth key is not rotated here before that: check the disk"
+    )]
     private partial void LogNotKept(string reason);
 
-    [LoggerMessage(2300, LogLevel.Error, "cannot store the keys for step {Step} of the key rotation: {Reason}; it waits for this node: check the disk")]
+    [LoggerMessage(
+        2300,
+        LogLevel.Error,
+        "cannot store the keys for step {Step} of the key rotation: {Reason}; it waits for this node: check the disk"
+    )]
     private partial void LogNotStored(KeyStep step, string reason);
 }

@@ -15,14 +15,30 @@ internal static class AvailabilityGauges
     /// <param name="meter">Has room for a series for each slot. There are never more groups than slots.</param>
     public static void AddTo(Meter meter, IFigures source, EventMeter events)
     {
-        meter.CreateObservableGauge("drcm_slot_available", () => Available(source, Slots), "",
-            "1: the slot runs, and so does everything that its clients need. One that an operator has stopped is left out.");
-        meter.CreateObservableGauge("drcm_group_available", () => Available(source, Groups), "",
-            "1: all members run, apart from crontabs. A group that an operator has stopped is left out.");
-        meter.CreateObservableCounter("drcm_slot_outage", () => Outages(source, events, Slots), "s",
-            "Time in which the slot was not available, since this daemon's start.");
-        meter.CreateObservableCounter("drcm_group_outage", () => Outages(source, events, Groups), "s",
-            "Time in which the group was not available, since this daemon's start.");
+        meter.CreateObservableGauge(
+            "drcm_slot_available",
+            () => Available(source, Slots),
+            "",
+            "1: the slot runs, and so does everything that its clients need. One that an operator has stopped is left out."
+        );
+        meter.CreateObservableGauge(
+            "drcm_group_available",
+            () => Available(source, Groups),
+            "",
+            "1: all members run, apart from crontabs. A group that an operator has stopped is left out."
+        );
+        meter.CreateObservableCounter(
+            "drcm_slot_outage",
+            () => Outages(source, events, Slots),
+            "s",
+            "Time in which the slot was not available, since this daemon's start."
+        );
+        meter.CreateObservableCounter(
+            "drcm_group_outage",
+            () => Outages(source, events, Groups),
+            "s",
+            "Time in which the group was not available, since this daemon's start."
+        );
     }
 
     /// <summary>False if an operator has stopped the slot.</summary>
@@ -30,18 +46,26 @@ internal static class AvailabilityGauges
         slot.Phase != SlotPhase.Free || Stops.By(state, slot.Id) is null;
 
     private static IEnumerable<Measurement<double>> Available(
-        IFigures source, Func<ClusterState, IEnumerable<Subject>> subjects)
+        IFigures source,
+        Func<ClusterState, IEnumerable<Subject>> subjects
+    )
     {
-        if (source.Current?.Seen is not { } seen) return [];
+        if (source.Current?.Seen is not { } seen)
+            return [];
         var unavailable = Availability.Unavailable(seen.State, seen.Reported);
-        return subjects(seen.State).Where(s => s.IsToRun)
+        return subjects(seen.State)
+            .Where(s => s.IsToRun)
             .Select(s => new Measurement<double>(unavailable.Contains(s.Name) ? 0 : 1, s.Labels));
     }
 
     private static IEnumerable<Measurement<double>> Outages(
-        IFigures source, EventMeter events, Func<ClusterState, IEnumerable<Subject>> subjects)
+        IFigures source,
+        EventMeter events,
+        Func<ClusterState, IEnumerable<Subject>> subjects
+    )
     {
-        if (source.Newest?.Seen is not { } seen) return [];
+        if (source.Newest?.Seen is not { } seen)
+            return [];
         var sums = events.Outages();
         return subjects(seen.State)
             .Select(s => new Measurement<double>(Math.Round(sums.GetValueOrDefault(s.Name).TotalSeconds, 3), s.Labels));
@@ -54,7 +78,9 @@ internal static class AvailabilityGauges
         select new Subject(name, IsToRun(state, slot), [new("slot", name), new("kind", slot.Id.Resource.Kind.Word())]);
 
     private static IEnumerable<Subject> Groups(ClusterState state) =>
-        ClientNeeds.Of(state.Definition).Where(n => ClientNeeds.IsGroup(n.Subject))
+        ClientNeeds
+            .Of(state.Definition)
+            .Where(n => ClientNeeds.IsGroup(n.Subject))
             .GroupBy(n => n.Subject, StringComparer.Ordinal)
             .Select(g => new Subject(g.Key, g.Any(n => IsToRun(state, state.Slots[n.Slot])), [new("group", g.Key)]));
 }

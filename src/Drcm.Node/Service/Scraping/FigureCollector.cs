@@ -12,8 +12,12 @@ namespace Drcm.Node.Service.Scraping;
 
 /// <summary>Asks the node loop once for each scrape; every instrument reads the same answer.</summary>
 internal sealed class FigureCollector(
-    NodeIdentity identity, NodeLoop loop, ClusterLog log, LeaseMargin leaseMargin,
-    Func<NodeSnapshot, ClusterStatus> statusOf) : IFigures
+    NodeIdentity identity,
+    NodeLoop loop,
+    ClusterLog log,
+    LeaseMargin leaseMargin,
+    Func<NodeSnapshot, ClusterStatus> statusOf
+) : IFigures
 {
     /// <summary>A loop that does not answer for this long hangs, or its host does. The previous answer is then used, and
     /// <see cref="NodeFigures.AnswerTime"/> shows that.</summary>
@@ -31,7 +35,8 @@ internal sealed class FigureCollector(
     {
         get
         {
-            if (MonotonicClock.Now.Ticks - Interlocked.Read(ref _takenAt) <= FreshFor.Ticks) return _newest;
+            if (MonotonicClock.Now.Ticks - Interlocked.Read(ref _takenAt) <= FreshFor.Ticks)
+                return _newest;
 #pragma warning disable VSTHRD002 // A scrape has asked before; an exporter that pushes has a thread of its own, which may wait, and for a bounded time.
             Task.Run(() => RefreshAsync(CancellationToken.None)).GetAwaiter().GetResult();
 #pragma warning restore VSTHRD002
@@ -46,7 +51,9 @@ internal sealed class FigureCollector(
         var asked = MonotonicClock.Now;
         try
         {
-            var (seen, links, low) = await loop.AskAsync((core, now) => (core.SnapshotAt(now), core.Links(now), leaseMargin.Read(now)))
+            var (seen, links, low) = await loop.AskAsync(
+                    (core, now) => (core.SnapshotAt(now), core.Links(now), leaseMargin.Read(now))
+                )
                 .WaitAsync(Timeout, cancellationToken);
             _newest = Of(seen, links, low, MonotonicClock.Now - asked);
             Interlocked.Exchange(ref _answeredAt, MonotonicClock.Now.Ticks);
@@ -62,10 +69,20 @@ internal sealed class FigureCollector(
     /// <summary>After D without a turn of the loop, the other nodes may have continued without this one.</summary>
     private NodeFigures Aged(NodeFigures old) =>
         MonotonicClock.Now.Ticks - Interlocked.Read(ref _answeredAt) > old.Definition.Timing.DeadAfter.Ticks
-            ? old with { HasQuorum = false, IsCurrent = false, Status = null }
+            ? old with
+            {
+                HasQuorum = false,
+                IsCurrent = false,
+                Status = null,
+            }
             : old;
 
-    private NodeFigures Of(NodeSnapshot seen, ImmutableArray<LinkFigures> links, TimeSpan leaseMargin, TimeSpan answerTime)
+    private NodeFigures Of(
+        NodeSnapshot seen,
+        ImmutableArray<LinkFigures> links,
+        TimeSpan leaseMargin,
+        TimeSpan answerTime
+    )
     {
         var definition = seen.State.Definition ?? identity.Definition;
         var voters = StatusReport.VotersOf(seen, definition);
@@ -73,13 +90,29 @@ internal sealed class FigureCollector(
         var reachesMajority = connected >= needed || seen.LeaseRemaining > TimeSpan.Zero;
         var status = statusOf(seen);
         return new NodeFigures(
-            seen, definition, links, leaseMargin, log.Leadership, log.Figures,
-            status.Cluster.HasQuorum, connected, needed, status.Protection, answerTime)
+            seen,
+            definition,
+            links,
+            leaseMargin,
+            log.Leadership,
+            log.Figures,
+            status.Cluster.HasQuorum,
+            connected,
+            needed,
+            status.Protection,
+            answerTime
+        )
         {
             Status = status,
             Replicas = ReplicaStatus.AllReadings(status, seen).ToLookup(reading => reading.Gauge),
-            IsCurrent = !status.IsRemoved && _currency.IsCurrent(
-                MonotonicClock.Now, status.Cluster.HasQuorum, reachesMajority, definition.Timing.ElectionTimeout),
+            IsCurrent =
+                !status.IsRemoved
+                && _currency.IsCurrent(
+                    MonotonicClock.Now,
+                    status.Cluster.HasQuorum,
+                    reachesMajority,
+                    definition.Timing.ElectionTimeout
+                ),
             LongestCollection = loop.Pauses.Longest,
         };
     }

@@ -19,16 +19,28 @@ internal static class MetricsExport
     {
         // OTEL_SERVICE_NAME and OTEL_RESOURCE_ATTRIBUTES are read last, and override these values.
         var builder = Sdk.CreateMeterProviderBuilder()
-            .ConfigureResource(r => r.AddService("drcm", serviceVersion: ProductVersion.Short, autoGenerateServiceInstanceId: false, serviceInstanceId: instance).AddEnvironmentVariableDetector())
+            .ConfigureResource(r =>
+                r.AddService(
+                        "drcm",
+                        serviceVersion: ProductVersion.Short,
+                        autoGenerateServiceInstanceId: false,
+                        serviceInstanceId: instance
+                    )
+                    .AddEnvironmentVariableDetector()
+            )
             .AddMeter(NodeMeters.Name, LogMeter.Name)
-            .AddView(i => new MetricStreamConfiguration { CardinalityLimit = i.Meter is SeriesMeter meter ? meter.SeriesMax : SeriesMax })
+            .AddView(i => new MetricStreamConfiguration
+            {
+                CardinalityLimit = i.Meter is SeriesMeter meter ? meter.SeriesMax : SeriesMax,
+            })
             .AddPrometheusExporter(o =>
             {
                 o.ScopeInfoEnabled = false;
                 o.TargetInfoEnabled = false;
                 o.ScrapeResponseCacheDurationMilliseconds = 0;
             });
-        if (otlpEndpoint.Length > 0) builder.AddOtlpExporter(o => o.Endpoint = new Uri(otlpEndpoint));
+        if (otlpEndpoint.Length > 0)
+            builder.AddOtlpExporter(o => o.Endpoint = new Uri(otlpEndpoint));
         return builder.Build();
     }
 }

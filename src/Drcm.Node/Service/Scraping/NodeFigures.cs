@@ -21,7 +21,8 @@ internal sealed record NodeFigures(
     int VotersConnected,
     int VotersNeeded,
     ImmutableArray<ProtectionLine> Protection,
-    TimeSpan AnswerTime)
+    TimeSpan AnswerTime
+)
 {
     /// <summary>What <c>drcm status</c> shows on this node; null: the node loop hangs.</summary>
     public ClusterStatus? Status { get; init; }

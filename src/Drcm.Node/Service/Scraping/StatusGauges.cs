@@ -12,17 +12,33 @@ internal static class StatusGauges
 {
     public static void AddNodes(Meter meter, IFigures source)
     {
-        meter.CreateObservableGauge("drcm_health", () => Level(source.Newest?.Status), "",
-            "What drcm status prints on this node. 0: healthy, 1: degraded, 2: critical.");
-        meter.CreateObservableGauge("drcm_voters_may_fail", () => MayFail(source.Newest?.Status), "",
-            "How many voters may fail now, as in drcm status.");
-        meter.CreateObservableGauge("drcm_node_state", () => Nodes(source.Current?.Status), "",
-            "0: down, 1: not up yet, 2: on standby, 3: in maintenance, 4: up.");
+        meter.CreateObservableGauge(
+            "drcm_health",
+            () => Level(source.Newest?.Status),
+            "",
+            "What drcm status prints on this node. 0: healthy, 1: degraded, 2: critical."
+        );
+        meter.CreateObservableGauge(
+            "drcm_voters_may_fail",
+            () => MayFail(source.Newest?.Status),
+            "",
+            "How many voters may fail now, as in drcm status."
+        );
+        meter.CreateObservableGauge(
+            "drcm_node_state",
+            () => Nodes(source.Current?.Status),
+            "",
+            "0: down, 1: not up yet, 2: on standby, 3: in maintenance, 4: up."
+        );
     }
 
     public static void AddSlots(Meter meter, IFigures source) =>
-        meter.CreateObservableGauge("drcm_slot_state", () => Slots(source.Current?.Status), "",
-            "0: down, 1: starting or stopping, 2: on a backup node, 3: at home, 4: stopped on purpose.");
+        meter.CreateObservableGauge(
+            "drcm_slot_state",
+            () => Slots(source.Current?.Status),
+            "",
+            "0: down, 1: starting or stopping, 2: on a backup node, 3: at home, 4: stopped on purpose."
+        );
 
     private static IEnumerable<Measurement<int>> Level(ClusterStatus? status) =>
         status is null ? [] : [new((int)Health.Of(status).Level)];
@@ -30,16 +46,24 @@ internal static class StatusGauges
     private static IEnumerable<Measurement<int>> MayFail(ClusterStatus? status) =>
         status is null ? [] : [new(VoterMargin.Of(status).MayFail)];
 
-    private static IEnumerable<Measurement<int>> Nodes(ClusterStatus? status) => status is null ? [] :
-        from node in status.Nodes
-        where node.IsActive
-        select new Measurement<int>((int)StateValues.Of(status, node), Label("node", node.Name));
+    private static IEnumerable<Measurement<int>> Nodes(ClusterStatus? status) =>
+        status is null
+            ? []
+            : from node in status.Nodes
+            where node.IsActive
+            select new Measurement<int>((int)StateValues.Of(status, node), Label("node", node.Name));
 
-    private static IEnumerable<Measurement<int>> Slots(ClusterStatus? status) => status is null ? [] :
-        from slot in status.Slots
-        where !slot.IsRetired
-        select new Measurement<int>(
-            (int)StateValues.Of(slot), Label("slot", slot.Slot), Label("kind", slot.Kind), Label("group", slot.Group ?? ""));
+    private static IEnumerable<Measurement<int>> Slots(ClusterStatus? status) =>
+        status is null
+            ? []
+            : from slot in status.Slots
+            where !slot.IsRetired
+            select new Measurement<int>(
+                (int)StateValues.Of(slot),
+                Label("slot", slot.Slot),
+                Label("kind", slot.Kind),
+                Label("group", slot.Group ?? "")
+            );
 
     private static KeyValuePair<string, object?> Label(string name, string word) => new(name, word);
 }

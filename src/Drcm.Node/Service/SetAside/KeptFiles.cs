@@ -21,10 +21,15 @@ internal sealed class KeptFiles(DataSafety safety)
     public async Task<long?> MeasureAsync(KeptItem item, CancellationToken cancellationToken)
     {
         var first = await RunAsync(
-            ["find", item.Path, "-xdev", "!", "-type", "d", "-print", "-quit"], cancellationToken);
-        if (first is { Succeeded: true, Output.Length: 0 }) return null;
+            ["find", item.Path, "-xdev", "!", "-type", "d", "-print", "-quit"],
+            cancellationToken
+        );
+        if (first is { Succeeded: true, Output.Length: 0 })
+            return null;
         var sizes = await RunAsync(
-            ["du", "-sxc", "-B1", "--", .. Present(item).Select(p => p.Path)], cancellationToken);
+            ["du", "-sxc", "-B1", "--", .. Present(item).Select(p => p.Path)],
+            cancellationToken
+        );
         var total = sizes.Output.TrimEnd().Split('\n')[^1].Split('\t')[0];
         return long.TryParse(total, NumberStyles.None, CultureInfo.InvariantCulture, out var bytes) ? bytes : 0;
     }
@@ -33,10 +38,12 @@ internal sealed class KeptFiles(DataSafety safety)
     public async Task<string?> DeleteAsync(KeptItem item, CancellationToken cancellationToken)
     {
         var paths = Present(item);
-        if (paths.Select(p => WhyInUse(p.Path)).OfType<string>().FirstOrDefault() is { } used) return used;
+        if (paths.Select(p => WhyInUse(p.Path)).OfType<string>().FirstOrDefault() is { } used)
+            return used;
         foreach (var path in paths)
         {
-            if (await DeleteAsync(path, cancellationToken) is { } whyNot) return whyNot;
+            if (await DeleteAsync(path, cancellationToken) is { } whyNot)
+                return whyNot;
             safety.Deleted?.Invoke(item.Subject, path.Path);
         }
         return null;
@@ -48,9 +55,14 @@ internal sealed class KeptFiles(DataSafety safety)
     private string? WhyInUse(string path)
     {
         var real = FileFacts.RealPath(path);
-        return MountEntry.Within(real).FirstOrDefault() is { } point ? $"{point} is a mount point; unmount it"
+        return MountEntry.Within(real).FirstOrDefault() is { } point
+            ? $"{point} is a mount point; unmount it"
             : safety.InUse.Select(check => check(path)).OfType<string>().FirstOrDefault()
-            ?? (OpenFiles.Below(real) is { } process ? $"{process} has files open in {path}; end that process" : null);
+                ?? (
+                    OpenFiles.Below(real) is { } process
+                        ? $"{process} has files open in {path}; end that process"
+                        : null
+                );
     }
 
     /// <summary>The owner of a folder above can put a link in its place at any time. So the content is deleted through
@@ -61,11 +73,14 @@ internal sealed class KeptFiles(DataSafety safety)
         {
             using var open = Posix.Open(kept.Path, Posix.CloseOnExec | Posix.NonBlocking, 0);
             var place = $"/proc/{Environment.ProcessId}/fd/{open.DangerousGetHandle()}/";
-            if (open.IsInvalid || !kept.Is(FileFacts.Of(place))) return $"{kept.Path} is no longer what drcm set aside";
+            if (open.IsInvalid || !kept.Is(FileFacts.Of(place)))
+                return $"{kept.Path} is no longer what drcm set aside";
             var emptied = await RunAsync(["find", place, "-xdev", "-mindepth", "1", "-delete"], cancellationToken);
-            if (!emptied.Succeeded) return emptied.Summary.Replace(place, $"{kept.Path}/", StringComparison.Ordinal);
+            if (!emptied.Succeeded)
+                return emptied.Summary.Replace(place, $"{kept.Path}/", StringComparison.Ordinal);
         }
-        if (!kept.IsThere) return $"{kept.Path} is no longer what drcm set aside";
+        if (!kept.IsThere)
+            return $"{kept.Path} is no longer what drcm set aside";
         var removed = await RunAsync(["rm", "-d", "-f", "--", kept.Path], cancellationToken);
         return removed.Succeeded ? null : removed.Summary;
     }

@@ -12,8 +12,12 @@ namespace Drcm.Node.Service.SetAside;
 /// operator removes, and reports to the leader until the log says what the disk has.</summary>
 /// <param name="report">Returns whether the report is in the log.</param>
 internal sealed class SetAsideKeeper(
-    NodeId self, DataSafety safety, Func<ClusterState> state, Func<DataReport, CancellationToken, Task<bool>> report,
-    TimeProvider time)
+    NodeId self,
+    DataSafety safety,
+    Func<ClusterState> state,
+    Func<DataReport, CancellationToken, Task<bool>> report,
+    TimeProvider time
+)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
 
@@ -49,7 +53,8 @@ internal sealed class SetAsideKeeper(
         await DeleteExpiredAsync(cancellationToken);
         var measured = await MeasureAsync(cancellationToken);
         _measured = measured;
-        if (state().Level >= FeatureLevel.Fifth) await ReportAsync(measured, cancellationToken);
+        if (state().Level >= FeatureLevel.Fifth)
+            await ReportAsync(measured, cancellationToken);
         foreach (var path in _deleted.Keys.Except(Listed().Keys).Except(measured.Select(data => data.Path)))
             _deleted.TryRemove(path, out _);
     }
@@ -68,11 +73,15 @@ internal sealed class SetAsideKeeper(
     /// data, so they get no timer.</summary>
     private void AdoptListed()
     {
-        if (safety.HasRecord) return;
+        if (safety.HasRecord)
+            return;
         foreach (var data in Listed().Values)
         {
-            BestEffort.Do(() => safety.Adopt(
-                new KeptItem(data.Subject, KeptPath.At(data.Path), [], data.Reason, data.Since, Until: null)));
+            BestEffort.Do(() =>
+                safety.Adopt(
+                    new KeptItem(data.Subject, KeptPath.At(data.Path), [], data.Reason, data.Since, Until: null)
+                )
+            );
         }
     }
 
@@ -81,9 +90,11 @@ internal sealed class SetAsideKeeper(
         var now = time.GetUtcNow();
         foreach (var item in safety.All.Where(item => item.Until <= now))
         {
-            if (_tried.TryGetValue(item.Place, out var last) && now - last < DeletionPause) continue;
+            if (_tried.TryGetValue(item.Place, out var last) && now - last < DeletionPause)
+                continue;
             var how = $"deleted after {DataSafety.RetiredAge.Days} days, because {item.Reason}";
-            if (await DeleteAsync(item, how, cancellationToken) is not { } why) continue;
+            if (await DeleteAsync(item, how, cancellationToken) is not { } why)
+                continue;
             _tried[item.Place] = now;
             safety.Notice($"{item.Subject}: {item.Path} is due for deletion, and stays: {why}");
         }
@@ -91,7 +102,8 @@ internal sealed class SetAsideKeeper(
 
     private async Task<string?> DeleteAsync(KeptItem item, string how, CancellationToken cancellationToken)
     {
-        if (await _files.DeleteAsync(item, cancellationToken) is { } whyNot) return whyNot;
+        if (await _files.DeleteAsync(item, cancellationToken) is { } whyNot)
+            return whyNot;
         _deleted[item.Path] = how;
         safety.Notice($"{item.Subject}: {item.Path} was {how}");
         return null;
@@ -100,18 +112,20 @@ internal sealed class SetAsideKeeper(
     private async Task<List<SetAsideData>> MeasureAsync(CancellationToken cancellationToken)
     {
         var (items, measured) = (safety.All, new List<SetAsideData>());
-        foreach (var gone in _sizes.Keys.Except(items.Select(item => item.Place)).ToArray()) _sizes.Remove(gone);
+        foreach (var gone in _sizes.Keys.Except(items.Select(item => item.Place)).ToArray())
+            _sizes.Remove(gone);
         foreach (var item in items)
         {
             var isKnown = _sizes.TryGetValue(item.Place, out var bytes);
             // Whoever fills a folder may end before it can say so.
-            var isFilled = bytes is null
-                && BestEffort.Read(() => Directory.EnumerateFileSystemEntries(item.Path).Any(), true);
+            var isFilled =
+                bytes is null && BestEffort.Read(() => Directory.EnumerateFileSystemEntries(item.Path).Any(), true);
             if (safety.TakeChange(item) || !isKnown || isFilled)
             {
                 _sizes[item.Place] = bytes = await _files.MeasureAsync(item, cancellationToken);
                 // The name of something deleted may be in use again.
-                if (item.Place.IsThere) _deleted.TryRemove(item.Path, out _);
+                if (item.Place.IsThere)
+                    _deleted.TryRemove(item.Path, out _);
             }
             if (bytes is { } size)
                 measured.Add(new(item.Subject, item.Path, size, item.Reason, item.Since, item.Until));
@@ -124,21 +138,28 @@ internal sealed class SetAsideKeeper(
     {
         while (safety.Untold.TryPeek(out var replaced))
         {
-            if (!await report(new(Replaced: replaced), cancellationToken)) return;
+            if (!await report(new(Replaced: replaced), cancellationToken))
+                return;
             safety.Untold.TryDequeue(out _);
         }
         var listed = Listed();
-        var wanted = measured.Where(data => data.Path.Length <= SetAsideData.PathCharsMax)
-            .OrderBy(data => !listed.ContainsKey(data.Path)).Take(SetAsideData.PerNodeMax);
+        var wanted = measured
+            .Where(data => data.Path.Length <= SetAsideData.PathCharsMax)
+            .OrderBy(data => !listed.ContainsKey(data.Path))
+            .Take(SetAsideData.PerNodeMax);
         DataReport[] due =
         [
-            .. listed.Keys.Except(measured.Select(data => data.Path)).Select(path => new DataReport(
-                Removed: new(path, _deleted.GetValueOrDefault(path, "it is no longer there")))),
+            .. listed
+                .Keys.Except(measured.Select(data => data.Path))
+                .Select(path => new DataReport(
+                    Removed: new(path, _deleted.GetValueOrDefault(path, "it is no longer there"))
+                )),
             .. wanted.Where(data => data != listed.GetValueOrDefault(data.Path)).Select(data => new DataReport(data)),
         ];
         foreach (var next in due)
         {
-            if (!await report(next, cancellationToken)) return;
+            if (!await report(next, cancellationToken))
+                return;
         }
     }
 }

@@ -16,24 +16,41 @@ internal sealed partial record DatabasePart(string Name, DatabaseFiles? Files, s
     private static readonly TimeSpan SearchTimeout = TimeSpan.FromSeconds(5);
 
     /// <summary>Names in the report, and paths.</summary>
-    public IEnumerable<(string Name, string Path)> Settings => Files is null ? []
-        : new[] { Files.Settings, Path.Combine(Files.Data, "postgresql.auto.conf"), Files.OwnSettings, Files.Access }.Select(p => ($"{Name}/{Path.GetFileName(p)}", p));
+    public IEnumerable<(string Name, string Path)> Settings =>
+        Files is null
+            ? []
+            : new[]
+            {
+                Files.Settings,
+                Path.Combine(Files.Data, "postgresql.auto.conf"),
+                Files.OwnSettings,
+                Files.Access,
+            }.Select(p => ($"{Name}/{Path.GetFileName(p)}", p));
 
-    public static Task<DatabasePart[]> FindAsync(ReportPlace place) => Task.WhenAll((place.Definition()?.Resources ?? []).OfType<PostgresDefinition>().Select(FindAsync));
+    public static Task<DatabasePart[]> FindAsync(ReportPlace place) =>
+        Task.WhenAll((place.Definition()?.Resources ?? []).OfType<PostgresDefinition>().Select(FindAsync));
 
     /// <exception cref="IOException">It cannot be read.</exception>
-    public string Setting(string path, Secrets secrets) => secrets.Hide(SecretValue().Replace(Read(path, Secrets.ByName), "***"));
+    public string Setting(string path, Secrets secrets) =>
+        secrets.Hide(SecretValue().Replace(Read(path, Secrets.ByName), "***"));
 
     /// <exception cref="IOException">It cannot be read.</exception>
-    public string Log(Secrets secrets) => string.Concat(ServerMessages.WithoutData(Read(ServerLog.PathOf(Files!), secrets).Split('\n')).Select(l => $"{l}\n"));
+    public string Log(Secrets secrets) =>
+        string.Concat(
+            ServerMessages.WithoutData(Read(ServerLog.PathOf(Files!), secrets).Split('\n')).Select(l => $"{l}\n")
+        );
 
     private string Read(string path, Secrets secrets) =>
-        Encoding.UTF8.GetString(Files!.Owner.Read(() => LogTails.Read(new FileInfo(path), secrets, FileBytesMax)).Lines.Span);
+        Encoding.UTF8.GetString(
+            Files!.Owner.Read(() => LogTails.Read(new FileInfo(path), secrets, FileBytesMax)).Lines.Span
+        );
 
     /// <summary>The value of a setting of an application, or of one that is named like a secret; and the rest of a line after a password in a value.</summary>
     [GeneratedRegex(
         @"(?<=^[# \t]*\w*(\w\.|passphrase|secret|token)[\w.]*[ \t=]+)'.*|(?<=password *= *)['*].*",
-        RegexOptions.Multiline | RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 10_000)]
+        RegexOptions.Multiline | RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture,
+        matchTimeoutMilliseconds: 10_000
+    )]
     private static partial Regex SecretValue();
 
     private static async Task<DatabasePart> FindAsync(PostgresDefinition row)
@@ -42,13 +59,21 @@ internal sealed partial record DatabasePart(string Name, DatabaseFiles? Files, s
         using var timeout = new CancellationTokenSource(SearchTimeout);
         try
         {
-            var files = await Task.Run(() => new DatabaseSearch().FindAsync(row.Cluster, timeout.Token)).WaitAsync(timeout.Token);
+            var files = await Task.Run(() => new DatabaseSearch().FindAsync(row.Cluster, timeout.Token))
+                .WaitAsync(timeout.Token);
             // A host may have a cluster of that name for another purpose.
-            return File.Exists(files.OwnSettings) ? new DatabasePart(name, files, "") : new DatabasePart(name, null, $"drcm does not run {files.Data}");
+            return File.Exists(files.OwnSettings)
+                ? new DatabasePart(name, files, "")
+                : new DatabasePart(name, null, $"drcm does not run {files.Data}");
         }
-        catch (Exception e) when (e is DatabaseException or IOException or UnauthorizedAccessException or OperationCanceledException)
+        catch (Exception e)
+            when (e is DatabaseException or IOException or UnauthorizedAccessException or OperationCanceledException)
         {
-            return new DatabasePart(name, null, e is OperationCanceledException ? "its disk does not answer" : e.Message);
+            return new DatabasePart(
+                name,
+                null,
+                e is OperationCanceledException ? "its disk does not answer" : e.Message
+            );
         }
     }
 }

@@ -22,8 +22,9 @@ internal static class HiddenState
         if (!IsReadable(hidden))
         {
             // A password is also the name of something, such as postgres. Names stay, and sentences lose it.
-            hidden =
-                With(file, text => Hide(text, text == definition || !text.Contains(' ') ? Secrets.ByName : secrets));
+            hidden = With(file, text =>
+                Hide(text, text == definition || !text.Contains(' ') ? Secrets.ByName : secrets)
+            );
             _ = hidden.ToState();
         }
         return JsonSerializer.SerializeToUtf8Bytes(hidden, ControlJson.Default.StateFile);
@@ -31,7 +32,8 @@ internal static class HiddenState
         // Fields have limits, so a text must not grow.
         string Hide(string text, Secrets by) =>
             by.Hide(text) is var shown && (shown.Length <= text.Length || text == definition)
-                ? shown : shown[..text.Length];
+                ? shown
+                : shown[..text.Length];
     }
 
     public static byte[] Of(ClusterStatus status, Secrets secrets)
@@ -51,8 +53,10 @@ internal static class HiddenState
         };
         for (var i = 0; i < inner.Length; i++)
         {
-            if (inner[i] is JsonValue value && value.TryGetValue(out string? text)) node![i] = secrets.Hide(text);
-            else Hide(inner[i], secrets);
+            if (inner[i] is JsonValue value && value.TryGetValue(out string? text))
+                node![i] = secrets.Hide(text);
+            else
+                Hide(inner[i], secrets);
         }
     }
 
@@ -95,10 +99,18 @@ internal static class HiddenState
         {
             switch (reader.NextMessagePackType)
             {
-                case MessagePackType.Array: writer.WriteArrayHeader(reader.ReadArrayHeader()); break;
-                case MessagePackType.Map: writer.WriteMapHeader(reader.ReadMapHeader()); break;
-                case MessagePackType.String: writer.Write(change(reader.ReadString()!)); break;
-                default: writer.WriteRaw(reader.ReadRaw()); break;
+                case MessagePackType.Array:
+                    writer.WriteArrayHeader(reader.ReadArrayHeader());
+                    break;
+                case MessagePackType.Map:
+                    writer.WriteMapHeader(reader.ReadMapHeader());
+                    break;
+                case MessagePackType.String:
+                    writer.Write(change(reader.ReadString()!));
+                    break;
+                default:
+                    writer.WriteRaw(reader.ReadRaw());
+                    break;
             }
         }
         writer.Flush();

@@ -16,24 +16,39 @@ internal static class HistoryExcerpt
 
     /// <summary>Columns with names, by which reports find their rows. All other texts may quote secrets.</summary>
     private static readonly string[] Names =
-        ["key", "name", "slot", "node", "owner", "resource", "kind", "cause", "until_cause", "status", "standby",
-            "action", "outcome"];
+    [
+        "key",
+        "name",
+        "slot",
+        "node",
+        "owner",
+        "resource",
+        "kind",
+        "cause",
+        "until_cause",
+        "status",
+        "standby",
+        "action",
+        "outcome",
+    ];
 
     /// <returns>Null: not even one event fits.</returns>
     /// <exception cref="SqliteException">The history is damaged, or the disk refuses the copy.</exception>
     /// <exception cref="AuditDamagedException">The history belongs to another release.</exception>
     public static byte[]? Of(string path, Secrets secrets, int bytesMax)
     {
-        if (!File.Exists(path)) throw new FileNotFoundException($"there is no {path}");
+        if (!File.Exists(path))
+            throw new FileNotFoundException($"there is no {path}");
         var directory = Directory.CreateTempSubdirectory("drcm-report-");
         try
         {
-            for (var events = bytesMax / BytesPerEvent; events > 0;)
+            for (var events = bytesMax / BytesPerEvent; events > 0; )
             {
                 var copy = Path.Combine(directory.FullName, AuditDatabase.FileName);
                 Copy(path, copy, secrets, events);
                 var bytes = new FileInfo(copy).Length;
-                if (bytes <= bytesMax) return File.ReadAllBytes(copy);
+                if (bytes <= bytesMax)
+                    return File.ReadAllBytes(copy);
                 File.Delete(copy);
                 events = (int)Math.Min(events / 2, events * (long)bytesMax / bytes);
             }
@@ -54,7 +69,8 @@ internal static class HistoryExcerpt
         database.Attach(path);
         if (sql.Number("pragma kept.user_version") is not AuditSchema.Version and var version)
             throw new AuditDamagedException(
-                $"{path} has tables of version {version}; this release reads {AuditSchema.Version}");
+                $"{path} has tables of version {version}; this release reads {AuditSchema.Version}"
+            );
         sql.CreateFunction("hide", (string text) => secrets.Hide(text));
         // One transaction, so that all tables are of the same moment.
         database.Execute("begin");
@@ -76,21 +92,26 @@ internal static class HistoryExcerpt
         sql.Execute("vacuum main into $1", copy);
     }
 
-    private static string Newest(string table, string[] columns, long dropped, int events) => table switch
-    {
-        "event_rows" => $"where id >= ({dropped} + 1) * 2048",
-        "script_runs" => $"order by id desc limit {events / EventsPerRun}",
-        "gaps" => $"where to_idx > {dropped}",
-        _ when columns.Contains("until_idx") => $"where until_idx is null or until_idx > {dropped}",
-        _ => "",
-    };
+    private static string Newest(string table, string[] columns, long dropped, int events) =>
+        table switch
+        {
+            "event_rows" => $"where id >= ({dropped} + 1) * 2048",
+            "script_runs" => $"order by id desc limit {events / EventsPerRun}",
+            "gaps" => $"where to_idx > {dropped}",
+            _ when columns.Contains("until_idx") => $"where until_idx is null or until_idx > {dropped}",
+            _ => "",
+        };
 
     /// <summary>A <c>why</c> that refers to an event which is left out gets the reason itself.</summary>
     private static string Hidden(string column, long dropped)
     {
-        if (Names.Contains(column)) return column;
-        var reason = column != "why" ? "" : $"when typeof(why) = 'integer' and why < ({dropped} + 1) * 2048 "
-            + "then hide(coalesce((select reason from kept.event_rows where id = why), ''))";
+        if (Names.Contains(column))
+            return column;
+        var reason =
+            column != "why"
+                ? ""
+                : $"when typeof(why) = 'integer' and why < ({dropped} + 1) * 2048 "
+                    + "then hide(coalesce((select reason from kept.event_rows where id = why), ''))";
         return $"case when typeof({column}) = 'text' then hide({column}) {reason} else {column} end";
     }
 

@@ -66,19 +66,33 @@ internal sealed class NodePart
                 new NodePart(place, HostSecrets.Of(place), part).Add(known, journal, databases);
                 return part.Finish();
             },
-            CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+            CancellationToken.None,
+            TaskCreationOptions.LongRunning,
+            TaskScheduler.Default
+        );
     }
 
     /// <summary>Only the journal has the reason why a daemon did not start, and the lines of the guard.</summary>
     private static async Task<string> JournalAsync()
     {
-        if (!Directory.Exists("/run/systemd/system")) return "";
+        if (!Directory.Exists("/run/systemd/system"))
+            return "";
         var call = new ScriptCall
         {
-            Resource = default, Action = ScriptAction.Status, Timeout = JournalTimeout, OutputMax = JournalBytesMax,
+            Resource = default,
+            Action = ScriptAction.Status,
+            Timeout = JournalTimeout,
+            OutputMax = JournalBytesMax,
             Context = new ScriptContext(new NodeId("report"), LogIndex.None, "collects a report"),
             Words =
-                ["journalctl", "--no-pager", "--quiet", "--output=short-iso-precise", "--lines=1000", "--unit=drcm*"],
+            [
+                "journalctl",
+                "--no-pager",
+                "--quiet",
+                "--output=short-iso-precise",
+                "--lines=1000",
+                "--unit=drcm*",
+            ],
         };
         return (await new ScriptRunner().RunAsync(call, CancellationToken.None)).Output;
     }
@@ -86,28 +100,36 @@ internal sealed class NodePart
     private void Add(NodeKnowledge known, string journal, DatabasePart[] databases)
     {
         Try(Versions, () => _part.Add(Versions, _secrets.Hide(Host())));
-        if (known.WhyNot.Length > 0) _part.LeaveOut(_secrets.Hide(known.WhyNot));
+        if (known.WhyNot.Length > 0)
+            _part.LeaveOut(_secrets.Hide(known.WhyNot));
         Try(ReportArchive.Config, () => AddText(ReportArchive.Config, _place.ConfigFile));
         if (known.State is { } state)
             Try(ReportArchive.State, () => _part.Add(ReportArchive.State, HiddenState.Of(state, _secrets)));
-        if (known.Status is { } status) Try(Status, () => _part.Add(Status, HiddenState.Of(status, _secrets)));
+        if (known.Status is { } status)
+            Try(Status, () => _part.Add(Status, HiddenState.Of(status, _secrets)));
         Try(ReportArchive.History, AddHistory);
-        if (journal.Length > 0) _part.Add("logs/journal.txt", _secrets.Hide(journal));
-        foreach (var database in databases) AddDatabase(database);
+        if (journal.Length > 0)
+            _part.Add("logs/journal.txt", _secrets.Hide(journal));
+        foreach (var database in databases)
+            AddDatabase(database);
         Try("logs", () =>
         {
             var logs = LogTails.Present(_place.Local);
-            if (logs.Length == 0) _part.LeaveOut($"logs: there are none in {_place.Local.LogDir}");
+            if (logs.Length == 0)
+                _part.LeaveOut($"logs: there are none in {_place.Local.LogDir}");
             // One share stays free for the earlier configurations.
-            foreach (var (i, log) in logs.Index()) AddLog(log, _part.Room / (logs.Length - i + 1));
+            foreach (var (i, log) in logs.Index())
+                AddLog(log, _part.Room / (logs.Length - i + 1));
         });
         Try(ConfigurationVersion.Folder, AddConfigurations);
         Try("rotated logs", () =>
         {
             foreach (var log in LogTails.Rotated(_place.Local))
             {
-                if (_part.Room >= Math.Min(log.Length, LogBytesMin)) AddLog(log, _part.Room);
-                else _part.LeaveOut($"logs/{log.Name}: no room");
+                if (_part.Room >= Math.Min(log.Length, LogBytesMin))
+                    AddLog(log, _part.Room);
+                else
+                    _part.LeaveOut($"logs/{log.Name}: no room");
             }
         });
     }
@@ -117,9 +139,12 @@ internal sealed class NodePart
 
     private void AddDatabase(DatabasePart database)
     {
-        if (database.Files is null) _part.LeaveOut(_secrets.Hide($"{database.Name}: {database.WhyNot}"));
-        else Try($"{database.Name}/server.log", () => _part.Add($"{database.Name}/server.log", database.Log(_secrets)));
-        foreach (var (name, path) in database.Settings) Try(name, () => _part.Add(name, database.Setting(path, _secrets)));
+        if (database.Files is null)
+            _part.LeaveOut(_secrets.Hide($"{database.Name}: {database.WhyNot}"));
+        else
+            Try($"{database.Name}/server.log", () => _part.Add($"{database.Name}/server.log", database.Log(_secrets)));
+        foreach (var (name, path) in database.Settings)
+            Try(name, () => _part.Add(name, database.Setting(path, _secrets)));
     }
 
     private void AddHistory()
@@ -127,38 +152,49 @@ internal sealed class NodePart
         var path = Path.Combine(_place.Local.SpoolDir, AuditDatabase.FileName);
         if (HistoryExcerpt.Of(path, _secrets, Math.Min(FileBytesMax, _part.Room / HistoryShare)) is { } history)
             _part.Add(ReportArchive.History, history);
-        else _part.LeaveOut($"{ReportArchive.History}: no room");
+        else
+            _part.LeaveOut($"{ReportArchive.History}: no room");
     }
 
     private void AddLog(FileInfo log, int bytesMax) => Try($"logs/{log.Name}", () =>
-    {
-        var (lines, isWhole) = LogTails.Read(log, _secrets, Math.Min(bytesMax, FileBytesMax));
-        _part.Add($"logs/{log.Name}", lines);
-        if (!isWhole) _part.LeaveOut($"logs/{log.Name}: all but the newest {Words.Size(lines.Length)}");
-    });
+        {
+            var (lines, isWhole) = LogTails.Read(log, _secrets, Math.Min(bytesMax, FileBytesMax));
+            _part.Add($"logs/{log.Name}", lines);
+            if (!isWhole)
+                _part.LeaveOut($"logs/{log.Name}: all but the newest {Words.Size(lines.Length)}");
+        });
 
     private void AddConfigurations()
     {
         var directory = Path.Combine(_place.Local.SpoolDir, ConfigurationVersion.Folder);
-        if (!Directory.Exists(directory)) return;
-        foreach (var path in Directory.GetFiles(directory, "*.cfg").OrderDescending(StringComparer.Ordinal)
-            .Take(ConfigurationsMax))
+        if (!Directory.Exists(directory))
+            return;
+        foreach (
+            var path in Directory
+                .GetFiles(directory, "*.cfg")
+                .OrderDescending(StringComparer.Ordinal)
+                .Take(ConfigurationsMax)
+        )
             AddText($"{ConfigurationVersion.Folder}/{Path.GetFileName(path)}", path);
     }
 
-    private string Host() => string.Create(CultureInfo.InvariantCulture, $"""
-        drcm: {ProductVersion.Short}
-        feature level: {FeatureLevel.Newest}
-        host: {Dns.GetHostName()}
-        system: {RuntimeInformation.OSDescription}, {RuntimeInformation.OSArchitecture}
-        kernel: {Kernel("sys/kernel/osrelease")}
-        clock: {DateTimeOffset.Now:O}
-        seconds since boot: {Kernel("uptime").Split(' ')[0]}
-        load: {Kernel("loadavg")}
-        free in {_place.Local.SpoolDir}: {Free(_place.Local.SpoolDir)}
-        free in {_place.Local.LogDir}: {Free(_place.Local.LogDir)}
+    private string Host() =>
+        string.Create(
+            CultureInfo.InvariantCulture,
+            $"""
+            drcm: {ProductVersion.Short}
+            feature level: {FeatureLevel.Newest}
+            host: {Dns.GetHostName()}
+            system: {RuntimeInformation.OSDescription}, {RuntimeInformation.OSArchitecture}
+            kernel: {Kernel("sys/kernel/osrelease")}
+            clock: {DateTimeOffset.Now:O}
+            seconds since boot: {Kernel("uptime").Split(' ')[0]}
+            load: {Kernel("loadavg")}
+            free in {_place.Local.SpoolDir}: {Free(_place.Local.SpoolDir)}
+            free in {_place.Local.LogDir}: {Free(_place.Local.LogDir)}
 
-        """);
+            """
+        );
 
     private static string Kernel(string name) =>
         BestEffort.Read(() => File.ReadAllText($"/proc/{name}").Trim(), "unknown");
@@ -170,11 +206,20 @@ internal sealed class NodePart
     {
         try
         {
-            if (Stopwatch.GetElapsedTime(_began) < TimeMax) add();
-            else _part.LeaveOut($"{what}: no time");
+            if (Stopwatch.GetElapsedTime(_began) < TimeMax)
+                add();
+            else
+                _part.LeaveOut($"{what}: no time");
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException or SqliteException
-            or AuditDamagedException or StateSnapshotException or RegexMatchTimeoutException)
+        catch (Exception e)
+            when (e
+                    is IOException
+                        or UnauthorizedAccessException
+                        or SqliteException
+                        or AuditDamagedException
+                        or StateSnapshotException
+                        or RegexMatchTimeoutException
+            )
         {
             _part.LeaveOut(_secrets.Hide($"{what}: {e.Message}"));
         }

@@ -13,7 +13,12 @@ namespace Drcm.Node.Service.Support;
 /// <param name="Result">As in <see cref="ReportNode"/>.</param>
 /// <param name="Status">Null: the daemon did not tell it. Its secrets may not be hidden.</param>
 internal sealed record CollectedPart(
-    string Node, string Result, string Why, ImmutableArray<ReportFile> Files, ClusterStatus? Status = null)
+    string Node,
+    string Result,
+    string Why,
+    ImmutableArray<ReportFile> Files,
+    ClusterStatus? Status = null
+)
 {
     public ReadOnlyMemory<byte>? Find(string name) => Files.FirstOrDefault(f => f.Name == name)?.Content;
 }
@@ -31,10 +36,15 @@ internal sealed class PartFetcher(TransportKeys keys, Secrets secrets, string? h
     /// <summary>Tries one address of the node after the other.</summary>
     /// <param name="deadline">At that time, the method returns the data received so far.</param>
     public async Task<CollectedPart> FetchAsync(
-        string node, NodeAddresses addresses, int bytesMax, CancellationToken deadline)
+        string node,
+        NodeAddresses addresses,
+        int bytesMax,
+        CancellationToken deadline
+    )
     {
         var first = await FetchAsync(node, addresses.Log, bytesMax, deadline);
-        if (first.Result != ReportNode.NoAnswer) return first;
+        if (first.Result != ReportNode.NoAnswer)
+            return first;
         foreach (var further in addresses.FurtherLog)
         {
             if (await FetchAsync(node, further, bytesMax, deadline) is { Result: not ReportNode.NoAnswer } part)
@@ -44,7 +54,11 @@ internal sealed class PartFetcher(TransportKeys keys, Secrets secrets, string? h
     }
 
     private async Task<CollectedPart> FetchAsync(
-        string node, IPEndPoint endPoint, int bytesMax, CancellationToken deadline)
+        string node,
+        IPEndPoint endPoint,
+        int bytesMax,
+        CancellationToken deadline
+    )
     {
         var nodes = new Dictionary<string, IPEndPoint>(StringComparer.Ordinal) { [node] = endPoint };
         await using var asking = new PeerAsking(keys, nodes, ConnectTimeout, host);
@@ -52,11 +66,12 @@ internal sealed class PartFetcher(TransportKeys keys, Secrets secrets, string? h
         var (result, why) = (ReportNode.Complete, "");
         try
         {
-            for (var isLast = false; !isLast;)
+            for (var isLast = false; !isLast; )
             {
                 var request = new PieceRequest(_run, bytesMax, (int)packed.Length);
                 var answer = await asking.AskAsync(node, PeerKind.ReportPiece, request.Write(), deadline);
-                if (answer.IsEmpty || packed.Length > 2L * bytesMax) throw new IOException($"{node} sends no report");
+                if (answer.IsEmpty || packed.Length > 2L * bytesMax)
+                    throw new IOException($"{node} sends no report");
                 packed.Write(answer.Span[1..]);
                 isLast = answer.Span[0] == PieceRequest.Last;
             }
@@ -68,7 +83,8 @@ internal sealed class PartFetcher(TransportKeys keys, Secrets secrets, string? h
         catch (Exception e) when (e is PeerUnreachableException or IOException or OperationCanceledException)
         {
             result = packed.Length > 0 ? ReportNode.Incomplete : ReportNode.NoAnswer;
-            why = asking.Refused.Newest is [{ Reason.Length: > 0 } refused, ..] ? refused.Reason
+            why =
+                asking.Refused.Newest is [{ Reason.Length: > 0 } refused, ..] ? refused.Reason
                 : e is OperationCanceledException ? "it was too slow"
                 : e.Message;
         }
@@ -77,7 +93,11 @@ internal sealed class PartFetcher(TransportKeys keys, Secrets secrets, string? h
     }
 
     private async Task<CollectedPart> WithStatusAsync(
-        CollectedPart part, PeerAsking asking, int bytesMax, CancellationToken deadline)
+        CollectedPart part,
+        PeerAsking asking,
+        int bytesMax,
+        CancellationToken deadline
+    )
     {
         try
         {

@@ -18,10 +18,12 @@ internal readonly record struct PieceRequest(long Run, int BytesMax, int Offset)
 
     public const byte Last = 1;
 
-    public static PieceRequest Read(ReadOnlySpan<byte> body) => new(
-        BinaryPrimitives.ReadInt64LittleEndian(body),
-        BinaryPrimitives.ReadInt32LittleEndian(body[8..]),
-        BinaryPrimitives.ReadInt32LittleEndian(body[12..]));
+    public static PieceRequest Read(ReadOnlySpan<byte> body) =>
+        new(
+            BinaryPrimitives.ReadInt64LittleEndian(body),
+            BinaryPrimitives.ReadInt32LittleEndian(body[8..]),
+            BinaryPrimitives.ReadInt32LittleEndian(body[12..])
+        );
 
     public byte[] Write()
     {
@@ -60,12 +62,16 @@ internal sealed class PartHandler(ReportPlace place, INodeView daemon)
     {
         var request = PieceRequest.Read(asked.Body.Span);
         var making = PartOfAsync(request);
-        await ((Task)making).WaitAsync(Timeout, cancellationToken)
+        await ((Task)making)
+            .WaitAsync(Timeout, cancellationToken)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (!making.IsCompleted) return new[] { PieceRequest.More };
-        if (making.IsFaulted) Drop(request.Run);
+        if (!making.IsCompleted)
+            return new[] { PieceRequest.More };
+        if (making.IsFaulted)
+            Drop(request.Run);
         var rest = (await making).AsMemory(request.Offset);
-        if (rest.Length > PieceBytes) return (byte[])[PieceRequest.More, .. rest.Span[..PieceBytes]];
+        if (rest.Length > PieceBytes)
+            return (byte[])[PieceRequest.More, .. rest.Span[..PieceBytes]];
         Drop(request.Run);
         return (byte[])[PieceRequest.Last, .. rest.Span];
     }
@@ -74,12 +80,13 @@ internal sealed class PartHandler(ReportPlace place, INodeView daemon)
     {
         lock (_lock)
         {
-            if (_parts.TryGetValue(request.Run, out var part)) return part;
-            if (request.Offset > 0) throw new IOException("its daemon has restarted meanwhile");
+            if (_parts.TryGetValue(request.Run, out var part))
+                return part;
+            if (request.Offset > 0)
+                throw new IOException("its daemon has restarted meanwhile");
             if (_parts.Count >= PartsMax)
                 throw new IOException($"{PartsMax} other reports are being made; try again in a minute");
-            _parts[request.Run] = part =
-                Task.Run(() => MakeAsync(Math.Min(request.BytesMax, ReportArchive.BytesMax)));
+            _parts[request.Run] = part = Task.Run(() => MakeAsync(Math.Min(request.BytesMax, ReportArchive.BytesMax)));
             _ = part.ContinueWith(_ => DropLaterAsync(request.Run), TaskScheduler.Default);
             return part;
         }
@@ -111,6 +118,7 @@ internal sealed class PartHandler(ReportPlace place, INodeView daemon)
 
     private void Drop(long run)
     {
-        lock (_lock) _parts.Remove(run);
+        lock (_lock)
+            _parts.Remove(run);
     }
 }

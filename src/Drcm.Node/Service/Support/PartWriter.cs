@@ -32,7 +32,8 @@ internal sealed class PartWriter(int bytesMax) : IDisposable
 
     public void Add(string name, ReadOnlyMemory<byte> content)
     {
-        if (content.Length > Room) LeaveOut($"{name}: no room for {Words.Size(content.Length)}");
+        if (content.Length > Room)
+            LeaveOut($"{name}: no room for {Words.Size(content.Length)}");
         else
         {
             Room = Math.Max(0, Room - content.Length - HeadBytes);
@@ -42,12 +43,14 @@ internal sealed class PartWriter(int bytesMax) : IDisposable
 
     public void LeaveOut(string note)
     {
-        if (_notes.Count < NotesMax) _notes.Add(Words.Clip(note.ReplaceLineEndings(" ")));
+        if (_notes.Count < NotesMax)
+            _notes.Add(Words.Clip(note.ReplaceLineEndings(" ")));
     }
 
     public byte[] Finish()
     {
-        if (_notes.Count > 0) Write(Notes, Encoding.UTF8.GetBytes(string.Concat(_notes.Select(n => n + "\n"))));
+        if (_notes.Count > 0)
+            Write(Notes, Encoding.UTF8.GetBytes(string.Concat(_notes.Select(n => n + "\n"))));
         _tar?.Dispose();
         return _packed.ToArray();
     }
@@ -60,7 +63,11 @@ internal sealed class PartWriter(int bytesMax) : IDisposable
         try
         {
             // The notes are beyond the limit.
-            for (var room = bytesMax + 16L * HeadBytes; tar.GetNextEntry() is { } entry && (room -= entry.Length) >= 0;)
+            for (
+                var room = bytesMax + 16L * HeadBytes;
+                tar.GetNextEntry() is { } entry && (room -= entry.Length) >= 0;
+
+            )
             {
                 var content = new byte[entry.Length];
                 entry.DataStream?.ReadExactly(content);

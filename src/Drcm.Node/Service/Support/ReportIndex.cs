@@ -8,7 +8,12 @@ namespace Drcm.Node.Service.Support;
 /// <param name="Release">Of the program that made it.</param>
 /// <param name="Health">As <c>drcm status</c> prints it; empty: no daemon answered.</param>
 internal sealed record ReportIndex(
-    string File, DateTimeOffset At, string Release, ImmutableArray<string> Health, ImmutableArray<ReportNode> Nodes);
+    string File,
+    DateTimeOffset At,
+    string Release,
+    ImmutableArray<string> Health,
+    ImmutableArray<ReportNode> Nodes
+);
 
 /// <param name="Result">One of the constants.</param>
 /// <param name="Release">Null: unknown.</param>
@@ -16,8 +21,13 @@ internal sealed record ReportIndex(
 /// <param name="Files">Paths in the folder of the node.</param>
 /// <param name="LeftOut">Files that are missing or shortened, with the reason.</param>
 internal sealed record ReportNode(
-    string Node, string Result, string? Release, string Why, ImmutableArray<string> Files,
-    ImmutableArray<string> LeftOut)
+    string Node,
+    string Result,
+    string? Release,
+    string Why,
+    ImmutableArray<string> Files,
+    ImmutableArray<string> LeftOut
+)
 {
     public const string Complete = "complete";
 
@@ -32,14 +42,16 @@ internal sealed record ReportNode(
 
     public const string NoAnswer = "no_answer";
 
-    public override string ToString() => $"{Node}: " + Result switch
-    {
-        Complete => $"{Files.Length} files, drcm {Release}",
-        FromFiles => $"{Files.Length} files, read from its disk, because its daemon sent none: {Why}",
-        OlderRelease => $"ONLY ITS STATUS: it runs an older release, drcm {Release}. Copy its logs by hand",
-        Incomplete => $"INCOMPLETE: {Why}",
-        _ => $"NO ANSWER: {Why}. If the host is up, run drcm report there too",
-    };
+    public override string ToString() =>
+        $"{Node}: "
+        + Result switch
+        {
+            Complete => $"{Files.Length} files, drcm {Release}",
+            FromFiles => $"{Files.Length} files, read from its disk, because its daemon sent none: {Why}",
+            OlderRelease => $"ONLY ITS STATUS: it runs an older release, drcm {Release}. Copy its logs by hand",
+            Incomplete => $"INCOMPLETE: {Why}",
+            _ => $"NO ANSWER: {Why}. If the host is up, run drcm report there too",
+        };
 }
 
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower)]

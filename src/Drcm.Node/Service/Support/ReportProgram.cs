@@ -45,11 +45,13 @@ internal static class ReportProgram
     {
         var output = words.LastOrDefault(IsOutput)?[OutputOption.Length..];
         var arguments = DaemonArguments.Parse([.. words.Where(w => !IsOutput(w) && w != "--json")]);
-        if (arguments.WantsHelp) return await FailAsync("see drcm report --help");
+        if (arguments.WantsHelp)
+            return await FailAsync("see drcm report --help");
         var path = Path.GetFullPath(string.IsNullOrEmpty(output) ? "." : output);
         if (Directory.Exists(path))
             path = Path.Combine(path, ArchiveWriter.NameAt(DateTimeOffset.Now) + ArchiveWriter.Extension);
-        if (Path.Exists(path)) return await FailAsync($"{path} exists already; name another file");
+        if (Path.Exists(path))
+            return await FailAsync($"{path} exists already; name another file");
         if (!Directory.Exists(Path.GetDirectoryName(path)))
             return await FailAsync($"the directory of {path} does not exist");
         try
@@ -61,7 +63,9 @@ internal static class ReportProgram
             Write(index, parts);
             await Console.Out.WriteLineAsync(
                 words.Contains("--json")
-                    ? JsonSerializer.Serialize(index, ReportJson.Default.ReportIndex) : Summary(index));
+                    ? JsonSerializer.Serialize(index, ReportJson.Default.ReportIndex)
+                    : Summary(index)
+            );
             return 0;
         }
         catch (UnauthorizedAccessException e)
@@ -88,16 +92,20 @@ internal static class ReportProgram
         try
         {
             var local = CmConfigReader.Read(LimitedFile.Config(arguments.ConfigFile)).Local;
-            return new ReportPlace(arguments.ConfigFile, local with
-            {
-                LogDir = arguments.LogDir ?? local.LogDir,
-                SpoolDir = arguments.SpoolDir ?? local.SpoolDir,
-            });
+            return new ReportPlace(
+                arguments.ConfigFile,
+                local with
+                {
+                    LogDir = arguments.LogDir ?? local.LogDir,
+                    SpoolDir = arguments.SpoolDir ?? local.SpoolDir,
+                }
+            );
         }
         catch (Exception e) when (e is FileNotFoundException or DirectoryNotFoundException)
         {
             throw new UsageException(
-                $"there is no {arguments.ConfigFile}; run the command on a node, or give --config");
+                $"there is no {arguments.ConfigFile}; run the command on a node, or give --config"
+            );
         }
     }
 
@@ -113,14 +121,20 @@ internal static class ReportProgram
         var share = (FilesBytesMax - OwnBytesMore) / nodes.Keys.Union([own], StringComparer.Ordinal).Count();
         var (fetcher, whyNot) = Fetcher(place, secrets, named ?? place.OwnNode());
         return await Task.WhenAll(
-            nodes.Keys.Where(n => n != own).Select(n => AskAsync(n, share, AskingMax)).Prepend(OwnAsync()));
+            nodes.Keys.Where(n => n != own).Select(n => AskAsync(n, share, AskingMax)).Prepend(OwnAsync())
+        );
 
         async Task<CollectedPart> AskAsync(string node, int bytesMax, TimeSpan limit)
         {
             if (!nodes.TryGetValue(node, out var addresses))
                 return new CollectedPart(
-                    node, ReportNode.NoAnswer, $"{place.ConfigFile} has no node for this host", []);
-            if (fetcher is null) return new CollectedPart(node, ReportNode.NoAnswer, $"it was not asked: {whyNot}", []);
+                    node,
+                    ReportNode.NoAnswer,
+                    $"{place.ConfigFile} has no node for this host",
+                    []
+                );
+            if (fetcher is null)
+                return new CollectedPart(node, ReportNode.NoAnswer, $"it was not asked: {whyNot}", []);
             using var deadline = new CancellationTokenSource(limit);
             return await fetcher.FetchAsync(node, addresses, bytesMax, deadline.Token);
         }
@@ -129,7 +143,8 @@ internal static class ReportProgram
         {
             var asked = await AskAsync(own, share + OwnBytesMore, OwnAskingMax);
             return asked.Result is ReportNode.Complete or ReportNode.Incomplete
-                ? asked : await FromFilesAsync(place, asked, share + OwnBytesMore);
+                ? asked
+                : await FromFilesAsync(place, asked, share + OwnBytesMore);
         }
     }
 
@@ -161,13 +176,22 @@ internal static class ReportProgram
         try
         {
             var history = Path.Combine(place.Local.SpoolDir, AuditDatabase.FileName);
-            var state = StoredEntries.Read(place.Local.SpoolDir, AppliedIn(history))
+            var state = StoredEntries
+                .Read(place.Local.SpoolDir, AppliedIn(history))
                 .Aggregate(ClusterState.Empty, (before, entry) => AppliedEntry.Take(before, entry).State);
             var times = ForecastHandler.Times(history, state);
             return new NodeKnowledge(null, StateFile.Of(state, times, ProductVersion.Short, DateTimeOffset.UtcNow), "");
         }
-        catch (Exception e) when (e is UsageException or IOException or LogDamagedException or StateSnapshotException
-            or CorruptEventException or UnknownEventException or StartupException)
+        catch (Exception e)
+            when (e
+                    is UsageException
+                        or IOException
+                        or LogDamagedException
+                        or StateSnapshotException
+                        or CorruptEventException
+                        or UnknownEventException
+                        or StartupException
+            )
         {
             return new NodeKnowledge(null, null, $"{ReportArchive.State}: {e.Message}");
         }
@@ -189,13 +213,19 @@ internal static class ReportProgram
     /// <summary>Only the owner may read the archive: it describes the site.</summary>
     private static void Write(ReportIndex index, CollectedPart[] parts)
     {
-        var file = new FileStream(index.File, new FileStreamOptions
-        {
-            Mode = FileMode.CreateNew, Access = FileAccess.Write, UnixCreateMode = AuthKeyRules.FileMode,
-        });
+        var file = new FileStream(
+            index.File,
+            new FileStreamOptions
+            {
+                Mode = FileMode.CreateNew,
+                Access = FileAccess.Write,
+                UnixCreateMode = AuthKeyRules.FileMode,
+            }
+        );
         try
         {
-            using (file) ArchiveWriter.Write(file, index, parts);
+            using (file)
+                ArchiveWriter.Write(file, index, parts);
         }
         catch (IOException e)
         {
@@ -204,9 +234,10 @@ internal static class ReportProgram
         }
     }
 
-    private static string Summary(ReportIndex index) => $"""
-        {string.Join('\n', index.Nodes)}
-        Wrote {index.File} ({Words.Size(new FileInfo(index.File).Length)}).
-        Secrets that drcm knows are replaced by ***. Names, addresses and other output of scripts are not.
-        """;
+    private static string Summary(ReportIndex index) =>
+        $"""
+            {string.Join('\n', index.Nodes)}
+            Wrote {index.File} ({Words.Size(new FileInfo(index.File).Length)}).
+            Secrets that drcm knows are replaced by ***. Names, addresses and other output of scripts are not.
+            """;
 }

@@ -59,9 +59,13 @@ internal sealed record DaemonArguments
         while (options.Next())
         {
             // The DataReel Cluster Manager, whose ARGS may still be in use, accepts capitals as well.
-            var name = options.Name.StartsWith("--", StringComparison.Ordinal) ? options.Name.ToLowerInvariant() : options.Name;
-            if (name is "--help" or "--?" or "-h" or "-?") return arguments with { WantsHelp = true };
-            if (name is "--version" or "--ver") return arguments with { WantsVersion = true };
+            var name = options.Name.StartsWith("--", StringComparison.Ordinal)
+                ? options.Name.ToLowerInvariant()
+                : options.Name;
+            if (name is "--help" or "--?" or "-h" or "-?")
+                return arguments with { WantsHelp = true };
+            if (name is "--version" or "--ver")
+                return arguments with { WantsVersion = true };
             if (LogFlag(name, options.Inline) is { } flag)
             {
                 arguments = arguments.Also(flag);
@@ -71,15 +75,22 @@ internal sealed record DaemonArguments
             arguments = name switch
             {
                 // An empty value means the default file, because a settings file of the service may contain an empty CFGFILE=.
-                "--config" or "--config-file" => arguments with { ConfigFile = Path.GetFullPath(value.Length > 0 ? value : DefaultConfig) },
+                "--config" or "--config-file" => arguments with
+                {
+                    ConfigFile = Path.GetFullPath(value.Length > 0 ? value : DefaultConfig),
+                },
                 "--node" => arguments with { Node = value },
                 "--run-dir" => arguments with { RunDir = Path.GetFullPath(value) },
                 "--log-dir" => arguments with { LogDir = Path.GetFullPath(value) },
                 "--spool-dir" => arguments with { SpoolDir = Path.GetFullPath(value) },
                 "--log-file" => arguments.Also(local => local with { LogFileName = value, EnableLogging = true }),
                 "--log-level" => arguments.Also(Level(name, value, (local, level) => local with { LogLevel = level })),
-                "--debug-level" => arguments.Also(Level(name, value, (local, level) => local with { Debug = level > 0, DebugLevel = level })),
-                "--verbose-level" => arguments.Also(Level(name, value, (local, level) => local with { VerboseLevel = level })),
+                "--debug-level" => arguments.Also(
+                    Level(name, value, (local, level) => local with { Debug = level > 0, DebugLevel = level })
+                ),
+                "--verbose-level" => arguments.Also(
+                    Level(name, value, (local, level) => local with { VerboseLevel = level })
+                ),
                 _ => throw Bad($"unknown option {name}"),
             };
         }
@@ -93,17 +104,36 @@ internal sealed record DaemonArguments
     }
 
     /// <summary>Logging options. They need no value; <c>--debug=N</c> and <c>--verbose=N</c> set a level.</summary>
-    private static Func<LocalSettings, LocalSettings>? LogFlag(string name, string? inline) => name switch
-    {
-        "--log-file-clear" => local => local with { ClearLog = true },
-        "--log-disable" => local => local with { EnableLogging = false },
-        "--debug" or "-d" or "-D" => Level(name, inline ?? "1", (local, level) => local with { Debug = level > 0, DebugLevel = level }),
-        "--verbose" or "-v" or "-V" => Level(name, inline ?? "1", (local, level) => local with { Verbose = level > 0, VerboseLevel = level }),
-        _ => null,
-    };
+    private static Func<LocalSettings, LocalSettings>? LogFlag(string name, string? inline) =>
+        name switch
+        {
+            "--log-file-clear" => local => local with { ClearLog = true },
+            "--log-disable" => local => local with { EnableLogging = false },
+            "--debug" or "-d" or "-D" => Level(name, inline ?? "1", (local, level) =>
+                local with
+                {
+                    Debug = level > 0,
+                    DebugLevel = level,
+                }
+            ),
+            "--verbose" or "-v" or "-V" => Level(name, inline ?? "1", (local, level) =>
+                local with
+                {
+                    Verbose = level > 0,
+                    VerboseLevel = level,
+                }
+            ),
+            _ => null,
+        };
 
-    private static Func<LocalSettings, LocalSettings> Level(string name, string text, Func<LocalSettings, int, LocalSettings> set) =>
-        text is [>= '0' and <= '5'] ? local => set(local, text[0] - '0') : throw Bad($"{name} {text}: write a level from 0 to 5");
+    private static Func<LocalSettings, LocalSettings> Level(
+        string name,
+        string text,
+        Func<LocalSettings, int, LocalSettings> set
+    ) =>
+        text is [>= '0' and <= '5']
+            ? local => set(local, text[0] - '0')
+            : throw Bad($"{name} {text}: write a level from 0 to 5");
 
     private static StartupException Bad(string what) => new(what, "drcmd --help lists the options");
 }

@@ -38,14 +38,19 @@ internal static class IdentityReader
 
     /// <summary>Reads what a program needs to ask a cluster without being one of its nodes.</summary>
     /// <exception cref="StartupException">The file or the auth key cannot be used.</exception>
-    public static (ClusterDefinition Definition, byte[] AuthKey) ReadCluster(string configFile) => (ReadConfig(configFile, ReadText(configFile)).Definition, ReadAuthKey(configFile));
+    public static (ClusterDefinition Definition, byte[] AuthKey) ReadCluster(string configFile) =>
+        (ReadConfig(configFile, ReadText(configFile)).Definition, ReadAuthKey(configFile));
 
     private static (CmConfigFile File, ClusterDefinition Definition) ReadConfig(string configFile, string text)
     {
         var config = OwnFile.Of(text);
-        if (config.Definition is { } definition) return (config, definition);
+        if (config.Definition is { } definition)
+            return (config, definition);
         var errors = config.Diagnostics.Where(d => d.Severity == Severity.Error).Select(d => d.Render(configFile));
-        throw new StartupException($"{configFile} cannot be used:\n{string.Join('\n', errors)}\n", "correct it and run drcm config check");
+        throw new StartupException(
+            $"{configFile} cannot be used:\n{string.Join('\n', errors)}\n",
+            "correct it and run drcm config check"
+        );
     }
 
     /// <summary>Creates the run directory if it is missing, and refuses one that other users may write to.</summary>
@@ -64,12 +69,14 @@ internal static class IdentityReader
     /// <returns>Null: a start could use the directory.</returns>
     public static string? WhyNotUsable(string key, string directory)
     {
-        while (Path.GetDirectoryName(directory) is { Length: > 0 } parent && !Path.Exists(parent)) directory = parent;
+        while (Path.GetDirectoryName(directory) is { Length: > 0 } parent && !Path.Exists(parent))
+            directory = parent;
         var isNew = !Path.Exists(directory);
         try
         {
             Prepare(key, directory);
-            if (isNew) BestEffort.Do(() => Directory.Delete(directory));
+            if (isNew)
+                BestEffort.Do(() => Directory.Delete(directory));
             return null;
         }
         catch (StartupException e)
@@ -83,8 +90,13 @@ internal static class IdentityReader
         try
         {
             Directory.CreateDirectory(
-                directory, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute
-                | UnixFileMode.GroupRead | UnixFileMode.GroupExecute);
+                directory,
+                UnixFileMode.UserRead
+                    | UnixFileMode.UserWrite
+                    | UnixFileMode.UserExecute
+                    | UnixFileMode.GroupRead
+                    | UnixFileMode.GroupExecute
+            );
             if (AuthKeyRules.IsWritableByOthers(File.GetUnixFileMode(directory)))
                 throw new StartupException($"{key} {directory} may be written by others", $"chmod go-w {directory}");
             var probe = Path.Combine(directory, $".drcmd-{Environment.ProcessId}");
@@ -94,7 +106,10 @@ internal static class IdentityReader
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             throw new StartupException(
-                $"{key} {directory} cannot be used: {e.Message}", $"make it, and give it to the account that runs drcmd", e);
+                $"{key} {directory} cannot be used: {e.Message}",
+                $"make it, and give it to the account that runs drcmd",
+                e
+            );
         }
     }
 
@@ -105,18 +120,23 @@ internal static class IdentityReader
             return definition.Nodes.FirstOrDefault(n => n.Id.Value == name)
                 ?? throw new StartupException(
                     $"{arguments.ConfigFile} has no node named {name}",
-                    $"its nodes are {string.Join(", ", definition.Nodes.Select(n => n.Id))}");
+                    $"its nodes are {string.Join(", ", definition.Nodes.Select(n => n.Id))}"
+                );
         }
         var hostname = Dns.GetHostName();
         return definition.NodeOf(hostname)
             ?? throw new StartupException(
                 $"{arguments.ConfigFile} has no node with hostname {hostname}, which is what uname -n prints here",
-                $"correct the hostname of one of {string.Join(", ", definition.Nodes.Select(n => n.Hostname))}, or name the node with --node");
+                $"correct the hostname of one of {string.Join(", ", definition.Nodes.Select(n => n.Hostname))}, or name the node with --node"
+            );
     }
 
-    private static string ReadText(string file) => StartupException.Unless(
-        () => LimitedFile.Config(file), $"cannot read {file}",
-        $"name another file with --config{(Path.Exists(file) ? "" : $"; {ConfigDefaults.FirstSteps}")}");
+    private static string ReadText(string file) =>
+        StartupException.Unless(
+            () => LimitedFile.Config(file),
+            $"cannot read {file}",
+            $"name another file with --config{(Path.Exists(file) ? "" : $"; {ConfigDefaults.FirstSteps}")}"
+        );
 
     /// <summary>The boot ID of the kernel.</summary>
     public static string ReadBootId() => File.ReadAllText("/proc/sys/kernel/random/boot_id").Trim();
@@ -127,7 +147,8 @@ internal static class IdentityReader
     /// <param name="simulated">Counts only if all nodes are on loopback addresses, and therefore on one host.</param>
     internal static string AnnouncedBootId(ClusterDefinition definition, string? simulated)
     {
-        var isOneHost = definition.Nodes.SelectMany(n => n.KeepAliveAddresses)
+        var isOneHost = definition
+            .Nodes.SelectMany(n => n.KeepAliveAddresses)
             .All(a => IPAddress.TryParse(a, out var address) && IPAddress.IsLoopback(address));
         return isOneHost && simulated is { Length: > 0 } ? simulated : ReadBootId();
     }
@@ -140,7 +161,9 @@ internal static class IdentityReader
         {
             var key = File.ReadAllBytes(file);
             var directory = AuthKeyRules.DirectoryOf(configFile);
-            var fault = AuthKeyRules.Check(file, File.GetUnixFileMode(file), key.Length).AddRange(AuthKeyRules.CheckDirectory(directory, File.GetUnixFileMode(directory)))
+            var fault = AuthKeyRules
+                .Check(file, File.GetUnixFileMode(file), key.Length)
+                .AddRange(AuthKeyRules.CheckDirectory(directory, File.GetUnixFileMode(directory)))
                 .FirstOrDefault(d => d.Severity == Severity.Error);
             return fault is null ? key : throw new StartupException(fault.What, fault.Remedy);
         }
@@ -148,7 +171,9 @@ internal static class IdentityReader
         {
             throw new StartupException(
                 $"cannot read the auth key {file}: {e.Message.TrimEnd('.')}",
-                $"{AuthKeyRules.MissingRemedy}; or run as the account that owns it", e);
+                $"{AuthKeyRules.MissingRemedy}; or run as the account that owns it",
+                e
+            );
         }
     }
 }

@@ -19,7 +19,9 @@ internal static class OwnFile
         state.ConfigurationFile is { Length: > 0 } applied ? applied : Text(path);
 
     public static CmConfigFile Of(string text) =>
-        (_newest is { } known && known.Text == text ? known : _newest = new Known(text, CmConfigReader.Read(text))).File;
+        (
+            _newest is { } known && known.Text == text ? known : _newest = new Known(text, CmConfigReader.Read(text))
+        ).File;
 
     /// <returns>Empty: the text cannot be used.</returns>
     public static string DigestOf(string text) => Of(text).Definition is { } own ? ConfigDigest.Of(own) : "";

@@ -22,7 +22,8 @@ internal sealed class AuthKeyStore
         Previous = Read(PreviousPath);
         Lost = new LostKeys(configFile);
         OldHash = ReadHash(AuthKeyRules.HashPathOf(configFile)) ?? AuthKeyRules.OldHashOf(current);
-        if (Next is not null && Next.AsSpan().SequenceEqual(Current)) Next = null;
+        if (Next is not null && Next.AsSpan().SequenceEqual(Current))
+            Next = null;
     }
 
     public byte[] Current { get; private set; }
@@ -58,7 +59,8 @@ internal sealed class AuthKeyStore
     /// <summary>Sends the next key from now on, and still accepts the previous one. After a crash halfway, the next key is still on disk and the switch is repeated.</summary>
     public void Switch()
     {
-        if (Next is not { } next) return;
+        if (Next is not { } next)
+            return;
         Write(PreviousPath, Current);
         Write(AuthKeyRules.HashPathOf(_configFile), Encoding.ASCII.GetBytes(AuthKeyRules.OldHashOf(next)));
         File.Move(NextPath, KeyPath, overwrite: true);
@@ -69,7 +71,8 @@ internal sealed class AuthKeyStore
     /// <summary>Accepts only the current key from now on.</summary>
     public void Retire()
     {
-        if (Previous is null) return;
+        if (Previous is null)
+            return;
         File.Delete(PreviousPath);
         DurableFile.FlushDirectory(AuthKeyRules.DirectoryOf(_configFile));
         Previous = null;
@@ -77,14 +80,21 @@ internal sealed class AuthKeyStore
 
     /// <returns>Null: there is no hash, or this user may not read it.</returns>
     private static string? ReadHash(string path) =>
-        BestEffort.Read(() => File.ReadAllText(path, Encoding.Latin1), "") is { Length: >= AuthKeyRules.OldHashChars } text ? text[..AuthKeyRules.OldHashChars] : null;
+        BestEffort.Read(() => File.ReadAllText(path, Encoding.Latin1), "")
+            is { Length: >= AuthKeyRules.OldHashChars } text
+            ? text[..AuthKeyRules.OldHashChars]
+            : null;
 
     private static byte[]? Read(string path)
     {
-        if (!File.Exists(path)) return null;
+        if (!File.Exists(path))
+            return null;
         var key = File.ReadAllBytes(path);
-        return AuthKeyRules.Check(path, File.GetUnixFileMode(path), key.Length).Any(d => d.Severity == Severity.Error) ? null : key;
+        return AuthKeyRules.Check(path, File.GetUnixFileMode(path), key.Length).Any(d => d.Severity == Severity.Error)
+            ? null
+            : key;
     }
 
-    private void Write(string path, byte[] content) => DurableFile.Replace(path, content, file => KeyReaders.Carry(KeyPath, file));
+    private void Write(string path, byte[] content) =>
+        DurableFile.Replace(path, content, file => KeyReaders.Carry(KeyPath, file));
 }

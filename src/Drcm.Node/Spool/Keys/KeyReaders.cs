@@ -14,11 +14,16 @@ internal static unsafe class KeyReaders
     /// <summary>Lets the group that may read <paramref name="before"/> read <paramref name="after"/>. Read access for everybody is not carried over.</summary>
     public static void Carry(string before, string after)
     {
-        if (!File.Exists(before) || !File.GetUnixFileMode(before).HasFlag(UnixFileMode.GroupRead)) return;
+        if (!File.Exists(before) || !File.GetUnixFileMode(before).HasFlag(UnixFileMode.GroupRead))
+            return;
         Span<byte> answer = stackalloc byte[AnswerBytes];
-        fixed (byte* path = Encoding.UTF8.GetBytes(before + '\0'), place = answer)
+        fixed (
+            byte* path = Encoding.UTF8.GetBytes(before + '\0'),
+                place = answer
+        )
         {
-            if (RawPosix.Status(WorkingDirectory, path, 0, GroupWanted, place) != 0) return;
+            if (RawPosix.Status(WorkingDirectory, path, 0, GroupWanted, place) != 0)
+                return;
         }
         PeerCredentials.GiveTo(after, BinaryPrimitives.ReadUInt32LittleEndian(answer[GroupOffset..]));
         File.SetUnixFileMode(after, File.GetUnixFileMode(after) | UnixFileMode.GroupRead);

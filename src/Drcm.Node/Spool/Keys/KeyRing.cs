@@ -33,7 +33,8 @@ internal sealed class KeyRing
     {
         get
         {
-            lock (_sync) return AuthKeyStore.FingerprintOf(_store.Current);
+            lock (_sync)
+                return AuthKeyStore.FingerprintOf(_store.Current);
         }
     }
 
@@ -42,7 +43,8 @@ internal sealed class KeyRing
     {
         get
         {
-            lock (_sync) return _store.Current;
+            lock (_sync)
+                return _store.Current;
         }
     }
 
@@ -50,21 +52,25 @@ internal sealed class KeyRing
     /// sends.</summary>
     public string PasswordOf(string database)
     {
-        lock (_sync) return AuthKeys.PasswordOf(_store.Current, database);
+        lock (_sync)
+            return AuthKeys.PasswordOf(_store.Current, database);
     }
 
     /// <summary>The key with that fingerprint; null: this node does not have it.</summary>
     public byte[]? Find(string fingerprint)
     {
-        lock (_sync) return _store.InUse.FirstOrDefault(k => AuthKeyStore.FingerprintOf(k) == fingerprint);
+        lock (_sync)
+            return _store.InUse.FirstOrDefault(k => AuthKeyStore.FingerprintOf(k) == fingerprint);
     }
 
     /// <summary>Stores the present keys before a rotation can replace them: the hosts that this recovery continued without know them.</summary>
     /// <exception cref="IOException">Not stored.</exception>
     public void KeepForLost(RecoveryState? recovery)
     {
-        if (recovery is null) return;
-        lock (_sync) _store.Lost.Keep(recovery.Generation, Derived().Select(k => k.KeepAlive));
+        if (recovery is null)
+            return;
+        lock (_sync)
+            _store.Lost.Keep(recovery.Generation, Derived().Select(k => k.KeepAlive));
     }
 
     /// <summary>See <see cref="AuthKeyStore.OldHash"/>.</summary>
@@ -72,14 +78,17 @@ internal sealed class KeyRing
     {
         get
         {
-            lock (_sync) return _store.OldHash;
+            lock (_sync)
+                return _store.OldHash;
         }
     }
 
     /// <summary>Whether this hash proves that a host with the DataReel Cluster Manager belongs to this cluster.</summary>
     public bool IsOldHash(string hash)
     {
-        lock (_sync) return hash == _store.OldHash || _store.InUse.Any(k => AuthKeyRules.OldHashOf(k).Equals(hash, StringComparison.OrdinalIgnoreCase));
+        lock (_sync)
+            return hash == _store.OldHash
+                || _store.InUse.Any(k => AuthKeyRules.OldHashOf(k).Equals(hash, StringComparison.OrdinalIgnoreCase));
     }
 
     /// <summary>Accepts one more key.</summary>
@@ -88,7 +97,8 @@ internal sealed class KeyRing
     {
         lock (_sync)
         {
-            if (_store.InUse.Any(k => k.AsSpan().SequenceEqual(key))) return;
+            if (_store.InUse.Any(k => k.AsSpan().SequenceEqual(key)))
+                return;
             _store.Take(key);
             Use();
         }
@@ -101,10 +111,14 @@ internal sealed class KeyRing
         lock (_sync)
         {
             var mustSwitch = step >= KeyStep.SendNew && Is(_store.Next, fingerprint);
-            if (mustSwitch) _store.Switch();
-            var mustRetire = step >= KeyStep.RetireOld && Is(_store.Current, fingerprint) && _store.Previous is not null;
-            if (mustRetire) _store.Retire();
-            if (mustSwitch || mustRetire) Use();
+            if (mustSwitch)
+                _store.Switch();
+            var mustRetire =
+                step >= KeyStep.RetireOld && Is(_store.Current, fingerprint) && _store.Previous is not null;
+            if (mustRetire)
+                _store.Retire();
+            if (mustSwitch || mustRetire)
+                Use();
         }
     }
 
@@ -122,7 +136,8 @@ internal sealed class KeyRing
         }
     }
 
-    private static bool Is(byte[]? key, string fingerprint) => key is not null && AuthKeyStore.FingerprintOf(key) == fingerprint;
+    private static bool Is(byte[]? key, string fingerprint) =>
+        key is not null && AuthKeyStore.FingerprintOf(key) == fingerprint;
 
     private void Use()
     {

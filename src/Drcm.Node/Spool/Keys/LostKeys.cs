@@ -22,9 +22,15 @@ internal sealed class LostKeys
     public LostKeys(string configFile)
     {
         _path = AuthKeyRules.LostPathOf(configFile);
-        if (!File.Exists(_path)) return;
+        if (!File.Exists(_path))
+            return;
         // Damaged lines, and lines of a later release, are ignored.
-        _lines.AddRange(File.ReadLines(_path).Select(l => l.Split(' ')).Where(w => w.Length == 2 && IsKey(w[1])).Select(w => (w[0], w[1])));
+        _lines.AddRange(
+            File.ReadLines(_path)
+                .Select(l => l.Split(' '))
+                .Where(w => w.Length == 2 && IsKey(w[1]))
+                .Select(w => (w[0], w[1]))
+        );
         Use();
     }
 
@@ -37,9 +43,14 @@ internal sealed class LostKeys
     /// <exception cref="IOException">Not stored.</exception>
     public void Keep(Generation recovery, IEnumerable<byte[]> keepAliveKeys)
     {
-        if (Has(recovery)) return;
+        if (Has(recovery))
+            return;
         var kept = _lines.Select(l => l.Recovery).Distinct().TakeLast(RecoveriesMax - 1).ToHashSet();
-        (string, string)[] lines = [.. _lines.Where(l => kept.Contains(l.Recovery)), .. keepAliveKeys.Select(k => (NameOf(recovery), Convert.ToBase64String(k)))];
+        (string, string)[] lines =
+        [
+            .. _lines.Where(l => kept.Contains(l.Recovery)),
+            .. keepAliveKeys.Select(k => (NameOf(recovery), Convert.ToBase64String(k))),
+        ];
         DurableFile.Replace(_path, Encoding.ASCII.GetBytes(string.Concat(lines.Select(l => $"{l.Item1} {l.Item2}\n"))));
         _lines.Clear();
         _lines.AddRange(lines);
@@ -54,5 +65,6 @@ internal sealed class LostKeys
 
     private static string NameOf(Generation recovery) => $"{recovery.Number}-{recovery.Owner}-{recovery.By}";
 
-    private static bool IsKey(string text) => Convert.TryFromBase64String(text, new byte[text.Length], out var bytes) && bytes > 0;
+    private static bool IsKey(string text) =>
+        Convert.TryFromBase64String(text, new byte[text.Length], out var bytes) && bytes > 0;
 }

@@ -50,7 +50,8 @@ internal sealed class DataSafety(string spoolDir, TimeProvider? time = null)
     {
         get
         {
-            if (_lines is { } known) return known;
+            if (_lines is { } known)
+                return known;
             lock (_lock)
             {
                 var lines = BestEffort.Read(() => File.ReadAllLines(_record), []);
@@ -110,7 +111,8 @@ internal sealed class DataSafety(string spoolDir, TimeProvider? time = null)
         lock (_lock)
         {
             var next = Lines.RemoveAll(line => line.Path == path);
-            if (next.Count == Lines.Count) return;
+            if (next.Count == Lines.Count)
+                return;
             DurableFile.Replace(_record, Encoding.UTF8.GetBytes(string.Concat(next.Select(line => $"{line.Line}\n"))));
             _lines = next;
         }
@@ -131,13 +133,16 @@ internal sealed class DataSafety(string spoolDir, TimeProvider? time = null)
         // What is kept for good never gets a timer.
         var until = known is { Until: null } ? null : since + age;
         var item = new KeptItem(subject, place, [.. parts.Select(KeptPath.At)], Words.Clip(reason), since, until);
-        if (item.Line == known?.Line) _changed[path] = true;
-        else Adopt(item);
+        if (item.Line == known?.Line)
+            _changed[path] = true;
+        else
+            Adopt(item);
     }
 
     private void Tell(ReplacedPath replaced, string why)
     {
         Notice($"{replaced.Subject}: the data in {replaced.Path} are replaced: {why}");
-        if (Untold.Count < UntoldMax) Untold.Enqueue(replaced);
+        if (Untold.Count < UntoldMax)
+            Untold.Enqueue(replaced);
     }
 }

@@ -10,7 +10,8 @@ internal sealed record KeptPath(string Path, ulong Inode, long Birth)
     public bool Is(FileFacts? facts) => facts is not null && (facts.Inode, facts.Birth) == (Inode, Birth);
 
     /// <exception cref="IOException">There is nothing with that name.</exception>
-    public static KeptPath At(string path) => FileFacts.Of(path, followsLink: false) is { } facts
-        ? new(path, facts.Inode, facts.Birth)
-        : throw new IOException($"{path} is gone");
+    public static KeptPath At(string path) =>
+        FileFacts.Of(path, followsLink: false) is { } facts
+            ? new(path, facts.Inode, facts.Birth)
+            : throw new IOException($"{path} is gone");
 }

@@ -21,7 +21,8 @@ internal sealed record AppliedConfiguration(LogIndex Index, string FileDigest, s
 
     /// <summary>Null: the file cannot be read, or a later release wrote it. Then an edited cm.cfg is only reported.</summary>
     public static AppliedConfiguration? Read(string spoolDir) =>
-        BestEffort.Read(() => File.ReadAllText(Path.Combine(spoolDir, Name)), "").Split('\n', 4) is [Format, var index, var digest, var definition]
+        BestEffort.Read(() => File.ReadAllText(Path.Combine(spoolDir, Name)), "").Split('\n', 4)
+            is [Format, var index, var digest, var definition]
         && long.TryParse(index, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
             ? new AppliedConfiguration(new LogIndex(number), digest, definition)
             : null;
@@ -44,9 +45,16 @@ internal sealed record AppliedConfiguration(LogIndex Index, string FileDigest, s
 
     /// <exception cref="IOException">Not stored; the former file is unchanged.</exception>
     public void Write(string spoolDir) =>
-        DurableFile.Replace(Path.Combine(spoolDir, Name), Encoding.UTF8.GetBytes(string.Create(CultureInfo.InvariantCulture, $"{Format}\n{Index.Value}\n{FileDigest}\n{Definition}")));
+        DurableFile.Replace(
+            Path.Combine(spoolDir, Name),
+            Encoding.UTF8.GetBytes(
+                string.Create(CultureInfo.InvariantCulture, $"{Format}\n{Index.Value}\n{FileDigest}\n{Definition}")
+            )
+        );
 
     /// <summary>This node's cm.cfg, if it was edited since this configuration was stored; otherwise null.</summary>
     public EditedFile? EditedBy(NodeIdentity identity) =>
-        ConfigDigest.OfText(identity.ConfigText) == FileDigest ? null : new EditedFile(CanonicalText.Render(identity.Definition), identity.ConfigText, Index);
+        ConfigDigest.OfText(identity.ConfigText) == FileDigest
+            ? null
+            : new EditedFile(CanonicalText.Render(identity.Definition), identity.ConfigText, Index);
 }

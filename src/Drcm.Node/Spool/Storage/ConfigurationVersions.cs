@@ -11,7 +11,11 @@ namespace Drcm.Node.Spool.Storage;
 
 /// <summary>Keeps the configurations that this node has read in the log, so that an administrator can compare them and return to one
 /// (<c>drcm config history</c>).</summary>
-internal sealed partial class ConfigurationVersions(string configFile, string spoolDir, ILogger<ConfigurationVersions> logger)
+internal sealed partial class ConfigurationVersions(
+    string configFile,
+    string spoolDir,
+    ILogger<ConfigurationVersions> logger
+)
 {
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
@@ -20,20 +24,32 @@ internal sealed partial class ConfigurationVersions(string configFile, string sp
 
     /// <summary>Stores a version once: a restarted daemon reads old entries again.</summary>
     /// <param name="at">Null: it has come with a snapshot.</param>
-    public void Keep(LogIndex index, DateTimeOffset? at, string actor, ClusterConfigured configured) => BestEffort.Do(
-        () =>
-        {
-            var version = new ConfigurationVersion(index, at, NameOf(actor, configured.On), TextOf(configured));
-            var path = Path.Combine(_directory, version.FileName);
-            var kept = Directory.Exists(_directory) ? Directory.GetFiles(_directory, "*.cfg").Order(StringComparer.Ordinal).ToArray() : [];
-            if (kept.Contains(path) || (kept.Length >= ConfigurationVersion.CountMax && string.CompareOrdinal(path, kept[0]) < 0)) return;
-            Directory.CreateDirectory(_directory);
-            var mode = Secrets.AreIn(version.Text) ? OwnerOnly : OwnerOnly | UnixFileMode.GroupRead;
-            DurableFile.Replace(path, Encoding.UTF8.GetBytes(version.Render()), written => File.SetUnixFileMode(written, mode));
-            if (!_areOthersClosed) Close(kept);
-            foreach (var old in kept.SkipLast(ConfigurationVersion.CountMax - 1)) File.Delete(old);
-        },
-        why => LogNotKept(index.Value, _directory, why));
+    public void Keep(LogIndex index, DateTimeOffset? at, string actor, ClusterConfigured configured) =>
+        BestEffort.Do(
+            () =>
+            {
+                var version = new ConfigurationVersion(index, at, NameOf(actor, configured.On), TextOf(configured));
+                var path = Path.Combine(_directory, version.FileName);
+                var kept = Directory.Exists(_directory)
+                    ? Directory.GetFiles(_directory, "*.cfg").Order(StringComparer.Ordinal).ToArray()
+                    : [];
+                if (
+                    kept.Contains(path)
+                    || (kept.Length >= ConfigurationVersion.CountMax && string.CompareOrdinal(path, kept[0]) < 0)
+                )
+                    return;
+                Directory.CreateDirectory(_directory);
+                var mode = Secrets.AreIn(version.Text) ? OwnerOnly : OwnerOnly | UnixFileMode.GroupRead;
+                DurableFile.Replace(path, Encoding.UTF8.GetBytes(version.Render()), written =>
+                    File.SetUnixFileMode(written, mode)
+                );
+                if (!_areOthersClosed)
+                    Close(kept);
+                foreach (var old in kept.SkipLast(ConfigurationVersion.CountMax - 1))
+                    File.Delete(old);
+            },
+            why => LogNotKept(index.Value, _directory, why)
+        );
 
     /// <summary>An earlier release may have taken a password in them for none.</summary>
     private void Close(string[] versions)
@@ -41,7 +57,8 @@ internal sealed partial class ConfigurationVersions(string configFile, string sp
         _areOthersClosed = true;
         foreach (var path in versions.Where(p => File.GetUnixFileMode(p) != OwnerOnly))
         {
-            if (Secrets.AreIn(File.ReadAllText(path))) File.SetUnixFileMode(path, OwnerOnly);
+            if (Secrets.AreIn(File.ReadAllText(path)))
+                File.SetUnixFileMode(path, OwnerOnly);
         }
     }
 
@@ -54,12 +71,20 @@ internal sealed partial class ConfigurationVersions(string configFile, string sp
     /// <summary>The first configuration comes from the nodes' own files.</summary>
     private string TextOf(ClusterConfigured configured)
     {
-        if (configured.File.Length > 0) return configured.File;
+        if (configured.File.Length > 0)
+            return configured.File;
         var own = OwnFile.Text(configFile);
-        return OwnFile.Of(own).Definition is { } definition
-            && CanonicalText.AreOfSameFile(CanonicalText.Render(definition), configured.Definition) ? own : configured.Definition;
+        return
+            OwnFile.Of(own).Definition is { } definition
+            && CanonicalText.AreOfSameFile(CanonicalText.Render(definition), configured.Definition)
+            ? own
+            : configured.Definition;
     }
 
-    [LoggerMessage(2063, LogLevel.Warning, "cannot keep the configuration of index {Index} in {Directory}: {Reason}; 'drcm config history' does not show it on this node")]
+    [LoggerMessage(
+        2063,
+        LogLevel.Warning,
+        "cannot keep the configuration of index {Index} in {Directory}: {Reason}; 'drcm config history' does not show it on this node"
+    )]
     private partial void LogNotKept(long index, string directory, string reason);
 }

@@ -13,7 +13,13 @@ namespace Drcm.Node.Spool.Storage;
 /// If the disk refuses the write, it is tried again later; the cluster uses the configuration in the log. Thread-safe.</summary>
 /// <param name="applied">The configuration that the daemon found in its spool at its start.</param>
 /// <param name="edited">The node's cm.cfg, if it was edited before the start.</param>
-internal sealed partial class ConfigurationWriter(string configFile, string spoolDir, AppliedConfiguration? applied, EditedFile? edited, ILogger<ConfigurationWriter> logger)
+internal sealed partial class ConfigurationWriter(
+    string configFile,
+    string spoolDir,
+    AppliedConfiguration? applied,
+    EditedFile? edited,
+    ILogger<ConfigurationWriter> logger
+)
 {
     private LogIndex _appliedAt = applied?.Index ?? LogIndex.None;
 
@@ -28,7 +34,8 @@ internal sealed partial class ConfigurationWriter(string configFile, string spoo
     /// <summary>Whether that configuration has yet to be written, so that the former cm.cfg is no edit.</summary>
     public bool IsPending(LogIndex configuredAt)
     {
-        lock (_lock) return _appliedAt < configuredAt && _refused is null;
+        lock (_lock)
+            return _appliedAt < configuredAt && _refused is null;
     }
 
     /// <summary>Called when there is a new <see cref="Problem"/>.</summary>
@@ -45,7 +52,8 @@ internal sealed partial class ConfigurationWriter(string configFile, string spoo
         lock (_lock)
         {
             var (former, problem) = (_refused, default(string));
-            if (file.Length > 0) BestEffort.Do(() => KeepFile(index, definition, file), why => problem = why);
+            if (file.Length > 0)
+                BestEffort.Do(() => KeepFile(index, definition, file), why => problem = why);
             _refused = problem is not null ? new Refused(index, definition, file, problem) : null;
             if (problem is not null && former?.Index != index)
             {
@@ -53,7 +61,8 @@ internal sealed partial class ConfigurationWriter(string configFile, string spoo
                 Failed?.Invoke();
             }
             var text = OwnFile.Text(configFile);
-            if (index > _appliedAt || (former is not null && _refused is null)) Remember(new AppliedConfiguration(index, ConfigDigest.OfText(text), definition));
+            if (index > _appliedAt || (former is not null && _refused is null))
+                Remember(new AppliedConfiguration(index, ConfigDigest.OfText(text), definition));
             return OwnFile.DigestOf(text);
         }
     }
@@ -63,34 +72,47 @@ internal sealed partial class ConfigurationWriter(string configFile, string spoo
     {
         lock (_lock)
         {
-            if (_refused is { } refused) _ = Keep(refused.Index, refused.Definition, refused.File);
+            if (_refused is { } refused)
+                _ = Keep(refused.Index, refused.Definition, refused.File);
         }
     }
 
     /// <summary>Stores each configuration once. From then on, a cm.cfg with another text counts as edited.</summary>
     private void Remember(AppliedConfiguration next)
     {
-        if (BestEffort.Do(() => next.Write(spoolDir), why => LogNotRemembered(spoolDir, why))) _appliedAt = next.Index;
+        if (BestEffort.Do(() => next.Write(spoolDir), why => LogNotRemembered(spoolDir, why)))
+            _appliedAt = next.Index;
     }
 
     private void KeepFile(LogIndex index, string definition, string file)
     {
-        if (index <= Marked()) return;
+        if (index <= Marked())
+            return;
         // An edited file that means the same for the cluster stays, because it may have settings for this node alone.
-        if (edited is null || !CanonicalText.AreOfSameFile(edited.Definition, definition) || OwnFile.Text(configFile) != edited.File) Replace(index, file);
+        if (
+            edited is null
+            || !CanonicalText.AreOfSameFile(edited.Definition, definition)
+            || OwnFile.Text(configFile) != edited.File
+        )
+            Replace(index, file);
         DurableFile.Replace(_mark, Encoding.ASCII.GetBytes($"{index}\n"));
     }
 
     private void Replace(LogIndex index, string file)
     {
         var former = File.Exists(configFile) ? LimitedFile.Config(configFile) : "";
-        if (former == file) return;
-        if (WhyUnusable(file) is { } why) throw new IOException(why);
+        if (former == file)
+            return;
+        if (WhyUnusable(file) is { } why)
+            throw new IOException(why);
         // If cm.cfg is a link, the file that it names is replaced and the link stays.
         var target = File.ResolveLinkTarget(configFile, returnFinalTarget: true)?.FullName ?? configFile;
-        var mode = File.Exists(target) ? File.GetUnixFileMode(target) : UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead | UnixFileMode.OtherRead;
+        var mode = File.Exists(target)
+            ? File.GetUnixFileMode(target)
+            : UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead | UnixFileMode.OtherRead;
         uint? group = File.Exists(target) ? Ownership.Of(target).Group : null;
-        if (former.Length > 0) Write(configFile + ".previous", former, mode, group);
+        if (former.Length > 0)
+            Write(configFile + ".previous", former, mode, group);
         Write(target, file, mode, group);
         BestEffort.Do(() => Close(configFile + ".edited"));
         LogKept(configFile, index.Value, configFile + ".previous");
@@ -101,7 +123,8 @@ internal sealed partial class ConfigurationWriter(string configFile, string spoo
     private static void Write(string path, string text, UnixFileMode mode, uint? group) =>
         DurableFile.Replace(path, Encoding.UTF8.GetBytes(text), written =>
         {
-            if (group is { } kept) PeerCredentials.GiveTo(written, kept);
+            if (group is { } kept)
+                PeerCredentials.GiveTo(written, kept);
             File.SetUnixFileMode(written, SecretFiles.ModeFor(text, mode));
         });
 
@@ -112,17 +135,30 @@ internal sealed partial class ConfigurationWriter(string configFile, string spoo
     }
 
     private LogIndex Marked() =>
-        File.Exists(_mark) && long.TryParse(File.ReadAllText(_mark).Trim(), NumberStyles.None, CultureInfo.InvariantCulture, out var index)
+        File.Exists(_mark)
+        && long.TryParse(File.ReadAllText(_mark).Trim(), NumberStyles.None, CultureInfo.InvariantCulture, out var index)
             ? new LogIndex(index)
             : LogIndex.None;
 
-    [LoggerMessage(2060, LogLevel.Information, "{File} is now the configuration of index {Index}; the former one is {Previous}")]
+    [LoggerMessage(
+        2060,
+        LogLevel.Information,
+        "{File} is now the configuration of index {Index}; the former one is {Previous}"
+    )]
     private partial void LogKept(string file, long index, string previous);
 
-    [LoggerMessage(2061, LogLevel.Warning, "cannot keep the configuration of index {Index} as {File}: {Reason}; the cluster uses it anyway, and drcm tries again")]
+    [LoggerMessage(
+        2061,
+        LogLevel.Warning,
+        "cannot keep the configuration of index {Index} as {File}: {Reason}; the cluster uses it anyway, and drcm tries again"
+    )]
     private partial void LogNotKept(string file, long index, string reason);
 
-    [LoggerMessage(2062, LogLevel.Warning, "cannot write to {Directory}: {Reason}; the next edit of cm.cfg takes effect only by drcm config apply")]
+    [LoggerMessage(
+        2062,
+        LogLevel.Warning,
+        "cannot write to {Directory}: {Reason}; the next edit of cm.cfg takes effect only by drcm config apply"
+    )]
     private partial void LogNotRemembered(string directory, string reason);
 
     private sealed record Refused(LogIndex Index, string Definition, string File, string Why);

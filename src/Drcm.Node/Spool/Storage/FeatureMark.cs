@@ -14,20 +14,24 @@ internal static class FeatureMark
     {
         var path = PathIn(spoolDir, generation);
         // A node without a log of its own has nothing to mark.
-        if (level > (LevelIn(path) ?? level)) DurableFile.Replace(path, Encoding.ASCII.GetBytes(LogFormat.Of(level)));
+        if (level > (LevelIn(path) ?? level))
+            DurableFile.Replace(path, Encoding.ASCII.GetBytes(LogFormat.Of(level)));
     }
 
     /// <exception cref="StartupException">This release does not know the features.</exception>
     public static void Check(string spoolDir, LogGeneration generation)
     {
         var path = PathIn(spoolDir, generation);
-        if (LevelIn(path) is not { } level || level <= FeatureLevel.Newest) return;
+        if (LevelIn(path) is not { } level || level <= FeatureLevel.Newest)
+            return;
         throw new StartupException(
             $"the cluster has features of level {level} ({path}), and this release, {ProductVersion.Short}, knows those up to level {FeatureLevel.Newest}",
-            "install the release that the other nodes run");
+            "install the release that the other nodes run"
+        );
     }
 
-    private static string PathIn(string spoolDir, LogGeneration generation) => Path.Combine(spoolDir, generation.Directory, LogFormat.FileName);
+    private static string PathIn(string spoolDir, LogGeneration generation) =>
+        Path.Combine(spoolDir, generation.Directory, LogFormat.FileName);
 
     /// <returns>Null: there is no log, or its format is unknown. Then opening the log fails.</returns>
     private static int? LevelIn(string path) => File.Exists(path) ? LogFormat.LevelOf(File.ReadAllText(path)) : null;

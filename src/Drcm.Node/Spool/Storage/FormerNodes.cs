@@ -11,14 +11,16 @@ internal static class FormerNodes
 {
     /// <returns>From the newest configuration with that node; null: none is kept.</returns>
     public static NodeDefinition? Find(string spoolDir, NodeId node) =>
-        BestEffort.Read(() => Directory.GetFiles(Path.Combine(spoolDir, ConfigurationVersion.Folder)), [])
+        BestEffort
+            .Read(() => Directory.GetFiles(Path.Combine(spoolDir, ConfigurationVersion.Folder)), [])
             .OrderDescending(StringComparer.Ordinal)
             .SelectMany(NodesOf)
             .FirstOrDefault(former => former.Id == node);
 
     private static IEnumerable<NodeDefinition> NodesOf(string path) =>
         ConfigurationVersion.Parse(Path.GetFileName(path), BestEffort.Read(() => File.ReadAllText(path), ""))
-            is { } version && CmConfigReader.Read(version.Text).Definition is { } definition
+            is { } version
+        && CmConfigReader.Read(version.Text).Definition is { } definition
             ? definition.Nodes
             : [];
 }

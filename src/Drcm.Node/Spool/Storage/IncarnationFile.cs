@@ -18,9 +18,22 @@ internal static class IncarnationFile
     {
         var path = PathIn(spoolDir);
         var stored = 0L;
-        if (File.Exists(path)
-            && (!long.TryParse(File.ReadAllText(path).Trim(), NumberStyles.None, CultureInfo.InvariantCulture, out stored) || stored > Max))
-            throw new StartupException($"{path}: not the number of an incarnation", "remove the file; the next incarnation then follows the clock");
+        if (
+            File.Exists(path)
+            && (
+                !long.TryParse(
+                    File.ReadAllText(path).Trim(),
+                    NumberStyles.None,
+                    CultureInfo.InvariantCulture,
+                    out stored
+                )
+                || stored > Max
+            )
+        )
+            throw new StartupException(
+                $"{path}: not the number of an incarnation",
+                "remove the file; the next incarnation then follows the clock"
+            );
         var next = Math.Max(stored + 1, wallClock.GetUtcNow().ToUnixTimeMilliseconds());
         Write(spoolDir, next);
         return new Incarnation(next);
@@ -32,6 +45,8 @@ internal static class IncarnationFile
 
     private static string PathIn(string spoolDir) => Path.Combine(spoolDir, "incarnation");
 
-    private static void Write(string spoolDir, long number) => new ReservedFile(PathIn(spoolDir))
-        .Replace(Encoding.ASCII.GetBytes(number.ToString(CultureInfo.InvariantCulture) + "\n"));
+    private static void Write(string spoolDir, long number) =>
+        new ReservedFile(PathIn(spoolDir)).Replace(
+            Encoding.ASCII.GetBytes(number.ToString(CultureInfo.InvariantCulture) + "\n")
+        );
 }

@@ -18,10 +18,14 @@ internal sealed class InterfaceRecord
     public InterfaceRecord(string runDir, bool isSameBoot)
     {
         _path = Path.Combine(runDir, "interfaces");
-        if (!isSameBoot || !File.Exists(_path)) return;
+        if (!isSameBoot || !File.Exists(_path))
+            return;
         foreach (var line in File.ReadLines(_path))
         {
-            if (line.Split(' ') is [var text, var name] && uint.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number))
+            if (
+                line.Split(' ') is [var text, var name]
+                && uint.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
+            )
                 _numbers[name] = [.. _numbers.GetValueOrDefault(name, []), number];
         }
     }
@@ -30,14 +34,19 @@ internal sealed class InterfaceRecord
     public ImmutableArray<uint> Of(IpAddressDefinition ip)
     {
         ImmutableArray<string> names = ip.IsAuto ? [ip.Link] : ip.Devices;
-        lock (_lock) return [.. names.SelectMany(name => _numbers.GetValueOrDefault(name, []))];
+        lock (_lock)
+            return [.. names.SelectMany(name => _numbers.GetValueOrDefault(name, []))];
     }
 
     /// <summary>Records the interfaces that have a name of these rows now. Call before an address starts, and when interfaces have changed.</summary>
-    public void Record(IEnumerable<IpAddressDefinition> rows) => Add(
-        // Hundreds of rows name the same interface.
-        rows.DistinctBy(ip => ip.Interface).SelectMany(ip => ip.Devices).Distinct(StringComparer.Ordinal)
-            .Select(name => (name, NetlinkAddresses.IndexOf(name))));
+    public void Record(IEnumerable<IpAddressDefinition> rows) =>
+        Add(
+            // Hundreds of rows name the same interface.
+            rows.DistinctBy(ip => ip.Interface)
+                .SelectMany(ip => ip.Devices)
+                .Distinct(StringComparer.Ordinal)
+                .Select(name => (name, NetlinkAddresses.IndexOf(name)))
+        );
 
     /// <summary>Records interfaces on which rows without an interface may have their address.</summary>
     public void Record(IEnumerable<(IpAddressDefinition Row, uint Link)> found) =>
@@ -51,11 +60,13 @@ internal sealed class InterfaceRecord
             foreach (var (name, number) in interfaces)
             {
                 var known = _numbers.GetValueOrDefault(name, []);
-                if (number == 0 || known.Contains(number)) continue;
+                if (number == 0 || known.Contains(number))
+                    continue;
                 _numbers[name] = [.. known.Where(n => NetlinkAddresses.FindName(n) is not null), number];
                 isChanged = true;
             }
-            if (isChanged) Write();
+            if (isChanged)
+                Write();
         }
     }
 
@@ -64,7 +75,8 @@ internal sealed class InterfaceRecord
         var text = new StringBuilder();
         foreach (var (name, numbers) in _numbers)
         {
-            foreach (var number in numbers) text.Append(CultureInfo.InvariantCulture, $"{number} {name}\n");
+            foreach (var number in numbers)
+                text.Append(CultureInfo.InvariantCulture, $"{number} {name}\n");
         }
         // If this file cannot be written, the run table in the same directory cannot be written either. That stops every start and is reported.
         BestEffort.Do(() => RunFile.Replace(_path, text.ToString()));

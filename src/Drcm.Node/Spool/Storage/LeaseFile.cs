@@ -17,10 +17,21 @@ internal sealed class LeaseFile : IDisposable
 
     public LeaseFile(string runDir, string bootId)
     {
-        var stream = new FileStream(Path.Combine(runDir, Name), FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.ReadWrite);
+        var stream = new FileStream(
+            Path.Combine(runDir, Name),
+            FileMode.OpenOrCreate,
+            FileAccess.ReadWrite,
+            FileShare.ReadWrite
+        );
         stream.SetLength(FileBytes);
         _file = MemoryMappedFile.CreateFromFile(
-            stream, null, FileBytes, MemoryMappedFileAccess.ReadWrite, HandleInheritability.None, leaveOpen: false);
+            stream,
+            null,
+            FileBytes,
+            MemoryMappedFileAccess.ReadWrite,
+            HandleInheritability.None,
+            leaveOpen: false
+        );
         _view = _file.CreateViewAccessor();
         Inherited = Read(_view, bootId);
         Write(Inherited);

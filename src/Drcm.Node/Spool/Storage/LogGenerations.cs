@@ -10,11 +10,16 @@ internal static class LogGenerations
     /// <summary>Logs of other generations that a spool keeps: the newest ones, and more than anybody will read.</summary>
     private const int SetAsideMax = 4;
 
-    public static LogGeneration Of(Generation generation) => generation.IsFirst
-        ? LogGeneration.First
-        : new LogGeneration(
-            string.Create(CultureInfo.InvariantCulture, $"{generation.Number} {generation.Owner} {generation.By}"),
-            string.Create(CultureInfo.InvariantCulture, $"{LogGeneration.FirstDirectory}-{generation.Number}-{generation.Owner}-{generation.By}"));
+    public static LogGeneration Of(Generation generation) =>
+        generation.IsFirst
+            ? LogGeneration.First
+            : new LogGeneration(
+                string.Create(CultureInfo.InvariantCulture, $"{generation.Number} {generation.Owner} {generation.By}"),
+                string.Create(
+                    CultureInfo.InvariantCulture,
+                    $"{LogGeneration.FirstDirectory}-{generation.Number}-{generation.Owner}-{generation.By}"
+                )
+            );
 
     /// <summary>The generation that the promise file of a spool names; the first one if the file is missing or cannot be read.</summary>
     public static LogGeneration Present(string spoolDir)
@@ -33,21 +38,27 @@ internal static class LogGenerations
     /// time.</summary>
     /// <exception cref="IOException">The spool cannot be read.</exception>
     public static IReadOnlyList<string> SetAside(string spoolDir, LogGeneration present) =>
-        [.. Directory.EnumerateDirectories(spoolDir, LogGeneration.FirstDirectory + "*")
-            .Select(d => Path.GetFileName(d))
-            .Where(d => IsLog(d) && d != present.Directory)
-            .OrderByDescending(AgeOf)];
+        [
+            .. Directory
+                .EnumerateDirectories(spoolDir, LogGeneration.FirstDirectory + "*")
+                .Select(d => Path.GetFileName(d))
+                .Where(d => IsLog(d) && d != present.Directory)
+                .OrderByDescending(AgeOf),
+        ];
 
     /// <summary>Whether there is a log of any generation.</summary>
     public static bool HasLog(string spoolDir) =>
-        Directory.EnumerateDirectories(spoolDir, LogGeneration.FirstDirectory + "*").Any(d => IsLog(Path.GetFileName(d)));
+        Directory
+            .EnumerateDirectories(spoolDir, LogGeneration.FirstDirectory + "*")
+            .Any(d => IsLog(Path.GetFileName(d)));
 
     /// <summary>Removes the oldest logs if there are more than a spool keeps.</summary>
     /// <exception cref="IOException">A log cannot be removed.</exception>
     public static void RemoveOldest(string spoolDir, LogGeneration present)
     {
 #pragma warning disable RS0030 // Logs of this node in its spool.
-        foreach (var name in SetAside(spoolDir, present).Skip(SetAsideMax)) Directory.Delete(Path.Combine(spoolDir, name), recursive: true);
+        foreach (var name in SetAside(spoolDir, present).Skip(SetAsideMax))
+            Directory.Delete(Path.Combine(spoolDir, name), recursive: true);
 #pragma warning restore RS0030
     }
 
@@ -57,9 +68,11 @@ internal static class LogGenerations
         return words.Length < 2 ? default : (NumberOf(words[1]), NumberOf(words[^1]));
     }
 
-    private static long NumberOf(string word) => long.TryParse(word, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : 0;
+    private static long NumberOf(string word) =>
+        long.TryParse(word, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : 0;
 
     /// <summary>Excludes <c>raft.removed</c>, the log of a member that was removed.</summary>
     private static bool IsLog(string name) =>
-        name == LogGeneration.FirstDirectory || name.StartsWith(LogGeneration.FirstDirectory + "-", StringComparison.Ordinal);
+        name == LogGeneration.FirstDirectory
+        || name.StartsWith(LogGeneration.FirstDirectory + "-", StringComparison.Ordinal);
 }

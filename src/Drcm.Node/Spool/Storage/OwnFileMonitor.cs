@@ -17,18 +17,21 @@ internal sealed class OwnFileMonitor(string configFile, ConfigurationWriter writ
             // A disk that hangs must not keep the daemon from ending.
             await Task.Run(writer.TryAgain, cancellationToken).WaitAsync(cancellationToken);
             var seen = Stamp();
-            if (seen == known) continue;
+            if (seen == known)
+                continue;
             known = seen;
             changed(OwnFile.DigestOf(OwnFile.Text(configFile)));
         }
     }
 
     /// <summary>A link is followed.</summary>
-    private (DateTime Written, long Length) Stamp() => BestEffort.Read(
-        () =>
-        {
-            using var file = File.OpenRead(configFile);
-            return (File.GetLastWriteTimeUtc(file.SafeFileHandle), file.Length);
-        },
-        default);
+    private (DateTime Written, long Length) Stamp() =>
+        BestEffort.Read(
+            () =>
+            {
+                using var file = File.OpenRead(configFile);
+                return (File.GetLastWriteTimeUtc(file.SafeFileHandle), file.Length);
+            },
+            default
+        );
 }

@@ -30,9 +30,11 @@ internal sealed class PromiseFile(string spoolDir)
         {
             throw new StartupException(
                 $"{FilePath}: says '{first}', this release reads '{Header}'",
-                "start the release that wrote it, or empty this node's spool directory as a whole: it then joins again and copies the log from the other nodes");
+                "start the release that wrote it, or empty this node's spool directory as a whole: it then joins again and copies the log from the other nodes"
+            );
         }
-        if (lines.Length < 2 || lines[0] != Header || lines[^1] != $"end {lines.Length - 2}") throw Damaged("it is cut short or not ours");
+        if (lines.Length < 2 || lines[0] != Header || lines[^1] != $"end {lines.Length - 2}")
+            throw Damaged("it is cut short or not ours");
         var promises = PromiseTable.Empty.Promises.ToBuilder();
         var table = PromiseTable.Empty;
         foreach (var line in lines[1..^1])
@@ -40,14 +42,20 @@ internal sealed class PromiseFile(string spoolDir)
             var words = line.Split(' ');
             if (words[0] == "*")
             {
-                table = (words is ["*", "generation" or "discarded", ..] ? ReadGeneration(table, words) : ReadRegime(table, words)) ?? throw Damaged($"cannot read '{line}'");
+                table = (
+                    words is ["*", "generation" or "discarded", ..]
+                        ? ReadGeneration(table, words)
+                        : ReadRegime(table, words)
+                ) ?? throw Damaged($"cannot read '{line}'");
                 continue;
             }
-            if (words.Length != 3 || !TryIndex(words[2], out var floor)) throw Damaged($"cannot read '{line}'");
+            if (words.Length != 3 || !TryIndex(words[2], out var floor))
+                throw Damaged($"cannot read '{line}'");
             LogIndex? round = null;
             if (words[1] != "-")
             {
-                if (!TryIndex(words[1], out var value)) throw Damaged($"cannot read '{line}'");
+                if (!TryIndex(words[1], out var value))
+                    throw Damaged($"cannot read '{line}'");
                 round = value;
             }
             promises[new NodeId(words[0])] = new Promise(round, floor);
@@ -72,13 +80,20 @@ internal sealed class PromiseFile(string spoolDir)
         }
         if (table.TimingAt > LogIndex.None)
         {
-            text.Append(CultureInfo.InvariantCulture, $"* timing {table.TimingAt} {table.Lease.Ticks} {table.DeadAfter.Ticks}\n");
+            text.Append(
+                CultureInfo.InvariantCulture,
+                $"* timing {table.TimingAt} {table.Lease.Ticks} {table.DeadAfter.Ticks}\n"
+            );
             lines++;
         }
         foreach (var (word, generation) in new[] { ("generation", table.Generation), ("discarded", table.DiscardedIn) })
         {
-            if (generation.IsFirst) continue;
-            text.Append(CultureInfo.InvariantCulture, $"* {word} {generation.Number} {generation.Owner} {generation.By}\n");
+            if (generation.IsFirst)
+                continue;
+            text.Append(
+                CultureInfo.InvariantCulture,
+                $"* {word} {generation.Number} {generation.Owner} {generation.By}\n"
+            );
             lines++;
         }
         text.Append(CultureInfo.InvariantCulture, $"end {lines}\n");
@@ -87,17 +102,35 @@ internal sealed class PromiseFile(string spoolDir)
 
     private static PromiseTable? ReadRegime(PromiseTable table, string[] words)
     {
-        if (words.Length < 4 || !TryIndex(words[2], out var index) || index == LogIndex.None) return null;
-        if (words[1] == "voters") return table with { Voters = [.. words[3..].Select(w => new NodeId(w))], VotersAt = index };
-        return words[1] == "timing" && words.Length == 5 && TryIndex(words[3], out var lease) && TryIndex(words[4], out var silence)
-            ? table with { Lease = new TimeSpan(lease.Value), DeadAfter = new TimeSpan(silence.Value), TimingAt = index }
+        if (words.Length < 4 || !TryIndex(words[2], out var index) || index == LogIndex.None)
+            return null;
+        if (words[1] == "voters")
+            return table with { Voters = [.. words[3..].Select(w => new NodeId(w))], VotersAt = index };
+        return
+            words[1] == "timing"
+            && words.Length == 5
+            && TryIndex(words[3], out var lease)
+            && TryIndex(words[4], out var silence)
+            ? table with
+            {
+                Lease = new TimeSpan(lease.Value),
+                DeadAfter = new TimeSpan(silence.Value),
+                TimingAt = index,
+            }
             : null;
     }
 
     /// <summary>Each of the two lines may appear once, and never contains the first generation.</summary>
     private static PromiseTable? ReadGeneration(PromiseTable table, string[] words)
     {
-        if (words.Length != 5 || !TryIndex(words[2], out var number) || number.Value == 0 || words[3].Length == 0 || !TryIndex(words[4], out var run)) return null;
+        if (
+            words.Length != 5
+            || !TryIndex(words[2], out var number)
+            || number.Value == 0
+            || words[3].Length == 0
+            || !TryIndex(words[4], out var run)
+        )
+            return null;
         var generation = new Generation(number.Value, new NodeId(words[3]), new Incarnation(run.Value));
         return words[1] switch
         {
@@ -114,8 +147,10 @@ internal sealed class PromiseFile(string spoolDir)
         return ok;
     }
 
-    private StartupException Damaged(string what) => new(
-        $"{FilePath}: {what}",
-        "this node's promises to the cluster are lost: do not remove the file alone, it could let two nodes own one resource; "
-        + "empty this node's spool directory as a whole, and it joins again and copies the log from the other nodes");
+    private StartupException Damaged(string what) =>
+        new(
+            $"{FilePath}: {what}",
+            "this node's promises to the cluster are lost: do not remove the file alone, it could let two nodes own one resource; "
+                + "empty this node's spool directory as a whole, and it joins again and copies the log from the other nodes"
+        );
 }

@@ -35,7 +35,8 @@ internal sealed class RunTableFile(string runDir, string bootId, NodeId self)
     /// <exception cref="StartupException">The file is damaged.</exception>
     public RunTable Read()
     {
-        if (!IsSameBoot) return RunTable.Empty;
+        if (!IsSameBoot)
+            return RunTable.Empty;
         var lines = File.ReadAllLines(_path);
         return new RunTable([.. lines.Skip(1).Select(Entry)]);
     }
@@ -46,7 +47,8 @@ internal sealed class RunTableFile(string runDir, string bootId, NodeId self)
         foreach (var entry in table.Entries)
         {
             text.Append(CultureInfo.InvariantCulture, $"{entry.Token} {PhaseOf(entry)} {entry.Slot}");
-            if (entry.Definition is { } definition) text.Append(' ').Append(_texts.GetValue(definition, TextOf));
+            if (entry.Definition is { } definition)
+                text.Append(' ').Append(_texts.GetValue(definition, TextOf));
             text.Append('\n');
         }
         RunFile.Replace(_path, text.ToString());
@@ -54,10 +56,16 @@ internal sealed class RunTableFile(string runDir, string bootId, NodeId self)
 
     /// <summary>The words of a line: token, phase, slot and, if known, the definition as canonical text in base64. Nicknames may contain blanks.</summary>
     /// <returns>Null: the line is not valid.</returns>
-    public static (LogIndex Token, bool IsSettled, bool IsStoppedByHand, string Slot, string Definition)? Cut(string line)
+    public static (LogIndex Token, bool IsSettled, bool IsStoppedByHand, string Slot, string Definition)? Cut(
+        string line
+    )
     {
         var words = line.Split(' ', 3);
-        if (words.Length < 3 || !long.TryParse(words[0], NumberStyles.None, CultureInfo.InvariantCulture, out var token)) return null;
+        if (
+            words.Length < 3
+            || !long.TryParse(words[0], NumberStyles.None, CultureInfo.InvariantCulture, out var token)
+        )
+            return null;
         var end = words[2].LastIndexOf(DefinitionStart, StringComparison.Ordinal);
         var (slot, definition) = end < 0 ? (words[2], "") : (words[2][..end], words[2][(end + 1)..]);
         return (new LogIndex(token), words[1] == Settled, words[1] == StoppedByHand, slot, definition);
@@ -65,14 +73,19 @@ internal sealed class RunTableFile(string runDir, string bootId, NodeId self)
 
     private RunEntry Entry(string line)
     {
-        if (Cut(line) is not { } words) throw Damaged(line);
+        if (Cut(line) is not { } words)
+            throw Damaged(line);
         var definition = words.Definition.Length > 0 ? Definition(words.Definition) : null;
         var slot = new SlotId(definition?.Id ?? default, self);
-        if ((words.Slot != NoSlot || definition is null) && !SlotId.TryParse(words.Slot, out slot)) throw Damaged(line);
+        if ((words.Slot != NoSlot || definition is null) && !SlotId.TryParse(words.Slot, out slot))
+            throw Damaged(line);
         return new RunEntry(slot, words.Token, words.IsSettled, definition) { IsStoppedByHand = words.IsStoppedByHand };
     }
 
-    private static string PhaseOf(RunEntry entry) => entry.IsSettled ? Settled : entry.IsStoppedByHand ? StoppedByHand : Moving;
+    private static string PhaseOf(RunEntry entry) =>
+        entry.IsSettled ? Settled
+        : entry.IsStoppedByHand ? StoppedByHand
+        : Moving;
 
     private static string TextOf(ResourceDefinition definition) =>
         Convert.ToBase64String(Encoding.UTF8.GetBytes(CanonicalText.RenderResource(definition)));
@@ -90,5 +103,9 @@ internal sealed class RunTableFile(string runDir, string bootId, NodeId self)
     }
 
     private StartupException Damaged(string what, Exception? why = null) =>
-        new($"{_path}: cannot read '{what}'{(why is null ? "" : $" ({why.Message})")}", "stop what runs here by hand, remove the file, and start again", why);
+        new(
+            $"{_path}: cannot read '{what}'{(why is null ? "" : $" ({why.Message})")}",
+            "stop what runs here by hand, remove the file, and start again",
+            why
+        );
 }

@@ -37,21 +37,26 @@ internal sealed class StartedGroups
         (RunDir, IsSameBoot) = (runDir, isSameBoot);
         _path = Path.Combine(runDir, "groups");
         ControlGroups.Sweep();
-        if (isSameBoot && File.Exists(_path)) Read();
+        if (isSameBoot && File.Exists(_path))
+            Read();
     }
 
     /// <summary>The process groups that a stop has to end: all except those of stop scripts.</summary>
-    public IReadOnlyList<ProcessGroup> Of(ResourceId resource) => [.. All(resource).Where(g => g.Work != GroupWork.Stop).Select(g => g.Group)];
+    public IReadOnlyList<ProcessGroup> Of(ResourceId resource) =>
+        [.. All(resource).Where(g => g.Work != GroupWork.Stop).Select(g => g.Group)];
 
     /// <summary>Actions whose script has not ended, of this or an earlier incarnation.</summary>
-    public IReadOnlyList<StartedGroup> AtWork(ResourceId resource) => [.. All(resource).Where(g => g.Work != GroupWork.Job && ProcessGroups.IsLed(g.Group))];
+    public IReadOnlyList<StartedGroup> AtWork(ResourceId resource) =>
+        [.. All(resource).Where(g => g.Work != GroupWork.Job && ProcessGroups.IsLed(g.Group))];
 
     /// <summary>Process groups in which the application runs. When these and their control groups are empty, it has stopped. None: it may run elsewhere.</summary>
-    public IReadOnlyList<ProcessGroup> HomesOf(ResourceId resource) => [.. All(resource).Where(g => g.IsHome).Select(g => g.Group)];
+    public IReadOnlyList<ProcessGroup> HomesOf(ResourceId resource) =>
+        [.. All(resource).Where(g => g.IsHome).Select(g => g.Group)];
 
     /// <summary>The application was left running in its groups, and no process is there any more.</summary>
     public bool HasLeft(ResourceId application) =>
-        HomesOf(application) is { Count: > 0 } homes && homes.All(g => ProcessGroups.IsEmpty(g) && ControlGroups.IsEmpty(g));
+        HomesOf(application) is { Count: > 0 } homes
+        && homes.All(g => ProcessGroups.IsEmpty(g) && ControlGroups.IsEmpty(g));
 
     /// <summary>Nothing of the application is left. This is known only if its last successful start has left its processes in its groups. Another start with the same
     /// row that has failed since did nothing outside of them either.</summary>
@@ -59,7 +64,8 @@ internal sealed class StartedGroups
     {
         var groups = All(application.Id);
         var isKnown = Array.Exists(groups, g => g.IsHome);
-        lock (_lock) isKnown |= application.Equals(_livingInGroups.GetValueOrDefault(application.Id));
+        lock (_lock)
+            isKnown |= application.Equals(_livingInGroups.GetValueOrDefault(application.Id));
         return isKnown && groups.All(g => g.Work is GroupWork.Job or GroupWork.Stop || ControlGroups.IsEmpty(g.Group));
     }
 
@@ -67,7 +73,8 @@ internal sealed class StartedGroups
     {
         lock (_lock)
         {
-            if (!_groups.TryGetValue(resource, out var groups)) _groups[resource] = groups = [];
+            if (!_groups.TryGetValue(resource, out var groups))
+                _groups[resource] = groups = [];
             groups.Add(new StartedGroup(group, work));
             Write();
         }
@@ -82,15 +89,25 @@ internal sealed class StartedGroups
         var isHere = started is not null;
         lock (_lock)
         {
-            if (isHere) _livingInGroups.Remove(resource);
-            if (!_groups.TryGetValue(resource, out var groups)) return;
-            var left = groups.Where(g => (g.IsHome && !isHere) || !ProcessGroups.IsEmpty(g.Group) || !ControlGroups.IsEmpty(g.Group))
-                .Select(g => isHere ? g with { IsHome = g.Work is GroupWork.Start or GroupWork.Watch } : g).TakeLast(GroupsMax).ToList();
-            if (started is not null && left.Exists(g => g.IsHome)) _livingInGroups[resource] = started;
-            foreach (var ended in groups.ExceptBy(left.Select(g => g.Group), g => g.Group)) ControlGroups.Remove(ended.Group);
-            if (left.SequenceEqual(groups) && !_isUnsaved) return;
-            if (left.Count == 0) _groups.Remove(resource);
-            else _groups[resource] = left;
+            if (isHere)
+                _livingInGroups.Remove(resource);
+            if (!_groups.TryGetValue(resource, out var groups))
+                return;
+            var left = groups
+                .Where(g => (g.IsHome && !isHere) || !ProcessGroups.IsEmpty(g.Group) || !ControlGroups.IsEmpty(g.Group))
+                .Select(g => isHere ? g with { IsHome = g.Work is GroupWork.Start or GroupWork.Watch } : g)
+                .TakeLast(GroupsMax)
+                .ToList();
+            if (started is not null && left.Exists(g => g.IsHome))
+                _livingInGroups[resource] = started;
+            foreach (var ended in groups.ExceptBy(left.Select(g => g.Group), g => g.Group))
+                ControlGroups.Remove(ended.Group);
+            if (left.SequenceEqual(groups) && !_isUnsaved)
+                return;
+            if (left.Count == 0)
+                _groups.Remove(resource);
+            else
+                _groups[resource] = left;
             Write();
         }
         Changed?.Invoke();
@@ -101,9 +118,12 @@ internal sealed class StartedGroups
     {
         lock (_lock)
         {
-            if (!_groups.Remove(stopped.Id, out var groups)) return;
-            if (groups.Exists(g => g.IsHome)) _livingInGroups[stopped.Id] = stopped;
-            foreach (var ended in groups) ControlGroups.Remove(ended.Group);
+            if (!_groups.Remove(stopped.Id, out var groups))
+                return;
+            if (groups.Exists(g => g.IsHome))
+                _livingInGroups[stopped.Id] = stopped;
+            foreach (var ended in groups)
+                ControlGroups.Remove(ended.Group);
             Write();
         }
         Changed?.Invoke();
@@ -111,7 +131,8 @@ internal sealed class StartedGroups
 
     private StartedGroup[] All(ResourceId resource)
     {
-        lock (_lock) return _groups.TryGetValue(resource, out var groups) ? [.. groups] : [];
+        lock (_lock)
+            return _groups.TryGetValue(resource, out var groups) ? [.. groups] : [];
     }
 
     private void Read()
@@ -120,16 +141,25 @@ internal sealed class StartedGroups
         foreach (var line in File.ReadLines(_path))
         {
             var words = line.Split(' ');
-            if (last is not null && Enum.TryParse<GroupWork>(words.ElementAtOrDefault(1), ignoreCase: true, out var work) && !words[0].Contains(':', StringComparison.Ordinal))
+            if (
+                last is not null
+                && Enum.TryParse<GroupWork>(words.ElementAtOrDefault(1), ignoreCase: true, out var work)
+                && !words[0].Contains(':', StringComparison.Ordinal)
+            )
             {
                 last[^1] = last[^1] with { Work = work, IsHome = words[^1] == Home };
                 continue;
             }
             // A nickname may have blanks.
-            if (words.Length < 3 || !ResourceId.TryParse(string.Join(' ', words[..^2]), out var resource)
+            if (
+                words.Length < 3
+                || !ResourceId.TryParse(string.Join(' ', words[..^2]), out var resource)
                 || !int.TryParse(words[^2], NumberStyles.None, CultureInfo.InvariantCulture, out var id)
-                || !long.TryParse(words[^1], NumberStyles.None, CultureInfo.InvariantCulture, out var start)) continue;
-            if (!_groups.TryGetValue(resource, out last)) _groups[resource] = last = [];
+                || !long.TryParse(words[^1], NumberStyles.None, CultureInfo.InvariantCulture, out var start)
+            )
+                continue;
+            if (!_groups.TryGetValue(resource, out last))
+                _groups[resource] = last = [];
             last.Add(new StartedGroup(new ProcessGroup(id, start), GroupWork.Job));
         }
     }
@@ -142,7 +172,8 @@ internal sealed class StartedGroups
             foreach (var (group, work, isHome) in groups)
             {
                 text.Append(CultureInfo.InvariantCulture, $"{resource} {group.Id} {group.StartTime}\n");
-                if (work != GroupWork.Job) text.Append(CultureInfo.InvariantCulture, $"{group.Id} {work}{(isHome ? $" {Home}" : "")}\n");
+                if (work != GroupWork.Job)
+                    text.Append(CultureInfo.InvariantCulture, $"{group.Id} {work}{(isHome ? $" {Home}" : "")}\n");
             }
         }
         // This runs on the thread of a script, which must follow its process to the end. The run table is written to the same directory and reports the failure.

@@ -21,54 +21,82 @@ internal static class PostgresAssembly
     private static readonly TimeSpan LoopTimeout = TimeSpan.FromSeconds(1);
 
     public static void Assemble(
-        ControlAssembly node, LocalReplicas copies, KeyRing keys, ILogger logger, DataSafety safety)
+        ControlAssembly node,
+        LocalReplicas copies,
+        KeyRing keys,
+        ILogger logger,
+        DataSafety safety
+    )
     {
         var self = node.Identity.Id;
         var contexts = Contexts(node.Identity, keys, node.Loop, node.Commands, logger, safety);
         contexts.ConnectSafety();
         AddOtherData(node, copies, contexts);
-        copies.Servers[ResourceKind.Postgres] = new PostgresServers(contexts.FindAsync) { GivesUp = contexts.GiveUpReplica };
+        copies.Servers[ResourceKind.Postgres] = new PostgresServers(contexts.FindAsync)
+        {
+            GivesUp = contexts.GiveUpReplica,
+        };
         copies.Notice = text => logger.LogWarning("{Text}", text);
         var init = new InitHandler(self, node.Peers, node.Loop, copies, node.Commands);
         var restart = new RestartHandler(self, copies);
         node.Routes.Add<PostgresPreviewRequest>(
-            async (_, request, stop) => new(Postgres: await init.PlanAsync(request.Nickname ?? "", stop)));
+            async (_, request, stop) => new(Postgres: await init.PlanAsync(request.Nickname ?? "", stop))
+        );
         node.Routes.AddCommand<PostgresInitRequest>(
-            (call, request, stop) => init.RunAsync(call.Actor, request.Nickname ?? "", stop));
+            (call, request, stop) => init.RunAsync(call.Actor, request.Nickname ?? "", stop)
+        );
         node.Routes.AddCommand<PostgresRestartRequest>(
-            async (_, request, stop) => await restart.RunAsync(request.Nickname ?? "", stop));
+            async (_, request, stop) => await restart.RunAsync(request.Nickname ?? "", stop)
+        );
     }
 
     private static void AddOtherData(ControlAssembly node, LocalReplicas copies, ReplicaContexts contexts)
     {
-        var other = new OtherDataHandler(
-            node.Identity.Id, node.Peers, contexts.AgreementOf,
-            name => copies.Of(new ResourceId(ResourceKind.Postgres, name)) is { HasOtherDatabase: true });
+        var other = new OtherDataHandler(node.Identity.Id, node.Peers, contexts.AgreementOf, name =>
+            copies.Of(new ResourceId(ResourceKind.Postgres, name)) is { HasOtherDatabase: true }
+        );
         node.Routes.Add<PostgresOtherDataRequest>(
-            async (_, request, stop) => new(Postgres: await other.FindAsync(node.Loop.State, request, stop)));
+            async (_, request, stop) => new(Postgres: await other.FindAsync(node.Loop.State, request, stop))
+        );
         node.Routes.AddCommand<PostgresAgreeRequest>(
-            async (call, request, stop) => await other.AgreeAsync(node.Loop.State, call.Actor, request, stop));
+            async (call, request, stop) => await other.AgreeAsync(node.Loop.State, call.Actor, request, stop)
+        );
     }
 
     private static ReplicaContexts Contexts(
-        NodeIdentity identity, KeyRing keys, NodeLoop loop, CommandForwarder commands, ILogger logger,
-        DataSafety safety) => new(
-        identity.Id, identity.Local.SpoolDir, keys, () => loop.State.Definition ?? identity.Definition,
-        text => logger.LogWarning("{Text}", text))
-    {
-        Safety = safety,
-        IsCopied = name => loop.State.Databases.TryGetValue(name, out var database) && database.Last.Node != identity.Id
-            && !Maintenance.Covers(loop.State, new ResourceId(ResourceKind.Postgres, name), identity.Id),
-        MayGiveUp = name => loop.State is { Level: >= FeatureLevel.Fourth } state
-            && (!state.Databases.TryGetValue(name, out var database)
-                || (database.MayBeWithdrawn && database.Last.Node == identity.Id)),
-        IsDown = node => loop.State.Nodes.GetValueOrDefault(node)?.Status != NodeStatus.Up,
-        ReplicaReports = name => ReplicaReportsAsync(loop, name),
-        Deleted = (name, folder) =>
-            Tell(commands, identity.Id, new PostgresDeletedRequest(name, identity.Id.Value, folder)),
-        SetAside = (name, why) =>
-            Tell(commands, identity.Id, new PostgresSetAsideRequest(name, identity.Id.Value, why)),
-    };
+        NodeIdentity identity,
+        KeyRing keys,
+        NodeLoop loop,
+        CommandForwarder commands,
+        ILogger logger,
+        DataSafety safety
+    ) =>
+        new(
+            identity.Id,
+            identity.Local.SpoolDir,
+            keys,
+            () => loop.State.Definition ?? identity.Definition,
+            text => logger.LogWarning("{Text}", text)
+        )
+        {
+            Safety = safety,
+            IsCopied = name =>
+                loop.State.Databases.TryGetValue(name, out var database)
+                && database.Last.Node != identity.Id
+                && !Maintenance.Covers(loop.State, new ResourceId(ResourceKind.Postgres, name), identity.Id),
+            MayGiveUp = name =>
+                loop.State is { Level: >= FeatureLevel.Fourth } state
+                && (
+                    !state.Databases.TryGetValue(name, out var database)
+                    || (database.MayBeWithdrawn && database.Last.Node == identity.Id)
+                ),
+            IsDown = node => loop.State.Nodes.GetValueOrDefault(node)?.Status != NodeStatus.Up,
+            ReplicaReports = name => ReplicaReportsAsync(loop, name),
+            Deleted = (name, folder) =>
+                Tell(commands, identity.Id, new PostgresDeletedRequest(name, identity.Id.Value, folder)),
+            SetAside = (name, why) =>
+                Tell(commands, identity.Id, new PostgresSetAsideRequest(name, identity.Id.Value, why)),
+        };
 
     /// <summary>Asks for an event. Without a leader, only the node's log has it.</summary>
     private static void Tell(CommandForwarder commands, NodeId self, ControlRequest report) =>

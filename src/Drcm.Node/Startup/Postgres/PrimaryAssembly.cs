@@ -13,8 +13,10 @@ internal static class PrimaryAssembly
     public static PrimaryWatch Watch(string runDir, bool isSameBoot, TimeSpan? leaseEnd, ILoggerFactory loggers)
     {
         var table = StartupException.Unless(
-            () => new PrimaryTable(runDir), "cannot share the list of primaries with the guard",
-            $"give {runDir} to the account that runs drcmd, and see that it is not full");
+            () => new PrimaryTable(runDir),
+            "cannot share the list of primaries with the guard",
+            $"give {runDir} to the account that runs drcmd, and see that it is not full"
+        );
         table.Attach(isSameBoot, leaseEnd);
         var logger = loggers.CreateLogger<PrimaryWatch>();
         return new PrimaryWatch(table, text => logger.LogWarning("{Text}", text));

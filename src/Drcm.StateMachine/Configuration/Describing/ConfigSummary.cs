@@ -81,7 +81,10 @@ public sealed record ConfigSummary
     {
         var topology = Topology.Of(definition);
         var backed = definition.Nodes.Where(n => n.IsActive).SelectMany(n => n.Backups).ToImmutableSortedSet();
-        var unfenced = definition.Nodes.Where(n => n is { IsActive: true, Fence: null }).SelectMany(n => n.HomeResources.Concat(n.Backups.Select(b => b.Resource))).ToHashSet();
+        var unfenced = definition
+            .Nodes.Where(n => n is { IsActive: true, Fence: null })
+            .SelectMany(n => n.HomeResources.Concat(n.Backups.Select(b => b.Resource)))
+            .ToHashSet();
         var uses = topology.Uses.RemoveRange(topology.Groups.Keys);
         var replicated = StorageCut.Replicated(definition);
         return new ConfigSummary
@@ -94,22 +97,44 @@ public sealed record ConfigSummary
             Exclusive = [.. definition.Resources.Where(r => r.IsExclusive).Select(r => r.Id)],
             Budgets =
             [
-                .. definition.Resources.Where(r => !replicated.Contains(r.Id)).Select(r => (r.Id, ReleaseRules.BudgetOf(r, definition.SelfFence, topology.UsersTime(r.Id, FeatureLevel.Newest)))).Where(b => b.Item2 > TimeSpan.Zero),
+                .. definition
+                    .Resources.Where(r => !replicated.Contains(r.Id))
+                    .Select(r =>
+                        (
+                            r.Id,
+                            ReleaseRules.BudgetOf(
+                                r,
+                                definition.SelfFence,
+                                topology.UsersTime(r.Id, FeatureLevel.Newest)
+                            )
+                        )
+                    )
+                    .Where(b => b.Item2 > TimeSpan.Zero),
             ],
             Groups = definition.Groups,
             Databases = [.. DatabasePromise.Of(definition)],
             SyncCopies = [.. definition.Resources.OfType<DatabaseDefinition>().Select(d => (d.Id, d.SyncCopies))],
-            Fenced = doAgentsEndHosts ? [.. definition.Resources.Where(r => r.IsExclusive && !unfenced.Contains(r.Id)).Select(r => r.Id)] : [],
+            Fenced = doAgentsEndHosts
+                ? [.. definition.Resources.Where(r => r.IsExclusive && !unfenced.Contains(r.Id)).Select(r => r.Id)]
+                : [],
             Uses = uses,
             AssumedUsers = FilesystemUses.Assumed(definition, uses),
             Needs = topology.Needs,
             MountWaits = MountWait.Of(definition, topology.Uses),
             RowsToStop = BootUnits.RowsToStop(definition),
-            WithoutStatus = [.. definition.Resources.Where(r => r.Id.Kind == ResourceKind.Application && r is { IsExclusive: true, AnswersStatus: false }).Select(r => r.Id)],
+            WithoutStatus =
+            [
+                .. definition
+                    .Resources.Where(r =>
+                        r.Id.Kind == ResourceKind.Application && r is { IsExclusive: true, AnswersStatus: false }
+                    )
+                    .Select(r => r.Id),
+            ],
             Shared = [.. definition.Resources.Where(r => !r.IsExclusive).Select(r => r.Id)],
             WithoutBackup =
             [
-                .. definition.Nodes.SelectMany(n => n.HomeResources.Select(r => new SlotId(r, n.Id)))
+                .. definition
+                    .Nodes.SelectMany(n => n.HomeResources.Select(r => new SlotId(r, n.Id)))
                     .Where(s => !backed.Contains(s)),
             ],
         };
@@ -121,45 +146,95 @@ public sealed record ConfigSummary
         yield return ("nodes", string.Join(", ", Nodes.Select(Describe)));
         yield return ("voters", $"{Voters.Length}: {string.Join(", ", Voters)}");
         var survival = Survival.Of(this);
-        foreach (var clause in survival.Survives) yield return ("survives", clause);
-        foreach (var clause in survival.StopsFor) yield return ("does not", clause);
-        if (survival.HelpsMost.Length > 0) yield return ("helps most", survival.HelpsMost);
-        yield return ("dead after", $"{Time(Timing.DeadAfter)} of silence ({Timing.DeadAfter / Timing.KeepAliveInterval:0.#} intervals of " +
-            $"{Time(Timing.KeepAliveInterval)}); then a backup node takes over");
-        yield return ("lease", $"{Time(Timing.Lease)}: how long an owner may act without a new acknowledgement from a majority");
-        yield return ("stop budget", $"{Time(Timing.StopBudget)}: time that an owner has to release exclusive resources after its lease ends");
-        yield return ("election", $"the log has a new leader within {Time(Timing.LeaderlessMax)} after the loss of the old one");
-        if (AddressCount.Most(Nodes) is var (node, count)) yield return ("addresses", $"at most {count} on one node ({node}); tested with up to {AddressCount.TestedMax}");
+        foreach (var clause in survival.Survives)
+            yield return ("survives", clause);
+        foreach (var clause in survival.StopsFor)
+            yield return ("does not", clause);
+        if (survival.HelpsMost.Length > 0)
+            yield return ("helps most", survival.HelpsMost);
+        yield return (
+            "dead after",
+            $"{Time(Timing.DeadAfter)} of silence ({Timing.DeadAfter / Timing.KeepAliveInterval:0.#} intervals of "
+                + $"{Time(Timing.KeepAliveInterval)}); then a backup node takes over"
+        );
+        yield return (
+            "lease",
+            $"{Time(Timing.Lease)}: how long an owner may act without a new acknowledgement from a majority"
+        );
+        yield return (
+            "stop budget",
+            $"{Time(Timing.StopBudget)}: time that an owner has to release exclusive resources after its lease ends"
+        );
+        yield return (
+            "election",
+            $"the log has a new leader within {Time(Timing.LeaderlessMax)} after the loss of the old one"
+        );
+        if (AddressCount.Most(Nodes) is var (node, count))
+            yield return (
+                "addresses",
+                $"at most {count} on one node ({node}); tested with up to {AddressCount.TestedMax}"
+            );
         yield return ("first start", $"waits up to {Time(Timing.InitDead)} for nodes that were never seen");
-        foreach (var group in Groups) yield return (group.Name, $"{string.Join(", ", group.Members)}: started in this order on one node; {WaitOf(group)}");
-        foreach (var (database, text) in Databases) yield return ("can lose", $"{database}, {text}");
-        foreach (var line in Takeovers()) yield return ("exclusive", line);
+        foreach (var group in Groups)
+            yield return (
+                group.Name,
+                $"{string.Join(", ", group.Members)}: started in this order on one node; {WaitOf(group)}"
+            );
+        foreach (var (database, text) in Databases)
+            yield return ("can lose", $"{database}, {text}");
+        foreach (var line in Takeovers())
+            yield return ("exclusive", line);
         yield return ("not exclusive", List(Shared, "nothing"));
-        foreach (var user in Uses) yield return ("uses", $"{user.Key} uses {List(user.Value, "")}: they start in order and move together");
+        foreach (var user in Uses)
+            yield return ("uses", $"{user.Key} uses {List(user.Value, "")}: they start in order and move together");
         if (!AssumedUsers.IsEmpty)
-            yield return ("", $"assumed of {List(AssumedUsers, "")}, because of their nodes; for each that does not use it, add a row to [CM_OPTIONS]: {AssumedUsers[0]}, with=none");
-        foreach (var user in Needs) yield return ("needs", $"{user.Key} starts after {List(user.Value, "")}, on whatever node, and stops before a planned stop");
-        if (!MountWaits.IsEmpty) yield return ("waits", "these start only after the file systems on their node are mounted or have failed. For those that use one, add its row to [CM_OPTIONS]:");
-        foreach (var wait in MountWaits.Take(WaitsMax)) yield return ("", wait.Row);
-        if (MountWaits.Length > WaitsMax) yield return ("", $"and {MountWaits.Length - WaitsMax} more, which --json has");
-        if (!RowsToStop.IsEmpty) yield return ("recommended", "with these rows in [CM_OPTIONS], drcm stops a service that somebody starts on a node without its disk:");
-        foreach (var row in RowsToStop.Take(WaitsMax)) yield return ("", row);
-        if (RowsToStop.Length > WaitsMax) yield return ("", $"and {RowsToStop.Length - WaitsMax} more, which --json has");
+            yield return (
+                "",
+                $"assumed of {List(AssumedUsers, "")}, because of their nodes; for each that does not use it, add a row to [CM_OPTIONS]: {AssumedUsers[0]}, with=none"
+            );
+        foreach (var user in Needs)
+            yield return (
+                "needs",
+                $"{user.Key} starts after {List(user.Value, "")}, on whatever node, and stops before a planned stop"
+            );
+        if (!MountWaits.IsEmpty)
+            yield return (
+                "waits",
+                "these start only after the file systems on their node are mounted or have failed. For those that use one, add its row to [CM_OPTIONS]:"
+            );
+        foreach (var wait in MountWaits.Take(WaitsMax))
+            yield return ("", wait.Row);
+        if (MountWaits.Length > WaitsMax)
+            yield return ("", $"and {MountWaits.Length - WaitsMax} more, which --json has");
+        if (!RowsToStop.IsEmpty)
+            yield return (
+                "recommended",
+                "with these rows in [CM_OPTIONS], drcm stops a service that somebody starts on a node without its disk:"
+            );
+        foreach (var row in RowsToStop.Take(WaitsMax))
+            yield return ("", row);
+        if (RowsToStop.Length > WaitsMax)
+            yield return ("", $"and {RowsToStop.Length - WaitsMax} more, which --json has");
         if (!WithoutStatus.IsEmpty)
         {
-            yield return (RowsToStop.IsEmpty ? "recommended" : "",
-                $"a status_program for {List(WithoutStatus, "")}: if both start and stop fail on a node, only that tells drcm that nothing runs there, and that another node may start it");
+            yield return (
+                RowsToStop.IsEmpty ? "recommended" : "",
+                $"a status_program for {List(WithoutStatus, "")}: if both start and stop fail on a node, only that tells drcm that nothing runs there, and that another node may start it"
+            );
         }
-        if (!WithoutBackup.IsEmpty) yield return ("no backup", List(WithoutBackup, ""));
+        if (!WithoutBackup.IsEmpty)
+            yield return ("no backup", List(WithoutBackup, ""));
     }
 
     /// <summary>The exclusive resources, and what their takeover waits for after the crash of their node. Resources that wait for the same share a
     /// line.</summary>
     public IEnumerable<string> Takeovers()
     {
-        if (Exclusive.IsEmpty) yield return "nothing";
+        if (Exclusive.IsEmpty)
+            yield return "nothing";
         var prompt = Exclusive.Except(Budgets.Select(b => b.Resource)).ToImmutableArray();
-        if (!prompt.IsEmpty) yield return $"{Some(prompt)}: taken over when the owner is declared dead";
+        if (!prompt.IsEmpty)
+            yield return $"{Some(prompt)}: taken over when the owner is declared dead";
         // The other resources have a release budget (O19).
         foreach (var group in Budgets.GroupBy(b => (b.Budget, IsFenced: Fenced.Contains(b.Resource))))
             yield return $"{Some([.. group.Select(b => b.Resource)])}: {Wait(group.Key.Budget, group.Key.IsFenced)}";
@@ -169,16 +244,19 @@ public sealed record ConfigSummary
     private string WaitOf(GroupDefinition group)
     {
         var slow = Budgets.Where(b => group.Members.Contains(b.Resource)).ToArray();
-        return slow.Length == 0 ? "taken over when the owner is declared dead" : Wait(slow.Max(b => b.Budget), slow.All(b => Fenced.Contains(b.Resource)));
+        return slow.Length == 0
+            ? "taken over when the owner is declared dead"
+            : Wait(slow.Max(b => b.Budget), slow.All(b => Fenced.Contains(b.Resource)));
     }
 
-    private string Wait(TimeSpan budget, bool isFenced) => budget switch
-    {
-        _ when budget != ReleaseRules.Unbounded =>
-            $"taken over {Math.Ceiling(ReleaseRules.HoldBack(budget, Timing.StopBudget).TotalSeconds):0} s after the owner is declared dead: by then it is stopped there, or the host has reset itself",
-        _ when isFenced => "taken over when a fence agent has switched the owner off",
-        _ => "taken over when the owner was fenced, has rebooted or reports it stopped (self_fence is off)",
-    };
+    private string Wait(TimeSpan budget, bool isFenced) =>
+        budget switch
+        {
+            _ when budget != ReleaseRules.Unbounded =>
+                $"taken over {Math.Ceiling(ReleaseRules.HoldBack(budget, Timing.StopBudget).TotalSeconds):0} s after the owner is declared dead: by then it is stopped there, or the host has reset itself",
+            _ when isFenced => "taken over when a fence agent has switched the owner off",
+            _ => "taken over when the owner was fenced, has rebooted or reports it stopped (self_fence is off)",
+        };
 
     private static string Some(ImmutableArray<ResourceId> resources) => Words.List(resources, NamesMax);
 

@@ -27,77 +27,89 @@ public static class ConfigTemplate
 
     /// <summary>In the order of the original's template; later kinds follow.</summary>
     private static readonly KindLayout[] Kinds =
-        [.. new[] { ResourceKind.Cron, ResourceKind.Ip, ResourceKind.Service, ResourceKind.Application, ResourceKind.Filesystem }.Union(Enum.GetValues<ResourceKind>()).Select(KindLayout.Of)];
+    [
+        .. new[]
+        {
+            ResourceKind.Cron,
+            ResourceKind.Ip,
+            ResourceKind.Service,
+            ResourceKind.Application,
+            ResourceKind.Filesystem,
+        }
+            .Union(Enum.GetValues<ResourceKind>())
+            .Select(KindLayout.Of),
+    ];
 
-    public static string Text { get; } = $"""
-        # drcm configuration. The same file on every node: /etc/drcm/cm.cfg
-        # A # begins a comment; write \# if a command needs one. Lines that begin with ## are examples of optional keys and rows.
-        # Write a value with a comma in double quotes: "start --ports 80,443". A double quote in it is written twice.
-        # Check it with: drcm config check
-        # Complete files for typical sites: /usr/share/doc/drcm/examples
+    public static string Text { get; } =
+        $"""
+            # drcm configuration. The same file on every node: /etc/drcm/cm.cfg
+            # A # begins a comment; write \# if a command needs one. Lines that begin with ## are examples of optional keys and rows.
+            # Write a value with a comma in double quotes: "start --ports 80,443". A double quote in it is written twice.
+            # Check it with: drcm config check
+            # Complete files for typical sites: /usr/share/doc/drcm/examples
 
-        [CM_SERVER]
-        {Explained(KeyTable.Server)}
+            [CM_SERVER]
+            {Explained(KeyTable.Server)}
 
-        {string.Join('\n', Wrapped(ShortRow.Remark).Concat(Wrapped(NodesValue.Remark)))}
-        # Lists in the [CM_NODE] sections, such as node_services, say the same in a longer form; see cm.cfg(5).
+            {string.Join('\n', Wrapped(ShortRow.Remark).Concat(Wrapped(NodesValue.Remark)))}
+            # Lists in the [CM_NODE] sections, such as node_services, say the same in a longer form; see cm.cfg(5).
 
-        {string.Join("\n\n", Kinds.Select(Rows))}
+            {string.Join("\n\n", Kinds.Select(Rows))}
 
-        [CM_GROUPS]
-        # {KeyTable.Groups.Form}
-        # {KeyTable.Groups.Remark}
-        ##shop, filesystem:shop, application:shop, nodes=all
-        ##db, postgres:shop, ip:db, nodes=all
+            [CM_GROUPS]
+            # {KeyTable.Groups.Form}
+            # {KeyTable.Groups.Remark}
+            ##shop, filesystem:shop, application:shop, nodes=all
+            ##db, postgres:shop, ip:db, nodes=all
 
-        [CM_OPTIONS]
-        # {KeyTable.Options.Form}
-        {Explained(KeyTable.Options)}
-        ##ip:web, with=check:haproxy check:ready
+            [CM_OPTIONS]
+            # {KeyTable.Options.Form}
+            {Explained(KeyTable.Options)}
+            ##ip:web, with=check:haproxy check:ready
 
-        [CM_CHECKS]
-        # {KeyTable.Checks.Form}
-        # Every node that may run a resource checks what the resource names, as in with=check:haproxy, and the resource is where it is good (docs/checks.md).
-        # What has to be good: {CheckTarget.Forms}.
-        {Remarks(KeyTable.Checks)}
-        ##haproxy, service haproxy
-        ##ready, http://127.0.0.1/ready, {string.Join(", ", KeyTable.Checks.Rows.Select(k => k.Example))}
+            [CM_CHECKS]
+            # {KeyTable.Checks.Form}
+            # Every node that may run a resource checks what the resource names, as in with=check:haproxy, and the resource is where it is good (docs/checks.md).
+            # What has to be good: {CheckTarget.Forms}.
+            {Remarks(KeyTable.Checks)}
+            ##haproxy, service haproxy
+            ##ready, http://127.0.0.1/ready, {string.Join(", ", KeyTable.Checks.Rows.Select(k => k.Example))}
 
-        {string.Join("\n\n", ServerSection.All.Select(s => $"[{s.Name}]\n# {s.Form}\n# {s.Remark}\n##{s.Example}"))}
+            {string.Join("\n\n", ServerSection.All.Select(s => $"[{s.Name}]\n# {s.Form}\n# {s.Remark}\n##{s.Example}"))}
 
-        [CM_REPLICATION]
-        # {KeyTable.Replication.Form}
-        # The owner of the resource pushes the directory with rsync over ssh to the other nodes that may own it. mirror deletes there what is gone here.
-        {Remarks(KeyTable.Replication)}
-        ##www, ip:web, /srv/www, mirror, {string.Join(", ", KeyTable.Replication.Rows.Select(k => k.Example))}
+            [CM_REPLICATION]
+            # {KeyTable.Replication.Form}
+            # The owner of the resource pushes the directory with rsync over ssh to the other nodes that may own it. mirror deletes there what is gone here.
+            {Remarks(KeyTable.Replication)}
+            ##www, ip:web, /srv/www, mirror, {string.Join(", ", KeyTable.Replication.Rows.Select(k => k.Example))}
 
-        [CM_ALERTS]
-        # {KeyTable.Alerts.Form}
-        # Several values of one key are separated by blanks. Each row receives an incident once, again every 4 hours while it lasts, and when it is over
-        # (docs/alerts.md). Try it with drcm alerts test.
-        {Remarks(KeyTable.Alerts)}
-        ##mail, to=ops@example.com root@example.com, from=drcm@example.com, relay=mail.example.com
-        ##text, to=555-555-5555@vtext.com, relay=mail.example.com, severity=critical
-        ##webhook, url=https://alerts.example.com/drcm, secret_file=/etc/drcm/.auth/webhook
-        ##exec, program=/etc/drcm/my_cluster_conf/alert.sh, events=node-down not-running, only=cmnode1 ip:web
+            [CM_ALERTS]
+            # {KeyTable.Alerts.Form}
+            # Several values of one key are separated by blanks. Each row receives an incident once, again every 4 hours while it lasts, and when it is over
+            # (docs/alerts.md). Try it with drcm alerts test.
+            {Remarks(KeyTable.Alerts)}
+            ##mail, to=ops@example.com root@example.com, from=drcm@example.com, relay=mail.example.com
+            ##text, to=555-555-5555@vtext.com, relay=mail.example.com, severity=critical
+            ##webhook, url=https://alerts.example.com/drcm, secret_file=/etc/drcm/.auth/webhook
+            ##exec, program=/etc/drcm/my_cluster_conf/alert.sh, events=node-down not-running, only=cmnode1 ip:web
 
-        [CM_NODE]
-        {Explained(KeyTable.Node, FirstNode)}
+            [CM_NODE]
+            {Explained(KeyTable.Node, FirstNode)}
 
-        [CM_NODE]
-        nodename = cmnode2
-        hostname = vm2.example.com
-        keep_alive_ip = 192.168.122.112
-        keep_filesystems = 1
+            [CM_NODE]
+            nodename = cmnode2
+            hostname = vm2.example.com
+            keep_alive_ip = 192.168.122.112
+            keep_filesystems = 1
 
-        # A small third machine that runs no resources. With it, two nodes still have a majority when one of them is lost.
-        ##[CM_NODE]
-        ##nodename = witness
-        ##hostname = vm3.example.com
-        ##keep_alive_ip = 192.168.122.113
-        ##witness = 1
+            # A small third machine that runs no resources. With it, two nodes still have a majority when one of them is lost.
+            ##[CM_NODE]
+            ##nodename = witness
+            ##hostname = vm3.example.com
+            ##keep_alive_ip = 192.168.122.113
+            ##witness = 1
 
-        """;
+            """;
 
     private static string Rows(KindLayout kind)
     {
@@ -115,7 +127,8 @@ public static class ConfigTemplate
     }
 
     /// <summary>A list of resources or groups in a <c>[CM_NODE]</c>, which <c>nodes=</c> replaces.</summary>
-    private static bool IsList(ConfigKey key) => key.Name is NodeKeys.Groups or NodeKeys.BackupGroups
+    private static bool IsList(ConfigKey key) =>
+        key.Name is NodeKeys.Groups or NodeKeys.BackupGroups
         || Kinds.Any(kind => key.Name == kind.HomeKey || key.Name == kind.BackupKey);
 
     /// <summary>Each key after its explanation: with the given value, with its default, or commented out with an example.</summary>
@@ -123,9 +136,17 @@ public static class ConfigTemplate
     {
         var lines = given.Split('\n');
         var keys = table.Rows.Where(k => k.Change != KeyChange.WithoutEffect && !IsList(k));
-        return string.Join('\n', keys.SelectMany(key => Remark(key).Append(
-            lines.FirstOrDefault(l => l.TrimStart('#').StartsWith($"{key.Name} =", StringComparison.Ordinal))
-            ?? (key.Example == $"{key.Name} = {key.DefaultText}" ? key.Example : $"##{key.Example}"))));
+        return string.Join(
+            '\n',
+            keys.SelectMany(key =>
+                Remark(key)
+                    .Append(
+                        lines.FirstOrDefault(l =>
+                            l.TrimStart('#').StartsWith($"{key.Name} =", StringComparison.Ordinal)
+                        ) ?? (key.Example == $"{key.Name} = {key.DefaultText}" ? key.Example : $"##{key.Example}")
+                    )
+            )
+        );
     }
 
     private static string Remarks(KeyTable table) => string.Join('\n', table.Rows.SelectMany(Remark));

@@ -1,6 +1,9 @@
 using Drcm.StateMachine.Configuration.Model.Keys;
 using Drcm.StateMachine.Configuration.Stored;
-using KeyValues = System.Collections.Immutable.ImmutableSortedDictionary<string, System.Collections.Immutable.ImmutableArray<string>>;
+using KeyValues = System.Collections.Immutable.ImmutableSortedDictionary<
+    string,
+    System.Collections.Immutable.ImmutableArray<string>
+>;
 
 namespace Drcm.StateMachine.Configuration.Describing;
 
@@ -16,5 +19,7 @@ public static class ConfigValues
     public static KeyValues Of(ResourceDefinition resource) => Of(OptionKeys.All, resource);
 
     private static KeyValues Of<TOwner>(IEnumerable<ConfigKey<TOwner>> keys, TOwner owner) =>
-        keys.Select(k => KeyValuePair.Create(k.Name, k.Write(owner))).Where(k => !k.Value.IsEmpty).ToImmutableSortedDictionary(StringComparer.Ordinal);
+        keys.Select(k => KeyValuePair.Create(k.Name, k.Write(owner)))
+            .Where(k => !k.Value.IsEmpty)
+            .ToImmutableSortedDictionary(StringComparer.Ordinal);
 }

@@ -27,23 +27,29 @@ public sealed record NewNode(string? Name, string Hostname, string Address, bool
     }
 
     /// <summary>The file of a cluster that has only this node.</summary>
-    public string FirstFile() => AddTo("""
-        # Change this file with drcm config edit; add a node with drcm node invite.
-        # man cm.cfg describes all sections.
-        [CM_SERVER]
+    public string FirstFile() =>
+        AddTo(
+            """
+            # Change this file with drcm config edit; add a node with drcm node invite.
+            # man cm.cfg describes all sections.
+            [CM_SERVER]
 
-        """);
+            """
+        );
 
     /// <summary>The file with the section of this node at its end. Everything else stays as it is.</summary>
     public string AddTo(string file)
     {
         file = LineEnds.Plain(file);
-        var section = $"{(file.EndsWith('\n') ? "" : "\n")}\n[CM_NODE]\nnodename = {Id()}\nhostname = {Hostname}\n"
+        var section =
+            $"{(file.EndsWith('\n') ? "" : "\n")}\n[CM_NODE]\nnodename = {Id()}\nhostname = {Hostname}\n"
             + $"keep_alive_ip = {Address}\n{(IsWitness ? "witness = 1\n" : "")}";
         return file + (file.Contains("\r\n", StringComparison.Ordinal) ? section.ReplaceLineEndings("\r\n") : section);
     }
 
     private static bool IsPlain(string name, int charsMax) =>
-        name.Length > 0 && name.Length <= charsMax && char.IsAsciiLetterOrDigit(name[0])
+        name.Length > 0
+        && name.Length <= charsMax
+        && char.IsAsciiLetterOrDigit(name[0])
         && name.All(c => char.IsAsciiLetterOrDigit(c) || c is '.' or '-' or '_');
 }

@@ -14,7 +14,8 @@ internal sealed class EditedText(string text)
         var whole = _lines[line.At.Line - 1]!;
         var (indent, rest) = (whole[..(line.At.Column - 1)], whole[(line.At.Column - 1 + line.Raw.Length)..]);
         var lineEnd = rest.EndsWith('\r') ? "\r\n" : "\n";
-        _lines[line.At.Line - 1] = parts.Length > 0 ? indent + string.Join(lineEnd + indent, parts) + rest
+        _lines[line.At.Line - 1] =
+            parts.Length > 0 ? indent + string.Join(lineEnd + indent, parts) + rest
             : string.IsNullOrWhiteSpace(rest) ? null
             : indent + rest.TrimStart();
     }
@@ -24,10 +25,13 @@ internal sealed class EditedText(string text)
     {
         var (header, last) = (section.Name.At.Line - 1, section.Lines[^1].At.Line - 1);
         var first = header;
-        while (first > 0 && _lines[first - 1]?.TrimStart() is ['#', ..]) first--;
+        while (first > 0 && _lines[first - 1]?.TrimStart() is ['#', ..])
+            first--;
         // Without a blank line above them, the comments may belong to the section before.
-        if (!IsBlank(first - 1)) first = header;
-        if (IsBlank(first - 1) && (IsBlank(last + 1) || last + 1 == _lines.Length)) first--;
+        if (!IsBlank(first - 1))
+            first = header;
+        if (IsBlank(first - 1) && (IsBlank(last + 1) || last + 1 == _lines.Length))
+            first--;
         Array.Clear(_lines, first, last - first + 1);
     }
 

@@ -28,12 +28,16 @@ public sealed class NodeRemoval
         foreach (var section in CmConfigReader.Cut(text))
         {
             var name = section.Name.Text.ToUpperInvariant();
-            if (name == "CM_NODE") EditNode(section);
+            if (name == "CM_NODE")
+                EditNode(section);
             foreach (var line in section.Lines)
             {
-                if (rows.TryGetValue(line.At.Line, out var row)) EditNodes(line, row.Key, row.Value);
-                else if (name == "CM_OPTIONS") EditNames(line, "remote", otherwise: "none");
-                else if (name == "CM_ALERTS") EditNames(line, AlertKeys.Only, otherwise: null);
+                if (rows.TryGetValue(line.At.Line, out var row))
+                    EditNodes(line, row.Key, row.Value);
+                else if (name == "CM_OPTIONS")
+                    EditNames(line, "remote", otherwise: "none");
+                else if (name == "CM_ALERTS")
+                    EditNames(line, AlertKeys.Only, otherwise: null);
             }
         }
     }
@@ -49,9 +53,13 @@ public sealed class NodeRemoval
         ImmutableArray<ResourceId> stranded = [.. _homes.Where(home => home.Value is null).Select(home => home.Key)];
         foreach (var same in stranded.GroupBy(id => Topology.Of(_definition).NameOf(id, stranded)))
         {
-            _obstacles.Add(Diagnostic.Error(
-                _file.NodesValues.GetValueOrDefault(same.Key)?.At ?? _file.Sources.Of(same.First(), "nickname"),
-                $"{same.Key} has no other node that could be its home", "give it a backup node, or remove it"));
+            _obstacles.Add(
+                Diagnostic.Error(
+                    _file.NodesValues.GetValueOrDefault(same.Key)?.At ?? _file.Sources.Of(same.First(), "nickname"),
+                    $"{same.Key} has no other node that could be its home",
+                    "give it a backup node, or remove it"
+                )
+            );
         }
     }
 
@@ -60,7 +68,7 @@ public sealed class NodeRemoval
         ResourceId.TryParse(name, out var id) ? _homes.GetValueOrDefault(id)
         : _definition.Groups.FirstOrDefault(g => g.Name == name) is { } group
             ? _homes.GetValueOrDefault(group.Members[0])
-            : null;
+        : null;
 
     private void EditNodes(CmLine line, string name, NodesValue value)
     {
@@ -69,9 +77,11 @@ public sealed class NodeRemoval
         {
             var first = _definition.Nodes.First(n => !n.IsWitness && n.Id != _node).Id;
             var isImplied = words is [NodesValue.All] && home == first;
-            if (!isImplied) words = [home.Value, .. words.Where(w => w != home.Value)];
+            if (!isImplied)
+                words = [home.Value, .. words.Where(w => w != home.Value)];
         }
-        if (words.SequenceEqual(value.Words.Select(w => w.Text), StringComparer.Ordinal)) return;
+        if (words.SequenceEqual(value.Words.Select(w => w.Text), StringComparer.Ordinal))
+            return;
         var before = line.Raw[..(value.Words[0].At.Column - line.At.Column)];
         _text.Replace(line, before + Escaped(string.Join(' ', words)));
     }
@@ -84,21 +94,26 @@ public sealed class NodeRemoval
             _text.Remove(section);
             return;
         }
-        foreach (var kind in KindLayout.All) EditLists(section, self, kind.Word, kind.HomeKey, kind.BackupKey);
+        foreach (var kind in KindLayout.All)
+            EditLists(section, self, kind.Word, kind.HomeKey, kind.BackupKey);
         EditLists(section, self, "group", NodeKeys.Groups, NodeKeys.BackupGroups);
     }
 
     private void EditLists(CmSection section, NodeId self, string kind, string homeKey, string backupKey)
     {
-        if (LineOf(section, backupKey) is not { } line) return;
+        if (LineOf(section, backupKey) is not { } line)
+            return;
         var entries = line.ListValues().Select(v => v.Text.Split(':', 2, StringSplitOptions.TrimEntries)).ToArray();
-        if (!entries.Any(entry => entry[0] == _node.Value)) return;
+        if (!entries.Any(entry => entry[0] == _node.Value))
+            return;
         var (backups, inherited) = (new List<string>(), new List<string>());
         foreach (var entry in entries)
         {
             var home = entry[0] == _node.Value ? HomeOf($"{kind}:{entry[1]}")?.Value : entry[0];
-            if (home == self.Value) inherited.Add(entry[1]);
-            else if (home is not null) backups.Add($"{home}:{entry[1]}");
+            if (home == self.Value)
+                inherited.Add(entry[1]);
+            else if (home is not null)
+                backups.Add($"{home}:{entry[1]}");
         }
         var parts = new List<string>();
         if (inherited.Count > 0 && LineOf(section, homeKey) is { } homes)
@@ -106,7 +121,8 @@ public sealed class NodeRemoval
         else if (inherited.Count > 0)
             parts.Add($"{homeKey} = {Escaped(QuotedValue.Join(inherited))}");
         // If the key is given twice, the earlier line would count without this one.
-        if (backups.Count > 0 || LinesOf(section, backupKey).Skip(1).Any()) parts.Add(List(line, backups));
+        if (backups.Count > 0 || LinesOf(section, backupKey).Skip(1).Any())
+            parts.Add(List(line, backups));
         _text.Replace(line, [.. parts]);
     }
 
@@ -117,14 +133,20 @@ public sealed class NodeRemoval
         var values = line.Values();
         foreach (var (i, value) in values.Index())
         {
-            if (value.Text.Split('=', 2, StringSplitOptions.TrimEntries) is not [var name, var list]) continue;
+            if (value.Text.Split('=', 2, StringSplitOptions.TrimEntries) is not [var name, var list])
+                continue;
             var words = list.Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries).ToList();
             if (!name.Equals(key, StringComparison.OrdinalIgnoreCase) || words.RemoveAll(w => w == _node.Value) == 0)
                 continue;
             if ((words.Count > 0 ? string.Join(' ', words) : otherwise) is not { } rest)
             {
-                _obstacles.Add(Diagnostic.Error(
-                    value.At, $"this row is only about {_node}", "remove the row, or name another node"));
+                _obstacles.Add(
+                    Diagnostic.Error(
+                        value.At,
+                        $"this row is only about {_node}",
+                        "remove the row, or name another node"
+                    )
+                );
                 return;
             }
             var after = i + 1 < values.Length ? $", {line.Raw[(values[i + 1].At.Column - line.At.Column)..]}" : "";

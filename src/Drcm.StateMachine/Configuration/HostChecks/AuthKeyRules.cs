@@ -21,7 +21,12 @@ public static class AuthKeyRules
 
     public const UnixFileMode DirectoryMode = FileMode | UnixFileMode.UserExecute;
 
-    private static readonly SearchValues<byte> TextBytes = SearchValues.Create([.. Enumerable.Range(' ', '~' - ' ' + 1).Select(c => (byte)c), (byte)'\t', (byte)'\r', (byte)'\n']);
+    private static readonly SearchValues<byte> TextBytes = SearchValues.Create([
+        .. Enumerable.Range(' ', '~' - ' ' + 1).Select(c => (byte)c),
+        (byte)'\t',
+        (byte)'\r',
+        (byte)'\n',
+    ]);
 
     private const UnixFileMode OthersMayWrite = UnixFileMode.GroupWrite | UnixFileMode.OtherWrite;
 
@@ -32,13 +37,13 @@ public static class AuthKeyRules
         !exists(KeyPathOf(configPath)) && exists(KeyPathOf(UsualConfig)) ? UsualConfig : configPath;
 
     /// <summary><c>.auth</c> beside the configuration file.</summary>
-    public static string DirectoryOf(string configPath) =>
-        configPath[..(configPath.LastIndexOf('/') + 1)] + ".auth";
+    public static string DirectoryOf(string configPath) => configPath[..(configPath.LastIndexOf('/') + 1)] + ".auth";
 
     public static string KeyPathOf(string configPath) => $"{DirectoryOf(configPath)}/authkey";
 
     /// <summary>Recommends a copy, because a node with a key of its own would be shut out of the cluster.</summary>
-    public const string MissingRemedy = "copy it from another node: scp -rp NODE:/etc/drcm/.auth /etc/drcm/; for the first node of a new cluster, drcm auth init creates one";
+    public const string MissingRemedy =
+        "copy it from another node: scp -rp NODE:/etc/drcm/.auth /etc/drcm/; for the first node of a new cluster, drcm auth init creates one";
 
     /// <summary>The new key of a rotation: accepted, but not sent yet.</summary>
     public static string NextPathOf(string configPath) => $"{KeyPathOf(configPath)}.next";
@@ -59,26 +64,60 @@ public static class AuthKeyRules
     {
         var faults = ImmutableArray.CreateBuilder<Diagnostic>();
         if (IsWritableByOthers(mode))
-            faults.Add(Diagnostic.Error(default, $"{path} has mode {Octal(mode)}: others may replace the key", $"chmod 600 {path}"));
+            faults.Add(
+                Diagnostic.Error(
+                    default,
+                    $"{path} has mode {Octal(mode)}: others may replace the key",
+                    $"chmod 600 {path}"
+                )
+            );
         else if (mode.HasFlag(UnixFileMode.OtherRead))
-            faults.Add(Diagnostic.Warning(default, $"{path} has mode {Octal(mode)}: every user of this host can act as a node of the cluster",
-                $"chmod 600 {path}; for one who runs utilities: chgrp GROUP {path}, chmod 640 {path}"));
+            faults.Add(
+                Diagnostic.Warning(
+                    default,
+                    $"{path} has mode {Octal(mode)}: every user of this host can act as a node of the cluster",
+                    $"chmod 600 {path}; for one who runs utilities: chgrp GROUP {path}, chmod 640 {path}"
+                )
+            );
         else if (mode.HasFlag(UnixFileMode.GroupRead))
-            faults.Add(Diagnostic.Warning(default, $"{path} has mode {Octal(mode)}: its group can act as a node of the cluster",
-                $"make sure that its only members are users of the utilities, or chmod 600 {path}"));
+            faults.Add(
+                Diagnostic.Warning(
+                    default,
+                    $"{path} has mode {Octal(mode)}: its group can act as a node of the cluster",
+                    $"make sure that its only members are users of the utilities, or chmod 600 {path}"
+                )
+            );
         if (length is < KeyLengthMin or > KeyLengthMax)
-            faults.Add(Diagnostic.Error(default, $"{path} has {length} bytes, which is no key",
-                "make one on one node with drcm auth init and copy it to all"));
+            faults.Add(
+                Diagnostic.Error(
+                    default,
+                    $"{path} has {length} bytes, which is no key",
+                    "make one on one node with drcm auth init and copy it to all"
+                )
+            );
         else if (length != KeyLength)
-            faults.Add(Diagnostic.Warning(default, $"{path} has {length} bytes, not {KeyLength}",
-                "make sure that all nodes have the same file"));
+            faults.Add(
+                Diagnostic.Warning(
+                    default,
+                    $"{path} has {length} bytes, not {KeyLength}",
+                    "make sure that all nodes have the same file"
+                )
+            );
         return faults.ToImmutable();
     }
 
     /// <summary>Faults of the directory that holds the key. Its read permissions do not matter, because the file has its own.</summary>
-    public static ImmutableArray<Diagnostic> CheckDirectory(string path, UnixFileMode mode) => IsWritableByOthers(mode)
-        ? [Diagnostic.Error(default, $"{path} has mode {Octal(mode)}: others may replace the key", $"chmod 700 {path}")]
-        : [];
+    public static ImmutableArray<Diagnostic> CheckDirectory(string path, UnixFileMode mode) =>
+        IsWritableByOthers(mode)
+            ?
+            [
+                Diagnostic.Error(
+                    default,
+                    $"{path} has mode {Octal(mode)}: others may replace the key",
+                    $"chmod 700 {path}"
+                ),
+            ]
+            : [];
 
     /// <summary>Length of <see cref="OldHashOf"/>.</summary>
     public const int OldHashChars = 40;
@@ -96,10 +135,14 @@ public static class AuthKeyRules
     /// <summary>Warns if the hash does not match the key beside it. Then one of the two was replaced, perhaps on this node alone.</summary>
     /// <returns>Null if the hash matches.</returns>
     public static Diagnostic? CheckHash(string keyPath, ReadOnlySpan<byte> key, string hash) =>
-        hash.Split((char[])[' ', '\n', '\r', '\t'], StringSplitOptions.RemoveEmptyEntries) is [var word, ..] && word.Equals(OldHashOf(key), StringComparison.OrdinalIgnoreCase)
+        hash.Split((char[])[' ', '\n', '\r', '\t'], StringSplitOptions.RemoveEmptyEntries) is [var word, ..]
+        && word.Equals(OldHashOf(key), StringComparison.OrdinalIgnoreCase)
             ? null
-            : Diagnostic.Warning(default, $"{keyPath}.sha1 is not the SHA-1 of {keyPath}",
-                $"see that all nodes have the same key (drcm auth show), then sha1sum {keyPath} | cut -b1-40 > {keyPath}.sha1");
+            : Diagnostic.Warning(
+                default,
+                $"{keyPath}.sha1 is not the SHA-1 of {keyPath}",
+                $"see that all nodes have the same key (drcm auth show), then sha1sum {keyPath} | cut -b1-40 > {keyPath}.sha1"
+            );
 
     /// <summary>Warns about a key that was typed, and that a text editor or a transfer in text mode has changed: for the daemon, it differs from the key of the other nodes.</summary>
     /// <returns>Null if the key is binary, or text without a byte-order mark and without carriage returns.</returns>
@@ -108,9 +151,13 @@ public static class AuthKeyRules
         var isWide = key is [0xFF, 0xFE, _, 0, _, 0, _, 0, ..] or [0xFE, 0xFF, 0, _, 0, _, 0, _, ..];
         var text = key is [0xEF, 0xBB, 0xBF, .. var rest] ? rest : key;
         var isMarked = isWide || text.Length < key.Length;
-        if (!isWide && (text.ContainsAnyExcept(TextBytes) || !(isMarked || text.Contains((byte)'\r')))) return null;
-        return Diagnostic.Warning(default, $"{keyPath} is text with {(isMarked ? "a byte-order mark" : "line ends of Windows")}; without that, the file would be another key",
-            $"make sure that all nodes have the same file: scp -p {keyPath} NODE:{keyPath}");
+        if (!isWide && (text.ContainsAnyExcept(TextBytes) || !(isMarked || text.Contains((byte)'\r'))))
+            return null;
+        return Diagnostic.Warning(
+            default,
+            $"{keyPath} is text with {(isMarked ? "a byte-order mark" : "line ends of Windows")}; without that, the file would be another key",
+            $"make sure that all nodes have the same file: scp -p {keyPath} NODE:{keyPath}"
+        );
     }
 
     /// <summary>True if the group or others may write there. Keys, sockets and promises in such a place are refused.</summary>

@@ -13,77 +13,132 @@ public static class HostCheck
     /// <returns>Findings by line and column.</returns>
     public static ImmutableArray<Diagnostic> Check(CmConfigFile file, string configPath, NodeId? node, IHostFacts host)
     {
-        IEnumerable<Diagnostic> found = host.IsRoot ? [] : [Diagnostic.Warning(default, "this user is not root", "run as root: otherwise some files appear to be missing")];
-        var here = node is { } id ? file.Definition?.Nodes.FirstOrDefault(n => n.Id == id) : file.Definition?.NodeOf(host.Hostname);
-        if (here is not null) found = found.Concat(HostNames.MissingAddresses(here, file.Sources, host));
-        else if (file.Definition is { } known) found = found.Append(Unknown(known, node, host));
-        found = found.Concat(Directories(file, configPath, host)).Concat(AuthKey(configPath, host))
+        IEnumerable<Diagnostic> found = host.IsRoot
+            ? []
+            :
+            [
+                Diagnostic.Warning(
+                    default,
+                    "this user is not root",
+                    "run as root: otherwise some files appear to be missing"
+                ),
+            ];
+        var here = node is { } id
+            ? file.Definition?.Nodes.FirstOrDefault(n => n.Id == id)
+            : file.Definition?.NodeOf(host.Hostname);
+        if (here is not null)
+            found = found.Concat(HostNames.MissingAddresses(here, file.Sources, host));
+        else if (file.Definition is { } known)
+            found = found.Append(Unknown(known, node, host));
+        found = found
+            .Concat(Directories(file, configPath, host))
+            .Concat(AuthKey(configPath, host))
             .Concat(StorageCheck.Room(file, here, host));
         if (file.Definition is { } definition)
         {
-            if (here is not { IsWitness: true }) found = found.Concat(Resources(file, definition, here, host));
-            found = found.Concat(SecretFiles.Check(definition, configPath, host))
+            if (here is not { IsWitness: true })
+                found = found.Concat(Resources(file, definition, here, host));
+            found = found
+                .Concat(SecretFiles.Check(definition, configPath, host))
                 .Concat(AlertCheck.Check(definition, file.Sources, host))
                 .Concat(FenceCheck.Check(definition, here?.Id, file.Sources, host));
         }
         // A node that the file removes runs nothing.
         var isRemoved = node is not null && here is null;
-        return [.. found.Select(d => !isRemoved && Serves(here, d) && !IsOnDisk(file, d) ? d : d with { Prevents = null }).OrderBy(d => d.Line).ThenBy(d => d.Column)];
+        return
+        [
+            .. found
+                .Select(d => !isRemoved && Serves(here, d) && !IsOnDisk(file, d) ? d : d with { Prevents = null })
+                .OrderBy(d => d.Line)
+                .ThenBy(d => d.Column),
+        ];
     }
 
-    private static bool Serves(NodeDefinition? here, Diagnostic finding) => here is null || finding.Prevents is not { } resource || ReleaseRules.MayRun(here, resource);
+    private static bool Serves(NodeDefinition? here, Diagnostic finding) =>
+        here is null || finding.Prevents is not { } resource || ReleaseRules.MayRun(here, resource);
 
     /// <summary>A file on a shared disk is there when the node has mounted the disk.</summary>
     private static bool IsOnDisk(CmConfigFile file, Diagnostic finding) =>
         finding.Missing.Length > 0 && StorageCheck.IsOnClusterDisk(file.Definition!, finding.Missing);
 
-    private static Diagnostic Unknown(ClusterDefinition definition, NodeId? node, IHostFacts host) => node is null
-        ? Diagnostic.Error(default, $"no [CM_NODE] has the hostname of this host, {host.Hostname}", $"write hostname = {host.Hostname} in the section of this node")
-        : Diagnostic.Error(default, $"no [CM_NODE] has the nodename {node}", $"name one of {string.Join(", ", definition.Nodes.Select(n => n.Id))}");
+    private static Diagnostic Unknown(ClusterDefinition definition, NodeId? node, IHostFacts host) =>
+        node is null
+            ? Diagnostic.Error(
+                default,
+                $"no [CM_NODE] has the hostname of this host, {host.Hostname}",
+                $"write hostname = {host.Hostname} in the section of this node"
+            )
+            : Diagnostic.Error(
+                default,
+                $"no [CM_NODE] has the nodename {node}",
+                $"name one of {string.Join(", ", definition.Nodes.Select(n => n.Id))}"
+            );
 
     /// <summary>Checks what a node needs to run resources. A witness needs none of it.</summary>
-    private static IEnumerable<Diagnostic> Resources(CmConfigFile file, ClusterDefinition definition, NodeDefinition? here, IHostFacts host) =>
-    [
-        .. definition.Resources.SelectMany(r => r.Check(file.Sources, host)),
-        .. TemplateCheck.Check(file, definition, host),
-        .. HostNames.Check(definition, here, file.Sources, host),
-        .. StorageCheck.Mounts(definition, here, file.Sources, host),
-        .. SameUnits.Check(definition, file.Sources, host),
-        .. CheckedHost.Check(definition, here, file.Sources, host),
-        .. BootUnits.Check(definition, here, file.Sources, host),
-        .. DrbdCheck.Check(definition, here, file.Sources, host),
-        .. here is null ? [] : PostgresCheck.Check(definition, here, file.Sources, host),
-        .. Gate(definition, host),
-        .. here is null ? [] : Watchdog(file, definition, here, host),
-        .. Arbitrators.Check(definition, host),
-    ];
+    private static IEnumerable<Diagnostic> Resources(
+        CmConfigFile file,
+        ClusterDefinition definition,
+        NodeDefinition? here,
+        IHostFacts host
+    ) =>
+        [
+            .. definition.Resources.SelectMany(r => r.Check(file.Sources, host)),
+            .. TemplateCheck.Check(file, definition, host),
+            .. HostNames.Check(definition, here, file.Sources, host),
+            .. StorageCheck.Mounts(definition, here, file.Sources, host),
+            .. SameUnits.Check(definition, file.Sources, host),
+            .. CheckedHost.Check(definition, here, file.Sources, host),
+            .. BootUnits.Check(definition, here, file.Sources, host),
+            .. DrbdCheck.Check(definition, here, file.Sources, host),
+            .. here is null ? [] : PostgresCheck.Check(definition, here, file.Sources, host),
+            .. Gate(definition, host),
+            .. here is null ? [] : Watchdog(file, definition, here, host),
+            .. Arbitrators.Check(definition, host),
+        ];
 
     /// <summary>Warns if a frozen node would keep its floating addresses for too long without the kernel gate (O18).</summary>
     private static IEnumerable<Diagnostic> Gate(ClusterDefinition definition, IHostFacts host)
     {
-        if (host.HasNftables || !definition.Resources.Any(r => r is IpAddressDefinition) || TimingRules.AreLifetimesEnough(definition.Timing)) yield break;
+        if (
+            host.HasNftables
+            || !definition.Resources.Any(r => r is IpAddressDefinition)
+            || TimingRules.AreLifetimesEnough(definition.Timing)
+        )
+            yield break;
         var least = TimingRules.AddressLifetime(definition.Timing.Lease) + TimingRules.LifetimeLateness;
-        yield return Diagnostic.Warning(default,
+        yield return Diagnostic.Warning(
+            default,
             "libnftables.so.1 is missing: if drcmd and its guard are frozen together, this node keeps its floating addresses for longer than D",
-            $"install libnftables1 (Debian, Ubuntu) or nftables (others), or make D at least {DurationText.Seconds(least)} s");
+            $"install libnftables1 (Debian, Ubuntu) or nftables (others), or make D at least {DurationText.Seconds(least)} s"
+        );
     }
 
     /// <summary>Examines the watchdog device without opening it, because opening starts it.</summary>
-    private static IEnumerable<Diagnostic> Watchdog(CmConfigFile file, ClusterDefinition definition, NodeDefinition here, IHostFacts host)
+    private static IEnumerable<Diagnostic> Watchdog(
+        CmConfigFile file,
+        ClusterDefinition definition,
+        NodeDefinition here,
+        IHostFacts host
+    )
     {
-        if (ReleaseRules.SelfFenceOf(definition, here.Id) != SelfFence.Watchdog) yield break;
+        if (ReleaseRules.SelfFenceOf(definition, here.Id) != SelfFence.Watchdog)
+            yield break;
         var device = file.Local.WatchdogDevice;
         if (host.Stat(device) is not { IsDirectory: false })
         {
-            yield return Diagnostic.Error(file.Sources.Of("watchdog"),
+            yield return Diagnostic.Error(
+                file.Sources.Of("watchdog"),
                 $"self_fence = watchdog, and {device} is missing: exclusive services, applications and file systems are not started here",
-                "load the driver of the watchdog (or modprobe softdog, which does not help if the kernel hangs), or write self_fence = off or sysrq");
+                "load the driver of the watchdog (or modprobe softdog, which does not help if the kernel hangs), or write self_fence = off or sysrq"
+            );
         }
         else if (!WatchdogRules.MayGoOnWithoutGuard(device, host))
         {
-            yield return Diagnostic.Error(file.Sources.Of("watchdog"),
+            yield return Diagnostic.Error(
+                file.Sources.Of("watchdog"),
                 $"the driver of {device} stops it when its guard is killed: exclusive services, applications and file systems are not started here",
-                "load the driver with nowayout=1 (/etc/modprobe.d), or write self_fence = off or sysrq");
+                "load the driver with nowayout=1 (/etc/modprobe.d), or write self_fence = off or sysrq"
+            );
         }
     }
 
@@ -101,11 +156,16 @@ public static class HostCheck
             if (host.Stat(path) is not { IsDirectory: true })
                 yield return Diagnostic.Error(at, $"{name} {path} is missing", $"mkdir -p {path}");
         }
-        if (host.Stat(file.Local.SpoolDir) is { IsDirectory: true } spool
-            && AuthKeyRules.IsWritableByOthers(spool.Mode))
+        if (
+            host.Stat(file.Local.SpoolDir) is { IsDirectory: true } spool
+            && AuthKeyRules.IsWritableByOthers(spool.Mode)
+        )
         {
-            yield return Diagnostic.Error(file.Sources.Of("spool_dir"),
-                $"spool_dir {file.Local.SpoolDir} has mode {AuthKeyRules.Octal(spool.Mode)}: others may forge its promises", $"chmod 700 {file.Local.SpoolDir}");
+            yield return Diagnostic.Error(
+                file.Sources.Of("spool_dir"),
+                $"spool_dir {file.Local.SpoolDir} has mode {AuthKeyRules.Octal(spool.Mode)}: others may forge its promises",
+                $"chmod 700 {file.Local.SpoolDir}"
+            );
         }
     }
 
@@ -122,16 +182,37 @@ public static class HostCheck
                 ? AuthKeyRules.CheckDirectory(directory, found.Mode)
                 : [],
             .. host.Stat(key) is { IsDirectory: false, IsReadable: true } file
-                ? AuthKeyRules.Check(key, file.Mode, file.Length).Select((d, i) => i == 0 ? SecretFiles.Exposing(d, key, host) : d)
-                : [Diagnostic.Error(default, $"the auth key {key} is missing or cannot be read", AuthKeyRules.MissingRemedy)],
-            .. secret is not null && AuthKeyRules.CheckText(key, secret) is { } typed ? [typed] : Array.Empty<Diagnostic>(),
+                ? AuthKeyRules
+                    .Check(key, file.Mode, file.Length)
+                    .Select((d, i) => i == 0 ? SecretFiles.Exposing(d, key, host) : d)
+                :
+                [
+                    Diagnostic.Error(
+                        default,
+                        $"the auth key {key} is missing or cannot be read",
+                        AuthKeyRules.MissingRemedy
+                    ),
+                ],
+            .. secret is not null && AuthKeyRules.CheckText(key, secret) is { } typed
+                ? [typed]
+                : Array.Empty<Diagnostic>(),
             // Without the key, its hash is missing as well; making one would make another key.
             .. host.Stat(hash) is not { IsDirectory: false, IsReadable: true }
                 ? host.Stat(key) is null
                     ? []
-                    : [Diagnostic.Warning(default, $"{hash} is missing or cannot be read",
-                        "only tools of the original need it; drcm auth init writes it")]
-                : secret is not null && host.Read(hash) is { } written && AuthKeyRules.CheckHash(key, secret, written) is { } fault ? [fault] : Array.Empty<Diagnostic>(),
+                    :
+                    [
+                        Diagnostic.Warning(
+                            default,
+                            $"{hash} is missing or cannot be read",
+                            "only tools of the original need it; drcm auth init writes it"
+                        ),
+                    ]
+                : secret is not null
+                && host.Read(hash) is { } written
+                && AuthKeyRules.CheckHash(key, secret, written) is { } fault
+                    ? [fault]
+                    : Array.Empty<Diagnostic>(),
         ];
     }
 }

@@ -21,12 +21,16 @@ public static class SecretFiles
             if (host.Stat(path) is not { IsDirectory: false } file || !file.Mode.HasFlag(UnixFileMode.OtherRead))
                 continue;
             var content = path == configPath ? definition : CmConfigReader.Read(host.Read(path) ?? "").Definition;
-            if (content is null) continue;
+            if (content is null)
+                continue;
             var secret = Texts(content).Concat(Options(content)).Where(t => IsPassword(t.Text));
-            if (secret.Select(t => t.Whose).FirstOrDefault() is not { } whose) continue;
+            if (secret.Select(t => t.Whose).FirstOrDefault() is not { } whose)
+                continue;
             var finding = Diagnostic.Warning(
-                default, $"every user of this host can read {path}, which has a password of {whose}",
-                $"chmod o-r {ShellWords.Quoted(path)}");
+                default,
+                $"every user of this host can read {path}, which has a password of {whose}",
+                $"chmod o-r {ShellWords.Quoted(path)}"
+            );
             // Earlier releases left files with the other passwords open, and an upgrade must not change the health.
             yield return Texts(content).Any(t => HasSecretWord(t.Text)) ? Exposing(finding, path, host) : finding;
         }
@@ -36,12 +40,17 @@ public static class SecretFiles
     /// closed directory protects it as well.</summary>
     internal static Diagnostic Exposing(Diagnostic finding, string path, IHostFacts host)
     {
-        var directories = path.Index().Where(c => c is { Item: '/', Index: > 0 })
+        var directories = path.Index()
+            .Where(c => c is { Item: '/', Index: > 0 })
             .Select(c => host.Stat(path[..c.Index]));
-        return host.Stat(path)?.Mode.HasFlag(UnixFileMode.OtherRead) == true
+        return
+            host.Stat(path)?.Mode.HasFlag(UnixFileMode.OtherRead) == true
             && directories.All(d => d?.Mode.HasFlag(UnixFileMode.OtherExecute) != false)
-                ? finding with { Fault = new HostFault(HostFaultKind.Secret, path) }
-                : finding;
+            ? finding with
+            {
+                Fault = new HostFault(HostFaultKind.Secret, path),
+            }
+            : finding;
     }
 
     /// <summary>Whether a cm.cfg has a password or token itself, and not only the name of a file with one.</summary>
@@ -49,16 +58,17 @@ public static class SecretFiles
         Texts(definition).Concat(Options(definition)).Any(t => IsPassword(t.Text));
 
     private static IEnumerable<(string Whose, string Text)> Texts(ClusterDefinition definition) =>
-    [
-        .. definition.Nodes.SelectMany(n => n.Fence?.Options ?? [], (_, option) => ("a fence agent", option)),
-        .. definition.Resources.SelectMany(r => r.Columns, (r, column) => (r.Id.ToString(), column)),
-        .. definition.Checks.Select(c => (c.Name, c.Target)),
-        .. definition.ServerLines.Select(l => (l.Section, l.Text)),
-        .. definition.Alerts.Select(a => (a.Label, a.Url)),
-    ];
+        [
+            .. definition.Nodes.SelectMany(n => n.Fence?.Options ?? [], (_, option) => ("a fence agent", option)),
+            .. definition.Resources.SelectMany(r => r.Columns, (r, column) => (r.Id.ToString(), column)),
+            .. definition.Checks.Select(c => (c.Name, c.Target)),
+            .. definition.ServerLines.Select(l => (l.Section, l.Text)),
+            .. definition.Alerts.Select(a => (a.Label, a.Url)),
+        ];
 
     private static IEnumerable<(string Whose, string Text)> Options(ClusterDefinition definition) =>
-        definition.Resources.SelectMany(r => OptionKeys.All.Pieces(r), (r, option) => (r.Id.ToString(), option))
+        definition
+            .Resources.SelectMany(r => OptionKeys.All.Pieces(r), (r, option) => (r.Id.ToString(), option))
             .Concat(definition.Replications.SelectMany(r => r.Values, (r, value) => ($"replication {r.Name}", value)))
             .Concat(definition.Alerts.SelectMany(a => a.Values, (a, value) => (a.Label, value)));
 

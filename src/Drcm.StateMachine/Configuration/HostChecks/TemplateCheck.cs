@@ -11,18 +11,31 @@ internal static class TemplateCheck
 
     public static IEnumerable<Diagnostic> Check(CmConfigFile file, ClusterDefinition definition, IHostFacts host)
     {
-        var rules = CronRules.Of(path => host.Stat(path) is not null, host.Read("/etc/os-release"))
-            with { HasUser = HostAccounts.Of(host) };
+        var rules = CronRules.Of(path => host.Stat(path) is not null, host.Read("/etc/os-release")) with
+        {
+            HasUser = HostAccounts.Of(host),
+        };
         foreach (var cron in definition.Resources.OfType<CrontabDefinition>())
         {
-            if (host.Stat(cron.TemplateFile) is not { IsDirectory: false, IsReadable: true }
-                || host.Read(cron.TemplateFile) is not { } template) continue;
-            var refused = file.Local.GuardsCrontabs ? cron.Guarded(template, [Daemon, "cron-exec", file.Local.RunDir, cron.Id.ToString()], rules).Faults : [];
+            if (
+                host.Stat(cron.TemplateFile) is not { IsDirectory: false, IsReadable: true }
+                || host.Read(cron.TemplateFile) is not { } template
+            )
+                continue;
+            var refused = file.Local.GuardsCrontabs
+                ? cron.Guarded(template, [Daemon, "cron-exec", file.Local.RunDir, cron.Id.ToString()], rules).Faults
+                : [];
             var at = file.Sources.Of(cron.Id, "template_file");
             foreach (var fault in refused.Union(cron.FaultsOf(template, rules)).OrderBy(f => f.Line))
             {
                 var isRefused = refused.Contains(fault) || !rules.SkipsBadLines;
-                yield return new Diagnostic(isRefused ? Severity.Error : Severity.Warning, at.Line, at.Column, $"{fault.PlaceIn(cron.TemplateFile)}: {fault.What}", fault.Remedy)
+                yield return new Diagnostic(
+                    isRefused ? Severity.Error : Severity.Warning,
+                    at.Line,
+                    at.Column,
+                    $"{fault.PlaceIn(cron.TemplateFile)}: {fault.What}",
+                    fault.Remedy
+                )
                 {
                     Prevents = isRefused ? cron.Id : null,
                 };

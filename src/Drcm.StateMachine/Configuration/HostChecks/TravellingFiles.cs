@@ -20,17 +20,21 @@ public static class TravellingFiles
     public static ImmutableArray<string> Named(ClusterDefinition definition, string directory, bool isWitness)
     {
         // A witness may lead, and then it sends alerts and runs fence agents.
-        var commands = definition.Alerts.Select(a => a.Program)
+        var commands = definition
+            .Alerts.Select(a => a.Program)
             .Concat(definition.Nodes.Select(n => n.Fence?.Agent ?? ""));
         if (!isWitness)
         {
-            commands = commands.Concat(definition.Resources.SelectMany(CommandsOf))
+            commands = commands
+                .Concat(definition.Resources.SelectMany(CommandsOf))
                 .Concat(definition.Checks.Select(c => c.Target));
         }
         var templates = definition.Resources.OfType<CrontabDefinition>().Where(_ => !isWitness);
         return
         [
-            .. commands.Select(ScriptWords.First).Concat(templates.Select(c => c.TemplateFile))
+            .. commands
+                .Select(ScriptWords.First)
+                .Concat(templates.Select(c => c.TemplateFile))
                 .Where(path => IsBelow(path, directory) && !StorageCheck.IsOnClusterDisk(definition, path))
                 .Distinct(StringComparer.Ordinal)
                 .Order(StringComparer.Ordinal),
@@ -41,11 +45,13 @@ public static class TravellingFiles
     /// <returns>A clause; null: a file with this path and mode may travel.</returns>
     public static string? WhyNot(string path, string directory, UnixFileMode mode)
     {
-        if (!IsBelow(path, directory)) return $"it is not below {directory}";
+        if (!IsBelow(path, directory))
+            return $"it is not below {directory}";
         var names = path[(directory.Length + 1)..].Split('/');
         if (names.Any(name => name is "" or ['.', ..] || name.Any(char.IsControl)))
             return "a name in its path is empty or begins with a dot, as .auth does";
-        if (names[0].StartsWith("cm.cfg", StringComparison.Ordinal)) return "it has the name of the configuration";
+        if (names[0].StartsWith("cm.cfg", StringComparison.Ordinal))
+            return "it has the name of the configuration";
         return (mode & Special) == UnixFileMode.None ? null : "it has the setuid, setgid or sticky bit";
     }
 
@@ -56,11 +62,12 @@ public static class TravellingFiles
     private static bool IsBelow(string path, string directory) =>
         path.StartsWith($"{directory}/", StringComparison.Ordinal);
 
-    private static string[] CommandsOf(ResourceDefinition resource) => resource switch
-    {
-        ScriptedDefinition scripted => [scripted.Script],
-        ApplicationDefinition a => [a.StartProgram, a.StopProgram, a.EnsureScript, a.StatusProgram],
-        DatabaseDefinition database => [database.BeforeMove, database.AfterMove],
-        _ => [],
-    };
+    private static string[] CommandsOf(ResourceDefinition resource) =>
+        resource switch
+        {
+            ScriptedDefinition scripted => [scripted.Script],
+            ApplicationDefinition a => [a.StartProgram, a.StopProgram, a.EnsureScript, a.StatusProgram],
+            DatabaseDefinition database => [database.BeforeMove, database.AfterMove],
+            _ => [],
+        };
 }

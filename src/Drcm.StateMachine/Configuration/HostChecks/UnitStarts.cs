@@ -12,13 +12,15 @@ internal static class UnitStarts
 
     private static BootStart? AtBoot(IHostFacts host, string name, HashSet<string> seen)
     {
-        if (!seen.Add(name) || HostUnit.Of(host, name) is not { } unit) return null;
+        if (!seen.Add(name) || HostUnit.Of(host, name) is not { } unit)
+            return null;
         foreach (var other in unit.StartedWith)
         {
             // At boot, systemd has reached all targets that are active.
             if (!other.EndsWith(TargetSuffix, StringComparison.Ordinal))
             {
-                if (AtBoot(host, other, seen) is { } start) return start;
+                if (AtBoot(host, other, seen) is { } start)
+                    return start;
             }
             else if (HostUnit.Of(host, other) is { IsActive: true } && EndOf(host, unit, other) is { } end)
             {
@@ -33,7 +35,8 @@ internal static class UnitStarts
     private static string? EndOf(IHostFacts host, HostUnit unit, string target)
     {
         // systemctl disable also knows init scripts, whose units are generated.
-        if (unit.FileState is "enabled" or "generated") return $"systemctl disable {unit.Name}";
+        if (unit.FileState is "enabled" or "generated")
+            return $"systemctl disable {unit.Name}";
         var link = $"{target}.wants/{unit.FullName}";
         return host.Stat($"/run/systemd/system/{link}") is null ? $"ln -s /dev/null /etc/systemd/system/{link}" : null;
     }

@@ -13,7 +13,8 @@ public static class WatchdogRules
 
     /// <summary>File in which the kernel shows a setting of a watchdog. <c>/dev/watchdog</c> is the first watchdog.</summary>
     /// <param name="device">Name of the device in <c>/dev</c>.</param>
-    public static string SettingOf(string device, string setting) => $"/sys/class/watchdog/{(device == "watchdog" ? "watchdog0" : device)}/{setting}";
+    public static string SettingOf(string device, string setting) =>
+        $"/sys/class/watchdog/{(device == "watchdog" ? "watchdog0" : device)}/{setting}";
 
     /// <summary>The same check, but without opening the device, which would start it. Also true if the kernel does not show the
     /// driver's options.</summary>
@@ -21,7 +22,12 @@ public static class WatchdogRules
     {
         var device = path[(path.LastIndexOf('/') + 1)..];
         return host.Read(SettingOf(device, "options"))?.Trim() is not { Length: > 2 } text
-            || !uint.TryParse(text.AsSpan(2), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var options)
+            || !uint.TryParse(
+                text.AsSpan(2),
+                NumberStyles.AllowHexSpecifier,
+                CultureInfo.InvariantCulture,
+                out var options
+            )
             || GoesOnWithoutGuard(options, host.Read(SettingOf(device, "nowayout"))?.StartsWith('1') == true);
     }
 }

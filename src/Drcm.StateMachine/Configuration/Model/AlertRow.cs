@@ -52,7 +52,8 @@ public sealed record AlertRow
     public const int NamesMax = 32;
 
     /// <summary>Programs that can send the mail of rows without a relay. The first one that exists is used.</summary>
-    public static ImmutableArray<string> MailPrograms { get; } = ["/usr/sbin/sendmail", "/usr/lib/sendmail", "/usr/bin/mail", "/usr/bin/mailx"];
+    public static ImmutableArray<string> MailPrograms { get; } =
+    ["/usr/sbin/sendmail", "/usr/lib/sendmail", "/usr/bin/mail", "/usr/bin/mailx"];
 
     public required AlertChannel Channel { get; init; }
 
@@ -102,7 +103,8 @@ public sealed record AlertRow
     internal IEnumerable<string> Values => AlertKeys.All.Pieces(this).Prepend(Word(Channel));
 
     /// <summary>The row for people, without the path of a webhook.</summary>
-    public string Shown => (Url.Length == 0 ? this : this with { Url = $"{new Uri(Url).GetLeftPart(UriPartial.Authority)}/***" }).Text;
+    public string Shown =>
+        (Url.Length == 0 ? this : this with { Url = $"{new Uri(Url).GetLeftPart(UriPartial.Authority)}/***" }).Text;
 
     public bool Equals(AlertRow? other) => other is not null && Text == other.Text;
 
@@ -110,10 +112,11 @@ public sealed record AlertRow
 
     internal static string Word(AlertChannel channel) => channel.ToString().ToLowerInvariant();
 
-    private string Target => Channel switch
-    {
-        AlertChannel.Mail or AlertChannel.Text => To.IsEmpty ? "" : To[0],
-        AlertChannel.Webhook => Url.Length == 0 ? "" : new Uri(Url).Authority,
-        AlertChannel.Exec => Program,
-    };
+    private string Target =>
+        Channel switch
+        {
+            AlertChannel.Mail or AlertChannel.Text => To.IsEmpty ? "" : To[0],
+            AlertChannel.Webhook => Url.Length == 0 ? "" : new Uri(Url).Authority,
+            AlertChannel.Exec => Program,
+        };
 }

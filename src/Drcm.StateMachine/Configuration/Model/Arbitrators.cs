@@ -9,8 +9,10 @@ public static class Arbitrators
     /// <summary>The arbitrators that a node on this host asks, for people; empty: the cluster needs none.</summary>
     public static string Words(ClusterDefinition definition, IHostFacts host)
     {
-        if (!AreAsked(definition)) return "";
-        if (!definition.ArbitrationAddresses.IsEmpty) return $"{string.Join(", ", definition.ArbitrationAddresses)} (arbitration_ip)";
+        if (!AreAsked(definition))
+            return "";
+        if (!definition.ArbitrationAddresses.IsEmpty)
+            return $"{string.Join(", ", definition.ArbitrationAddresses)} (arbitration_ip)";
         var outside = Gateways(host).Where(g => !definition.OwnAddresses.Contains(g.Address)).ToArray();
         return outside.Length == 0
             ? "none: arbitration_ip is not set, and this host has no default gateway outside of the cluster"
@@ -19,7 +21,8 @@ public static class Arbitrators
 
     /// <summary>Whether a node on this host would have nobody to ask, and so never continue alone.</summary>
     public static bool AreMissing(ClusterDefinition definition, IHostFacts host) =>
-        AreAsked(definition) && definition.ArbitrationAddresses.IsEmpty
+        AreAsked(definition)
+        && definition.ArbitrationAddresses.IsEmpty
         && Gateways(host).All(g => definition.OwnAddresses.Contains(g.Address));
 
     /// <summary>Warns of settings that make arbitration less reliable than it looks.</summary>
@@ -29,10 +32,17 @@ public static class Arbitrators
     /// <summary>Warns of a default gateway that is an address of the cluster itself.</summary>
     private static IEnumerable<Diagnostic> OwnGateways(ClusterDefinition definition, IHostFacts host)
     {
-        if (!definition.ArbitrationAddresses.IsEmpty) return [];
-        return Gateways(host).Where(g => definition.OwnAddresses.Contains(g.Address)).Select(g => Diagnostic.Warning(
-            default, $"the default gateway {g} is an address of the cluster: it would answer for the cluster itself, and is not asked",
-            "write arbitration_ip = the address of a machine outside of the cluster"));
+        if (!definition.ArbitrationAddresses.IsEmpty)
+            return [];
+        return Gateways(host)
+            .Where(g => definition.OwnAddresses.Contains(g.Address))
+            .Select(g =>
+                Diagnostic.Warning(
+                    default,
+                    $"the default gateway {g} is an address of the cluster: it would answer for the cluster itself, and is not asked",
+                    "write arbitration_ip = the address of a machine outside of the cluster"
+                )
+            );
     }
 
     /// <summary>Warns if keep-alives use another network than the route to the arbitrator. If the network of the keep-alives fails, both nodes are alive
@@ -40,16 +50,34 @@ public static class Arbitrators
     private static IEnumerable<Diagnostic> OffTheWay(ClusterDefinition definition, IHostFacts host)
     {
         var routes = host.Read(DefaultGateway.RoutesV4Path);
-        string[] arbitrators = definition.ArbitrationAddresses.IsEmpty ? [.. Gateways(host).Select(g => g.Address)] : [.. definition.ArbitrationAddresses];
-        string[] ways = [.. arbitrators.Select(a => HostRoutes.DeviceTo(a, routes)).Where(d => d.Length > 0).Distinct(StringComparer.Ordinal)];
-        if (ways.Length == 0) yield break;
+        string[] arbitrators = definition.ArbitrationAddresses.IsEmpty
+            ? [.. Gateways(host).Select(g => g.Address)]
+            : [.. definition.ArbitrationAddresses];
+        string[] ways =
+        [
+            .. arbitrators
+                .Select(a => HostRoutes.DeviceTo(a, routes))
+                .Where(d => d.Length > 0)
+                .Distinct(StringComparer.Ordinal),
+        ];
+        if (ways.Length == 0)
+            yield break;
         foreach (var node in definition.Nodes.Where(n => n.IsVoter))
         {
-            string[] own = [.. node.KeepAliveAddresses.Select(a => HostRoutes.DeviceTo(a, routes)).Where(d => d.Length > 0).Distinct(StringComparer.Ordinal)];
-            if (own.Length == 0 || own.Intersect(ways).Any()) continue;
+            string[] own =
+            [
+                .. node
+                    .KeepAliveAddresses.Select(a => HostRoutes.DeviceTo(a, routes))
+                    .Where(d => d.Length > 0)
+                    .Distinct(StringComparer.Ordinal),
+            ];
+            if (own.Length == 0 || own.Intersect(ways).Any())
+                continue;
             yield return Diagnostic.Warning(
-                default, $"{node.Id} has keep-alives by {string.Join(", ", own)} alone, and the arbitrator is reached by {string.Join(", ", ways)}: when {own[0]} is cut, nothing can be moved until it is back",
-                $"list a second address of {node.Id}, on the network of {ways[0]}: keep_alive_ip = {string.Join(", ", node.KeepAliveAddresses)}, ADDRESS");
+                default,
+                $"{node.Id} has keep-alives by {string.Join(", ", own)} alone, and the arbitrator is reached by {string.Join(", ", ways)}: when {own[0]} is cut, nothing can be moved until it is back",
+                $"list a second address of {node.Id}, on the network of {ways[0]}: keep_alive_ip = {string.Join(", ", node.KeepAliveAddresses)}, ADDRESS"
+            );
         }
     }
 

@@ -12,14 +12,17 @@ public static class ChangedRow
     /// options and the stop program stay those of the start, because they match it.</summary>
     public static ResourceDefinition WhileRunning(ResourceDefinition started, ResourceDefinition row)
     {
-        if (started.IsAnotherThan(row)) return started;
+        if (started.IsAnotherThan(row))
+            return started;
         var running = started.Updated(row) with
         {
             // Other nodes have computed the release budget from the former values, so the stricter of both values applies.
             IsExclusive = started.IsExclusive || row.IsExclusive,
             StopTimeout = started.StopTimeout.Time > row.StopTimeout.Time ? started.StopTimeout : row.StopTimeout,
         };
-        return OptionKeys.All.Where(k => k.Change == KeyChange.AtOnce).Aggregate(running, (to, key) => key.Copy(row, to));
+        return OptionKeys
+            .All.Where(k => k.Change == KeyChange.AtOnce)
+            .Aggregate(running, (to, key) => key.Copy(row, to));
     }
 
     /// <summary>Whether a start may succeed with the new row although it failed with the former one. Options that only

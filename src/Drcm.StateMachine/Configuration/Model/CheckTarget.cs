@@ -38,13 +38,19 @@ public enum CheckKind
 public readonly record struct CheckTarget(CheckKind Kind, string Of)
 {
     /// <summary>The forms, for people.</summary>
-    public const string Forms = "service NAME, process NAME, tcp HOST:PORT, http URL, file PATH, interface DEVICE, standby DATABASE SECONDS, ocf:CLASS:AGENT, "
+    public const string Forms =
+        "service NAME, process NAME, tcp HOST:PORT, http URL, file PATH, interface DEVICE, standby DATABASE SECONDS, ocf:CLASS:AGENT, "
         + "or an absolute path with arguments";
 
     private static readonly ImmutableArray<(string Word, CheckKind Kind)> Words =
     [
-        ("service", CheckKind.Service), ("process", CheckKind.Process), ("tcp", CheckKind.Tcp), ("http", CheckKind.Http),
-        ("file", CheckKind.File), ("interface", CheckKind.Interface), ("standby", CheckKind.Standby),
+        ("service", CheckKind.Service),
+        ("process", CheckKind.Process),
+        ("tcp", CheckKind.Tcp),
+        ("http", CheckKind.Http),
+        ("file", CheckKind.File),
+        ("interface", CheckKind.Interface),
+        ("standby", CheckKind.Standby),
     ];
 
     /// <summary>True if no process has to be started for a look.</summary>
@@ -53,15 +59,20 @@ public readonly record struct CheckTarget(CheckKind Kind, string Of)
     /// <summary>Null: the text has none of the <see cref="Forms"/>.</summary>
     public static CheckTarget? Parse(string text)
     {
-        if (text.StartsWith('/')) return new(CheckKind.Program, text);
-        if (OcfAgent.Of(text) is not null) return new(CheckKind.Ocf, text);
-        if (IsUrl(text)) return new(CheckKind.Http, text);
+        if (text.StartsWith('/'))
+            return new(CheckKind.Program, text);
+        if (OcfAgent.Of(text) is not null)
+            return new(CheckKind.Ocf, text);
+        if (IsUrl(text))
+            return new(CheckKind.Http, text);
         var blank = text.IndexOf(' ', StringComparison.Ordinal);
-        if (blank < 0) return null;
+        if (blank < 0)
+            return null;
         var (word, of) = (text[..blank], text[blank..].Trim());
         foreach (var (known, kind) in Words)
         {
-            if (known.Equals(word, StringComparison.OrdinalIgnoreCase)) return IsFitting(kind, of) ? new(kind, of) : null;
+            if (known.Equals(word, StringComparison.OrdinalIgnoreCase))
+                return IsFitting(kind, of) ? new(kind, of) : null;
         }
         return null;
     }
@@ -70,27 +81,36 @@ public readonly record struct CheckTarget(CheckKind Kind, string Of)
     public static (string Host, int Port)? Endpoint(string text)
     {
         var colon = text.LastIndexOf(':');
-        if (colon <= 0 || !int.TryParse(text[(colon + 1)..], NumberStyles.None, CultureInfo.InvariantCulture, out var port)) return null;
+        if (
+            colon <= 0
+            || !int.TryParse(text[(colon + 1)..], NumberStyles.None, CultureInfo.InvariantCulture, out var port)
+        )
+            return null;
         var host = text[..colon];
-        if (host.StartsWith('[') && host.EndsWith(']')) host = host[1..^1];
-        else if (host.Contains(':', StringComparison.Ordinal)) return null;
+        if (host.StartsWith('[') && host.EndsWith(']'))
+            host = host[1..^1];
+        else if (host.Contains(':', StringComparison.Ordinal))
+            return null;
         return host.Length > 0 && port is > 0 and <= ushort.MaxValue ? (host, port) : null;
     }
 
     /// <summary>Nickname and greatest delay of <c>standby shop 5</c>. Null: the text has another form.</summary>
     public static (string Database, TimeSpan Delay)? Standby(string text) =>
         text.Split(' ', StringSplitOptions.RemoveEmptyEntries) is [var database, var delay]
-        && int.TryParse(delay.TrimEnd('s'), NumberStyles.None, CultureInfo.InvariantCulture, out var seconds) && seconds > 0
-            ? (database, TimeSpan.FromSeconds(seconds)) : null;
+        && int.TryParse(delay.TrimEnd('s'), NumberStyles.None, CultureInfo.InvariantCulture, out var seconds)
+        && seconds > 0
+            ? (database, TimeSpan.FromSeconds(seconds))
+            : null;
 
-    private static bool IsFitting(CheckKind kind, string of) => kind switch
-    {
-        CheckKind.Tcp => Endpoint(of) is not null,
-        CheckKind.Http => IsUrl(of),
-        CheckKind.Standby => Standby(of) is not null,
-        CheckKind.File => of.StartsWith('/'),
-        _ => of.Length > 0 && !of.Contains(' ', StringComparison.Ordinal),
-    };
+    private static bool IsFitting(CheckKind kind, string of) =>
+        kind switch
+        {
+            CheckKind.Tcp => Endpoint(of) is not null,
+            CheckKind.Http => IsUrl(of),
+            CheckKind.Standby => Standby(of) is not null,
+            CheckKind.File => of.StartsWith('/'),
+            _ => of.Length > 0 && !of.Contains(' ', StringComparison.Ordinal),
+        };
 
     private static bool IsUrl(string text) =>
         Uri.TryCreate(text, UriKind.Absolute, out var url) && url.Scheme is "http" or "https" && url.Host.Length > 0;

@@ -33,17 +33,28 @@ public sealed record ClusterDefinition
     public bool GoesAlone { get; init; } = true;
 
     /// <summary>True for two voters without a witness that have an arbitrator or fence agents. One of the two may continue alone.</summary>
-    public bool IsPair => Nodes.Count(n => n.IsVoter) == 2 && !Nodes.Any(n => n.IsVoter && n.IsWitness) && (GoesAlone || IsFenced);
+    public bool IsPair =>
+        Nodes.Count(n => n.IsVoter) == 2 && !Nodes.Any(n => n.IsVoter && n.IsWitness) && (GoesAlone || IsFenced);
 
     /// <summary>True if no arbitrator is used, and the two nodes can switch each other off (T4).</summary>
     public bool IsFenced => !GoesAlone && Nodes.Where(n => n.IsVoter).All(n => n.Fence is { Reboots: false });
 
     /// <summary>The arbitrators, as text for people; empty: none.</summary>
-    public string ArbitratorWords => !GoesAlone ? "" : ArbitrationAddresses.IsEmpty ? "the default gateway" : string.Join(", ", ArbitrationAddresses);
+    public string ArbitratorWords =>
+        !GoesAlone ? ""
+        : ArbitrationAddresses.IsEmpty ? "the default gateway"
+        : string.Join(", ", ArbitrationAddresses);
 
     /// <summary>All addresses of the nodes and all floating addresses, normalized. None of them can be an arbitrator.</summary>
-    public IEnumerable<string> OwnAddresses => Nodes.SelectMany(n => n.KeepAliveAddresses).Concat(
-        Resources.OfType<IpAddressDefinition>().Select(r => Addresses.TryNormalize(r.Address, out var a) ? a : "").Where(a => a.Length > 0));
+    public IEnumerable<string> OwnAddresses =>
+        Nodes
+            .SelectMany(n => n.KeepAliveAddresses)
+            .Concat(
+                Resources
+                    .OfType<IpAddressDefinition>()
+                    .Select(r => Addresses.TryNormalize(r.Address, out var a) ? a : "")
+                    .Where(a => a.Length > 0)
+            );
 
     /// <summary>In file order, which decides between backup nodes (docs/internals/architecture.md, Resources and slots).</summary>
     public required ImmutableArray<NodeDefinition> Nodes { get; init; }
@@ -73,8 +84,14 @@ public sealed record ClusterDefinition
     /// none.</summary>
     public NodeDefinition? NodeOf(string hostname)
     {
-        if (Nodes.FirstOrDefault(n => n.IsHost(hostname)) is { } node) return node;
-        var fitting = Nodes.Where(n => Short(n.Hostname).Equals(Short(hostname), StringComparison.OrdinalIgnoreCase) && !(n.Hostname.Contains('.') && hostname.Contains('.'))).ToArray();
+        if (Nodes.FirstOrDefault(n => n.IsHost(hostname)) is { } node)
+            return node;
+        var fitting = Nodes
+            .Where(n =>
+                Short(n.Hostname).Equals(Short(hostname), StringComparison.OrdinalIgnoreCase)
+                && !(n.Hostname.Contains('.') && hostname.Contains('.'))
+            )
+            .ToArray();
         return fitting.Length == 1 ? fitting[0] : null;
 
         static string Short(string name) => name.Split('.')[0];
@@ -159,7 +176,8 @@ public sealed record NodeDefinition
     public FenceDefinition? Fence { get; init; }
 
     /// <summary>Monitor interval of each kind on this node (<c>*_check</c> seconds).</summary>
-    public ImmutableSortedDictionary<ResourceKind, TimeSpan> CheckIntervals { get; init; } = ImmutableSortedDictionary<ResourceKind, TimeSpan>.Empty;
+    public ImmutableSortedDictionary<ResourceKind, TimeSpan> CheckIntervals { get; init; } =
+        ImmutableSortedDictionary<ResourceKind, TimeSpan>.Empty;
 
     /// <summary>Resources whose home is this node: by kind, in each kind in file order.</summary>
     public required ImmutableArray<ResourceId> HomeResources { get; init; }

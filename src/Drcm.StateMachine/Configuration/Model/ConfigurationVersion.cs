@@ -25,7 +25,12 @@ public sealed record ConfigurationVersion(LogIndex Index, DateTimeOffset? At, st
         && content.Split('\n', 4) is [Format, var at, var by, var text]
             ? new ConfigurationVersion(
                 new LogIndex(index),
-                DateTimeOffset.TryParse(at, CultureInfo.InvariantCulture, DateTimeStyles.None, out var time) ? time : null, by, text)
+                DateTimeOffset.TryParse(at, CultureInfo.InvariantCulture, DateTimeStyles.None, out var time)
+                    ? time
+                    : null,
+                by,
+                text
+            )
             : null;
 
     public string Render() => string.Create(CultureInfo.InvariantCulture, $"{Format}\n{At:O}\n{By}\n{Text}");

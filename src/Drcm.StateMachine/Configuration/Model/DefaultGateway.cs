@@ -20,7 +20,12 @@ public readonly record struct DefaultGateway(string Address, string Device)
     /// ignored.</summary>
     public static ImmutableArray<DefaultGateway> Of(string? routesV4, string? routesV6)
     {
-        var found = Best(HostRoute.Read(routesV4).Where(r => r is { Target: 0, Mask: 0 } && IsGateway(r.Flags)).Select(r => (new DefaultGateway(new IPAddress(r.Gateway).ToString(), r.Device), r.Metric)));
+        var found = Best(
+            HostRoute
+                .Read(routesV4)
+                .Where(r => r is { Target: 0, Mask: 0 } && IsGateway(r.Flags))
+                .Select(r => (new DefaultGateway(new IPAddress(r.Gateway).ToString(), r.Device), r.Metric))
+        );
         return found.IsEmpty ? Best((routesV6 ?? "").Split('\n').SelectMany(V6)) : found;
     }
 
@@ -34,9 +39,15 @@ public readonly record struct DefaultGateway(string Address, string Device)
     private static IEnumerable<(DefaultGateway, long)> V6(string line)
     {
         var words = line.Split(' ', StringSplitOptions.RemoveEmptyEntries);
-        if (words.Length < 10 || words[1] != "00" || words[0].AsSpan().ContainsAnyExcept('0') || words[4].Length != 32) return [];
-        if (!int.TryParse(words[8], NumberStyles.HexNumber, CultureInfo.InvariantCulture, out var flags) || !IsGateway(flags)) return [];
-        if (!long.TryParse(words[5], NumberStyles.HexNumber, CultureInfo.InvariantCulture, out var metric)) return [];
+        if (words.Length < 10 || words[1] != "00" || words[0].AsSpan().ContainsAnyExcept('0') || words[4].Length != 32)
+            return [];
+        if (
+            !int.TryParse(words[8], NumberStyles.HexNumber, CultureInfo.InvariantCulture, out var flags)
+            || !IsGateway(flags)
+        )
+            return [];
+        if (!long.TryParse(words[5], NumberStyles.HexNumber, CultureInfo.InvariantCulture, out var metric))
+            return [];
         var text = string.Join(':', Enumerable.Range(0, 8).Select(i => words[4].Substring(4 * i, 4)));
         return Addresses.TryNormalize(text, out var address) ? [(new DefaultGateway(address, words[9]), metric)] : [];
     }

@@ -19,13 +19,19 @@ public sealed record FenceDefinition(string Agent, ImmutableArray<string> Option
         get
         {
             var words = new List<string> { Agent };
-            if (Reboots) words.Add("action=reboot");
-            if (Delay > TimeSpan.Zero) words.Add($"delay={DurationText.Seconds(Delay)}");
+            if (Reboots)
+                words.Add("action=reboot");
+            if (Delay > TimeSpan.Zero)
+                words.Add($"delay={DurationText.Seconds(Delay)}");
             return words.Concat(Options);
         }
     }
 
-    internal FenceDefinition WithoutSecrets() => this with { Options = [.. Options.Select(o => SecretPlaces.IsSecret(o) ? $"{Key(o)}={Secrets.Hidden}" : o)] };
+    internal FenceDefinition WithoutSecrets() =>
+        this with
+        {
+            Options = [.. Options.Select(o => SecretPlaces.IsSecret(o) ? $"{Key(o)}={Secrets.Hidden}" : o)],
+        };
 
     public bool Equals(FenceDefinition? other) => other is not null && Text == other.Text;
 
@@ -33,15 +39,24 @@ public sealed record FenceDefinition(string Agent, ImmutableArray<string> Option
 
     /// <summary>Value of one of <see cref="Options"/>, whose name is given with underscores. If it occurs more than once, the last one counts, as for the
     /// agent. Null if it is missing.</summary>
-    public string? Option(string name) => Options.Where(o => Key(o).Replace('-', '_') == name).Select(o => o[(Key(o).Length + 1)..]).LastOrDefault();
+    public string? Option(string name) =>
+        Options.Where(o => Key(o).Replace('-', '_') == name).Select(o => o[(Key(o).Length + 1)..]).LastOrDefault();
 
     /// <summary>Leaves out options, whose names are given with underscores.</summary>
     internal FenceDefinition Without(IReadOnlyCollection<string> names) =>
-        this with { Options = [.. Options.Where(o => !names.Contains(Key(o).Replace('-', '_')))] };
+        this with
+        {
+            Options = [.. Options.Where(o => !names.Contains(Key(o).Replace('-', '_')))],
+        };
 
     /// <summary>Removes secrets from the output of an agent, which may quote its options.</summary>
-    public string WithoutSecrets(string text) => Options.Where(SecretPlaces.IsSecret).Select(o => o[(Key(o).Length + 1)..]).Where(v => v.Length > 0)
-        .OrderByDescending(v => v.Length).Aggregate(text, (shown, value) => shown.Replace(value, Secrets.Hidden, StringComparison.Ordinal));
+    public string WithoutSecrets(string text) =>
+        Options
+            .Where(SecretPlaces.IsSecret)
+            .Select(o => o[(Key(o).Length + 1)..])
+            .Where(v => v.Length > 0)
+            .OrderByDescending(v => v.Length)
+            .Aggregate(text, (shown, value) => shown.Replace(value, Secrets.Hidden, StringComparison.Ordinal));
 
     private static string Key(string option) => option[..option.IndexOf('=', StringComparison.Ordinal)];
 }

@@ -17,18 +17,22 @@ public sealed record GroupDefinition(string Nickname, ImmutableArray<ResourceId>
     /// <summary>Columns of its row.</summary>
     public IEnumerable<string> Values => Members.Select(m => m.ToString()).Prepend(Nickname);
 
-    public static ImmutableSortedDictionary<ResourceId, GroupDefinition> ByMember(ImmutableArray<GroupDefinition> groups) =>
-        groups.SelectMany(g => g.Members.Select(m => KeyValuePair.Create(m, g))).ToImmutableSortedDictionary();
+    public static ImmutableSortedDictionary<ResourceId, GroupDefinition> ByMember(
+        ImmutableArray<GroupDefinition> groups
+    ) => groups.SelectMany(g => g.Members.Select(m => KeyValuePair.Create(m, g))).ToImmutableSortedDictionary();
 
-    public bool IsBefore(ResourceId member, ResourceId other) => Members.IndexOf(member) is >= 0 and var place && place < Members.IndexOf(other);
+    public bool IsBefore(ResourceId member, ResourceId other) =>
+        Members.IndexOf(member) is >= 0 and var place && place < Members.IndexOf(other);
 
     /// <summary>The members that come before this one. It starts after them.</summary>
     public IEnumerable<ResourceId> Before(ResourceId member) => Members.TakeWhile(m => m != member);
 
     /// <summary>The nickname in <c>group:NICKNAME</c>; null if the text has another form.</summary>
-    public static string? NicknameIn(string text) => text.StartsWith(Prefix, StringComparison.Ordinal) && text.Length > Prefix.Length ? text[Prefix.Length..] : null;
+    public static string? NicknameIn(string text) =>
+        text.StartsWith(Prefix, StringComparison.Ordinal) && text.Length > Prefix.Length ? text[Prefix.Length..] : null;
 
-    public bool Equals(GroupDefinition? other) => other is not null && Nickname == other.Nickname && Members.SequenceEqual(other.Members);
+    public bool Equals(GroupDefinition? other) =>
+        other is not null && Nickname == other.Nickname && Members.SequenceEqual(other.Members);
 
     public override int GetHashCode() => Nickname.GetHashCode(StringComparison.Ordinal);
 }
@@ -38,17 +42,39 @@ internal static class GroupListing
 {
     public static ClusterDefinition Of(ClusterDefinition definition)
     {
-        if (definition.Groups.IsEmpty) return definition;
-        var groupOf = definition.Groups.SelectMany(g => g.Members.Select(m => (m, g.Nickname))).ToImmutableSortedDictionary(m => m.m, m => m.Nickname);
+        if (definition.Groups.IsEmpty)
+            return definition;
+        var groupOf = definition
+            .Groups.SelectMany(g => g.Members.Select(m => (m, g.Nickname)))
+            .ToImmutableSortedDictionary(m => m.m, m => m.Nickname);
         return definition with
         {
-            Nodes = [.. definition.Nodes.Select(n => n with
-            {
-                HomeResources = [.. n.HomeResources.Where(r => !groupOf.ContainsKey(r))],
-                HomeGroups = [.. n.HomeResources.Where(groupOf.ContainsKey).Select(r => groupOf[r]).Distinct().Order(StringComparer.Ordinal)],
-                Backups = [.. n.Backups.Where(b => !groupOf.ContainsKey(b.Resource))],
-                BackupGroups = [.. n.Backups.Where(b => groupOf.ContainsKey(b.Resource)).Select(b => $"{b.Home}:{groupOf[b.Resource]}").Distinct().Order(StringComparer.Ordinal)],
-            })],
+            Nodes =
+            [
+                .. definition.Nodes.Select(n =>
+                    n with
+                    {
+                        HomeResources = [.. n.HomeResources.Where(r => !groupOf.ContainsKey(r))],
+                        HomeGroups =
+                        [
+                            .. n
+                                .HomeResources.Where(groupOf.ContainsKey)
+                                .Select(r => groupOf[r])
+                                .Distinct()
+                                .Order(StringComparer.Ordinal),
+                        ],
+                        Backups = [.. n.Backups.Where(b => !groupOf.ContainsKey(b.Resource))],
+                        BackupGroups =
+                        [
+                            .. n
+                                .Backups.Where(b => groupOf.ContainsKey(b.Resource))
+                                .Select(b => $"{b.Home}:{groupOf[b.Resource]}")
+                                .Distinct()
+                                .Order(StringComparer.Ordinal),
+                        ],
+                    }
+                ),
+            ],
         };
     }
 }

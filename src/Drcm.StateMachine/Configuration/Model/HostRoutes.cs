@@ -14,13 +14,20 @@ internal readonly record struct HostRoute(string Device, uint Target, uint Gatew
         foreach (var line in (table ?? "").Split('\n'))
         {
             var words = line.Split('\t', StringSplitOptions.TrimEntries);
-            if (words.Length >= 8 && IsNumber(words[1], out var target) && IsNumber(words[2], out var gateway) && IsNumber(words[3], out var flags)
-                && long.TryParse(words[6], CultureInfo.InvariantCulture, out var metric) && IsNumber(words[7], out var mask))
+            if (
+                words.Length >= 8
+                && IsNumber(words[1], out var target)
+                && IsNumber(words[2], out var gateway)
+                && IsNumber(words[3], out var flags)
+                && long.TryParse(words[6], CultureInfo.InvariantCulture, out var metric)
+                && IsNumber(words[7], out var mask)
+            )
                 yield return new HostRoute(words[0], target, gateway, (int)flags, metric, mask);
         }
     }
 
-    private static bool IsNumber(string text, out uint value) => uint.TryParse(text, NumberStyles.HexNumber, CultureInfo.InvariantCulture, out value);
+    private static bool IsNumber(string text, out uint value) =>
+        uint.TryParse(text, NumberStyles.HexNumber, CultureInfo.InvariantCulture, out value);
 }
 
 /// <summary>Finds the interface by which a host reaches an IPv4 address.</summary>
@@ -31,9 +38,16 @@ public static class HostRoutes
     /// <summary>The interface; empty if there is none, or if the table does not show it.</summary>
     public static string DeviceTo(string address, string? routesV4)
     {
-        if (!IPAddress.TryParse(address, out var parsed) || parsed.AddressFamily != AddressFamily.InterNetwork) return "";
+        if (!IPAddress.TryParse(address, out var parsed) || parsed.AddressFamily != AddressFamily.InterNetwork)
+            return "";
         var asked = BinaryPrimitives.ReadUInt32LittleEndian(parsed.GetAddressBytes());
-        return HostRoute.Read(routesV4).Where(r => (r.Flags & Up) != 0 && (asked & r.Mask) == r.Target)
-            .OrderByDescending(r => BitOperations.PopCount(r.Mask)).ThenBy(r => r.Metric).Select(r => r.Device).FirstOrDefault() ?? "";
+        return HostRoute
+            .Read(routesV4)
+            .Where(r => (r.Flags & Up) != 0 && (asked & r.Mask) == r.Target)
+            .OrderByDescending(r => BitOperations.PopCount(r.Mask))
+            .ThenBy(r => r.Metric)
+            .Select(r => r.Device)
+            .FirstOrDefault()
+            ?? "";
     }
 }

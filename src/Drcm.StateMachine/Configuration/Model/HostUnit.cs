@@ -11,7 +11,10 @@ internal sealed class HostUnit
     private HostUnit(string name, string properties)
     {
         _name = name;
-        _values = properties.Split('\n').Select(l => l.Split('=', 2)).Where(l => l.Length == 2)
+        _values = properties
+            .Split('\n')
+            .Select(l => l.Split('=', 2))
+            .Where(l => l.Length == 2)
             .ToLookup(l => l[0], l => l[1], StringComparer.Ordinal);
     }
 

@@ -88,7 +88,8 @@ public static class IncidentKinds
 {
     /// <summary>The words, as in <c>events=</c> and in the keys of incidents: the names of the kinds in lower case, with dashes. So a kind is never
     /// renamed.</summary>
-    public static ImmutableArray<string> All { get; } = [.. Enum.GetNames<IncidentKind>().Select(JsonNamingPolicy.KebabCaseLower.ConvertName)];
+    public static ImmutableArray<string> All { get; } =
+    [.. Enum.GetNames<IncidentKind>().Select(JsonNamingPolicy.KebabCaseLower.ConvertName)];
 
     public static bool IsOne(string word) => All.Contains(word, StringComparer.Ordinal);
 

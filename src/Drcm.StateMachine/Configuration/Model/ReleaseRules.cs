@@ -22,7 +22,8 @@ public static class ReleaseRules
     /// <param name="usersTime">For a file system: time that its users may need to stop before it can be unmounted (<see cref="Topology.UsersTime"/>).</param>
     public static TimeSpan BudgetOf(ResourceDefinition resource, SelfFence selfFence, TimeSpan usersTime = default)
     {
-        if (!resource.IsExclusive || resource.Id.Kind.IsAlwaysExclusive()) return TimeSpan.Zero;
+        if (!resource.IsExclusive || resource.Id.Kind.IsAlwaysExclusive())
+            return TimeSpan.Zero;
         return selfFence switch
         {
             SelfFence.Off => Unbounded,
@@ -39,7 +40,9 @@ public static class ReleaseRules
 
     /// <summary>How the given node resets itself; off if it may run nothing exclusive.</summary>
     public static SelfFence SelfFenceOf(ClusterDefinition definition, NodeId node) =>
-        definition.Nodes.Any(n => n.Id == node && definition.Resources.Any(r => r.IsExclusive && MayRun(n, r.Id))) ? definition.SelfFence : SelfFence.Off;
+        definition.Nodes.Any(n => n.Id == node && definition.Resources.Any(r => r.IsExclusive && MayRun(n, r.Id)))
+            ? definition.SelfFence
+            : SelfFence.Off;
 
     /// <summary>True if the node is active and listed for the resource.</summary>
     public static bool MayRun(NodeDefinition node, ResourceId resource) =>
@@ -49,11 +52,16 @@ public static class ReleaseRules
     /// fastest clock measures it.</summary>
     public static TimeSpan HoldBack(TimeSpan budget, TimeSpan stopBudget)
     {
-        if (budget == Unbounded) return Unbounded;
+        if (budget == Unbounded)
+            return Unbounded;
         var rest = budget - stopBudget;
         return rest <= TimeSpan.Zero
             ? TimeSpan.Zero
-            : new TimeSpan((long)((Int128)rest.Ticks * (TimingRules.ClockRateErrorParts + 1) / (TimingRules.ClockRateErrorParts - 1)) + 1);
+            : new TimeSpan(
+                (long)(
+                    (Int128)rest.Ticks * (TimingRules.ClockRateErrorParts + 1) / (TimingRules.ClockRateErrorParts - 1)
+                ) + 1
+            );
     }
 }
 

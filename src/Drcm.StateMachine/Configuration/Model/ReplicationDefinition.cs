@@ -77,11 +77,20 @@ public sealed record ReplicationDefinition
         path is ['/', _, ..] && !path.Split('/').Contains("..") && path.IndexOfAny(['\'', '"', '\\', '$', '`']) < 0;
 
     /// <summary>The values of the row as in cm.cfg.</summary>
-    internal IEnumerable<string> Values => [Name, Follows.ToString(), Directory, Mode == ReplicationMode.Mirror ? "mirror" : "copy", .. ReplicationKeys.All.Pieces(this)];
+    internal IEnumerable<string> Values =>
+        [
+            Name,
+            Follows.ToString(),
+            Directory,
+            Mode == ReplicationMode.Mirror ? "mirror" : "copy",
+            .. ReplicationKeys.All.Pieces(this),
+        ];
 
     /// <summary>True if the text is a valid name for a row, or for a list of the scripts.</summary>
     public static bool IsName(string text) =>
-        text.Length is > 0 and <= NameCharsMax && char.IsAsciiLetterOrDigit(text[0]) && text.All(c => char.IsAsciiLetterOrDigit(c) || c is '.' or '_' or '-');
+        text.Length is > 0 and <= NameCharsMax
+        && char.IsAsciiLetterOrDigit(text[0])
+        && text.All(c => char.IsAsciiLetterOrDigit(c) || c is '.' or '_' or '-');
 }
 
 public enum ReplicationMode

@@ -16,12 +16,22 @@ public static class ScriptWords
         for (var i = 0; i < script.Length; i++)
         {
             var c = script[i];
-            if (onlyFirst && quote == '\0' && (char.IsWhiteSpace(c) || (word.Length > 0 && c is ';' or '&' or '|' or '<' or '>'))) break;
-            if (quote == '\0' && c is '\'' or '"') quote = c;
-            else if (quote != '\0' && c == quote) quote = '\0';
-            else if (c == '\\' && quote != '\'' && i + 1 < script.Length) word.Append(script[++i]);
-            else if (c == '\\' && quote != '\'') return (word.ToString(), false);
-            else word.Append(c);
+            if (
+                onlyFirst
+                && quote == '\0'
+                && (char.IsWhiteSpace(c) || (word.Length > 0 && c is ';' or '&' or '|' or '<' or '>'))
+            )
+                break;
+            if (quote == '\0' && c is '\'' or '"')
+                quote = c;
+            else if (quote != '\0' && c == quote)
+                quote = '\0';
+            else if (c == '\\' && quote != '\'' && i + 1 < script.Length)
+                word.Append(script[++i]);
+            else if (c == '\\' && quote != '\'')
+                return (word.ToString(), false);
+            else
+                word.Append(c);
         }
         return (word.ToString(), quote == '\0');
     }

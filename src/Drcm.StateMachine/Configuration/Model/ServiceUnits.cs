@@ -19,33 +19,46 @@ internal sealed class ServiceUnits(ClusterDefinition definition, IHostFacts host
     {
         if (service.Agent is not null || !service.StopCommand.StartsWith("systemctl ", StringComparison.Ordinal))
             return null;
-        if (HostUnit.Of(host, service.ServiceName) is not { } unit) return null;
+        if (HostUnit.Of(host, service.ServiceName) is not { } unit)
+            return null;
         var name = service.ServiceName;
         if (OwnName(name, unit) is { } own)
         {
-            return ($"{name} is another name of {own}, and exists only while that unit is enabled",
-                $"write {own} in the row", false);
+            return (
+                $"{name} is another name of {own}, and exists only while that unit is enabled",
+                $"write {own} in the row",
+                false
+            );
         }
-        if (unit.IsMissing) return ($"this host has no unit {name}", "install the service, or correct its name", true);
+        if (unit.IsMissing)
+            return ($"this host has no unit {name}", "install the service, or correct its name", true);
         if (unit.LoadState == "masked")
             return ($"{name} is masked on this host, so systemd does not start it", $"systemctl unmask {name}", true);
         if (unit.LoadState is "error" or "bad-setting")
             return ($"systemd cannot read the unit {name}", $"systemctl status {name} says why", true);
         if (unit.FileState == "transient")
         {
-            return ($"{name} was started by systemd-run, and does not exist after its stop",
-                "write a unit file for it", false);
+            return (
+                $"{name} was started by systemd-run, and does not exist after its stop",
+                "write a unit file for it",
+                false
+            );
         }
-        if (!unit.IsPersistent || !definition.Nodes.Any(n => n.Backups.Any(b => b.Resource == service.Id))) return null;
-        return ($"{name} has Persistent=true: after a move, systemd repeats a run that the other node has done",
-            "remove that line, or write the job into [CM_CRONTABS]", false);
+        if (!unit.IsPersistent || !definition.Nodes.Any(n => n.Backups.Any(b => b.Resource == service.Id)))
+            return null;
+        return (
+            $"{name} has Persistent=true: after a move, systemd repeats a run that the other node has done",
+            "remove that line, or write the job into [CM_CRONTABS]",
+            false
+        );
     }
 
     /// <summary>The name to write in place of one that may disappear; null if the name lasts.</summary>
     private string? OwnName(string name, HostUnit unit)
     {
         var bare = HostUnit.Bare(name);
-        if (unit.IsMissing) return _aliases.Value.GetValueOrDefault(bare);
+        if (unit.IsMissing)
+            return _aliases.Value.GetValueOrDefault(bare);
         var lasts = unit.Name == bare || Packaged.Any(d => IsThere($"{d}/{name}") || IsThere($"{d}/{name}.service"));
         return lasts ? null : unit.Name;
     }
@@ -62,7 +75,8 @@ internal sealed class ServiceUnits(ClusterDefinition definition, IHostFacts host
             var own = HostUnit.Bare(path[(path.LastIndexOf('/') + 1)..]);
             foreach (var line in (host.Read(path) ?? "").Split('\n'))
             {
-                if (!line.StartsWith(key, StringComparison.Ordinal)) continue;
+                if (!line.StartsWith(key, StringComparison.Ordinal))
+                    continue;
                 foreach (var alias in line[key.Length..].Split(Blanks, StringSplitOptions.RemoveEmptyEntries))
                     aliases.TryAdd(HostUnit.Bare(alias), own);
             }

@@ -19,7 +19,8 @@ public static class TimingRules
     public static TimeSpan LifetimeLateness { get; } = TimeSpan.FromMilliseconds(1300);
 
     /// <summary>D as a number of keep-alive intervals.</summary>
-    public static int DeadNodeCount(TimingDefinition timing) => timing.KeepAliveInterval > TimeSpan.Zero ? (int)(timing.DeadAfter.Ticks / timing.KeepAliveInterval.Ticks) : 0;
+    public static int DeadNodeCount(TimingDefinition timing) =>
+        timing.KeepAliveInterval > TimeSpan.Zero ? (int)(timing.DeadAfter.Ticks / timing.KeepAliveInterval.Ticks) : 0;
 
     /// <summary>The part of D that can be used although the clocks of the nodes differ in rate.</summary>
     public static TimeSpan UsableOf(TimeSpan deadAfter) =>
@@ -33,12 +34,15 @@ public static class TimingRules
         WholeMilliseconds(UsableOf(deadAfter) - lease - Reserve);
 
     /// <summary>How long the kernel keeps a floating address whose lifetime is not renewed: the lease and a reserve, in whole seconds.</summary>
-    public static TimeSpan AddressLifetime(TimeSpan lease) => TimeSpan.FromSeconds(Math.Ceiling((lease + LifetimeReserve).TotalSeconds));
+    public static TimeSpan AddressLifetime(TimeSpan lease) =>
+        TimeSpan.FromSeconds(Math.Ceiling((lease + LifetimeReserve).TotalSeconds));
 
     /// <summary>True if lifetimes alone remove an address in time, when daemon and guard are frozen and there is no kernel gate.</summary>
-    public static bool AreLifetimesEnough(TimingDefinition timing) => timing.DeadAfter >= AddressLifetime(timing.Lease) + LifetimeLateness;
+    public static bool AreLifetimesEnough(TimingDefinition timing) =>
+        timing.DeadAfter >= AddressLifetime(timing.Lease) + LifetimeLateness;
 
-    public static TimeSpan DefaultElectionTimeout(TimeSpan deadAfter) => WholeMilliseconds(new TimeSpan(deadAfter.Ticks / 2));
+    public static TimeSpan DefaultElectionTimeout(TimeSpan deadAfter) =>
+        WholeMilliseconds(new TimeSpan(deadAfter.Ticks / 2));
 
     private static TimeSpan WholeMilliseconds(TimeSpan span) =>
         new(span.Ticks / TimeSpan.TicksPerMillisecond * TimeSpan.TicksPerMillisecond);

@@ -26,8 +26,16 @@ public sealed class Topology
         WantedVoters = [.. definition.Nodes.Where(n => n.IsVoter).Select(n => n.Id)];
         Slots = SlotsOf(definition, Resources);
         InOrder = [.. Slots.Values];
-        Links = [.. definition.Resources.OfType<IpAddressDefinition>().Select(ip => ip.Link).Distinct(StringComparer.Ordinal)];
-        Checks = definition.Checks.DistinctBy(c => c.Nickname).ToImmutableSortedDictionary(c => c.Nickname, c => c, StringComparer.Ordinal);
+        Links =
+        [
+            .. definition
+                .Resources.OfType<IpAddressDefinition>()
+                .Select(ip => ip.Link)
+                .Distinct(StringComparer.Ordinal),
+        ];
+        Checks = definition
+            .Checks.DistinctBy(c => c.Nickname)
+            .ToImmutableSortedDictionary(c => c.Nickname, c => c, StringComparer.Ordinal);
         Uses = FilesystemUses.Of(definition);
         After = StartOrder.Of(definition, Uses);
         Groups = GroupDefinition.ByMember(definition.Groups);
@@ -42,7 +50,8 @@ public sealed class Topology
         Databases = [.. InOrder.Where(s => s.Resource is DatabaseDefinition)];
         Disks = [.. InOrder.Where(s => s.Resource is FilesystemDefinition { ReplicatedDisk: not null })];
         Filesystems = [.. Resources.Keys.Where(r => r.Kind == ResourceKind.Filesystem)];
-        foreach (var slot in InOrder) slot.Follow(Uses);
+        foreach (var slot in InOrder)
+            slot.Follow(Uses);
     }
 
     public ClusterDefinition Definition { get; }
@@ -97,7 +106,9 @@ public sealed class Topology
 
     /// <summary>The name of a resource in a sentence about several resources: its group, if all members of the group are among them.</summary>
     public string NameOf(ResourceId resource, ImmutableArray<ResourceId> among) =>
-        Groups.TryGetValue(resource, out var group) && group.Members.All(among.Contains) ? group.Name : resource.ToString();
+        Groups.TryGetValue(resource, out var group) && group.Members.All(among.Contains)
+            ? group.Name
+            : resource.ToString();
 
     /// <summary>The slots of a resource, one for each of its homes.</summary>
     public IEnumerable<SlotId> SlotsOf(ResourceId resource) => _byResource[resource];
@@ -109,21 +120,40 @@ public sealed class Topology
     public IEnumerable<SlotTopology> AtHomeOn(NodeId node) => _byHome[node];
 
     /// <summary>The checks that a node makes: those of everything that it may run.</summary>
-    public ImmutableArray<CheckDefinition> ChecksOn(NodeId node) => Checks.IsEmpty ? []
-        : [.. InOrder.Where(s => s.Lists(Definition, node)).SelectMany(s => s.Unit.Checks).Distinct().Order(StringComparer.Ordinal).Select(c => Checks[c])];
+    public ImmutableArray<CheckDefinition> ChecksOn(NodeId node) =>
+        Checks.IsEmpty
+            ? []
+            :
+            [
+                .. InOrder
+                    .Where(s => s.Lists(Definition, node))
+                    .SelectMany(s => s.Unit.Checks)
+                    .Distinct()
+                    .Order(StringComparer.Ordinal)
+                    .Select(c => Checks[c]),
+            ];
 
     /// <summary>True if the resource has to stop before an exclusive one can be released. Addresses and crontabs never wait.</summary>
-    public bool UsesExclusive(ResourceId resource) => After.TryGetValue(resource, out var before) && before.Any(b => !b.Kind.IsAlwaysExclusive() && Resources[b].IsExclusive);
+    public bool UsesExclusive(ResourceId resource) =>
+        After.TryGetValue(resource, out var before)
+        && before.Any(b => !b.Kind.IsAlwaysExclusive() && Resources[b].IsExclusive);
 
     /// <summary>True if one node at a time runs the resource, and every node that may run it checks whether it was started there without drcm.</summary>
     public bool IsLookedFor(ResourceDefinition resource) =>
-        resource is { Id.Kind: ResourceKind.Service or ResourceKind.Application, Foreign: not ForeignPolicy.Ignore, AnswersStatus: true } && (resource.IsExclusive || UsesExclusive(resource.Id));
+        resource
+            is {
+                Id.Kind: ResourceKind.Service or ResourceKind.Application,
+                Foreign: not ForeignPolicy.Ignore,
+                AnswersStatus: true
+            }
+        && (resource.IsExclusive || UsesExclusive(resource.Id));
 
     /// <summary>How long the resource may have to wait until everything that starts after it has stopped. Resources that depend on each other stop one
     /// after the other, all others at the same time. Earlier releases do not count this time.</summary>
     public TimeSpan UsersTime(ResourceId resource, int level)
     {
-        if (level < FeatureLevel.Second || resource.Kind.IsAlwaysExclusive()) return TimeSpan.Zero;
+        if (level < FeatureLevel.Second || resource.Kind.IsAlwaysExclusive())
+            return TimeSpan.Zero;
         _usersTime ??= UsersTimes();
         return _usersTime.GetValueOrDefault(resource);
     }
@@ -133,7 +163,8 @@ public sealed class Topology
     private ImmutableSortedDictionary<ResourceId, TimeSpan> UsersTimes()
     {
         var open = After.ToDictionary(a => a.Key, _ => 0);
-        foreach (var before in After.Values.SelectMany(b => b)) open[before] = open.GetValueOrDefault(before) + 1;
+        foreach (var before in After.Values.SelectMany(b => b))
+            open[before] = open.GetValueOrDefault(before) + 1;
         var times = ImmutableSortedDictionary.CreateBuilder<ResourceId, TimeSpan>();
         var next = new Stack<ResourceId>(open.Where(o => o.Value == 0).Select(o => o.Key));
         while (next.TryPop(out var user))
@@ -141,45 +172,58 @@ public sealed class Topology
             var time = Resources[user].StopTimeout + ReleaseRules.KillTime + times.GetValueOrDefault(user);
             foreach (var before in After.GetValueOrDefault(user, []))
             {
-                if (time > times.GetValueOrDefault(before)) times[before] = time;
-                if (--open[before] == 0) next.Push(before);
+                if (time > times.GetValueOrDefault(before))
+                    times[before] = time;
+                if (--open[before] == 0)
+                    next.Push(before);
             }
         }
         return times.ToImmutable();
     }
 
     /// <summary>All resources that have to run before this one, on its node or elsewhere, directly or indirectly.</summary>
-    public IEnumerable<ResourceId> AllBefore(ResourceId resource) => After.ContainsKey(resource) || Needs.ContainsKey(resource)
-        ? StartOrder.AllBefore(_order ??= Relations.Joined(After, Needs), resource).Where(r => r != resource)
-        : [];
+    public IEnumerable<ResourceId> AllBefore(ResourceId resource) =>
+        After.ContainsKey(resource) || Needs.ContainsKey(resource)
+            ? StartOrder.AllBefore(_order ??= Relations.Joined(After, Needs), resource).Where(r => r != resource)
+            : [];
 
     public static Topology Of(ClusterDefinition definition)
     {
-        if (_newest is { } newest && ReferenceEquals(newest.Definition, definition)) return newest;
+        if (_newest is { } newest && ReferenceEquals(newest.Definition, definition))
+            return newest;
         return _newest = Known.GetValue(definition, d => new Topology(d));
     }
 
     private static ImmutableSortedDictionary<SlotId, SlotTopology> SlotsOf(
-        ClusterDefinition definition, ImmutableSortedDictionary<ResourceId, ResourceDefinition> resources)
+        ClusterDefinition definition,
+        ImmutableSortedDictionary<ResourceId, ResourceDefinition> resources
+    )
     {
         var candidates = new SortedDictionary<SlotId, List<int>>();
         for (var i = 0; i < definition.Nodes.Length; i++)
         {
             foreach (var resource in definition.Nodes[i].HomeResources)
             {
-                if (resources.ContainsKey(resource)) candidates.TryAdd(new SlotId(resource, definition.Nodes[i].Id), [i]);
+                if (resources.ContainsKey(resource))
+                    candidates.TryAdd(new SlotId(resource, definition.Nodes[i].Id), [i]);
             }
         }
         for (var i = 0; i < definition.Nodes.Length; i++)
         {
             foreach (var slot in definition.Nodes[i].Backups)
             {
-                if (candidates.TryGetValue(slot, out var list) && !list.Contains(i)) list.Add(i);
+                if (candidates.TryGetValue(slot, out var list) && !list.Contains(i))
+                    list.Add(i);
             }
         }
         var groups = GroupDefinition.ByMember(definition.Groups);
         return candidates.ToImmutableSortedDictionary(
-            c => c.Key, c => new SlotTopology(c.Key, resources[c.Key.Resource], [.. c.Value]) { Group = groups.GetValueOrDefault(c.Key.Resource) });
+            c => c.Key,
+            c => new SlotTopology(c.Key, resources[c.Key.Resource], [.. c.Value])
+            {
+                Group = groups.GetValueOrDefault(c.Key.Resource),
+            }
+        );
     }
 }
 
@@ -207,7 +251,8 @@ public sealed class SlotTopology(SlotId id, ResourceDefinition resource, Immutab
     public string Identity { get; } = resource.IsExclusive ? resource.Identity : "";
 
     /// <summary><see cref="Identity"/> as it is in the log of a cluster with that feature level.</summary>
-    public string IdentityAt(int level) => Identity.Length > 0 && level < FeatureLevel.Third ? Resource.IdentityAt(level) : Identity;
+    public string IdentityAt(int level) =>
+        Identity.Length > 0 && level < FeatureLevel.Third ? Resource.IdentityAt(level) : Identity;
 
     /// <summary>The group of the slot; null if there is none.</summary>
     public GroupDefinition? Group { get; init; }
@@ -232,7 +277,8 @@ public sealed class SlotTopology(SlotId id, ResourceDefinition resource, Immutab
     {
         foreach (var candidate in Candidates)
         {
-            if (definition.Nodes[candidate].Id == node) return true;
+            if (definition.Nodes[candidate].Id == node)
+                return true;
         }
         return false;
     }

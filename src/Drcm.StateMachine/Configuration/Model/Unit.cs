@@ -9,15 +9,20 @@ public sealed class Unit(ImmutableArray<SlotTopology> members)
 
     /// <summary>Nicknames of the checks that the members name.</summary>
     public ImmutableArray<string> Checks { get; } =
-        [.. members.SelectMany(m => m.Resource.Checks.Split(' ', StringSplitOptions.RemoveEmptyEntries)).Distinct().Order(StringComparer.Ordinal)];
+    [
+        .. members
+            .SelectMany(m => m.Resource.Checks.Split(' ', StringSplitOptions.RemoveEmptyEntries))
+            .Distinct()
+            .Order(StringComparer.Ordinal),
+    ];
 
     /// <summary>The replicated databases, in the start order of their group. The first one decides where the unit is.</summary>
     public ImmutableArray<ResourceId> Databases { get; } =
     [
         .. from member in members
-           where member.Resource is DatabaseDefinition
-           orderby member.Group?.Members.IndexOf(member.Id.Resource)
-           select member.Id.Resource,
+        where member.Resource is DatabaseDefinition
+        orderby member.Group?.Members.IndexOf(member.Id.Resource)
+        select member.Id.Resource,
     ];
 
     /// <summary>Only an operator brings the unit home, because the failback of a member is manual.</summary>
@@ -29,7 +34,9 @@ public sealed class Unit(ImmutableArray<SlotTopology> members)
     /// <summary>Joins the slots of one home node that are linked because one starts after the other. Resources that run on several nodes at once stand alone:
     /// <see cref="Topology.Follows"/>.</summary>
     internal static void Join(
-        ImmutableSortedDictionary<SlotId, SlotTopology> slots, ImmutableSortedDictionary<ResourceId, ImmutableArray<ResourceId>> after)
+        ImmutableSortedDictionary<SlotId, SlotTopology> slots,
+        ImmutableSortedDictionary<ResourceId, ImmutableArray<ResourceId>> after
+    )
     {
         var members = new SortedDictionary<SlotId, SortedSet<SlotId>>();
         var copies = slots.Keys.GroupBy(s => s.Resource).Where(g => g.Skip(1).Any()).Select(g => g.Key).ToHashSet();
@@ -38,13 +45,15 @@ public sealed class Unit(ImmutableArray<SlotTopology> members)
             foreach (var before in after.GetValueOrDefault(slot.Resource, []))
             {
                 var other = new SlotId(before, slot.Home);
-                if (slots.ContainsKey(other) && !copies.Contains(before)) Join(members, slot, other);
+                if (slots.ContainsKey(other) && !copies.Contains(before))
+                    Join(members, slot, other);
             }
         }
         foreach (var set in members.Values.Distinct())
         {
             var unit = new Unit([.. set.Select(id => slots[id])]);
-            foreach (var member in unit.Members) member.Unit = unit;
+            foreach (var member in unit.Members)
+                member.Unit = unit;
         }
     }
 
@@ -53,6 +62,7 @@ public sealed class Unit(ImmutableArray<SlotTopology> members)
     {
         var all = members.GetValueOrDefault(a, [a]);
         all.UnionWith(members.GetValueOrDefault(b, [b]));
-        foreach (var id in all) members[id] = all;
+        foreach (var id in all)
+            members[id] = all;
     }
 }

@@ -8,27 +8,40 @@ public static class AddressCount
 
     /// <summary>The node that is the home node or a backup node of the most addresses, and their number; null if there are no addresses.</summary>
     public static (NodeId Node, int Count)? Most(IEnumerable<NodeDefinition> nodes) =>
-        nodes.Select(n => ((NodeId Node, int Count)?)(n.Id, Possible(n))).Where(n => n!.Value.Count > 0).OrderByDescending(n => n!.Value.Count).FirstOrDefault();
+        nodes
+            .Select(n => ((NodeId Node, int Count)?)(n.Id, Possible(n)))
+            .Where(n => n!.Value.Count > 0)
+            .OrderByDescending(n => n!.Value.Count)
+            .FirstOrDefault();
 
     internal static void Check(ImmutableArray<NodeSection> sections, ClusterDefinition definition, DiagnosticBag bag)
     {
         foreach (var node in definition.Nodes)
         {
             var (home, possible) = (node.HomeResources.Count(IsAddress), Possible(node));
-            if (possible <= TestedMax || sections.FirstOrDefault(s => s.Id == node.Id) is not { Values: var values }) continue;
+            if (possible <= TestedMax || sections.FirstOrDefault(s => s.Id == node.Id) is not { Values: var values })
+                continue;
             if (home > TestedMax)
             {
-                bag.Error(values.PositionOf("node_floating_ip_addrs"), $"{node.Id} is the home of {home} floating addresses, and one node is tested with at most {TestedMax}", "give some of them another home node");
+                bag.Error(
+                    values.PositionOf("node_floating_ip_addrs"),
+                    $"{node.Id} is the home of {home} floating addresses, and one node is tested with at most {TestedMax}",
+                    "give some of them another home node"
+                );
             }
             else
             {
-                bag.Warn(values.PositionOf("node_backup_floating_ip_addrs"),
-                    $"{node.Id} may have to hold {possible} floating addresses, and one node is tested with at most {TestedMax}", "spread the backups over more nodes");
+                bag.Warn(
+                    values.PositionOf("node_backup_floating_ip_addrs"),
+                    $"{node.Id} may have to hold {possible} floating addresses, and one node is tested with at most {TestedMax}",
+                    "spread the backups over more nodes"
+                );
             }
         }
     }
 
-    private static int Possible(NodeDefinition node) => node.HomeResources.Concat(node.Backups.Select(b => b.Resource)).Where(IsAddress).Distinct().Count();
+    private static int Possible(NodeDefinition node) =>
+        node.HomeResources.Concat(node.Backups.Select(b => b.Resource)).Where(IsAddress).Distinct().Count();
 
     private static bool IsAddress(ResourceId id) => id.Kind == ResourceKind.Ip;
 }

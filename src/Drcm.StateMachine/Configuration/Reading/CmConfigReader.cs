@@ -15,7 +15,8 @@ public static class CmConfigReader
         ArgumentNullException.ThrowIfNull(text);
         var bag = new DiagnosticBag();
         var sorted = new SectionSorter(bag);
-        foreach (var section in new CmLexer(bag).Cut(text)) sorted.Take(section);
+        foreach (var section in new CmLexer(bag).Cut(text))
+            sorted.Take(section);
         sorted.End();
 
         var server = sorted.Server;
@@ -24,18 +25,23 @@ public static class CmConfigReader
         TimingCheck.Check(server, cluster);
         CheckPortsDiffer(server, cluster.TcpPort, local.HttpPort);
         var groups = new GroupRows(sorted.Resources, bag);
-        foreach (var line in sorted.Groups) groups.Add(line);
+        foreach (var line in sorted.Groups)
+            groups.Add(line);
         var options = new OptionRows(sorted.Resources, groups, bag);
-        foreach (var line in sorted.Options) options.Add(line);
+        foreach (var line in sorted.Options)
+            options.Add(line);
         var resources = Resources(sorted, options, cluster.Failback, bag);
         var checks = new CheckRows(bag);
-        foreach (var line in sorted.Checks) checks.Add(line);
+        foreach (var line in sorted.Checks)
+            checks.Add(line);
         var sections = new NodeSections(bag).Read(sorted.Nodes);
         FloatingAddressCheck.Check(sections, resources, sorted.Resources, bag);
         var alerts = Alerts(sorted, sections, resources, groups, bag);
         var known = resources.ToImmutableSortedDictionary(r => r.Id, r => r);
-        var placed = sorted.Resources.Rows.Where(r => r.Nodes is not null)
-            .Select(r => KeyValuePair.Create(r.Id.ToString(), r.Nodes!)).Concat(groups.Nodes)
+        var placed = sorted
+            .Resources.Rows.Where(r => r.Nodes is not null)
+            .Select(r => KeyValuePair.Create(r.Id.ToString(), r.Nodes!))
+            .Concat(groups.Nodes)
             .ToImmutableSortedDictionary(StringComparer.Ordinal);
         var places = new RowPlaces(sections, placed, bag);
         var groupLists = new GroupLists(sections, known, sorted.Resources, groups, places, bag);
@@ -44,7 +50,14 @@ public static class CmConfigReader
         {
             ArbitrationAddresses = OutsideAddresses.Arbitrators(server, sections, resources),
             LinkCheckAddresses = OutsideAddresses.Read(
-                server, ClusterKeys.LinkCheck, ClusterKeys.LinkCheckMax, isFatal: false, "write a literal IPv4 or IPv6 address, as that of the router", sections, resources),
+                server,
+                ClusterKeys.LinkCheck,
+                ClusterKeys.LinkCheckMax,
+                isFatal: false,
+                "write a literal IPv4 or IPv6 address, as that of the router",
+                sections,
+                resources
+            ),
             UseRule = UseRule.Second,
             GoesAlone = !OutsideAddresses.AreNoArbitrators(server),
             Nodes = nodes.Read(),
@@ -57,7 +70,8 @@ public static class CmConfigReader
         definition = new UseReader(options, sorted.Resources, groups, checks, bag).Read(definition);
         checks.ReportUnnamed();
         nodes.ReportKept(definition);
-        if (definition.IsPair && !server.Has("initdead")) definition = definition with { Timing = definition.Timing with { InitDead = ConfigDefaults.PairInitDead } };
+        if (definition.IsPair && !server.Has("initdead"))
+            definition = definition with { Timing = definition.Timing with { InitDead = ConfigDefaults.PairInitDead } };
         CatchUpCheck.Check(resources, local, sorted.Resources, bag);
         definition = definition with { Replications = new ReplicationRows(definition, bag).Read(sorted.Replications) };
         ReleaseCheck.Check(definition, sorted.Resources, bag);
@@ -90,35 +104,54 @@ public static class CmConfigReader
     /// <summary>The ports must differ, because one process listens on both by TCP.</summary>
     private static void CheckPortsDiffer(KeyValues server, int tcpPort, int httpPort)
     {
-        if (tcpPort != httpPort) return;
-        server.Bag.Fatal(server.PositionOf(server.Has("http_port") ? "http_port" : "tcpport"),
-            $"http_port and tcpport are both {tcpPort}", "give http_port a port of its own");
+        if (tcpPort != httpPort)
+            return;
+        server.Bag.Fatal(
+            server.PositionOf(server.Has("http_port") ? "http_port" : "tcpport"),
+            $"http_port and tcpport are both {tcpPort}",
+            "give http_port a port of its own"
+        );
     }
 
     /// <summary>The log refuses a configuration that is too large.</summary>
     private static void CheckSize(ClusterDefinition definition, DiagnosticBag bag)
     {
-        if (definition.Nodes.Length > Limits.NodesMax) bag.Fatal(default, $"{definition.Nodes.Length} nodes are more than {Limits.NodesMax}", "split the cluster");
+        if (definition.Nodes.Length > Limits.NodesMax)
+            bag.Fatal(default, $"{definition.Nodes.Length} nodes are more than {Limits.NodesMax}", "split the cluster");
         var slots = definition.Nodes.Sum(n => n.HomeResources.Length);
-        if (slots > Limits.SlotsMax) bag.Fatal(default, $"the nodes list {slots} resources, more than {Limits.SlotsMax}", "split the cluster");
+        if (slots > Limits.SlotsMax)
+            bag.Fatal(default, $"the nodes list {slots} resources, more than {Limits.SlotsMax}", "split the cluster");
     }
 
     private static ImmutableArray<ResourceDefinition> Resources(
-        SectionSorter sorted, OptionRows options, FailbackPolicy failback, DiagnosticBag bag)
+        SectionSorter sorted,
+        OptionRows options,
+        FailbackPolicy failback,
+        DiagnosticBag bag
+    )
     {
-        var built = sorted.Resources.Rows
-            .Select(row => (Row: row, Resource: row.Read()))
-            .Select(r => (r.Row, options.Read(r.Row, r.Resource with { Failback = r.Resource.FailbackBy(failback) }))).ToImmutableArray();
+        var built = sorted
+            .Resources.Rows.Select(row => (Row: row, Resource: row.Read()))
+            .Select(r => (r.Row, options.Read(r.Row, r.Resource with { Failback = r.Resource.FailbackBy(failback) })))
+            .ToImmutableArray();
         return [.. IdentityCheck.Unique(built, sorted.Resources, bag)];
     }
 
-    private static AlertReader Alerts(SectionSorter sorted, ImmutableArray<NodeSection> nodes, ImmutableArray<ResourceDefinition> resources, GroupRows groups, DiagnosticBag bag)
+    private static AlertReader Alerts(
+        SectionSorter sorted,
+        ImmutableArray<NodeSection> nodes,
+        ImmutableArray<ResourceDefinition> resources,
+        GroupRows groups,
+        DiagnosticBag bag
+    )
     {
-        var names = nodes.Select(n => n.Id.Value)
+        var names = nodes
+            .Select(n => n.Id.Value)
             .Concat(groups.Rows.Select(r => r.Group.Name))
             .Concat(resources.SelectMany(r => new[] { r.Id.ToString(), r.Id.Nickname }));
         var reader = new AlertReader(names.ToImmutableSortedSet(StringComparer.Ordinal), bag);
-        foreach (var line in sorted.Alerts) reader.Add(line);
+        foreach (var line in sorted.Alerts)
+            reader.Add(line);
         return reader;
     }
 }

@@ -8,21 +8,37 @@ internal static class DiskCheck
 {
     public static void Check(ClusterDefinition definition, ResourceRows rows, DiagnosticBag bag)
     {
-        var filesystems = definition.Resources.OfType<FilesystemDefinition>().Where(f => f.IsExclusive && SharedDisks.IsOne(f));
+        var filesystems = definition
+            .Resources.OfType<FilesystemDefinition>()
+            .Where(f => f.IsExclusive && SharedDisks.IsOne(f));
         foreach (var disk in filesystems.GroupBy(f => f.Disk, StringComparer.Ordinal).Where(d => d.Skip(1).Any()))
         {
             var uses = FilesystemUses.Of(definition);
             var first = disk.First();
-            foreach (var other in disk.Where(f => f.Identity != first.Identity && !AreTogether(definition, uses, first.Id, f.Id)))
+            foreach (
+                var other in disk.Where(f =>
+                    f.Identity != first.Identity && !AreTogether(definition, uses, first.Id, f.Id)
+                )
+            )
             {
-                if (rows.Rows.FirstOrDefault(r => r.Id == other.Id) is not { } row) continue;
-                bag.Warn(row.At, $"{other.Id} is on the same disk as {first.Id} ({disk.Key}): if two nodes mount it at the same time, its data is destroyed",
-                    $"put {first.Id} and {other.Id} into one row of [{GroupDefinition.Section}], or remove one of them");
+                if (rows.Rows.FirstOrDefault(r => r.Id == other.Id) is not { } row)
+                    continue;
+                bag.Warn(
+                    row.At,
+                    $"{other.Id} is on the same disk as {first.Id} ({disk.Key}): if two nodes mount it at the same time, its data is destroyed",
+                    $"put {first.Id} and {other.Id} into one row of [{GroupDefinition.Section}], or remove one of them"
+                );
             }
         }
     }
 
-    private static bool AreTogether(ClusterDefinition definition, ImmutableSortedDictionary<ResourceId, ImmutableArray<ResourceId>> uses, ResourceId one, ResourceId other) =>
+    private static bool AreTogether(
+        ClusterDefinition definition,
+        ImmutableSortedDictionary<ResourceId, ImmutableArray<ResourceId>> uses,
+        ResourceId one,
+        ResourceId other
+    ) =>
         definition.Groups.Any(g => g.Members.Contains(one) && g.Members.Contains(other))
-        || uses.GetValueOrDefault(one, []).Contains(other) || uses.GetValueOrDefault(other, []).Contains(one);
+        || uses.GetValueOrDefault(one, []).Contains(other)
+        || uses.GetValueOrDefault(other, []).Contains(one);
 }

@@ -8,7 +8,9 @@ internal sealed class GroupRows(ResourceRows resources, DiagnosticBag bag)
 {
     private const int MembersMax = 100;
 
-    private readonly SortedDictionary<string, (GroupDefinition Group, SourcePosition At)> _rows = new(StringComparer.Ordinal);
+    private readonly SortedDictionary<string, (GroupDefinition Group, SourcePosition At)> _rows = new(
+        StringComparer.Ordinal
+    );
     private readonly SortedDictionary<ResourceId, GroupDefinition> _groupOf = [];
     private readonly SortedDictionary<string, SourcePosition> _refused = new(StringComparer.Ordinal);
 
@@ -39,17 +41,35 @@ internal sealed class GroupRows(ResourceRows resources, DiagnosticBag bag)
             return;
         }
         var members = values.Skip(1).Select(Member).ToArray();
-        if (members.GroupBy(m => m).FirstOrDefault(m => m.Key is not null && m.Count() > 1) is { Key: { } twice }) bag.Warn(line.At, $"{twice} is a member of group:{values[0].Text} twice", "remove one of them; the first one counts");
+        if (members.GroupBy(m => m).FirstOrDefault(m => m.Key is not null && m.Count() > 1) is { Key: { } twice })
+            bag.Warn(
+                line.At,
+                $"{twice} is a member of group:{values[0].Text} twice",
+                "remove one of them; the first one counts"
+            );
         var nickname = values[0];
-        if (ResourceRows.NameFault(nickname.Text) is { } fault) bag.Error(nickname.At, fault.What, fault.Remedy);
-        else if (_rows.TryGetValue(nickname.Text, out var first)) bag.Error(nickname.At, $"group:{nickname.Text} is listed twice (line {first.At.Line})", "give one of them another nickname; the first one counts");
-        else if (values.Length > MembersMax + 1) bag.Error(nickname.At, $"group:{nickname.Text} has more than {MembersMax} members", "split it; the group is left out");
+        if (ResourceRows.NameFault(nickname.Text) is { } fault)
+            bag.Error(nickname.At, fault.What, fault.Remedy);
+        else if (_rows.TryGetValue(nickname.Text, out var first))
+            bag.Error(
+                nickname.At,
+                $"group:{nickname.Text} is listed twice (line {first.At.Line})",
+                "give one of them another nickname; the first one counts"
+            );
+        else if (values.Length > MembersMax + 1)
+            bag.Error(
+                nickname.At,
+                $"group:{nickname.Text} has more than {MembersMax} members",
+                "split it; the group is left out"
+            );
         else if (members.All(m => m is not null))
         {
             var group = new GroupDefinition(nickname.Text, [.. members.Select(m => m!.Value).Distinct()]);
             _rows.Add(nickname.Text, (group, nickname.At));
-            if (nodes is not null) Nodes.Add(group.Name, nodes);
-            foreach (var member in group.Members) _groupOf[member] = group;
+            if (nodes is not null)
+                Nodes.Add(group.Name, nodes);
+            foreach (var member in group.Members)
+                _groupOf[member] = group;
             return;
         }
         _refused.TryAdd(nickname.Text, nickname.At);
@@ -58,19 +78,37 @@ internal sealed class GroupRows(ResourceRows resources, DiagnosticBag bag)
     /// <summary>Reports a group that has no accepted row.</summary>
     public void ReportUnlisted(CmToken at, string nickname, string by)
     {
-        if (_refused.TryGetValue(nickname, out var row)) bag.Error(at.At, $"{by} names group:{nickname}, whose row on line {row.Line} is refused", "correct that row; until then the entry is left out");
-        else bag.Error(at.At, $"{by} names {Diagnostic.Shown(nickname)}, which [{GroupDefinition.Section}] does not list", $"{Nearest.Remedy(nickname, _rows.Keys)}; it is left out");
+        if (_refused.TryGetValue(nickname, out var row))
+            bag.Error(
+                at.At,
+                $"{by} names group:{nickname}, whose row on line {row.Line} is refused",
+                "correct that row; until then the entry is left out"
+            );
+        else
+            bag.Error(
+                at.At,
+                $"{by} names {Diagnostic.Shown(nickname)}, which [{GroupDefinition.Section}] does not list",
+                $"{Nearest.Remedy(nickname, _rows.Keys)}; it is left out"
+            );
     }
 
     /// <summary>Null after a finding.</summary>
     private ResourceId? Member(CmToken value)
     {
         if (!ResourceId.TryParse(ResourceRows.NameIn(value.Text), out var id))
-            bag.Error(value.At, $"{Diagnostic.Shown(value.Text)} is no kind:nickname", "name members as in filesystem:data, ip:web, service:db; the group is left out");
+            bag.Error(
+                value.At,
+                $"{Diagnostic.Shown(value.Text)} is no kind:nickname",
+                "name members as in filesystem:data, ip:web, service:db; the group is left out"
+            );
         else if (!resources.IsKnown(id))
             resources.ReportUnlisted(id, value, $"[{GroupDefinition.Section}]");
         else if (_groupOf.TryGetValue(id, out var other))
-            bag.Error(value.At, $"{id} is a member of {other.Name} already (line {_rows[other.Nickname].At.Line})", "a resource has one group; this one is left out");
+            bag.Error(
+                value.At,
+                $"{id} is a member of {other.Name} already (line {_rows[other.Nickname].At.Line})",
+                "a resource has one group; this one is left out"
+            );
         else
             return id;
         return null;

@@ -6,8 +6,13 @@ namespace Drcm.StateMachine.Configuration.Reading;
 internal static class Positions
 {
     public static SourceMap Collect(
-        KeyValues server, ImmutableArray<NodeSection> nodes, ResourceRows rows, OptionRows options, CheckRows checks,
-        AlertReader alerts)
+        KeyValues server,
+        ImmutableArray<NodeSection> nodes,
+        ResourceRows rows,
+        OptionRows options,
+        CheckRows checks,
+        AlertReader alerts
+    )
     {
         IEnumerable<KeyValuePair<string, SourcePosition>> all =
         [
@@ -22,7 +27,8 @@ internal static class Positions
     }
 
     private static IEnumerable<KeyValuePair<string, SourcePosition>> OfNode(NodeSection node) =>
-        node.Values.Positions.Select(p => KeyValuePair.Create($"node:{node.Id}/{p.Key}", p.Value))
+        node
+            .Values.Positions.Select(p => KeyValuePair.Create($"node:{node.Id}/{p.Key}", p.Value))
             .Prepend(KeyValuePair.Create($"node:{node.Id}", node.Values.At));
 
     private static IEnumerable<KeyValuePair<string, SourcePosition>> OfOptions(ResourceId id, OptionRows options) =>

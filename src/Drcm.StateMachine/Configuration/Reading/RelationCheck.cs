@@ -10,15 +10,31 @@ internal sealed class RelationCheck(OptionRows options, DiagnosticBag bag)
 
     private ClusterDefinition CheckNeeds(ClusterDefinition definition)
     {
-        if (definition.Resources.All(r => r.Needs.Length == 0)) return definition;
+        if (definition.Resources.All(r => r.Needs.Length == 0))
+            return definition;
         var order = StartOrder.Of(definition);
-        return definition with { Resources = [.. definition.Resources.Select(r => r with { Needs = string.Join(' ', Relations.Named(r.Needs).Where(n => IsSound(r.Id, n))) })] };
+        return definition with
+        {
+            Resources =
+            [
+                .. definition.Resources.Select(r =>
+                    r with
+                    {
+                        Needs = string.Join(' ', Relations.Named(r.Needs).Where(n => IsSound(r.Id, n))),
+                    }
+                ),
+            ],
+        };
 
         bool IsSound(ResourceId id, ResourceId needed)
         {
             if (StartOrder.IsAfter(order, needed, id))
             {
-                Report(id, UseReader.Needs, $"needs = {needed} would start {id} after {needed}, which starts after {id}{options.LineOf(needed, UseReader.With, UseReader.Needs)}");
+                Report(
+                    id,
+                    UseReader.Needs,
+                    $"needs = {needed} would start {id} after {needed}, which starts after {id}{options.LineOf(needed, UseReader.With, UseReader.Needs)}"
+                );
                 return false;
             }
             order = order.SetItem(id, [.. order.GetValueOrDefault(id, []).Add(needed).Distinct()]);
@@ -28,20 +44,42 @@ internal sealed class RelationCheck(OptionRows options, DiagnosticBag bag)
 
     private ClusterDefinition CheckApart(ClusterDefinition definition)
     {
-        if (definition.Resources.All(r => r.Apart.Length == 0)) return definition;
+        if (definition.Resources.All(r => r.Apart.Length == 0))
+            return definition;
         var topology = Topology.Of(definition);
-        return definition with { Resources = [.. definition.Resources.Select(r => r with { Apart = string.Join(' ', Relations.Named(r.Apart).Where(other => IsSound(r.Id, other))) })] };
+        return definition with
+        {
+            Resources =
+            [
+                .. definition.Resources.Select(r =>
+                    r with
+                    {
+                        Apart = string.Join(' ', Relations.Named(r.Apart).Where(other => IsSound(r.Id, other))),
+                    }
+                ),
+            ],
+        };
 
         bool IsSound(ResourceId id, ResourceId other)
         {
-            var isTogether = StartOrder.IsAfter(topology.After, id, other) || StartOrder.IsAfter(topology.After, other, id)
-                || topology.InOrder.Any(s => s.Id.Resource == id && !s.Unit.IsSingle && s.Unit.Members.Any(m => m.Id.Resource == other));
-            if (!isTogether) return true;
+            var isTogether =
+                StartOrder.IsAfter(topology.After, id, other)
+                || StartOrder.IsAfter(topology.After, other, id)
+                || topology.InOrder.Any(s =>
+                    s.Id.Resource == id && !s.Unit.IsSingle && s.Unit.Members.Any(m => m.Id.Resource == other)
+                );
+            if (!isTogether)
+                return true;
             var line = options.LineOf(id, UseReader.With);
-            Report(id, UseReader.Apart, $"apart = {other} would keep {id} from the node of {other}, and both have to run on one node{(line.Length > 0 ? line : options.LineOf(other, UseReader.With))}");
+            Report(
+                id,
+                UseReader.Apart,
+                $"apart = {other} would keep {id} from the node of {other}, and both have to run on one node{(line.Length > 0 ? line : options.LineOf(other, UseReader.With))}"
+            );
             return false;
         }
     }
 
-    private void Report(ResourceId id, string key, string what) => bag.Error(options.Of(id)!.PositionOf(key), what, "remove one of the two; this one is left out");
+    private void Report(ResourceId id, string key, string what) =>
+        bag.Error(options.Of(id)!.PositionOf(key), what, "remove one of the two; this one is left out");
 }

@@ -11,7 +11,8 @@ internal sealed class ReplicationRows(ClusterDefinition definition, DiagnosticBa
 
     public ImmutableArray<ReplicationDefinition> Read(IEnumerable<CmLine> lines)
     {
-        foreach (var line in lines) Add(line);
+        foreach (var line in lines)
+            Add(line);
         return [.. _rows];
     }
 
@@ -20,60 +21,106 @@ internal sealed class ReplicationRows(ClusterDefinition definition, DiagnosticBa
         var values = line.Values();
         if (values.Length < ReplicationDefinition.Fields.Length)
         {
-            bag.Error(line.At, $"the row has {values.Length} values, not at least {ReplicationDefinition.Fields.Length}",
-                $"write {string.Join(", ", ReplicationDefinition.Fields)}, then key=value");
+            bag.Error(
+                line.At,
+                $"the row has {values.Length} values, not at least {ReplicationDefinition.Fields.Length}",
+                $"write {string.Join(", ", ReplicationDefinition.Fields)}, then key=value"
+            );
             return;
         }
         if (_rows.Count >= RowsMax)
         {
-            bag.Error(line.At, $"more than {RowsMax} rows", "push a directory above several of them; this row is left out");
+            bag.Error(
+                line.At,
+                $"more than {RowsMax} rows",
+                "push a directory above several of them; this row is left out"
+            );
             return;
         }
         var options = Options(values);
-        var row = ReplicationKeys.All.Read(options, new ReplicationDefinition
-        {
-            Name = values[0].Text,
-            Follows = ResourceId.TryParse(ResourceRows.NameIn(values[1].Text), out var follows) ? follows : default,
-            Directory = values[2].Text.Length > 1 ? values[2].Text.TrimEnd('/') : values[2].Text,
-            Mode = TypedValues.IsOneOf(values[3].Text, "mirror") ? ReplicationMode.Mirror : ReplicationMode.Copy,
-        });
-        if (Fault(row, values, options) is { } fault) bag.Error(fault.At, fault.What, $"{fault.Remedy}; the row is left out");
-        else _rows.Add(row);
+        var row = ReplicationKeys.All.Read(
+            options,
+            new ReplicationDefinition
+            {
+                Name = values[0].Text,
+                Follows = ResourceId.TryParse(ResourceRows.NameIn(values[1].Text), out var follows) ? follows : default,
+                Directory = values[2].Text.Length > 1 ? values[2].Text.TrimEnd('/') : values[2].Text,
+                Mode = TypedValues.IsOneOf(values[3].Text, "mirror") ? ReplicationMode.Mirror : ReplicationMode.Copy,
+            }
+        );
+        if (Fault(row, values, options) is { } fault)
+            bag.Error(fault.At, fault.What, $"{fault.Remedy}; the row is left out");
+        else
+            _rows.Add(row);
     }
 
     private KeyValues Options(ImmutableArray<CmToken> values)
     {
         var options = new KeyValues(KeyTable.Replication, values[0], bag);
-        foreach (var token in values.Skip(ReplicationDefinition.Fields.Length)) options.AddPiece(token, "for example every=300");
+        foreach (var token in values.Skip(ReplicationDefinition.Fields.Length))
+            options.AddPiece(token, "for example every=300");
         return options;
     }
 
-    private (SourcePosition At, string What, string Remedy)? Fault(ReplicationDefinition row, ImmutableArray<CmToken> values, KeyValues options)
+    private (SourcePosition At, string What, string Remedy)? Fault(
+        ReplicationDefinition row,
+        ImmutableArray<CmToken> values,
+        KeyValues options
+    )
     {
         if (!ReplicationDefinition.IsName(row.Name))
-            return (values[0].At, $"{Diagnostic.Shown(row.Name)} is no name", $"use letters, digits, . _ and -, at most {ReplicationDefinition.NameCharsMax}");
-        if (_rows.Any(r => r.Name == row.Name)) return (values[0].At, $"{row.Name} is listed twice", "give it another name");
+            return (
+                values[0].At,
+                $"{Diagnostic.Shown(row.Name)} is no name",
+                $"use letters, digits, . _ and -, at most {ReplicationDefinition.NameCharsMax}"
+            );
+        if (_rows.Any(r => r.Name == row.Name))
+            return (values[0].At, $"{row.Name} is listed twice", "give it another name");
         if (!TypedValues.IsOneOf(values[3].Text, "mirror", "copy"))
-            return (values[3].At, $"{Diagnostic.Shown(values[3].Text)} is neither mirror nor copy", "mirror also deletes files on the other nodes, copy keeps them there");
+            return (
+                values[3].At,
+                $"{Diagnostic.Shown(values[3].Text)} is neither mirror nor copy",
+                "mirror also deletes files on the other nodes, copy keeps them there"
+            );
         if (!ReplicationDefinition.IsDirectory(row.Directory))
-            return (values[2].At, $"{Diagnostic.Shown(row.Directory)} is not a directory to replicate", "write an absolute path below /, without .. and quotes");
+            return (
+                values[2].At,
+                $"{Diagnostic.Shown(row.Directory)} is not a directory to replicate",
+                "write an absolute path below /, without .. and quotes"
+            );
         if (_rows.FirstOrDefault(r => Overlap(r.Directory, row.Directory)) is { } other)
             return (values[2].At, $"{row.Directory} overlaps {other.Directory} of {other.Name}", "let one row have it");
-        if (row.KeyFile.Length > 0
-            && (!ReplicationDefinition.IsDirectory(row.KeyFile) || row.KeyFile.Contains(' ', StringComparison.Ordinal)))
-            return (options.PositionOf("key"), $"{Diagnostic.Shown(row.KeyFile)} is not a key file", "write an absolute path without blanks");
-        if (!ReplicationDefinition.IsName(row.User)) return (options.PositionOf("user"), $"{Diagnostic.Shown(row.User)} is no account", "name one");
+        if (
+            row.KeyFile.Length > 0
+            && (!ReplicationDefinition.IsDirectory(row.KeyFile) || row.KeyFile.Contains(' ', StringComparison.Ordinal))
+        )
+            return (
+                options.PositionOf("key"),
+                $"{Diagnostic.Shown(row.KeyFile)} is not a key file",
+                "write an absolute path without blanks"
+            );
+        if (!ReplicationDefinition.IsName(row.User))
+            return (options.PositionOf("user"), $"{Diagnostic.Shown(row.User)} is no account", "name one");
         return Routes(row, options) ?? Followed(row, values[1]);
     }
 
     private (SourcePosition At, string What, string Remedy)? Followed(ReplicationDefinition row, CmToken at)
     {
         if (definition.Resources.FirstOrDefault(r => r.Id == row.Follows) is not { } resource)
-            return (at.At, $"{Diagnostic.Shown(at.Text)} is not a resource of this file", "write the kind:nickname of the resource whose owner pushes");
+            return (
+                at.At,
+                $"{Diagnostic.Shown(at.Text)} is not a resource of this file",
+                "write the kind:nickname of the resource whose owner pushes"
+            );
         if (!resource.IsExclusive)
-            return (at.At, $"{resource.Id} may run on several nodes at once, so it has no owner to push from", $"add {resource.Id}, exclusive=yes to [CM_OPTIONS], or follow an address");
+            return (
+                at.At,
+                $"{resource.Id} may run on several nodes at once, so it has no owner to push from",
+                $"add {resource.Id}, exclusive=yes to [CM_OPTIONS], or follow an address"
+            );
         var homes = definition.Nodes.Count(n => n.HomeResources.Contains(resource.Id));
-        if (homes != 1) return (at.At, $"{resource.Id} is at home on {homes} nodes", "follow a resource with one home");
+        if (homes != 1)
+            return (at.At, $"{resource.Id} is at home on {homes} nodes", "follow a resource with one home");
         return definition.Nodes.Any(n => n.Backups.Any(b => b.Resource == resource.Id))
             ? null
             : (at.At, $"{resource.Id} has no backup node to push to", "list it in node_backup_* of one");
@@ -87,21 +134,28 @@ internal sealed class ReplicationRows(ClusterDefinition definition, DiagnosticBa
             var at = options.PositionOf("via");
             if (route is not [var node, var address] || !IsAddress(address))
             {
-                return (at, $"{Diagnostic.Shown(string.Join(':', route))} is not NODE:ADDRESS",
-                    "write for example via=n1:10.9.0.1 n2:10.9.0.2");
+                return (
+                    at,
+                    $"{Diagnostic.Shown(string.Join(':', route))} is not NODE:ADDRESS",
+                    "write for example via=n1:10.9.0.1 n2:10.9.0.2"
+                );
             }
-            if (!named.Add(node)) return (at, $"via names {Diagnostic.Shown(node)} twice", "give it one address");
+            if (!named.Add(node))
+                return (at, $"via names {Diagnostic.Shown(node)} twice", "give it one address");
             // No error, so that the row outlives the removal of a node.
             if (!definition.Nodes.Any(n => n.Id.Value == node))
                 bag.Warn(at, $"via names {Diagnostic.Shown(node)}, which is not a node", "correct or remove it");
         }
         return null;
 
-        static bool IsAddress(string text) => IPAddress.TryParse(text, out var parsed)
+        static bool IsAddress(string text) =>
+            IPAddress.TryParse(text, out var parsed)
             && (text.Contains(':', StringComparison.Ordinal) ? text.All(IsOfIpV6) : parsed.ToString() == text);
 
         static bool IsOfIpV6(char c) => c == ':' || char.IsAsciiHexDigit(c);
     }
 
-    private static bool Overlap(string a, string b) => (a + "/").StartsWith(b + "/", StringComparison.Ordinal) || (b + "/").StartsWith(a + "/", StringComparison.Ordinal);
+    private static bool Overlap(string a, string b) =>
+        (a + "/").StartsWith(b + "/", StringComparison.Ordinal)
+        || (b + "/").StartsWith(a + "/", StringComparison.Ordinal);
 }

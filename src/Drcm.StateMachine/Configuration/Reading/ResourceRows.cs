@@ -33,10 +33,17 @@ internal sealed class ResourceRows(DiagnosticBag bag)
     public void Add(KindLayout kind, CmLine line, IReadOnlySet<string> nodeNames, bool hasLists)
     {
         var nodes = NodesValue.Of(line);
-        if (nodes is not null && line.Values().Length is var count && count >= kind.FieldsMin
+        if (
+            nodes is not null
+            && line.Values().Length is var count
+            && count >= kind.FieldsMin
             && count <= kind.Fields.Length
-            && ((kind.Kind == ResourceKind.Application && !nodes.Names(nodeNames))
-                || (hasLists && nodes.MayBeCommand(nodeNames)))) nodes = null;
+            && (
+                (kind.Kind == ResourceKind.Application && !nodes.Names(nodeNames))
+                || (hasLists && nodes.MayBeCommand(nodeNames))
+            )
+        )
+            nodes = null;
         line = nodes?.Before(line) ?? line;
         var written = line.Values();
         var values = ShortRow.Completed(kind, [.. written.Select(v => v.Text)]) is { } whole
@@ -58,7 +65,8 @@ internal sealed class ResourceRows(DiagnosticBag bag)
         if (Fault(kind, id, line, values) is { } fault)
         {
             bag.Error(values[0].At, fault.What, NodesValue.IsIn(line) ? NodesValue.Misplaced : fault.Remedy);
-            if (!_known.ContainsKey(id)) _refused.TryAdd(id, values[0].At);
+            if (!_known.ContainsKey(id))
+                _refused.TryAdd(id, values[0].At);
             return;
         }
         _known.Add(id, values[0].At);
@@ -81,61 +89,104 @@ internal sealed class ResourceRows(DiagnosticBag bag)
         var layout = KindLayout.Of(id.Kind);
         if (_refused.TryGetValue(id, out var row))
         {
-            bag.Error(at.At, $"{by} names {id}, whose row on line {row.Line} is refused",
-                "correct that row; until then the entry is left out");
+            bag.Error(
+                at.At,
+                $"{by} names {id}, whose row on line {row.Line} is refused",
+                "correct that row; until then the entry is left out"
+            );
         }
         else
         {
-            bag.Error(at.At, $"{by} names {Diagnostic.Shown(id.Nickname)}, which [{layout.Section}] does not list",
-                id.Nickname.Split(' ', StringSplitOptions.RemoveEmptyEntries) is { Length: > 1 } names && names.All(n => _known.ContainsKey(id with { Nickname = n }))
-                    ? $"separate names by commas: {string.Join(", ", names)}"
+            bag.Error(
+                at.At,
+                $"{by} names {Diagnostic.Shown(id.Nickname)}, which [{layout.Section}] does not list",
+                id.Nickname.Split(' ', StringSplitOptions.RemoveEmptyEntries) is { Length: > 1 } names
+                    && names.All(n => _known.ContainsKey(id with { Nickname = n }))
+                        ? $"separate names by commas: {string.Join(", ", names)}"
                     : OtherSpelling(id) is { } known ? $"write {known}, as in its row; it is left out"
-                    : $"add a row to [{layout.Section}] or remove the name; it is left out");
+                    : $"add a row to [{layout.Section}] or remove the name; it is left out"
+            );
         }
     }
 
     /// <summary>The nickname of the row that differs only in case, or by a full stop or semicolon at the end; null: there is none.</summary>
     private string? OtherSpelling(ResourceId id)
     {
-        _spellings ??= _known.Keys.DistinctBy(k => k.ToString(), StringComparer.OrdinalIgnoreCase).ToDictionary(k => k.ToString(), k => k.Nickname, StringComparer.OrdinalIgnoreCase);
+        _spellings ??= _known
+            .Keys.DistinctBy(k => k.ToString(), StringComparer.OrdinalIgnoreCase)
+            .ToDictionary(k => k.ToString(), k => k.Nickname, StringComparer.OrdinalIgnoreCase);
         return _spellings.GetValueOrDefault(id.ToString().TrimEnd('.', ';'));
     }
 
     /// <summary>People also write <c>ip: web</c> and <c>IP:web</c>.</summary>
-    public static string NameIn(string text) => text.Split(':', 2, StringSplitOptions.TrimEntries) is [var kind, var nickname] ? $"{kind.ToLowerInvariant()}:{nickname}" : text.Trim();
+    public static string NameIn(string text) =>
+        text.Split(':', 2, StringSplitOptions.TrimEntries) is [var kind, var nickname]
+            ? $"{kind.ToLowerInvariant()}:{nickname}"
+            : text.Trim();
 
     /// <summary>What is wrong with a nickname; null if nothing is.</summary>
-    public static (string What, string Remedy)? NameFault(string nickname) => nickname switch
-    {
-        _ when nickname.Contains(',', StringComparison.Ordinal) => ($"the nickname {Diagnostic.Shown(nickname)} has a comma, which separates nicknames in lists", "leave the comma out"),
-        { Length: > CmLimits.NameLengthMax } => ($"the nickname is longer than {CmLimits.NameLengthMax} characters", "shorten it"),
-        ['[', ..] => ($"the nickname {Diagnostic.Shown(nickname)} would be taken for a section", "begin it with a letter or a digit"),
-        _ => null,
-    };
+    public static (string What, string Remedy)? NameFault(string nickname) =>
+        nickname switch
+        {
+            _ when nickname.Contains(',', StringComparison.Ordinal) => (
+                $"the nickname {Diagnostic.Shown(nickname)} has a comma, which separates nicknames in lists",
+                "leave the comma out"
+            ),
+            { Length: > CmLimits.NameLengthMax } => (
+                $"the nickname is longer than {CmLimits.NameLengthMax} characters",
+                "shorten it"
+            ),
+            ['[', ..] => (
+                $"the nickname {Diagnostic.Shown(nickname)} would be taken for a section",
+                "begin it with a letter or a digit"
+            ),
+            _ => null,
+        };
 
-    private (string What, string Remedy)? Fault(KindLayout kind, ResourceId id, CmLine line, ImmutableArray<CmToken> values)
+    private (string What, string Remedy)? Fault(
+        KindLayout kind,
+        ResourceId id,
+        CmLine line,
+        ImmutableArray<CmToken> values
+    )
     {
         if (values.Length < kind.FieldsMin || values.Length > kind.Fields.Length)
         {
-            var wanted = kind.FieldsMin == kind.Fields.Length ? $"{kind.FieldsMin}" : $"{kind.FieldsMin} or {kind.Fields.Length}";
-            return ($"missing or extra values: the row has {values.Length}, not {wanted}",
-                $"write {string.Join(", ", kind.Fields)}{(values.Length > kind.Fields.Length ? CutValues.Remedy(line, values) : "")}");
+            var wanted =
+                kind.FieldsMin == kind.Fields.Length
+                    ? $"{kind.FieldsMin}"
+                    : $"{kind.FieldsMin} or {kind.Fields.Length}";
+            return (
+                $"missing or extra values: the row has {values.Length}, not {wanted}",
+                $"write {string.Join(", ", kind.Fields)}{(values.Length > kind.Fields.Length ? CutValues.Remedy(line, values) : "")}"
+            );
         }
-        if (values.Any(v => v.Text.Length == 0)) return ("a value is empty", "write something between its quotes; an ensure_script may be left out");
-        if (NameFault(id.Nickname) is { } fault) return fault;
+        if (values.Any(v => v.Text.Length == 0))
+            return ("a value is empty", "write something between its quotes; an ensure_script may be left out");
+        if (NameFault(id.Nickname) is { } fault)
+            return fault;
         if (_known.TryGetValue(id, out var first))
-            return ($"{id} is listed twice (line {first.Line})", "give one of them another nickname; the first one counts");
+            return (
+                $"{id} is listed twice (line {first.Line})",
+                "give one of them another nickname; the first one counts"
+            );
         return _rows.Count >= CmLimits.ResourcesMax
             ? ($"more than {CmLimits.ResourcesMax} resources", "split the cluster")
-            : kind.Fault([.. values.Select(v => v.Text)]) ?? CutValues.Fault(kind, line, values) ?? AgentFault(kind, values);
+            : kind.Fault([.. values.Select(v => v.Text)])
+                ?? CutValues.Fault(kind, line, values)
+                ?? AgentFault(kind, values);
     }
 
     private static (string What, string Remedy)? AgentFault(KindLayout kind, ImmutableArray<CmToken> values)
     {
         var programs = values.Skip(kind.Fields.Length - kind.Programs).Select(v => v.Text).Where(OcfAgent.IsMeantBy);
-        if (programs.FirstOrDefault() is not { } agent) return null;
+        if (programs.FirstOrDefault() is not { } agent)
+            return null;
         return kind.Fields[^1] == "resource_script"
             ? OcfAgent.Fault(agent)
-            : ($"{Diagnostic.Shown(agent)} is an OCF agent, and an application is started by commands", $"list it in [{KindLayout.Of(ResourceKind.Service).Section}], as the resource_script of a service");
+            : (
+                $"{Diagnostic.Shown(agent)} is an OCF agent, and an application is started by commands",
+                $"list it in [{KindLayout.Of(ResourceKind.Service).Section}], as the resource_script of a service"
+            );
     }
 }

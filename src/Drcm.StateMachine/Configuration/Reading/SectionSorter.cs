@@ -12,8 +12,14 @@ internal sealed class SectionSorter(DiagnosticBag bag)
 
     private static readonly ImmutableArray<string> Names =
     [
-        ServerName, NodeName, OptionsName, AlertsName, CheckDefinition.Section, GroupDefinition.Section,
-        ReplicationDefinition.Section, .. KindLayout.All.Select(k => k.Section),
+        ServerName,
+        NodeName,
+        OptionsName,
+        AlertsName,
+        CheckDefinition.Section,
+        GroupDefinition.Section,
+        ReplicationDefinition.Section,
+        .. KindLayout.All.Select(k => k.Section),
         .. ServerSection.All.Select(s => s.Name),
     ];
 
@@ -64,7 +70,11 @@ internal sealed class SectionSorter(DiagnosticBag bag)
         }
         if (name != section.Name.Text)
         {
-            bag.Warn(section.Name.At, $"[{section.Name.Text}] is another spelling of [{name}]", $"write [{name}]; it counts as that");
+            bag.Warn(
+                section.Name.At,
+                $"[{section.Name.Text}] is another spelling of [{name}]",
+                $"write [{name}]; it counts as that"
+            );
             section = section with { Name = section.Name with { Text = name } };
         }
         switch (name)
@@ -107,23 +117,31 @@ internal sealed class SectionSorter(DiagnosticBag bag)
         {
             var kind = KindLayout.All.First(k => k.Section == section.Name.Text);
             var hasLists = _nodes.Exists(n => n.Has(kind.HomeKey) || n.Has(NodeKeys.Groups));
-            foreach (var line in section.Lines) Resources.Add(kind, line, names, hasLists);
+            foreach (var line in section.Lines)
+                Resources.Add(kind, line, names, hasLists);
         }
-        if (_server is null) bag.Fatal(default, $"there is no [{ServerName}]", "drcm config template prints a file to start from");
-        if (_nodes.Count == 0) bag.Fatal(default, $"there is no [{NodeName}]", "drcm config template prints a file to start from");
+        if (_server is null)
+            bag.Fatal(default, $"there is no [{ServerName}]", "drcm config template prints a file to start from");
+        if (_nodes.Count == 0)
+            bag.Fatal(default, $"there is no [{NodeName}]", "drcm config template prints a file to start from");
     }
 
     private void TakeServer(CmSection section)
     {
         if (_server is not null)
-            bag.Warn(section.Name.At, $"[{ServerName}] is given twice", "join the two; of each key the last one counts");
+            bag.Warn(
+                section.Name.At,
+                $"[{ServerName}] is given twice",
+                "join the two; of each key the last one counts"
+            );
         _server ??= new KeyValues(KeyTable.Server, Label(section), bag);
         Fill(_server, section.Lines);
     }
 
     private static KeyValues Fill(KeyValues values, ImmutableArray<CmLine> lines)
     {
-        foreach (var line in lines) values.AddLine(line);
+        foreach (var line in lines)
+            values.AddLine(line);
         return values;
     }
 

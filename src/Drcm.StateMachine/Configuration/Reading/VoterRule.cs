@@ -24,16 +24,21 @@ internal static class VoterRule
     {
         foreach (var node in nodes.Where(n => !n.IsActive && (n.IsWitness || n.Voter == true)))
         {
-            bag.Warn(node.Values.PositionOf(node.IsWitness ? "witness" : "voter"),
-                $"{node.Id} is not active and so no voter", "set node_is_active = 1 or remove the line");
+            bag.Warn(
+                node.Values.PositionOf(node.IsWitness ? "witness" : "voter"),
+                $"{node.Id} is not active and so no voter",
+                "set node_is_active = 1 or remove the line"
+            );
         }
         if (nodes.Length > 0 && voters.IsEmpty)
             bag.Fatal(nodes[0].Values.At, "no node is a voter", "activate a node or set voter = 1");
         if (voters.Count > CmLimits.VotersMax)
         {
-            bag.Warn(nodes.Last(n => n.Voter == true || n.IsWitness).Values.PositionOf("voter"),
+            bag.Warn(
+                nodes.Last(n => n.Voter == true || n.IsWitness).Values.PositionOf("voter"),
                 $"{voters.Count} voters make every decision slower",
-                $"{CmLimits.VotersMax} survive the loss of three; set voter = 0 on some");
+                $"{CmLimits.VotersMax} survive the loss of three; set voter = 0 on some"
+            );
         }
     }
 }

@@ -14,19 +14,22 @@ public static class CanonicalText
     /// <summary>A daemon needs the text of its file several times, and a thousand resources take 20 ms.</summary>
     private static readonly ConditionalWeakTable<ClusterDefinition, string> Known = [];
 
-    public static string Render(ClusterDefinition definition) => Known.GetValue(definition, d => Render(d, local: null));
+    public static string Render(ClusterDefinition definition) =>
+        Known.GetValue(definition, d => Render(d, local: null));
 
     /// <summary>Also renders the settings of this node. <c>drcm config show</c> prints this text, without the secrets of fence agents.</summary>
     public static string Render(ClusterDefinition definition, LocalSettings? local)
     {
-        if (local is not null) definition = GroupListing.Of(definition);
+        if (local is not null)
+            definition = GroupListing.Of(definition);
         var bare = Write(definition, local, quotes: false);
         return (bare.NeedsQuotes ? Write(definition, local, quotes: true) : bare).ToString();
     }
 
     /// <summary>True if a value has a comma, or quotes that a reader would remove. Only releases of the second feature level can read such a
     /// text.</summary>
-    public static bool NeedsQuotes(ClusterDefinition definition) => Write(definition, local: null, quotes: false).NeedsQuotes;
+    public static bool NeedsQuotes(ClusterDefinition definition) =>
+        Write(definition, local: null, quotes: false).NeedsQuotes;
 
     /// <summary>True if two stored texts come from the same cm.cfg. They may differ in their <see cref="UseRule"/>, which no cm.cfg contains.</summary>
     public static bool AreOfSameFile(string one, string other) => StoredRule.Without(one) == StoredRule.Without(other);
@@ -36,25 +39,44 @@ public static class CanonicalText
 
     private static CanonicalWriter Write(ClusterDefinition definition, LocalSettings? local, bool quotes)
     {
-        var text = new CanonicalWriter(quotes).Append(quotes && local is null ? StoredSection.QuotedHead : StoredSection.Head);
+        var text = new CanonicalWriter(quotes).Append(
+            quotes && local is null ? StoredSection.QuotedHead : StoredSection.Head
+        );
         Pairs(text, ClusterKeys.All, definition);
-        if (local is not null) Pairs(text, LocalKeys.All.Where(k => k.Name != LocalKeys.Watchdog || definition.SelfFence == SelfFence.Watchdog), local);
-        foreach (var kind in KindLayout.All) RowsOf(text, kind.Section, definition.Resources.Where(r => r.Id.Kind == kind.Kind).Select(r => r.Columns.AsEnumerable()));
-        if (!definition.Resources.IsEmpty) OptionRows(text, KindLayout.All.SelectMany(k => definition.Resources.Where(r => r.Id.Kind == k.Kind)));
+        if (local is not null)
+            Pairs(
+                text,
+                LocalKeys.All.Where(k => k.Name != LocalKeys.Watchdog || definition.SelfFence == SelfFence.Watchdog),
+                local
+            );
+        foreach (var kind in KindLayout.All)
+            RowsOf(
+                text,
+                kind.Section,
+                definition.Resources.Where(r => r.Id.Kind == kind.Kind).Select(r => r.Columns.AsEnumerable())
+            );
+        if (!definition.Resources.IsEmpty)
+            OptionRows(text, KindLayout.All.SelectMany(k => definition.Resources.Where(r => r.Id.Kind == k.Kind)));
         RowsOf(text, GroupDefinition.Section, definition.Groups.Select(g => g.Values));
         RowsOf(text, CheckDefinition.Section, definition.Checks.Select(c => c.Values));
         foreach (var lines in definition.ServerLines.GroupBy(l => l.Section))
             RowsOf(text, lines.Key, lines.Select(l => (string[])[l.Database, l.Text]));
         RowsOf(text, ReplicationDefinition.Section, definition.Replications.Select(r => r.Values));
         RowsOf(text, "CM_ALERTS", definition.Alerts.Select(r => r.Values));
-        foreach (var node in definition.Nodes) Pairs(text.Append("\n[CM_NODE]\n"), NodeKeys.All, local is null ? node : node with { Fence = node.Fence?.WithoutSecrets() });
+        foreach (var node in definition.Nodes)
+            Pairs(
+                text.Append("\n[CM_NODE]\n"),
+                NodeKeys.All,
+                local is null ? node : node with { Fence = node.Fence?.WithoutSecrets() }
+            );
         return text;
     }
 
     private static void OptionRows(CanonicalWriter text, IEnumerable<ResourceDefinition> resources)
     {
         text.Append("\n[CM_OPTIONS]\n");
-        foreach (var resource in resources) Row(text, OptionKeys.All.Pieces(resource).Prepend(resource.Id.ToString()));
+        foreach (var resource in resources)
+            Row(text, OptionKeys.All.Pieces(resource).Prepend(resource.Id.ToString()));
     }
 
     /// <summary>An empty section is left out, so that the text and its digest stay as earlier releases write them.</summary>
@@ -62,7 +84,8 @@ public static class CanonicalText
     {
         foreach (var (i, row) in rows.Index())
         {
-            if (i == 0) text.Append("\n[").Append(section).Append("]\n");
+            if (i == 0)
+                text.Append("\n[").Append(section).Append("]\n");
             Row(text, row);
         }
     }
@@ -72,7 +95,8 @@ public static class CanonicalText
         foreach (var key in keys)
         {
             var values = key.Write(owner);
-            if (!values.IsEmpty) Pair(text, key.Name, key.IsList ? text.Joined(values) : values[0]);
+            if (!values.IsEmpty)
+                Pair(text, key.Name, key.IsList ? text.Joined(values) : values[0]);
         }
     }
 
@@ -85,12 +109,15 @@ public static class CanonicalText
     {
         // Values that the first release stored without quotes stay without them, because that release may be installed again.
         var quotes = resource.Columns.Any(v => v.Contains(','));
-        var text = new CanonicalWriter(quotes).Append(quotes ? StoredSection.QuotedHead : StoredSection.Head).Append("udpport = 1\ntcpport = 1\n");
+        var text = new CanonicalWriter(quotes)
+            .Append(quotes ? StoredSection.QuotedHead : StoredSection.Head)
+            .Append("udpport = 1\ntcpport = 1\n");
         text.Append("[").Append(KindLayout.Of(resource.Id.Kind).Section).Append("]\n");
         Row(text, resource.Columns);
         OptionRows(text, [resource]);
         // The first release refuses a text without a node. It must refuse this one, because it would read a value with a comma as two values.
-        if (quotes) return text.ToString();
+        if (quotes)
+            return text.ToString();
         text.Append("\n[CM_NODE]\nnodename = n\nhostname = n\nkeep_alive_ip = 192.0.2.1\n");
         Pair(text, KindLayout.Of(resource.Id.Kind).HomeKey, resource.Id.Nickname);
         return text.ToString();

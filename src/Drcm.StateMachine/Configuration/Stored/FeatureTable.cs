@@ -30,7 +30,9 @@ public static class FeatureTable
         new(FeatureLevel.Second, "an edited cm.cfg that takes effect when the nodes restart"),
         new(FeatureLevel.Third, "what starts a service again that runs without drcm"),
         new(FeatureLevel.Second, "a quoted comma in cm.cfg", CanonicalText.NeedsQuotes),
-        new(FeatureLevel.Second, "an OCF agent as resource_script", d => d.Resources.Any(r => r is ScriptedDefinition { Agent: not null })),
+        new(FeatureLevel.Second, "an OCF agent as resource_script", d =>
+            d.Resources.Any(r => r is ScriptedDefinition { Agent: not null })
+        ),
         new(FeatureLevel.Second, "a link-local address on several interfaces", IpAddressDefinition.IsShared),
         new(FeatureLevel.Second, $"[{GroupDefinition.Section}]", d => !d.Groups.IsEmpty),
         new(FeatureLevel.Third, $"[{CheckDefinition.Section}]", d => !d.Checks.IsEmpty),
@@ -50,8 +52,9 @@ public static class FeatureTable
         new(FeatureLevel.Third, "slots in the state that their owner repairs"),
         new(FeatureLevel.Third, "replicated databases in the state"),
         new(FeatureLevel.Third, "copies of DRBD resources in the state"),
-        new(FeatureLevel.Third, "a file system on drbd:RESOURCE",
-            d => d.Resources.Any(r => r is FilesystemDefinition { ReplicatedDisk: not null })),
+        new(FeatureLevel.Third, "a file system on drbd:RESOURCE", d =>
+            d.Resources.Any(r => r is FilesystemDefinition { ReplicatedDisk: not null })
+        ),
         new(FeatureLevel.Fourth, "replicated databases in the state whose servers are stopped"),
         new(FeatureLevel.Fourth, "histories of replicated databases in the state that a restore has ended"),
         new(FeatureLevel.Fourth, "the upgraded data of a replicated database in the event of a configuration"),
@@ -65,14 +68,19 @@ public static class FeatureTable
         new(FeatureLevel.Fourth, "slots that continue under a new home when their home node is removed"),
         new(FeatureLevel.Fourth, "nodes in the state that the shutdown of others has left without a majority"),
         ShortForm,
-        new(FeatureLevel.Fourth, "an address without netmask and interface",
-            d => d.Resources.Any(r => r is IpAddressDefinition { IsAuto: true })),
+        new(FeatureLevel.Fourth, "an address without netmask and interface", d =>
+            d.Resources.Any(r => r is IpAddressDefinition { IsAuto: true })
+        ),
         new(FeatureLevel.Fifth, "data in the state that nodes have set aside"),
-        new(FeatureLevel.Fifth, "set-aside in the events of a row of [CM_ALERTS]",
-            d => d.Alerts.Any(row => row.Events.Contains(IncidentKind.SetAside.Word()))),
-        .. KindLayout.All.Where(k => k.Level > FeatureLevel.First).Select(k => new Feature(k.Level, $"[{k.Section}]", d => d.Resources.Any(r => r.Id.Kind == k.Kind))),
-        .. ServerSection.All.Select(s =>
-            new Feature(s.Level, $"[{s.Name}]", d => d.ServerLines.Any(line => line.Section == s.Name))),
+        new(FeatureLevel.Fifth, "set-aside in the events of a row of [CM_ALERTS]", d =>
+            d.Alerts.Any(row => row.Events.Contains(IncidentKind.SetAside.Word()))
+        ),
+        .. KindLayout
+            .All.Where(k => k.Level > FeatureLevel.First)
+            .Select(k => new Feature(k.Level, $"[{k.Section}]", d => d.Resources.Any(r => r.Id.Kind == k.Kind))),
+        .. ServerSection.All.Select(s => new Feature(s.Level, $"[{s.Name}]", d =>
+            d.ServerLines.Any(line => line.Section == s.Name)
+        )),
         .. Keys(KeyTable.Server, ClusterKeys.All, d => [d]),
         .. Keys(KeyTable.Node, NodeKeys.All, d => d.Nodes),
         .. Keys(KeyTable.Options, OptionKeys.All, d => d.Resources),
@@ -81,9 +89,19 @@ public static class FeatureTable
     ];
 
     /// <summary>Features that the configuration needs and a cluster of that level lacks.</summary>
-    public static ImmutableArray<Feature> Missing(ImmutableArray<Feature> table, ClusterDefinition definition, int level) =>
-        [.. table.Where(f => f.Level > level && f.IsUsedBy?.Invoke(definition) == true)];
+    public static ImmutableArray<Feature> Missing(
+        ImmutableArray<Feature> table,
+        ClusterDefinition definition,
+        int level
+    ) => [.. table.Where(f => f.Level > level && f.IsUsedBy?.Invoke(definition) == true)];
 
-    private static IEnumerable<Feature> Keys<TOwner>(KeyTable section, ImmutableArray<ConfigKey<TOwner>> keys, Func<ClusterDefinition, IEnumerable<TOwner>> owners) =>
-        keys.Where(k => k.Level > FeatureLevel.First).Select(k => new Feature(k.Level, $"{k.Name} in {section.Name}", d => owners(d).Any(o => !k.Write(o).IsEmpty)));
+    private static IEnumerable<Feature> Keys<TOwner>(
+        KeyTable section,
+        ImmutableArray<ConfigKey<TOwner>> keys,
+        Func<ClusterDefinition, IEnumerable<TOwner>> owners
+    ) =>
+        keys.Where(k => k.Level > FeatureLevel.First)
+            .Select(k => new Feature(k.Level, $"{k.Name} in {section.Name}", d =>
+                owners(d).Any(o => !k.Write(o).IsEmpty)
+            ));
 }

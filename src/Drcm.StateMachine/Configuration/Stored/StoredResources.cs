@@ -13,10 +13,12 @@ internal sealed class StoredResources
     {
         if (section.Name == "CM_OPTIONS")
         {
-            foreach (var line in section.Lines) AddOptions(line, line.Values());
+            foreach (var line in section.Lines)
+                AddOptions(line, line.Values());
             return true;
         }
-        if (KindLayout.All.FirstOrDefault(k => k.Section == section.Name) is not { } kind) return false;
+        if (KindLayout.All.FirstOrDefault(k => k.Section == section.Name) is not { } kind)
+            return false;
         foreach (var line in section.Lines)
         {
             var values = line.Values();
@@ -29,14 +31,18 @@ internal sealed class StoredResources
 
     private void AddOptions(StoredLine line, string[] values)
     {
-        if (!ResourceId.TryParse(values[0], out var id)) throw line.Unknown($"unknown resource {values[0]}");
-        if (!_options.TryAdd(id, StoredPairs.Of(line, values.Skip(1)))) throw line.Damaged($"{id} is given twice");
+        if (!ResourceId.TryParse(values[0], out var id))
+            throw line.Unknown($"unknown resource {values[0]}");
+        if (!_options.TryAdd(id, StoredPairs.Of(line, values.Skip(1))))
+            throw line.Damaged($"{id} is given twice");
     }
 
     private ResourceDefinition Resource(ResourceId id, StoredLine line, string[] values)
     {
-        if (!_options.Remove(id, out var options)) throw line.Damaged($"{id} has no options");
-        var row = KindLayout.Of(id.Kind).OfRow(id, [.. values]) ?? throw line.Unknown($"a row of {values.Length} values for {id}");
+        if (!_options.Remove(id, out var options))
+            throw line.Damaged($"{id} has no options");
+        var row = KindLayout.Of(id.Kind).OfRow(id, [.. values])
+            ?? throw line.Unknown($"a row of {values.Length} values for {id}");
         return OptionKeys.All.ReadStored(options, row);
     }
 }

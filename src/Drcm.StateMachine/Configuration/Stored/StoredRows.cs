@@ -7,27 +7,43 @@ internal static class StoredRows
 {
     public static GroupDefinition Group(StoredLine line)
     {
-        if (line.Values() is not [var nickname, .. var members]) throw line.Damaged("a row is too short");
-        return new GroupDefinition(nickname, [.. members.Select(m => ResourceId.TryParse(m, out var id) ? id : throw line.Unknown($"unknown resource {m}"))]);
+        if (line.Values() is not [var nickname, .. var members])
+            throw line.Damaged("a row is too short");
+        return new GroupDefinition(
+            nickname,
+            [
+                .. members.Select(m =>
+                    ResourceId.TryParse(m, out var id) ? id : throw line.Unknown($"unknown resource {m}")
+                ),
+            ]
+        );
     }
 
     public static CheckDefinition Check(StoredLine line)
     {
-        if (line.Values() is not [var nickname, var target, .. var rest]) throw line.Damaged("a row is too short");
-        return CheckKeys.All.ReadStored(StoredPairs.Of(line, rest), new CheckDefinition { Nickname = nickname, Target = target });
+        if (line.Values() is not [var nickname, var target, .. var rest])
+            throw line.Damaged("a row is too short");
+        return CheckKeys.All.ReadStored(
+            StoredPairs.Of(line, rest),
+            new CheckDefinition { Nickname = nickname, Target = target }
+        );
     }
 
-    public static ServerLine OfServer(string section, StoredLine line) => line.Values() is [var database, var text]
-        ? new ServerLine(section, database, text)
-        : throw line.Damaged("a row has not two values");
+    public static ServerLine OfServer(string section, StoredLine line) =>
+        line.Values() is [var database, var text]
+            ? new ServerLine(section, database, text)
+            : throw line.Damaged("a row has not two values");
 
     public static ReplicationDefinition Replication(StoredLine line)
     {
-        if (line.Values() is not [var name, var resource, var directory, var mode, .. var rest]) throw line.Damaged("a row is too short");
+        if (line.Values() is not [var name, var resource, var directory, var mode, .. var rest])
+            throw line.Damaged("a row is too short");
         var row = new ReplicationDefinition
         {
             Name = name,
-            Follows = ResourceId.TryParse(resource, out var follows) ? follows : throw line.Unknown($"unknown resource {resource}"),
+            Follows = ResourceId.TryParse(resource, out var follows)
+                ? follows
+                : throw line.Unknown($"unknown resource {resource}"),
             Directory = directory,
             Mode = mode switch
             {

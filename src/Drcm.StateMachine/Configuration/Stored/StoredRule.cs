@@ -10,7 +10,8 @@ internal static class StoredRule
 
     private const string Second = $"{Key} = 2\n";
 
-    public static UseRule Take(StoredPairs server) => server.Has(Key) ? server.Word(Key, ("2", UseRule.Second)) : UseRule.First;
+    public static UseRule Take(StoredPairs server) =>
+        server.Has(Key) ? server.Word(Key, ("2", UseRule.Second)) : UseRule.First;
 
     /// <summary>The same text under another rule.</summary>
     public static string With(string text, UseRule rule)

@@ -47,15 +47,23 @@ public static class StoredText
                     serverLines.AddRange(section.Lines.Select(line => StoredRows.OfServer(name, line)));
                     break;
                 default:
-                    if (!resources.Take(section)) throw section.Header.Unknown($"unknown section {section.Name}");
+                    if (!resources.Take(section))
+                        throw section.Header.Unknown($"unknown section {section.Name}");
                     break;
             }
         }
-        if (server is null || nodes.Count == 0) throw new StoredTextException(1, "a cluster without [CM_SERVER] or [CM_NODE]");
+        if (server is null || nodes.Count == 0)
+            throw new StoredTextException(1, "a cluster without [CM_SERVER] or [CM_NODE]");
         var rule = StoredRule.Take(server);
         return ClusterKeys.All.ReadStored(server, ClusterKeys.Blank) with
         {
-            UseRule = rule, Nodes = nodes.ToImmutable(), Resources = resources.Read(), Groups = groups, Checks = checks, Replications = replications, Alerts = alerts,
+            UseRule = rule,
+            Nodes = nodes.ToImmutable(),
+            Resources = resources.Read(),
+            Groups = groups,
+            Checks = checks,
+            Replications = replications,
+            Alerts = alerts,
             ServerLines = serverLines.ToImmutable(),
         };
     }
@@ -66,7 +74,8 @@ public static class StoredText
     {
         ArgumentNullException.ThrowIfNull(text);
         var resources = new StoredResources();
-        foreach (var section in StoredSection.Cut(text)) resources.Take(section);
+        foreach (var section in StoredSection.Cut(text))
+            resources.Take(section);
         return resources.Read() is [var only] ? only : throw new StoredTextException(1, "not one resource");
     }
 }

@@ -13,14 +13,16 @@ public static class CmEncoding
     {
         using var reader = new StreamReader(new MemoryStream(file));
         var text = reader.ReadToEnd();
-        if (reader.CurrentEncoding is not UTF8Encoding || Utf8.IsValid(file)) return text;
+        if (reader.CurrentEncoding is not UTF8Encoding || Utf8.IsValid(file))
+            return text;
         var result = new StringBuilder();
         var bytes = file.AsSpan().SplitAny("\r\n"u8);
         foreach (var line in text.AsSpan().SplitAny('\r', '\n'))
         {
             bytes.MoveNext();
             result.Append(WithComment(text[line], file.AsSpan(bytes.Current)));
-            if (line.End.Value < text.Length) result.Append(text[line.End]);
+            if (line.End.Value < text.Length)
+                result.Append(text[line.End]);
         }
         return result.ToString();
     }
@@ -28,7 +30,8 @@ public static class CmEncoding
     private static string WithComment(string line, ReadOnlySpan<byte> bytes)
     {
         var start = CmLexer.CommentStart(line);
-        if (start == line.Length) return line;
+        if (start == line.Length)
+            return line;
         // Positions differ between text and bytes, but both have the same number of # before the comment's own.
         for (var marks = line.AsSpan(0, start).Count('#'); marks >= 0; marks--)
             bytes = bytes[(bytes.IndexOf((byte)'#') + 1)..];

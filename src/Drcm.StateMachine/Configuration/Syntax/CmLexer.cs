@@ -12,7 +12,11 @@ internal sealed class CmLexer(DiagnosticBag bag)
     {
         if (text.Length > CmLimits.TextLengthMax)
         {
-            bag.Fatal(default, $"the file has more than {CmLimits.TextLengthMax} characters", "give the path of a cm.cfg");
+            bag.Fatal(
+                default,
+                $"the file has more than {CmLimits.TextLengthMax} characters",
+                "give the path of a cm.cfg"
+            );
             return [];
         }
         text = LineEnds.Plain(text);
@@ -21,7 +25,8 @@ internal sealed class CmLexer(DiagnosticBag bag)
         {
             number++;
             var line = text[range];
-            if (number == 1) line = line.TrimStart('\uFEFF');
+            if (number == 1)
+                line = line.TrimStart('\uFEFF');
             Line(line, number);
         }
         Close();
@@ -32,16 +37,24 @@ internal sealed class CmLexer(DiagnosticBag bag)
     {
         if (line.Length > CmLimits.LineLengthMax)
         {
-            bag.Error(new SourcePosition(number, 1), $"the line has more than {CmLimits.LineLengthMax} characters",
-                "split it up; it is ignored");
+            bag.Error(
+                new SourcePosition(number, 1),
+                $"the line has more than {CmLimits.LineLengthMax} characters",
+                "split it up; it is ignored"
+            );
             return;
         }
         var comment = CommentStart(line);
         if (comment > 0 && comment < line.Length && !char.IsWhiteSpace(line[comment - 1]))
-            bag.Warn(new SourcePosition(number, comment + 1), "the rest of the line is a comment, though no blank stands before its #", "write \\# if it belongs to the value, else put a blank before it");
+            bag.Warn(
+                new SourcePosition(number, comment + 1),
+                "the rest of the line is a comment, though no blank stands before its #",
+                "write \\# if it belongs to the value, else put a blank before it"
+            );
         var content = line[..comment].TrimEnd();
         var start = content.Length - content.TrimStart().Length;
-        if (start == content.Length) return;
+        if (start == content.Length)
+            return;
         var at = new SourcePosition(number, start + 1);
         var body = content[start..];
         LookAlikes.Report(body, at, bag);
@@ -65,8 +78,14 @@ internal sealed class CmLexer(DiagnosticBag bag)
         }
         else if (close != body.Length - 1)
         {
-            bag.Warn(at with { Column = at.Column + close + 1 }, "text after a section header is ignored",
-                "put it on a line of its own");
+            bag.Warn(
+                at with
+                {
+                    Column = at.Column + close + 1,
+                },
+                "text after a section header is ignored",
+                "put it on a line of its own"
+            );
         }
         Close();
         _open = new CmToken(body[1..close].Trim(), at);
@@ -74,13 +93,15 @@ internal sealed class CmLexer(DiagnosticBag bag)
 
     private void Close()
     {
-        if (_open is { } name) _sections.Add(new CmSection(name, _lines.ToImmutable()));
+        if (_open is { } name)
+            _sections.Add(new CmSection(name, _lines.ToImmutable()));
         _lines.Clear();
     }
 
     private void Orphan(SourcePosition at)
     {
-        if (_warnedOrphan) return;
+        if (_warnedOrphan)
+            return;
         _warnedOrphan = true;
         bag.Error(at, "text before the first section is ignored", "begin with [CM_SERVER]");
     }
@@ -98,7 +119,8 @@ internal sealed class CmLexer(DiagnosticBag bag)
                 continue;
             }
             var c = line[i];
-            if (c == '#' && (i == 0 || line[i - 1] != '\\')) return i;
+            if (c == '#' && (i == 0 || line[i - 1] != '\\'))
+                return i;
             isStart = c == ',' || (c == '=' && isKey) || (isStart && char.IsWhiteSpace(c));
             isKey &= c is not (',' or '=');
         }

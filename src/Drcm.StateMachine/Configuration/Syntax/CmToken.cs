@@ -8,7 +8,17 @@ public readonly record struct CmLine(string Raw, SourcePosition At)
 {
     /// <summary>The line split at its first <c>=</c>; null if it has none.</summary>
     public (CmToken Key, CmToken Value)? KeyAndValue() =>
-        KeyAndText() is var (key, value) ? (key, QuotedValue.End(value.Text, 0) == value.Text.Length ? value with { Text = QuotedValue.Remove(value.Text) } : value) : null;
+        KeyAndText() is var (key, value)
+            ? (
+                key,
+                QuotedValue.End(value.Text, 0) == value.Text.Length
+                    ? value with
+                    {
+                        Text = QuotedValue.Remove(value.Text),
+                    }
+                    : value
+            )
+            : null;
 
     /// <summary>Like <see cref="KeyAndValue"/>, for one value of a row. There, quotes are around all of <c>key=value</c>, and other quotes belong to the
     /// text.</summary>
@@ -22,15 +32,18 @@ public readonly record struct CmLine(string Raw, SourcePosition At)
     public ImmutableArray<CmToken> Values(int from = 0)
     {
         var values = ImmutableArray.CreateBuilder<CmToken>();
-        for (var start = from; start <= Raw.Length;)
+        for (var start = from; start <= Raw.Length; )
         {
-            while (start < Raw.Length && char.IsWhiteSpace(Raw[start])) start++;
+            while (start < Raw.Length && char.IsWhiteSpace(Raw[start]))
+                start++;
             var quoted = QuotedValue.End(Raw, start);
             var comma = Raw.IndexOf(',', Math.Max(start, quoted));
             var end = comma < 0 ? Raw.Length : comma;
             var token = Cut(start, end);
-            if (quoted >= 0) values.Add(token with { Text = QuotedValue.Remove(token.Text) });
-            else if (token.Text.Length > 0) values.Add(token);
+            if (quoted >= 0)
+                values.Add(token with { Text = QuotedValue.Remove(token.Text) });
+            else if (token.Text.Length > 0)
+                values.Add(token);
             start = end + 1;
         }
         return values.ToImmutable();
@@ -41,7 +54,8 @@ public readonly record struct CmLine(string Raw, SourcePosition At)
     public ImmutableArray<CmToken> ListValues()
     {
         var values = Values(Raw.IndexOf('=', StringComparison.Ordinal) + 1);
-        if (values is [var list] && list.Text.Contains(',', StringComparison.Ordinal)) values = new CmLine(list.Text, list.At with { Column = list.At.Column + 1 }).Values();
+        if (values is [var list] && list.Text.Contains(',', StringComparison.Ordinal))
+            values = new CmLine(list.Text, list.At with { Column = list.At.Column + 1 }).Values();
         return values.RemoveAll(v => v.Text.Length == 0);
     }
 
@@ -49,7 +63,8 @@ public readonly record struct CmLine(string Raw, SourcePosition At)
     public (CmToken First, CmToken Text)? FirstAndRest()
     {
         var comma = Raw.IndexOf(',', StringComparison.Ordinal);
-        if (comma < 0) return null;
+        if (comma < 0)
+            return null;
         var rest = Cut(comma + 1, Raw.Length);
         var isQuoted = QuotedValue.End(rest.Text, 0) == rest.Text.Length;
         return (Cut(0, comma), isQuoted ? rest with { Text = QuotedValue.Remove(rest.Text).Trim() } : rest);
@@ -57,8 +72,10 @@ public readonly record struct CmLine(string Raw, SourcePosition At)
 
     private CmToken Cut(int start, int end)
     {
-        while (start < end && char.IsWhiteSpace(Raw[start])) start++;
-        while (end > start && char.IsWhiteSpace(Raw[end - 1])) end--;
+        while (start < end && char.IsWhiteSpace(Raw[start]))
+            start++;
+        while (end > start && char.IsWhiteSpace(Raw[end - 1]))
+            end--;
         var text = Raw[start..end].Replace("\\#", "#", StringComparison.Ordinal);
         return new CmToken(text, At with { Column = At.Column + start });
     }

@@ -33,14 +33,14 @@ public sealed record Diagnostic(Severity Severity, int Line, int Column, string 
     public static IEnumerable<Diagnostic> InOrder(IEnumerable<Diagnostic> findings) =>
         findings.OrderBy(d => !d.IsUnknownName).ThenBy(d => d.Line).ThenBy(d => d.Column);
 
-    public static Diagnostic Error(SourcePosition at, string what, string remedy) => new(Severity.Error, at.Line, at.Column, what, remedy);
+    public static Diagnostic Error(SourcePosition at, string what, string remedy) =>
+        new(Severity.Error, at.Line, at.Column, what, remedy);
 
-    public static Diagnostic Warning(SourcePosition at, string what, string remedy) => new(Severity.Warning, at.Line, at.Column, what, remedy);
+    public static Diagnostic Warning(SourcePosition at, string what, string remedy) =>
+        new(Severity.Warning, at.Line, at.Column, what, remedy);
 
     public string Render(string file) =>
-        Line == 0
-            ? $"{file}: {Word}: {What}; {Remedy}"
-            : $"{file}:{Line}:{Column}: {Word}: {What}; {Remedy}";
+        Line == 0 ? $"{file}: {Word}: {What}; {Remedy}" : $"{file}:{Line}:{Column}: {Word}: {What}; {Remedy}";
 
     /// <summary>A text as messages show it. Secrets are hidden, and long texts are cut.</summary>
     public static string Shown(string text)
@@ -66,7 +66,8 @@ public sealed class SourceMap
     internal SourceMap(IEnumerable<KeyValuePair<string, SourcePosition>> positions)
     {
         var builder = ImmutableSortedDictionary.CreateBuilder<string, SourcePosition>(StringComparer.Ordinal);
-        foreach (var (path, at) in positions) builder[path] = at;
+        foreach (var (path, at) in positions)
+            builder[path] = at;
         _positions = builder.ToImmutable();
     }
 

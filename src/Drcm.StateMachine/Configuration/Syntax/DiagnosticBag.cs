@@ -25,8 +25,17 @@ internal sealed class DiagnosticBag
         var ordered = Diagnostic.InOrder(_findings);
         return _dropped == 0
             ? [.. ordered]
-            : [.. ordered, new Diagnostic(Severity.Error, 0, 0, $"{_dropped} more findings are not shown",
-                "correct those above first")];
+            :
+            [
+                .. ordered,
+                new Diagnostic(
+                    Severity.Error,
+                    0,
+                    0,
+                    $"{_dropped} more findings are not shown",
+                    "correct those above first"
+                ),
+            ];
     }
 
     public void Add(Diagnostic finding)

@@ -15,18 +15,22 @@ internal static class DurationText
     public static bool TryMilliseconds(string text, out TimeSpan span) =>
         TryParse(text, TimeSpan.TicksPerMillisecond, out span);
 
-    private static string Render(TimeSpan span, long unit) => span.Ticks % unit == 0
-        ? (span.Ticks / unit).ToString(CultureInfo.InvariantCulture)
-        : ((decimal)span.Ticks / unit).ToString("0.#######", CultureInfo.InvariantCulture);
+    private static string Render(TimeSpan span, long unit) =>
+        span.Ticks % unit == 0
+            ? (span.Ticks / unit).ToString(CultureInfo.InvariantCulture)
+            : ((decimal)span.Ticks / unit).ToString("0.#######", CultureInfo.InvariantCulture);
 
     private static bool TryParse(string text, long unit, out TimeSpan span)
     {
         span = default;
         const NumberStyles styles = NumberStyles.AllowDecimalPoint | NumberStyles.AllowLeadingSign;
-        if (!decimal.TryParse(text, styles, CultureInfo.InvariantCulture, out var value)) return false;
-        if (value > TicksMax / unit || value < -TicksMax / unit) return false;
+        if (!decimal.TryParse(text, styles, CultureInfo.InvariantCulture, out var value))
+            return false;
+        if (value > TicksMax / unit || value < -TicksMax / unit)
+            return false;
         var ticks = value * unit;
-        if (ticks != decimal.Truncate(ticks)) return false;
+        if (ticks != decimal.Truncate(ticks))
+            return false;
         span = new TimeSpan((long)ticks);
         return true;
     }

@@ -57,7 +57,8 @@ public readonly record struct HostFault(HostFaultKind Kind, string Subject = "")
     private const int SubjectCharsMax = 200;
 
     /// <summary>It may be intended, or has a finding of its own: the status names it, but there is no alert.</summary>
-    public bool IsRemark => Kind is HostFaultKind.File or HostFaultKind.Edit or HostFaultKind.Unwritten or HostFaultKind.Unsteady;
+    public bool IsRemark =>
+        Kind is HostFaultKind.File or HostFaultKind.Edit or HostFaultKind.Unwritten or HostFaultKind.Unsteady;
 
     /// <param name="check">As <c>check:haproxy</c>.</param>
     public static string OfUnsteady(string check) => new HostFault(HostFaultKind.Unsteady, check).ToString();
@@ -68,7 +69,8 @@ public readonly record struct HostFault(HostFaultKind Kind, string Subject = "")
         var parts = what.Split(':', 2);
         foreach (var kind in Enum.GetValues<HostFaultKind>())
         {
-            if (parts[0] == WordOf(kind)) return new HostFault(kind, parts is [_, var subject] ? subject : "");
+            if (parts[0] == WordOf(kind))
+                return new HostFault(kind, parts is [_, var subject] ? subject : "");
         }
         return null;
     }
@@ -77,40 +79,43 @@ public readonly record struct HostFault(HostFaultKind Kind, string Subject = "")
         Subject.Length == 0 ? WordOf(Kind) : $"{WordOf(Kind)}:{Words.Clip(Subject, SubjectCharsMax)}";
 
     /// <summary>A clause. The reason follows it.</summary>
-    public string Title(string node) => Kind switch
-    {
-        HostFaultKind.Clock => $"the clock of {node} differs",
-        HostFaultKind.Tcp => $"{node} cannot connect to {Subject}",
-        HostFaultKind.Udp => $"datagrams of {node} do not reach {Subject}",
-        HostFaultKind.Mtu => $"large packets of {node} do not reach {Subject}",
-        HostFaultKind.Address => $"another machine has {Subject}, the keep_alive_ip of {node}",
-        HostFaultKind.Secret => $"{node} exposes a secret",
-        HostFaultKind.Room => $"{node} runs out of room",
-        HostFaultKind.File => $"{Subject} differs between the nodes",
-        HostFaultKind.Edit => $"the cm.cfg of {node} has changes that are not in force",
-        HostFaultKind.Unwritten => $"{node} cannot write its cm.cfg",
-        HostFaultKind.Hostname or HostFaultKind.Directory => $"drcm would not start again on {node}",
-        HostFaultKind.Unsteady => $"{Subject} fails again and again on {node}",
-        HostFaultKind.Push => $"{node} cannot replicate {Subject}, so a failover would serve old files",
-    };
+    public string Title(string node) =>
+        Kind switch
+        {
+            HostFaultKind.Clock => $"the clock of {node} differs",
+            HostFaultKind.Tcp => $"{node} cannot connect to {Subject}",
+            HostFaultKind.Udp => $"datagrams of {node} do not reach {Subject}",
+            HostFaultKind.Mtu => $"large packets of {node} do not reach {Subject}",
+            HostFaultKind.Address => $"another machine has {Subject}, the keep_alive_ip of {node}",
+            HostFaultKind.Secret => $"{node} exposes a secret",
+            HostFaultKind.Room => $"{node} runs out of room",
+            HostFaultKind.File => $"{Subject} differs between the nodes",
+            HostFaultKind.Edit => $"the cm.cfg of {node} has changes that are not in force",
+            HostFaultKind.Unwritten => $"{node} cannot write its cm.cfg",
+            HostFaultKind.Hostname or HostFaultKind.Directory => $"drcm would not start again on {node}",
+            HostFaultKind.Unsteady => $"{Subject} fails again and again on {node}",
+            HostFaultKind.Push => $"{node} cannot replicate {Subject}, so a failover would serve old files",
+        };
 
     /// <summary>A clause.</summary>
-    public string Remedy(string node) => Kind switch
-    {
-        HostFaultKind.Clock => "let all nodes follow a time server, for example with timedatectl set-ntp true",
-        HostFaultKind.Tcp or HostFaultKind.Udp => $"open that port for {node} in the firewalls on the way to {Subject}",
-        HostFaultKind.Mtu => "give both hosts the same MTU (ip link), and the switches between them at least that",
-        HostFaultKind.Address => "give that machine another address; the switch knows the port of its MAC address",
-        HostFaultKind.Secret => $"run chmod o-rw {ShellWords.Quoted(Subject)} there",
-        HostFaultKind.Room => "free space on that disk",
-        HostFaultKind.File => "if that is not intended, copy the right one to the other nodes",
-        HostFaultKind.Edit => "drcm config diff there shows all of them",
-        HostFaultKind.Unwritten => "make it writable, and drcm writes it. Do not apply that old file",
-        HostFaultKind.Hostname => $"correct the hostname of {node} in cm.cfg",
-        HostFaultKind.Directory => $"correct {Subject} in cm.cfg, or make that directory on {node}",
-        HostFaultKind.Unsteady => "drcm events tail --type node.unfit has the reasons",
-        HostFaultKind.Push => $"drcm sync status on {node} has the whole reason",
-    };
+    public string Remedy(string node) =>
+        Kind switch
+        {
+            HostFaultKind.Clock => "let all nodes follow a time server, for example with timedatectl set-ntp true",
+            HostFaultKind.Tcp or HostFaultKind.Udp =>
+                $"open that port for {node} in the firewalls on the way to {Subject}",
+            HostFaultKind.Mtu => "give both hosts the same MTU (ip link), and the switches between them at least that",
+            HostFaultKind.Address => "give that machine another address; the switch knows the port of its MAC address",
+            HostFaultKind.Secret => $"run chmod o-rw {ShellWords.Quoted(Subject)} there",
+            HostFaultKind.Room => "free space on that disk",
+            HostFaultKind.File => "if that is not intended, copy the right one to the other nodes",
+            HostFaultKind.Edit => "drcm config diff there shows all of them",
+            HostFaultKind.Unwritten => "make it writable, and drcm writes it. Do not apply that old file",
+            HostFaultKind.Hostname => $"correct the hostname of {node} in cm.cfg",
+            HostFaultKind.Directory => $"correct {Subject} in cm.cfg, or make that directory on {node}",
+            HostFaultKind.Unsteady => "drcm events tail --type node.unfit has the reasons",
+            HostFaultKind.Push => $"drcm sync status on {node} has the whole reason",
+        };
 
     private static string WordOf(HostFaultKind kind) => kind.ToString().ToLowerInvariant();
 }

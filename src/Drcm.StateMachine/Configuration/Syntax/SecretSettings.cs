@@ -17,20 +17,29 @@ public static partial class SecretSettings
     private const string Begin = """(^[\s#+-]*([\w.-]+\s*,\s*"?)?|[a-z]:\S+: | -> )""";
 
     /// <exception cref="RegexMatchTimeoutException">The line is too difficult.</exception>
-    public static IEnumerable<Range> In(string line) => !line.Contains('=') ? []
-        : Command().Matches(line).Concat(Custom().Matches(line)).Select(match => match.Groups["secret"])
-            .Select(secret => secret.Index..(secret.Index + secret.Length));
+    public static IEnumerable<Range> In(string line) =>
+        !line.Contains('=')
+            ? []
+            : Command()
+                .Matches(line)
+                .Concat(Custom().Matches(line))
+                .Select(match => match.Groups["secret"])
+                .Select(secret => secret.Index..(secret.Index + secret.Length));
 
     /// <summary>The arguments of <c>ssl_passphrase_command</c>. Its program stays visible.</summary>
     [GeneratedRegex(
         $@"passphrase_command(?>\s*=\s*\S+\s+)(?![-+~] |-> |#|{Places}({End}|'?\s+#))(?<secret>.+?)(?={End})",
-        Options, matchTimeoutMilliseconds: 5000)]
+        Options,
+        matchTimeoutMilliseconds: 5000
+    )]
     private static partial Regex Command();
 
     /// <summary>A setting of an extension or an application, such as <c>app.jwt_secret</c>.</summary>
     [GeneratedRegex(
         $@"({SecretPlaces.Passwords}|key(?=\s*=))s?(?![a-z])(?<={Begin}\w+\.[\w.]*)[\w.]*(?<!file|path|dir)"
-        + $@"(?>\s*=\s*'?)(?!(\d+|on|off|true|false)?({End}|'?\s+#))(?<secret>.+?)(?={End})",
-        Options, matchTimeoutMilliseconds: 5000)]
+            + $@"(?>\s*=\s*'?)(?!(\d+|on|off|true|false)?({End}|'?\s+#))(?<secret>.+?)(?={End})",
+        Options,
+        matchTimeoutMilliseconds: 5000
+    )]
     private static partial Regex Custom();
 }

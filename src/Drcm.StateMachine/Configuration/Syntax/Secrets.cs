@@ -36,7 +36,10 @@ public sealed class Secrets
     {
         try
         {
-            string[] values = [.. SecretPlaces.In(command).Select(r => command[r]).Where(v => v is not ("true" or "false" or "none"))];
+            string[] values =
+            [
+                .. SecretPlaces.In(command).Select(r => command[r]).Where(v => v is not ("true" or "false" or "none")),
+            ];
             return values.Length == 0 ? ByName : new Secrets(values);
         }
         catch (RegexMatchTimeoutException)
@@ -54,16 +57,18 @@ public sealed class Secrets
     public string Hide(string text) =>
         text.Contains('\n') ? string.Join('\n', text.Split('\n').Select(HideInLine)) : HideInLine(text);
 
-    private static IEnumerable<string> Pieces(string secret) => secret.Length <= PieceChars
-        ? [secret]
-        : Enumerable.Range(0, secret.Length - PieceChars + 1).Select(start => secret.Substring(start, PieceChars));
+    private static IEnumerable<string> Pieces(string secret) =>
+        secret.Length <= PieceChars
+            ? [secret]
+            : Enumerable.Range(0, secret.Length - PieceChars + 1).Select(start => secret.Substring(start, PieceChars));
 
     private string HideInLine(string line)
     {
         try
         {
             var found = Known(line).Concat(SecretPlaces.In(line)).Where(r => r.End.Value > r.Start.Value).ToList();
-            if (found.Count == 0) return line;
+            if (found.Count == 0)
+                return line;
             var (shown, end) = (new StringBuilder(), -1);
             foreach (var range in found.OrderBy(r => r.Start.Value))
             {
@@ -81,12 +86,14 @@ public sealed class Secrets
 
     private IEnumerable<Range> Known(string line)
     {
-        if (_pieces.Set.Count == 0) yield break;
+        if (_pieces.Set.Count == 0)
+            yield break;
         for (var at = 0; line.AsSpan(at).IndexOfAny(_search) is >= 0 and var found; at++)
         {
             at += found;
             var length = Math.Min(PieceChars, line.Length - at);
-            while (!_pieces.Contains(line.AsSpan(at, length))) length--;
+            while (!_pieces.Contains(line.AsSpan(at, length)))
+                length--;
             yield return at..(at + length);
         }
     }

@@ -47,7 +47,8 @@ public static class ShellWords
                 isInWord = false;
             }
         }
-        if (isInWord) found.Add(word.ToString());
+        if (isInWord)
+            found.Add(word.ToString());
         words = found.ToImmutable();
         problem = "";
         return true;
@@ -57,7 +58,11 @@ public static class ShellWords
     public static string Quoted<T>(T value)
     {
         var text = $"{value}";
-        return text.Length > 0 && text.All(c => char.IsAsciiLetterOrDigit(c) || "@%_-+=:,./".Contains(c, StringComparison.Ordinal)) ? text : $"'{text.Replace("'", @"'\''", StringComparison.Ordinal)}'";
+        return
+            text.Length > 0
+            && text.All(c => char.IsAsciiLetterOrDigit(c) || "@%_-+=:,./".Contains(c, StringComparison.Ordinal))
+            ? text
+            : $"'{text.Replace("'", @"'\''", StringComparison.Ordinal)}'";
     }
 
     /// <summary>Index of the closing quote, or -1.</summary>
@@ -66,8 +71,10 @@ public static class ShellWords
         var quote = text[open];
         for (var i = open + 1; i < text.Length; i++)
         {
-            if (text[i] == quote) return i;
-            if (quote == '"' && text[i] == '\\' && i + 1 < text.Length && text[i + 1] is '"' or '\\') i++;
+            if (text[i] == quote)
+                return i;
+            if (quote == '"' && text[i] == '\\' && i + 1 < text.Length && text[i + 1] is '"' or '\\')
+                i++;
             word.Append(text[i]);
         }
         return -1;

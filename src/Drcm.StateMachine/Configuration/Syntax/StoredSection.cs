@@ -12,16 +12,24 @@ internal readonly record struct StoredLine(int Number, string Text, bool HasQuot
     /// <summary>The values of this line, or of a list in it.</summary>
     public string[] Split(string text)
     {
-        if (!HasQuotes) return text.Split(Comma);
+        if (!HasQuotes)
+            return text.Split(Comma);
         var values = new List<string>();
         for (var start = 0; ; start += Comma.Length)
         {
             var isQuoted = start < text.Length && text[start] == '"';
             var end = isQuoted ? AfterQuotes(text, start) : text.IndexOf(Comma, start, StringComparison.Ordinal);
-            if (end < 0) end = text.Length;
-            values.Add(isQuoted ? text[(start + 1)..(end - 1)].Replace("\"\"", "\"", StringComparison.Ordinal) : text[start..end]);
-            if (end == text.Length) return [.. values];
-            if (!text.AsSpan(end).StartsWith(Comma)) throw Damaged("text after a quoted value");
+            if (end < 0)
+                end = text.Length;
+            values.Add(
+                isQuoted
+                    ? text[(start + 1)..(end - 1)].Replace("\"\"", "\"", StringComparison.Ordinal)
+                    : text[start..end]
+            );
+            if (end == text.Length)
+                return [.. values];
+            if (!text.AsSpan(end).StartsWith(Comma))
+                throw Damaged("text after a quoted value");
             start = end;
         }
     }
@@ -30,8 +38,10 @@ internal readonly record struct StoredLine(int Number, string Text, bool HasQuot
     {
         for (var i = start + 1; i < text.Length; i++)
         {
-            if (text[i] != '"') continue;
-            if (i + 1 == text.Length || text[i + 1] != '"') return i + 1;
+            if (text[i] != '"')
+                continue;
+            if (i + 1 == text.Length || text[i + 1] != '"')
+                return i + 1;
             i++;
         }
         throw Damaged("a quoted value without its end");
@@ -64,22 +74,27 @@ internal sealed record StoredSection(string Name, StoredLine Header, ImmutableAr
         {
             number++;
             var line = new StoredLine(number, text[range].Replace("\\#", "#", StringComparison.Ordinal), hasQuotes);
-            if (line.Text.Length == 0 || (hasQuotes && number == 2)) continue;
+            if (line.Text.Length == 0 || (hasQuotes && number == 2))
+                continue;
             if (line.Text[0] == '[')
             {
                 Close();
                 header = line;
             }
-            else if (header is null) throw line.Damaged("text before the first section");
-            else lines.Add(line);
+            else if (header is null)
+                throw line.Damaged("text before the first section");
+            else
+                lines.Add(line);
         }
         Close();
         return sections.ToImmutable();
 
         void Close()
         {
-            if (header is not { } open) return;
-            if (open.Text[^1] != ']') throw open.Damaged("a section header without its end");
+            if (header is not { } open)
+                return;
+            if (open.Text[^1] != ']')
+                throw open.Damaged("a section header without its end");
             sections.Add(new StoredSection(open.Text[1..^1], open, lines.ToImmutable()));
             lines.Clear();
         }

@@ -23,7 +23,8 @@ internal static class BeginDatabaseCommand
         var list = ChooseList.First(row.Sync == SyncMode.Always);
         plan.EmitTold(
             new DatabasePromoted(command.Database, LogIndex.None, command.Node, command.Copy, from, list),
-            $"an operator began {NameOf(command.Database)} with the data of {command.Node}; the other nodes copy it");
+            $"an operator began {NameOf(command.Database)} with the data of {command.Node}; the other nodes copy it"
+        );
     }
 
     /// <summary>The node with the data has given up. When it reads this, it starts its server as before.</summary>
@@ -33,7 +34,8 @@ internal static class BeginDatabaseCommand
         var why = plan.State.Nodes.GetValueOrDefault(node)?.Unfit.GetValueOrDefault(database.FullName)?.Why;
         plan.Emit(
             new DatabaseWithdrawn(database.Name, database.Last.At),
-            $"{database.FullName} did not get a primary on {node}, so the nodes put everything back{(why is null ? "" : $": {why}")}");
+            $"{database.FullName} did not get a primary on {node}, so the nodes put everything back{(why is null ? "" : $": {why}")}"
+        );
     }
 
     /// <summary>Why a database without a record does not run.</summary>
@@ -46,20 +48,30 @@ internal static class BeginDatabaseCommand
     private static Refusal? WhyNot(Plan plan, BeginDatabase command)
     {
         var (state, name) = (plan.State, NameOf(command.Database));
-        if (state.Level < FeatureLevel.Third) return Upgrade.NeedsAll;
+        if (state.Level < FeatureLevel.Third)
+            return Upgrade.NeedsAll;
         if (state.Databases.GetValueOrDefault(command.Database) is { } begun)
-            return new Refusal(RefusalCode.Unchanged, $"{name} has begun already, and its newest primary is on {begun.Last.Node}");
+            return new Refusal(
+                RefusalCode.Unchanged,
+                $"{name} has begun already, and its newest primary is on {begun.Last.Node}"
+            );
         var topology = state.Definition is null ? null : Topology.Of(state.Definition);
         if (topology?.SlotsOf(name).Select(s => topology.Slots[s]).ToArray() is not { Length: > 0 } slots)
         {
             return new Refusal(
                 RefusalCode.NotFound,
                 $"{name} is not configured: add it to [{KindLayout.Of(name.Kind).Section}] and to the lists of its "
-                + "nodes, then run 'drcm config apply FILE'");
+                    + "nodes, then run 'drcm config apply FILE'"
+            );
         }
-        if (StopDatabase.WhyRefused(state, slots[0].Id) is { } stopped) return new Refusal(RefusalCode.NotYet, stopped);
-        return slots.Any(s => s.Lists(topology.Definition, command.Node)) ? null : new Refusal(
-            RefusalCode.CannotRun, $"{command.Node} is not listed for {name}: add it there in cm.cfg, then run 'drcm config apply FILE'");
+        if (StopDatabase.WhyRefused(state, slots[0].Id) is { } stopped)
+            return new Refusal(RefusalCode.NotYet, stopped);
+        return slots.Any(s => s.Lists(topology.Definition, command.Node))
+            ? null
+            : new Refusal(
+                RefusalCode.CannotRun,
+                $"{command.Node} is not listed for {name}: add it there in cm.cfg, then run 'drcm config apply FILE'"
+            );
     }
 
     private static ResourceId NameOf(string database) => ResourceKinds.Database(database);

@@ -12,15 +12,16 @@ namespace Drcm.StateMachine.Decisions.Databases;
 internal sealed class DatabasePrediction : ReplicaPrediction
 {
     /// <summary>The home node of each database has the data.</summary>
-    public override NodeReport WithFirstCopies(NodeReport report, ClusterDefinition definition) => report with
-    {
-        Databases =
-        [
-            .. from slot in DatabasesOn(definition, report.Node)
-               let end = slot.Id.Home == report.Node ? new WalEnd(1, 1) : default
-               select new ReplicaReport(slot.Id.Resource.Nickname, FirstCopyOn(report.Node), ReplicaRole.Standby, end),
-        ],
-    };
+    public override NodeReport WithFirstCopies(NodeReport report, ClusterDefinition definition) =>
+        report with
+        {
+            Databases =
+            [
+                .. from slot in DatabasesOn(definition, report.Node)
+                let end = slot.Id.Home == report.Node ? new WalEnd(1, 1) : default
+                select new ReplicaReport(slot.Id.Resource.Nickname, FirstCopyOn(report.Node), ReplicaRole.Standby, end),
+            ],
+        };
 
     public override IEnumerable<Command> FirstCommands(ClusterDefinition definition) =>
         from slot in Topology.Of(definition).Databases
@@ -31,28 +32,39 @@ internal sealed class DatabasePrediction : ReplicaPrediction
     /// <summary>The copies of databases that have begun.</summary>
     public override NodeReport WithKnownCopies(NodeReport report, ClusterState state)
     {
-        if (state.Databases.IsEmpty) return report;
+        if (state.Databases.IsEmpty)
+            return report;
         var begun = DatabasesOn(state.Definition!, report.Node)
-            .Select(slot => state.Databases.GetValueOrDefault(slot.Id.Resource.Nickname)).OfType<DatabaseState>();
+            .Select(slot => state.Databases.GetValueOrDefault(slot.Id.Resource.Nickname))
+            .OfType<DatabaseState>();
         return report with { Databases = [.. begun.Select(Known)] };
 
         // Other faults, such as those of settings, leave the server running.
         ReplicaReport Known(DatabaseState database) =>
             state.Nodes.GetValueOrDefault(report.Node)?.Unfit.GetValueOrDefault(database.FullName)?.FailsToStart == true
-                ? CopyOn(report.Node, database) with { Role = ReplicaRole.Down, FailsToStart = true }
+                ? CopyOn(report.Node, database) with
+                {
+                    Role = ReplicaRole.Down,
+                    FailsToStart = true,
+                }
                 : CopyOn(report.Node, database);
     }
 
     public override HeardReport Following(HeardReport heard, ClusterState state)
     {
         var report = heard.Report;
-        if (!heard.IsFresh || report.Databases.IsEmpty) return heard;
-        var copies = report.Databases.Select(copy => IsBroken(copy) ? copy
-            : PredictedReplica.AfterCatchingUp(copy, state.Databases.GetValueOrDefault(copy.Database), report.Node));
+        if (!heard.IsFresh || report.Databases.IsEmpty)
+            return heard;
+        var copies = report.Databases.Select(copy =>
+            IsBroken(copy)
+                ? copy
+                : PredictedReplica.AfterCatchingUp(copy, state.Databases.GetValueOrDefault(copy.Database), report.Node)
+        );
         return heard with { Report = report with { Databases = [.. copies] } };
 
         // A server that does not start follows no order.
-        bool IsBroken(ReplicaReport copy) => copy.Role == ReplicaRole.Down
+        bool IsBroken(ReplicaReport copy) =>
+            copy.Role == ReplicaRole.Down
             && report.Unfit.Any(unfit => unfit.What == $"{ResourceKinds.Database(copy.Database)}");
     }
 

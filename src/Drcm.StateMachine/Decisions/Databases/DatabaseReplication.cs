@@ -19,13 +19,26 @@ internal sealed class DatabaseReplication : Replication
     {
         switch (command)
         {
-            case BeginDatabase c: BeginDatabaseCommand.Run(plan, c); return true;
-            case AcceptRowLoss c: ReplicatedDatabases.Run(plan, c); return true;
-            case UseRestoredCopy c: ReplicatedDatabases.Run(plan, c); return true;
-            case UseUpgradedCopy c: UpgradeDatabase.Run(plan, c); return true;
-            case ReportStrayCopy c: ReplicatedDatabases.Run(plan, c); return true;
-            case ReportDeletion c: ReplicatedDatabases.Run(plan, c); return true;
-            default: return false;
+            case BeginDatabase c:
+                BeginDatabaseCommand.Run(plan, c);
+                return true;
+            case AcceptRowLoss c:
+                ReplicatedDatabases.Run(plan, c);
+                return true;
+            case UseRestoredCopy c:
+                ReplicatedDatabases.Run(plan, c);
+                return true;
+            case UseUpgradedCopy c:
+                UpgradeDatabase.Run(plan, c);
+                return true;
+            case ReportStrayCopy c:
+                ReplicatedDatabases.Run(plan, c);
+                return true;
+            case ReportDeletion c:
+                ReplicatedDatabases.Run(plan, c);
+                return true;
+            default:
+                return false;
         }
     }
 
@@ -48,7 +61,8 @@ internal sealed class DatabaseReplication : Replication
     public override bool IsStillUnfit(ClusterState state, NodeReport report, string what)
     {
         var database = state.Databases.Values.FirstOrDefault(d => what == DatabaseRemarks.Archive(d.Name));
-        if (database is null || database.Last.Node != report.Node) return false;
+        if (database is null || database.Last.Node != report.Node)
+            return false;
         var copy = report.Databases.FirstOrDefault(c => c.Database == database.Name);
         return copy is null || (copy.Archive is { GapBefore: > 0 } mark && mark.At == database.Last.At);
     }
@@ -56,7 +70,8 @@ internal sealed class DatabaseReplication : Replication
     public override string? WhyNotRestart(SlotId slot)
     {
         var id = slot.Resource;
-        if (!id.Kind.IsDatabase()) return null;
+        if (!id.Kind.IsDatabase())
+            return null;
         var restart = id.Kind.Command($"restart {ShellWords.Quoted(id.Nickname)} --all");
         return $"this would not restart {id.Kind.Server()}: run {restart}";
     }
@@ -64,7 +79,8 @@ internal sealed class DatabaseReplication : Replication
     public override string? NoteOnStop(ClusterState state, SlotId slot)
     {
         var id = slot.Resource;
-        if (!id.Kind.IsDatabase()) return null;
+        if (!id.Kind.IsDatabase())
+            return null;
         if (!state.Databases.ContainsKey(id.Nickname))
             return $"{id} has not begun, so drcm leaves {id.Kind.Server()} as it is";
         return Stops.EndsServers(state, id)

@@ -16,15 +16,19 @@ internal static class DatabaseRisks
             return new MoveRisks(null, []) { Impossible = WithoutReplicas(state, alone, node) };
         var moving = primaries.ToMove(unit, target).ToArray();
         ImmutableArray<string> changes = [.. OtherSettings(state, moving, target), .. SlotsLeft(primaries, moving)];
-        if (primaries.WithArchiveBehind(unit, target) is not { } behind) return new MoveRisks(null, changes);
-        var gap = $"a move of {behind.FullName} may leave a gap in its WAL archive, because over half of "
+        if (primaries.WithArchiveBehind(unit, target) is not { } behind)
+            return new MoveRisks(null, changes);
+        var gap =
+            $"a move of {behind.FullName} may leave a gap in its WAL archive, because over half of "
             + $"wal_keep_size waits for the archive on {behind.Last.Node}";
-        var remedy = $"Make the archive work ({behind.Server}'s log on {behind.Last.Node} has its errors), "
+        var remedy =
+            $"Make the archive work ({behind.Server}'s log on {behind.Last.Node} has its errors), "
             + "and repeat the command. Or add --accept-gap to drcm resource move or drcm node standby, "
             + "and take a new backup afterwards";
         return new MoveRisks(
             new Refusal(RefusalCode.NotYet, $"{gap}. {remedy}"),
-            [$"{gap}; take a new backup afterwards", .. changes]);
+            [$"{gap}; take a new backup afterwards", .. changes]
+        );
     }
 
     /// <summary>The refusal of a target that would be a primary without replicas, and so without a way back.</summary>

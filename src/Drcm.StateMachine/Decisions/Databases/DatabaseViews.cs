@@ -19,20 +19,34 @@ public static class DatabaseViews
         NodeId[] all = state.Databases.TryGetValue(name, out var database)
             ? [.. listed.Union([database.Last.Node])]
             : listed;
-        NodeState[] nodes = [.. all.Select(state.Nodes.GetValueOrDefault).OfType<NodeState>()
-            .OrderBy(n => n.Standby != StandbyKind.None || Maintenance.Covers(state, n.Id) || !listed.Contains(n.Id))
-            .ThenBy(n => n.Unfit.ContainsKey(DatabaseRemarks.Settings(name)))];
+        NodeState[] nodes =
+        [
+            .. all.Select(state.Nodes.GetValueOrDefault)
+                .OfType<NodeState>()
+                .OrderBy(n =>
+                    n.Standby != StandbyKind.None || Maintenance.Covers(state, n.Id) || !listed.Contains(n.Id)
+                )
+                .ThenBy(n => n.Unfit.ContainsKey(DatabaseRemarks.Settings(name))),
+        ];
         NodeId[] lost = [.. RecoveryState.StillLost(state)];
         var seen = new DatabaseView
         {
             Copies = [.. nodes.Select(n => CopyOf(view, n, name)).OfType<ReportedReplica>()],
-            Parting = [.. nodes.Where(n => n.Standby == StandbyKind.Shutdown || !listed.Contains(n.Id))
-                .Select(n => n.Id)],
+            Parting =
+            [
+                .. nodes.Where(n => n.Standby == StandbyKind.Shutdown || !listed.Contains(n.Id)).Select(n => n.Id),
+            ],
             Remote = [.. row.RemoteNodes],
             Up = [.. nodes.Where(n => n.Status == NodeStatus.Up).Select(n => n.Id)],
-            WithoutCopy = [.. nodes.Where(n => CopyOf(view, n, name) is null
-                && CurrentReports.Of(view, n)?.Report.Unfit.Any(u => u.What == row.Id.ToString()) == true)
-                .Select(n => n.Id)],
+            WithoutCopy =
+            [
+                .. nodes
+                    .Where(n =>
+                        CopyOf(view, n, name) is null
+                        && CurrentReports.Of(view, n)?.Report.Unfit.Any(u => u.What == row.Id.ToString()) == true
+                    )
+                    .Select(n => n.Id),
+            ],
             Lost = [.. lost.Intersect(all)],
             IsRestUp = nodes.All(n => n.Status == NodeStatus.Up || lost.Contains(n.Id)),
             Needed = row.SyncCopies,

@@ -15,27 +15,33 @@ internal sealed class Primaries(ClusterState state, LeaderView view) : ReplicaRu
 {
     public override ReplicaObstacle? WhyNotWriter(NodeId node, SlotTopology topology, SlotState slot)
     {
-        if (topology.Unit.Databases is not [var first, ..] databases) return null;
+        if (topology.Unit.Databases is not [var first, ..] databases)
+            return null;
         var primary = Of(first)?.PrimaryNode;
-        if (primary == node) return null;
+        if (primary == node)
+            return null;
         if (primary is null || OwnerOf(topology, slot) != primary)
         {
             return new ReplicaObstacle(
-                $"{node} does not have the primary of {first}", $"{node} becomes the primary of {first}",
-                new Cause(CauseCode.Primary, node, Of: first.ToString()));
+                $"{node} does not have the primary of {first}",
+                $"{node} becomes the primary of {first}",
+                new Cause(CauseCode.Primary, node, Of: first.ToString())
+            );
         }
         foreach (var database in databases.Select(Of).OfType<DatabaseState>().Where(d => d.PrimaryNode != node))
         {
-            if (WhyNot(database, node) is not { } why) continue;
+            if (WhyNot(database, node) is not { } why)
+                continue;
             var remedy = database.Failed.ContainsKey(node) ? Sentences.Forgotten(node, database.FullName) : null;
             return new ReplicaObstacle(why, remedy, new Cause(CauseCode.Primary, node, Of: database.FullName));
         }
         return null;
     }
 
-    public override SlotState? OfFormerHome(SlotTopology topology) => topology.Unit.Databases is [var first, ..]
-        ? state.NotAtRest.FirstOrDefault(s => s is { IsRetired: true, IsPlaced: true } && s.Id.Resource == first)
-        : null;
+    public override SlotState? OfFormerHome(SlotTopology topology) =>
+        topology.Unit.Databases is [var first, ..]
+            ? state.NotAtRest.FirstOrDefault(s => s is { IsRetired: true, IsPlaced: true } && s.Id.Resource == first)
+            : null;
 
     public override bool IsAhead(NodeId node, SlotTopology topology, SlotState slot) =>
         topology.Unit.Databases is [var first, ..] && Of(first)?.PrimaryNode == node && !slot.IsPlacedOn(node);
@@ -44,9 +50,12 @@ internal sealed class Primaries(ClusterState state, LeaderView view) : ReplicaRu
     /// null: it can.</summary>
     public Cause? WhyLeave(SlotTopology topology)
     {
-        if (topology.Unit.Databases is not [var first, ..] || Of(first) is not { } leading) return null;
-        if (state.Nodes.GetValueOrDefault(leading.PrimaryNode) is not { Status: NodeStatus.Up } node) return null;
-        if (!topology.Lists(state.Definition!, node.Id)) return new Cause(CauseCode.Unlisted, node.Id);
+        if (topology.Unit.Databases is not [var first, ..] || Of(first) is not { } leading)
+            return null;
+        if (state.Nodes.GetValueOrDefault(leading.PrimaryNode) is not { Status: NodeStatus.Up } node)
+            return null;
+        if (!topology.Lists(state.Definition!, node.Id))
+            return new Cause(CauseCode.Unlisted, node.Id);
         return Topology.Of(state.Definition!).Nodes[node.Id] switch
         {
             { IsActive: false } => new Cause(CauseCode.Inactive, node.Id),
@@ -56,8 +65,8 @@ internal sealed class Primaries(ClusterState state, LeaderView view) : ReplicaRu
                 StandbyKind.Operator => new Cause(CauseCode.Standby, node.Id),
                 StandbyKind.Trouble => new Cause(CauseCode.Trouble, node.Id),
                 StandbyKind.Shutdown => new Cause(CauseCode.Shutdown, node.Id),
-                StandbyKind.None =>
-                    state.Slots.TryGetValue(topology.Id, out var slot) && Maintenance.Bars(state, node.Id, slot)
+                StandbyKind.None => state.Slots.TryGetValue(topology.Id, out var slot)
+                && Maintenance.Bars(state, node.Id, slot)
                     ? new Cause(CauseCode.Maintenance, node.Id)
                     : null,
             },
@@ -67,8 +76,11 @@ internal sealed class Primaries(ClusterState state, LeaderView view) : ReplicaRu
     /// <summary>The database of the slot has its primary elsewhere than the first one of its unit. The slot starts when
     /// it has followed.</summary>
     public override bool IsToFollow(SlotTopology topology) =>
-        topology.Unit.Databases is [var first, _, ..] && topology.Resource is DatabaseDefinition { Id: var own }
-        && own != first && Of(first) is { } leading && Of(own)?.PrimaryNode != leading.PrimaryNode;
+        topology.Unit.Databases is [var first, _, ..]
+        && topology.Resource is DatabaseDefinition { Id: var own }
+        && own != first
+        && Of(first) is { } leading
+        && Of(own)?.PrimaryNode != leading.PrimaryNode;
 
     public override bool ComesLast(Unit unit, NodeId node) => RefusingReplicas(unit, node) is not null;
 
@@ -76,12 +88,16 @@ internal sealed class Primaries(ClusterState state, LeaderView view) : ReplicaRu
 
     public override Cause? WhyStop(SlotTopology topology, SlotState slot)
     {
-        if (topology.Unit.Databases is not [var first, ..]) return null;
+        if (topology.Unit.Databases is not [var first, ..])
+            return null;
         var owner = slot.Owner!.Value;
         // What runs may have served clients before a withdrawn database began, so it stays.
-        ResourceId? needed = topology.Resource is DatabaseDefinition ? slot.Id.Resource
-            : slot.Phase == SlotPhase.Assigned ? first : null;
-        if (needed is { } withdrawn && Of(withdrawn) is null) return new(CauseCode.Primary, owner, Of: $"{withdrawn}");
+        ResourceId? needed =
+            topology.Resource is DatabaseDefinition ? slot.Id.Resource
+            : slot.Phase == SlotPhase.Assigned ? first
+            : null;
+        if (needed is { } withdrawn && Of(withdrawn) is null)
+            return new(CauseCode.Primary, owner, Of: $"{withdrawn}");
         // The primary is on a node that takes no slots. It is handed over when they are free.
         return WhyLeave(topology) is { } leaving && leaving.Owner != owner
             ? new(CauseCode.Primary, owner, Of: $"{first}")
@@ -115,8 +131,12 @@ internal sealed class Primaries(ClusterState state, LeaderView view) : ReplicaRu
         && Switchovers.Order(plan, this, topology.Unit, cause with { Target = node }, $"{topology.Id}");
 
     public override bool SwitchesOverBeforeStop(
-        Plan plan, Placement placement, SlotTopology topology, SlotState slot, Cause cause) =>
-        Switchovers.ComesFirst(plan, this, placement, topology, slot, cause);
+        Plan plan,
+        Placement placement,
+        SlotTopology topology,
+        SlotState slot,
+        Cause cause
+    ) => Switchovers.ComesFirst(plan, this, placement, topology, slot, cause);
 
     /// <summary>A database of the unit that would leave a gap in its WAL archive by a move; null: there is
     /// none.</summary>
@@ -132,7 +152,8 @@ internal sealed class Primaries(ClusterState state, LeaderView view) : ReplicaRu
     /// list.</summary>
     public bool IsArchiveUnknown(Unit unit, NodeId target) =>
         !view.Reports.IsEmpty
-        && ToMove(unit, target).Where(d => d.Move is null)
+        && ToMove(unit, target)
+            .Where(d => d.Move is null)
             .Any(d => ReportOf(d.Last.Node, d.Name) is not { IsInForce: true });
 
     /// <summary>The databases of the unit whose primary serves on another node than the target.</summary>
@@ -140,8 +161,10 @@ internal sealed class Primaries(ClusterState state, LeaderView view) : ReplicaRu
         unit.Databases.Select(Of).OfType<DatabaseState>().Where(d => !d.AwaitsPrimary && d.Last.Node != target);
 
     /// <summary>The newest report of a node about its copy; null: none is known.</summary>
-    public ReplicaReport? ReportOf(NodeId node, string database) => state.Nodes.TryGetValue(node, out var known)
-        ? CurrentReports.Of(view, known)?.Report.Databases.FirstOrDefault(d => d.Database == database) : null;
+    public ReplicaReport? ReportOf(NodeId node, string database) =>
+        state.Nodes.TryGetValue(node, out var known)
+            ? CurrentReports.Of(view, known)?.Report.Databases.FirstOrDefault(d => d.Database == database)
+            : null;
 
     /// <summary>A clause: why the replica of a node cannot take over; null: it can. Without any reports, the log alone
     /// decides.</summary>
@@ -152,9 +175,10 @@ internal sealed class Primaries(ClusterState state, LeaderView view) : ReplicaRu
         : SwitchoverSuccessor.WhyNot(database, node, ReportOf(node, database.Name));
 
     /// <summary>The node that has the slot, or else what runs together with it.</summary>
-    private NodeId? OwnerOf(SlotTopology topology, SlotState slot) => slot.IsPlaced
-        ? slot.Owner
-        : Companions.Anchor(state, topology) ?? WhyLeave(topology)?.Owner ?? OfFormerHome(topology)?.Owner;
+    private NodeId? OwnerOf(SlotTopology topology, SlotState slot) =>
+        slot.IsPlaced
+            ? slot.Owner
+            : Companions.Anchor(state, topology) ?? WhyLeave(topology)?.Owner ?? OfFormerHome(topology)?.Owner;
 
     private bool IsRemote(DatabaseState database, NodeId node) =>
         Topology.Of(state.Definition!).Resources.GetValueOrDefault(database.Id) is DatabaseDefinition row

@@ -13,7 +13,8 @@ internal static class ReplicatedDatabases
 {
     public static void Run(Plan plan, LeaderView view)
     {
-        if (plan.State.Level < FeatureLevel.Third) return;
+        if (plan.State.Level < FeatureLevel.Third)
+            return;
         foreach (var slot in Topology.Of(plan.State.Definition!).Databases)
             Decide(plan, DatabaseViews.Of(plan.State, view, slot), slot.Id);
     }
@@ -21,21 +22,30 @@ internal static class ReplicatedDatabases
     public static void Run(Plan plan, AcceptRowLoss command)
     {
         var (state, name) = (plan.State, command.Database);
-        var slot = state.Definition is null ? null
+        var slot = state.Definition is null
+            ? null
             : Topology.Of(state.Definition).Databases.FirstOrDefault(s => s.Id.Resource.Nickname == name);
-        if (state.Level < FeatureLevel.Third) plan.Refuse(Upgrade.NeedsAll);
-        else if (slot is null) plan.Refuse(RefusalCode.NotFound, $"{ResourceKinds.Database(name)} is not configured");
-        else if (state.Databases.GetValueOrDefault(name) is not { } database) plan.Refuse(BeginDatabaseCommand.Missing(name), slot.Id);
-        else if (StopDatabase.WhyRefused(state, slot.Id) is { } stopped) plan.Refuse(stopped, slot.Id);
+        if (state.Level < FeatureLevel.Third)
+            plan.Refuse(Upgrade.NeedsAll);
+        else if (slot is null)
+            plan.Refuse(RefusalCode.NotFound, $"{ResourceKinds.Database(name)} is not configured");
+        else if (state.Databases.GetValueOrDefault(name) is not { } database)
+            plan.Refuse(BeginDatabaseCommand.Missing(name), slot.Id);
+        else if (StopDatabase.WhyRefused(state, slot.Id) is { } stopped)
+            plan.Refuse(stopped, slot.Id);
         else
         {
             var view = DatabaseViews.Of(state, command.View, slot);
             var (accepted, whyNot) = AcceptedLoss.Of(database, view, command.Node, command.HeardBy);
-            if (accepted is null) plan.Refuse(whyNot!, slot.Id);
+            if (accepted is null)
+                plan.Refuse(whyNot!, slot.Id);
             else
             {
                 plan.EmitTold(accepted.Event, accepted.Reason);
-                var others = slot.Candidates.Select(c => state.Definition!.Nodes[c].Id).Where(n => n != command.Node).ToArray();
+                var others = slot
+                    .Candidates.Select(c => state.Definition!.Nodes[c].Id)
+                    .Where(n => n != command.Node)
+                    .ToArray();
                 if (plan.State.Databases != state.Databases && others.Length > 0)
                     plan.Note(WhereKept((DatabaseDefinition)slot.Resource, command.Node, others));
             }
@@ -45,18 +55,29 @@ internal static class ReplicatedDatabases
     public static void Run(Plan plan, UseRestoredCopy command)
     {
         var (state, name) = (plan.State, command.Database);
-        var slot = state.Definition is null ? null
+        var slot = state.Definition is null
+            ? null
             : Topology.Of(state.Definition).Databases.FirstOrDefault(s => s.Id.Resource.Nickname == name);
-        if (state.Level < FeatureLevel.Fourth) plan.Refuse(Upgrade.NeedsAll);
+        if (state.Level < FeatureLevel.Fourth)
+            plan.Refuse(Upgrade.NeedsAll);
         else if (slot is null || state.Databases.GetValueOrDefault(name) is not { } database)
             plan.Refuse(RefusalCode.NotFound, BeginDatabaseCommand.Missing(name));
         else
         {
-            var copy = new ReportedReplica(command.Node, new ReplicaReport(name, command.Copy, ReplicaRole.Down, command.End));
+            var copy = new ReportedReplica(
+                command.Node,
+                new ReplicaReport(name, command.Copy, ReplicaRole.Down, command.End)
+            );
             var (used, whyNot) = RestoredCopy.Use(
-                database, DatabaseViews.Of(state, command.View, slot), copy, Words.Clip(command.Source));
-            if (used is null) plan.Refuse(whyNot!, slot.Id);
-            else plan.EmitTold(used.Event, used.Reason);
+                database,
+                DatabaseViews.Of(state, command.View, slot),
+                copy,
+                Words.Clip(command.Source)
+            );
+            if (used is null)
+                plan.Refuse(whyNot!, slot.Id);
+            else
+                plan.EmitTold(used.Event, used.Reason);
         }
     }
 
@@ -67,25 +88,29 @@ internal static class ReplicatedDatabases
 
     public static void Run(Plan plan, ReportStrayCopy command)
     {
-        if (plan.State.Level < FeatureLevel.Fourth) plan.Refuse(Upgrade.NeedsAll);
+        if (plan.State.Level < FeatureLevel.Fourth)
+            plan.Refuse(Upgrade.NeedsAll);
         else
         {
             plan.EmitTold(
                 new DatabaseCopySetAside(command.Database, command.Node),
                 $"the copy of {ResourceKinds.Database(command.Database)} on {command.Node} {Words.Clip(command.Why)}: "
-                    + "it counts for nothing, and is replaced; its data will be kept");
+                    + "it counts for nothing, and is replaced; its data will be kept"
+            );
         }
     }
 
     public static void Run(Plan plan, ReportDeletion command)
     {
-        if (plan.State.Level < FeatureLevel.Fourth) plan.Refuse(Upgrade.NeedsAll);
+        if (plan.State.Level < FeatureLevel.Fourth)
+            plan.Refuse(Upgrade.NeedsAll);
         else
         {
             plan.EmitTold(
                 new DatabaseDataDeleted(command.Database, command.Node, Words.Clip(command.Folder)),
                 $"{command.Node} has deleted former data of {ResourceKinds.Database(command.Database)}: "
-                    + command.Folder);
+                    + command.Folder
+            );
         }
     }
 
@@ -95,8 +120,14 @@ internal static class ReplicatedDatabases
         var definition = plan.State.Definition!;
         foreach (var slot in Topology.Of(definition).Databases)
         {
-            if (plan.State.Databases.GetValueOrDefault(slot.Id.Resource.Nickname) is { } database
-                && AcceptedLoss.BesideLastPrimary(database, [.. lost.Where(n => n == database.Last.Node || slot.Lists(definition, n))]) is { } accepted)
+            if (
+                plan.State.Databases.GetValueOrDefault(slot.Id.Resource.Nickname) is { } database
+                && AcceptedLoss.BesideLastPrimary(
+                    database,
+                    [.. lost.Where(n => n == database.Last.Node || slot.Lists(definition, n))]
+                )
+                    is { } accepted
+            )
                 plan.Emit(accepted.Event, accepted.Reason);
         }
     }
@@ -104,7 +135,8 @@ internal static class ReplicatedDatabases
     /// <summary>What a node knows about each database. One that an operator has stopped is left out.</summary>
     public static ImmutableArray<DatabaseOutlook> Outlooks(ClusterState state, LeaderView view)
     {
-        if (state.Definition is not { } definition) return [];
+        if (state.Definition is not { } definition)
+            return [];
         var found = ImmutableArray.CreateBuilder<DatabaseOutlook>();
         foreach (var slot in Topology.Of(definition).Databases)
         {
@@ -120,22 +152,36 @@ internal static class ReplicatedDatabases
         var database = state.Databases.GetValueOrDefault(name);
         ImmutableArray<NodeId> listed = [.. slot.Candidates.Select(c => state.Definition!.Nodes[c].Id)];
         return new DatabaseOutlook(
-            slot.Id, database, view, listed,
+            slot.Id,
+            database,
+            view,
+            listed,
             database is not null && IsDecidableWithout(state, database.Last.Node),
-            database is null ? BeginDatabaseCommand.Missing(name) : WhyNoPrimary.Of(database, view, listed));
+            database is null ? BeginDatabaseCommand.Missing(name) : WhyNoPrimary.Of(database, view, listed)
+        );
     }
 
-    private static bool IsDecidableWithout(ClusterState state, NodeId node) => Pairs.IsArmed(state)
-        || state.Voters.Count(v => v != node && state.Nodes.GetValueOrDefault(v)?.Status == NodeStatus.Up) >= state.Majority;
+    private static bool IsDecidableWithout(ClusterState state, NodeId node) =>
+        Pairs.IsArmed(state)
+        || state.Voters.Count(v => v != node && state.Nodes.GetValueOrDefault(v)?.Status == NodeStatus.Up)
+            >= state.Majority;
 
     private static void Decide(Plan plan, DatabaseView view, SlotId slot)
     {
         var name = slot.Resource.Nickname;
-        if (plan.State.Databases.GetValueOrDefault(name) is not { } database) plan.Refuse(BeginDatabaseCommand.Missing(name), slot);
-        else if (database.MayBeWithdrawn && view.Of(database.Last.Node) is { HasGivenUp: true } first && first.Entry >= database.Promotions[0].At)
+        if (plan.State.Databases.GetValueOrDefault(name) is not { } database)
+            plan.Refuse(BeginDatabaseCommand.Missing(name), slot);
+        else if (
+            database.MayBeWithdrawn
+            && view.Of(database.Last.Node) is { HasGivenUp: true } first
+            && first.Entry >= database.Promotions[0].At
+        )
             BeginDatabaseCommand.Withdraw(plan, database);
-        else if (StopDatabase.Holds(plan, database, view, slot)) return;
-        else if (DatabaseDecider.Next(database, view) is { } next) plan.Emit(next.Event, next.Reason);
-        else if ((WhyNoPrimary.Of(database, view) ?? ChoosePrimary.WhyHeldBack(database, view)) is { } why) plan.Refuse(why, slot);
+        else if (StopDatabase.Holds(plan, database, view, slot))
+            return;
+        else if (DatabaseDecider.Next(database, view) is { } next)
+            plan.Emit(next.Event, next.Reason);
+        else if ((WhyNoPrimary.Of(database, view) ?? ChoosePrimary.WhyHeldBack(database, view)) is { } why)
+            plan.Refuse(why, slot);
     }
 }

@@ -13,18 +13,24 @@ internal static class StopDatabase
     public static bool Holds(Plan plan, DatabaseState database, DatabaseView view, SlotId slot)
     {
         var (isWanted, name) = (Stops.EndsServers(plan.State, slot.Resource), database.FullName);
-        if (view.IsMaintained) return database.IsStopped;
+        if (view.IsMaintained)
+            return database.IsStopped;
         if (database.IsStopped)
         {
             var reason = $"{name} may run again: its nodes start {database.Server}, and report how much they have";
-            if (!isWanted) plan.Emit(new DatabaseStarted(database.Name), reason);
+            if (!isWanted)
+                plan.Emit(new DatabaseStarted(database.Name), reason);
             return true;
         }
-        if (!isWanted) return false;
+        if (!isWanted)
+            return false;
         // What starts after the primary may need commits to stop, so the list still follows the replicas.
-        if (plan.State.Slots[slot].Phase is SlotPhase.Assigned or SlotPhase.Started or SlotPhase.Revoked) return view.Serving(database) is null;
+        if (plan.State.Slots[slot].Phase is SlotPhase.Assigned or SlotPhase.Started or SlotPhase.Revoked)
+            return view.Serving(database) is null;
         plan.Emit(
-            new DatabaseStopped(database.Name), $"an operator wants {name} stopped: its nodes stop {database.Server}");
+            new DatabaseStopped(database.Name),
+            $"an operator wants {name} stopped: its nodes stop {database.Server}"
+        );
         return true;
     }
 

@@ -20,7 +20,11 @@ internal static class Switchovers
         var isAwaited = false;
         foreach (var id in unit.Databases)
         {
-            if (plan.State.Databases.GetValueOrDefault(id.Nickname) is not { } database || database.PrimaryNode == cause.Target) continue;
+            if (
+                plan.State.Databases.GetValueOrDefault(id.Nickname) is not { } database
+                || database.PrimaryNode == cause.Target
+            )
+                continue;
             isAwaited |= id == unit.Databases[0];
             Order(plan, primaries, database, cause, names);
         }
@@ -34,13 +38,23 @@ internal static class Switchovers
         foreach (var topology in Topology.Of(plan.State.Definition!).Databases.Where(primaries.IsToFollow))
         {
             var leading = plan.State.Databases[topology.Unit.Databases[0].Nickname];
-            if (plan.State.Databases.GetValueOrDefault(topology.Id.Resource.Nickname) is not { AwaitsPrimary: false } database || plan.IsMoving(database.Name)) continue;
+            if (
+                plan.State.Databases.GetValueOrDefault(topology.Id.Resource.Nickname)
+                    is not { AwaitsPrimary: false } database
+                || plan.IsMoving(database.Name)
+            )
+                continue;
             // The first one is about to change its node itself.
-            if (leading is { AwaitsPrimary: true, Move: null } || plan.IsMoving(leading.Name)) continue;
-            if (Stops.By(plan.State, topology.Id) is not null || Maintenance.Covers(plan.State, topology.Id)) continue;
+            if (leading is { AwaitsPrimary: true, Move: null } || plan.IsMoving(leading.Name))
+                continue;
+            if (Stops.By(plan.State, topology.Id) is not null || Maintenance.Covers(plan.State, topology.Id))
+                continue;
             var (from, to) = (database.Last.Node, leading.PrimaryNode);
             if (primaries.WhyNot(database, to) is { } why)
-                plan.Refuse($"{topology.Id} waits: its primary is on {from}, and that of {leading.FullName} on {to}; {why}", topology.Id);
+                plan.Refuse(
+                    $"{topology.Id} waits: its primary is on {from}, and that of {leading.FullName} on {to}; {why}",
+                    topology.Id
+                );
             else
             {
                 var cause = new Cause(CauseCode.Group, from, to, leading.FullName);
@@ -53,17 +67,44 @@ internal static class Switchovers
     /// node that shuts down does not wait for a replica that can take over.</summary>
     /// <returns>True: the slot has to wait.</returns>
     public static bool ComesFirst(
-        Plan plan, Primaries primaries, Placement placement, SlotTopology topology, SlotState slot, Cause cause)
+        Plan plan,
+        Primaries primaries,
+        Placement placement,
+        SlotTopology topology,
+        SlotState slot,
+        Cause cause
+    )
     {
-        if (topology.Unit.Databases is not [var first, ..] || plan.State.Databases.GetValueOrDefault(first.Nickname) is not { } database || database.PrimaryNode != slot.Owner) return false;
-        if (cause.Code is not (CauseCode.Shutdown or CauseCode.Inactive or CauseCode.Witness or CauseCode.Unlisted or CauseCode.Retired)) return false;
+        if (
+            topology.Unit.Databases is not [var first, ..]
+            || plan.State.Databases.GetValueOrDefault(first.Nickname) is not { } database
+            || database.PrimaryNode != slot.Owner
+        )
+            return false;
+        if (
+            cause.Code
+            is not (
+                CauseCode.Shutdown
+                or CauseCode.Inactive
+                or CauseCode.Witness
+                or CauseCode.Unlisted
+                or CauseCode.Retired
+            )
+        )
+            return false;
         if (slot.IsRetired && primaries.WhyLeave(topology) is null)
             return GoToNewHome(plan, primaries, placement, topology, slot);
-        var running = slot.IsRetired ? new Running(topology.Unit, topology.Unit.Members, slot.Owner!.Value) : Running.With(plan.State, topology, slot);
+        var running = slot.IsRetired
+            ? new Running(topology.Unit, topology.Unit.Members, slot.Owner!.Value)
+            : Running.With(plan.State, topology, slot);
         if (placement.Refuge(running) is { } target)
             return Order(plan, primaries, topology.Unit, cause with { Target = target }, Words.List(running.Names));
-        if (cause.Code == CauseCode.Shutdown && database.Successors == database.List) return false;
-        plan.Refuse($"{slot.Id} stays on {cause.Owner}, although {CauseText.Why(cause, $"{first}")}: {placement.WhyNoReplica(running)}", slot.Id);
+        if (cause.Code == CauseCode.Shutdown && database.Successors == database.List)
+            return false;
+        plan.Refuse(
+            $"{slot.Id} stays on {cause.Owner}, although {CauseText.Why(cause, $"{first}")}: {placement.WhyNoReplica(running)}",
+            slot.Id
+        );
         return true;
     }
 
@@ -72,10 +113,12 @@ internal static class Switchovers
     {
         foreach (var database in plan.State.Databases.Values)
         {
-            if (database is not { Move: { } move, AwaitsPrimary: false } || plan.IsMoving(database.Name)) continue;
+            if (database is not { Move: { } move, AwaitsPrimary: false } || plan.IsMoving(database.Name))
+                continue;
             plan.Emit(
                 new DatabaseMoveCancelled(database.Name, move.At),
-                $"{database.FullName} stays on {database.Last.Node}: there is no reason any more to move it to {move.Node}, or {move.Node} cannot take over");
+                $"{database.FullName} stays on {database.Last.Node}: there is no reason any more to move it to {move.Node}, or {move.Node} cannot take over"
+            );
         }
     }
 
@@ -83,12 +126,24 @@ internal static class Switchovers
     /// the new slots begin where the primary is.</summary>
     /// <returns>True: the retired slot has to wait.</returns>
     private static bool GoToNewHome(
-        Plan plan, Primaries primaries, Placement placement, SlotTopology heir, SlotState retired)
+        Plan plan,
+        Primaries primaries,
+        Placement placement,
+        SlotTopology heir,
+        SlotState retired
+    )
     {
         var (unit, owner, home) = (heir.Unit, retired.Owner!.Value, heir.Id.Home);
-        if (owner == home || primaries.OfFormerHome(heir) is null || unit.Members.Any(m => Maintenance.Covers(plan.State, m.Id))) return false;
-        if (primaries.ComesLast(unit, home)) return false;
-        if (!placement.IsReady(unit, home) || primaries.WithArchiveBehind(unit, home) is not null) return false;
+        if (
+            owner == home
+            || primaries.OfFormerHome(heir) is null
+            || unit.Members.Any(m => Maintenance.Covers(plan.State, m.Id))
+        )
+            return false;
+        if (primaries.ComesLast(unit, home))
+            return false;
+        if (!placement.IsReady(unit, home) || primaries.WithArchiveBehind(unit, home) is not null)
+            return false;
         var names = Words.List(new Running(unit, unit.Members, owner).Names);
         if (!primaries.IsArchiveUnknown(unit, home))
             return Order(plan, primaries, unit, new Cause(CauseCode.Retired, owner, home, names), names);
@@ -101,7 +156,8 @@ internal static class Switchovers
         var (name, node) = (database.FullName, cause.Target!.Value);
         var target = primaries.ReportOf(node, database.Name);
         plan.KeepMoving(database.Name);
-        if (target is null || database.AwaitsPrimary) return;
+        if (target is null || database.AwaitsPrimary)
+            return;
         if (database.Successors != database.List)
             plan.Refuse($"{names} waits: the replicas of {name} are changing at this moment");
         else if (database.Move?.Copy == target.Copy)
@@ -111,7 +167,8 @@ internal static class Switchovers
             plan.Emit(
                 new DatabaseMoveOrdered(database.Name, database.Last.At, node, target.Copy),
                 $"{CauseText.Why(cause, names)}: {database.Last.Node} hands {name} over to {node}"
-                    + DatabaseView.SlotsLeft(primaries.ReportOf(database.Last.Node, database.Name)));
+                    + DatabaseView.SlotsLeft(primaries.ReportOf(database.Last.Node, database.Name))
+            );
         }
     }
 }

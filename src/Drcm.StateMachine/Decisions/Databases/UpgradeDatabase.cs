@@ -16,22 +16,27 @@ public static class UpgradeDatabase
     public static bool HasOnlyNewRow(ClusterState state, string database, string cluster, string canonical)
     {
         var (definition, row) = (state.Definition!, RowIn(state.Definition!, database));
-        if (row is null || row.Cluster == cluster) return false;
+        if (row is null || row.Cluster == cluster)
+            return false;
         var rows = definition.Resources.Replace(row, row with { Cluster = cluster });
         return CanonicalText.AreOfSameFile(CanonicalText.Render(definition with { Resources = rows }), canonical);
     }
 
     internal static void Run(Plan plan, UseUpgradedCopy command)
     {
-        if (plan.State.Level < FeatureLevel.Fourth) plan.Refuse(Upgrade.NeedsAll);
-        else if (WhyNot(plan.State, command) is { } why) plan.Refuse(RefusalCode.Invalid, why);
-        else ConfigureCommand.Run(plan, command.Next with { Upgraded = command.Copy, Reports = command.View.Reports });
+        if (plan.State.Level < FeatureLevel.Fourth)
+            plan.Refuse(Upgrade.NeedsAll);
+        else if (WhyNot(plan.State, command) is { } why)
+            plan.Refuse(RefusalCode.Invalid, why);
+        else
+            ConfigureCommand.Run(plan, command.Next with { Upgraded = command.Copy, Reports = command.View.Reports });
     }
 
     private static string? WhyNot(ClusterState state, UseUpgradedCopy command)
     {
         var (copy, text) = (command.Copy, command.Next.Definition);
-        if (DatabaseRecords.WhyOutdated(state, copy) is { } outdated) return outdated;
+        if (DatabaseRecords.WhyOutdated(state, copy) is { } outdated)
+            return outdated;
         var row = DefinitionText.Read(text, out _) is { } next ? RowIn(next, copy.Database) : null;
         if (row is null || !HasOnlyNewRow(state, copy.Database, row.Cluster, text))
             return "another cm.cfg was applied meanwhile; repeat the command";

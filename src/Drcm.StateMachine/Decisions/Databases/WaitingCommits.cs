@@ -15,27 +15,32 @@ public static class WaitingCommits
         let database = state.Databases.GetValueOrDefault(slot.Id.Resource.Nickname)
         where database is not null
         let needed = ((DatabaseDefinition)slot.Resource).SyncCopies
-        where database.List.IsShorterThan(needed)
+        where
+            database.List.IsShorterThan(needed)
             || (LacksReplicas(state, next, database) && !LacksReplicas(state, state.Definition!, database))
         let down = Replicas(next, slot, database.Last.Node).Where(node => !IsUp(state, node)).ToArray()
         select Warning(slot.Id.Resource, needed, "can confirm them")
             + (down is [] ? "" : $": {Words.List(down)} {(down.Length == 1 ? "is" : "are")} down");
 
     /// <summary>The warning for a database that begins, without its full stop; null: its commits do not wait.</summary>
-    public static string? AtBeginning(DatabaseDefinition row) => row.Sync == SyncMode.Always
-        ? Warning(row.Id, row.SyncCopies, "can confirm them, after copying all data")
-        : null;
+    public static string? AtBeginning(DatabaseDefinition row) =>
+        row.Sync == SyncMode.Always
+            ? Warning(row.Id, row.SyncCopies, "can confirm them, after copying all data")
+            : null;
 
     /// <summary>Adds to the entry of a new configuration.</summary>
     /// <param name="before">The state without that entry.</param>
     internal static void Enforce(Plan plan, ClusterState before)
     {
         var (state, definition) = (plan.State, plan.State.Definition!);
-        foreach (var warning in After(before, definition)) plan.Note(warning);
+        foreach (var warning in After(before, definition))
+            plan.Note(warning);
         foreach (var row in Topology.Of(definition).Databases.Select(slot => (DatabaseDefinition)slot.Resource))
         {
-            if (state.Databases.GetValueOrDefault(row.Id.Nickname) is { } database
-                && ChooseList.AtApply(database, row.Sync == SyncMode.Always, row.SyncCopies) is { } closed)
+            if (
+                state.Databases.GetValueOrDefault(row.Id.Nickname) is { } database
+                && ChooseList.AtApply(database, row.Sync == SyncMode.Always, row.SyncCopies) is { } closed
+            )
                 plan.Emit(closed.Event, closed.Reason);
         }
     }
@@ -45,9 +50,13 @@ public static class WaitingCommits
         + $"{(needed == 1 ? "a replica" : $"{needed} replicas")} {until}";
 
     private static bool LacksReplicas(ClusterState state, ClusterDefinition definition, DatabaseState database) =>
-        Topology.Of(definition).Databases.Any(slot => slot.Id.Resource == database.Id
-            && slot.Resource is DatabaseDefinition { Sync: SyncMode.Always } row
-            && Replicas(definition, slot, database.Last.Node).Count(node => IsUp(state, node)) < row.SyncCopies);
+        Topology
+            .Of(definition)
+            .Databases.Any(slot =>
+                slot.Id.Resource == database.Id
+                && slot.Resource is DatabaseDefinition { Sync: SyncMode.Always } row
+                && Replicas(definition, slot, database.Last.Node).Count(node => IsUp(state, node)) < row.SyncCopies
+            );
 
     private static IEnumerable<NodeId> Replicas(ClusterDefinition definition, SlotTopology slot, NodeId primary) =>
         DatabasePromise.NodesOf(definition, slot).Where(node => node != primary);

@@ -12,7 +12,8 @@ internal sealed class DirectoryReplication : Replication
 
     public override bool TryRun(Plan plan, Command command)
     {
-        if (command is not ReportPush push) return false;
+        if (command is not ReportPush push)
+            return false;
         ReportPushCommand.Run(plan, push);
         return true;
     }
@@ -28,18 +29,20 @@ internal sealed class DirectoryReplication : Replication
                 return null;
             return new FailbackVerdict(Cause: null, Awaited: $"{running.Home} has a complete copy of {row}")
             {
-                Explanation = $"{running.Home} can take it home again when it has a complete copy of {row}: "
+                Explanation =
+                    $"{running.Home} can take it home again when it has a complete copy of {row}: "
                     + $"drcm sync status on {running.Owner}",
             };
         }
 
         /// <summary>Rows whose complete copy the slot's home node has not received since it came up.</summary>
         private IEnumerable<string> Missing(SlotState slot) =>
-            state.Nodes.GetValueOrDefault(slot.Id.Home) is not { } home ? [] :
-            from row in state.Definition!.Replications
-            let followed = state.Slots.GetValueOrDefault(new SlotId(row.Follows, home.Id))
-            where followed is not null && followed.Owner == slot.Owner
-            where followed.HomeCopies.GetValueOrDefault(row.Name) <= home.Epoch
-            select row.Name;
+            state.Nodes.GetValueOrDefault(slot.Id.Home) is not { } home
+                ? []
+                : from row in state.Definition!.Replications
+                let followed = state.Slots.GetValueOrDefault(new SlotId(row.Follows, home.Id))
+                where followed is not null && followed.Owner == slot.Owner
+                where followed.HomeCopies.GetValueOrDefault(row.Name) <= home.Epoch
+                select row.Name;
     }
 }

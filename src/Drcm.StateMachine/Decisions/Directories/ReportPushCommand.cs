@@ -12,11 +12,13 @@ internal static class ReportPushCommand
         {
             plan.Emit(
                 new SyncFinished(command.Name, command.Slot, command.Token, command.From, command.To, detail),
-                $"{command.To} has a complete copy of {command.Name} from {command.From}: {detail}");
+                $"{command.To} has a complete copy of {command.Name} from {command.From}: {detail}"
+            );
             return;
         }
         plan.Emit(
             new SyncFailed(command.Name, command.Slot, command.Token, command.From, command.To, detail),
-            $"{command.From} could not push {command.Name} to {command.To}: {detail}");
+            $"{command.From} could not push {command.Name} to {command.To}: {detail}"
+        );
     }
 }

@@ -23,7 +23,8 @@ internal sealed class DiskPrediction : ReplicaPrediction
     /// failed.</summary>
     public override ImmutableArray<Command> Sent(ClusterState state, Func<NodeId, bool> isLost, ClusterState first)
     {
-        if (state.Disks.IsEmpty) return [];
+        if (state.Disks.IsEmpty)
+            return [];
         var running = state.Slots.Values.Where(s => s.Phase == SlotPhase.Started && !isLost(s.Owner!.Value));
         return [.. running.SelectMany(slot => Of(state, slot, first))];
     }
@@ -31,7 +32,8 @@ internal sealed class DiskPrediction : ReplicaPrediction
     /// <summary>After an accepted loss, the node lifts DRBD's own mark.</summary>
     public override NodeReport After(Command command, NodeReport report)
     {
-        if (command is not AcceptLoss loss || loss.Node != report.Node) return report;
+        if (command is not AcceptLoss loss || loss.Node != report.Node)
+            return report;
         var mark = new UnfitReport(DiskSource.NameOf(loss.Disk), DiskReport.Marked(loss.Disk));
         return report with { Unfit = report.Unfit.Remove(mark) };
     }
@@ -42,7 +44,8 @@ internal sealed class DiskPrediction : ReplicaPrediction
         var report = heard.Report;
         foreach (var disk in report.Disks.Where(d => d is { IsAlone: true, State: "UpToDate" }))
         {
-            if (!IsLast(state, disk.Disk, report.Node)) continue;
+            if (!IsLast(state, disk.Disk, report.Node))
+                continue;
             report = report with { Unfit = report.Unfit.RemoveAll(u => u.What == DiskSource.NameOf(disk.Disk)) };
         }
         return heard with { Report = report };
@@ -50,28 +53,41 @@ internal sealed class DiskPrediction : ReplicaPrediction
 
     private static bool IsLast(ClusterState state, string disk, NodeId node)
     {
-        var slot = Topology.Of(state.Definition!).Disks
-            .FirstOrDefault(s => FilesystemDefinition.DiskIn(s.Identity) == disk);
-        if (slot is null) return false;
+        var slot = Topology
+            .Of(state.Definition!)
+            .Disks.FirstOrDefault(s => FilesystemDefinition.DiskIn(s.Identity) == disk);
+        if (slot is null)
+            return false;
         var isPlaced = state.Slots.GetValueOrDefault(slot.Id)?.IsPlaced == true;
-        return slot.Candidates.Select(c => state.Definition!.Nodes[c].Id).Where(other => other != node).All(other =>
-            state.Nodes.GetValueOrDefault(other)?.Status == NodeStatus.Down
-            || (!isPlaced && state.Disks.GetValueOrDefault(disk)?.Outdated.ContainsKey(other) == true));
+        return slot
+            .Candidates.Select(c => state.Definition!.Nodes[c].Id)
+            .Where(other => other != node)
+            .All(other =>
+                state.Nodes.GetValueOrDefault(other)?.Status == NodeStatus.Down
+                || (!isPlaced && state.Disks.GetValueOrDefault(disk)?.Outdated.ContainsKey(other) == true)
+            );
     }
 
     private static IEnumerable<ReportDisk> Of(ClusterState state, SlotState slot, ClusterState first)
     {
-        if (DiskRecords.Of(state, slot.HeldIdentity) is not { GuardedFor.Value: > 0 } disk) yield break;
-        if (disk.GuardedFor != slot.Token) yield return Report(DiskNews.Guarded, slot.Owner!.Value, slot.Token);
-        if (Topology.Of(state.Definition!).Slots.GetValueOrDefault(slot.Id) is not { } topology) yield break;
+        if (DiskRecords.Of(state, slot.HeldIdentity) is not { GuardedFor.Value: > 0 } disk)
+            yield break;
+        if (disk.GuardedFor != slot.Token)
+            yield return Report(DiskNews.Guarded, slot.Owner!.Value, slot.Token);
+        if (Topology.Of(state.Definition!).Slots.GetValueOrDefault(slot.Id) is not { } topology)
+            yield break;
         foreach (var node in state.Nodes.Values)
         {
-            if (node.Id == slot.Owner || !topology.Lists(state.Definition!, node.Id)) continue;
+            if (node.Id == slot.Owner || !topology.Lists(state.Definition!, node.Id))
+                continue;
             var isOutdated = disk.Outdated.TryGetValue(node.Id, out var at);
             if (isOutdated && node.Status == NodeStatus.Up && !IsBroken(first, disk.Name, node.Id))
                 yield return Report(DiskNews.Current, node.Id, at);
             if (!isOutdated && node.Status == NodeStatus.Down)
-                yield return Report(DiskNews.Outdated, node.Id, slot.Token) with { HasWatched = true };
+                yield return Report(DiskNews.Outdated, node.Id, slot.Token) with
+                {
+                    HasWatched = true,
+                };
         }
 
         ReportDisk Report(DiskNews news, NodeId about, LogIndex at) => new(news, disk.Name, about, slot.Id, at);

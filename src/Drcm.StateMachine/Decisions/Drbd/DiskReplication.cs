@@ -16,9 +16,14 @@ internal sealed class DiskReplication : Replication
     {
         switch (command)
         {
-            case AcceptLoss c: DiskLoss.Run(plan, c); return true;
-            case ReportDisk c: ReplicatedDisks.Run(plan, c); return true;
-            default: return false;
+            case AcceptLoss c:
+                DiskLoss.Run(plan, c);
+                return true;
+            case ReportDisk c:
+                ReplicatedDisks.Run(plan, c);
+                return true;
+            default:
+                return false;
         }
     }
 

@@ -18,8 +18,10 @@ internal sealed class StaleCopies(ClusterState state, LeaderView view) : Replica
     /// <summary>The node has the file system, but its writes reach only the other copy.</summary>
     public override ReplicaObstacle? WhyLost(NodeId node, SlotTopology topology, SlotState slot)
     {
-        if (!slot.IsPlacedOn(node) || DiskRecords.Of(state, slot.HeldIdentity) is not { } disk) return null;
-        if (!disk.IsSeenOutdated(node)) return null;
+        if (!slot.IsPlacedOn(node) || DiskRecords.Of(state, slot.HeldIdentity) is not { } disk)
+            return null;
+        if (!disk.IsSeenOutdated(node))
+            return null;
         var cause = new Cause(CauseCode.Check, node, Of: DiskSource.NameOf(disk.Name));
         return new ReplicaObstacle(On(node, topology) ?? Outdated(disk.Name, node), Remedy(node), cause);
     }
@@ -37,12 +39,15 @@ internal sealed class StaleCopies(ClusterState state, LeaderView view) : Replica
     /// <summary>A clause; null: the node may.</summary>
     public string? On(NodeId node, SlotTopology topology)
     {
-        if (DiskRecords.Of(state, topology.Identity) is not { } disk) return null;
+        if (DiskRecords.Of(state, topology.Identity) is not { } disk)
+            return null;
         var what = DiskSource.NameOf(disk.Name);
         if (state.Nodes.GetValueOrDefault(node)?.Unfit.GetValueOrDefault(what) is { } unfit)
             return $"{unfit.Why} on {node}";
-        if (disk.IsInDoubt(node)) return InDoubt(disk.Name, node);
-        if (disk.Outdated.ContainsKey(node)) return Outdated(disk.Name, node);
+        if (disk.IsInDoubt(node))
+            return InDoubt(disk.Name, node);
+        if (disk.Outdated.ContainsKey(node))
+            return Outdated(disk.Name, node);
         // After the start of a daemon, its first look at DRBD may still be due.
         if (view.Reports.GetValueOrDefault(node)?.Report.Unfit.Any(u => u.What == what) == true)
             return $"{node} has not looked at its copy of {disk.Name} yet";
@@ -63,15 +68,18 @@ internal sealed class StaleCopies(ClusterState state, LeaderView view) : Replica
     /// with a guard has frozen such writes, and must not hold up its takeover. Once the log has its stop, it counts
     /// also if its newest look at DRBD is still that of a primary.</summary>
     private NodeId[] WithOwnChanges(DiskState disk, SlotTopology topology) =>
-    [
-        .. from candidate in topology.Candidates
-           let node = state.Definition!.Nodes[candidate].Id
-           where !disk.Outdated.ContainsKey(node)
-           let isOwner = state.Slots.GetValueOrDefault(topology.Id)?.Owner == node
-           where view.Reports.GetValueOrDefault(node) is { IsFresh: true } heard && heard.Report.Disks.Any(
-               d => d is { HasOwnChanges: true, State: "UpToDate" } && d.Disk == disk.Name && !(isOwner && d.IsPrimary))
-           select node,
-    ];
+        [
+            .. from candidate in topology.Candidates
+            let node = state.Definition!.Nodes[candidate].Id
+            where !disk.Outdated.ContainsKey(node)
+            let isOwner = state.Slots.GetValueOrDefault(topology.Id)?.Owner == node
+            where
+                view.Reports.GetValueOrDefault(node) is { IsFresh: true } heard
+                && heard.Report.Disks.Any(d =>
+                    d is { HasOwnChanges: true, State: "UpToDate" } && d.Disk == disk.Name && !(isOwner && d.IsPrimary)
+                )
+            select node,
+        ];
 
     private static string Outdated(string disk, NodeId node) => $"the copy of {disk} on {node} is outdated";
 

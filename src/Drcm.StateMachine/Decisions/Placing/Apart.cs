@@ -12,7 +12,8 @@ public static class Apart
         var all = topology.Apart.GetValueOrDefault(slot, []);
         foreach (var other in all)
         {
-            if (state.SlotsOf(other).Any(c => c.IsPlacedOn(node))) return topology.NameOf(other, all);
+            if (state.SlotsOf(other).Any(c => c.IsPlacedOn(node)))
+                return topology.NameOf(other, all);
         }
         return null;
     }
@@ -20,11 +21,19 @@ public static class Apart
     /// <summary>The resource at the slot's home node that the slot avoids, so that it does not fail back; null: there is none, or the slot has such a neighbour
     /// on its present node, too.</summary>
     public static string? AtHome(ClusterState state, SlotState slot) =>
-        state.Definition is not null && slot.Owner is { } owner && owner != slot.Id.Home && Beside(state, slot.Id, owner) is null ? Beside(state, slot.Id, slot.Id.Home) : null;
+        state.Definition is not null
+        && slot.Owner is { } owner
+        && owner != slot.Id.Home
+        && Beside(state, slot.Id, owner) is null
+            ? Beside(state, slot.Id, slot.Id.Home)
+            : null;
 
     /// <summary>A resource that the slot avoids has no node yet, so the slot gets its node after that resource.</summary>
-    internal static bool IsEarly(ClusterState state, SlotId slot) => Topology.Of(state.Definition!).Apart.GetValueOrDefault(slot, [])
-        .Any(other => state.SlotsOf(other).Any(c => c.Phase == SlotPhase.Free));
+    internal static bool IsEarly(ClusterState state, SlotId slot) =>
+        Topology
+            .Of(state.Definition!)
+            .Apart.GetValueOrDefault(slot, [])
+            .Any(other => state.SlotsOf(other).Any(c => c.Phase == SlotPhase.Free));
 
     /// <summary>The first node without the avoided resources; otherwise the first one. Null: the list is empty.</summary>
     internal static NodeId? First(ClusterState state, SlotId slot, IEnumerable<NodeId> nodes)
@@ -32,7 +41,8 @@ public static class Apart
         NodeId? first = null;
         foreach (var node in nodes)
         {
-            if (Beside(state, slot, node) is null) return node;
+            if (Beside(state, slot, node) is null)
+                return node;
             first ??= node;
         }
         return first;

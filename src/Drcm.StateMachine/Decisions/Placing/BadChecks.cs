@@ -14,17 +14,20 @@ internal sealed class BadChecks
     public BadChecks(ClusterState state, LeaderView view)
     {
         (_checks, _nodes) = (Topology.Of(state.Definition!).Checks, state.Nodes);
-        if (_checks.IsEmpty) return;
+        if (_checks.IsEmpty)
+            return;
         foreach (var node in state.Nodes.Values)
         {
             var heard = CurrentReports.Of(view, node);
-            if (heard?.Report.Applied < state.ConfiguredAt) _behind.Add(node.Id);
+            if (heard?.Report.Applied < state.ConfiguredAt)
+                _behind.Add(node.Id);
             var known = heard is not null
                 ? heard.Report.Unfit.Select(u => (u.What, u.Why))
                 : node.Unfit.Select(u => (What: u.Key, u.Value.Why));
             foreach (var (what, why) in known)
             {
-                if (CheckDefinition.NicknameIn(what) is { } nickname && _checks.ContainsKey(nickname)) _bad[(node.Id, nickname)] = why;
+                if (CheckDefinition.NicknameIn(what) is { } nickname && _checks.ContainsKey(nickname))
+                    _bad[(node.Id, nickname)] = why;
             }
         }
     }
@@ -34,24 +37,28 @@ internal sealed class BadChecks
     /// <summary>The node has not read the newest configuration, so it may not know a check.</summary>
     public bool IsBehind(NodeId node) => _behind.Contains(node);
 
-
     /// <summary>The weight of the unit's checks that speak against one node, if it is compared with another.</summary>
     /// <param name="hasIt">The unit is on the node. It leaves only for a check that was seen to be bad, with the row
     /// that is in force.</param>
     public int WeightOn(NodeId node, NodeId other, Unit unit, bool hasIt)
     {
-        if (hasIt && IsBehind(node)) return 0;
+        if (hasIt && IsBehind(node))
+            return 0;
         var isOtherBad = unit.Checks.Any(check => _bad.GetValueOrDefault((other, check)) is { Length: > 0 });
         var weight = 0;
         foreach (var check in unit.Checks)
         {
-            if (!_bad.TryGetValue((node, check), out var why)) continue;
-            if (why.Length > 0 || (!hasIt && Doubts(check))) weight += _checks[check].Weight;
+            if (!_bad.TryGetValue((node, check), out var why))
+                continue;
+            if (why.Length > 0 || (!hasIt && Doubts(check)))
+                weight += _checks[check].Weight;
         }
         return weight;
 
         // One bad look at something else must not keep a resource on a node where it is known not to work.
-        bool Doubts(string check) => !isOtherBad || _bad.ContainsKey((other, check))
+        bool Doubts(string check) =>
+            !isOtherBad
+            || _bad.ContainsKey((other, check))
             || _nodes[node].Unfit.ContainsKey(CheckDefinition.NameOf(check));
     }
 
@@ -60,12 +67,17 @@ internal sealed class BadChecks
 
     /// <summary>The checks of the unit that are not good on the node, each with its reason.</summary>
     public ImmutableArray<BadCheck> On(NodeId node, Unit unit) =>
-        [.. unit.Checks.Where(c => _bad.ContainsKey((node, c))).Select(c => new BadCheck(CheckDefinition.NameOf(c), _bad[(node, c)]))];
+        [
+            .. unit
+                .Checks.Where(c => _bad.ContainsKey((node, c)))
+                .Select(c => new BadCheck(CheckDefinition.NameOf(c), _bad[(node, c)])),
+        ];
 }
 
 /// <param name="Name">As <c>check:haproxy</c>.</param>
 /// <param name="Why">A clause; empty: the node has not looked yet.</param>
 internal readonly record struct BadCheck(string Name, string Why)
 {
-    public string On(NodeId node) => Why.Length == 0 ? $"{node} does not know yet whether {Name} is good" : $"{Name} is bad on {node}: {Why}";
+    public string On(NodeId node) =>
+        Why.Length == 0 ? $"{node} does not know yet whether {Name} is good" : $"{Name} is bad on {node}: {Why}";
 }

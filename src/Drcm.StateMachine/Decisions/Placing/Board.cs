@@ -36,7 +36,9 @@ internal sealed class Board
             var known = state.Nodes.GetValueOrDefault(nodes[i].Id);
             _fitness[i] = Judge(nodes[i], known);
             // Before a daemon has read of its own start, it reports nothing that an earlier one has left running.
-            _isReachable[i] = known is not null && CurrentReports.Of(view, known) is { IsFresh: true } heard
+            _isReachable[i] =
+                known is not null
+                && CurrentReports.Of(view, known) is { IsFresh: true } heard
                 && heard.Report.Applied >= known.StartedAt;
         }
         _state = state;
@@ -62,22 +64,36 @@ internal sealed class Board
     /// <summary>The slots about which there may be something to decide, in ascending order.</summary>
     public IEnumerable<SlotTopology> Unsettled()
     {
-        if (Outsiders.HasOriginals || _state.NotAtRest.Any(s => s.Stop is not null)) return _topology.InOrder;
-        return Doubtful().Where(s => SlotOf(s.Id) is { } topology && !IsSettled(topology, s))
-            .Select(s => SlotOf(s.Id)!.Unit).Distinct().SelectMany(u => u.Members).OrderBy(s => s.Id);
+        if (Outsiders.HasOriginals || _state.NotAtRest.Any(s => s.Stop is not null))
+            return _topology.InOrder;
+        return Doubtful()
+            .Where(s => SlotOf(s.Id) is { } topology && !IsSettled(topology, s))
+            .Select(s => SlotOf(s.Id)!.Unit)
+            .Distinct()
+            .SelectMany(u => u.Members)
+            .OrderBy(s => s.Id);
     }
 
     /// <summary>A slot at rest is settled unless something is wrong with its home node.</summary>
     private IEnumerable<SlotState> Doubtful() =>
         !_links.AreWhole || !_left.AreNone || !_checks.AreNone || Replicas.MayHaveLostCopy
-        ? _state.Slots.Values
-        : _state.NotAtRest.Concat(Enumerable.Range(0, _fitness.Length).Where(n => _fitness[n] != Fitness.Fit)
-            .SelectMany(n => _topology.AtHomeOn(Id(n))).Select(s => _state.Slots.GetValueOrDefault(s.Id))
-            .OfType<SlotState>());
+            ? _state.Slots.Values
+            : _state.NotAtRest.Concat(
+                Enumerable
+                    .Range(0, _fitness.Length)
+                    .Where(n => _fitness[n] != Fitness.Fit)
+                    .SelectMany(n => _topology.AtHomeOn(Id(n)))
+                    .Select(s => _state.Slots.GetValueOrDefault(s.Id))
+                    .OfType<SlotState>()
+            );
 
     private bool IsSettled(SlotTopology topology, SlotState slot) =>
-        slot.IsPlaced && slot.Owner == slot.Id.Home && slot.MoveTarget is null && !topology.UsesOthers
-        && !Replicas.IsMoving(topology.Unit) && slot.HeldIdentity == topology.Identity
+        slot.IsPlaced
+        && slot.Owner == slot.Id.Home
+        && slot.MoveTarget is null
+        && !topology.UsesOthers
+        && !Replicas.IsMoving(topology.Unit)
+        && slot.HeldIdentity == topology.Identity
         && Of(topology.Candidates[0], topology, slot) == Fitness.Fit;
 
     /// <summary>The slot in the definition; null if it is not there.</summary>
@@ -92,7 +108,8 @@ internal sealed class Board
     {
         foreach (var candidate in slot.Candidates)
         {
-            if (Id(candidate) == node) return candidate;
+            if (Id(candidate) == node)
+                return candidate;
         }
         return -1;
     }
@@ -100,12 +117,18 @@ internal sealed class Board
     public Fitness Of(int node, SlotTopology topology, SlotState slot)
     {
         var fitness = WithoutLinks(node, topology, slot);
-        if (fitness != Fitness.Fit) return fitness;
-        if (Replicas.WhyNotWriter(Id(node), topology, slot) is not null) return Fitness.NotPrimary;
-        if (!_topology.Follows.IsEmpty && LackOf(node, topology, slot) is not null) return Fitness.LacksUsed;
-        if (!_links.AreWhole && FaultOf(node, topology) is { } fault && HasBetter(node, topology, slot, fault)) return Fitness.Unlinked;
-        if (!_left.AreNone && _left.Has(Id(node), topology.Id) && HasCleaner(node, topology)) return Fitness.Unstopped;
-        if (Replicas.WhyLost(Id(node), topology, slot) is not null && HasOther(node, topology)) return Fitness.Stale;
+        if (fitness != Fitness.Fit)
+            return fitness;
+        if (Replicas.WhyNotWriter(Id(node), topology, slot) is not null)
+            return Fitness.NotPrimary;
+        if (!_topology.Follows.IsEmpty && LackOf(node, topology, slot) is not null)
+            return Fitness.LacksUsed;
+        if (!_links.AreWhole && FaultOf(node, topology) is { } fault && HasBetter(node, topology, slot, fault))
+            return Fitness.Unlinked;
+        if (!_left.AreNone && _left.Has(Id(node), topology.Id) && HasCleaner(node, topology))
+            return Fitness.Unstopped;
+        if (Replicas.WhyLost(Id(node), topology, slot) is not null && HasOther(node, topology))
+            return Fitness.Stale;
         return !_checks.AreNone && HasWorseChecks(node, topology) ? Fitness.WorseChecks : Fitness.Fit;
     }
 
@@ -113,9 +136,19 @@ internal sealed class Board
     public Obstacle? Why(int node, SlotTopology topology, SlotState slot)
     {
         var fitness = Of(node, topology, slot);
-        if (fitness == Fitness.Fit) return null;
-        var link = fitness == Fitness.Unlinked && topology.Resource is IpAddressDefinition ip ? (ip.Link, FaultOf(node, topology)!.Value) : default((string, LinkFault)?);
-        return new Obstacle(fitness, Id(node), slot, fitness == Fitness.LacksUsed ? LackOf(node, topology, slot) : null, link)
+        if (fitness == Fitness.Fit)
+            return null;
+        var link =
+            fitness == Fitness.Unlinked && topology.Resource is IpAddressDefinition ip
+                ? (ip.Link, FaultOf(node, topology)!.Value)
+                : default((string, LinkFault)?);
+        return new Obstacle(
+            fitness,
+            Id(node),
+            slot,
+            fitness == Fitness.LacksUsed ? LackOf(node, topology, slot) : null,
+            link
+        )
         {
             Data = fitness switch
             {
@@ -131,10 +164,17 @@ internal sealed class Board
     /// <summary>Why the node cannot take the slot, or something that runs together with it; null: it can take all.</summary>
     public Obstacle? WhyAny(int node, SlotTopology topology, SlotState slot)
     {
-        if (Why(node, topology, slot) is { } own) return own;
+        if (Why(node, topology, slot) is { } own)
+            return own;
         foreach (var member in topology.Unit.Members)
         {
-            if (member.Id != slot.Id && CandidateOf(member, Id(node)) >= 0 && _state.Slots.TryGetValue(member.Id, out var other) && Why(node, member, other) is { } why) return why;
+            if (
+                member.Id != slot.Id
+                && CandidateOf(member, Id(node)) >= 0
+                && _state.Slots.TryGetValue(member.Id, out var other)
+                && Why(node, member, other) is { } why
+            )
+                return why;
         }
         return null;
     }
@@ -145,8 +185,14 @@ internal sealed class Board
     {
         foreach (var member in unit.Members)
         {
-            if (CandidateOf(member, Id(node)) != node || !_state.Slots.TryGetValue(member.Id, out var slot) || Of(node, member, slot) != Fitness.Fit) return false;
-            if (isReady && (!_isReachable[node] || Outsiders.Against(member, Id(node)) is not null)) return false;
+            if (
+                CandidateOf(member, Id(node)) != node
+                || !_state.Slots.TryGetValue(member.Id, out var slot)
+                || Of(node, member, slot) != Fitness.Fit
+            )
+                return false;
+            if (isReady && (!_isReachable[node] || Outsiders.Against(member, Id(node)) is not null))
+                return false;
         }
         return true;
     }
@@ -157,22 +203,30 @@ internal sealed class Board
         foreach (var followed in _topology.Follows.GetValueOrDefault(topology.Id, []))
         {
             // A slot without a node may also go where the resource is about to start.
-            if (!Serving(followed).Any(c => IsServing(node, c, slot.Phase is SlotPhase.Free or SlotPhase.Unknown))) return Serving(followed).MinBy(c => c.Owner == Id(node) ? 0 : 1);
+            if (!Serving(followed).Any(c => IsServing(node, c, slot.Phase is SlotPhase.Free or SlotPhase.Unknown)))
+                return Serving(followed).MinBy(c => c.Owner == Id(node) ? 0 : 1);
         }
         return null;
     }
 
     private IEnumerable<SlotState> Serving(ResourceId resource) => _state.SlotsOf(resource).Where(s => !s.IsRetired);
 
-    private bool IsServing(int node, SlotState copy, bool orWill) => _topology.Slots.TryGetValue(copy.Id, out var topology)
-        && CandidateOf(topology, Id(node)) >= 0 && (copy.IsPlacedOn(Id(node)) || (orWill && copy.Phase == SlotPhase.Free)) && WithoutLinks(node, topology, copy) == Fitness.Fit;
+    private bool IsServing(int node, SlotState copy, bool orWill) =>
+        _topology.Slots.TryGetValue(copy.Id, out var topology)
+        && CandidateOf(topology, Id(node)) >= 0
+        && (copy.IsPlacedOn(Id(node)) || (orWill && copy.Phase == SlotPhase.Free))
+        && WithoutLinks(node, topology, copy) == Fitness.Fit;
 
     private bool HasOther(int node, SlotTopology topology) =>
         topology.Candidates.Any(other => other != node && CanServeAll(other, topology, out _));
 
     /// <summary>Whether another node can take everything that runs together with the slot, and has stopped all of it.</summary>
-    private bool HasCleaner(int node, SlotTopology topology) => topology.Candidates.Any(other =>
-        other != node && CanServeAll(other, topology, out _) && !topology.Unit.Members.Any(m => _left.Has(Id(other), m.Id)));
+    private bool HasCleaner(int node, SlotTopology topology) =>
+        topology.Candidates.Any(other =>
+            other != node
+            && CanServeAll(other, topology, out _)
+            && !topology.Unit.Members.Any(m => _left.Has(Id(other), m.Id))
+        );
 
     /// <summary>The fault that keeps clients from reaching the slot on a node; null: there is none.</summary>
     public LinkFault? FaultOf(int node, SlotTopology topology) => _links.Of(Id(node), topology.Resource);
@@ -181,12 +235,16 @@ internal sealed class Board
     /// link is best.</summary>
     private bool HasBetter(int node, SlotTopology topology, SlotState slot, LinkFault fault)
     {
-        if (slot.IsPlacedOn(Id(node)) && fault == LinkFault.Unsettled) return false;
-        if (slot.IsPlaced && slot.Owner != Id(node)) return true;
+        if (slot.IsPlacedOn(Id(node)) && fault == LinkFault.Unsettled)
+            return false;
+        if (slot.IsPlaced && slot.Owner != Id(node))
+            return true;
         foreach (var other in topology.Candidates)
         {
-            if (other == node || !CanServeAll(other, topology, out var worst)) continue;
-            if (worst is null || (!slot.IsPlaced && worst == LinkFault.Unsettled && fault != LinkFault.Unsettled)) return true;
+            if (other == node || !CanServeAll(other, topology, out var worst))
+                continue;
+            if (worst is null || (!slot.IsPlaced && worst == LinkFault.Unsettled && fault != LinkFault.Unsettled))
+                return true;
         }
         return false;
     }
@@ -198,12 +256,20 @@ internal sealed class Board
     private bool HasWorseChecks(int node, SlotTopology topology)
     {
         var unit = topology.Unit;
-        if (_checks.AreGood(Id(node), unit)) return false;
+        if (_checks.AreGood(Id(node), unit))
+            return false;
         foreach (var other in topology.Candidates)
         {
-            if (other == node || BadWeightOn(other, node, unit) >= BadWeightOn(node, other, unit)) continue;
-            if (_checks.IsBehind(Id(other)) && Has(node, topology.Unit)) continue;
-            if (CanServeAll(other, topology, out var worst) && worst is null && !topology.Unit.Members.Any(m => _left.Has(Id(other), m.Id))) return true;
+            if (other == node || BadWeightOn(other, node, unit) >= BadWeightOn(node, other, unit))
+                continue;
+            if (_checks.IsBehind(Id(other)) && Has(node, topology.Unit))
+                continue;
+            if (
+                CanServeAll(other, topology, out var worst)
+                && worst is null
+                && !topology.Unit.Members.Any(m => _left.Has(Id(other), m.Id))
+            )
+                return true;
         }
         return false;
     }
@@ -221,20 +287,33 @@ internal sealed class Board
         worst = null;
         foreach (var member in topology.Unit.Members)
         {
-            if (CandidateOf(member, Id(node)) != node || !_state.Slots.TryGetValue(member.Id, out var slot) || WithoutLinks(node, member, slot) != Fitness.Fit || LackOf(node, member, slot) is not null) return false;
-            if (Replicas.WhyNotWriter(Id(node), member, slot) is not null) return false;
-            if (FaultOf(node, member) is { } fault && !(worst >= fault)) worst = fault;
+            if (
+                CandidateOf(member, Id(node)) != node
+                || !_state.Slots.TryGetValue(member.Id, out var slot)
+                || WithoutLinks(node, member, slot) != Fitness.Fit
+                || LackOf(node, member, slot) is not null
+            )
+                return false;
+            if (Replicas.WhyNotWriter(Id(node), member, slot) is not null)
+                return false;
+            if (FaultOf(node, member) is { } fault && !(worst >= fault))
+                worst = fault;
         }
         return true;
     }
 
     private Fitness WithoutLinks(int node, SlotTopology topology, SlotState slot)
     {
-        if (_fitness[node] != Fitness.Fit) return _fitness[node];
-        if (Maintenance.Bars(_state, Id(node), slot)) return Fitness.Maintained;
-        if (slot.Phase == SlotPhase.Unknown && slot.Owner == Id(node) && !slot.IsOccupied) return Fitness.Unstopped;
-        if (!slot.IsPlacedOn(Id(node)) && Outsiders.Original(topology) is not null) return Fitness.LeftToOriginal;
-        if (Replicas.WhyStale(Id(node), topology, slot) is not null) return Fitness.Stale;
+        if (_fitness[node] != Fitness.Fit)
+            return _fitness[node];
+        if (Maintenance.Bars(_state, Id(node), slot))
+            return Fitness.Maintained;
+        if (slot.Phase == SlotPhase.Unknown && slot.Owner == Id(node) && !slot.IsOccupied)
+            return Fitness.Unstopped;
+        if (!slot.IsPlacedOn(Id(node)) && Outsiders.Original(topology) is not null)
+            return Fitness.LeftToOriginal;
+        if (Replicas.WhyStale(Id(node), topology, slot) is not null)
+            return Fitness.Stale;
         // A takeover chooses by the rows, whatever has failed there before. Anywhere else, the slot would be of no use.
         if (slot.Failures.IsEmpty || topology.IsOnlyReported || Replicas.IsAhead(Id(node), topology, slot))
             return Fitness.Fit;
@@ -246,17 +325,18 @@ internal sealed class Board
     /// <summary>Whether the first start of the cluster still waits for this node.</summary>
     public bool IsAwaited(int node) => _isWaitingForFirstStart && _fitness[node] == Fitness.Pending;
 
-    private static Fitness Judge(NodeDefinition defined, NodeState? known) => known switch
-    {
-        _ when !defined.IsActive => Fitness.Inactive,
-        _ when defined.IsWitness => Fitness.Witness,
-        null => Fitness.NotConfigured,
-        { OriginalSince: not null } => Fitness.Original,
-        { Status: NodeStatus.Pending } => Fitness.Pending,
-        { Status: NodeStatus.Down } => Fitness.Down,
-        { Standby: StandbyKind.Operator } => Fitness.Standby,
-        { Standby: StandbyKind.Trouble } => Fitness.Troubled,
-        { Standby: StandbyKind.Shutdown } => Fitness.Leaving,
-        _ => Fitness.Fit,
-    };
+    private static Fitness Judge(NodeDefinition defined, NodeState? known) =>
+        known switch
+        {
+            _ when !defined.IsActive => Fitness.Inactive,
+            _ when defined.IsWitness => Fitness.Witness,
+            null => Fitness.NotConfigured,
+            { OriginalSince: not null } => Fitness.Original,
+            { Status: NodeStatus.Pending } => Fitness.Pending,
+            { Status: NodeStatus.Down } => Fitness.Down,
+            { Standby: StandbyKind.Operator } => Fitness.Standby,
+            { Standby: StandbyKind.Trouble } => Fitness.Troubled,
+            { Standby: StandbyKind.Shutdown } => Fitness.Leaving,
+            _ => Fitness.Fit,
+        };
 }

@@ -6,15 +6,23 @@ namespace Drcm.StateMachine.Decisions.Placing;
 internal static class Companions
 {
     /// <summary>The slots of a group, at all its homes; empty: there is no such group.</summary>
-    public static ImmutableArray<SlotId> MembersOf(ClusterState state, string nickname) => state.Definition is not { } definition ? []
-        : [.. state.Slots.Keys.Where(s => Topology.Of(definition).Slots.GetValueOrDefault(s)?.Group?.Nickname == nickname)];
+    public static ImmutableArray<SlotId> MembersOf(ClusterState state, string nickname) =>
+        state.Definition is not { } definition
+            ? []
+            :
+            [
+                .. state.Slots.Keys.Where(s =>
+                    Topology.Of(definition).Slots.GetValueOrDefault(s)?.Group?.Nickname == nickname
+                ),
+            ];
 
     /// <summary>A resource that the slot uses and the node does not have, for example a file system; null: nothing is missing.</summary>
     public static ResourceId? Missing(ClusterState state, SlotTopology slot, NodeId node)
     {
         foreach (var used in slot.Uses)
         {
-            if (!state.SlotsOf(used).Any(c => c.IsPlacedOn(node))) return used;
+            if (!state.SlotsOf(used).Any(c => c.IsPlacedOn(node)))
+                return used;
         }
         return null;
     }
@@ -28,9 +36,15 @@ internal static class Companions
     {
         foreach (var member in slot.Group?.Members ?? [])
         {
-            if (!state.Slots.TryGetValue(new SlotId(member, slot.Id.Home), out var other) || other.Owner is not { } owner || owner == node) continue;
+            if (
+                !state.Slots.TryGetValue(new SlotId(member, slot.Id.Home), out var other)
+                || other.Owner is not { } owner
+                || owner == node
+            )
+                continue;
             // A resource that is not exclusive and could not be stopped delays no other resource, with or without a group.
-            if (other.Phase != SlotPhase.Unknown || other.HeldIdentity.Length > 0) return other;
+            if (other.Phase != SlotPhase.Unknown || other.HeldIdentity.Length > 0)
+                return other;
         }
         return null;
     }
@@ -40,7 +54,8 @@ internal static class Companions
     {
         foreach (var member in slot.Unit.Members)
         {
-            if (member.Id != slot.Id && state.Slots.TryGetValue(member.Id, out var other) && other.IsPlaced) return other.Owner;
+            if (member.Id != slot.Id && state.Slots.TryGetValue(member.Id, out var other) && other.IsPlaced)
+                return other.Owner;
         }
         return null;
     }
@@ -51,7 +66,8 @@ internal static class Companions
     {
         foreach (var member in unit.Members)
         {
-            if (state.Slots.GetValueOrDefault(member.Id)?.MoveTarget is { } target) return target;
+            if (state.Slots.GetValueOrDefault(member.Id)?.MoveTarget is { } target)
+                return target;
         }
         return null;
     }

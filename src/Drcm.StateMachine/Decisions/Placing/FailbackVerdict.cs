@@ -12,7 +12,12 @@ namespace Drcm.StateMachine.Decisions.Placing;
 /// <param name="Awaited">What has to be true first, for example of replicated data, as a clause; null: nothing.</param>
 /// <param name="Check">A check that is bad at home, so that nothing is gained there; null: there is none.</param>
 internal sealed record FailbackVerdict(
-    Cause? Cause, FailbackPolicy? Policy = null, string? Apart = null, string? Awaited = null, string? Check = null)
+    Cause? Cause,
+    FailbackPolicy? Policy = null,
+    string? Apart = null,
+    string? Awaited = null,
+    string? Check = null
+)
 {
     /// <summary>The home node died again and again, and has not been up for long enough.</summary>
     public bool IsHomeUnstable { get; init; }
@@ -27,50 +32,69 @@ internal sealed record FailbackVerdict(
     {
         var (home, owner) = (running.Home, running.Owner);
         var first = running.Slots[0];
-        if (board.ChecksOf(first.Candidates[0], first) is [var bad, ..]) return new FailbackVerdict(null, Check: bad.Name);
+        if (board.ChecksOf(first.Candidates[0], first) is [var bad, ..])
+            return new FailbackVerdict(null, Check: bad.Name);
         // The primary would move with them, even while its own slot does not run.
         var moving = running.Unit.Databases.IsEmpty ? running.Slots : running.Unit.Members;
-        if (state.Nodes.GetValueOrDefault(home) is { DelaysFailback: true }
-            && moving.All(s => s.Resource.Failback.Kind != FailbackKind.Manual))
+        if (
+            state.Nodes.GetValueOrDefault(home) is { DelaysFailback: true }
+            && moving.All(s => s.Resource.Failback.Kind != FailbackKind.Manual)
+        )
             return new FailbackVerdict(Cause: null) { IsHomeUnstable = true };
-        if (moving.All(s => s.Resource.Failback.Kind != FailbackKind.Manual) && running.Unit.Checks.Select(CheckDefinition.NameOf)
-            .FirstOrDefault(c => state.Nodes.GetValueOrDefault(home)?.Unfit.ContainsKey(HostFault.OfUnsteady(c)) == true) is { } unsteady)
+        if (
+            moving.All(s => s.Resource.Failback.Kind != FailbackKind.Manual)
+            && running
+                .Unit.Checks.Select(CheckDefinition.NameOf)
+                .FirstOrDefault(c =>
+                    state.Nodes.GetValueOrDefault(home)?.Unfit.ContainsKey(HostFault.OfUnsteady(c)) == true
+                )
+                is { } unsteady
+        )
             return new FailbackVerdict(Cause: null) { Unsteady = unsteady };
         foreach (var slot in moving)
         {
-            if (!IsDue(view, slot)) return new FailbackVerdict(null, Policy: slot.Resource.Failback);
+            if (!IsDue(view, slot))
+                return new FailbackVerdict(null, Policy: slot.Resource.Failback);
         }
-        if (Placing.Apart.AtHome(state, state.Slots[running.Slots[0].Id]) is { } other) return new FailbackVerdict(null, Apart: other);
-        if (board.Replicas.HoldsFailback(running) is { } held) return held;
+        if (Placing.Apart.AtHome(state, state.Slots[running.Slots[0].Id]) is { } other)
+            return new FailbackVerdict(null, Apart: other);
+        if (board.Replicas.HoldsFailback(running) is { } held)
+            return held;
         // While the log makes it a member, nothing can be committed for a moment. The slots would run nowhere.
         if (state.Pair is { IsSolo: true } && Pairs.IsWanted(state) && !state.Voters.Contains(home))
             return new FailbackVerdict(Cause: null, Awaited: $"{home} votes again");
         var policy = running.Slots[0].Resource.Failback;
         var name = running.Names is [var one] ? one : running.Slots[0].Id.ToString();
-        return new FailbackVerdict(policy.Kind == FailbackKind.Delayed
-            ? new Cause(CauseCode.DelayedFailback, owner, home, name, (long)policy.Delay.TotalMilliseconds)
-            : new Cause(CauseCode.Failback, owner, home, name));
+        return new FailbackVerdict(
+            policy.Kind == FailbackKind.Delayed
+                ? new Cause(CauseCode.DelayedFailback, owner, home, name, (long)policy.Delay.TotalMilliseconds)
+                : new Cause(CauseCode.Failback, owner, home, name)
+        );
     }
 
     /// <summary>The same for an explanation, without the clocks of the leader: a delay always counts as not over.</summary>
     public static FailbackVerdict Of(ClusterState state, Board board, SlotTopology topology, SlotState slot) =>
-        slot.IsPlaced ? Of(state, LeaderView.Blind, board, Running.With(state, topology, slot)) : new FailbackVerdict(Cause: null);
+        slot.IsPlaced
+            ? Of(state, LeaderView.Blind, board, Running.With(state, topology, slot))
+            : new FailbackVerdict(Cause: null);
 
     /// <summary>What follows "it stays on n2"; null: nobody has to know, because the configuration says so.</summary>
-    public string? WhyNot(Running running) => Apart is not null ? $", apart from {Apart}, which is on {running.Home}"
+    public string? WhyNot(Running running) =>
+        Apart is not null ? $", apart from {Apart}, which is on {running.Home}"
         : Check is not null ? $" until {Check} is good on {running.Home}"
         : Unsteady is not null ? $" until {Unsteady} has stayed good on {running.Home}"
         : IsHomeUnstable ? $" until {running.Home}, which {Deaths.Often}, {Deaths.Quiet}"
         : Awaited is not null ? $" until {Awaited}"
         : null;
 
-    private static bool IsDue(LeaderView view, SlotTopology slot) => slot.Resource.Failback switch
-    {
-        { Kind: FailbackKind.Auto } => true,
-        { Kind: FailbackKind.Delayed, Delay: var delay } =>
-            view.UpFor.GetValueOrDefault(slot.Id.Home) >= delay && GoodFor(view, slot) >= delay,
-        _ => false,
-    };
+    private static bool IsDue(LeaderView view, SlotTopology slot) =>
+        slot.Resource.Failback switch
+        {
+            { Kind: FailbackKind.Auto } => true,
+            { Kind: FailbackKind.Delayed, Delay: var delay } => view.UpFor.GetValueOrDefault(slot.Id.Home) >= delay
+                && GoodFor(view, slot) >= delay,
+            _ => false,
+        };
 
     /// <summary>How long clients have been able to reach the slot at home again.</summary>
     private static TimeSpan GoodFor(LeaderView view, SlotTopology slot)
@@ -79,7 +103,8 @@ internal sealed record FailbackVerdict(
         var needed = slot.Unit.Checks.Select(CheckDefinition.NameOf);
         foreach (var one in slot.Resource is IpAddressDefinition ip ? needed.Append(ip.Link) : needed)
         {
-            if (view.GoodFor.TryGetValue((slot.Id.Home, one), out var time) && time < shortest) shortest = time;
+            if (view.GoodFor.TryGetValue((slot.Id.Home, one), out var time) && time < shortest)
+                shortest = time;
         }
         return shortest;
     }

@@ -48,8 +48,12 @@ internal sealed class JoinedRules(ReplicaRules[] kinds) : ReplicaRules
         Array.Exists(kinds, kind => kind.SwitchesOverBeforeStart(plan, topology, node));
 
     public override bool SwitchesOverBeforeStop(
-        Plan plan, Placement placement, SlotTopology topology, SlotState slot, Cause cause) =>
-        Array.Exists(kinds, kind => kind.SwitchesOverBeforeStop(plan, placement, topology, slot, cause));
+        Plan plan,
+        Placement placement,
+        SlotTopology topology,
+        SlotState slot,
+        Cause cause
+    ) => Array.Exists(kinds, kind => kind.SwitchesOverBeforeStop(plan, placement, topology, slot, cause));
 
     private T? First<T>(Func<ReplicaRules, T?> question)
         where T : class => kinds.Select(question).FirstOrDefault(answer => answer is not null);

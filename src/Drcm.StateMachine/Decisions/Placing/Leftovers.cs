@@ -15,11 +15,17 @@ internal sealed class Leftovers
         foreach (var node in state.Nodes.Values)
         {
             // A daemon that has not read of its own start reports slots as they were before it.
-            if (CurrentReports.Of(view, node) is not { } heard || heard.Report.Applied < node.StartedAt) continue;
+            if (CurrentReports.Of(view, node) is not { } heard || heard.Report.Applied < node.StartedAt)
+                continue;
             foreach (var report in heard.Report.Slots)
             {
-                if (report.Phase is not (RunPhase.Unknown or RunPhase.Stopping) || !state.Slots.TryGetValue(report.Slot, out var held)) continue;
-                if (held.Owner != node.Id && IsInTheWay(report, held)) _all.Add((node.Id, report.Slot));
+                if (
+                    report.Phase is not (RunPhase.Unknown or RunPhase.Stopping)
+                    || !state.Slots.TryGetValue(report.Slot, out var held)
+                )
+                    continue;
+                if (held.Owner != node.Id && IsInTheWay(report, held))
+                    _all.Add((node.Id, report.Slot));
             }
         }
     }
@@ -31,5 +37,6 @@ internal sealed class Leftovers
     /// <summary>A slot that runs elsewhere waits until the copy is stopped. A free one does not wait for a stop that is still on its way: the node
     /// starts it right after that.</summary>
     private static bool IsInTheWay(SlotReport report, SlotState held) =>
-        report.Phase == RunPhase.Unknown || (report.Phase == RunPhase.Stopping && (held.Owner is not null || report.Detail.Length > 0));
+        report.Phase == RunPhase.Unknown
+        || (report.Phase == RunPhase.Stopping && (held.Owner is not null || report.Detail.Length > 0));
 }

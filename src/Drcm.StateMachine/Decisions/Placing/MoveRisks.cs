@@ -12,11 +12,13 @@ internal sealed record MoveRisks(Refusal? Unaccepted, ImmutableArray<string> War
 
     /// <summary>Null: the command may go ahead.</summary>
     public static Refusal? Refused(IEnumerable<MoveRisks> risks, MovingCommand command) =>
-        risks.Select(risk => risk.Impossible ?? (command.AcceptsGap ? null : risk.Unaccepted))
+        risks
+            .Select(risk => risk.Impossible ?? (command.AcceptsGap ? null : risk.Unaccepted))
             .FirstOrDefault(refusal => refusal is not null);
 
     public static void Warn(IEnumerable<MoveRisks> risks, Plan plan)
     {
-        foreach (var clause in risks.SelectMany(risk => risk.Warnings)) plan.Warn(clause);
+        foreach (var clause in risks.SelectMany(risk => risk.Warnings))
+            plan.Warn(clause);
     }
 }

@@ -20,7 +20,8 @@ public sealed class Outsiders
     {
         _state = state;
         _topology = state.Definition is { } definition ? Topology.Of(definition) : null;
-        _originals = state.Nodes.Values.Where(n => n.OriginalSince is not null)
+        _originals = state
+            .Nodes.Values.Where(n => n.OriginalSince is not null)
             .ToDictionary(n => n.Id, n => Outsider.Original(n.Id));
         foreach (var node in state.Nodes.Values)
         {
@@ -40,23 +41,28 @@ public sealed class Outsiders
     /// without asking; null: none does.</summary>
     public Outsider? Original(SlotTopology slot)
     {
-        if (!HasOriginals) return null;
+        if (!HasOriginals)
+            return null;
         foreach (var candidate in slot.Candidates)
         {
-            if (_originals.TryGetValue(_topology!.Definition.Nodes[candidate].Id, out var original)) return original;
+            if (_originals.TryGetValue(_topology!.Definition.Nodes[candidate].Id, out var original))
+                return original;
         }
         return null;
     }
 
     /// <summary>Such a node if the slot runs nowhere only because of it.</summary>
-    public Outsider? LeftTo(SlotState slot) => HasOriginals && slot is { Phase: SlotPhase.Free, IsRetired: false }
-        && _topology!.Slots.TryGetValue(slot.Id, out var known) ? Original(known) : null;
+    public Outsider? LeftTo(SlotState slot) =>
+        HasOriginals
+        && slot is { Phase: SlotPhase.Free, IsRetired: false }
+        && _topology!.Slots.TryGetValue(slot.Id, out var known)
+            ? Original(known)
+            : null;
 
     /// <summary>Nodes that run the slot's service without drcm, according to the log.</summary>
     public IEnumerable<Outsider> Services(SlotState slot) =>
         !slot.Foreign.IsEmpty && _topology!.Resources.TryGetValue(slot.Id.Resource, out var service)
-            ? slot.Foreign.Keys
-                .Select(n => Outsider.Service(service, n, slot.ForeignTriggers.GetValueOrDefault(n, "")))
+            ? slot.Foreign.Keys.Select(n => Outsider.Service(service, n, slot.ForeignTriggers.GetValueOrDefault(n, "")))
             : [];
 
     /// <summary>What prevents a node from taking a slot, because it would run twice; null: nothing does, or several nodes
@@ -65,15 +71,20 @@ public sealed class Outsiders
     public Outsider? Against(SlotTopology slot, NodeId node)
     {
         var isMount = slot.Id.Resource.Kind == ResourceKind.Filesystem;
-        if (slot.Identity.Length == 0 || !(isMount || _topology!.IsLookedFor(slot.Resource))) return null;
+        if (slot.Identity.Length == 0 || !(isMount || _topology!.IsLookedFor(slot.Resource)))
+            return null;
         Outsider? own = null;
         Outsider? unseen = null;
         foreach (var report in _reports)
         {
-            if ((isMount ? Mount(report, slot) : Service(report, slot)) is not { } found) continue;
-            if (found.Node != node && found.IsSeen) return found;
-            if (found.Node != node) unseen ??= found;
-            else if (found.IsSeen && !isMount) own = found;
+            if ((isMount ? Mount(report, slot) : Service(report, slot)) is not { } found)
+                continue;
+            if (found.Node != node && found.IsSeen)
+                return found;
+            if (found.Node != node)
+                unseen ??= found;
+            else if (found.IsSeen && !isMount)
+                own = found;
         }
         return unseen ?? own;
     }
@@ -89,7 +100,8 @@ public sealed class Outsiders
 
     private Outsider? Service(NodeReport report, SlotTopology slot)
     {
-        if (!slot.Lists(_topology!.Definition, report.Node)) return null;
+        if (!slot.Lists(_topology!.Definition, report.Node))
+            return null;
         if (report.Foreign.Contains(slot.Id.Resource))
             return Outsider.Service(slot.Resource, report.Node, TriggerReport.Of(report.Triggers, slot.Id.Resource));
         return report.Level >= FeatureLevel.Second && (report.IsForeignOpen || report.Applied < _state.ConfiguredAt)

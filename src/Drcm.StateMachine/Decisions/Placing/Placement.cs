@@ -19,20 +19,28 @@ internal readonly record struct Placement(ClusterState State, LeaderView View, B
         var (unit, owner) = (running.Unit, running.Owner);
         if (Companions.Wanted(State, unit) is { } wanted)
         {
-            if (wanted == owner) return new Placed(owner);
+            if (wanted == owner)
+                return new Placed(owner);
             return IsReady(unit, wanted)
                 ? new Placed(wanted, Cause: new Cause(CauseCode.Operator, owner, wanted))
-                : new Placed(owner, $": {Hindrance(running) ?? $"{wanted}, where an operator wants {running.Them}, is not reachable"}"
-                    + $"; drcm resource move {ShellWords.Quoted(running.Names[0])} cancels that");
+                : new Placed(
+                    owner,
+                    $": {Hindrance(running) ?? $"{wanted}, where an operator wants {running.Them}, is not reachable"}"
+                        + $"; drcm resource move {ShellWords.Quoted(running.Names[0])} cancels that"
+                );
         }
         if (WhyLeave(unit, owner) is { } cause)
         {
             return Refuge(running) is { } other
                 ? new Placed(other, Cause: cause with { Target = other })
-                : new Placed(owner, $", although {CauseText.Clause(cause)}: "
-                    + (Hindrance(running) ?? WhyNoReplica(running) ?? $"no other node can run {running.All} now"));
+                : new Placed(
+                    owner,
+                    $", although {CauseText.Clause(cause)}: "
+                        + (Hindrance(running) ?? WhyNoReplica(running) ?? $"no other node can run {running.All} now")
+                );
         }
-        if (owner == running.Home || !IsReady(unit, running.Home)) return new Placed(owner);
+        if (owner == running.Home || !IsReady(unit, running.Home))
+            return new Placed(owner);
         var failback = FailbackVerdict.Of(State, View, Board, running);
         return new Placed(failback.Cause is null ? owner : running.Home, failback.WhyNot(running), failback.Cause);
     }
@@ -47,18 +55,27 @@ internal readonly record struct Placement(ClusterState State, LeaderView View, B
                 : new Placed(null, $"{slot.Id} waits for {former}, which had to release it during the maintenance");
         }
         var anchor = Companions.Anchor(State, topology);
-        if ((slot.Stop?.RestartOn ?? Companions.Wanted(State, topology.Unit)) is { } wanted
-            && (anchor ?? wanted) == wanted && IsFit(topology, slot, wanted))
+        if (
+            (slot.Stop?.RestartOn ?? Companions.Wanted(State, topology.Unit)) is { } wanted
+            && (anchor ?? wanted) == wanted
+            && IsFit(topology, slot, wanted)
+        )
         {
-            return new Placed(wanted, slot.Stop is null
-                ? $"{slot.Id} goes to {wanted}, where an operator wants it"
-                : $"{slot.Id} starts on {wanted} again: an operator restarts it");
+            return new Placed(
+                wanted,
+                slot.Stop is null
+                    ? $"{slot.Id} goes to {wanted}, where an operator wants it"
+                    : $"{slot.Id} starts on {wanted} again: an operator restarts it"
+            );
         }
-        if (anchor is not { } there) return Choose(topology, slot);
+        if (anchor is not { } there)
+            return Choose(topology, slot);
         return IsFit(topology, slot, there)
             ? new Placed(there, Reason(topology, slot, there))
-            : new Placed(null, $"{slot.Id} stays stopped: the resources that it runs with are on {there}; "
-                + WhyNobody(topology, slot));
+            : new Placed(
+                null,
+                $"{slot.Id} stays stopped: the resources that it runs with are on {there}; " + WhyNobody(topology, slot)
+            );
     }
 
     /// <summary>Why a unit should leave its node, even if no other node can take it; null: there is no reason.</summary>
@@ -67,7 +84,8 @@ internal readonly record struct Placement(ClusterState State, LeaderView View, B
         foreach (var member in unit.Members)
         {
             var place = Board.CandidateOf(member, owner);
-            if (place < 0 || !State.Slots.TryGetValue(member.Id, out var slot)) continue;
+            if (place < 0 || !State.Slots.TryGetValue(member.Id, out var slot))
+                continue;
             if (Board.Why(place, member, slot)?.AsCause is { } cause)
                 return unit.IsSingle || cause.Of.Length > 0 ? cause : cause with { Of = member.Id.ToString() };
         }
@@ -78,7 +96,9 @@ internal readonly record struct Placement(ClusterState State, LeaderView View, B
     private string WhyNobody(SlotTopology topology, SlotState slot)
     {
         var board = Board;
-        var obstacles = topology.Candidates.Select(c => (Node: board.Id(c), Why: board.Why(c, topology, slot))).ToArray();
+        var obstacles = topology
+            .Candidates.Select(c => (Node: board.Id(c), Why: board.Why(c, topology, slot)))
+            .ToArray();
         var isFailing = obstacles.Any(o => o.Why?.Code == Fitness.Failing);
         return $"no node can run {slot.Id} now: {string.Join(", ", obstacles.Select(o => o.Why?.Clause("it") ?? $"{o.Node} can take it"))}"
             + (isFailing ? $"; drcm resource clear {ShellWords.Quoted(slot.Id)} allows another try" : "");
@@ -96,7 +116,11 @@ internal readonly record struct Placement(ClusterState State, LeaderView View, B
             var node = board.Id(candidate);
             if (first is null && board.IsAwaited(candidate))
                 return new Placed(null, $"{slot.Id} waits for {node}, which has not come up since the first start");
-            if (isForAll ? !board.CanTakeAll(candidate, unit, isReady: false) : board.Why(candidate, topology, slot) is not null)
+            if (
+                isForAll
+                    ? !board.CanTakeAll(candidate, unit, isReady: false)
+                    : board.Why(candidate, topology, slot) is not null
+            )
                 continue;
             if (Apart.Beside(State, slot.Id, node) is null && (first is null || CanStart(topology, node)))
                 return new Placed(node, Reason(topology, slot, node));
@@ -110,29 +134,42 @@ internal readonly record struct Placement(ClusterState State, LeaderView View, B
     /// <summary>Whether nothing delays the start of the slot on the node. A slot is not kept waiting only to be apart from
     /// another one.</summary>
     private bool CanStart(SlotTopology topology, NodeId node) =>
-        Board.Outsiders.Against(topology, node) is null && Companions.Missing(State, topology, node) is null
+        Board.Outsiders.Against(topology, node) is null
+        && Companions.Missing(State, topology, node) is null
         && Companions.Left(State, topology, node) is null;
 
     private string Reason(SlotTopology topology, SlotState slot, NodeId chosen)
     {
-        if (chosen == slot.Id.Home) return Sentences.GoesHome(slot.Id);
+        if (chosen == slot.Id.Home)
+            return Sentences.GoesHome(slot.Id);
         var (state, board) = (State, Board);
-        var passed = topology.Candidates.TakeWhile(c => board.Id(c) != chosen).Select(c =>
-            board.WhyAny(c, topology, slot)?.Clause(slot.Id)
-            ?? (Apart.Beside(state, slot.Id, board.Id(c)) is { } other
-                ? $"{board.Id(c)} runs {other}, which it avoids"
-                : null)).ToArray();
+        var passed = topology
+            .Candidates.TakeWhile(c => board.Id(c) != chosen)
+            .Select(c =>
+                board.WhyAny(c, topology, slot)?.Clause(slot.Id)
+                ?? (
+                    Apart.Beside(state, slot.Id, board.Id(c)) is { } other
+                        ? $"{board.Id(c)} runs {other}, which it avoids"
+                        : null
+                )
+            )
+            .ToArray();
         return passed.Contains(null) && Companions.Anchor(state, topology) == chosen
             ? $"{slot.Id} goes to {chosen}: the resources that it runs with are there"
             : $"{slot.Id} goes to {chosen}, its first backup that can run it: "
-                + string.Join(", ", passed.Select((why, i) => why ?? $"{board.Id(topology.Candidates[i])} can take it"));
+                + string.Join(
+                    ", ",
+                    passed.Select((why, i) => why ?? $"{board.Id(topology.Candidates[i])} can take it")
+                );
     }
 
     /// <summary>The next node for slots that have to leave theirs.</summary>
     public NodeId? Refuge(Running running)
     {
         var (self, board) = (this, Board);
-        var others = running.Slots[0].Candidates.Select(board.Id)
+        var others = running
+            .Slots[0]
+            .Candidates.Select(board.Id)
             .Where(c => c != running.Owner && self.IsReady(running.Unit, c));
         var preferred = others.Where(c => !board.Replicas.ComesLast(running.Unit, c));
         return Apart.First(State, running.Slots[0].Id, preferred) ?? Apart.First(State, running.Slots[0].Id, others);
@@ -149,10 +186,13 @@ internal readonly record struct Placement(ClusterState State, LeaderView View, B
     public string? WhyNoReplica(Running running)
     {
         var (board, slot) = (Board, running.Slots[0]);
-        if (running.Unit.Databases.IsEmpty) return null;
+        if (running.Unit.Databases.IsEmpty)
+            return null;
         var known = State.Slots[slot.Id];
-        var others = slot.Candidates.Where(c => board.Id(c) != running.Owner)
-            .Select(c => board.WhyAny(c, slot, known)?.Clause(slot.Id) ?? $"{board.Id(c)} is not reachable").Distinct();
+        var others = slot
+            .Candidates.Where(c => board.Id(c) != running.Owner)
+            .Select(c => board.WhyAny(c, slot, known)?.Clause(slot.Id) ?? $"{board.Id(c)} is not reachable")
+            .Distinct();
         return string.Join(", ", others) is { Length: > 0 } why ? why : null;
     }
 

@@ -72,7 +72,12 @@ internal class ReplicaRules
 
     /// <summary>The same before a stop without a target. The placement names the next node.</summary>
     public virtual bool SwitchesOverBeforeStop(
-        Plan plan, Placement placement, SlotTopology topology, SlotState slot, Cause cause) => false;
+        Plan plan,
+        Placement placement,
+        SlotTopology topology,
+        SlotState slot,
+        Cause cause
+    ) => false;
 }
 
 /// <summary>What replicated data hold against a node.</summary>

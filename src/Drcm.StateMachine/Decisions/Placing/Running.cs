@@ -9,9 +9,10 @@ internal sealed record Running(Unit Unit, ImmutableArray<SlotTopology> Slots, No
 
     /// <summary>A single slot with its home; a group by its name; others by their nicknames, because all have the same
     /// home.</summary>
-    public ImmutableArray<string> Names => Unit.IsSingle
-        ? [Slots[0].Id.ToString()]
-        : [.. Slots.Select(m => m.Group?.Name ?? m.Id.Resource.ToString()).Distinct()];
+    public ImmutableArray<string> Names =>
+        Unit.IsSingle
+            ? [Slots[0].Id.ToString()]
+            : [.. Slots.Select(m => m.Group?.Name ?? m.Id.Resource.ToString()).Distinct()];
 
     public string Them => Names.Length == 1 ? "it" : "them";
 
@@ -22,17 +23,22 @@ internal sealed record Running(Unit Unit, ImmutableArray<SlotTopology> Slots, No
 
     /// <summary>The running slots of the unit.</summary>
     /// <param name="slot">A running member.</param>
-    public static Running With(ClusterState state, SlotTopology topology, SlotState slot) => new(
-        topology.Unit, topology.Unit.IsSingle ? [topology] : [.. topology.Unit.Members.Where(m => IsPlaced(state, m))],
-        slot.Owner!.Value);
+    public static Running With(ClusterState state, SlotTopology topology, SlotState slot) =>
+        new(
+            topology.Unit,
+            topology.Unit.IsSingle ? [topology] : [.. topology.Unit.Members.Where(m => IsPlaced(state, m))],
+            slot.Owner!.Value
+        );
 
     /// <summary>Whether no member before this one runs. A decision about the unit is made once.</summary>
     public static bool IsFirst(ClusterState state, SlotTopology topology)
     {
         foreach (var member in topology.Unit.Members)
         {
-            if (member.Id == topology.Id) return true;
-            if (IsPlaced(state, member)) return false;
+            if (member.Id == topology.Id)
+                return true;
+            if (IsPlaced(state, member))
+                return false;
         }
         return true;
     }

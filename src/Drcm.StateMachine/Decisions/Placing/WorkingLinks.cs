@@ -12,15 +12,25 @@ internal sealed class WorkingLinks
 
     public WorkingLinks(ClusterState state, LeaderView view)
     {
-        if (state.Level < FeatureLevel.Second) return;
+        if (state.Level < FeatureLevel.Second)
+            return;
         var links = Topology.Of(state.Definition!).Links;
         foreach (var node in state.Nodes.Values)
         {
             var heard = CurrentReports.Of(view, node)?.Report.Links;
-            if (heard is { IsEmpty: true } || (heard is null && node.LostLinks.IsEmpty)) continue;
+            if (heard is { IsEmpty: true } || (heard is null && node.LostLinks.IsEmpty))
+                continue;
             foreach (var link in links)
             {
-                if ((heard is { } reported ? LinkReport.Of(reported, link) : node.LostLinks.GetValueOrDefault(link)?.Fault) is { } fault) _faults.Add((node.Id, link), fault);
+                if (
+                    (
+                        heard is { } reported
+                            ? LinkReport.Of(reported, link)
+                            : node.LostLinks.GetValueOrDefault(link)?.Fault
+                    ) is
+                    { } fault
+                )
+                    _faults.Add((node.Id, link), fault);
             }
         }
     }

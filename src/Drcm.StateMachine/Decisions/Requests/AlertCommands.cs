@@ -13,9 +13,19 @@ internal static class AlertCommands
         {
             plan.Emit(
                 new AlertRaised(
-                    notice.Key, notice.Step, notice.Number, notice.Severity, notice.Since, Words.Clip(notice.What, AlertNotice.WhatCharsMax),
-                    Words.Clip(notice.Why, AlertNotice.WhyCharsMax), notice.Rows, command.By, command.Incarnation),
-                Why(notice, command.By));
+                    notice.Key,
+                    notice.Step,
+                    notice.Number,
+                    notice.Severity,
+                    notice.Since,
+                    Words.Clip(notice.What, AlertNotice.WhatCharsMax),
+                    Words.Clip(notice.Why, AlertNotice.WhyCharsMax),
+                    notice.Rows,
+                    command.By,
+                    command.Incarnation
+                ),
+                Why(notice, command.By)
+            );
         }
     }
 
@@ -23,13 +33,22 @@ internal static class AlertCommands
     {
         var text = Words.Clip(command.Text);
         if (command.Outcome == DeliveryOutcome.Sent)
-            plan.Emit(new AlertSent(text, command.Row, command.UpTo, command.By), $"{command.By} told {command.Row}: {text}");
+            plan.Emit(
+                new AlertSent(text, command.Row, command.UpTo, command.By),
+                $"{command.By} told {command.Row}: {text}"
+            );
         else
         {
             var isDisabled = command.Outcome == DeliveryOutcome.Disabled && plan.State.Level >= FeatureLevel.Second;
             var isFinal = command.Outcome != DeliveryOutcome.Failing;
-            var next = isDisabled ? $"its alerts are disabled; 'drcm alerts test {command.Row}' enables them" : isFinal ? "this is not tried again" : "it is tried again";
-            plan.Emit(new AlertFailed(command.Row, command.UpTo, command.By, text, isFinal) { IsDisabled = isDisabled }, $"{command.By} could not send an alert to {command.Row}: {text}; {next}");
+            var next =
+                isDisabled ? $"its alerts are disabled; 'drcm alerts test {command.Row}' enables them"
+                : isFinal ? "this is not tried again"
+                : "it is tried again";
+            plan.Emit(
+                new AlertFailed(command.Row, command.UpTo, command.By, text, isFinal) { IsDisabled = isDisabled },
+                $"{command.By} could not send an alert to {command.Row}: {text}; {next}"
+            );
         }
     }
 
@@ -37,7 +56,10 @@ internal static class AlertCommands
     {
         if (!IsKnown(plan.State, command.Subject))
         {
-            plan.Refuse(RefusalCode.NotFound, $"{command.Subject} is neither a node nor a resource of this cluster, nor '{AlertState.Everything}'; 'drcm status' lists them");
+            plan.Refuse(
+                RefusalCode.NotFound,
+                $"{command.Subject} is neither a node nor a resource of this cluster, nor '{AlertState.Everything}'; 'drcm status' lists them"
+            );
             return;
         }
         var isLifted = command.Until == DateTimeOffset.MinValue;
@@ -45,18 +67,24 @@ internal static class AlertCommands
             new AlertSilenced(command.Subject, command.Until, command.By),
             isLifted
                 ? $"{command.By}: alerts of {command.Subject} are sent again"
-                : $"{command.By}: alerts of {command.Subject} are not sent until {command.Until.ToUniversalTime():yyyy-MM-dd HH:mm:ss} UTC");
+                : $"{command.By}: alerts of {command.Subject} are not sent until {command.Until.ToUniversalTime():yyyy-MM-dd HH:mm:ss} UTC"
+        );
     }
 
     private static bool IsKnown(ClusterState state, string name) =>
-        name == AlertState.Everything || state.Nodes.ContainsKey(new NodeId(name))
-        || state.Slots.Keys.Any(s => s.ToString() == name || s.Resource.ToString() == name || s.Resource.Nickname == name)
+        name == AlertState.Everything
+        || state.Nodes.ContainsKey(new NodeId(name))
+        || state.Slots.Keys.Any(s =>
+            s.ToString() == name || s.Resource.ToString() == name || s.Resource.Nickname == name
+        )
         || state.Definition?.Groups.Any(g => g.Name == name) == true
         || AlertState.Of(state).Silences.ContainsKey(name);
 
     private static string Why(AlertNotice notice, NodeId by)
     {
-        var whom = notice.Rows.IsEmpty ? "no alert is sent, because of a silence" : $"{by} alerts {string.Join(", ", notice.Rows)}";
+        var whom = notice.Rows.IsEmpty
+            ? "no alert is sent, because of a silence"
+            : $"{by} alerts {string.Join(", ", notice.Rows)}";
         return notice.Step switch
         {
             AlertStep.Opened => $"{notice.What}: {whom}",

@@ -14,18 +14,22 @@ internal static class ClusterStop
     public static void Run(Plan plan, SwitchCluster command)
     {
         var state = plan.State;
-        if (state.Level < FeatureLevel.Fourth) plan.Refuse(Upgrade.NeedsAll);
+        if (state.Level < FeatureLevel.Fourth)
+            plan.Refuse(Upgrade.NeedsAll);
         else if (state.Slots.Keys.Where(s => Maintenance.Covers(state, s)).ToArray() is [var maintained, ..])
             plan.Refuse(RefusalCode.Maintenance, MaintenanceCommands.WhyRefused(state, maintained));
-        else if (!command.IsStop) Start(plan);
+        else if (!command.IsStop)
+            Start(plan);
         else if (state.StopNote is not null && Unstopped(state) is [_, ..] left)
             plan.Refuse($"the stop of the cluster is not complete: {Words.List(left)} may still run; see drcm status");
-        else if (StopCommands.WhyJobComesFirst(state.NotAtRest) is { } busy) plan.Refuse(busy);
+        else if (StopCommands.WhyJobComesFirst(state.NotAtRest) is { } busy)
+            plan.Refuse(busy);
         else
         {
             plan.EmitTold(
                 new ClusterStopRequested(),
-                "an operator stops the cluster: all resources stop, and stay so until drcm cluster start");
+                "an operator stops the cluster: all resources stop, and stay so until drcm cluster start"
+            );
         }
     }
 
@@ -38,8 +42,10 @@ internal static class ClusterStop
             : state.Slots.Values.Where(s => s is { IsRetired: false, Stop: not { RestartOn: null } });
         foreach (var slot in open.Where(s => !Maintenance.Covers(state, s.Id)).TakeWhile(_ => !plan.IsFull))
         {
-            if (state.StopNote is null) plan.Emit(new StartRequested(slot.Id), $"{slot.Id} starts with the cluster");
-            else plan.Emit(new StopRequested(slot.Id) { IsOfCluster = true }, $"{slot.Id} stops with the cluster");
+            if (state.StopNote is null)
+                plan.Emit(new StartRequested(slot.Id), $"{slot.Id} starts with the cluster");
+            else
+                plan.Emit(new StopRequested(slot.Id) { IsOfCluster = true }, $"{slot.Id} stops with the cluster");
         }
     }
 
@@ -50,9 +56,11 @@ internal static class ClusterStop
     {
         var before = plan.State;
         plan.EmitTold(new ClusterStartRequested(), "an operator starts the cluster: its resources start in order");
-        if (before.StopNote is null) return;
+        if (before.StopNote is null)
+            return;
         var down = before.Definition!.Nodes.Where(n => before.Nodes.GetValueOrDefault(n.Id)?.Status != NodeStatus.Up);
-        foreach (var node in down) plan.Warn($"{node.Id} is not up, so it gets no resources");
+        foreach (var node in down)
+            plan.Warn($"{node.Id} is not up, so it gets no resources");
         foreach (var wish in Wishes.Of(plan.State).Where(w => w.Kind == WishKind.Stop))
             plan.Note($"{wish.Subject} stays stopped: drcm resource start {ShellWords.Quoted(wish.Subject)} starts it");
     }

@@ -21,17 +21,36 @@ internal static class FenceNodes
     {
         foreach (var node in plan.State.Nodes.Values)
         {
-            if (!NeedsFencing(plan.State, node) || IsMaintained(plan.State, node.Id) || Agent(plan.State, node.Id) is not { } agent) continue;
+            if (
+                !NeedsFencing(plan.State, node)
+                || IsMaintained(plan.State, node.Id)
+                || Agent(plan.State, node.Id) is not { } agent
+            )
+                continue;
             var tries = view.FenceTries.GetValueOrDefault(node.Id, FenceTries.None);
             var waited = view.FencingNeededFor.GetValueOrDefault(node.Id);
-            if (tries.IsRunning) plan.Refuse($"{node.Id} is being fenced by {agent.Agent}", node.Id);
-            else if (waited < agent.Delay) plan.Refuse($"{node.Id} is fenced when it has been down for {Words.Seconds(agent.Delay)} (delay)", node.Id);
+            if (tries.IsRunning)
+                plan.Refuse($"{node.Id} is being fenced by {agent.Agent}", node.Id);
+            else if (waited < agent.Delay)
+                plan.Refuse(
+                    $"{node.Id} is fenced when it has been down for {Words.Seconds(agent.Delay)} (delay)",
+                    node.Id
+                );
             else if (tries.Failed > 0 && tries.SinceLast < Pause(tries.Failed))
-                plan.Refuse($"{node.Id} could not be fenced: {Sentences.Attempts(tries.Failed, tries.Why)}; the next one starts {Words.Seconds(Pause(tries.Failed))} after that", node.Id);
+                plan.Refuse(
+                    $"{node.Id} could not be fenced: {Sentences.Attempts(tries.Failed, tries.Why)}; the next one starts {Words.Seconds(Pause(tries.Failed))} after that",
+                    node.Id
+                );
             else if (view.FencedLastHour.GetValueOrDefault(node.Id) >= PerHourMax)
-                plan.Refuse($"{node.Id} is not fenced: {PerHourMax} attempts that reach their device within an hour are the limit; switch it off by hand, then drcm node confirm-down {ShellWords.Quoted(node.Id)}", node.Id);
+                plan.Refuse(
+                    $"{node.Id} is not fenced: {PerHourMax} attempts that reach their device within an hour are the limit; switch it off by hand, then drcm node confirm-down {ShellWords.Quoted(node.Id)}",
+                    node.Id
+                );
             else if (plan.FenceStep is null && view.FenceTries.Values.All(t => !t.IsRunning))
-                plan.FenceStep = new FenceStep(node.Id, agent, Why(plan.State, node.Id, agent)) { OnStorage = OnStorage(plan.State, node.Id, agent) };
+                plan.FenceStep = new FenceStep(node.Id, agent, Why(plan.State, node.Id, agent))
+                {
+                    OnStorage = OnStorage(plan.State, node.Id, agent),
+                };
         }
     }
 
@@ -41,7 +60,8 @@ internal static class FenceNodes
         node is { Status: NodeStatus.Down, OriginalSince: null } && state.NotAtRest.Any(s => IsStuckOn(s, node.Id));
 
     /// <summary>Nobody waits for the slots of the node before the end of a maintenance.</summary>
-    private static bool IsMaintained(ClusterState state, NodeId node) => state.NotAtRest.All(s => !IsStuckOn(s, node) || Maintenance.Covers(state, s.Id));
+    private static bool IsMaintained(ClusterState state, NodeId node) =>
+        state.NotAtRest.All(s => !IsStuckOn(s, node) || Maintenance.Covers(state, s.Id));
 
     private static bool IsStuckOn(SlotState slot, NodeId node) =>
         slot.Owner == node && slot.Phase == SlotPhase.Unknown && slot.HeldIdentity.Length > 0;
@@ -49,9 +69,13 @@ internal static class FenceNodes
     /// <summary>Slots that become free if their owner loses its shared storage. Older releases would not know the event.</summary>
     private static ImmutableArray<SlotId> OnStorage(ClusterState state, NodeId node, FenceDefinition agent)
     {
-        if (state.Level < FeatureLevel.Second) return [];
+        if (state.Level < FeatureLevel.Second)
+            return [];
         var released = StorageCut.Releases(state.Definition!, agent);
-        return [.. state.NotAtRest.Where(s => IsStuckOn(s, node) && released.Contains(s.Id.Resource)).Select(s => s.Id)];
+        return
+        [
+            .. state.NotAtRest.Where(s => IsStuckOn(s, node) && released.Contains(s.Id.Resource)).Select(s => s.Id),
+        ];
     }
 
     /// <summary>A node that has left the configuration has no fence agent any more.</summary>

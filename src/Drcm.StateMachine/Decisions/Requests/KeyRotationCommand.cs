@@ -14,20 +14,29 @@ internal static class KeyRotationCommand
         var live = command.Live.Union(plan.State.Nodes.Values.Where(n => n.Status == NodeStatus.Up).Select(n => n.Id));
         if (KeyRotations.WhyNot(plan.State, command.Step, command.Fingerprint) is { } why)
             plan.Refuse(why);
-        else if (command.Step == KeyStep.AcceptBoth && plan.State.Nodes.Values.FirstOrDefault(n => n.OriginalSince is not null) is { } original)
-            plan.Refuse($"{original.Id} still runs the DataReel Cluster Manager, which is recognised by the present key: {Outsider.Original(original.Id).Remedy}; then rotate the key");
+        else if (
+            command.Step == KeyStep.AcceptBoth
+            && plan.State.Nodes.Values.FirstOrDefault(n => n.OriginalSince is not null) is { } original
+        )
+            plan.Refuse(
+                $"{original.Id} still runs the DataReel Cluster Manager, which is recognised by the present key: {Outsider.Original(original.Id).Remedy}; then rotate the key"
+            );
         else if (live.Except(command.Confirmed) is { IsEmpty: false } missing)
             plan.Refuse($"the rotation of the auth key waits for {Words.List([.. missing])}");
         else
-            plan.Emit(new KeyRotationAdvanced(command.Step, command.Fingerprint, [.. command.Confirmed]), ReasonOf(command.Step));
+            plan.Emit(
+                new KeyRotationAdvanced(command.Step, command.Fingerprint, [.. command.Confirmed]),
+                ReasonOf(command.Step)
+            );
     }
 
-    private static string ReasonOf(KeyStep step) => step switch
-    {
-        KeyStep.AcceptBoth => "every live node has the new key on disk and accepts both",
-        KeyStep.SendNew => "every live node accepts both keys: the new one is sent from here on",
-        KeyStep.RetireOld => "every live node sends the new key: the old one is refused from here on",
-        KeyStep.Done => "every live node has forgotten the old key: the rotation is over",
-        _ => $"step {step}",
-    };
+    private static string ReasonOf(KeyStep step) =>
+        step switch
+        {
+            KeyStep.AcceptBoth => "every live node has the new key on disk and accepts both",
+            KeyStep.SendNew => "every live node accepts both keys: the new one is sent from here on",
+            KeyStep.RetireOld => "every live node sends the new key: the old one is refused from here on",
+            KeyStep.Done => "every live node has forgotten the old key: the rotation is over",
+            _ => $"step {step}",
+        };
 }

@@ -15,9 +15,11 @@ internal static class MaintenanceCommands
             plan.Refuse(RefusalCode.Unchanged, "the cluster is in maintenance already");
         else
         {
-            plan.EmitTold(new MaintenanceEntered { Until = until },
+            plan.EmitTold(
+                new MaintenanceEntered { Until = until },
                 $"an operator began maintenance{WishEnd.Clause(until)}: "
-                + "nothing is started, moved or stopped until it ends");
+                    + "nothing is started, moved or stopped until it ends"
+            );
         }
     }
 
@@ -25,8 +27,13 @@ internal static class MaintenanceCommands
     {
         if (plan.State.InMaintenance)
             plan.EmitTold(new MaintenanceLeft(), "an operator ended maintenance: drcm manages the resources again");
-        else if (plan.State.Maintained.IsEmpty) plan.Refuse(RefusalCode.Unchanged, "the cluster is not in maintenance");
-        else plan.Refuse(RefusalCode.Invalid, $"only parts of the cluster are in maintenance; name what ends: drcm maintenance off {string.Join(' ', plan.State.Maintained.Keys.Select(ShellWords.Quoted))}");
+        else if (plan.State.Maintained.IsEmpty)
+            plan.Refuse(RefusalCode.Unchanged, "the cluster is not in maintenance");
+        else
+            plan.Refuse(
+                RefusalCode.Invalid,
+                $"only parts of the cluster are in maintenance; name what ends: drcm maintenance off {string.Join(' ', plan.State.Maintained.Keys.Select(ShellWords.Quoted))}"
+            );
     }
 
     public static void Run(Plan plan, SwitchPartMaintenance command)
@@ -43,8 +50,13 @@ internal static class MaintenanceCommands
                 plan.Refuse(RefusalCode.NotFound, unknown);
             else if (command.IsOn)
                 plan.EmitTold(new PartMaintenanceEntered(name) { Until = until }, Beginning(plan.State, name, until));
-            else if (WhyNotEnd(plan.State, name) is { } why) plan.Refuse(RefusalCode.Maintenance, why);
-            else plan.EmitTold(new PartMaintenanceLeft(name), $"an operator ended the maintenance of {name}: the cluster places it again");
+            else if (WhyNotEnd(plan.State, name) is { } why)
+                plan.Refuse(RefusalCode.Maintenance, why);
+            else
+                plan.EmitTold(
+                    new PartMaintenanceLeft(name),
+                    $"an operator ended the maintenance of {name}: the cluster places it again"
+                );
         }
     }
 
@@ -58,7 +70,8 @@ internal static class MaintenanceCommands
     /// <summary>A clause: what happens to the resources of a node that went down.</summary>
     public static string AfterDeath(ClusterState state, NodeId node)
     {
-        if (Maintenance.Covers(state, node)) return "its resources wait for the end of maintenance";
+        if (Maintenance.Covers(state, node))
+            return "its resources wait for the end of maintenance";
         return state.Slots.Values.Any(s => s.Owner == node && Maintenance.Covers(state, s.Id))
             ? "its resources move to backup nodes, apart from those in maintenance"
             : "its resources move to backup nodes";
@@ -68,7 +81,8 @@ internal static class MaintenanceCommands
     public static string AfterStandby(ClusterState state, NodeId node)
     {
         var placed = state.Slots.Values.Where(s => s.IsPlacedOn(node)).ToArray();
-        if (!placed.Any(s => Maintenance.Covers(state, s.Id))) return "its resources move to other nodes";
+        if (!placed.Any(s => Maintenance.Covers(state, s.Id)))
+            return "its resources move to other nodes";
         return placed.All(s => Maintenance.Covers(state, s.Id))
             ? "its resources move to other nodes after the maintenance"
             : "its resources move to other nodes; those in maintenance stay until its end";
@@ -79,7 +93,12 @@ internal static class MaintenanceCommands
     {
         foreach (var name in state.Maintained.Keys)
         {
-            if (next.Nodes.ContainsKey(new NodeId(name)) || next.Definition.Groups.Any(g => g.Name == name) || (SlotId.TryParse(name, out var slot) && next.Slots.ContainsKey(slot))) continue;
+            if (
+                next.Nodes.ContainsKey(new NodeId(name))
+                || next.Definition.Groups.Any(g => g.Name == name)
+                || (SlotId.TryParse(name, out var slot) && next.Slots.ContainsKey(slot))
+            )
+                continue;
             return $"{name} is in maintenance, and the new configuration does not have it; end that first with 'drcm maintenance off {ShellWords.Quoted(name)}'";
         }
         return null;
@@ -89,14 +108,24 @@ internal static class MaintenanceCommands
     private static string Beginning(ClusterState state, string name, DateTimeOffset? until)
     {
         var after = state with { Maintained = state.Maintained.SetItem(name, new WishNote("", default)) };
-        ImmutableArray<SlotId> covered = [.. state.Slots.Keys.Where(s => s.ToString() != name && !Maintenance.Covers(state, s) && Maintenance.Covers(after, s))];
+        ImmutableArray<SlotId> covered =
+        [
+            .. state.Slots.Keys.Where(s =>
+                s.ToString() != name && !Maintenance.Covers(state, s) && Maintenance.Covers(after, s)
+            ),
+        ];
         return $"an operator began maintenance of {name}{(covered.IsEmpty ? "" : $" with {Words.List(covered)}")}{WishEnd.Clause(until)}: nothing of that is started, moved or stopped until it ends";
     }
 
     /// <summary>A part that is in maintenance under another name stays in it.</summary>
     private static string? WhyNotEnd(ClusterState state, string name)
     {
-        if (state.Maintained.ContainsKey(name) || !SlotId.TryParse(name, out var slot) || !Maintenance.Covers(state, slot)) return null;
+        if (
+            state.Maintained.ContainsKey(name)
+            || !SlotId.TryParse(name, out var slot)
+            || !Maintenance.Covers(state, slot)
+        )
+            return null;
         return $"{name} has no maintenance of its own: {WhyRefused(state, slot)}";
     }
 }

@@ -17,7 +17,8 @@ internal static class MoveCommand
             plan.Refuse(RefusalCode.NotFound, Sentences.NoResource(command.Slot));
         else if (slot.IsRetired)
             plan.Refuse(RefusalCode.NotFound, $"{slot.Id} has left the configuration and is being stopped");
-        else Run(plan, command, slot);
+        else
+            Run(plan, command, slot);
     }
 
     private static void Run(Plan plan, RequestMove command, SlotState slot)
@@ -25,12 +26,14 @@ internal static class MoveCommand
         var state = plan.State;
         var (all, name) = Together(state, slot);
         var requested = Requested(state, slot);
-        if (command.Target is not { } target) Clear(plan, requested, name);
+        if (command.Target is not { } target)
+            Clear(plan, requested, name);
         else if (Maintenance.Covers(state, slot.Id))
             plan.Refuse(RefusalCode.Maintenance, MaintenanceCommands.WhyRefused(state, slot.Id));
         else if (IsRequested(requested, target, command.End?.Until))
             plan.Refuse(RefusalCode.Unchanged, $"the move of {name} to {target} is requested already");
-        else if (Refused(command, state, all, requested, target, name) is { } refusal) plan.Refuse(refusal);
+        else if (Refused(command, state, all, requested, target, name) is { } refusal)
+            plan.Refuse(refusal);
         else if (RisksOf(state, command, slot) is var risks && MoveRisks.Refused(risks, command) is { } risky)
             plan.Refuse(risky);
         else
@@ -50,31 +53,54 @@ internal static class MoveCommand
         !requested.IsEmpty && requested.All(r => r.MoveTarget == target && r.MoveNote?.Until == until);
 
     private static void Request(
-        Plan plan, SlotState slot, ImmutableArray<SlotState> requested, NodeId target, DateTimeOffset? until, string name)
+        Plan plan,
+        SlotState slot,
+        ImmutableArray<SlotState> requested,
+        NodeId target,
+        DateTimeOffset? until,
+        string name
+    )
     {
         foreach (var other in requested.Where(r => r.Id != slot.Id))
-            plan.EmitTold(new MoveExpired(other.Id), $"the move of {Together(plan.State, other).Name} to {other.MoveTarget} is cancelled, because an operator wants {name} on {target} and all run together");
-        if (IsRequested([slot], target, until)) return;
-        plan.EmitTold(new MoveRequested(slot.Id, target) { Until = until }, $"an operator wants {name} on {target}{WishEnd.Clause(until)}");
+            plan.EmitTold(
+                new MoveExpired(other.Id),
+                $"the move of {Together(plan.State, other).Name} to {other.MoveTarget} is cancelled, because an operator wants {name} on {target} and all run together"
+            );
+        if (IsRequested([slot], target, until))
+            return;
+        plan.EmitTold(
+            new MoveRequested(slot.Id, target) { Until = until },
+            $"an operator wants {name} on {target}{WishEnd.Clause(until)}"
+        );
         if (until is not null && Topology.Of(plan.State.Definition!).Slots[slot.Id].Unit.StaysAway)
             plan.Note($"afterwards it stays on {target}, because its failback is manual");
     }
 
     private static void Clear(Plan plan, ImmutableArray<SlotState> requested, string name)
     {
-        if (requested.IsEmpty) plan.Refuse(RefusalCode.Unchanged, $"no move of {name} is requested");
+        if (requested.IsEmpty)
+            plan.Refuse(RefusalCode.Unchanged, $"no move of {name} is requested");
         foreach (var slot in requested)
         {
             var moved = Together(plan.State, slot).Name;
-            var what = slot.Owner == slot.MoveTarget ? $"no longer keeps {moved} on {slot.Owner}"
-                : $"cancelled the move of {moved} to {slot.MoveTarget}";
+            var what =
+                slot.Owner == slot.MoveTarget
+                    ? $"no longer keeps {moved} on {slot.Owner}"
+                    : $"cancelled the move of {moved} to {slot.MoveTarget}";
             plan.EmitTold(new MoveExpired(slot.Id), $"an operator {what}: the cluster places it again");
         }
     }
 
     /// <summary>The slots with a requested move, out of the slot and those that run together with it.</summary>
     private static ImmutableArray<SlotState> Requested(ClusterState state, SlotState slot) =>
-        [.. Topology.Of(state.Definition!).Slots[slot.Id].Unit.Members.Select(m => state.Slots.GetValueOrDefault(m.Id)).OfType<SlotState>().Where(s => s.MoveTarget is not null)];
+        [
+            .. Topology
+                .Of(state.Definition!)
+                .Slots[slot.Id]
+                .Unit.Members.Select(m => state.Slots.GetValueOrDefault(m.Id))
+                .OfType<SlotState>()
+                .Where(s => s.MoveTarget is not null),
+        ];
 
     /// <summary>The slot alone, or all slots of its group.</summary>
     private static (ImmutableArray<SlotState> All, string Name) Together(ClusterState state, SlotState slot) =>
@@ -83,8 +109,13 @@ internal static class MoveCommand
             : ([slot], slot.Id.ToString());
 
     private static Refusal? Refused(
-        RequestMove command, ClusterState state, ImmutableArray<SlotState> all, ImmutableArray<SlotState> requested, NodeId target,
-        string name)
+        RequestMove command,
+        ClusterState state,
+        ImmutableArray<SlotState> all,
+        ImmutableArray<SlotState> requested,
+        NodeId target,
+        string name
+    )
     {
         if (all.All(s => s.Owner == target) && requested.IsEmpty && target == all[0].Id.Home)
             return new(RefusalCode.Unchanged, $"{name} is on {target} already");
@@ -99,19 +130,26 @@ internal static class MoveCommand
         if (candidate < 0)
         {
             var listed = topology.Candidates.Select(board.Id);
-            return new(RefusalCode.CannotRun,
-                $"{target} is not listed for {slot.Id}; it may run on {Words.List([.. listed])}");
+            return new(
+                RefusalCode.CannotRun,
+                $"{target} is not listed for {slot.Id}; it may run on {Words.List([.. listed])}"
+            );
         }
-        if (slot.IsOccupied) return new(RefusalCode.MayStillRun, $"{slot.Id} cannot move: {slot.LastFailure}");
+        if (slot.IsOccupied)
+            return new(RefusalCode.MayStillRun, $"{slot.Id} cannot move: {slot.LastFailure}");
         if (slot.Phase == SlotPhase.Unknown && slot.HeldIdentity.Length > 0)
         {
-            return new(RefusalCode.MayStillRun,
-                $"{slot.Id} is unknown: {slot.Owner} may still run it; fence or reboot {slot.Owner} first");
+            return new(
+                RefusalCode.MayStillRun,
+                $"{slot.Id} is unknown: {slot.Owner} may still run it; fence or reboot {slot.Owner} first"
+            );
         }
         if (slot.Phase == SlotPhase.Releasing)
         {
-            return new(RefusalCode.MayStillRun,
-                $"{slot.Id} is not free yet: {slot.Owner} went down with it and still has time to release it");
+            return new(
+                RefusalCode.MayStillRun,
+                $"{slot.Id} is not free yet: {slot.Owner} went down with it and still has time to release it"
+            );
         }
         return board.Why(candidate, topology, slot) is { } obstacle
             ? new(RefusalCode.CannotRun, $"{slot.Id} cannot move to {target}: {obstacle.Clause(slot.Id)}")

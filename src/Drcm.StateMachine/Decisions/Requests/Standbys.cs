@@ -11,21 +11,26 @@ internal static class Standbys
 {
     public static void Set(Plan plan, SetStandby command)
     {
-        if (Find(plan, command.Node) is not { } node) return;
+        if (Find(plan, command.Node) is not { } node)
+            return;
         var until = command.End?.Until;
         var view = LeaderView.Blind with { Reports = command.Reports };
         var placement = Placement.Of(plan.State, view);
         var risks = placement.Board.Replicas.RisksOfStandby(placement, node.Id).ToArray();
         if (node.Standby == StandbyKind.Operator && node.StandbyNote?.Until == until)
             plan.Refuse(RefusalCode.Unchanged, $"{node.Id} stands by already");
-        else if (MoveRisks.Refused(risks, command) is { } risky) plan.Refuse(risky);
+        else if (MoveRisks.Refused(risks, command) is { } risky)
+            plan.Refuse(risky);
         else
         {
-            plan.EmitTold(new NodeStandby(node.Id, StandbyKind.Operator) { Until = until },
+            plan.EmitTold(
+                new NodeStandby(node.Id, StandbyKind.Operator) { Until = until },
                 $"an operator put {node.Id} on standby{WishEnd.Clause(until)}: "
-                + Sentences.Unless(plan.State, node.Id, MaintenanceCommands.AfterStandby(plan.State, node.Id)));
+                    + Sentences.Unless(plan.State, node.Id, MaintenanceCommands.AfterStandby(plan.State, node.Id))
+            );
             MoveRisks.Warn(risks, plan);
-            foreach (var clause in WorseChecks(plan.State, view, node.Id)) plan.Warn(clause);
+            foreach (var clause in WorseChecks(plan.State, view, node.Id))
+                plan.Warn(clause);
         }
     }
 
@@ -37,10 +42,13 @@ internal static class Standbys
         var board = placement.Board;
         foreach (var slot in state.Slots.Values.Where(s => s.IsPlaced && s.Owner == node))
         {
-            if (board.SlotOf(slot.Id) is not { Unit.Checks.IsEmpty: false } topology) continue;
-            if (Maintenance.Covers(state, slot.Id) || !Running.IsFirst(state, topology)) continue;
+            if (board.SlotOf(slot.Id) is not { Unit.Checks.IsEmpty: false } topology)
+                continue;
+            if (Maintenance.Covers(state, slot.Id) || !Running.IsFirst(state, topology))
+                continue;
             var running = Running.With(state, topology, slot);
-            if (placement.Refuge(running) is not { } target) continue;
+            if (placement.Refuge(running) is not { } target)
+                continue;
             var known = board.ChecksOf(board.CandidateOf(topology, node), topology).Select(c => c.Name).ToArray();
             var worse = board.ChecksOf(board.CandidateOf(topology, target), topology).ExceptBy(known, c => c.Name);
             foreach (var check in worse)
@@ -50,35 +58,55 @@ internal static class Standbys
 
     public static void Activate(Plan plan, Activate command)
     {
-        if (Find(plan, command.Node) is not { } node) return;
+        if (Find(plan, command.Node) is not { } node)
+            return;
         switch (node.Standby)
         {
-            case StandbyKind.None when node.DelaysFailback: AllowFailback(plan, node.Id); break;
-            case StandbyKind.None: plan.Refuse(RefusalCode.Unchanged, $"{node.Id} is active already"); break;
-            case StandbyKind.Shutdown: plan.Refuse($"{node.Id} is shutting down; it is active again when its daemon starts"); break;
-            case StandbyKind.Trouble: plan.Refuse($"{node.Id} has trouble of its own; it is active again some time after that has ended"); break;
+            case StandbyKind.None when node.DelaysFailback:
+                AllowFailback(plan, node.Id);
+                break;
+            case StandbyKind.None:
+                plan.Refuse(RefusalCode.Unchanged, $"{node.Id} is active already");
+                break;
+            case StandbyKind.Shutdown:
+                plan.Refuse($"{node.Id} is shutting down; it is active again when its daemon starts");
+                break;
+            case StandbyKind.Trouble:
+                plan.Refuse($"{node.Id} has trouble of its own; it is active again some time after that has ended");
+                break;
             case StandbyKind.Operator:
                 var again = Sentences.Unless(plan.State, node.Id, "it may run resources again");
                 plan.EmitTold(new NodeActivated(node.Id), $"an operator activated {node.Id}: {again}");
-                if (node.DelaysFailback) AllowFailback(plan, node.Id);
+                if (node.DelaysFailback)
+                    AllowFailback(plan, node.Id);
                 break;
         }
     }
 
-    private static void AllowFailback(Plan plan, NodeId node) => plan.EmitTold(
-        new NodeActivated(node), $"an operator activated {node}, which {Deaths.Often}: failback to it waits no longer");
+    private static void AllowFailback(Plan plan, NodeId node) =>
+        plan.EmitTold(
+            new NodeActivated(node),
+            $"an operator activated {node}, which {Deaths.Often}: failback to it waits no longer"
+        );
 
     /// <summary>A daemon that is shutting down hands its slots over first.</summary>
     public static void AtShutdown(Plan plan, LeaderView view)
     {
         foreach (var node in plan.State.Nodes.Values)
         {
-            if (node.Standby is not (StandbyKind.None or StandbyKind.Trouble)) continue;
-            if (CurrentReports.Of(view, node) is not { IsFresh: true, Report.IsLeaving: true }) continue;
+            if (node.Standby is not (StandbyKind.None or StandbyKind.Trouble))
+                continue;
+            if (CurrentReports.Of(view, node) is not { IsFresh: true, Report.IsLeaving: true })
+                continue;
             plan.Emit(
                 new NodeStandby(node.Id, StandbyKind.Shutdown),
-                $"{node.Id} is shutting down; " + Sentences.Unless(
-                    plan.State, node.Id, "its resources move to other nodes until its daemon starts again"));
+                $"{node.Id} is shutting down; "
+                    + Sentences.Unless(
+                        plan.State,
+                        node.Id,
+                        "its resources move to other nodes until its daemon starts again"
+                    )
+            );
         }
     }
 
@@ -87,7 +115,8 @@ internal static class Standbys
     {
         foreach (var node in plan.State.Nodes.Values.Where(n => n is { IsStranded: true, Status: NodeStatus.Up }))
         {
-            if (!CurrentReports.IsFresh(view, node) || !Stranding.KeepsMajority(plan.State)) continue;
+            if (!CurrentReports.IsFresh(view, node) || !Stranding.KeepsMajority(plan.State))
+                continue;
             plan.Emit(new NodeRemained(node.Id), $"{node.Id} has kept running while the majority was shut down");
         }
     }
@@ -98,14 +127,16 @@ internal static class Standbys
     {
         foreach (var node in plan.State.Nodes.Values)
         {
-            if (CurrentReports.Of(view, node) is not { IsFresh: true } heard) continue;
+            if (CurrentReports.Of(view, node) is not { IsFresh: true } heard)
+                continue;
             var trouble = heard.Report.Trouble;
             if (trouble.Length > 0 && node.Standby == StandbyKind.None)
             {
                 plan.Emit(
                     new NodeStandby(node.Id, StandbyKind.Trouble),
                     $"{node.Id} has trouble of its own ({Words.Clip(trouble)}): "
-                    + Sentences.Unless(plan.State, node.Id, "its resources move to other nodes until that is over"));
+                        + Sentences.Unless(plan.State, node.Id, "its resources move to other nodes until that is over")
+                );
             }
             else if (trouble.Length == 0 && node.Standby == StandbyKind.Trouble)
             {
@@ -117,9 +148,12 @@ internal static class Standbys
 
     private static NodeState? Find(Plan plan, NodeId id)
     {
-        if (plan.State.Nodes.TryGetValue(id, out var node)) return node;
-        plan.Refuse(RefusalCode.NotFound,
-            $"{id} is not a node of this cluster; its nodes are {Words.List([.. plan.State.Nodes.Keys])}");
+        if (plan.State.Nodes.TryGetValue(id, out var node))
+            return node;
+        plan.Refuse(
+            RefusalCode.NotFound,
+            $"{id} is not a node of this cluster; its nodes are {Words.List([.. plan.State.Nodes.Keys])}"
+        );
         return null;
     }
 }

@@ -11,13 +11,26 @@ internal static class ApplyEdited
     public static bool Run(Plan plan, LeaderView view)
     {
         var state = plan.State;
-        if (state.Level < FeatureLevel.Second || view.Edited is not { } edited || edited.After != state.ConfiguredAt) return false;
+        if (state.Level < FeatureLevel.Second || view.Edited is not { } edited || edited.After != state.ConfiguredAt)
+            return false;
         // Only comments or settings of single nodes have changed.
-        if (CanonicalText.AreOfSameFile(edited.Definition, state.DefinitionText)) return false;
-        var reachable = view.Reports.Values.Where(r => r.IsFresh && state.Nodes.ContainsKey(r.Report.Node)).Select(r => r.Report).ToArray();
-        var readers = reachable.Where(r => r.EditedAfter == edited.After && r.ConfigDigest == edited.Digest).Select(r => r.Node).ToArray();
-        if (readers.Length < reachable.Length || state.Voters.Count(readers.Contains) * 2 <= state.Voters.Count) return false;
-        ConfigureCommand.Run(plan, new Configure(edited.Definition, edited.File) { Reports = view.Reports }, [.. readers]);
+        if (CanonicalText.AreOfSameFile(edited.Definition, state.DefinitionText))
+            return false;
+        var reachable = view
+            .Reports.Values.Where(r => r.IsFresh && state.Nodes.ContainsKey(r.Report.Node))
+            .Select(r => r.Report)
+            .ToArray();
+        var readers = reachable
+            .Where(r => r.EditedAfter == edited.After && r.ConfigDigest == edited.Digest)
+            .Select(r => r.Node)
+            .ToArray();
+        if (readers.Length < reachable.Length || state.Voters.Count(readers.Contains) * 2 <= state.Voters.Count)
+            return false;
+        ConfigureCommand.Run(
+            plan,
+            new Configure(edited.Definition, edited.File) { Reports = view.Reports },
+            [.. readers]
+        );
         return plan.State.ConfiguredAt != state.ConfiguredAt;
     }
 }

@@ -17,40 +17,59 @@ internal static class ArmSolo
             plan.Emit(
                 new QuorumSoloEntered(begun.Generation.Owner),
                 view.Gone is { } gone
-                    ? Words.Clip($"{begun.Generation.Owner} continues alone in generation {begun.Generation}: the other node is switched off, confirmed by {gone.By}", EventLimits.ReasonCharsMax)
+                    ? Words.Clip(
+                        $"{begun.Generation.Owner} continues alone in generation {begun.Generation}: the other node is switched off, confirmed by {gone.By}",
+                        EventLimits.ReasonCharsMax
+                    )
                     : $"{begun.Generation.Owner} continues alone in generation {begun.Generation}: it reached {plan.State.Definition!.ArbitratorWords}, "
-                + $"but not the other node, for {Words.Seconds(plan.State.Definition.Timing.DeadAfter)} and once more after it had stored the generation");
+                        + $"but not the other node, for {Words.Seconds(plan.State.Definition.Timing.DeadAfter)} and once more after it had stored the generation"
+            );
         }
         if (view.LostGeneration is { } lost && plan.State.Pair is { } present && present.IsNewLoser(lost))
         {
             plan.Emit(
                 new QuorumConflict(lost.Owner, lost.Number, lost.By),
                 $"{lost.Owner} also continued alone in generation {lost.Number}: until it released, both nodes may have owned the same resources; "
-                + $"the history of {present.Generation.Owner} counts, and the log of {lost.Owner} is set aside there (drcm log inspect)"
-                + (plan.State.Databases.IsEmpty ? "" : $"; rows that only {lost.Owner} has accepted stay beside its data directory"));
+                    + $"the history of {present.Generation.Owner} counts, and the log of {lost.Owner} is set aside there (drcm log inspect)"
+                    + (
+                        plan.State.Databases.IsEmpty
+                            ? ""
+                            : $"; rows that only {lost.Owner} has accepted stay beside its data directory"
+                    )
+            );
         }
-        if (IsWanted(plan.State, view)) Arm(plan, view);
-        else if (Pairs.IsArmed(plan.State)) plan.Emit(new QuorumSoloDisarmed(), "the voters are about to change, or no arbitrator is left: neither node may continue alone now");
+        if (IsWanted(plan.State, view))
+            Arm(plan, view);
+        else if (Pairs.IsArmed(plan.State))
+            plan.Emit(
+                new QuorumSoloDisarmed(),
+                "the voters are about to change, or no arbitrator is left: neither node may continue alone now"
+            );
         if (plan.State.Pair is { IsSolo: true } pair && Pairs.IsArmed(plan.State))
         {
             plan.Emit(
                 new QuorumSoloLeft(pair.Generation.Owner),
-                $"{Words.List([.. plan.State.Voters])} both vote in generation {pair.Generation} and know it: {pair.Generation.Owner} is no longer alone");
+                $"{Words.List([.. plan.State.Voters])} both vote in generation {pair.Generation} and know it: {pair.Generation.Owner} is no longer alone"
+            );
         }
     }
 
     private static void Arm(Plan plan, LeaderView view)
     {
-        if (Pairs.IsArmed(plan.State) || plan.State.Voters.Count != 2) return;
+        if (Pairs.IsArmed(plan.State) || plan.State.Voters.Count != 2)
+            return;
         var reported = Membership.ReportedBy(plan.State, view, plan.State.VotersAt);
         var missing = plan.State.Voters.Where(v => !reported.Contains(v)).ToImmutableArray();
         if (missing.IsEmpty)
             plan.Emit(
                 new QuorumSoloArmed(plan.State.VotersAt, reported),
                 $"{Words.List([.. plan.State.Voters])} have read that they are the only voters: "
-                + "either continues alone when it is sure that the other node is gone");
+                    + "either continues alone when it is sure that the other node is gone"
+            );
         else
-            plan.Refuse($"neither node may continue alone yet: {Words.List(missing)} {(missing.Length == 1 ? "has" : "have")} not reported the voters of index {plan.State.VotersAt}");
+            plan.Refuse(
+                $"neither node may continue alone yet: {Words.List(missing)} {(missing.Length == 1 ? "has" : "have")} not reported the voters of index {plan.State.VotersAt}"
+            );
     }
 
     private static bool IsWanted(ClusterState state, LeaderView view) =>

@@ -10,27 +10,36 @@ internal static class CountResourceReports
 {
     public static void Run(Plan plan, LeaderView view)
     {
-        var starting = plan.State.NotAtRest.Where(s => s.Phase == SlotPhase.Assigned || s.IsInRepair).Select(s => s.Owner)
+        var starting = plan
+            .State.NotAtRest.Where(s => s.Phase == SlotPhase.Assigned || s.IsInRepair)
+            .Select(s => s.Owner)
             .ToHashSet();
         foreach (var (id, heard) in view.Reports)
         {
-            if (!plan.State.Nodes.TryGetValue(id, out var node) || CurrentReports.Of(view, node) is null) continue;
+            if (!plan.State.Nodes.TryGetValue(id, out var node) || CurrentReports.Of(view, node) is null)
+                continue;
             foreach (var report in heard.Report.Slots)
             {
                 // Nearly all resources run as they should. The log knows that, unless the node is still starting some.
-                if (report is { Phase: RunPhase.Started, Failures: 0 } && !starting.Contains(id)) continue;
-                if (plan.IsFull) return;
+                if (report is { Phase: RunPhase.Started, Failures: 0 } && !starting.Contains(id))
+                    continue;
+                if (plan.IsFull)
+                    return;
                 Count(plan, node, report, heard.Report);
-                if (report.Phase == RunPhase.Started && !plan.IsFull) CountRepair(plan, node, report, heard.Report);
+                if (report.Phase == RunPhase.Started && !plan.IsFull)
+                    CountRepair(plan, node, report, heard.Report);
             }
         }
     }
 
     private static void Count(Plan plan, NodeState node, SlotReport report, NodeReport all)
     {
-        if (!plan.State.Slots.TryGetValue(report.Slot, out var slot)) return;
-        if (slot.Owner != node.Id || slot.Token != report.Token) return;
-        if (report.Failures > slot.FailuresCounted && !IsEndedByConfiguration(plan.State, slot)) Failed(plan, node, slot, report);
+        if (!plan.State.Slots.TryGetValue(report.Slot, out var slot))
+            return;
+        if (slot.Owner != node.Id || slot.Token != report.Token)
+            return;
+        if (report.Failures > slot.FailuresCounted && !IsEndedByConfiguration(plan.State, slot))
+            Failed(plan, node, slot, report);
         switch (report.Phase)
         {
             case RunPhase.Started when slot.Phase == SlotPhase.Assigned:
@@ -43,12 +52,14 @@ internal static class CountResourceReports
                         RunsLeftFrom = CountCrontabReports.RunsLeftFrom(plan.State, slot, all),
                         Delay = EventDelays.OfStop(plan.State, report, all),
                     },
-                    $"{node.Id} stopped {slot.Id}{Because(report)}");
+                    $"{node.Id} stopped {slot.Id}{Because(report)}"
+                );
                 break;
             case RunPhase.Unknown when slot.Phase != SlotPhase.Unknown:
                 plan.Emit(
                     new ResourceUnknown(slot.Id, slot.Token, node.Incarnation, Words.Clip(report.Detail)),
-                    $"{node.Id} could not stop {slot.Id}{Because(report)}; it may still run there");
+                    $"{node.Id} could not stop {slot.Id}{Because(report)}; it may still run there"
+                );
                 break;
             case RunPhase.Starting or RunPhase.Started or RunPhase.Stopping or RunPhase.Unknown:
                 break;
@@ -58,21 +69,28 @@ internal static class CountResourceReports
     /// <summary>Nodes stop a database as soon as its row is gone. A monitor may notice that before the slot is
     /// revoked.</summary>
     private static bool IsEndedByConfiguration(ClusterState state, SlotState slot) =>
-        slot.IsRetired && slot.Id.Resource.Kind.IsDatabase()
+        slot.IsRetired
+        && slot.Id.Resource.Kind.IsDatabase()
         && !Topology.Of(state.Definition!).SlotsOf(slot.Id.Resource).Any();
 
     /// <summary>A repair ends when the resources that were stopped for it have started too, or have failed
     /// themselves.</summary>
     private static void CountRepair(Plan plan, NodeState node, SlotReport report, NodeReport all)
     {
-        if (plan.State.Slots.GetValueOrDefault(report.Slot) is not { IsInRepair: true } slot) return;
+        if (plan.State.Slots.GetValueOrDefault(report.Slot) is not { IsInRepair: true } slot)
+            return;
         // A new leader may have a report from before the failure.
-        if (slot.Owner != node.Id || slot.Token != report.Token || report.Failures < slot.FailuresCounted) return;
+        if (slot.Owner != node.Id || slot.Token != report.Token || report.Failures < slot.FailuresCounted)
+            return;
         var order = Topology.Of(plan.State.Definition!).After;
-        if (all.Slots.Any(
-            other => other is { Phase: RunPhase.Starting or RunPhase.Stopping, IsFailing: false, Halt: null }
-            && (other.WaitsFor is null || other.WaitsFor == slot.Id.Resource)
-            && order.GetValueOrDefault(other.Slot.Resource, []).Contains(slot.Id.Resource))) return;
+        if (
+            all.Slots.Any(other =>
+                other is { Phase: RunPhase.Starting or RunPhase.Stopping, IsFailing: false, Halt: null }
+                && (other.WaitsFor is null || other.WaitsFor == slot.Id.Resource)
+                && order.GetValueOrDefault(other.Slot.Resource, []).Contains(slot.Id.Resource)
+            )
+        )
+            return;
         plan.Emit(new ResourceRepaired(slot.Id, slot.Token, node.Incarnation), $"{slot.Id} runs again on {node.Id}");
     }
 
@@ -80,20 +98,21 @@ internal static class CountResourceReports
     {
         var total = slot.Failures.GetValueOrDefault(node.Id) + (long)report.Failures - slot.FailuresCounted;
         plan.Emit(
-            new ResourceFailed(
-                slot.Id, slot.Token, node.Incarnation, report.Failures, Words.Clip(report.Detail))
+            new ResourceFailed(slot.Id, slot.Token, node.Incarnation, report.Failures, Words.Clip(report.Detail))
             {
                 IsConflict = report.IsConflict,
             },
             report.IsConflict
                 ? $"{slot.Id} is not started on {node.Id}{Because(report)}: tried again there, because a host outside of the cluster blocks it for every node"
-                : $"{slot.Id} failed on {node.Id}{Because(report)}{Until(plan.State, slot, total)}");
+                : $"{slot.Id} failed on {node.Id}{Because(report)}{Until(plan.State, slot, total)}"
+        );
     }
 
     /// <summary>End of a sentence: how many failures there were, and how many of them move the slot.</summary>
     private static string Until(ClusterState state, SlotState slot, long failures)
     {
-        if (Topology.Of(state.Definition!).Slots.GetValueOrDefault(slot.Id) is not { } known) return ": it has left the configuration, and is to be stopped";
+        if (Topology.Of(state.Definition!).Slots.GetValueOrDefault(slot.Id) is not { } known)
+            return ": it has left the configuration, and is to be stopped";
         var (threshold, what) = (known.Resource.MigrationThreshold, known.Group?.Name ?? "it");
         return known.IsOnlyReported ? $": {what} stays where it is"
             : failures > threshold ? $": {failures} failures, and {threshold} are enough for {what} to move"

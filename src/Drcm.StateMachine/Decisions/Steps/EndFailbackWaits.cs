@@ -11,8 +11,10 @@ internal static class EndFailbackWaits
     {
         foreach (var node in plan.State.Nodes.Values)
         {
-            if (node is not { DelaysFailback: true, Status: NodeStatus.Up, Standby: StandbyKind.None }) continue;
-            if (!CurrentReports.IsFresh(view, node) || !IsQuiet(plan.State, view, node)) continue;
+            if (node is not { DelaysFailback: true, Status: NodeStatus.Up, Standby: StandbyKind.None })
+                continue;
+            if (!CurrentReports.IsFresh(view, node) || !IsQuiet(plan.State, view, node))
+                continue;
             plan.Emit(new NodeActivated(node.Id), $"{node.Id} {Deaths.Quiet}: failback to it waits no longer");
         }
     }

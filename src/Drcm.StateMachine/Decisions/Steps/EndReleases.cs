@@ -13,20 +13,29 @@ internal static class EndReleases
         var stopBudget = plan.State.Definition!.Timing.StopBudget;
         foreach (var slot in plan.State.NotAtRest)
         {
-            if (slot.Phase != SlotPhase.Releasing) continue;
-            if (plan.IsFull) return;
+            if (slot.Phase != SlotPhase.Releasing)
+                continue;
+            if (plan.IsFull)
+                return;
             var wait = ReleaseRules.HoldBack(slot.ReleaseBudget, stopBudget);
             if (IsStillThere(plan, view, slot))
-                plan.Refuse($"{slot.Id} is not released: {slot.Owner} is reachable again and has not stopped it yet", slot.Id);
+                plan.Refuse(
+                    $"{slot.Id} is not released: {slot.Owner} is reachable again and has not stopped it yet",
+                    slot.Id
+                );
             else if (view.ReleasingFor.TryGetValue(slot.Id, out var since) && since >= wait)
             {
                 plan.Emit(
                     new SlotReleased(slot.Id, slot.Token),
-                    $"{slot.Owner} went down {Words.Seconds(wait)} ago: by now {slot.Id} is stopped there, or its host is reset");
+                    $"{slot.Owner} went down {Words.Seconds(wait)} ago: by now {slot.Id} is stopped there, or its host is reset"
+                );
             }
             else
             {
-                plan.Refuse($"{slot.Id} waits {Words.Seconds(wait)} after the death of {slot.Owner}, which has that long to stop it or to reset itself", slot.Id);
+                plan.Refuse(
+                    $"{slot.Id} waits {Words.Seconds(wait)} after the death of {slot.Owner}, which has that long to stop it or to reset itself",
+                    slot.Id
+                );
             }
         }
     }

@@ -11,8 +11,10 @@ internal static class EndWishes
     public static void Run(Plan plan, LeaderView view)
     {
         EndStopsOfJobs(plan);
-        if (ClusterClock.Of(plan.State, view.Reports) is not { } now || !IsAnyOver(plan, now)) return;
-        foreach (var wish in Wishes.Of(plan.State).Where(w => w.Until <= now)) End(plan, wish);
+        if (ClusterClock.Of(plan.State, view.Reports) is not { } now || !IsAnyOver(plan, now))
+            return;
+        foreach (var wish in Wishes.Of(plan.State).Where(w => w.Until <= now))
+            End(plan, wish);
     }
 
     /// <summary>A job ends with its daemon. One that is only cut off fails at its next command.</summary>
@@ -20,15 +22,20 @@ internal static class EndWishes
     {
         foreach (var slot in plan.State.NotAtRest)
         {
-            if (slot.StopNote?.Job is not { } job || Maintenance.Covers(plan.State, slot.Id)) continue;
-            if (plan.State.Nodes.GetValueOrDefault(job.Node) is { Status: NodeStatus.Up } node
-                && node.Incarnation == job.Incarnation) continue;
+            if (slot.StopNote?.Job is not { } job || Maintenance.Covers(plan.State, slot.Id))
+                continue;
+            if (
+                plan.State.Nodes.GetValueOrDefault(job.Node) is { Status: NodeStatus.Up } node
+                && node.Incarnation == job.Incarnation
+            )
+                continue;
             plan.Emit(new StartRequested(slot.Id), $"'{job.Title}' has ended with its daemon: {slot.Id} starts again");
         }
     }
 
     /// <summary>Decisions are frequent, and ends are rare.</summary>
-    private static bool IsAnyOver(Plan plan, DateTimeOffset now) => plan.State.MaintenanceNote?.Until <= now
+    private static bool IsAnyOver(Plan plan, DateTimeOffset now) =>
+        plan.State.MaintenanceNote?.Until <= now
         || plan.State.Maintained.Values.Any(n => n.Until <= now)
         || AlertState.Of(plan.State).Silences.Values.Any(s => s.Until <= now)
         || plan.State.Nodes.Values.Any(n => n.StandbyNote?.Until <= now)
@@ -41,12 +48,16 @@ internal static class EndWishes
         {
             case WishKind.Standby:
                 var node = new NodeId(wish.Subject);
-                plan.Emit(new NodeActivated(node),
-                    $"{node} was to stand by {until}: {Sentences.Unless(plan.State, node, "it may run resources again")}");
+                plan.Emit(
+                    new NodeActivated(node),
+                    $"{node} was to stand by {until}: {Sentences.Unless(plan.State, node, "it may run resources again")}"
+                );
                 break;
             case WishKind.Move:
-                plan.Emit(new MoveExpired(wish.Slots[0]),
-                    $"an operator wanted {wish.Subject} on {wish.Target} {until}: the cluster places it again");
+                plan.Emit(
+                    new MoveExpired(wish.Slots[0]),
+                    $"an operator wanted {wish.Subject} on {wish.Target} {until}: the cluster places it again"
+                );
                 break;
             case WishKind.Stop:
                 // As 'drcm resource start', which is refused in maintenance: the end waits for that.
@@ -54,15 +65,19 @@ internal static class EndWishes
                     plan.Emit(new StartRequested(slot), $"{slot} was to be stopped {until}: the cluster places it");
                 break;
             case WishKind.Maintenance when wish.Subject.Length > 0:
-                plan.Emit(new PartMaintenanceLeft(wish.Subject),
-                    $"maintenance of {wish.Subject} was wanted {until}: the cluster places it again");
+                plan.Emit(
+                    new PartMaintenanceLeft(wish.Subject),
+                    $"maintenance of {wish.Subject} was wanted {until}: the cluster places it again"
+                );
                 break;
             case WishKind.Maintenance:
                 plan.Emit(new MaintenanceLeft(), $"maintenance was wanted {until}: drcm manages the resources again");
                 break;
             case WishKind.Silence when plan.State.Level >= FeatureLevel.Third:
-                plan.Emit(new AlertSilenced(wish.Subject, DateTimeOffset.MinValue, wish.By),
-                    $"alerts of {wish.Subject} were silenced {until}: they are sent again");
+                plan.Emit(
+                    new AlertSilenced(wish.Subject, DateTimeOffset.MinValue, wish.By),
+                    $"alerts of {wish.Subject} were silenced {until}: they are sent again"
+                );
                 break;
         }
     }

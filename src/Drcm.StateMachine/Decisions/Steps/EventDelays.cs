@@ -25,7 +25,8 @@ internal static class EventDelays
     public static TimeSpan OfReboot(ClusterState state, LeaderView view, NodeState node)
     {
         var (deadAfter, voters) = (state.Definition!.Timing.DeadAfter, state.Majority - 1);
-        if (view.LeadingFor < deadAfter) voters = Math.Min(voters, Suspicion.Of(state, view, node).By.Length);
+        if (view.LeadingFor < deadAfter)
+            voters = Math.Min(voters, Suspicion.Of(state, view, node).By.Length);
         return node.Status == NodeStatus.Up && ExpiredFor(state, view, node, voters) is { Ticks: > 0 } age
             ? age + deadAfter
             : default;
@@ -34,17 +35,24 @@ internal static class EventDelays
     /// <summary>Whether a new leader still lacks a report that may date the reboot of this node. The node gets no
     /// lease in that time anyway (O9).</summary>
     public static bool AwaitsReports(ClusterState state, LeaderView view, NodeState node) =>
-        state.Level >= FeatureLevel.Fifth && node.Status == NodeStatus.Up && view.LeadingFor < ReportTimeout
+        state.Level >= FeatureLevel.Fifth
+        && node.Status == NodeStatus.Up
+        && view.LeadingFor < ReportTimeout
         && state.Voters.Any(voter =>
-            !view.Reports.ContainsKey(voter) && state.Nodes.GetValueOrDefault(voter)?.Status == NodeStatus.Up);
+            !view.Reports.ContainsKey(voter) && state.Nodes.GetValueOrDefault(voter)?.Status == NodeStatus.Up
+        );
 
     /// <summary>The time since so many voters have expired the node; zero: fewer have. A voter that has started after
     /// the fault knows no time, and the others decide.</summary>
     private static TimeSpan ExpiredFor(ClusterState state, LeaderView view, NodeState node, int voters)
     {
         var by = Suspicion.Of(state, view, node).By;
-        if (state.Level < FeatureLevel.Fifth || by.Length < voters) return default;
+        if (state.Level < FeatureLevel.Fifth || by.Length < voters)
+            return default;
         return by.Select(voter => view.Reports[voter].Report.Expiries.First(expiry => expiry.Node == node.Id).Age)
-            .OfType<TimeSpan>().OrderDescending().Take(voters).LastOrDefault();
+            .OfType<TimeSpan>()
+            .OrderDescending()
+            .Take(voters)
+            .LastOrDefault();
     }
 }

@@ -13,16 +13,24 @@ internal static class Introduce
     {
         foreach (var (id, heard) in view.Reports)
         {
-            if (!heard.IsFresh || heard.Report.Node != id) continue;
-            if (!plan.State.Nodes.TryGetValue(id, out var node) || heard.Report.Incarnation <= node.Incarnation) continue;
-            if (Recovering.IsDiscarded(plan.State, id, heard.Report.Identity)) continue;
+            if (!heard.IsFresh || heard.Report.Node != id)
+                continue;
+            if (!plan.State.Nodes.TryGetValue(id, out var node) || heard.Report.Incarnation <= node.Incarnation)
+                continue;
+            if (Recovering.IsDiscarded(plan.State, id, heard.Report.Identity))
+                continue;
             if (heard.Report.Level < plan.State.Level)
             {
-                plan.Refuse($"{id} is refused: it runs drcm {heard.Report.Release}, and the cluster has features that this release does not know; upgrade drcm there", id);
+                plan.Refuse(
+                    $"{id} is refused: it runs drcm {heard.Report.Release}, and the cluster has features that this release does not know; upgrade drcm there",
+                    id
+                );
                 continue;
             }
-            if (node.BootId != heard.Report.BootId && EventDelays.AwaitsReports(plan.State, view, node)) continue;
-            var what = node.BootId.Length == 0 ? "for the first time"
+            if (node.BootId != heard.Report.BootId && EventDelays.AwaitsReports(plan.State, view, node))
+                continue;
+            var what =
+                node.BootId.Length == 0 ? "for the first time"
                 : node.BootId == heard.Report.BootId
                     ? $"again; {Sentences.Unless(plan.State, id, "its resources stay assigned to it")}"
                 : $"after a reboot; {Sentences.Unless(plan.State, id, "its resources are free")}";
@@ -31,7 +39,8 @@ internal static class Introduce
                 {
                     Delay = node.BootId == heard.Report.BootId ? default : EventDelays.OfReboot(plan.State, view, node),
                 },
-                $"drcmd on {id} started {what}{OtherSpool(node, heard.Report)}{KilledAtDeadline(heard.Report)}");
+                $"drcmd on {id} started {what}{OtherSpool(node, heard.Report)}{KilledAtDeadline(heard.Report)}"
+            );
         }
     }
 
@@ -40,8 +49,9 @@ internal static class Introduce
             ? "; its spool is new, so its promises and votes are lost"
             : "";
 
-    private static string KilledAtDeadline(NodeReport report) => report.FormerStoodStillFor > TimeSpan.Zero
-        ? "; the daemon before it was killed at its deadline, because it "
-            + Sentences.Paused(report.FormerStoodStillFor)
-        : "";
+    private static string KilledAtDeadline(NodeReport report) =>
+        report.FormerStoodStillFor > TimeSpan.Zero
+            ? "; the daemon before it was killed at its deadline, because it "
+                + Sentences.Paused(report.FormerStoodStillFor)
+            : "";
 }

@@ -10,15 +10,20 @@ internal static class MoveUnits
 {
     public static void Run(Plan plan, LeaderView view)
     {
-        if (Membership.IsLeaderLeaving(plan.State, view)) return;
+        if (Membership.IsLeaderLeaving(plan.State, view))
+            return;
         var board = plan.BoardOf(view);
         var before = plan.State.Slots;
         foreach (var topology in board.Unsettled())
         {
-            if (!before.TryGetValue(topology.Id, out var slot) || slot is { IsRetired: true } or { IsPlaced: false }) continue;
-            if (plan.State.Slots != before && plan.State.Slots[slot.Id].Phase != slot.Phase) continue;
-            if (Maintenance.Covers(plan.State, slot.Id) || !Running.IsFirst(plan.State, topology)) continue;
-            if (plan.IsFull) return;
+            if (!before.TryGetValue(topology.Id, out var slot) || slot is { IsRetired: true } or { IsPlaced: false })
+                continue;
+            if (plan.State.Slots != before && plan.State.Slots[slot.Id].Phase != slot.Phase)
+                continue;
+            if (Maintenance.Covers(plan.State, slot.Id) || !Running.IsFirst(plan.State, topology))
+                continue;
+            if (plan.IsFull)
+                return;
             Consider(plan, new Placement(plan.State, view, board), Running.With(plan.State, topology, slot));
         }
     }
@@ -26,7 +31,8 @@ internal static class MoveUnits
     private static void Consider(Plan plan, Placement placement, Running running)
     {
         var placed = placement.OfRunning(running);
-        if (placed.Cause is { } cause) plan.Revoke([.. running.Slots.Select(s => plan.State.Slots[s.Id])], cause, running.Names);
+        if (placed.Cause is { } cause)
+            plan.Revoke([.. running.Slots.Select(s => plan.State.Slots[s.Id])], cause, running.Names);
         else if (placed.Why is not null)
             plan.Refuse($"{running.Stay} on {running.Owner}{placed.Why}", [.. running.Slots.Select(s => s.Id)]);
     }

@@ -16,28 +16,44 @@ internal static class Suspicions
         var topology = Topology.Of(plan.State.Definition!);
         foreach (var node in plan.State.Nodes.Values)
         {
-            if (node.Status == NodeStatus.Down) continue;
-            if (node.Status == NodeStatus.Pending
-                && (view.LeadingFor < topology.Definition.Timing.InitDead || CurrentReports.IsFresh(view, node)
-                    || node.OriginalSince is not null || Originals.IsOne(view, node))) continue;
+            if (node.Status == NodeStatus.Down)
+                continue;
+            if (
+                node.Status == NodeStatus.Pending
+                && (
+                    view.LeadingFor < topology.Definition.Timing.InitDead
+                    || CurrentReports.IsFresh(view, node)
+                    || node.OriginalSince is not null
+                    || Originals.IsOne(view, node)
+                )
+            )
+                continue;
             var suspicion = Suspicion.Of(plan.State, view, node);
-            if (suspicion.By.Length < plan.State.Majority) continue;
+            if (suspicion.By.Length < plan.State.Majority)
+                continue;
             var delay = EventDelays.OfDeath(plan.State, view, node);
             plan.Emit(
                 new NodeDown(node.Id, node.Round, suspicion.By) { Delay = delay },
                 $"node {node.Id} is down: {suspicion.By.Length} of {plan.State.Voters.Count} voters ({Words.List(suspicion.By)}) "
-                + $"lost contact with it for {Words.Seconds(topology.Definition.Timing.DeadAfter + delay)}; "
-                + (node.IsStranded ? "that counts as a shutdown, because the majority was shut down before it; " : "")
-                + Sentences.Unless(plan.State, node.Id, MaintenanceCommands.AfterDeath(plan.State, node.Id))
-                + Kept(plan.State, node.Id));
+                    + $"lost contact with it for {Words.Seconds(topology.Definition.Timing.DeadAfter + delay)}; "
+                    + (
+                        node.IsStranded
+                            ? "that counts as a shutdown, because the majority was shut down before it; "
+                            : ""
+                    )
+                    + Sentences.Unless(plan.State, node.Id, MaintenanceCommands.AfterDeath(plan.State, node.Id))
+                    + Kept(plan.State, node.Id)
+            );
         }
     }
 
     /// <summary>End of the sentence: the resources that the node keeps.</summary>
     private static string Kept(ClusterState state, NodeId node)
     {
-        var kept = state.Slots.Values.Where(s => s.Owner == node && KeptSlots.Outlasts(state, s))
-            .Select(s => s.Id.ToString()).ToArray();
+        var kept = state
+            .Slots.Values.Where(s => s.Owner == node && KeptSlots.Outlasts(state, s))
+            .Select(s => s.Id.ToString())
+            .ToArray();
         return kept.Length == 0 ? "" : $", except {Words.List(kept)}, which drcm has left running there";
     }
 
@@ -46,13 +62,16 @@ internal static class Suspicions
     {
         foreach (var node in plan.State.Nodes.Values)
         {
-            if (node.Status != NodeStatus.Up || !CurrentReports.IsFresh(view, node)) continue;
+            if (node.Status != NodeStatus.Up || !CurrentReports.IsFresh(view, node))
+                continue;
             var suspicion = Suspicion.Of(plan.State, view, node);
-            if (suspicion.By.IsEmpty || !suspicion.AllHearAgain) continue;
+            if (suspicion.By.IsEmpty || !suspicion.AllHearAgain)
+                continue;
             plan.Emit(
                 new SuspicionClosed(node.Id),
                 $"the suspicion of {node.Id} by {Words.List(suspicion.By)} in round {node.Round} is over, all living nodes receive its keep-alives again: "
-                + "a new round begins");
+                    + "a new round begins"
+            );
         }
     }
 }
@@ -69,10 +88,12 @@ internal readonly record struct Suspicion(ImmutableArray<NodeId> By, bool AllHea
         var allHear = true;
         foreach (var voter in state.Voters)
         {
-            if (!state.Nodes.TryGetValue(voter, out var node) || CurrentReports.Of(view, node) is not { } heard) continue;
+            if (!state.Nodes.TryGetValue(voter, out var node) || CurrentReports.Of(view, node) is not { } heard)
+                continue;
             foreach (var expiry in heard.Report.Expiries)
             {
-                if (expiry.Node != suspect.Id || expiry.Round != suspect.Round) continue;
+                if (expiry.Node != suspect.Id || expiry.Round != suspect.Round)
+                    continue;
                 by.Add(voter);
                 allHear &= node.Status == NodeStatus.Down || (heard.IsFresh && expiry.IsHeard);
                 break;

@@ -23,11 +23,15 @@ public sealed record ArchiveMark(LogIndex At, long Number, WalEnd Waiting)
     public bool Covers(WalEnd file) => file < Waiting || (file.Position == 0 && file.Timeline <= LastHistory);
 
     /// <summary>Whether a former primary may have archived the file, which waits on the primary of this timeline.</summary>
-    public bool Doubts(WalEnd file, int timeline) => file.Position == 0 && Doubtful.Position > 0
-        ? file.Timeline < timeline
-        : file <= Doubtful && (file.Position == 0 || Doubtful.Position > 0);
+    public bool Doubts(WalEnd file, int timeline) =>
+        file.Position == 0 && Doubtful.Position > 0
+            ? file.Timeline < timeline
+            : file <= Doubtful && (file.Position == 0 || Doubtful.Position > 0);
 
     /// <returns>Null: no mark is from the history that the order continues.</returns>
-    public static ArchiveMark? Newest(ReplicaOrder order, IEnumerable<ArchiveMark?> marks) => marks.OfType<ArchiveMark>()
-        .Where(m => order.History.Any(p => p.At == m.At) && !(m.At < order.Loss?.At)).MaxBy(m => (m.At.Value, m.Number));
+    public static ArchiveMark? Newest(ReplicaOrder order, IEnumerable<ArchiveMark?> marks) =>
+        marks
+            .OfType<ArchiveMark>()
+            .Where(m => order.History.Any(p => p.At == m.At) && !(m.At < order.Loss?.At))
+            .MaxBy(m => (m.At.Value, m.Number));
 }

@@ -3,9 +3,11 @@ namespace Drcm.StateMachine.Events.Databases;
 /// <summary>Names for what a node finds wrong around a copy that works. They are reported like everything else that it cannot serve.</summary>
 public static class DatabaseRemarks
 {
-    public const string ArchiveGap = "the archive may lack WAL of a former primary, so older backups cannot be rolled forward; take a new backup";
+    public const string ArchiveGap =
+        "the archive may lack WAL of a former primary, so older backups cannot be rolled forward; take a new backup";
 
-    public const string ArchiveBehind = "over half of wal_keep_size waits for the archive, so a takeover may leave a gap in it; see PostgreSQL's log";
+    public const string ArchiveBehind =
+        "over half of wal_keep_size waits for the archive, so a takeover may leave a gap in it; see PostgreSQL's log";
 
     private const string OfArchive = "archive";
     private const string OfSettings = "settings";
@@ -25,21 +27,23 @@ public static class DatabaseRemarks
     public static string Clients(string database) => $"{OfClients}:{database}";
 
     /// <summary>A clause; null: the name is that of something else.</summary>
-    public static string? Title(string node, string what) => what.Split(':', 2) switch
-    {
-        [OfArchive, var database] => $"backups of {IdOf(database)} are at risk",
-        [OfSettings, var database] => $"{node} would not serve {IdOf(database)} as its primary does",
-        [OfPromotion, var database] => $"{node} has failed to become the primary of {IdOf(database)}",
-        [OfClients, var database] => $"clients of {IdOf(database)} may still be paused",
-        _ => null,
-    };
+    public static string? Title(string node, string what) =>
+        what.Split(':', 2) switch
+        {
+            [OfArchive, var database] => $"backups of {IdOf(database)} are at risk",
+            [OfSettings, var database] => $"{node} would not serve {IdOf(database)} as its primary does",
+            [OfPromotion, var database] => $"{node} has failed to become the primary of {IdOf(database)}",
+            [OfClients, var database] => $"clients of {IdOf(database)} may still be paused",
+            _ => null,
+        };
 
     /// <summary>Whether the name is that of a database, or of a remark about it.</summary>
-    public static bool IsOfDatabase(string what) => what.Split(':', 2)[0] switch
-    {
-        OfArchive or OfSettings or OfPromotion or OfClients => true,
-        var word => ResourceKinds.TryParse(word, out var kind) && kind.IsDatabase(),
-    };
+    public static bool IsOfDatabase(string what) =>
+        what.Split(':', 2)[0] switch
+        {
+            OfArchive or OfSettings or OfPromotion or OfClients => true,
+            var word => ResourceKinds.TryParse(word, out var kind) && kind.IsDatabase(),
+        };
 
     private static ResourceId IdOf(string database) => ResourceKinds.Database(database);
 }

@@ -38,7 +38,8 @@ public sealed record DatabaseState(string Name)
 
     /// <summary>Nodes that were to become primary and did not serve, with the log index of that. Planned moves avoid them until their failures are
     /// cleared.</summary>
-    public ImmutableSortedDictionary<NodeId, LogIndex> Failed { get; init; } = ImmutableSortedDictionary<NodeId, LogIndex>.Empty;
+    public ImmutableSortedDictionary<NodeId, LogIndex> Failed { get; init; } =
+        ImmutableSortedDictionary<NodeId, LogIndex>.Empty;
 
     /// <summary>An operator has stopped the database: no node runs a server, and the leader decides nothing.</summary>
     public bool IsStopped { get; init; }
@@ -57,7 +58,8 @@ public sealed record DatabaseState(string Name)
     public bool IsInDoubt => Successors.Copies.Contains(Doubt);
 
     /// <summary>Only the node with which the database began was ever promoted, so it has all rows.</summary>
-    public bool MayBeWithdrawn => Promotions[0].From.Position == long.MaxValue && Promotions.All(p => p.Node == Last.Node);
+    public bool MayBeWithdrawn =>
+        Promotions[0].From.Position == long.MaxValue && Promotions.All(p => p.Node == Last.Node);
 
     /// <summary>The last primary.</summary>
     public Promotion Last => Promotions[^1];

@@ -13,27 +13,43 @@ public static class Lineage
     {
         // A promotion that was not carried out is followed by another one from the same timeline: the last one counts.
         var left = history.LastOrDefault(p => p.From.Timeline == end.Timeline);
-        if (left is not null) return end.Position <= left.From.Position;
+        if (left is not null)
+            return end.Position <= left.From.Position;
         return history.IsEmpty || end.Timeline > history[^1].From.Timeline;
     }
 
     /// <summary>Rule 9: whether the log knows the timeline of a copy, or has a promotion that can have begun it.</summary>
     /// <param name="parent">The timeline before it; 0: unknown.</param>
     public static bool Explains(ImmutableArray<Promotion> history, int timeline, int parent) =>
-        history.IsEmpty || parent == 0 || timeline <= history[0].From.Timeline || history.Any(p => p.From.Timeline == parent || p.From.Timeline == timeline);
+        history.IsEmpty
+        || parent == 0
+        || timeline <= history[0].From.Timeline
+        || history.Any(p => p.From.Timeline == parent || p.From.Timeline == timeline);
 
     /// <summary>Rule 9: whether the log has ordered this very copy to be the primary that it was. Another copy may have begun a timeline with the same
     /// number, even at the same position.</summary>
     /// <param name="used">The newest promotion that the copy has used.</param>
     /// <param name="parent">The timeline before its own.</param>
-    public static bool HasPromoted(ImmutableArray<Promotion> history, string copy, LogIndex used, int timeline, int parent) =>
-        (history.LastOrDefault(p => p.From.Timeline == parent) is { } last && last.At == used && used != LogIndex.None && last.Copy == copy)
-        || (history[^1].Copy == copy && history[^1].From.Timeline == timeline);
+    public static bool HasPromoted(
+        ImmutableArray<Promotion> history,
+        string copy,
+        LogIndex used,
+        int timeline,
+        int parent
+    ) =>
+        (
+            history.LastOrDefault(p => p.From.Timeline == parent) is { } last
+            && last.At == used
+            && used != LogIndex.None
+            && last.Copy == copy
+        ) || (history[^1].Copy == copy && history[^1].From.Timeline == timeline);
 
     /// <summary>Whether a new timeline lacks records that its copy had reported. WAL that ends within a record ends with a page, and the timeline
     /// rightly begins before that record.</summary>
     public static bool IsEarly(WalEnd fork, WalEnd reported) =>
-        reported.Position != long.MaxValue && fork.Timeline == reported.Timeline && fork.Position < reported.Position
+        reported.Position != long.MaxValue
+        && fork.Timeline == reported.Timeline
+        && fork.Position < reported.Position
         && EndsRecord(reported);
 
     /// <summary>Whether flushed WAL that ends here surely ends with a whole record. Otherwise it ends with a page.
@@ -49,6 +65,7 @@ public static class Lineage
     /// <param name="whole">End of the last whole record of the copy.</param>
     /// <returns>Null: no primary has done that, or the history has these records all the same.</returns>
     public static WalEnd? SetBackTo(ImmutableArray<Promotion> history, WalEnd whole) =>
-        Contains(history, whole) || Beginning(history, whole.Timeline) is not { } begun ? null
-        : history.FirstOrDefault(p => p.At > begun.At && p.Copy == begun.Copy && p.From < whole)?.From;
+        Contains(history, whole) || Beginning(history, whole.Timeline) is not { } begun
+            ? null
+            : history.FirstOrDefault(p => p.At > begun.At && p.Copy == begun.Copy && p.From < whole)?.From;
 }

@@ -13,7 +13,8 @@ public static class ReplicaName
     public static bool HasSlot(string copy) => copy.EndsWith(WithSlot, StringComparison.Ordinal);
 
     /// <summary>How the names of a node's copies begin. Eight letters and digits follow.</summary>
-    public static string BeginOn(NodeId node) => $"{string.Concat(node.Value.Take(NodeCharsMax).Select(c => IsPlain(c) ? c : '_'))}_";
+    public static string BeginOn(NodeId node) =>
+        $"{string.Concat(node.Value.Take(NodeCharsMax).Select(c => IsPlain(c) ? c : '_'))}_";
 
     /// <summary>Whether PostgreSQL takes the name as it is, in a list and as an <c>application_name</c>.</summary>
     public static bool IsPlain(string copy) => copy.All(IsPlain);

@@ -110,20 +110,33 @@ public sealed record ReplicaReport(string Database, string Copy, ReplicaRole Rol
 
     /// <summary>The report without what changes with each new row, or while data is copied.</summary>
     public ReplicaReport Steady() =>
-        this with { End = IsSilent ? End : default, Replayed = 0, DelayMs = null, Copied = null, Archive = null };
+        this with
+        {
+            End = IsSilent ? End : default,
+            Replayed = 0,
+            DelayMs = null,
+            Copied = null,
+            Archive = null,
+        };
 
     /// <summary>Compares the copies one by one.</summary>
-    public bool Equals(ReplicaReport? other) => other is not null
-        && (Database, Copy, Role, End, Entry, Used) == (other.Database, other.Copy, other.Role, other.End, other.Entry, other.Used)
+    public bool Equals(ReplicaReport? other) =>
+        other is not null
+        && (Database, Copy, Role, End, Entry, Used)
+            == (other.Database, other.Copy, other.Role, other.End, other.Entry, other.Used)
         && (IsSilent, IsUnable, Receipt, IsInForce, InForceSince)
             == (other.IsSilent, other.IsUnable, other.Receipt, other.IsInForce, other.InForceSince)
-        && (Replayed, DelayMs, Copied, IsHung, IsStray) == (other.Replayed, other.DelayMs, other.Copied, other.IsHung, other.IsStray)
-        && (HasAsyncCommits, HasGivenUp, Archive, IsArchiveBehind) == (other.HasAsyncCommits, other.HasGivenUp, other.Archive, other.IsArchiveBehind)
+        && (Replayed, DelayMs, Copied, IsHung, IsStray)
+            == (other.Replayed, other.DelayMs, other.Copied, other.IsHung, other.IsStray)
+        && (HasAsyncCommits, HasGivenUp, Archive, IsArchiveBehind)
+            == (other.HasAsyncCommits, other.HasGivenUp, other.Archive, other.IsArchiveBehind)
         && (UserSlots, IgnoresSettings, Settings) == (other.UserSlots, other.IgnoresSettings, other.Settings)
         && (LacksTablespace, ReachesLostPrimary) == (other.LacksTablespace, other.ReachesLostPrimary)
         && (FailsToStart, RefusesReplicas) == (other.FailsToStart, other.RefusesReplicas)
-        && IsLate == other.IsLate && Late.AsSpan().SequenceEqual(other.Late.AsSpan())
-        && Flushed.AsSpan().SequenceEqual(other.Flushed.AsSpan()) && Stalled.AsSpan().SequenceEqual(other.Stalled.AsSpan());
+        && IsLate == other.IsLate
+        && Late.AsSpan().SequenceEqual(other.Late.AsSpan())
+        && Flushed.AsSpan().SequenceEqual(other.Flushed.AsSpan())
+        && Stalled.AsSpan().SequenceEqual(other.Stalled.AsSpan());
 
     public override int GetHashCode() => End.GetHashCode();
 }

@@ -18,7 +18,8 @@ public sealed record ReplicaSettings(string Used, string Refused, string Pending
     public static string ListOf(IReadOnlyList<string> items)
     {
         var count = items.Count;
-        while (count > 1 && string.Join(", ", items.Take(count)).Length > ListCharsMax) count--;
+        while (count > 1 && string.Join(", ", items.Take(count)).Length > ListCharsMax)
+            count--;
         var shown = Words.Clip(string.Join(", ", items.Take(count)), ListCharsMax);
         return count == items.Count ? shown : $"{shown} and {items.Count - count} more";
     }

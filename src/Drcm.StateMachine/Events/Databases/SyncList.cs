@@ -31,15 +31,19 @@ public sealed record SyncList(ImmutableSortedSet<string> Copies, int Needed)
     public SyncList Or(SyncList other) =>
         IsNobody || other.IsNobody ? Nobody : new(Copies.Union(other.Copies), Math.Min(Needed, other.Needed));
 
-    public bool Equals(SyncList? other) => other is not null && Needed == other.Needed && Copies.SetEquals(other.Copies);
+    public bool Equals(SyncList? other) =>
+        other is not null && Needed == other.Needed && Copies.SetEquals(other.Copies);
 
     public override int GetHashCode() => (Copies.Count, Needed).GetHashCode();
 
     /// <summary>For sentences: <c>n2.1</c>, <c>1 of n2.1 and n3.1</c>.</summary>
     public override string ToString()
     {
-        if (Equals(Closed)) return "further replicas";
+        if (Equals(Closed))
+            return "further replicas";
         var all = Words.List([.. Copies]);
-        return IsNobody ? "no replica" : Needed == Copies.Count ? all : $"{Needed} of {all}";
+        return IsNobody ? "no replica"
+            : Needed == Copies.Count ? all
+            : $"{Needed} of {all}";
     }
 }

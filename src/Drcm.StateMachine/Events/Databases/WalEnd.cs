@@ -17,6 +17,6 @@ public readonly record struct WalEnd(int Timeline, long Position) : IComparable<
     public static bool operator >=(WalEnd a, WalEnd b) => a.CompareTo(b) >= 0;
 
     /// <summary>As PostgreSQL writes it: <c>2:0/3000148</c>.</summary>
-    public override string ToString() => string.Create(
-        CultureInfo.InvariantCulture, $"{Timeline}:{(ulong)Position >> 32:X}/{(uint)Position:X}");
+    public override string ToString() =>
+        string.Create(CultureInfo.InvariantCulture, $"{Timeline}:{(ulong)Position >> 32:X}/{(uint)Position:X}");
 }

@@ -40,7 +40,8 @@ public sealed class GuardCore(int entriesMax)
         {
             for (var i = 0; i < _count; i++)
             {
-                if (!_isGone[i]) return false;
+                if (!_isGone[i])
+                    return false;
             }
             return _count == 0 || _isDaemonGone;
         }
@@ -70,8 +71,10 @@ public sealed class GuardCore(int entriesMax)
     /// <param name="now">Time on the clock of the leases.</param>
     public void Step(TimeSpan now, GuardOrder order, IGuardEffects effects)
     {
-        if (order.Deadline != _order.Deadline) Renew();
-        else if (_order.IsAcknowledged && !order.IsAcknowledged) _isDaemonGone = false;
+        if (order.Deadline != _order.Deadline)
+            Renew();
+        else if (_order.IsAcknowledged && !order.IsAcknowledged)
+            _isDaemonGone = false;
         _order = order;
         if (order.Deadline is not { } deadline || now < deadline)
         {
@@ -79,7 +82,8 @@ public sealed class GuardCore(int entriesMax)
             NextWake = order.Deadline ?? TimeSpan.MaxValue;
             return;
         }
-        if (IsDone(order)) return;
+        if (IsDone(order))
+            return;
         IsReleasing = true;
         if (Release(now - deadline, order, effects))
         {
@@ -99,12 +103,16 @@ public sealed class GuardCore(int entriesMax)
         IsOverdue = false;
         for (var i = 0; i < _count; i++)
         {
-            if (_isGone[i]) continue;
-            if (late < _waits[i] && deadline + _waits[i] < NextWake) NextWake = deadline + _waits[i];
-            if (_limits[i] == TimeSpan.MaxValue) continue;
+            if (_isGone[i])
+                continue;
+            if (late < _waits[i] && deadline + _waits[i] < NextWake)
+                NextWake = deadline + _waits[i];
+            if (_limits[i] == TimeSpan.MaxValue)
+                continue;
             if (late < _limits[i])
             {
-                if (deadline + _limits[i] < NextWake) NextWake = deadline + _limits[i];
+                if (deadline + _limits[i] < NextWake)
+                    NextWake = deadline + _limits[i];
             }
             else if (!IsOverdue)
             {
@@ -116,10 +124,12 @@ public sealed class GuardCore(int entriesMax)
 
     private bool IsDone(GuardOrder order)
     {
-        if (IsReleasing || !(order.IsAcknowledged || _isDaemonGone)) return false;
+        if (IsReleasing || !(order.IsAcknowledged || _isDaemonGone))
+            return false;
         for (var i = 0; i < _count; i++)
         {
-            if (!_isGone[i]) return false;
+            if (!_isGone[i])
+                return false;
         }
         NextWake = TimeSpan.MaxValue;
         return true;
@@ -132,17 +142,20 @@ public sealed class GuardCore(int entriesMax)
         _isDaemonGone = _isDaemonGone || order.IsAcknowledged || effects.EndDaemon();
         var isAllGone = _isDaemonGone;
         // All starts and monitors are killed before the first resource is checked. Otherwise one of them could bring back a resource that was just seen gone.
-        for (var i = 0; i < _count; i++) _areStartsGone[i] = _isGone[i] || effects.EndStarts(i);
+        for (var i = 0; i < _count; i++)
+            _areStartsGone[i] = _isGone[i] || effects.EndStarts(i);
         var shortest = ShortestWait();
         for (var i = 0; i < _count; i++)
         {
-            if (_isGone[i]) continue;
+            if (_isGone[i])
+                continue;
             var isGone = (_waits[i] == shortest || late >= _waits[i]) && effects.Release(i);
             _isGone[i] = isGone && _isDaemonGone && _areStartsGone[i];
             isAllGone &= _isGone[i];
         }
         // Those that have waited begin at the first pace.
-        if (ShortestWait() != shortest) _tries = 0;
+        if (ShortestWait() != shortest)
+            _tries = 0;
         return isAllGone;
     }
 
@@ -151,14 +164,16 @@ public sealed class GuardCore(int entriesMax)
         var shortest = TimeSpan.MaxValue;
         for (var i = 0; i < _count; i++)
         {
-            if (!_isGone[i] && _waits[i] < shortest) shortest = _waits[i];
+            if (!_isGone[i] && _waits[i] < shortest)
+                shortest = _waits[i];
         }
         return shortest;
     }
 
     private TimeSpan Pace()
     {
-        if (_tries < FastTries) return PaceFirst;
+        if (_tries < FastTries)
+            return PaceFirst;
         var pace = PaceFirst * Math.Pow(2, Math.Min(_tries - FastTries, 10));
         return pace < PaceMax ? pace : PaceMax;
     }

@@ -18,8 +18,10 @@ public static class ReleaseSchedule
     private const int DaemonShareParts = 2;
 
     /// <summary>K of a lease that ends at <paramref name="leaseEnd"/>, with stop budget S; on the same clock as the lease.</summary>
-    public static TimeSpan Deadline(TimeSpan leaseEnd, TimeSpan stopBudget) => leaseEnd + (stopBudget / DaemonShareParts);
+    public static TimeSpan Deadline(TimeSpan leaseEnd, TimeSpan stopBudget) =>
+        leaseEnd + (stopBudget / DaemonShareParts);
 
     /// <summary>The time after K at which a resource has to be gone, if it has to be gone <paramref name="sinceLeaseEnd"/> after E.</summary>
-    public static TimeSpan AfterDeadline(TimeSpan sinceLeaseEnd, TimeSpan stopBudget) => sinceLeaseEnd - (stopBudget / DaemonShareParts);
+    public static TimeSpan AfterDeadline(TimeSpan sinceLeaseEnd, TimeSpan stopBudget) =>
+        sinceLeaseEnd - (stopBudget / DaemonShareParts);
 }

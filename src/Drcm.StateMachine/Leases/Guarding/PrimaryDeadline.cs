@@ -32,7 +32,9 @@ public sealed class PrimaryDeadline
     /// <summary>Whether the server of this node needs backing. With an empty list or in maintenance, the log replaces
     /// no primary by itself.</summary>
     public static bool Applies(DatabaseState? database, ReplicaReport own, bool isMaintained) =>
-        database is { List.IsNobody: false } && !isMaintained && own.Role is ReplicaRole.Primary or ReplicaRole.Promoting;
+        database is { List.IsNobody: false }
+        && !isMaintained
+        && own.Role is ReplicaRole.Primary or ReplicaRole.Promoting;
 
     /// <summary>Until when the lease backs the primaries of the node, after it has moved.</summary>
     /// <param name="before">The result of the last call.</param>

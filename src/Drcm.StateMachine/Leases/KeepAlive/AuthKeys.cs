@@ -20,7 +20,8 @@ public sealed record AuthKeys(byte[] KeepAlive, byte[] Tls)
         {
             throw new ArgumentException(
                 $"the auth key has {authKey.Length} bytes, at least {AuthKeyBytesMin} are needed; create one with: drcm auth init",
-                nameof(authKey));
+                nameof(authKey)
+            );
         }
         return new AuthKeys(Expand(authKey, "drcm keep-alive v1"u8), Expand(authKey, "drcm tls v1"u8));
     }

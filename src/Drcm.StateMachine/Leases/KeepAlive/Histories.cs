@@ -9,7 +9,8 @@ internal sealed class Histories(StoredPromises promises)
     /// <summary>The newest history that this node has learned of, if it is newer than its own. This node has then stepped down and has to adopt it. Kept
     /// until the daemon ends, so that an older history never regains a vote. A previous run may have learned of it and ended before it gave up its own
     /// history; the promise file has it then.</summary>
-    public Generation? Newer { get; private set; } = promises.Stored.DiscardedIn > promises.Stored.Generation ? promises.Stored.DiscardedIn : null;
+    public Generation? Newer { get; private set; } =
+        promises.Stored.DiscardedIn > promises.Stored.Generation ? promises.Stored.DiscardedIn : null;
 
     /// <summary>The newest older history that may have been started independently of this node's own; learned of in this run. Null: none. The log knows
     /// whether its own continues that one (<see cref="State.PairState.IsNewLoser"/>).</summary>
@@ -26,20 +27,28 @@ internal sealed class Histories(StoredPromises promises)
     public bool Hear(Generation other)
     {
         NoteLost(other);
-        if (other <= Own || other <= Newer) return false;
+        if (other <= Own || other <= Newer)
+            return false;
         Newer = other;
         return true;
     }
 
     public void NoteLost(Generation other)
     {
-        if (other < Own && !other.IsFirst && (other.Number == Own.Number || other.Owner != Own.Owner) && !(other < Lost)) Lost = other;
+        if (
+            other < Own
+            && !other.IsFirst
+            && (other.Number == Own.Number || other.Owner != Own.Owner)
+            && !(other < Lost)
+        )
+            Lost = other;
     }
 
     public void Enter(Generation generation)
     {
         Own = generation;
         // A generation that the other node started meanwhile may now be the older one.
-        if (Newer <= Own) Newer = null;
+        if (Newer <= Own)
+            Newer = null;
     }
 }

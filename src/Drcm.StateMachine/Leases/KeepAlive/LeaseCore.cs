@@ -26,14 +26,10 @@ public class LeaseCore
     private TimeSpan _nextExpiry = TimeSpan.MaxValue;
 
     public LeaseCore(LeaseCoreOptions node, TimeSpan now)
-        : this(new LeaseView(node, now), now)
-    {
-    }
+        : this(new LeaseView(node, now), now) { }
 
     private LeaseCore(LeaseView view, TimeSpan now)
-        : this(view, new Voter(view), new OwnLease(view), now)
-    {
-    }
+        : this(view, new Voter(view), new OwnLease(view), now) { }
 
     private protected LeaseCore(LeaseView view, Voter voter, OwnLease lease, TimeSpan now)
     {
@@ -47,9 +43,15 @@ public class LeaseCore
     }
 
     /// <summary>When <see cref="Tick"/> has to be called next. A time that has passed means at once.</summary>
-    public TimeSpan NextWake => _isTickDue
-        ? _lastTick
-        : TimeOrder.Earliest(_rounds.NextWake, _lastTick + _rounds.TickMax, View.Promises.RetryAt ?? TimeSpan.MaxValue, _nextExpiry);
+    public TimeSpan NextWake =>
+        _isTickDue
+            ? _lastTick
+            : TimeOrder.Earliest(
+                _rounds.NextWake,
+                _lastTick + _rounds.TickMax,
+                View.Promises.RetryAt ?? TimeSpan.MaxValue,
+                _nextExpiry
+            );
 
     /// <summary>Expires silent nodes and sends the messages that are due.</summary>
     public void Tick(TimeSpan now, LeaseOutputs o)
@@ -70,16 +72,20 @@ public class LeaseCore
         var (before, wasVoter) = (View.Own, View.IsVoter);
         View.Follow(now, state);
         var (own, isNewVoter) = (View.Own, View.IsVoter && !wasVoter);
-        if (isNewVoter) _voter.RestartCounts(now);
+        if (isNewVoter)
+            _voter.RestartCounts(now);
         // Acknowledgements count only for the epoch in which they were given. A new epoch needs new ones.
-        if (own?.Epoch != before?.Epoch || own?.Status != NodeStatus.Up) _lease.Drop();
+        if (own?.Epoch != before?.Epoch || own?.Status != NodeStatus.Up)
+            _lease.Drop();
         // In a large cluster, each entry would otherwise cause keep-alives of all nodes that wait to be admitted.
         _rounds.HasNews |= own != before || (own?.Status != NodeStatus.Up && !View.IsLarge);
         _voter.FollowRounds(now, o);
         AnswerWaiting(now, o);
         // This node votes from here on. It acknowledges itself now, not at the next round: with two voters, the missing vote would end its lease.
-        if (isNewVoter) _rounds.Send(now, o);
-        else _rounds.SendNews(now, o);
+        if (isNewVoter)
+            _rounds.Send(now, o);
+        else
+            _rounds.SendNews(now, o);
         _nextExpiry = _voter.NextExpiry;
     }
 
@@ -94,7 +100,8 @@ public class LeaseCore
         // A tick that follows a message needs no wake-up of its own. A witness rarely ticks at other times.
         _isTickDue = View.IsWitness || now - _lastTick >= _rounds.TickMax / 2;
         peer.VoiceAt = now;
-        if (!Admit(now, peer, m, o)) return;
+        if (!Admit(now, peer, m, o))
+            return;
         switch (m)
         {
             case KeepAliveMessage keepAlive:
@@ -116,8 +123,10 @@ public class LeaseCore
             NoticeTwoDaemons(now, peer, m, o);
             return false;
         }
-        if (m.FromIncarnation != peer.Incarnation) peer.Meet(now, m.FromIncarnation);
-        if (peer.Window.TryAdmit(m.Sequence)) return true;
+        if (m.FromIncarnation != peer.Incarnation)
+            peer.Meet(now, m.FromIncarnation);
+        if (peer.Window.TryAdmit(m.Sequence))
+            return true;
         Counters.Replayed++;
         return false;
     }
@@ -126,15 +135,30 @@ public class LeaseCore
     /// end one of the two. Its echo and sequence number show that it is not a replay.</summary>
     private void NoticeTwoDaemons(TimeSpan now, Peer peer, Message m, LeaseOutputs o)
     {
-        if (m is not KeepAliveMessage alive || peer.Former is not var (incarnation, window, boot, endedAt) || peer.IsTwiceNoted) return;
-        if (m.FromIncarnation != incarnation || m.ToIncarnation != View.Node.Incarnation || now - endedAt < View.Timing.DeadAfter) return;
-        if (peer.Report?.BootId == boot || !window.TryAdmit(m.Sequence)) return;
+        if (
+            m is not KeepAliveMessage alive
+            || peer.Former is not var (incarnation, window, boot, endedAt)
+            || peer.IsTwiceNoted
+        )
+            return;
+        if (
+            m.FromIncarnation != incarnation
+            || m.ToIncarnation != View.Node.Incarnation
+            || now - endedAt < View.Timing.DeadAfter
+        )
+            return;
+        if (peer.Report?.BootId == boot || !window.TryAdmit(m.Sequence))
+            return;
         peer.IsTwiceNoted = true;
         Counters.TwoDaemons++;
-        var spool = alive.Report.Identity.Length > 0 && alive.Report.Identity == peer.Report?.Identity ? "one spool, copied" : "two spools";
+        var spool =
+            alive.Report.Identity.Length > 0 && alive.Report.Identity == peer.Report?.Identity
+                ? "one spool, copied"
+                : "two spools";
         o.Note(
             $"two daemons run as {peer.Id} at once ({spool}): incarnation {incarnation} of boot {boot} is refused, incarnation {peer.Incarnation} of boot "
-            + $"{peer.Report?.BootId} counts; end one of them");
+                + $"{peer.Report?.BootId} counts; end one of them"
+        );
     }
 
     private void ReceiveKeepAlive(TimeSpan now, Peer peer, KeepAliveMessage m, LeaseOutputs o)
@@ -145,16 +169,23 @@ public class LeaseCore
             _messages.Answer(now, peer, m, AnswerKind.Introduced, o);
             return;
         }
-        if (!IsOfOurs(now, peer, m, o)) return;
+        if (!IsOfOurs(now, peer, m, o))
+            return;
         peer.Hear(now, m, View.State.Version);
-        if (View.Promises.IsSuspended) return;
+        if (View.Promises.IsSuspended)
+            return;
         if (View.IsVoter || View.IsComingVoter)
         {
             var kind = _voter.Hear(now, peer, m.Report, o);
-            if (kind == AnswerKind.Withheld && !m.Report.IsDeafToYou && !(peer.Waiting?.Sequence >= m.Sequence)) peer.Waiting = m;
+            if (kind == AnswerKind.Withheld && !m.Report.IsDeafToYou && !(peer.Waiting?.Sequence >= m.Sequence))
+                peer.Waiting = m;
             _messages.Answer(now, peer, m, kind, o);
         }
-        else if (View.State.Pair is { IsSolo: true } pair && pair.Generation.Owner == peer.Id && pair.Generation == View.Generation)
+        else if (
+            View.State.Pair is { IsSolo: true } pair
+            && pair.Generation.Owner == peer.Id
+            && pair.Generation == View.Generation
+        )
         {
             // This node does not vote here. The owner of a solo generation only needs to know that this node follows it.
             _messages.Answer(now, peer, m, AnswerKind.Follows, o);
@@ -165,11 +196,14 @@ public class LeaseCore
     /// <summary>Acknowledges keep-alives whose acknowledgement was withheld, if the reason is gone. Their senders then need not wait for their next keep-alive.</summary>
     private void AnswerWaiting(TimeSpan now, LeaseOutputs o)
     {
-        if (!View.IsVoter || View.Promises.IsSuspended) return;
-        if (_rounds.HasBegun) _voter.AcknowledgeOneself(now, _messages.Report(now), o);
+        if (!View.IsVoter || View.Promises.IsSuspended)
+            return;
+        if (_rounds.HasBegun)
+            _voter.AcknowledgeOneself(now, _messages.Report(now), o);
         foreach (var peer in View.Peers.Values)
         {
-            if (peer.Waiting is { } waiting && _voter.Hear(now, peer, waiting.Report, o) == AnswerKind.Acknowledged) _messages.Answer(now, peer, waiting, AnswerKind.Acknowledged, o);
+            if (peer.Waiting is { } waiting && _voter.Hear(now, peer, waiting.Report, o) == AnswerKind.Acknowledged)
+                _messages.Answer(now, peer, waiting, AnswerKind.Acknowledged, o);
         }
     }
 
@@ -181,14 +215,20 @@ public class LeaseCore
             Counters.StaleIncarnation++;
             return;
         }
-        if (answer.IsDiscarded) _discarding.Heed(answer, o);
+        if (answer.IsDiscarded)
+            _discarding.Heed(answer, o);
         var isRightless = answer.Kind is AnswerKind.Introduced or AnswerKind.Follows;
-        if (!isRightless && !IsOfOurs(now, peer, answer, o)) return;
+        if (!isRightless && !IsOfOurs(now, peer, answer, o))
+            return;
         // A node that runs nothing exclusive sends this in its first answer and then restarts, so this may be the only message from that history.
-        if (answer.Kind == AnswerKind.Follows) View.Histories.NoteLost(answer.Generation);
-        if (answer.Generation == View.Generation) peer.HearExpiries(answer.FromIncarnation, answer.Sequence, answer.Expiries);
-        if (answer.Report is { } report) HearWitness(now, peer, answer, report, o);
-        if (_messages.Answered(now, peer, answer) is not { } sent) return;
+        if (answer.Kind == AnswerKind.Follows)
+            View.Histories.NoteLost(answer.Generation);
+        if (answer.Generation == View.Generation)
+            peer.HearExpiries(answer.FromIncarnation, answer.Sequence, answer.Expiries);
+        if (answer.Report is { } report)
+            HearWitness(now, peer, answer, report, o);
+        if (_messages.Answered(now, peer, answer) is not { } sent)
+            return;
         switch (answer.Kind)
         {
             case AnswerKind.Acknowledged:
@@ -213,20 +253,29 @@ public class LeaseCore
     /// <summary>A report in the answer of a witness counts like a keep-alive, and needs no acknowledgement.</summary>
     private void HearWitness(TimeSpan now, Peer peer, AnswerMessage m, NodeReport report, LeaseOutputs o)
     {
-        peer.Hear(now, new KeepAliveMessage(m.From, m.FromIncarnation, m.To, m.ToIncarnation, m.Sequence, report), View.State.Version);
-        if (View.IsVoter && !View.Promises.IsSuspended) _voter.Hear(now, peer, report, o);
+        peer.Hear(
+            now,
+            new KeepAliveMessage(m.From, m.FromIncarnation, m.To, m.ToIncarnation, m.Sequence, report),
+            View.State.Version
+        );
+        if (View.IsVoter && !View.Promises.IsSuspended)
+            _voter.Hear(now, peer, report, o);
     }
 
     /// <summary>Whether the message belongs to this node's generation (T5).</summary>
     private bool IsOfOurs(TimeSpan now, Peer peer, Message m, LeaseOutputs o)
     {
-        if (m.Generation == View.Generation) return true;
+        if (m.Generation == View.Generation)
+            return true;
         if (View.Histories.Hear(m.Generation))
         {
             _lease.Drop();
-            o.Note($"{m.From} uses generation {m.Generation}, this node the older {View.Generation}: this node steps down, releases exclusive resources, and then joins {m.Generation}");
+            o.Note(
+                $"{m.From} uses generation {m.Generation}, this node the older {View.Generation}: this node steps down, releases exclusive resources, and then joins {m.Generation}"
+            );
         }
-        if (m is KeepAliveMessage alive && m.Generation == View.Histories.Newer && MayFollow) _messages.Answer(now, peer, alive, AnswerKind.Follows, o);
+        if (m is KeepAliveMessage alive && m.Generation == View.Histories.Newer && MayFollow)
+            _messages.Answer(now, peer, alive, AnswerKind.Follows, o);
         return false;
     }
 
@@ -238,7 +287,8 @@ public class LeaseCore
     /// votes count.</summary>
     /// <param name="isOfOldKey">The message is signed with a key that the cluster has replaced. Its sender is no node of the cluster any more, and only learns
     /// that the cluster continued without it.</param>
-    public virtual AnswerMessage? RefusalOf(TimeSpan now, Message message, bool isOfOldKey, LeaseOutputs o) => _discarding.RefusalOf(now, message, isOfOldKey, o);
+    public virtual AnswerMessage? RefusalOf(TimeSpan now, Message message, bool isOfOldKey, LeaseOutputs o) =>
+        _discarding.RefusalOf(now, message, isOfOldKey, o);
 
     /// <summary>Sets the report for the next keep-alives. The core itself fills in identity, applied index, epoch and expiries. Set
     /// <see cref="NodeReport.HoldsExclusive"/> before anything exclusive starts, and clear it only after all of it has stopped.</summary>
@@ -255,7 +305,8 @@ public class LeaseCore
     public void PromiseStored(TimeSpan now, long writeId, LeaseOutputs o)
     {
         var (expiries, applied) = (_voter.Expiries(now), View.AppliedToTell);
-        if (!View.Promises.EndWrite(writeId)) return;
+        if (!View.Promises.EndWrite(writeId))
+            return;
         View.Promises.Store(o);
         _rounds.HasNews |= !_voter.Expiries(now).SequenceEqual(expiries) || View.AppliedToTell != applied;
         AnswerWaiting(now, o);
@@ -266,7 +317,8 @@ public class LeaseCore
     /// report them. The next try is after D/4.</summary>
     public void PromiseFailed(TimeSpan now, long writeId)
     {
-        if (View.Promises.FailWrite(writeId, retryAt: now + (View.Timing.DeadAfter / 4))) Counters.PromiseWritesFailed++;
+        if (View.Promises.FailWrite(writeId, retryAt: now + (View.Timing.DeadAfter / 4)))
+            Counters.PromiseWritesFailed++;
     }
 
     /// <summary>A new generation and its promise table are on disk: this node uses them from now on. The first state follows by <see cref="Project"/>.</summary>
@@ -275,7 +327,8 @@ public class LeaseCore
         View.Histories.Enter(table.Generation);
         View.Promises.Enter(table);
         _messages.Forget();
-        foreach (var peer in View.Peers.Values) peer.Forget(now);
+        foreach (var peer in View.Peers.Values)
+            peer.Forget(now);
         _rounds.HasNews = true;
     }
 
@@ -317,7 +370,8 @@ public class LeaseCore
         table.Add(View.Node.Self, new HeardReport(_messages.Report(now), true));
         foreach (var peer in View.Peers.Values)
         {
-            if (peer.Id == View.Node.Self || peer.Report is not { } report) continue;
+            if (peer.Id == View.Node.Self || peer.Report is not { } report)
+                continue;
             table.Add(peer.Id, new HeardReport(report with { Expiries = peer.Expiries }, View.IsFresh(now, peer)));
         }
         return table.ToImmutable();

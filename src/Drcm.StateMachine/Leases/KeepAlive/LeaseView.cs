@@ -80,7 +80,9 @@ internal sealed class LeaseView
 
     /// <summary>False if this node has learned of a newer history, if a cluster continued without its spool, or if its name is used with another spool. In the
     /// last case the node has not been introduced yet, and may be reading an older part of the log than it had reported with its previous spool.</summary>
-    public bool TakesPart => Histories is { Newer: null, IsDiscarded: false } && !(Node.Identity.Length > 0 && Own is { Identity.Length: > 0 } own && own.Identity != Node.Identity);
+    public bool TakesPart =>
+        Histories is { Newer: null, IsDiscarded: false }
+        && !(Node.Identity.Length > 0 && Own is { Identity.Length: > 0 } own && own.Identity != Node.Identity);
 
     /// <summary>This run of this spool is the one that the log knows as up, and no newer history is known.</summary>
     public bool IsInForce => !IsSuperseded && TakesPart && Own?.Status == NodeStatus.Up;
@@ -90,8 +92,13 @@ internal sealed class LeaseView
 
     /// <summary>This node is about to become a voter. It already acknowledges keep-alives, so that a lease that needs its vote has it from the first moment: of
     /// two voters, neither may be missing. In a solo generation it only answers that it follows.</summary>
-    public bool IsComingVoter => !Voters.Contains(Node.Self) && !Voters.IsEmpty && TakesPart && Own is { IsReplaced: false, Status: NodeStatus.Up }
-        && State.Pair is not { IsSolo: true } && Definition.Nodes.Any(n => n.Id == Node.Self && n.IsVoter);
+    public bool IsComingVoter =>
+        !Voters.Contains(Node.Self)
+        && !Voters.IsEmpty
+        && TakesPart
+        && Own is { IsReplaced: false, Status: NodeStatus.Up }
+        && State.Pair is not { IsSolo: true }
+        && Definition.Nodes.Any(n => n.Id == Node.Self && n.IsVoter);
 
     /// <summary>The applied index to report. A change of voters or times is reported only when it is on disk, so that this node never falls back to older
     /// ones.</summary>
@@ -100,8 +107,10 @@ internal sealed class LeaseView
         get
         {
             var told = State.Version;
-            if (Promises.Stored.VotersAt < State.VotersAt) told = Before(told, State.VotersAt);
-            if (Promises.Stored.TimingAt < State.TimingAt) told = Before(told, State.TimingAt);
+            if (Promises.Stored.VotersAt < State.VotersAt)
+                told = Before(told, State.VotersAt);
+            if (Promises.Stored.TimingAt < State.TimingAt)
+                told = Before(told, State.TimingAt);
             return told;
         }
     }
@@ -109,10 +118,18 @@ internal sealed class LeaseView
     /// <summary>Whether the projection is as new as the voters that this node has reported as applied (O11).</summary>
     public bool KnowsVoters => Promises.Wanted.VotersAt <= State.VotersAt;
 
-    public TimeSpan WitnessPace => Timing.KeepAliveInterval * Math.Clamp((int)(Timing.DeadAfter / PacesInDeadAfter / Timing.KeepAliveInterval), 1, WitnessIntervals);
+    public TimeSpan WitnessPace =>
+        Timing.KeepAliveInterval
+        * Math.Clamp((int)(Timing.DeadAfter / PacesInDeadAfter / Timing.KeepAliveInterval), 1, WitnessIntervals);
 
     /// <summary>The time between two rounds of a node that is no witness, while all voters answer. A pair that may continue alone counts silence in single intervals.</summary>
-    public TimeSpan CalmPace => Timing.KeepAliveInterval * (State.Pair is null ? Math.Clamp((int)(Timing.Lease / PacesInLease / Timing.KeepAliveInterval), 1, CalmIntervals) : 1);
+    public TimeSpan CalmPace =>
+        Timing.KeepAliveInterval
+        * (
+            State.Pair is null
+                ? Math.Clamp((int)(Timing.Lease / PacesInLease / Timing.KeepAliveInterval), 1, CalmIntervals)
+                : 1
+        );
 
     /// <summary>The newest known run of the node; none: no message arrived.</summary>
     public Incarnation RunOf(NodeId id) => Peers.TryGetValue(id, out var peer) ? peer.Incarnation : default;
@@ -127,10 +144,12 @@ internal sealed class LeaseView
     public TimeSpan? HeardAt(NodeId id) => Peers.GetValueOrDefault(id)?.HeardAt;
 
     /// <summary>The time between two keep-alives to the node, and from it, while all is well.</summary>
-    public TimeSpan PaceWith(NodeId id) => IsWitness || Peers.GetValueOrDefault(id)?.IsWitness == true ? WitnessPace : CalmPace;
+    public TimeSpan PaceWith(NodeId id) =>
+        IsWitness || Peers.GetValueOrDefault(id)?.IsWitness == true ? WitnessPace : CalmPace;
 
     /// <summary>Nodes that have acknowledged a keep-alive of this node within the length of a lease.</summary>
-    public ImmutableSortedSet<NodeId> Acknowledging(TimeSpan now) => [.. Peers.Values.Where(p => now - p.AcknowledgedUs < Timing.Lease).Select(p => p.Id)];
+    public ImmutableSortedSet<NodeId> Acknowledging(TimeSpan now) =>
+        [.. Peers.Values.Where(p => now - p.AcknowledgedUs < Timing.Lease).Select(p => p.Id)];
 
     public LogIndex EpochOf(NodeId id) => State.Nodes.GetValueOrDefault(id)?.Epoch ?? LogIndex.None;
 
@@ -142,16 +161,19 @@ internal sealed class LeaseView
     {
         var old = State;
         State = state;
-        if (state.Definition is { } definition) Definition = definition;
+        if (state.Definition is { } definition)
+            Definition = definition;
         FollowVoters();
         FollowTiming();
-        if (!ReferenceEquals(state.Definition, old.Definition) || state.Nodes.Count != old.Nodes.Count) MeetPeers(now);
+        if (!ReferenceEquals(state.Definition, old.Definition) || state.Nodes.Count != old.Nodes.Count)
+            MeetPeers(now);
         VotingPeers = [.. Voters.Select(Peers.GetValueOrDefault)];
     }
 
     private void FollowVoters()
     {
-        if (State.VotersAt > Promises.Wanted.VotersAt) Promises.Change(Promises.Wanted with { Voters = State.Voters, VotersAt = State.VotersAt });
+        if (State.VotersAt > Promises.Wanted.VotersAt)
+            Promises.Change(Promises.Wanted with { Voters = State.Voters, VotersAt = State.VotersAt });
         Voters = State.Definition is null ? [] : Promises.Wanted.Voters;
     }
 
@@ -159,8 +181,17 @@ internal sealed class LeaseView
     {
         Timing = TimingChanges.InForce(State, Definition.Timing);
         var told = Promises.Wanted;
-        if (State.TimingAt > told.TimingAt) Promises.Change(told with { Lease = Timing.Lease, DeadAfter = Timing.DeadAfter, TimingAt = State.TimingAt });
-        else if (State.TimingAt < told.TimingAt) Timing = Timing with { Lease = told.Lease, DeadAfter = told.DeadAfter };
+        if (State.TimingAt > told.TimingAt)
+            Promises.Change(
+                told with
+                {
+                    Lease = Timing.Lease,
+                    DeadAfter = Timing.DeadAfter,
+                    TimingAt = State.TimingAt,
+                }
+            );
+        else if (State.TimingAt < told.TimingAt)
+            Timing = Timing with { Lease = told.Lease, DeadAfter = told.DeadAfter };
     }
 
     /// <summary>Messages of a node that has left the configuration count until it owns nothing (O14). This node is always among its own peers: by its promises it may
@@ -168,15 +199,19 @@ internal sealed class LeaseView
     private void MeetPeers(TimeSpan now)
     {
         var known = Definition.Nodes.Select(n => n.Id).Concat(State.Nodes.Keys).Append(Node.Self).ToHashSet();
-        foreach (var gone in Peers.Keys.Where(id => !known.Contains(id)).ToArray()) Peers.Remove(gone);
+        foreach (var gone in Peers.Keys.Where(id => !known.Contains(id)).ToArray())
+            Peers.Remove(gone);
         foreach (var id in known)
         {
-            if (!Peers.ContainsKey(id)) Peers.Add(id, new Peer(id, now));
+            if (!Peers.ContainsKey(id))
+                Peers.Add(id, new Peer(id, now));
         }
-        foreach (var node in Definition.Nodes) Peers[node.Id].IsWitness = node.IsWitness;
+        foreach (var node in Definition.Nodes)
+            Peers[node.Id].IsWitness = node.IsWitness;
         IsWitness = Peers[Node.Self].IsWitness;
         IsLarge = Definition.Nodes.Count(n => n.IsActive) > FullMeshNodesMax;
     }
 
-    private static LogIndex Before(LogIndex told, LogIndex change) => told < change ? told : new LogIndex(change.Value - 1);
+    private static LogIndex Before(LogIndex told, LogIndex change) =>
+        told < change ? told : new LogIndex(change.Value - 1);
 }

@@ -23,18 +23,27 @@ internal sealed class LinkCounters
         _answered++;
         _newest = roundTrip;
         _sum += roundTrip;
-        if (roundTrip > _greatest) _greatest = roundTrip;
+        if (roundTrip > _greatest)
+            _greatest = roundTrip;
     }
 
     public LinkFigures At(TimeSpan now, NodeId to)
     {
         Turn(now);
-        return new LinkFigures(to, Sent, _answered, _newest, _sum, _greatest > _formerGreatest ? _greatest : _formerGreatest);
+        return new LinkFigures(
+            to,
+            Sent,
+            _answered,
+            _newest,
+            _sum,
+            _greatest > _formerGreatest ? _greatest : _formerGreatest
+        );
     }
 
     private void Turn(TimeSpan now)
     {
-        if (now - _spanBegan < Span) return;
+        if (now - _spanBegan < Span)
+            return;
         _formerGreatest = now - _spanBegan < Span * 2 ? _greatest : TimeSpan.Zero;
         _greatest = TimeSpan.Zero;
         _spanBegan = now;

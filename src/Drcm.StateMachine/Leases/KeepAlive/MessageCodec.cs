@@ -47,7 +47,10 @@ public sealed class MessageCodec
     /// <summary>Replaces the keys, from the next message on.</summary>
     /// <exception cref="ArgumentException">No key.</exception>
     public void Replace(params IReadOnlyList<byte[]> keepAliveKeys) =>
-        _keys = keepAliveKeys.Count > 0 ? [.. keepAliveKeys.Select(k => new SigningKey(k))] : throw new ArgumentException("one or more keys are needed", nameof(keepAliveKeys));
+        _keys =
+            keepAliveKeys.Count > 0
+                ? [.. keepAliveKeys.Select(k => new SigningKey(k))]
+                : throw new ArgumentException("one or more keys are needed", nameof(keepAliveKeys));
 
     /// <exception cref="ArgumentException">The message is larger than <see cref="BytesMax"/>; <see cref="LeaseCore"/> never makes one.</exception>
     public byte[] Encode(Message message)
@@ -59,7 +62,10 @@ public sealed class MessageCodec
         StoredFields.Write(ref writer, message, MessageFields.Message);
         writer.Flush();
         if (buffer.WrittenCount + HMACSHA256.HashSizeInBytes > BytesMax)
-            throw new ArgumentException($"a message of {buffer.WrittenCount} bytes is above the bound of {BytesMax}", nameof(message));
+            throw new ArgumentException(
+                $"a message of {buffer.WrittenCount} bytes is above the bound of {BytesMax}",
+                nameof(message)
+            );
         Span<byte> signature = stackalloc byte[HMACSHA256.HashSizeInBytes];
         _keys[0].Sign(buffer.WrittenSpan, signature);
         buffer.Write(signature);
@@ -73,33 +79,44 @@ public sealed class MessageCodec
         foreach (var key in _keys)
         {
             var codec = new MessageCodec(key.Bytes);
-            if (codec.Check(question) == RejectReason.None) return codec.Encode(answer);
+            if (codec.Check(question) == RejectReason.None)
+                return codec.Encode(answer);
         }
         return null;
     }
 
     /// <summary>Never throws, whatever the bytes.</summary>
-    public bool TryDecode(ReadOnlySpan<byte> bytes, [System.Diagnostics.CodeAnalysis.NotNullWhen(true)] out Message? message, out RejectReason reason)
+    public bool TryDecode(
+        ReadOnlySpan<byte> bytes,
+        [System.Diagnostics.CodeAnalysis.NotNullWhen(true)] out Message? message,
+        out RejectReason reason
+    )
     {
         message = null;
         reason = Check(bytes);
-        if (reason != RejectReason.None) return false;
+        if (reason != RejectReason.None)
+            return false;
         var body = bytes[HeadBytes..^HMACSHA256.HashSizeInBytes].ToArray();
         message = ReadBody(body);
-        if (message is null) reason = RejectReason.Malformed;
+        if (message is null)
+            reason = RejectReason.Malformed;
         return message is not null;
     }
 
     private RejectReason Check(ReadOnlySpan<byte> bytes)
     {
-        if (bytes.Length > BytesMax) return RejectReason.Oversized;
-        if (bytes.Length <= HeadBytes + HMACSHA256.HashSizeInBytes || !bytes.StartsWith(Magic)) return RejectReason.Garbage;
-        if (bytes[Magic.Length] != Version) return RejectReason.UnknownVersion;
+        if (bytes.Length > BytesMax)
+            return RejectReason.Oversized;
+        if (bytes.Length <= HeadBytes + HMACSHA256.HashSizeInBytes || !bytes.StartsWith(Magic))
+            return RejectReason.Garbage;
+        if (bytes[Magic.Length] != Version)
+            return RejectReason.UnknownVersion;
         Span<byte> signature = stackalloc byte[HMACSHA256.HashSizeInBytes];
         foreach (var key in _keys)
         {
             key.Sign(bytes[..^HMACSHA256.HashSizeInBytes], signature);
-            if (CryptographicOperations.FixedTimeEquals(signature, bytes[^HMACSHA256.HashSizeInBytes..])) return RejectReason.None;
+            if (CryptographicOperations.FixedTimeEquals(signature, bytes[^HMACSHA256.HashSizeInBytes..]))
+                return RejectReason.None;
         }
         return RejectReason.BadSignature;
     }

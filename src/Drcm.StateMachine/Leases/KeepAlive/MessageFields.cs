@@ -18,16 +18,41 @@ internal static class MessageFields
     public static Message Message(ref StoredFields f, Message? m)
     {
         var kind = f.Number(m is KeepAliveMessage ? KeepAliveKind : AnswerKindCode);
-        var (from, fromIncarnation, to, toIncarnation, sequence) = (f.Node(m?.From), f.Run(m?.FromIncarnation), f.Node(m?.To), f.Run(m?.ToIncarnation), f.Natural(m?.Sequence));
+        var (from, fromIncarnation, to, toIncarnation, sequence) = (
+            f.Node(m?.From),
+            f.Run(m?.FromIncarnation),
+            f.Node(m?.To),
+            f.Run(m?.ToIncarnation),
+            f.Natural(m?.Sequence)
+        );
         if (kind == KeepAliveKind)
         {
             var alive = m as KeepAliveMessage;
-            return new KeepAliveMessage(from, fromIncarnation, to, toIncarnation, sequence, f.Part(alive?.Report, Report)) { Generation = Generation(ref f, m) };
+            return new KeepAliveMessage(
+                from,
+                fromIncarnation,
+                to,
+                toIncarnation,
+                sequence,
+                f.Part(alive?.Report, Report)
+            )
+            {
+                Generation = Generation(ref f, m),
+            };
         }
-        if (kind != AnswerKindCode) throw new MessagePackSerializationException($"unknown kind {kind}");
+        if (kind != AnswerKindCode)
+            throw new MessagePackSerializationException($"unknown kind {kind}");
         var answer = m as AnswerMessage;
         return new AnswerMessage(
-            from, fromIncarnation, to, toIncarnation, sequence, f.Natural(answer?.KeepAliveSequence), f.Member(answer?.Kind), f.Parts(answer?.Expiries, Limits.NodesMax, Expiry))
+            from,
+            fromIncarnation,
+            to,
+            toIncarnation,
+            sequence,
+            f.Natural(answer?.KeepAliveSequence),
+            f.Member(answer?.Kind),
+            f.Parts(answer?.Expiries, Limits.NodesMax, Expiry)
+        )
         {
             Generation = Generation(ref f, m),
             Report = f.HasValue(answer?.Report is not null) ? f.Part(answer?.Report, Report) : null,
@@ -38,83 +63,114 @@ internal static class MessageFields
     /// <summary>The first generation is not written, so clusters that were never without a majority send the same bytes as earlier releases.</summary>
     private static Generation Generation(ref StoredFields f, Message? m)
     {
-        if (!f.HasValue(m?.Generation.IsFirst == false)) return default;
-        var generation = f.Part(m?.Generation ?? default, static (ref f, g) => new(f.Natural(g.Number), f.Node(g.Owner), f.Run(g.By)));
-        return m is not null || !generation.IsFirst ? generation : throw new MessagePackSerializationException("a generation that is none");
+        if (!f.HasValue(m?.Generation.IsFirst == false))
+            return default;
+        var generation = f.Part(m?.Generation ?? default, static (ref f, g) =>
+            new(f.Natural(g.Number), f.Node(g.Owner), f.Run(g.By))
+        );
+        return m is not null || !generation.IsFirst
+            ? generation
+            : throw new MessagePackSerializationException("a generation that is none");
     }
 
-    private static NodeReport Report(ref StoredFields f, NodeReport? r) => new()
-    {
-        Node = f.Node(r?.Node),
-        Incarnation = f.Run(r?.Incarnation),
-        BootId = f.Name(r?.BootId),
-        Applied = f.Index(r?.Applied),
-        Epoch = f.Index(r?.Epoch),
-        ConfigDigest = f.Name(r?.ConfigDigest),
-        IsLeaving = f.Flag(r?.IsLeaving),
-        HoldsExclusive = f.Flag(r?.HoldsExclusive),
-        Slots = f.Parts(r?.Slots, Limits.SlotsMax, Slot),
-        Expiries = f.Parts(r?.Expiries, Limits.NodesMax, Expiry),
-        // Later releases have added the following fields. They write the fields up to the mounts even if those are empty.
-        Identity = f.HasMore(true) ? f.Name(r?.Identity) : "",
-        Crontabs = f.HasMore(true) ? f.Parts(r?.Crontabs, CrontabReport.CountMax, Crontab) : [],
-        Trouble = f.HasMore(true) ? f.Text(r?.Trouble) : "",
-        IsDeafToYou = f.HasMore(true) && f.Flag(r?.IsDeafToYou),
-        Release = f.HasMore(true) ? Clipped(f.Name(Clipped(r?.Release ?? ""))) : NodeReport.FirstRelease,
-        Level = f.HasMore(true) ? f.Number(r?.Level) : FeatureLevel.First,
-        MountsSeenFor = f.HasMore(true) ? f.Index(r?.MountsSeenFor) : LogIndex.None,
-        Mounts = f.HasMore(true) ? f.Parts(r?.Mounts, MountReport.CountMax, static (ref f, m) => new MountReport(f.Name(m.Filesystem), f.Text(m.Point))) : [],
-        Originals = f.HasMore(r?.Originals.IsEmpty == false) ? f.Nodes(r?.Originals) : [],
-        IsForeignOpen = f.HasMore(r?.IsForeignOpen == true) && f.Flag(r?.IsForeignOpen),
-        Foreign = f.HasMore(r?.Foreign.IsEmpty == false || r?.IsForeignOpen == true) ? f.Parts(r?.Foreign, NodeReport.ForeignMax, Resource) : [],
-        Links = f.HasMore(r?.Links.IsEmpty == false) ? f.Parts(r?.Links, LinkReport.CountMax, static (ref f, l) => new LinkReport(f.Name(l.Link), f.Member<LinkFault>(l.Fault))) : [],
-        Addresses = f.HasMore(r?.Addresses.IsEmpty == false)
-            ? f.Parts(r?.Addresses, AddressReport.CountMax, static (ref f, a) => new AddressReport(f.Name(a.Address), f.Member<AddressTrouble>(a.Trouble), f.Text(a.Detail)))
-            : [],
-        FormerStoodStillFor = f.HasMore(r?.FormerStoodStillFor > TimeSpan.Zero) ? f.Span(r?.FormerStoodStillFor) : TimeSpan.Zero,
-        EditedAfter = f.HasMore(r?.EditedAfter > LogIndex.None) ? f.Index(r?.EditedAfter) : LogIndex.None,
-        Triggers = f.HasMore(r?.Triggers.IsEmpty == false)
-            ? f.Parts(r?.Triggers, NodeReport.ForeignMax, Trigger)
-            : [],
-        IsHostLeaving = f.HasMore(r?.IsHostLeaving == true) && f.Flag(r?.IsHostLeaving),
-        Clock = f.HasValue(r?.Clock is not null) ? f.Time(r?.Clock) : null,
-        Unfit = f.HasMore(r?.Unfit.IsEmpty == false)
-            ? f.Parts(r?.Unfit, UnfitReport.CountMax, static (ref f, u) => new UnfitReport(f.Name(u.What), f.Text(u.Why)))
-            : [],
-        Databases = f.HasMore(r?.Databases.IsEmpty == false)
-            ? f.Parts(r?.Databases, ReplicaReport.CountMax, DatabaseFields.Report)
-            : [],
-        Disks = f.HasMore(r?.Disks.IsEmpty == false) ? f.Parts(r?.Disks, DiskReport.CountMax, Disk) : [],
-    };
+    private static NodeReport Report(ref StoredFields f, NodeReport? r) =>
+        new()
+        {
+            Node = f.Node(r?.Node),
+            Incarnation = f.Run(r?.Incarnation),
+            BootId = f.Name(r?.BootId),
+            Applied = f.Index(r?.Applied),
+            Epoch = f.Index(r?.Epoch),
+            ConfigDigest = f.Name(r?.ConfigDigest),
+            IsLeaving = f.Flag(r?.IsLeaving),
+            HoldsExclusive = f.Flag(r?.HoldsExclusive),
+            Slots = f.Parts(r?.Slots, Limits.SlotsMax, Slot),
+            Expiries = f.Parts(r?.Expiries, Limits.NodesMax, Expiry),
+            // Later releases have added the following fields. They write the fields up to the mounts even if those are empty.
+            Identity = f.HasMore(true) ? f.Name(r?.Identity) : "",
+            Crontabs = f.HasMore(true) ? f.Parts(r?.Crontabs, CrontabReport.CountMax, Crontab) : [],
+            Trouble = f.HasMore(true) ? f.Text(r?.Trouble) : "",
+            IsDeafToYou = f.HasMore(true) && f.Flag(r?.IsDeafToYou),
+            Release = f.HasMore(true) ? Clipped(f.Name(Clipped(r?.Release ?? ""))) : NodeReport.FirstRelease,
+            Level = f.HasMore(true) ? f.Number(r?.Level) : FeatureLevel.First,
+            MountsSeenFor = f.HasMore(true) ? f.Index(r?.MountsSeenFor) : LogIndex.None,
+            Mounts = f.HasMore(true)
+                ? f.Parts(r?.Mounts, MountReport.CountMax, static (ref f, m) =>
+                    new MountReport(f.Name(m.Filesystem), f.Text(m.Point))
+                )
+                : [],
+            Originals = f.HasMore(r?.Originals.IsEmpty == false) ? f.Nodes(r?.Originals) : [],
+            IsForeignOpen = f.HasMore(r?.IsForeignOpen == true) && f.Flag(r?.IsForeignOpen),
+            Foreign = f.HasMore(r?.Foreign.IsEmpty == false || r?.IsForeignOpen == true)
+                ? f.Parts(r?.Foreign, NodeReport.ForeignMax, Resource)
+                : [],
+            Links = f.HasMore(r?.Links.IsEmpty == false)
+                ? f.Parts(r?.Links, LinkReport.CountMax, static (ref f, l) =>
+                    new LinkReport(f.Name(l.Link), f.Member<LinkFault>(l.Fault))
+                )
+                : [],
+            Addresses = f.HasMore(r?.Addresses.IsEmpty == false)
+                ? f.Parts(r?.Addresses, AddressReport.CountMax, static (ref f, a) =>
+                    new AddressReport(f.Name(a.Address), f.Member<AddressTrouble>(a.Trouble), f.Text(a.Detail))
+                )
+                : [],
+            FormerStoodStillFor = f.HasMore(r?.FormerStoodStillFor > TimeSpan.Zero)
+                ? f.Span(r?.FormerStoodStillFor)
+                : TimeSpan.Zero,
+            EditedAfter = f.HasMore(r?.EditedAfter > LogIndex.None) ? f.Index(r?.EditedAfter) : LogIndex.None,
+            Triggers = f.HasMore(r?.Triggers.IsEmpty == false)
+                ? f.Parts(r?.Triggers, NodeReport.ForeignMax, Trigger)
+                : [],
+            IsHostLeaving = f.HasMore(r?.IsHostLeaving == true) && f.Flag(r?.IsHostLeaving),
+            Clock = f.HasValue(r?.Clock is not null) ? f.Time(r?.Clock) : null,
+            Unfit = f.HasMore(r?.Unfit.IsEmpty == false)
+                ? f.Parts(r?.Unfit, UnfitReport.CountMax, static (ref f, u) =>
+                    new UnfitReport(f.Name(u.What), f.Text(u.Why))
+                )
+                : [],
+            Databases = f.HasMore(r?.Databases.IsEmpty == false)
+                ? f.Parts(r?.Databases, ReplicaReport.CountMax, DatabaseFields.Report)
+                : [],
+            Disks = f.HasMore(r?.Disks.IsEmpty == false) ? f.Parts(r?.Disks, DiskReport.CountMax, Disk) : [],
+        };
 
     /// <summary>Cuts a longer release name of a later release: it is no reason to ignore the node.</summary>
-    private static string Clipped(string release) => release.Length <= NodeReport.ReleaseCharsMax ? release : release[..NodeReport.ReleaseCharsMax];
+    private static string Clipped(string release) =>
+        release.Length <= NodeReport.ReleaseCharsMax ? release : release[..NodeReport.ReleaseCharsMax];
 
-    private static SlotReport Slot(ref StoredFields f, SlotReport? s) => new(
-        new SlotId(Resource(ref f, s?.Slot.Resource ?? default), f.Node(s?.Slot.Home)), f.Index(s?.Token), f.Member(s?.Phase), f.Number(s?.Failures), f.Text(s?.Detail))
-    {
-        IsConflict = f.HasMore(s?.IsConflict == true) && f.Flag(s?.IsConflict),
-        Degraded = f.HasValue(s?.Degraded is not null) ? f.Text(s?.Degraded) : null,
-        WaitsFor = f.HasValue(s?.WaitsFor is not null) ? f.Part(s?.WaitsFor ?? default, Resource) : null,
-        Halt = f.HasValue(s?.Halt is not null)
-            ? f.Part(s?.Halt, static (ref f, h) => new Halt(f.Member(h?.Cause), f.Text(h?.Detail)))
-            : null,
-        LeaseEndedAt = f.HasValue(s?.LeaseEndedAt is not null) ? f.Time(s?.LeaseEndedAt) : null,
-    };
+    private static SlotReport Slot(ref StoredFields f, SlotReport? s) =>
+        new(
+            new SlotId(Resource(ref f, s?.Slot.Resource ?? default), f.Node(s?.Slot.Home)),
+            f.Index(s?.Token),
+            f.Member(s?.Phase),
+            f.Number(s?.Failures),
+            f.Text(s?.Detail)
+        )
+        {
+            IsConflict = f.HasMore(s?.IsConflict == true) && f.Flag(s?.IsConflict),
+            Degraded = f.HasValue(s?.Degraded is not null) ? f.Text(s?.Degraded) : null,
+            WaitsFor = f.HasValue(s?.WaitsFor is not null) ? f.Part(s?.WaitsFor ?? default, Resource) : null,
+            Halt = f.HasValue(s?.Halt is not null)
+                ? f.Part(s?.Halt, static (ref f, h) => new Halt(f.Member(h?.Cause), f.Text(h?.Detail)))
+                : null,
+            LeaseEndedAt = f.HasValue(s?.LeaseEndedAt is not null) ? f.Time(s?.LeaseEndedAt) : null,
+        };
 
-    private static ResourceId Resource(ref StoredFields f, ResourceId r) => new(f.Member<ResourceKind>(r.Kind), f.Name(r.Nickname));
+    private static ResourceId Resource(ref StoredFields f, ResourceId r) =>
+        new(f.Member<ResourceKind>(r.Kind), f.Name(r.Nickname));
 
     private static TriggerReport Trigger(ref StoredFields f, TriggerReport t) =>
         new(Resource(ref f, t.Service), f.Text(t.Units));
 
-    private static DiskReport Disk(ref StoredFields f, DiskReport? d) => new(f.Name(d?.Disk), f.Name(d?.State), f.Name(d?.Connection))
-    {
-        IsPrimary = f.Flag(d?.IsPrimary),
-        Size = f.Natural(d?.Size),
-        OutOfSync = f.Natural(d?.OutOfSync),
-        ChangedAt = f.Time(d?.ChangedAt),
-        IsGuarded = f.HasMore(d?.IsGuarded == true) && f.Flag(d?.IsGuarded),
-    };
+    private static DiskReport Disk(ref StoredFields f, DiskReport? d) =>
+        new(f.Name(d?.Disk), f.Name(d?.State), f.Name(d?.Connection))
+        {
+            IsPrimary = f.Flag(d?.IsPrimary),
+            Size = f.Natural(d?.Size),
+            OutOfSync = f.Natural(d?.OutOfSync),
+            ChangedAt = f.Time(d?.ChangedAt),
+            IsGuarded = f.HasMore(d?.IsGuarded == true) && f.Flag(d?.IsGuarded),
+        };
 
     private static Expiry Expiry(ref StoredFields f, Expiry e) =>
         new(f.Node(e.Node), f.Index(e.Round), f.Flag(e.IsHeard))
@@ -122,7 +178,14 @@ internal static class MessageFields
             Age = f.HasValue(e.Age is not null) ? f.Span(e.Age) : null,
         };
 
-    private static CrontabReport Crontab(ref StoredFields f, CrontabReport? c) => new(
-        new SlotId(new ResourceId(ResourceKind.Cron, f.Name(c?.Slot.Resource.Nickname)), f.Node(c?.Slot.Home)), f.Index(c?.Token), f.Member(c?.News),
-        f.Natural(c?.FromSeconds, SecondsMax), f.Natural(c?.UntilSeconds, SecondsMax), f.Number(c?.Count), f.Text(c?.Detail));
+    private static CrontabReport Crontab(ref StoredFields f, CrontabReport? c) =>
+        new(
+            new SlotId(new ResourceId(ResourceKind.Cron, f.Name(c?.Slot.Resource.Nickname)), f.Node(c?.Slot.Home)),
+            f.Index(c?.Token),
+            f.Member(c?.News),
+            f.Natural(c?.FromSeconds, SecondsMax),
+            f.Natural(c?.UntilSeconds, SecondsMax),
+            f.Number(c?.Count),
+            f.Text(c?.Detail)
+        );
 }

@@ -11,7 +11,12 @@ namespace Drcm.StateMachine.Leases.KeepAlive;
 /// is not acknowledged (O4), so a replay to a restarted voter has no effect.</param>
 /// <param name="Sequence">Counts all messages of one run of the sender, of both kinds and to any node.</param>
 public abstract record Message(
-    NodeId From, Incarnation FromIncarnation, NodeId To, Incarnation ToIncarnation, long Sequence)
+    NodeId From,
+    Incarnation FromIncarnation,
+    NodeId To,
+    Incarnation ToIncarnation,
+    long Sequence
+)
 {
     /// <summary>The sender's generation (T5). A message of another generation grants no rights.</summary>
     public Generation Generation { get; init; }
@@ -19,8 +24,13 @@ public abstract record Message(
 
 /// <summary>Sent every interval, and at once when the report changed.</summary>
 public sealed record KeepAliveMessage(
-    NodeId From, Incarnation FromIncarnation, NodeId To, Incarnation ToIncarnation, long Sequence, NodeReport Report)
-    : Message(From, FromIncarnation, To, ToIncarnation, Sequence);
+    NodeId From,
+    Incarnation FromIncarnation,
+    NodeId To,
+    Incarnation ToIncarnation,
+    long Sequence,
+    NodeReport Report
+) : Message(From, FromIncarnation, To, ToIncarnation, Sequence);
 
 /// <summary>The answer to one keep-alive: an acknowledgement, or a refusal with its cause (O8).</summary>
 /// <param name="KeepAliveSequence">Sequence number of the answered keep-alive.</param>
@@ -33,8 +43,8 @@ public sealed record AnswerMessage(
     long Sequence,
     long KeepAliveSequence,
     AnswerKind Kind,
-    ImmutableArray<Expiry> Expiries)
-    : Message(From, FromIncarnation, To, ToIncarnation, Sequence)
+    ImmutableArray<Expiry> Expiries
+) : Message(From, FromIncarnation, To, ToIncarnation, Sequence)
 {
     /// <summary>With a refusal: the cluster was recovered without the receiver's spool. That spool is refused permanently; the host may return with a new
     /// one.</summary>

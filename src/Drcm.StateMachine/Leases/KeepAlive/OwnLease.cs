@@ -19,7 +19,8 @@ internal class OwnLease(LeaseView view)
     {
         get
         {
-            if (AcknowledgedByMajority is not { } at) return null;
+            if (AcknowledgedByMajority is not { } at)
+                return null;
             var end = at + view.Timing.Lease;
             return _doubt is { } doubt && at < doubt.Refused ? TimeOrder.Earliest(end, doubt.Until) : end;
         }
@@ -30,11 +31,13 @@ internal class OwnLease(LeaseView view)
     {
         get
         {
-            if (view.Voters.IsEmpty || view.IsSuperseded || !view.TakesPart) return null;
+            if (view.Voters.IsEmpty || view.IsSuperseded || !view.TakesPart)
+                return null;
             TimeSpan? latest = null;
             foreach (var peer in view.VotingPeers)
             {
-                if (peer?.AcknowledgedUs is { } at && !(latest >= at) && VotesFor(at) >= VotesNeeded) latest = at;
+                if (peer?.AcknowledgedUs is { } at && !(latest >= at) && VotesFor(at) >= VotesNeeded)
+                    latest = at;
             }
             return latest;
         }
@@ -46,7 +49,8 @@ internal class OwnLease(LeaseView view)
         var votes = 0;
         foreach (var peer in view.VotingPeers)
         {
-            if (peer?.AcknowledgedUs >= at) votes++;
+            if (peer?.AcknowledgedUs >= at)
+                votes++;
         }
         return votes;
     }
@@ -59,51 +63,66 @@ internal class OwnLease(LeaseView view)
     /// <summary>Counts the lease from the send time of the acknowledged keep-alive, because the voter may count this node's silence from then on.</summary>
     public virtual void Extend(Peer peer, SentKeepAlive sent)
     {
-        if (sent.Epoch == view.OwnEpoch && !(peer.AcknowledgedUs >= sent.At)) peer.AcknowledgedUs = sent.At;
+        if (sent.Epoch == view.OwnEpoch && !(peer.AcknowledgedUs >= sent.At))
+            peer.AcknowledgedUs = sent.At;
     }
 
     /// <summary>A refusal voids the voter's earlier acknowledgements. The other voters may not have expired this node, so they get a short time to confirm the
     /// lease: the refusing voter may have been cut off alone, and has then expired all others.</summary>
     public void HeedRefusal(TimeSpan now, Peer peer, AnswerMessage answer, SentKeepAlive sent, LeaseOutputs o)
     {
-        if (!view.Voters.Contains(peer.Id) || !IsCurrent(peer, answer, sent)) return;
+        if (!view.Voters.Contains(peer.Id) || !IsCurrent(peer, answer, sent))
+            return;
         // Every node that returns from a cut has expired the others. That says nothing against this lease: if a
         // majority had done so, one of its voters would be among those that the lease rests on.
-        if (answer.Kind == AnswerKind.RefusedExpired && !(now - peer.AcknowledgedUs < view.Timing.Lease)) return;
+        if (answer.Kind == AnswerKind.RefusedExpired && !(now - peer.AcknowledgedUs < view.Timing.Lease))
+            return;
         var wasHeld = IsHeld(now);
         peer.AcknowledgedUs = null;
-        if (!(AcknowledgedByMajority < _doubt?.Refused)) _doubt = new Doubt(sent.At, now + (view.Timing.KeepAliveInterval * ConfirmationIntervals));
-        if (!wasHeld || peer.RefusedUsInRound == view.OwnRound) return;
+        if (!(AcknowledgedByMajority < _doubt?.Refused))
+            _doubt = new Doubt(sent.At, now + (view.Timing.KeepAliveInterval * ConfirmationIntervals));
+        if (!wasHeld || peer.RefusedUsInRound == view.OwnRound)
+            return;
         peer.RefusedUsInRound = view.OwnRound;
         var isOver = !IsHeld(now);
-        if (isOver) view.Counters.RefusalsHeeded++;
+        if (isOver)
+            view.Counters.RefusalsHeeded++;
         var result = isOver ? "lease given up" : "lease in doubt until a majority acknowledges again";
         o.Note($"{result}: {peer.Id} refuses acknowledgement in round {view.OwnRound} ({Word(answer.Kind)})");
     }
 
     public void Drop()
     {
-        foreach (var peer in view.Peers.Values) peer.AcknowledgedUs = null;
+        foreach (var peer in view.Peers.Values)
+            peer.AcknowledgedUs = null;
     }
 
     /// <summary>Whether a refusal still counts, because it may be late. It has to belong to the present epoch and round, and the voter must not have
     /// acknowledged a newer keep-alive.</summary>
     private bool IsCurrent(Peer peer, AnswerMessage answer, SentKeepAlive sent)
     {
-        if (sent.Epoch != view.OwnEpoch || peer.AcknowledgedUs > sent.At) return false;
-        if (answer.Kind != AnswerKind.RefusedExpired) return true;
+        if (sent.Epoch != view.OwnEpoch || peer.AcknowledgedUs > sent.At)
+            return false;
+        if (answer.Kind != AnswerKind.RefusedExpired)
+            return true;
         foreach (var expiry in answer.Expiries)
         {
-            if (expiry.Node == view.Node.Self) return expiry.Round >= view.OwnRound;
+            if (expiry.Node == view.Node.Self)
+                return expiry.Round >= view.OwnRound;
         }
         return true;
     }
 
-    private static string Word(AnswerKind kind) => kind switch
-    {
-        AnswerKind.RefusedExpired => "it has expired this node",
-        AnswerKind.RefusedEpoch => "this node has not applied its newest node.up",
-        AnswerKind.RefusedDown => "this node is down in its projection",
-        AnswerKind.Acknowledged or AnswerKind.Introduced or AnswerKind.Withheld or AnswerKind.Follows or AnswerKind.Released => "no refusal",
-    };
+    private static string Word(AnswerKind kind) =>
+        kind switch
+        {
+            AnswerKind.RefusedExpired => "it has expired this node",
+            AnswerKind.RefusedEpoch => "this node has not applied its newest node.up",
+            AnswerKind.RefusedDown => "this node is down in its projection",
+            AnswerKind.Acknowledged
+            or AnswerKind.Introduced
+            or AnswerKind.Withheld
+            or AnswerKind.Follows
+            or AnswerKind.Released => "no refusal",
+        };
 }

@@ -75,7 +75,11 @@ internal sealed class Peer(NodeId id, TimeSpan now)
     public ImmutableArray<Expiry> Expiries => _expiriesIncarnation == Report?.Incarnation ? _expiries : [];
 
     /// <summary>The peer's previous run, and when a newer one replaced it. Its messages are ignored.</summary>
-    public (Incarnation Incarnation, SequenceWindow Window, string BootId, TimeSpan EndedAt)? Former { get; private set; }
+    public (Incarnation Incarnation, SequenceWindow Window, string BootId, TimeSpan EndedAt)? Former
+    {
+        get;
+        private set;
+    }
 
     /// <summary>It was already reported that two daemons use the peer's name.</summary>
     public bool IsTwiceNoted { get; set; }
@@ -83,7 +87,8 @@ internal sealed class Peer(NodeId id, TimeSpan now)
     /// <summary>Starts a new run of the peer with an empty sequence window. Promises about the node stay (O6).</summary>
     public void Meet(TimeSpan now, Incarnation incarnation)
     {
-        if (Report is { } last && Incarnation.Value > 0) Former = (Incarnation, Window, last.BootId, now);
+        if (Report is { } last && Incarnation.Value > 0)
+            Former = (Incarnation, Window, last.BootId, now);
         IsTwiceNoted = false;
         Incarnation = incarnation;
         Window = new SequenceWindow();
@@ -95,7 +100,8 @@ internal sealed class Peer(NodeId id, TimeSpan now)
     {
         HeardAt = now;
         HearExpiries(message.FromIncarnation, message.Sequence, message.Report.Expiries);
-        if (Report?.Incarnation == message.FromIncarnation && message.Sequence < _reportSequence) return;
+        if (Report?.Incarnation == message.FromIncarnation && message.Sequence < _reportSequence)
+            return;
         WatchLag(now, message.Report, ownVersion);
         Report = message.Report;
         _reportSequence = message.Sequence;
@@ -103,7 +109,8 @@ internal sealed class Peer(NodeId id, TimeSpan now)
 
     public void HearExpiries(Incarnation from, long sequence, ImmutableArray<Expiry> expiries)
     {
-        if (from == _expiriesIncarnation && sequence < _expiriesSequence) return;
+        if (from == _expiriesIncarnation && sequence < _expiriesSequence)
+            return;
         _expiriesIncarnation = from;
         _expiriesSequence = sequence;
         _expiries = expiries;
@@ -120,7 +127,8 @@ internal sealed class Peer(NodeId id, TimeSpan now)
     /// <summary>The peer has answered a keep-alive with this send time in this generation, with a vote or because it follows.</summary>
     public void NoteFollowed(TimeSpan at)
     {
-        if (!(FollowedUs >= at)) FollowedUs = at;
+        if (!(FollowedUs >= at))
+            FollowedUs = at;
     }
 
     /// <summary>Forgets what the peer reported and acknowledged, because another generation begins.</summary>
@@ -143,8 +151,11 @@ internal sealed class Peer(NodeId id, TimeSpan now)
     private void WatchLag(TimeSpan now, NodeReport report, LogIndex ownVersion)
     {
         var hasMoved = Report is null || Report.Incarnation != report.Incarnation || report.Applied > Report.Applied;
-        if (hasMoved) BehindSince = null;
-        if (report.Applied < ownVersion) BehindSince ??= now;
-        else BehindSince = null;
+        if (hasMoved)
+            BehindSince = null;
+        if (report.Applied < ownVersion)
+            BehindSince ??= now;
+        else
+            BehindSince = null;
     }
 }

@@ -19,18 +19,22 @@ internal sealed class Rounds(LeaseView view, Voter voter, OwnMessages messages, 
 
     /// <summary>Longest time between two ticks. If a tick is more than D/8 later than that, this node was paused (O20). A witness has nothing to release,
     /// and reads waiting messages before it counts the silence of others.</summary>
-    public TimeSpan TickMax => view.IsWitness ? WitnessRound : TimeOrder.Latest(view.Timing.DeadAfter / 8, view.CalmPace * 1.25);
+    public TimeSpan TickMax =>
+        view.IsWitness ? WitnessRound : TimeOrder.Latest(view.Timing.DeadAfter / 8, view.CalmPace * 1.25);
 
     /// <summary>Sends the round that is due, or news if the spacing allows it.</summary>
     public void Step(TimeSpan now, LeaseOutputs o)
     {
-        if (now >= Due) Send(now, o, isNews: false);
-        else SendNews(now, o);
+        if (now >= Due)
+            Send(now, o, isNews: false);
+        else
+            SendNews(now, o);
     }
 
     public void SendNews(TimeSpan now, LeaseOutputs o)
     {
-        if (HasNews && (!HasBegun || now - _last >= LeaseCore.ExtraSendSpacing)) Send(now, o);
+        if (HasNews && (!HasBegun || now - _last >= LeaseCore.ExtraSendSpacing))
+            Send(now, o);
     }
 
     /// <param name="isNews">The report has news, so every node gets it now.</param>
@@ -45,10 +49,13 @@ internal sealed class Rounds(LeaseView view, Voter voter, OwnMessages messages, 
         {
             // A node that gets an early message from a witness answers with a keep-alive of its own; from then on, all nodes would send to the
             // witness at the same moments.
-            var isEarly = view.IsWitness ? IsToldLately(now, peer) : now - peer.SentAt < view.PaceWith(peer.Id) - (view.Timing.KeepAliveInterval / 2);
+            var isEarly = view.IsWitness
+                ? IsToldLately(now, peer)
+                : now - peer.SentAt < view.PaceWith(peer.Id) - (view.Timing.KeepAliveInterval / 2);
             // In a large cluster, one silent voter would otherwise triple the work of the others.
             var isContent = isCalm || (view.IsLarge && !isNews && HasAnswered(peer));
-            if (!isContent || !isEarly) messages.SendKeepAlive(now, peer, report, o);
+            if (!isContent || !isEarly)
+                messages.SendKeepAlive(now, peer, report, o);
         }
         voter.AcknowledgeOneself(now, report, o);
     }
@@ -57,14 +64,17 @@ internal sealed class Rounds(LeaseView view, Voter voter, OwnMessages messages, 
     /// makes it unnecessary.</summary>
     public void FollowAnswer(TimeSpan now, Peer peer, LeaseOutputs o)
     {
-        if (view.TellsByAnswers && IsCalm) PutOff(now);
-        else SendAlong(now, peer, o);
+        if (view.TellsByAnswers && IsCalm)
+            PutOff(now);
+        else
+            SendAlong(now, peer, o);
     }
 
     /// <summary>Sends a keep-alive after first contact or a restart of the peer, without waiting for the next round.</summary>
     public void AskAgain(TimeSpan now, Peer peer, LeaseOutputs o)
     {
-        if (peer.AskedAgainAt is { } before && now - before < LeaseCore.ExtraSendSpacing) return;
+        if (peer.AskedAgainAt is { } before && now - before < LeaseCore.ExtraSendSpacing)
+            return;
         peer.AskedAgainAt = now;
         messages.SendKeepAlive(now, peer, messages.NextReport(now), o);
     }
@@ -81,7 +91,8 @@ internal sealed class Rounds(LeaseView view, Voter voter, OwnMessages messages, 
         {
             foreach (var peer in view.VotingPeers)
             {
-                if (peer is null || !(peer.AcknowledgedUs >= peer.SentAt || peer.ToldAt > peer.SentAt)) return false;
+                if (peer is null || !(peer.AcknowledgedUs >= peer.SentAt || peer.ToldAt > peer.SentAt))
+                    return false;
             }
             return true;
         }
@@ -98,26 +109,34 @@ internal sealed class Rounds(LeaseView view, Voter voter, OwnMessages messages, 
     {
         foreach (var node in view.Definition.Nodes)
         {
-            if (view.IsLarge && node.Id != view.Leader && !IsStillLost(node.Id)) continue;
-            if (node.IsActive && node.Id != view.Node.Self && !view.Voters.Contains(node.Id)) yield return view.Peers[node.Id];
+            if (view.IsLarge && node.Id != view.Leader && !IsStillLost(node.Id))
+                continue;
+            if (node.IsActive && node.Id != view.Node.Self && !view.Voters.Contains(node.Id))
+                yield return view.Peers[node.Id];
         }
         // A voter may have left the definition, or be inactive in it, and counts until it is removed.
         foreach (var peer in view.VotingPeers)
         {
-            if (peer is not null && peer.Id != view.Node.Self) yield return peer;
+            if (peer is not null && peer.Id != view.Node.Self)
+                yield return peer;
         }
     }
 
     /// <summary>A lost host that returns has to learn of the recovered cluster, whichever node it sends to.</summary>
-    private bool IsStillLost(NodeId id) => view.State.Recovery is not null && view.State.Nodes.TryGetValue(id, out var node) && Recovering.IsDiscarded(view.State, id, node.Identity);
+    private bool IsStillLost(NodeId id) =>
+        view.State.Recovery is not null
+        && view.State.Nodes.TryGetValue(id, out var node)
+        && Recovering.IsDiscarded(view.State, id, node.Identity);
 
-    private bool IsToldLately(TimeSpan now, Peer peer) => now - peer.SentAt < view.PaceWith(peer.Id) / 2 || now - peer.ToldAt < view.PaceWith(peer.Id) / 2;
+    private bool IsToldLately(TimeSpan now, Peer peer) =>
+        now - peer.SentAt < view.PaceWith(peer.Id) / 2 || now - peer.ToldAt < view.PaceWith(peer.Id) / 2;
 
     /// <summary>A node that has just received an answer needs no keep-alive. The others may be about to send, so theirs is delayed slightly.</summary>
     private void PutOff(TimeSpan now)
     {
         var isDone = true;
-        foreach (var peer in Audience()) isDone &= IsToldLately(now, peer);
+        foreach (var peer in Audience())
+            isDone &= IsToldLately(now, peer);
         _next = isDone ? now + WitnessRound : TimeOrder.Earliest(_next, now + (view.Timing.KeepAliveInterval / 4));
     }
 
@@ -127,7 +146,9 @@ internal sealed class Rounds(LeaseView view, Voter voter, OwnMessages messages, 
     {
         var isHalfDue = (view.IsWitness || peer.IsWitness) && now - peer.SentAt >= view.PaceWith(peer.Id) / 2;
         var pace = IsAnswered ? view.CalmPace : view.Timing.KeepAliveInterval;
-        if (Due - now <= pace / 2 || (view.IsWitness && isHalfDue)) Send(now, o, isNews: false);
-        else if (isHalfDue && Audience().Contains(peer)) messages.SendKeepAlive(now, peer, messages.NextReport(now), o);
+        if (Due - now <= pace / 2 || (view.IsWitness && isHalfDue))
+            Send(now, o, isNews: false);
+        else if (isHalfDue && Audience().Contains(peer))
+            messages.SendKeepAlive(now, peer, messages.NextReport(now), o);
     }
 }

@@ -12,11 +12,14 @@ internal sealed class SequenceWindow
     /// <summary>True the first time that a number within the window is seen. Numbers start at 1.</summary>
     public bool TryAdmit(long sequence)
     {
-        if (sequence <= 0 || sequence <= _newest - Width) return false;
-        if (sequence > _newest) Advance(sequence);
+        if (sequence <= 0 || sequence <= _newest - Width)
+            return false;
+        if (sequence > _newest)
+            Advance(sequence);
         ref var word = ref _bits[sequence / 64 % _bits.Length];
         var bit = 1UL << (int)(sequence % 64);
-        if ((word & bit) != 0) return false;
+        if ((word & bit) != 0)
+            return false;
         word |= bit;
         return true;
     }

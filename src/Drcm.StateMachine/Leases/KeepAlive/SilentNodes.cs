@@ -10,7 +10,8 @@ internal static class SilentNodes
     {
         var self = view.Node.Self;
         // Inactive nodes, and learners of a large cluster, get no keep-alives. Only the voters answer them.
-        var hearsAll = view.Voters.Contains(self)
+        var hearsAll =
+            view.Voters.Contains(self)
             || (!view.IsLarge && view.Definition.Nodes.Any(node => node.Id == self && node.IsActive));
         var silent =
             from peer in view.Peers.Values

@@ -13,7 +13,8 @@ internal sealed class SlotTurns
 
     public ImmutableArray<SlotReport> Next(ImmutableArray<SlotReport> all)
     {
-        if (all.Sum(Bytes) <= BytesMax) return all;
+        if (all.Sum(Bytes) <= BytesMax)
+            return all;
         var moving = all.Where(s => s.Phase != RunPhase.Started).ToArray();
         var resting = all.Where(s => s.Phase == RunPhase.Started).ToArray();
         var (slots, left) = (ImmutableArray.CreateBuilder<SlotReport>(), BytesMax);
@@ -28,7 +29,8 @@ internal sealed class SlotTurns
             {
                 var slot = from[(int)(((uint)_turn + (uint)i) % (uint)from.Length)];
                 left -= Bytes(slot);
-                if (left < 0) return i;
+                if (left < 0)
+                    return i;
                 slots.Add(slot);
             }
             return from.Length;
@@ -39,8 +41,10 @@ internal sealed class SlotTurns
     public static bool MayBeCut(ImmutableArray<SlotReport> reported) => reported.Sum(Bytes) > BytesMax / 2;
 
     private static int Bytes(SlotReport slot) =>
-        HeadBytes + Encoding.UTF8.GetByteCount(slot.Slot.Resource.Nickname)
-        + Encoding.UTF8.GetByteCount(slot.Slot.Home.Value) + Encoding.UTF8.GetByteCount(slot.Detail)
+        HeadBytes
+        + Encoding.UTF8.GetByteCount(slot.Slot.Resource.Nickname)
+        + Encoding.UTF8.GetByteCount(slot.Slot.Home.Value)
+        + Encoding.UTF8.GetByteCount(slot.Detail)
         + (slot.LeaseEndedAt is null ? 0 : HeadBytes)
         + (slot.Degraded is null ? 0 : HeadBytes + Encoding.UTF8.GetByteCount(slot.Degraded))
         + (slot.WaitsFor is { } first ? HeadBytes + Encoding.UTF8.GetByteCount(first.Nickname) : 0)

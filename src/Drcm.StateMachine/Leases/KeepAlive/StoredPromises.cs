@@ -28,20 +28,23 @@ internal sealed class StoredPromises(PromiseTable stored)
 
     public void Change(PromiseTable wanted) => Wanted = wanted;
 
-    public void Make(NodeId id, Promise promise) => Wanted = Wanted with { Promises = Wanted.Promises.SetItem(id, promise) };
+    public void Make(NodeId id, Promise promise) =>
+        Wanted = Wanted with { Promises = Wanted.Promises.SetItem(id, promise) };
 
     /// <summary>Raises the oldest epoch for which the node is acknowledged. A voter stores it because its projection may be older after a restart. Done only
     /// where a vote counts.</summary>
     public void RaiseFloor(NodeId id, LogIndex epoch)
     {
         var promise = Of(id);
-        if (epoch > promise.EpochFloor) Make(id, promise with { EpochFloor = epoch });
+        if (epoch > promise.EpochFloor)
+            Make(id, promise with { EpochFloor = epoch });
     }
 
     /// <summary>Starts a write if none is running. Later changes are part of the next write.</summary>
     public void Store(LeaseOutputs o)
     {
-        if (IsSuspended || !IsFlushed || ReferenceEquals(Wanted, Stored)) return;
+        if (IsSuspended || !IsFlushed || ReferenceEquals(Wanted, Stored))
+            return;
         _inFlight = Wanted;
         o.Write(++_writeId, Wanted);
     }
@@ -49,7 +52,8 @@ internal sealed class StoredPromises(PromiseTable stored)
     /// <returns>False: it is not the newest write.</returns>
     public bool EndWrite(long writeId)
     {
-        if (writeId != _writeId || _inFlight is not { } table) return false;
+        if (writeId != _writeId || _inFlight is not { } table)
+            return false;
         Stored = table;
         _inFlight = null;
         return true;
@@ -58,7 +62,8 @@ internal sealed class StoredPromises(PromiseTable stored)
     /// <returns>False: it is not the newest write.</returns>
     public bool FailWrite(long writeId, TimeSpan retryAt)
     {
-        if (writeId != _writeId || _inFlight is null) return false;
+        if (writeId != _writeId || _inFlight is null)
+            return false;
         _inFlight = null;
         RetryAt = retryAt;
         return true;
@@ -66,7 +71,8 @@ internal sealed class StoredPromises(PromiseTable stored)
 
     public void Retry(TimeSpan now, LeaseOutputs o)
     {
-        if (RetryAt is not { } at || now < at) return;
+        if (RetryAt is not { } at || now < at)
+            return;
         RetryAt = null;
         Store(o);
     }
@@ -84,7 +90,12 @@ internal sealed class StoredPromises(PromiseTable stored)
 
     /// <summary>Content of the file after this node has given up its history for a newer one: no promises of the former one, but still the mark that a
     /// recovered cluster has discarded its spool.</summary>
-    public PromiseTable StepDown(Generation newer) => PromiseTable.Empty with { Generation = newer, DiscardedIn = Wanted.DiscardedIn };
+    public PromiseTable StepDown(Generation newer) =>
+        PromiseTable.Empty with
+        {
+            Generation = newer,
+            DiscardedIn = Wanted.DiscardedIn,
+        };
 
     /// <summary>A new generation has started. Its table replaces all earlier writes.</summary>
     public void Enter(PromiseTable table)

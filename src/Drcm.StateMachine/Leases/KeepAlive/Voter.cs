@@ -14,12 +14,15 @@ internal class Voter(LeaseView view)
         get
         {
             var next = TimeSpan.MaxValue;
-            if (!view.IsVoter) return next;
+            if (!view.IsVoter)
+                return next;
             foreach (var peer in view.Peers.Values)
             {
                 // Most peers were acknowledged too recently to come first.
-                if (peer.LastAcknowledged + view.Timing.DeadAfter >= next) continue;
-                if (MayExpire(peer)) next = TimeOrder.Earliest(next, ExpiresAt(peer));
+                if (peer.LastAcknowledged + view.Timing.DeadAfter >= next)
+                    continue;
+                if (MayExpire(peer))
+                    next = TimeOrder.Earliest(next, ExpiresAt(peer));
             }
             return next;
         }
@@ -29,9 +32,11 @@ internal class Voter(LeaseView view)
     public AnswerKind Hear(TimeSpan now, Peer peer, NodeReport report, LeaseOutputs o)
     {
         // The sender does not receive this node's answers. An acknowledgement would not extend its lease, and would only delay a takeover.
-        if (report.IsDeafToYou) return AnswerKind.Withheld;
+        if (report.IsDeafToYou)
+            return AnswerKind.Withheld;
         var kind = Judge(now, peer, report, o);
-        if (kind == AnswerKind.Acknowledged) peer.Acknowledge(now, report, view.EpochOf(peer.Id));
+        if (kind == AnswerKind.Acknowledged)
+            peer.Acknowledge(now, report, view.EpochOf(peer.Id));
         return kind;
     }
 
@@ -43,14 +48,17 @@ internal class Voter(LeaseView view)
         if (promise.ExpiredInRound is not null)
             return view.Promises.IsStored(peer.Id) ? AnswerKind.RefusedExpired : AnswerKind.Withheld;
         // The node's release could not apply later entries of the log.
-        if (report.Level < view.State.Level) return AnswerKind.RefusedDown;
+        if (report.Level < view.State.Level)
+            return AnswerKind.RefusedDown;
         if (node?.Status != NodeStatus.Up)
         {
             // The epoch is newer than the death, so this voter's projection is behind.
             return report.Epoch > (node?.DownAt ?? LogIndex.None) ? AnswerKind.Withheld : AnswerKind.RefusedDown;
         }
-        if (report.Epoch < Later(node.Epoch, promise.EpochFloor)) return AnswerKind.RefusedEpoch;
-        if (IsLagging(now, peer) || IsNewBoot(now, peer, node, report.BootId)) return AnswerKind.Withheld;
+        if (report.Epoch < Later(node.Epoch, promise.EpochFloor))
+            return AnswerKind.RefusedEpoch;
+        if (IsLagging(now, peer) || IsNewBoot(now, peer, node, report.BootId))
+            return AnswerKind.Withheld;
         view.Promises.RaiseFloor(peer.Id, report.Epoch);
         view.Promises.Store(o);
         return view.Promises.IsStored(peer.Id) ? AnswerKind.Acknowledged : AnswerKind.Withheld;
@@ -59,18 +67,22 @@ internal class Voter(LeaseView view)
     /// <summary>This node's vote for itself, under the same conditions as for any other node.</summary>
     public void AcknowledgeOneself(TimeSpan now, NodeReport report, LeaseOutputs o)
     {
-        if (!view.IsVoter) return;
+        if (!view.IsVoter)
+            return;
         var own = view.Peers[view.Node.Self];
         own.SentAt = now;
-        if (Hear(now, own, report, o) == AnswerKind.Acknowledged) own.AcknowledgedUs = now;
+        if (Hear(now, own, report, o) == AnswerKind.Acknowledged)
+            own.AcknowledgedUs = now;
     }
 
     public void ExpireSilent(TimeSpan now, LeaseOutputs o)
     {
-        if (!view.IsVoter) return;
+        if (!view.IsVoter)
+            return;
         foreach (var peer in view.Peers.Values)
         {
-            if (MayExpire(peer) && now >= ExpiresAt(peer)) Expire(now, peer, o);
+            if (MayExpire(peer) && now >= ExpiresAt(peer))
+                Expire(now, peer, o);
         }
         view.Promises.Store(o);
     }
@@ -80,7 +92,8 @@ internal class Voter(LeaseView view)
     {
         foreach (var peer in view.Peers.Values)
         {
-            if (!view.State.Nodes.TryGetValue(peer.Id, out var node) || node.Status != NodeStatus.Up) continue;
+            if (!view.State.Nodes.TryGetValue(peer.Id, out var node) || node.Status != NodeStatus.Up)
+                continue;
             var promise = view.Promises.Of(peer.Id);
             if (promise.ExpiredInRound is { } round && node.Round > round)
             {
@@ -90,7 +103,8 @@ internal class Voter(LeaseView view)
                 o.Note($"lifted the expiry of {peer.Id}: round {round} is over, round {node.Round} has begun");
             }
             // This node stores its own epoch even before it votes. It cannot acknowledge itself before that is on disk, and would lose its lease if its vote were missing at first.
-            if (view.IsVoter || peer.Id == view.Node.Self) view.Promises.RaiseFloor(peer.Id, node.Epoch);
+            if (view.IsVoter || peer.Id == view.Node.Self)
+                view.Promises.RaiseFloor(peer.Id, node.Epoch);
         }
         view.Promises.Store(o);
     }
@@ -98,11 +112,13 @@ internal class Voter(LeaseView view)
     /// <summary>Expiries that this voter reports: only those that are on disk.</summary>
     public ImmutableArray<Expiry> Expiries(TimeSpan now)
     {
-        if (!view.IsVoter) return [];
+        if (!view.IsVoter)
+            return [];
         var expiries = ImmutableArray.CreateBuilder<Expiry>();
         foreach (var (id, promise) in view.Promises.Wanted.Promises)
         {
-            if (Reported(now, id, promise) is { } expiry) expiries.Add(expiry);
+            if (Reported(now, id, promise) is { } expiry)
+                expiries.Add(expiry);
         }
         return expiries.ToImmutable();
     }
@@ -112,7 +128,8 @@ internal class Voter(LeaseView view)
         view.IsVoter && Reported(now, id, view.Promises.Of(id)) is { } expiry ? [expiry] : [];
 
     private Expiry? Reported(TimeSpan now, NodeId id, Promise promise) =>
-        promise.ExpiredInRound is { } round && view.Promises.Stored.Promises.GetValueOrDefault(id).ExpiredInRound == round
+        promise.ExpiredInRound is { } round
+        && view.Promises.Stored.Promises.GetValueOrDefault(id).ExpiredInRound == round
             ? new Expiry(id, round, view.Peers.TryGetValue(id, out var peer) && IsHeard(now, peer))
             {
                 Age = now - peer?.ExpiredAt,
@@ -126,7 +143,8 @@ internal class Voter(LeaseView view)
         var isNews = false;
         foreach (var peer in view.Peers.Values)
         {
-            if (view.Promises.Of(peer.Id).ExpiredInRound is null) continue;
+            if (view.Promises.Of(peer.Id).ExpiredInRound is null)
+                continue;
             var isHeard = IsHeard(now, peer);
             isNews |= isHeard != peer.WasHeardInExpiry;
             peer.WasHeardInExpiry = isHeard;
@@ -140,7 +158,8 @@ internal class Voter(LeaseView view)
     public virtual void NoticeOwnPause(TimeSpan now, TimeSpan last, TimeSpan longest, LeaseOutputs o)
     {
         var gap = now - last;
-        if (gap <= longest + (view.Timing.DeadAfter / 8)) return;
+        if (gap <= longest + (view.Timing.DeadAfter / 8))
+            return;
         view.Counters.OwnPauses++;
         RestartCounts(now);
         o.Note($"this node was paused for {gap.TotalSeconds:0.###} s: every count of silence starts again");
@@ -148,7 +167,8 @@ internal class Voter(LeaseView view)
 
     public void RestartCounts(TimeSpan now)
     {
-        foreach (var peer in view.Peers.Values) peer.RestartCount(now);
+        foreach (var peer in view.Peers.Values)
+            peer.RestartCount(now);
     }
 
     private protected virtual TimeSpan ExpiresAt(Peer peer)
@@ -196,7 +216,9 @@ internal class Voter(LeaseView view)
 
     /// <summary>Boot id of the newest acknowledgement. If the node has been down since then, the resources of that boot are released, and the boot in the log counts.</summary>
     private static string OldBoot(Peer peer, NodeState? node) =>
-        peer.AcknowledgedBoot is { } boot && node is not null && peer.AcknowledgedEpoch == node.Epoch ? boot : node?.BootId ?? "";
+        peer.AcknowledgedBoot is { } boot && node is not null && peer.AcknowledgedEpoch == node.Epoch
+            ? boot
+            : node?.BootId ?? "";
 
     private static LogIndex Later(LogIndex a, LogIndex b) => a > b ? a : b;
 }

@@ -8,8 +8,18 @@ internal static class GuardProof
 {
     /// <param name="newest">The newest run of the sender that this node knows. The message does not apply to a later run.</param>
     /// <param name="generation">Generation of the receiver.</param>
-    public static bool Counts(AnswerMessage word, NodeId self, Incarnation own, NodeId? peer, Incarnation newest, Generation generation) =>
+    public static bool Counts(
+        AnswerMessage word,
+        NodeId self,
+        Incarnation own,
+        NodeId? peer,
+        Incarnation newest,
+        Generation generation
+    ) =>
         word.Kind == AnswerKind.Released
-        && word.From == peer && word.To == self && word.ToIncarnation == own && word.Generation == generation
+        && word.From == peer
+        && word.To == self
+        && word.ToIncarnation == own
+        && word.Generation == generation
         && word.FromIncarnation == newest;
 }

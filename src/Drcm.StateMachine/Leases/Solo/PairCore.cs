@@ -41,12 +41,13 @@ internal class PairCore(LeaseCoreOptions node, LeaseCore lease, SoloCore solo)
     public TimeSpan SampleInterval => solo.SampleInterval;
 
     /// <summary>End of this node's lease, from acknowledgements or from samples.</summary>
-    public TimeSpan? LeaseEnd => Source switch
-    {
-        LeaseSource.Majority => lease.LeaseEnd,
-        LeaseSource.Pair => Latest(lease.LeaseEnd, lease.View.IsInForce && IsLastAlive ? solo.End : null),
-        LeaseSource.Solo => lease.View.IsInForce ? solo.End : null,
-    };
+    public TimeSpan? LeaseEnd =>
+        Source switch
+        {
+            LeaseSource.Majority => lease.LeaseEnd,
+            LeaseSource.Pair => Latest(lease.LeaseEnd, lease.View.IsInForce && IsLastAlive ? solo.End : null),
+            LeaseSource.Solo => lease.View.IsInForce ? solo.End : null,
+        };
 
     /// <summary>How long all samples must be good before the node continues alone (T3, T6).</summary>
     public TimeSpan RowNeeded
@@ -65,26 +66,35 @@ internal class PairCore(LeaseCoreOptions node, LeaseCore lease, SoloCore solo)
         get
         {
             var isLong = solo.Row >= RowNeeded;
-            if (!isLong && solo.Obstacle != SoloObstacle.TooEarly) return solo.Obstacle;
-            if (!IsLastAlive && !IsVouchedFor) return SoloObstacle.NotTheLast;
-            if (!solo.IsProven && !IsVouchedFor) return SoloObstacle.Unproven;
-            if (!isLong) return SoloObstacle.TooEarly;
+            if (!isLong && solo.Obstacle != SoloObstacle.TooEarly)
+                return solo.Obstacle;
+            if (!IsLastAlive && !IsVouchedFor)
+                return SoloObstacle.NotTheLast;
+            if (!solo.IsProven && !IsVouchedFor)
+                return SoloObstacle.Unproven;
+            if (!isLong)
+                return SoloObstacle.TooEarly;
             return lease.View.IsInForce ? SoloObstacle.None : SoloObstacle.NotUp;
         }
     }
 
     /// <summary>The message that this node's guard sends to the peer when this daemon is dead and nothing exclusive is left (T4). It is bound to the runs
     /// of both nodes and to the generation, and no other node relies on it. Null: there is none.</summary>
-    public AnswerMessage? LastWord => Source == LeaseSource.Pair && Peer is { } peer && lease.View.RunOf(peer) is { Value: > 0 } run
-        ? new AnswerMessage(node.Self, node.Incarnation, peer, run, 1, 0, AnswerKind.Released, []) { Generation = lease.View.Generation }
-        : null;
+    public AnswerMessage? LastWord =>
+        Source == LeaseSource.Pair && Peer is { } peer && lease.View.RunOf(peer) is { Value: > 0 } run
+            ? new AnswerMessage(node.Self, node.Incarnation, peer, run, 1, 0, AnswerKind.Released, [])
+            {
+                Generation = lease.View.Generation,
+            }
+            : null;
 
     /// <summary>T6: this run has worked together with the peer, or the node already continued alone. So the log here lacks nothing that the peer has done.</summary>
     private protected virtual bool IsLastAlive => _hasHeldMajority || _state.Pair is { IsSolo: true };
 
     /// <summary>Whether exclusive resources may be started: with a lease from a majority, or alone after a long enough row of good samples (T3). Before the
     /// node continues alone, samples only allow it to keep resources (T2).</summary>
-    public bool MayStart(TimeSpan now) => Source == LeaseSource.Solo ? solo.HasTaken && now < LeaseEnd : lease.HoldsLease(now);
+    public bool MayStart(TimeSpan now) =>
+        Source == LeaseSource.Solo ? solo.HasTaken && now < LeaseEnd : lease.HoldsLease(now);
 
     /// <summary>Both nodes vote, and the log has the peer as up.</summary>
     public bool IsTogether(TimeSpan now) => Source == LeaseSource.Pair && lease.HoldsLease(now) && IsPeerUp(_state);
@@ -94,23 +104,33 @@ internal class PairCore(LeaseCoreOptions node, LeaseCore lease, SoloCore solo)
     {
         var before = _state;
         _state = state;
-        if (!node.MayGoSolo) return;
+        if (!node.MayGoSolo)
+            return;
         solo.Follow(lease.View.Timing);
         solo.IsUnarbitrated = state.Definition is { GoesAlone: false };
-        Peer = Pairs.IsWanted(state) ? state.Definition!.Nodes.Where(n => n.IsVoter && n.Id != node.Self).Select(n => (NodeId?)n.Id).FirstOrDefault() : null;
+        Peer = Pairs.IsWanted(state)
+            ? state
+                .Definition!.Nodes.Where(n => n.IsVoter && n.Id != node.Self)
+                .Select(n => (NodeId?)n.Id)
+                .FirstOrDefault()
+            : null;
         Source = SourceNow();
         // From here on, the other node may own resources again, which the confirmation does not cover.
-        if (IsPeerUp(state) && !IsPeerUp(before)) solo.EndWord();
+        if (IsPeerUp(state) && !IsPeerUp(before))
+            solo.EndWord();
         var (was, own) = (before.Nodes.GetValueOrDefault(node.Self), state.Nodes.GetValueOrDefault(node.Self));
-        if (was is not null && (own is null || was.Epoch != own.Epoch || own.Status != NodeStatus.Up)) solo.Drop();
+        if (was is not null && (own is null || was.Epoch != own.Epoch || own.Status != NodeStatus.Up))
+            solo.Drop();
         // The log has the same boot with an older run, so only the daemon was restarted.
-        if (own is not null && own.Incarnation < node.Incarnation && own.BootId == node.BootId) _isColdStart = false;
+        if (own is not null && own.Incarnation < node.Incarnation && own.BootId == node.BootId)
+            _isColdStart = false;
     }
 
     public void Tick(TimeSpan now)
     {
         solo.Tick(now);
-        if (Source != LeaseSource.Solo) _watch.Tick(now, lease.View.Timing.DeadAfter, _state.Definition is { GoesAlone: false });
+        if (Source != LeaseSource.Solo)
+            _watch.Tick(now, lease.View.Timing.DeadAfter, _state.Definition is { GoesAlone: false });
         _tickedAt = now;
     }
 
@@ -119,14 +139,18 @@ internal class PairCore(LeaseCoreOptions node, LeaseCore lease, SoloCore solo)
     /// of its own, and cannot begin one.</param>
     public void Step(TimeSpan now, bool isPeerJoining)
     {
-        if (Source == LeaseSource.Pair && lease.HoldsLease(now)) _hasHeldMajority = true;
-        if (IsTogether(now) || isPeerJoining) _watch.Begin(now);
-        if (Source == LeaseSource.Solo && Peer is { } peer && lease.View.FollowedAt(peer) is { } at) solo.Followed(at);
+        if (Source == LeaseSource.Pair && lease.HoldsLease(now))
+            _hasHeldMajority = true;
+        if (IsTogether(now) || isPeerJoining)
+            _watch.Begin(now);
+        if (Source == LeaseSource.Solo && Peer is { } peer && lease.View.FollowedAt(peer) is { } at)
+            solo.Followed(at);
     }
 
     public TimeSpan NextWake(TimeSpan now)
     {
-        if (Peer is null) return TimeSpan.MaxValue;
+        if (Peer is null)
+            return TimeSpan.MaxValue;
         var wake = TimeOrder.Earliest(_tickedAt + (solo.SampleInterval / 2), NextSample);
         return LeaseEnd is { } end && end > now ? TimeOrder.Earliest(wake, end) : wake;
     }
@@ -134,7 +158,8 @@ internal class PairCore(LeaseCoreOptions node, LeaseCore lease, SoloCore solo)
     /// <returns>The sample that is to be sent now; null: none is due.</returns>
     public long? BeginSample(TimeSpan now)
     {
-        if (now < NextSample) return null;
+        if (now < NextSample)
+            return null;
         _sampledAt = now;
         return solo.Begin(now);
     }
@@ -143,8 +168,10 @@ internal class PairCore(LeaseCoreOptions node, LeaseCore lease, SoloCore solo)
     /// <returns>True: the peer was confirmed as off, but it has answered.</returns>
     public bool EndSample(TimeSpan now, long id, SampleAnswer answer, TimeSpan? leaseEnd)
     {
-        if (_state.Definition is { GoesAlone: false }) answer = answer with { ArbitratorAnswered = false };
-        if (answer.ArbitratorAnswered && Source != LeaseSource.Solo) _watch.Sampled(_sampledAt);
+        if (_state.Definition is { GoesAlone: false })
+            answer = answer with { ArbitratorAnswered = false };
+        if (answer.ArbitratorAnswered && Source != LeaseSource.Solo)
+            _watch.Sampled(_sampledAt);
         var wasConfirmed = solo.IsConfirmed;
         solo.EndSample(id, now, answer, leaseEnd, Source == LeaseSource.Solo ? RowNeeded : TimeSpan.MaxValue);
         return wasConfirmed && !solo.IsConfirmed;
@@ -152,22 +179,42 @@ internal class PairCore(LeaseCoreOptions node, LeaseCore lease, SoloCore solo)
 
     public void Hear(TimeSpan now, Message message)
     {
-        if (message.From != Peer) return;
+        if (message.From != Peer)
+            return;
         solo.Voice(now, message.FromIncarnation > _vouchedRun);
-        if (Source == LeaseSource.Pair && message is AnswerMessage { Kind: AnswerKind.RefusedExpired or AnswerKind.RefusedEpoch or AnswerKind.RefusedDown }) solo.Drop();
+        if (
+            Source == LeaseSource.Pair
+            && message
+                is AnswerMessage
+                {
+                    Kind: AnswerKind.RefusedExpired or AnswerKind.RefusedEpoch or AnswerKind.RefusedDown
+                }
+        )
+            solo.Drop();
     }
 
     /// <summary>T1: another program on that node's host has answered, so the host is running.</summary>
     public void HearHost(TimeSpan now, NodeId id)
     {
-        if (id == Peer) solo.Voice(now);
+        if (id == Peer)
+            solo.Voice(now);
     }
 
     /// <summary>Handles the report of a dead daemon's guard (T4).</summary>
     /// <returns>True: the report counts, and was not known yet.</returns>
     public virtual bool HearGuard(AnswerMessage word)
     {
-        if (!GuardProof.Counts(word, node.Self, node.Incarnation, Peer, lease.View.RunOf(word.From), lease.View.Generation)) return false;
+        if (
+            !GuardProof.Counts(
+                word,
+                node.Self,
+                node.Incarnation,
+                Peer,
+                lease.View.RunOf(word.From),
+                lease.View.Generation
+            )
+        )
+            return false;
         var isNews = !solo.IsReleased;
         solo.Released();
         return isNews;
@@ -185,7 +232,8 @@ internal class PairCore(LeaseCoreOptions node, LeaseCore lease, SoloCore solo)
     /// <returns>The reason, for this node's log.</returns>
     public string GoAlone()
     {
-        if (!solo.IsConfirmed) ConfirmedBy = "";
+        if (!solo.IsConfirmed)
+            ConfirmedBy = "";
         return $"{Peer} sent and answered nothing for {solo.Row.TotalSeconds:0.0} s{(ConfirmedBy.Length > 0 ? "" : $" while {_state.Definition!.ArbitratorWords} did")}";
     }
 
@@ -194,14 +242,23 @@ internal class PairCore(LeaseCoreOptions node, LeaseCore lease, SoloCore solo)
 
     private TimeSpan NextSample => solo.NextSample(Source == LeaseSource.Solo);
 
-    private bool IsPeerUp(ClusterState state) => Peer is { } peer && state.Nodes.TryGetValue(peer, out var known) && known.Status == NodeStatus.Up;
+    private bool IsPeerUp(ClusterState state) =>
+        Peer is { } peer && state.Nodes.TryGetValue(peer, out var known) && known.Status == NodeStatus.Up;
 
     private LeaseSource SourceNow()
     {
         var isOwner = _state.Pair is { IsSolo: true } pair && pair.Generation.Owner == node.Self;
-        if (isOwner && _state.Voters.Count == 1 && _state.Voters.Contains(node.Self)) return LeaseSource.Solo;
-        var isPair = lease.View.KnowsVoters && Peer is { } peer && _state.Voters.Count == 2 && _state.Voters.Contains(peer) && _state.Voters.Contains(node.Self);
-        return isPair && (isOwner || (_state.Pair is { IsSolo: false } && Pairs.IsArmed(_state))) ? LeaseSource.Pair : LeaseSource.Majority;
+        if (isOwner && _state.Voters.Count == 1 && _state.Voters.Contains(node.Self))
+            return LeaseSource.Solo;
+        var isPair =
+            lease.View.KnowsVoters
+            && Peer is { } peer
+            && _state.Voters.Count == 2
+            && _state.Voters.Contains(peer)
+            && _state.Voters.Contains(node.Self);
+        return isPair && (isOwner || (_state.Pair is { IsSolo: false } && Pairs.IsArmed(_state)))
+            ? LeaseSource.Pair
+            : LeaseSource.Majority;
     }
 
     private static TimeSpan? Latest(TimeSpan? a, TimeSpan? b) => a is null || b > a ? b : a;

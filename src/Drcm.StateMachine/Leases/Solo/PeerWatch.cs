@@ -18,15 +18,18 @@ internal sealed class PeerWatch
     /// <param name="sentAt">When it was asked.</param>
     public void Sampled(TimeSpan sentAt)
     {
-        if (sentAt > _seenAt) _seenAt = sentAt;
+        if (sentAt > _seenAt)
+            _seenAt = sentAt;
     }
 
     /// <param name="deadAfter">D.</param>
     /// <param name="isUnarbitrated">There is no arbitrator: the peer continues alone only after it has fenced this node.</param>
     public void Tick(TimeSpan now, TimeSpan deadAfter, bool isUnarbitrated)
     {
-        if (isUnarbitrated && now - _tickedAt < deadAfter / 2) _seenAt = now;
+        if (isUnarbitrated && now - _tickedAt < deadAfter / 2)
+            _seenAt = now;
         _tickedAt = now;
-        if (now - _seenAt >= deadAfter / 2) IsWhole = false;
+        if (now - _seenAt >= deadAfter / 2)
+            IsWhole = false;
     }
 }

@@ -61,7 +61,8 @@ public class SoloCore
     public virtual void Voice(TimeSpan now, bool isLaterRun = false)
     {
         _voiceAt = now;
-        if (!isLaterRun || !MayPeerBoot) EndWord();
+        if (!isLaterRun || !MayPeerBoot)
+            EndWord();
         _rowFrom = null;
         Obstacle = SoloObstacle.Heard;
     }
@@ -70,20 +71,29 @@ public class SoloCore
     /// has ended does not come back (T2).</summary>
     public virtual void Tick(TimeSpan now)
     {
-        if (_tickedAt is { } before && IsGap(now - before, samples: 1)) _rowFrom = null;
+        if (_tickedAt is { } before && IsGap(now - before, samples: 1))
+            _rowFrom = null;
         _tickedAt = now;
-        if (HasTaken && (End is not { } end || now >= end)) HasTaken = false;
+        if (HasTaken && (End is not { } end || now >= end))
+            HasTaken = false;
     }
 
     /// <summary>When the next sample is due.</summary>
     /// <param name="isAlone">The peer does not vote, so the lease comes from samples alone.</param>
     public TimeSpan NextSample(bool isAlone)
     {
-        if (_pending is not null || _timing is not { } timing) return TimeSpan.MaxValue;
-        if (_sentAt is not { } sent) return TimeSpan.Zero;
+        if (_pending is not null || _timing is not { } timing)
+            return TimeSpan.MaxValue;
+        if (_sentAt is not { } sent)
+            return TimeSpan.Zero;
         var silentFrom = _voiceAt is { } voice ? voice + timing.KeepAliveInterval : TimeSpan.Zero;
         var soon = sent + SampleInterval;
-        return isAlone || silentFrom <= soon ? soon : TimeOrder.Earliest(TimeOrder.Latest(soon, silentFrom), sent + (IsProven ? ProofInterval : timing.DeadAfter));
+        return isAlone || silentFrom <= soon
+            ? soon
+            : TimeOrder.Earliest(
+                TimeOrder.Latest(soon, silentFrom),
+                sent + (IsProven ? ProofInterval : timing.DeadAfter)
+            );
     }
 
     /// <summary>Starts a sample. It ends with <see cref="EndSample"/>, within one sample interval.</summary>
@@ -99,23 +109,32 @@ public class SoloCore
     /// <param name="needed">How long the row of good samples must be for taking (T3, T6); <see cref="TimeSpan.MaxValue"/>: nothing is taken now.</param>
     public virtual void EndSample(long id, TimeSpan now, SampleAnswer answer, TimeSpan? leaseEnd, TimeSpan needed)
     {
-        if (_pending is not { } sample || sample.Id != id || _timing is not { } timing) return;
+        if (_pending is not { } sample || sample.Id != id || _timing is not { } timing)
+            return;
         _pending = null;
-        if (answer.IsProof) IsProven = true;
-        if (answer.PeerAnswered && !MayPeerBoot) IsConfirmed = false;
+        if (answer.IsProof)
+            IsProven = true;
+        if (answer.PeerAnswered && !MayPeerBoot)
+            IsConfirmed = false;
         var isArbitrated = answer.ArbitratorAnswered || IsConfirmed || IsReleased;
         var isHeard = _voiceAt is { } voice && voice >= sample.SentAt - (timing.KeepAliveInterval * 1.5);
-        if (isArbitrated && !isHeard && now < leaseEnd) Keep(sample.SentAt);
+        if (isArbitrated && !isHeard && now < leaseEnd)
+            Keep(sample.SentAt);
         if (!isArbitrated || isHeard || (answer.PeerAnswered && !IsReleased))
         {
             _rowFrom = null;
-            Obstacle = isHeard ? SoloObstacle.Heard : isArbitrated ? SoloObstacle.PeerAnswers : SoloObstacle.ArbitratorSilent;
+            Obstacle =
+                isHeard ? SoloObstacle.Heard
+                : isArbitrated ? SoloObstacle.PeerAnswers
+                : SoloObstacle.ArbitratorSilent;
             return;
         }
         Obstacle = SoloObstacle.TooEarly;
-        if (_rowFrom is null || IsGap(sample.SentAt - _rowTo, samples: 2)) _rowFrom = sample.SentAt;
+        if (_rowFrom is null || IsGap(sample.SentAt - _rowTo, samples: 2))
+            _rowFrom = sample.SentAt;
         _rowTo = sample.SentAt;
-        if (Row < needed || sample.SentAt < _flushedAt) return;
+        if (Row < needed || sample.SentAt < _flushedAt)
+            return;
         HasTaken = true;
         Keep(sample.SentAt);
     }
@@ -157,7 +176,8 @@ public class SoloCore
 
     private protected virtual void Keep(TimeSpan from)
     {
-        if (_keptFrom is not { } known || from > known) _keptFrom = from;
+        if (_keptFrom is not { } known || from > known)
+            _keptFrom = from;
     }
 }
 

@@ -26,21 +26,25 @@ internal static class SoloObstacles
     /// <returns>A clause, followed by a semicolon and the remedy if there is one.</returns>
     public static string? Words(SoloObstacle obstacle, NodeId peer, string arbitrators, TimeSpan needed) =>
         obstacle switch
-    {
-        SoloObstacle.None => null,
-        SoloObstacle.Changing => "it is about to change generations",
-        SoloObstacle.NotArmed => $"the log does not show yet that both nodes know the voters; bring {peer} back",
-        SoloObstacle.Heard => $"{peer} is reachable",
-        SoloObstacle.ArbitratorSilent when arbitrators.Length == 0 => $"no fence agent has switched {peer} off yet; {Confirm(peer)}",
-        SoloObstacle.ArbitratorSilent => $"{arbitrators} does not answer, so this node may be the one that is cut off; {Confirm(peer)}",
-        SoloObstacle.PeerAnswers => $"the host of {peer} answers, so it may still run its resources; start drcmd there, or switch that host off",
-        SoloObstacle.NotTheLast => $"{peer} may have continued after this node; start it, or {Confirm(peer)}",
-        SoloObstacle.Unproven => $"{peer} has not answered on the way to {arbitrators} since this daemon started, so its silence there proves nothing; start it, or {Confirm(peer)}",
-        SoloObstacle.TooEarly => $"the other node has to be silent first for {StateMachine.Words.Seconds(needed)}",
-        SoloObstacle.NotUp => "the log does not have this run of drcmd as up",
-        SoloObstacle.Leaving => "it is handing over its own resources",
-        SoloObstacle.Flushing => "it is writing a promise to disk",
-    };
+        {
+            SoloObstacle.None => null,
+            SoloObstacle.Changing => "it is about to change generations",
+            SoloObstacle.NotArmed => $"the log does not show yet that both nodes know the voters; bring {peer} back",
+            SoloObstacle.Heard => $"{peer} is reachable",
+            SoloObstacle.ArbitratorSilent when arbitrators.Length == 0 =>
+                $"no fence agent has switched {peer} off yet; {Confirm(peer)}",
+            SoloObstacle.ArbitratorSilent =>
+                $"{arbitrators} does not answer, so this node may be the one that is cut off; {Confirm(peer)}",
+            SoloObstacle.PeerAnswers =>
+                $"the host of {peer} answers, so it may still run its resources; start drcmd there, or switch that host off",
+            SoloObstacle.NotTheLast => $"{peer} may have continued after this node; start it, or {Confirm(peer)}",
+            SoloObstacle.Unproven =>
+                $"{peer} has not answered on the way to {arbitrators} since this daemon started, so its silence there proves nothing; start it, or {Confirm(peer)}",
+            SoloObstacle.TooEarly => $"the other node has to be silent first for {StateMachine.Words.Seconds(needed)}",
+            SoloObstacle.NotUp => "the log does not have this run of drcmd as up",
+            SoloObstacle.Leaving => "it is handing over its own resources",
+            SoloObstacle.Flushing => "it is writing a promise to disk",
+        };
 
     /// <summary>Both nodes run, but one has no vote, and the other may not continue alone beside it.</summary>
     public static string LostSpool(NodeId node, NodeId other) =>
@@ -48,5 +52,6 @@ internal static class SoloObstacles
         + $"run drcm node confirm-down {ShellWords.Quoted(node)} on {other}, and start {node} again. "
         + $"{node} may have the newest data, so accept no loss before it is back";
 
-    private static string Confirm(NodeId peer) => $"once you have seen that {peer} is off: drcm node confirm-down {ShellWords.Quoted(peer)}";
+    private static string Confirm(NodeId peer) =>
+        $"once you have seen that {peer} is off: drcm node confirm-down {ShellWords.Quoted(peer)}";
 }

@@ -15,7 +15,8 @@ public static class PredictedReplica
     {
         var after = After(own, database, node);
         var hasAll = database?.Move?.Node == node || (!own.IsSilent && database?.Last.Copy == own.Copy);
-        if (!after.IsSilent || !hasAll) return after;
+        if (!after.IsSilent || !hasAll)
+            return after;
         var end = Newest(after.End, database!.Last.From);
         return after with { End = end with { Position = Math.Max(after.End.Position, AllWal) } };
     }
@@ -25,14 +26,24 @@ public static class PredictedReplica
     public static ReplicaReport After(ReplicaReport own, DatabaseState? database, NodeId node)
     {
         var order = ReplicaOrders.Of(database, node, own);
-        if (order is Promote) return After(own with { Used = order.Entry, Role = ReplicaRole.Primary }, database, node);
-        if (order is SwitchOver) return After(own with { Role = ReplicaRole.Standby }, database, node);
+        if (order is Promote)
+            return After(own with { Used = order.Entry, Role = ReplicaRole.Primary }, database, node);
+        if (order is SwitchOver)
+            return After(own with { Role = ReplicaRole.Standby }, database, node);
         own = own with
         {
             Entry = order.Entry,
-            Role = order switch { Serve => ReplicaRole.Primary, StayStopped => ReplicaRole.Down, _ => ReplicaRole.Standby },
+            Role = order switch
+            {
+                Serve => ReplicaRole.Primary,
+                StayStopped => ReplicaRole.Down,
+                _ => ReplicaRole.Standby,
+            },
             IsSilent = order is DetachReplica && own.Copied is null,
-            Receipt = own.Copied is not null ? StreamState.Lost : order is Follow ? StreamState.Streaming : StreamState.Waiting,
+            Receipt =
+                own.Copied is not null ? StreamState.Lost
+                : order is Follow ? StreamState.Streaming
+                : StreamState.Waiting,
             IsInForce = order is Serve,
             IsArchiveBehind = own.IsArchiveBehind && order is Serve,
             Flushed = order is Serve serve ? [.. serve.List.Members] : [],

@@ -12,32 +12,45 @@ public static class RejoinRule
     {
         ArgumentNullException.ThrowIfNull(order);
         ArgumentNullException.ThrowIfNull(facts);
-        if (facts.Demand is { } demand) return Replace(order, facts, demand);
+        if (facts.Demand is { } demand)
+            return Replace(order, facts, demand);
         return facts.End is { } end ? DecideByWal(order, facts, end) : DecideByFiles(order, facts);
     }
 
-    private static RejoinDecision DecideByFiles(Follow order, RejoinFacts facts) => facts switch
-    {
-        { IsDamaged: true } => Replace(order, facts, ReplaceReason.Damaged),
-        { IsUnstarted: true, IsGivenUp: true } =>
-            Replace(order, facts with { IsCompared = false }, ReplaceReason.GivenUp),
-        { IsForeign: true, IsReplicaOfPrimary: null } => new(RejoinStep.Identify),
-        { IsForeign: true, IsReplicaOfPrimary: false } => Replace(order, facts, ReplaceReason.Foreign),
-        { IsRewound: true, IsRewoundForOrder: true } => new(RejoinStep.Restart),
-        { IsRewound: true } => Replace(order, facts, ReplaceReason.StaleRewind),
-        { IsUnstarted: true } => new(RejoinStep.Keep),
-        _ => new(RejoinStep.Detach),
-    };
+    private static RejoinDecision DecideByFiles(Follow order, RejoinFacts facts) =>
+        facts switch
+        {
+            { IsDamaged: true } => Replace(order, facts, ReplaceReason.Damaged),
+            { IsUnstarted: true, IsGivenUp: true } => Replace(
+                order,
+                facts with
+                {
+                    IsCompared = false,
+                },
+                ReplaceReason.GivenUp
+            ),
+            { IsForeign: true, IsReplicaOfPrimary: null } => new(RejoinStep.Identify),
+            { IsForeign: true, IsReplicaOfPrimary: false } => Replace(order, facts, ReplaceReason.Foreign),
+            { IsRewound: true, IsRewoundForOrder: true } => new(RejoinStep.Restart),
+            { IsRewound: true } => Replace(order, facts, ReplaceReason.StaleRewind),
+            { IsUnstarted: true } => new(RejoinStep.Keep),
+            _ => new(RejoinStep.Detach),
+        };
 
     private static RejoinDecision DecideByWal(Follow order, RejoinFacts facts, WalEnd end)
     {
-        if (!facts.HasAskedPrimary) return new(RejoinStep.AskPrimary);
-        if (facts.IsGivenUp) return Replace(order, facts, ReplaceReason.GivenUp);
-        if (Lineage.Contains(order.History, end)) return new(RejoinStep.Keep);
-        if (!facts.IsCompared) return new(RejoinStep.Retry);
+        if (!facts.HasAskedPrimary)
+            return new(RejoinStep.AskPrimary);
+        if (facts.IsGivenUp)
+            return Replace(order, facts, ReplaceReason.GivenUp);
+        if (Lineage.Contains(order.History, end))
+            return new(RejoinStep.Keep);
+        if (!facts.IsCompared)
+            return new(RejoinStep.Retry);
         // A rewind keeps nothing but the diverged WAL.
         var former = FateOf(order, facts, DataFate.Retired);
-        if (former.Fate == DataFate.SetAside) return Replace(order, facts, ReplaceReason.OwnCommits);
+        if (former.Fate == DataFate.SetAside)
+            return Replace(order, facts, ReplaceReason.OwnCommits);
         return order.History.Any(promotion => promotion.From.Timeline == end.Timeline)
             ? new(RejoinStep.Rewind, former)
             : Replace(order, facts, ReplaceReason.UnknownFork);
@@ -49,8 +62,14 @@ public static class RejoinRule
         {
             ReplaceReason.Foreign => NoReplica,
             // Only compared data are rewound. A rewind keeps the position to its end; an exchange forgets it first.
-            ReplaceReason.Damaged =>
-                FateOf(order, facts with { IsCompared = facts.HasKnownPosition }, DataFate.Retired),
+            ReplaceReason.Damaged => FateOf(
+                order,
+                facts with
+                {
+                    IsCompared = facts.HasKnownPosition,
+                },
+                DataFate.Retired
+            ),
             ReplaceReason.StaleRewind => FateOf(order, facts with { IsCompared = true }, DataFate.Older),
             ReplaceReason.Unusable => FateOf(order, facts with { IsCompared = false }, DataFate.Retired),
             ReplaceReason.WalRemoved => FateOf(order, facts, DataFate.Older),
@@ -61,16 +80,20 @@ public static class RejoinRule
 
     /// <summary>What becomes of the present data. Rules 4 to 6 give each later primary every acknowledged commit of
     /// the log's history. That helps only if the data are proven to belong to that history.</summary>
-    private static FormerData FateOf(Follow order, RejoinFacts facts, DataFate ifProven) => facts switch
-    {
-        { IsForeign: true, IsCompared: false } => NoReplica,
-        { HasRunByHand: true } =>
-            FormerData.Kept("somebody has run them as a primary, so they may have commits that no other node has"),
-        { IsStray: true } =>
-            FormerData.Kept("they had left the history of the database, and may have commits that no other node has"),
-        { IsGivenUp: true } =>
-            FormerData.Kept("they are from before a restore or an accepted loss, and may have the lost commits"),
-        { IsCompared: true } => new(ifProven, $"{order.Primary} has every acknowledged commit"),
-        _ => FormerData.Kept("drcm could not compare them with those of the primary"),
-    };
+    private static FormerData FateOf(Follow order, RejoinFacts facts, DataFate ifProven) =>
+        facts switch
+        {
+            { IsForeign: true, IsCompared: false } => NoReplica,
+            { HasRunByHand: true } => FormerData.Kept(
+                "somebody has run them as a primary, so they may have commits that no other node has"
+            ),
+            { IsStray: true } => FormerData.Kept(
+                "they had left the history of the database, and may have commits that no other node has"
+            ),
+            { IsGivenUp: true } => FormerData.Kept(
+                "they are from before a restore or an accepted loss, and may have the lost commits"
+            ),
+            { IsCompared: true } => new(ifProven, $"{order.Primary} has every acknowledged commit"),
+            _ => FormerData.Kept("drcm could not compare them with those of the primary"),
+        };
 }

@@ -15,9 +15,11 @@ public sealed class ReplayDelay
     /// <returns>Null: the replica has not replayed anything that the primary had since the first look.</returns>
     public TimeSpan? At(TimeSpan now, long? end, long replayed)
     {
-        if (end is { } known && (known <= replayed || IsLongAfterTheLast(now))) _looks.Add((now, known));
+        if (end is { } known && (known <= replayed || IsLongAfterTheLast(now)))
+            _looks.Add((now, known));
         var current = _looks.FindLastIndex(look => look.End <= replayed);
-        if (current > 0) _looks.RemoveRange(0, current);
+        if (current > 0)
+            _looks.RemoveRange(0, current);
         return current < 0 ? null : now - _looks[0].At;
     }
 

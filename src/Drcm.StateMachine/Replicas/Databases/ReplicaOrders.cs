@@ -9,25 +9,35 @@ public static class ReplicaOrders
     /// nothing is ordered: its PostgreSQL may be in use.</param>
     /// <param name="own">The node's present report about its copy.</param>
     public static ReplicaOrder Of(DatabaseState? database, NodeId self, ReplicaReport own) =>
-        database is null ? new StopReplica(LogIndex.None) : OrderOf(database, self, own) with
-        {
-            Loss = database.Loss,
-            History = database.Promotions,
-            IsInDoubt = database.IsInDoubt,
-            Chosen = database.IsLossAccepted ? database.Successors.Copies.FirstOrDefault() : null,
-        };
+        database is null
+            ? new StopReplica(LogIndex.None)
+            : OrderOf(database, self, own) with
+            {
+                Loss = database.Loss,
+                History = database.Promotions,
+                IsInDoubt = database.IsInDoubt,
+                Chosen = database.IsLossAccepted ? database.Successors.Copies.FirstOrDefault() : null,
+            };
 
     private static ReplicaOrder OrderOf(DatabaseState database, NodeId self, ReplicaReport own)
     {
-        if (database.IsStopped) return new StayStopped(database.Last.At);
-        if (database.AwaitsPrimary) return new DetachReplica(database.TakeoverAt);
+        if (database.IsStopped)
+            return new StayStopped(database.Last.At);
+        if (database.AwaitsPrimary)
+            return new DetachReplica(database.TakeoverAt);
         var last = database.Last;
-        if (last.Node != self) return new Follow(last.At, last.Node);
+        if (last.Node != self)
+            return new Follow(last.At, last.Node);
         // A restored backup has another name, and must not use the promotion of the copy that it replaces (rule 7).
-        if (last.Copy != own.Copy) return new DetachReplica(last.At);
-        if (own.Used != last.At) return new Promote(last.At, database.List);
+        if (last.Copy != own.Copy)
+            return new DetachReplica(last.At);
+        if (own.Used != last.At)
+            return new Promote(last.At, database.List);
         // After a crash, it waits for a promotion of its own (rule 1).
-        if (own.Role is not (ReplicaRole.Primary or ReplicaRole.Promoting)) return new DetachReplica(last.At);
-        return database.Move is { } move ? new SwitchOver(move.At, move.Copy) : new Serve(database.ListAt, database.List);
+        if (own.Role is not (ReplicaRole.Primary or ReplicaRole.Promoting))
+            return new DetachReplica(last.At);
+        return database.Move is { } move
+            ? new SwitchOver(move.At, move.Copy)
+            : new Serve(database.ListAt, database.List);
     }
 }

@@ -14,7 +14,12 @@ public sealed record ActiveSide(NodeId? Node, LogIndex Token, string WhyNobody)
     {
         ArgumentNullException.ThrowIfNull(state);
         var slots = state.Slots.Values.Where(s => s.Id.Resource == resource && !s.IsRetired).Take(2).ToList();
-        if (slots is not [var slot]) return Nobody(slots.Count == 0 ? $"{resource} is not a resource of this cluster" : $"{resource} has more than one home");
+        if (slots is not [var slot])
+            return Nobody(
+                slots.Count == 0
+                    ? $"{resource} is not a resource of this cluster"
+                    : $"{resource} has more than one home"
+            );
         return slot is { Phase: SlotPhase.Started or SlotPhase.Revoked, Owner: { } owner }
             ? new ActiveSide(owner, slot.Token, "")
             : Nobody($"nobody runs {slot.Id} now ({Phase(slot)})");
@@ -25,12 +30,16 @@ public sealed record ActiveSide(NodeId? Node, LogIndex Token, string WhyNobody)
     public static ActiveSide OfPair(ClusterState state, NodeId primary, NodeId backup)
     {
         ArgumentNullException.ThrowIfNull(state);
-        if (state.Definition is null) return Nobody("the cluster is not configured yet");
+        if (state.Definition is null)
+            return Nobody("the cluster is not configured yet");
         var slots = SlotsOfPair(state, primary, backup);
         if (slots.Count == 0)
-            return Nobody($"{backup} backs up no address, crontab or exclusive resource of {primary}: nothing says which of the two serves; add one to node_backup_* of {backup}");
+            return Nobody(
+                $"{backup} backs up no address, crontab or exclusive resource of {primary}: nothing says which of the two serves; add one to node_backup_* of {backup}"
+            );
         var first = slots[0];
-        if (slots.Find(s => s.Phase is not (SlotPhase.Started or SlotPhase.Revoked)) is { } other) return Nobody($"nobody runs {other.Id} now ({Phase(other)})");
+        if (slots.Find(s => s.Phase is not (SlotPhase.Started or SlotPhase.Revoked)) is { } other)
+            return Nobody($"nobody runs {other.Id} now ({Phase(other)})");
         if (slots.Find(s => s.Owner != first.Owner) is { } elsewhere)
             return Nobody($"{first.Id} is on {first.Owner}, {elsewhere.Id} on {elsewhere.Owner}: move them together");
         return first.Owner == primary || first.Owner == backup
@@ -42,11 +51,18 @@ public sealed record ActiveSide(NodeId? Node, LogIndex Token, string WhyNobody)
     public static List<SlotState> SlotsOfPair(ClusterState state, NodeId primary, NodeId backup)
     {
         ArgumentNullException.ThrowIfNull(state);
-        if (state.Definition is not { } definition) return [];
+        if (state.Definition is not { } definition)
+            return [];
         var backedUp = definition.Nodes.FirstOrDefault(n => n.Id == backup)?.Backups ?? [];
-        return [.. state.Slots.Values.Where(s => s.Id.Home == primary && !s.IsRetired && backedUp.Contains(s.Id) && IsExclusive(s))];
+        return
+        [
+            .. state.Slots.Values.Where(s =>
+                s.Id.Home == primary && !s.IsRetired && backedUp.Contains(s.Id) && IsExclusive(s)
+            ),
+        ];
 
-        bool IsExclusive(SlotState slot) => definition.Resources.FirstOrDefault(r => r.Id == slot.Id.Resource) is { IsExclusive: true };
+        bool IsExclusive(SlotState slot) =>
+            definition.Resources.FirstOrDefault(r => r.Id == slot.Id.Resource) is { IsExclusive: true };
     }
 
     private static ActiveSide Nobody(string why) => new(null, LogIndex.None, why);

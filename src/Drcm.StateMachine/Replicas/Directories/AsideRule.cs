@@ -34,17 +34,24 @@ public static class AsideRule
     /// <param name="offered">What the source descends from; the last one is its present version.</param>
     /// <param name="isQuietSince">Whether no file has changed after that time. It reads the whole tree.</param>
     public static CopyVerdict Judge(
-        CopyRecord? record, CopyLineage lineage, DirectoryFacts facts, ImmutableArray<CopyVersion> offered,
-        Func<long, bool> isQuietSince)
+        CopyRecord? record,
+        CopyLineage lineage,
+        DirectoryFacts facts,
+        ImmutableArray<CopyVersion> offered,
+        Func<long, bool> isQuietSince
+    )
     {
         ArgumentNullException.ThrowIfNull(lineage);
         ArgumentNullException.ThrowIfNull(facts);
         ArgumentNullException.ThrowIfNull(isQuietSince);
-        if (facts.IsEmpty) return CopyVerdict.Empty;
-        if (record is null || record.Place != facts.Place) return CopyVerdict.Unrecorded;
+        if (facts.IsEmpty)
+            return CopyVerdict.Empty;
+        if (record is null || record.Place != facts.Place)
+            return CopyVerdict.Unrecorded;
         if (lineage.Newest > record.Token || record.AtMost is not { } own || !offered.Any(v => v.Includes(own)))
             return CopyVerdict.Unsent;
-        if (own.Run == offered[^1].Run) return CopyVerdict.Continued;
+        if (own.Run == offered[^1].Run)
+            return CopyVerdict.Continued;
         return facts.Now >= record.QuietSince && isQuietSince(record.QuietSince)
             ? CopyVerdict.Older
             : CopyVerdict.Touched;

@@ -26,18 +26,24 @@ public sealed class CopyLineage
     public static CopyLineage? Parse(string text)
     {
         var words = text.Split(' ', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
-        if (words.Length > TokensMax) return null;
+        if (words.Length > TokensMax)
+            return null;
         var tokens = ImmutableArray.CreateBuilder<LogIndex>(words.Length);
         foreach (var word in words)
         {
-            if (!long.TryParse(word, NumberStyles.None, CultureInfo.InvariantCulture, out var token) || token <= (tokens.Count == 0 ? 0 : tokens[^1].Value)) return null;
+            if (
+                !long.TryParse(word, NumberStyles.None, CultureInfo.InvariantCulture, out var token)
+                || token <= (tokens.Count == 0 ? 0 : tokens[^1].Value)
+            )
+                return null;
             tokens.Add(new LogIndex(token));
         }
         return new CopyLineage(tokens.ToImmutable());
     }
 
     /// <summary>The text that <see cref="Parse"/> reads.</summary>
-    public override string ToString() => string.Join(' ', Tokens.Select(t => t.Value.ToString(CultureInfo.InvariantCulture)));
+    public override string ToString() =>
+        string.Join(' ', Tokens.Select(t => t.Value.ToString(CultureInfo.InvariantCulture)));
 
     private static ImmutableArray<LogIndex> Bounded(ImmutableArray<LogIndex> tokens) =>
         tokens.Length <= TokensMax ? tokens : tokens.RemoveRange(0, tokens.Length - TokensMax);

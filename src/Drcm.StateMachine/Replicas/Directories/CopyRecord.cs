@@ -68,7 +68,8 @@ public sealed record CopyRecord
         ArgumentNullException.ThrowIfNull(facts);
         var earlier = Mount == facts.Mount && Place == facts.Place ? AtLeast : [];
         var isSameRun = Token == token && Stage >= CopyStage.Writing && !earlier.IsEmpty;
-        if (isSameRun && Stage != CopyStage.Writing) return this;
+        if (isSameRun && Stage != CopyStage.Writing)
+            return this;
         return new CopyRecord
         {
             Token = token,
@@ -85,7 +86,12 @@ public sealed record CopyRecord
     /// </summary>
     public CopyRecord Stopping(LogIndex token, DirectoryFacts facts, string newRun) =>
         Pushing(token, facts, newRun) is { Stage: CopyStage.Writing } last
-            ? last with { Stage = CopyStage.Stopped, AtMost = last.AtLeast[^1], QuietSince = facts.Now }
+            ? last with
+            {
+                Stage = CopyStage.Stopped,
+                AtMost = last.AtLeast[^1],
+                QuietSince = facts.Now,
+            }
             : this;
 
     /// <summary>The owner has found its directory missing or empty. What comes back may be other files.</summary>
@@ -96,7 +102,11 @@ public sealed record CopyRecord
 
     /// <summary>A push to this copy begins.</summary>
     public CopyRecord Receiving(
-        LogIndex token, ImmutableArray<CopyVersion> offered, DirectoryFacts facts, CopyVerdict verdict)
+        LogIndex token,
+        ImmutableArray<CopyVersion> offered,
+        DirectoryFacts facts,
+        CopyVerdict verdict
+    )
     {
         ArgumentNullException.ThrowIfNull(facts);
         return this with
@@ -130,25 +140,36 @@ public sealed record CopyRecord
     }
 
     /// <summary>The lines that <see cref="Parse"/> reads.</summary>
-    public override string ToString() => string.Create(
-        CultureInfo.InvariantCulture,
-        $"{Token.Value}\n{(int)Stage}\n{AtMost}\n{CopyVersion.TextOf(AtLeast)}\n{CopyVersion.TextOf(Offered)}\n"
-        + $"{Place}\n{Mount}\n{QuietSince}\n");
+    public override string ToString() =>
+        string.Create(
+            CultureInfo.InvariantCulture,
+            $"{Token.Value}\n{(int)Stage}\n{AtMost}\n{CopyVersion.TextOf(AtLeast)}\n{CopyVersion.TextOf(Offered)}\n"
+                + $"{Place}\n{Mount}\n{QuietSince}\n"
+        );
 
     /// <summary>Further lines are ignored. A damaged text gives a record that vouches for nothing.</summary>
     public static CopyRecord Parse(string text)
     {
         ArgumentNullException.ThrowIfNull(text);
-        return text.Split('\n')
+        return
+            text.Split('\n')
                 is [var token, var stage, var most, var least, var offer, var place, var mount, var at, _, ..]
-            && Number(token) is { } newest && Number(at) is { } since
+            && Number(token) is { } newest
+            && Number(at) is { } since
             && Number(stage) is { } step and <= (long)CopyStage.HandedOver
             && CopyVersion.ParseAll(most) is { Length: <= 1 } atMost
-            && CopyVersion.ParseAll(least) is { } atLeast && CopyVersion.ParseAll(offer) is { } offered
+            && CopyVersion.ParseAll(least) is { } atLeast
+            && CopyVersion.ParseAll(offer) is { } offered
             ? new CopyRecord
             {
-                Token = new LogIndex(newest), Stage = (CopyStage)step, AtMost = atMost.FirstOrDefault(),
-                AtLeast = atLeast, Offered = offered, Place = place, Mount = mount, QuietSince = since,
+                Token = new LogIndex(newest),
+                Stage = (CopyStage)step,
+                AtMost = atMost.FirstOrDefault(),
+                AtLeast = atLeast,
+                Offered = offered,
+                Place = place,
+                Mount = mount,
+                QuietSince = since,
             }
             : new CopyRecord();
 

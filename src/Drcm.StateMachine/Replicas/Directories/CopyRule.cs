@@ -11,7 +11,8 @@ public static class CopyRule
     {
         ArgumentNullException.ThrowIfNull(source);
         ArgumentNullException.ThrowIfNull(target);
-        if (target.Newest == LogIndex.None || source.Contains(target.Newest)) return null;
+        if (target.Newest == LogIndex.None || source.Contains(target.Newest))
+            return null;
         return target.Newest > source.Newest
             ? $"{to} has written as the owner since (token {target.Newest}, {from} is at {source.Newest})"
             : $"{to} has changes from token {target.Newest} that {from} lacks";

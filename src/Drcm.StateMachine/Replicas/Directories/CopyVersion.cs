@@ -15,9 +15,12 @@ public sealed record CopyVersion(string Run, long Serial)
         var versions = new List<CopyVersion>();
         foreach (var word in text.Split(' ', StringSplitOptions.RemoveEmptyEntries))
         {
-            if (versions.Count == RunsMax || word.Split(':') is not [var run, var number]) return null;
-            if (!ReplicationDefinition.IsName(run)) return null;
-            if (!long.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out var serial)) return null;
+            if (versions.Count == RunsMax || word.Split(':') is not [var run, var number])
+                return null;
+            if (!ReplicationDefinition.IsName(run))
+                return null;
+            if (!long.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out var serial))
+                return null;
             versions.Add(new CopyVersion(run, serial));
         }
         return [.. versions];

@@ -11,8 +11,10 @@ public static class PushRule
     public static string? WhyNotPush(ActiveSide side, NodeId self, TimeSpan lease)
     {
         ArgumentNullException.ThrowIfNull(side);
-        if (side.Node is not { } active) return side.WhyNobody;
-        if (active != self) return $"{active} owns it, and pushes it";
+        if (side.Node is not { } active)
+            return side.WhyNobody;
+        if (active != self)
+            return $"{active} owns it, and pushes it";
         return lease > TimeSpan.Zero ? null : $"{self} has no lease: it cannot know who owns it";
     }
 
@@ -20,9 +22,12 @@ public static class PushRule
     public static string? WhyNotReceive(ActiveSide side, NodeId self, NodeId from, LogIndex token)
     {
         ArgumentNullException.ThrowIfNull(side);
-        if (side.Node is not { } active) return side.WhyNobody;
-        if (active == self) return $"{self} owns it itself (token {side.Token})";
-        if (active != from) return $"{active} owns it, not {from}";
+        if (side.Node is not { } active)
+            return side.WhyNobody;
+        if (active == self)
+            return $"{self} owns it itself (token {side.Token})";
+        if (active != from)
+            return $"{active} owns it, not {from}";
         return side.Token == token ? null : $"{from} pushes under token {token}, {self} knows of {side.Token}";
     }
 
@@ -30,11 +35,16 @@ public static class PushRule
     public static ImmutableArray<NodeId> Targets(ClusterState state, ResourceId resource, NodeId self)
     {
         ArgumentNullException.ThrowIfNull(state);
-        if (state.Definition is not { } definition) return [];
+        if (state.Definition is not { } definition)
+            return [];
         return
         [
-            .. definition.Nodes
-                .Where(n => n.Id != self && n is { IsActive: true, IsWitness: false } && (n.HomeResources.Contains(resource) || n.Backups.Any(b => b.Resource == resource)))
+            .. definition
+                .Nodes.Where(n =>
+                    n.Id != self
+                    && n is { IsActive: true, IsWitness: false }
+                    && (n.HomeResources.Contains(resource) || n.Backups.Any(b => b.Resource == resource))
+                )
                 .Where(n => state.Nodes.GetValueOrDefault(n.Id)?.Status == NodeStatus.Up)
                 .Select(n => n.Id),
         ];

@@ -33,10 +33,11 @@ public sealed partial record RsyncOutput(long Files, long Deleted, long Bytes)
     public static bool HasNotKept(string output) => Has(output, "keep_backup failed", "make_backup", "backup mkdir");
 
     /// <summary>What the receiving side could not store. The messages of rsync name the function that failed.</summary>
-    public static FileExtras Refused(int? exitCode, string output) => exitCode != Partial
-        ? FileExtras.None
-        : (Has(output, " set_acl: ") ? FileExtras.Acls : FileExtras.None)
-            | (Has(output, " rsync_xal_set: ", " copy_xattrs: ") ? FileExtras.Attributes : FileExtras.None);
+    public static FileExtras Refused(int? exitCode, string output) =>
+        exitCode != Partial
+            ? FileExtras.None
+            : (Has(output, " set_acl: ") ? FileExtras.Acls : FileExtras.None)
+                | (Has(output, " rsync_xal_set: ", " copy_xattrs: ") ? FileExtras.Attributes : FileExtras.None);
 
     /// <returns>Empty: nothing was refused.</returns>
     public static string Warning(FileExtras refused, NodeId to) =>
@@ -50,17 +51,25 @@ public sealed partial record RsyncOutput(long Files, long Deleted, long Bytes)
     public static RsyncOutput Read(string output)
     {
         ArgumentNullException.ThrowIfNull(output);
-        return new(Find("Number of regular files transferred:"), Find("Number of deleted files:"), Find("Total transferred file size:"));
+        return new(
+            Find("Number of regular files transferred:"),
+            Find("Number of deleted files:"),
+            Find("Total transferred file size:")
+        );
 
         long Find(string key)
         {
             foreach (var line in output.AsSpan().EnumerateLines())
             {
-                if (!line.StartsWith(key, StringComparison.Ordinal)) continue;
+                if (!line.StartsWith(key, StringComparison.Ordinal))
+                    continue;
                 var rest = line[key.Length..].TrimStart();
                 var end = 0;
-                while (end < rest.Length && char.IsAsciiDigit(rest[end])) end++;
-                return long.TryParse(rest[..end], NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : 0;
+                while (end < rest.Length && char.IsAsciiDigit(rest[end]))
+                    end++;
+                return long.TryParse(rest[..end], NumberStyles.None, CultureInfo.InvariantCulture, out var number)
+                    ? number
+                    : 0;
             }
             return 0;
         }
@@ -72,22 +81,37 @@ public sealed partial record RsyncOutput(long Files, long Deleted, long Bytes)
     public static string Explain(int? exitCode, string output, string to, string directory)
     {
         ArgumentNullException.ThrowIfNull(output);
-        if (output.Contains(RsyncWords.Busy, StringComparison.Ordinal)) return "another push of the same directory is running there; the next push makes up for it";
+        if (output.Contains(RsyncWords.Busy, StringComparison.Ordinal))
+            return "another push of the same directory is running there; the next push makes up for it";
         if (output.Contains("Host key verification failed", StringComparison.Ordinal))
             return $"the host key of {to} is not known; add the output of ssh-keyscan to /root/.ssh/known_hosts, after you have compared the key";
         // ssh lists its methods in the brackets, rsync the number of the error.
         var ofSsh = output.Replace("Permission denied (13)", "", StringComparison.Ordinal);
         if (Has(ofSsh, "Permission denied (", "Too many authentication failures"))
             return $"{to} accepts no ssh key of root; add the public key to authorized_keys there";
-        if (output.Contains("Connection refused", StringComparison.Ordinal)) return $"no sshd answers for {to}; start it, or correct port";
-        if (output.Contains("timed out", StringComparison.OrdinalIgnoreCase) || output.Contains("No route to host", StringComparison.Ordinal) || exitCode == 30)
+        if (output.Contains("Connection refused", StringComparison.Ordinal))
+            return $"no sshd answers for {to}; start it, or correct port";
+        if (
+            output.Contains("timed out", StringComparison.OrdinalIgnoreCase)
+            || output.Contains("No route to host", StringComparison.Ordinal)
+            || exitCode == 30
+        )
             return $"{to} does not answer; check the network and its sshd";
-        if (output.Contains("flock: ", StringComparison.Ordinal) && output.Contains("cannot open", StringComparison.Ordinal))
+        if (
+            output.Contains("flock: ", StringComparison.Ordinal)
+            && output.Contains("cannot open", StringComparison.Ordinal)
+        )
             return $"{to} may not open its lock; let the account be root or in cluster_group";
-        if (output.Contains("command not found", StringComparison.Ordinal) || output.Contains("failed to execute rsync", StringComparison.Ordinal) || exitCode is 126 or 127)
+        if (
+            output.Contains("command not found", StringComparison.Ordinal)
+            || output.Contains("failed to execute rsync", StringComparison.Ordinal)
+            || exitCode is 126 or 127
+        )
             return $"rsync or flock is missing for {to}; install rsync and util-linux there";
-        if (output.Contains("No space left", StringComparison.Ordinal)) return $"the disk of {to} is full";
-        if (output.Contains("Permission denied", StringComparison.Ordinal)) return $"files under {directory} cannot be read here or written by {to}";
+        if (output.Contains("No space left", StringComparison.Ordinal))
+            return $"the disk of {to} is full";
+        if (output.Contains("Permission denied", StringComparison.Ordinal))
+            return $"files under {directory} cannot be read here or written by {to}";
         return $"rsync ended with {exitCode?.ToString(CultureInfo.InvariantCulture) ?? "a signal"}"
             + (FirstError(output) is { } error ? $": {error}" : LastLine(output));
     }

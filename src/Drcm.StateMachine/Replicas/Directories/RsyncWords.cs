@@ -44,14 +44,21 @@ public static class RsyncWords
     private const int SilenceSeconds = 60;
 
     public static ImmutableArray<string> Of(
-        ReplicationDefinition row, RsyncTarget target, FileExtras extras, bool isDryRun)
+        ReplicationDefinition row,
+        RsyncTarget target,
+        FileExtras extras,
+        bool isDryRun
+    )
     {
         ArgumentNullException.ThrowIfNull(row);
         ArgumentNullException.ThrowIfNull(target);
         return
         [
             // New data is stored beside the files, and renamed into place when all of it has arrived.
-            "rsync", "--hard-links", "--sparse", "--delay-updates",
+            "rsync",
+            "--hard-links",
+            "--sparse",
+            "--delay-updates",
             .. If(extras.HasFlag(FileExtras.Acls), "--acls"),
             .. If(extras.HasFlag(FileExtras.Attributes), "--xattrs"),
             .. If(!row.HasOwnersByName, "--numeric-ids"),
@@ -60,7 +67,8 @@ public static class RsyncWords
             .. If(isDryRun, "--dry-run"),
             .. If(target.Aside.Length > 0, "--backup", $"--backup-dir={target.Aside}"),
             .. Common(row, target),
-            Local(row), Remote(row, target),
+            Local(row),
+            Remote(row, target),
         ];
     }
 
@@ -79,22 +87,29 @@ public static class RsyncWords
     public static ImmutableArray<string> KeepingLeftovers(ReplicationDefinition row, RsyncTarget target)
     {
         var listing = Measuring(row, target).Insert(1, "--out-format=keep %n");
-        var link = "umask 077 && rsync --archive --ignore-existing --from0 --files-from=- "
+        var link =
+            "umask 077 && rsync --archive --ignore-existing --from0 --files-from=- "
             + $"--link-dest={Quoted(Local(row))} {Quoted(Local(row))} {Quoted(target.Aside + '/')}";
         return ["sh", "-c", Relay, "sh", Shell(row), $"{row.User}@{target.Address}", link, .. listing];
     }
 
     private static ImmutableArray<string> Common(ReplicationDefinition row, RsyncTarget target) =>
-    [
-        "--archive", "--stats", "--no-h", "--protect-args", $"--timeout={SilenceSeconds}",
-        // With whole seconds, a change of the same size just after a push would never be copied.
-        "--modify-window=-1",
-        $"--exclude=*{AsideRule.Mark}*/",
-        .. row.Exclude.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(pattern => $"--filter=- {pattern}"),
-        "--rsh", Shell(row),
-        // The umask applies only to the folders that rsync makes for what it keeps.
-        "--rsync-path", $"{(target.Aside.Length > 0 ? "umask 077 && " : "")}{Receive} '{target.Lock}'",
-    ];
+        [
+            "--archive",
+            "--stats",
+            "--no-h",
+            "--protect-args",
+            $"--timeout={SilenceSeconds}",
+            // With whole seconds, a change of the same size just after a push would never be copied.
+            "--modify-window=-1",
+            $"--exclude=*{AsideRule.Mark}*/",
+            .. row.Exclude.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(pattern => $"--filter=- {pattern}"),
+            "--rsh",
+            Shell(row),
+            // The umask applies only to the folders that rsync makes for what it keeps.
+            "--rsync-path",
+            $"{(target.Aside.Length > 0 ? "umask 077 && " : "")}{Receive} '{target.Lock}'",
+        ];
 
     private static string[] If(bool condition, params string[] words) => condition ? words : [];
 

@@ -10,15 +10,19 @@ public static class CopyFault
     /// <param name="isLast">The other nodes with a copy are down or outdated, so the log alone decides.
     /// DRBD 8.4 becomes <c>StandAlone</c> when a cable to them has no carrier.</param>
     /// <returns>A clause; null: the copy may be used.</returns>
-    public static string? Of(string disk, DrbdState? seen, bool isOwner, bool isLast = false) => seen switch
-    {
-        null => $"{disk} is not up: drbdadm up {disk}, and systemctl enable drbd",
-        { IsFrozen: true } when !isOwner => $"{disk} has frozen writes that no other node has; reset this host (DRBD 9.1.7: drbdadm secondary --force {disk})",
-        { Peers: var peers } when !isLast && peers.Any(p => p.IsAlone) => $"{disk} is StandAlone; to connect it again, run drbdadm connect {disk}",
-        { Suspended: "user" } => $"somebody has suspended the writes to {disk}; to continue them, run drbdadm resume-io {disk}",
-        _ when seen.IsWhole || (isOwner && !DrbdState.MissesWrites(seen.Disk)) => null,
-        _ => DiskReport.FaultOf(disk, seen.Disk),
-    };
+    public static string? Of(string disk, DrbdState? seen, bool isOwner, bool isLast = false) =>
+        seen switch
+        {
+            null => $"{disk} is not up: drbdadm up {disk}, and systemctl enable drbd",
+            { IsFrozen: true } when !isOwner =>
+                $"{disk} has frozen writes that no other node has; reset this host (DRBD 9.1.7: drbdadm secondary --force {disk})",
+            { Peers: var peers } when !isLast && peers.Any(p => p.IsAlone) =>
+                $"{disk} is StandAlone; to connect it again, run drbdadm connect {disk}",
+            { Suspended: "user" } =>
+                $"somebody has suspended the writes to {disk}; to continue them, run drbdadm resume-io {disk}",
+            _ when seen.IsWhole || (isOwner && !DrbdState.MissesWrites(seen.Disk)) => null,
+            _ => DiskReport.FaultOf(disk, seen.Disk),
+        };
 
     /// <summary>The log can call only the copy of a listed node outdated, so the handler gets no answer.</summary>
     internal static string WithoutPeer(string disk) =>

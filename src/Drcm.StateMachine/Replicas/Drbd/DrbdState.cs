@@ -37,13 +37,22 @@ public sealed record DrbdState(string Role, string Disk, bool IsFrozen, long Siz
     public long OutOfSync => Peers.Select(p => p.OutOfSync).DefaultIfEmpty().Max();
 
     /// <summary>Whether a copy in this state lacks writes, or gets no new ones.</summary>
-    public static bool MissesWrites(string disk) => disk is "Diskless" or "Detaching" or "Failed" or Inconsistent or Outdated;
+    public static bool MissesWrites(string disk) =>
+        disk is "Diskless" or "Detaching" or "Failed" or Inconsistent or Outdated;
 
     /// <param name="changedAt">Wall clock: since when <see cref="OutOfSync"/> is as it is.</param>
-    public DiskReport ToReport(string disk, DateTimeOffset changedAt) => new(disk, Disk, Peers.Select(p => p.Connection).FirstOrDefault(c => c != DrbdPeer.Connected, DrbdPeer.Connected))
-    {
-        IsPrimary = IsPrimary, Size = Size, OutOfSync = OutOfSync, ChangedAt = changedAt,
-    };
+    public DiskReport ToReport(string disk, DateTimeOffset changedAt) =>
+        new(
+            disk,
+            Disk,
+            Peers.Select(p => p.Connection).FirstOrDefault(c => c != DrbdPeer.Connected, DrbdPeer.Connected)
+        )
+        {
+            IsPrimary = IsPrimary,
+            Size = Size,
+            OutOfSync = OutOfSync,
+            ChangedAt = changedAt,
+        };
 
     /// <summary>Reads the output of <c>drbdsetup events2 --now --statistics</c>, of DRBD 8.4 and 9.</summary>
     /// <returns>Null: the resource is not up on this host.</returns>
@@ -53,33 +62,59 @@ public sealed record DrbdState(string Role, string Disk, bool IsFrozen, long Siz
         var peers = new SortedDictionary<string, DrbdPeer>(StringComparer.Ordinal);
         foreach (var line in events.Split('\n'))
         {
-            if (line.Split(' ') is not ["exists", var what, .. var words]) continue;
-            var fields = words.Select(w => w.Split(':', 2)).Where(w => w.Length == 2).DistinctBy(w => w[0]).ToDictionary(w => w[0], w => w[1], StringComparer.Ordinal);
+            if (line.Split(' ') is not ["exists", var what, .. var words])
+                continue;
+            var fields = words
+                .Select(w => w.Split(':', 2))
+                .Where(w => w.Length == 2)
+                .DistinctBy(w => w[0])
+                .ToDictionary(w => w[0], w => w[1], StringComparer.Ordinal);
             var id = fields.GetValueOrDefault("peer-node-id", "");
             switch (what)
             {
                 case "resource":
-                    state = new DrbdState(Of("role"), "", Of("suspended").Contains("fencing", StringComparison.Ordinal), 0, []) { Suspended = fields.GetValueOrDefault("suspended", "no") };
+                    state = new DrbdState(
+                        Of("role"),
+                        "",
+                        Of("suspended").Contains("fencing", StringComparison.Ordinal),
+                        0,
+                        []
+                    )
+                    {
+                        Suspended = fields.GetValueOrDefault("suspended", "no"),
+                    };
                     break;
                 case "device" when state is not null:
-                    state = state with { Disk = Worse(state.Disk, Of("disk")), Size = state.Size + Number("size"), Minors = state.Minors.Add(Of("minor")) };
+                    state = state with
+                    {
+                        Disk = Worse(state.Disk, Of("disk")),
+                        Size = state.Size + Number("size"),
+                        Minors = state.Minors.Add(Of("minor")),
+                    };
                     break;
                 case "connection":
                     peers[id] = new DrbdPeer(Of("conn-name"), Of("connection"), "", 0);
                     break;
                 case "peer-device" when peers.TryGetValue(id, out var peer):
-                    peers[id] = peer with { Disk = Worse(peer.Disk, Of("peer-disk")), OutOfSync = peer.OutOfSync + Number("out-of-sync") };
+                    peers[id] = peer with
+                    {
+                        Disk = Worse(peer.Disk, Of("peer-disk")),
+                        OutOfSync = peer.OutOfSync + Number("out-of-sync"),
+                    };
                     break;
-                default: break;
+                default:
+                    break;
             }
 
             string Of(string name) => fields.GetValueOrDefault(name, "");
-            long Number(string name) => long.TryParse(Of(name), CultureInfo.InvariantCulture, out var number) ? number : 0;
+            long Number(string name) =>
+                long.TryParse(Of(name), CultureInfo.InvariantCulture, out var number) ? number : 0;
         }
         return state is null ? null : state with { Peers = [.. peers.Values] };
     }
 
-    private static string Worse(string one, string other) => one is "" or UpToDate || (MissesWrites(other) && !MissesWrites(one)) ? other : one;
+    private static string Worse(string one, string other) =>
+        one is "" or UpToDate || (MissesWrites(other) && !MissesWrites(one)) ? other : one;
 }
 
 /// <param name="Name">As DRBD names the connection: the peer's host name with DRBD 9, <c>peer</c> with 8.4.</param>

@@ -12,14 +12,23 @@ internal static class DisturbedAddresses
 {
     public static Outcome Disturbed(ClusterState state, EventContext context, AddressDisturbed e)
     {
-        if (!state.Slots.TryGetValue(e.Slot, out var slot)) return $"{e.Slot} is not a slot of this cluster";
-        if (!state.Nodes.ContainsKey(e.Node)) return $"{e.Node} is not a node of this cluster";
+        if (!state.Slots.TryGetValue(e.Slot, out var slot))
+            return $"{e.Slot} is not a slot of this cluster";
+        if (!state.Nodes.ContainsKey(e.Node))
+            return $"{e.Node} is not a node of this cluster";
         return slot.Disturbances.TryGetValue(e.Node, out var known) && known.Trouble == e.Trouble
             ? $"that is known of {e.Slot} on {e.Node}"
-            : SlotChanges.Put(state, slot with { Disturbances = slot.Disturbances.SetItem(e.Node, new Disturbance(e.Trouble, e.Detail, context.At)) });
+            : SlotChanges.Put(
+                state,
+                slot with
+                {
+                    Disturbances = slot.Disturbances.SetItem(e.Node, new Disturbance(e.Trouble, e.Detail, context.At)),
+                }
+            );
     }
 
-    public static Outcome Settled(ClusterState state, AddressSettled e) => state.Slots.TryGetValue(e.Slot, out var slot) && slot.Disturbances.ContainsKey(e.Node)
-        ? SlotChanges.Put(state, slot with { Disturbances = slot.Disturbances.Remove(e.Node) })
-        : $"nobody is known to disturb {e.Slot} on {e.Node}";
+    public static Outcome Settled(ClusterState state, AddressSettled e) =>
+        state.Slots.TryGetValue(e.Slot, out var slot) && slot.Disturbances.ContainsKey(e.Node)
+            ? SlotChanges.Put(state, slot with { Disturbances = slot.Disturbances.Remove(e.Node) })
+            : $"nobody is known to disturb {e.Slot} on {e.Node}";
 }

@@ -8,8 +8,10 @@ internal static class KeyRotations
 {
     public static Outcome Advanced(ClusterState state, EventContext context, KeyRotationAdvanced e)
     {
-        if (WhyNot(state, e.Step, e.Fingerprint) is { } why) return why;
-        if (VoterChanges.Unread(state, e.ConfirmedBy) is { } node) return $"{node} is up and has not confirmed the step before";
+        if (WhyNot(state, e.Step, e.Fingerprint) is { } why)
+            return why;
+        if (VoterChanges.Unread(state, e.ConfirmedBy) is { } node)
+            return $"{node} is up and has not confirmed the step before";
         return state with
         {
             KeyRotation = e.Step == KeyStep.Done ? null : new KeyRotation(e.Fingerprint, e.Step, context.Index),
@@ -20,7 +22,8 @@ internal static class KeyRotations
     public static string? WhyNot(ClusterState state, KeyStep step, string fingerprint)
     {
         var current = state.KeyRotation;
-        if (current is not null && current.Fingerprint != fingerprint) return $"a rotation to the key SHA256:{current.Fingerprint} is under way";
+        if (current is not null && current.Fingerprint != fingerprint)
+            return $"a rotation to the key SHA256:{current.Fingerprint} is under way";
         var next = current is null ? KeyStep.AcceptBoth : current.Step + 1;
         return step == next ? null : $"the next step of the rotation is {next}, not {step}";
     }

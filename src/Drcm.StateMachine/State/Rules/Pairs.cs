@@ -6,7 +6,8 @@ namespace Drcm.StateMachine.State.Rules;
 internal static class Pairs
 {
     /// <summary>True if either node may continue alone with the voters that are in force.</summary>
-    public static bool IsArmed(ClusterState state) => state.Pair is { } pair && pair.ArmedAt > LogIndex.None && pair.ArmedAt == state.VotersAt;
+    public static bool IsArmed(ClusterState state) =>
+        state.Pair is { } pair && pair.ArmedAt > LogIndex.None && pair.ArmedAt == state.VotersAt;
 
     /// <summary>True if the configuration defines a pair.</summary>
     public static bool IsWanted(ClusterState state) => state.Definition is { IsPair: true };
@@ -22,12 +23,18 @@ internal static class Pairs
 
     /// <summary>An operator has given up the rows of the other node since this generation began. That node may have a generation with the same number,
     /// which must not count if it returns.</summary>
-    public static bool HasNewLoss(ClusterState state) => state.Databases.Values.Any(d => d.IsLossAccepted && d.TakeoverAt > state.VotersAt);
+    public static bool HasNewLoss(ClusterState state) =>
+        state.Databases.Values.Any(d => d.IsLossAccepted && d.TakeoverAt > state.VotersAt);
 
     /// <summary>Floating addresses that the node owns, in their normal spelling.</summary>
-    public static IEnumerable<string> AddressesHeldBy(ClusterState state, NodeId node) => state.Definition is not { } definition ? [] : definition.Resources.OfType<IpAddressDefinition>()
-        .Where(r => state.Slots.Values.Any(s => s.Owner == node && s.Id.Resource == r.Id))
-        .Select(r => Addresses.TryNormalize(r.Address, out var address) ? address : "").Where(a => a.Length > 0);
+    public static IEnumerable<string> AddressesHeldBy(ClusterState state, NodeId node) =>
+        state.Definition is not { } definition
+            ? []
+            : definition
+                .Resources.OfType<IpAddressDefinition>()
+                .Where(r => state.Slots.Values.Any(s => s.Owner == node && s.Id.Resource == r.Id))
+                .Select(r => Addresses.TryNormalize(r.Address, out var address) ? address : "")
+                .Where(a => a.Length > 0);
 
     /// <summary>The first state of a generation: everything in its owner's log, with the owner as the only voter. The version rises by one, so that no
     /// log index of the owner has two meanings.</summary>
@@ -51,52 +58,83 @@ internal static class Pairs
     {
         var begun = Begin(state, generation);
         return state is { Level: >= FeatureLevel.Fourth, Pair: { } former }
-            ? begun with { Pair = begun.Pair! with { Lost = former.Lost, AloneSince = former.AloneSince > 0 ? former.AloneSince : former.Generation.Number } }
+            ? begun with
+            {
+                Pair = begun.Pair! with
+                {
+                    Lost = former.Lost,
+                    AloneSince = former.AloneSince > 0 ? former.AloneSince : former.Generation.Number,
+                },
+            }
             : begun;
     }
 
     public static Outcome Armed(ClusterState state, QuorumSoloArmed e)
     {
-        if (e.After != state.VotersAt) return $"it follows the voters of index {e.After}; those of index {state.VotersAt} are in force";
-        if (IsArmed(state)) return "either node may go solo already";
-        if (state.Voters.Count != 2) return $"{state.Voters.Count} nodes vote, not two";
+        if (e.After != state.VotersAt)
+            return $"it follows the voters of index {e.After}; those of index {state.VotersAt} are in force";
+        if (IsArmed(state))
+            return "either node may go solo already";
+        if (state.Voters.Count != 2)
+            return $"{state.Voters.Count} nodes vote, not two";
         foreach (var voter in state.Voters)
         {
-            if (state.Nodes.GetValueOrDefault(voter)?.Status != NodeStatus.Up || e.ReportedBy.IsDefault || !e.ReportedBy.Contains(voter))
+            if (
+                state.Nodes.GetValueOrDefault(voter)?.Status != NodeStatus.Up
+                || e.ReportedBy.IsDefault
+                || !e.ReportedBy.Contains(voter)
+            )
                 return $"{voter} has not reported the voters of index {e.After}";
         }
         return state with { Pair = (state.Pair ?? PairState.None) with { ArmedAt = e.After } };
     }
 
     /// <summary>Ends the permission to continue alone. A later change of voters waits until all nodes have read this entry (O11).</summary>
-    public static Outcome Disarmed(ClusterState state, EventContext context) => IsArmed(state)
-        ? state with { VotersAt = context.Index, Pair = state.Pair! with { ArmedAt = LogIndex.None } }
-        : "neither node may go solo as it is";
+    public static Outcome Disarmed(ClusterState state, EventContext context) =>
+        IsArmed(state)
+            ? state with
+            {
+                VotersAt = context.Index,
+                Pair = state.Pair! with { ArmedAt = LogIndex.None },
+            }
+            : "neither node may go solo as it is";
 
-    public static Outcome Entered(ClusterState state, QuorumSoloEntered e) => state.Pair is { IsSolo: true, IsTold: false } pair && pair.Generation.Owner == e.Node
-        ? state with { Pair = pair with { IsTold = true } }
-        : $"{e.Node} has not just begun a generation";
+    public static Outcome Entered(ClusterState state, QuorumSoloEntered e) =>
+        state.Pair is { IsSolo: true, IsTold: false } pair && pair.Generation.Owner == e.Node
+            ? state with
+            {
+                Pair = pair with { IsTold = true },
+            }
+            : $"{e.Node} has not just begun a generation";
 
     /// <summary>Recorded for people only. The node itself uses the confirmation that it received, and drops it when it receives a message from the other
     /// node.</summary>
-    public static Outcome Confirmed(ClusterState state, QuorumSoloConfirmed e) => state.Pair is { IsSolo: true } pair && pair.Generation.Owner != e.Node && state.Nodes.ContainsKey(e.Node)
-        ? state
-        : $"nobody goes on without {e.Node}";
+    public static Outcome Confirmed(ClusterState state, QuorumSoloConfirmed e) =>
+        state.Pair is { IsSolo: true } pair && pair.Generation.Owner != e.Node && state.Nodes.ContainsKey(e.Node)
+            ? state
+            : $"nobody goes on without {e.Node}";
 
     /// <summary>Records a lost generation once.</summary>
     public static Outcome Conflicting(ClusterState state, QuorumConflict e)
     {
         var lost = new Generation(e.Number, e.Node, e.By);
         return state.Pair is { } pair && pair.IsNewLoser(lost)
-            ? state with { Pair = pair with { Lost = lost } }
+            ? state with
+            {
+                Pair = pair with { Lost = lost },
+            }
             : $"generation {lost} did not lose against this one, or was reported before";
     }
 
     public static Outcome Left(ClusterState state, QuorumSoloLeft e)
     {
-        if (state.Pair is not { IsSolo: true } pair || pair.Generation.Owner != e.Node) return $"{e.Node} is not solo";
+        if (state.Pair is not { IsSolo: true } pair || pair.Generation.Owner != e.Node)
+            return $"{e.Node} is not solo";
         return IsArmed(state) || IsOnlyVoter(state, state.Definition!)
-            ? state with { Pair = pair with { IsSolo = false } }
+            ? state with
+            {
+                Pair = pair with { IsSolo = false },
+            }
             : "the other node does not vote again, or has not read of it";
     }
 }

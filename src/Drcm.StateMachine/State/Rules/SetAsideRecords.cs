@@ -10,9 +10,11 @@ internal static class SetAsideRecords
 
     public static Outcome Added(ClusterState state, DataSetAside e)
     {
-        if (!state.Nodes.TryGetValue(e.Node, out var node)) return $"{e.Node} is not a node of this cluster";
+        if (!state.Nodes.TryGetValue(e.Node, out var node))
+            return $"{e.Node} is not a node of this cluster";
         var known = node.SetAside.GetValueOrDefault(e.Data.Path);
-        if (known == e.Data) return $"it is known that {e.Node} keeps {e.Data.Path}";
+        if (known == e.Data)
+            return $"it is known that {e.Node} keeps {e.Data.Path}";
         return known is null && node.SetAside.Count >= SetAsideData.PerNodeMax
             ? $"{SetAsideData.PerNodeMax} paths of {e.Node} are listed already"
             : state.With(node with { SetAside = node.SetAside.SetItem(e.Data.Path, e.Data) });

@@ -4,50 +4,63 @@ namespace Drcm.StateMachine.State.Rules;
 /// free.</summary>
 internal static class SlotChanges
 {
-    public static SlotState Freed(SlotState slot, EventContext context) => slot with
-    {
-        Phase = SlotPhase.Free,
-        Owner = null,
-        HeldIdentity = "",
-        ReleaseBudget = TimeSpan.Zero,
-        FailuresCounted = 0,
-        HomeCopies = SlotState.NoCopies,
-        Since = context.At,
-        Reason = context.Reason,
-    };
+    public static SlotState Freed(SlotState slot, EventContext context) =>
+        slot with
+        {
+            Phase = SlotPhase.Free,
+            Owner = null,
+            HeldIdentity = "",
+            ReleaseBudget = TimeSpan.Zero,
+            FailuresCounted = 0,
+            HomeCopies = SlotState.NoCopies,
+            Since = context.At,
+            Reason = context.Reason,
+        };
 
     public static ClusterState Put(ClusterState state, params ReadOnlySpan<SlotState> changed)
     {
-        if (changed.Length == 0) return state;
+        if (changed.Length == 0)
+            return state;
         var slots = state.Slots.ToBuilder();
         var holders = state.Holders;
         foreach (var next in changed)
         {
             // What stops for another reason need not be restarted.
-            var slot = next.IsPlaced || next.RestartQueuedAt == LogIndex.None
-                ? next
-                : next with { RestartQueuedAt = LogIndex.None };
-            if (slot is { IsInRepair: true, Phase: not SlotPhase.Started }) slot = slot with { IsInRepair = false };
+            var slot =
+                next.IsPlaced || next.RestartQueuedAt == LogIndex.None
+                    ? next
+                    : next with
+                    {
+                        RestartQueuedAt = LogIndex.None,
+                    };
+            if (slot is { IsInRepair: true, Phase: not SlotPhase.Started })
+                slot = slot with { IsInRepair = false };
             holders = Hold(holders, slots.GetValueOrDefault(slot.Id), slot);
             state = CrontabRecords.Note(state, slots.GetValueOrDefault(slot.Id), slot, IsGone(slot));
-            if (IsGone(slot)) slots.Remove(slot.Id);
-            else slots[slot.Id] = slot;
+            if (IsGone(slot))
+                slots.Remove(slot.Id);
+            else
+                slots[slot.Id] = slot;
         }
         var table = state.Table.With(slots.ToImmutable(), Array.ConvertAll(changed.ToArray(), s => s.Id));
         return state with { Table = table, Holders = holders };
     }
 
     /// <summary>The same slot under another name, which no slot has yet.</summary>
-    public static ClusterState Rename(ClusterState state, SlotState slot, SlotId name) => state with
-    {
-        Slots = state.Slots.Remove(slot.Id).Add(name, slot with { Id = name, HomeCopies = SlotState.NoCopies }),
-        Holders = slot.HeldIdentity.Length > 0 ? state.Holders.SetItem(slot.HeldIdentity, name) : state.Holders,
-    };
+    public static ClusterState Rename(ClusterState state, SlotState slot, SlotId name) =>
+        state with
+        {
+            Slots = state.Slots.Remove(slot.Id).Add(name, slot with { Id = name, HomeCopies = SlotState.NoCopies }),
+            Holders = slot.HeldIdentity.Length > 0 ? state.Holders.SetItem(slot.HeldIdentity, name) : state.Holders,
+        };
 
     private static bool IsGone(SlotState slot) => slot is { IsRetired: true, Phase: SlotPhase.Free };
 
     private static ImmutableSortedDictionary<string, SlotId> Hold(
-        ImmutableSortedDictionary<string, SlotId> holders, SlotState? before, SlotState after)
+        ImmutableSortedDictionary<string, SlotId> holders,
+        SlotState? before,
+        SlotState after
+    )
     {
         if (before is { HeldIdentity.Length: > 0 } && before.HeldIdentity != after.HeldIdentity)
             holders = holders.Remove(before.HeldIdentity);

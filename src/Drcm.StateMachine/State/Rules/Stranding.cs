@@ -15,7 +15,8 @@ internal static class Stranding
     public static ClusterState AfterShutdown(ClusterState state) =>
         state.Level < FeatureLevel.Fourth || KeepsMajority(state) || Pairs.IsArmed(state)
             ? state
-            : state.Nodes.Values.Where(Stays)
+            : state
+                .Nodes.Values.Where(Stays)
                 .Aggregate(state, (next, node) => next.With(node with { IsStranded = true }));
 
     public static Outcome Remained(ClusterState state, NodeRemained e) =>

@@ -10,28 +10,39 @@ internal static class TimingChanges
     /// <summary>Null if another change is still in progress.</summary>
     public static ClusterState? Begin(ClusterState state, LogIndex index, TimingDefinition next)
     {
-        if (state.Definition?.Timing is not { } timing) return state with { TimingAt = index };
-        if (timing.Lease == next.Lease && timing.DeadAfter == next.DeadAfter) return state;
+        if (state.Definition?.Timing is not { } timing)
+            return state with { TimingAt = index };
+        if (timing.Lease == next.Lease && timing.DeadAfter == next.DeadAfter)
+            return state;
         return state.FormerTiming is null
-            ? state with { FormerTiming = new FormerTiming(timing.Lease, timing.DeadAfter), TimingAt = index }
+            ? state with
+            {
+                FormerTiming = new FormerTiming(timing.Lease, timing.DeadAfter),
+                TimingAt = index,
+            }
             : null;
     }
 
     public static Outcome Settled(ClusterState state, EventContext context, TimingSettled e)
     {
-        if (state.FormerTiming is null) return "no change of times is under way";
-        if (e.After != state.TimingAt) return $"it follows the times of index {e.After}; those of index {state.TimingAt} are in force";
-        if (context.Index <= state.TimingAt) return "nobody can have read of them yet";
-        if (VoterChanges.Unread(state, e.ReportedBy) is { } node) return $"{node} has not reported the times of index {state.TimingAt}";
+        if (state.FormerTiming is null)
+            return "no change of times is under way";
+        if (e.After != state.TimingAt)
+            return $"it follows the times of index {e.After}; those of index {state.TimingAt} are in force";
+        if (context.Index <= state.TimingAt)
+            return "nobody can have read of them yet";
+        if (VoterChanges.Unread(state, e.ReportedBy) is { } node)
+            return $"{node} has not reported the times of index {state.TimingAt}";
         return state with { FormerTiming = null, TimingAt = context.Index };
     }
 
     /// <summary>The timing in force: while a change takes effect, the shorter lease and the longer silence (O11).</summary>
-    public static TimingDefinition InForce(ClusterState state, TimingDefinition timing) => state.FormerTiming is { } former
-        ? timing with
-        {
-            Lease = former.Lease < timing.Lease ? former.Lease : timing.Lease,
-            DeadAfter = former.DeadAfter > timing.DeadAfter ? former.DeadAfter : timing.DeadAfter,
-        }
-        : timing;
+    public static TimingDefinition InForce(ClusterState state, TimingDefinition timing) =>
+        state.FormerTiming is { } former
+            ? timing with
+            {
+                Lease = former.Lease < timing.Lease ? former.Lease : timing.Lease,
+                DeadAfter = former.DeadAfter > timing.DeadAfter ? former.DeadAfter : timing.DeadAfter,
+            }
+            : timing;
 }

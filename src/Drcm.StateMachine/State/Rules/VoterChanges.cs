@@ -8,39 +8,63 @@ internal static class VoterChanges
 {
     public static Outcome Added(ClusterState state, EventContext context, VoterAdded e)
     {
-        if (!state.Nodes.TryGetValue(e.Node, out var node)) return $"{e.Node} is not a node of this cluster";
-        if (state.Voters.Contains(e.Node)) return $"{e.Node} is a voter already";
-        if (node.IsReplaced) return $"{e.Node} is not yet known by its new identity";
-        if (WhyTooEarly(state, context, e.After, e.ReportedBy) is { } why) return why;
+        if (!state.Nodes.TryGetValue(e.Node, out var node))
+            return $"{e.Node} is not a node of this cluster";
+        if (state.Voters.Contains(e.Node))
+            return $"{e.Node} is a voter already";
+        if (node.IsReplaced)
+            return $"{e.Node} is not yet known by its new identity";
+        if (WhyTooEarly(state, context, e.After, e.ReportedBy) is { } why)
+            return why;
         return state with { Voters = state.Voters.Add(e.Node), VotersAt = context.Index };
     }
 
     public static Outcome Removed(ClusterState state, EventContext context, VoterRemoved e)
     {
-        if (!state.Voters.Contains(e.Node)) return $"{e.Node} is no voter";
-        if (state.Voters.Count == 1) return $"{e.Node} is the only voter";
-        if (WhyTooEarly(state, context, e.After, e.ReportedBy) is { } why) return why;
+        if (!state.Voters.Contains(e.Node))
+            return $"{e.Node} is no voter";
+        if (state.Voters.Count == 1)
+            return $"{e.Node} is the only voter";
+        if (WhyTooEarly(state, context, e.After, e.ReportedBy) is { } why)
+            return why;
         return state with { Voters = state.Voters.Remove(e.Node), VotersAt = context.Index };
     }
 
     /// <summary>Accepts the node with its new spool. The promises in the old spool no longer count.</summary>
     public static Outcome Joined(ClusterState state, NodeJoined e)
     {
-        if (!state.Nodes.TryGetValue(e.Node, out var node)) return $"{e.Node} is not a node of this cluster";
-        if (!node.IsReplaced) return $"{e.Node} is known by its identity";
-        if (state.Voters.Contains(e.Node)) return $"{e.Node} is still a voter by its former identity";
+        if (!state.Nodes.TryGetValue(e.Node, out var node))
+            return $"{e.Node} is not a node of this cluster";
+        if (!node.IsReplaced)
+            return $"{e.Node} is known by its identity";
+        if (state.Voters.Contains(e.Node))
+            return $"{e.Node} is still a voter by its former identity";
         return state.With(node with { IsReplaced = false });
     }
 
-    private static string? WhyTooEarly(ClusterState state, EventContext context, LogIndex after, ImmutableArray<NodeId> reportedBy)
+    private static string? WhyTooEarly(
+        ClusterState state,
+        EventContext context,
+        LogIndex after,
+        ImmutableArray<NodeId> reportedBy
+    )
     {
-        if (after != state.VotersAt) return $"it follows the voters of index {after}; those of index {state.VotersAt} are in force";
-        if (context.Index <= state.VotersAt) return "one voter at a time";
-        if (Pairs.IsArmed(state)) return "either of the two nodes may go solo by the voters of now; that is taken back first";
-        return Unread(state, reportedBy) is { } node ? $"{node} has not reported the voters of index {state.VotersAt}" : null;
+        if (after != state.VotersAt)
+            return $"it follows the voters of index {after}; those of index {state.VotersAt} are in force";
+        if (context.Index <= state.VotersAt)
+            return "one voter at a time";
+        if (Pairs.IsArmed(state))
+            return "either of the two nodes may go solo by the voters of now; that is taken back first";
+        return Unread(state, reportedBy) is { } node
+            ? $"{node} has not reported the voters of index {state.VotersAt}"
+            : null;
     }
 
     /// <summary>A node that is up and has not reported what a change waits for; null: every node has.</summary>
     public static NodeId? Unread(ClusterState state, ImmutableArray<NodeId> reportedBy) =>
-        state.Nodes.Values.FirstOrDefault(n => n.Status == NodeStatus.Up && (reportedBy.IsDefault || !reportedBy.Contains(n.Id)))?.Id;
+        state
+            .Nodes.Values.FirstOrDefault(n =>
+                n.Status == NodeStatus.Up && (reportedBy.IsDefault || !reportedBy.Contains(n.Id))
+            )
+            ?.Id;
 }

@@ -5,7 +5,8 @@ namespace Drcm.StateMachine.Views.Alerts;
 /// <param name="Type">Commands.</param>
 public sealed record AlertHelp(string Do, ImmutableArray<string> Type)
 {
-    public static AlertHelp Of(IncidentKind kind, string subject) => IncidentRow.Of(kind).Help(new IncidentNames(subject));
+    public static AlertHelp Of(IncidentKind kind, string subject) =>
+        IncidentRow.Of(kind).Help(new IncidentNames(subject));
 }
 
 /// <summary>Names for the text and the commands of an <see cref="AlertHelp"/>.</summary>
@@ -20,7 +21,8 @@ internal sealed record IncidentNames(string Subject)
     public string Quoted => ShellWords.Quoted(Subject);
 
     /// <summary>The resource of a slot as a word of a command, without its home node.</summary>
-    public string Resource => SlotId.TryParse(Subject, out var slot) ? ShellWords.Quoted(slot.Resource.ToString()) : Quoted;
+    public string Resource =>
+        SlotId.TryParse(Subject, out var slot) ? ShellWords.Quoted(slot.Resource.ToString()) : Quoted;
 
     /// <summary>The command that shows all databases of the slot's kind.</summary>
     public string KindStatus =>

@@ -33,8 +33,11 @@ public sealed class AlertSchedule
 
     /// <summary>The keys of the incidents that have just begun, and may get an alert soon. The end of an earlier
     /// incident with such a key is no longer true.</summary>
-    public ImmutableSortedSet<string> Rising(TimeSpan now) => _unplannedSince.Where(i => now - i.Value < HoldMax)
-        .Select(i => i.Key).ToImmutableSortedSet(StringComparer.Ordinal);
+    public ImmutableSortedSet<string> Rising(TimeSpan now) =>
+        _unplannedSince
+            .Where(i => now - i.Value < HoldMax)
+            .Select(i => i.Key)
+            .ToImmutableSortedSet(StringComparer.Ordinal);
 
     /// <summary>Resets the measured durations, because the leadership has changed.</summary>
     public void Forget()
@@ -50,9 +53,14 @@ public sealed class AlertSchedule
     /// <param name="present">The incidents of the leader's status.</param>
     /// <returns>Sorted: critical first, then by key; at most <see cref="AlertState.IncidentsMax"/>.</returns>
     public ImmutableArray<AlertNotice> Due(
-        TimeSpan now, DateTimeOffset wall, ClusterState state, ImmutableArray<Incident> present)
+        TimeSpan now,
+        DateTimeOffset wall,
+        ClusterState state,
+        ImmutableArray<Incident> present
+    )
     {
-        if (state.Definition is not { Alerts: { IsEmpty: false } all }) return [];
+        if (state.Definition is not { Alerts: { IsEmpty: false } all })
+            return [];
         ImmutableArray<AlertRow> rows = [.. all.Where(r => !AlertState.Of(state).IsDisabled(r.Label))];
         // In a cluster that is stopped, only a failed stop is news. The time of the others begins with the start.
         var news = present.RemoveAll(i => state.StopNote is not null && i.Kind != IncidentKind.Unknown);
@@ -62,7 +70,10 @@ public sealed class AlertSchedule
         var alerts = AlertState.Of(state);
         var ripe = Ripe(now, alerts, news, cause => !Recipients(wall, state, rows, cause).IsEmpty);
         var keys = present.Select(i => i.Key).ToImmutableSortedSet(StringComparer.Ordinal);
-        var gone = alerts.Incidents.Where(r => r.Value.IsOpen && !keys.Contains(r.Key)).Select(r => r.Key).ToImmutableArray();
+        var gone = alerts
+            .Incidents.Where(r => r.Value.IsOpen && !keys.Contains(r.Key))
+            .Select(r => r.Key)
+            .ToImmutableArray();
         Measure(now, gone, _goneSince);
         NoteCauses(alerts, present);
         IEnumerable<AlertNotice?> due =
@@ -73,7 +84,10 @@ public sealed class AlertSchedule
         ];
         return
         [
-            .. due.OfType<AlertNotice>().DistinctBy(n => n.Key).OrderByDescending(n => n.Severity).ThenBy(n => n.Key, StringComparer.Ordinal)
+            .. due.OfType<AlertNotice>()
+                .DistinctBy(n => n.Key)
+                .OrderByDescending(n => n.Severity)
+                .ThenBy(n => n.Key, StringComparer.Ordinal)
                 .Take(AlertState.IncidentsMax),
         ];
     }
@@ -82,13 +96,21 @@ public sealed class AlertSchedule
     /// is one message. An effect waits for its cause, but not for long; a critical one makes its cause wait no longer
     /// than a bad check does.</summary>
     private ImmutableSortedSet<string> Ripe(
-        TimeSpan now, AlertState alerts, ImmutableArray<Incident> present, Func<Incident, bool> isWanted)
+        TimeSpan now,
+        AlertState alerts,
+        ImmutableArray<Incident> present,
+        Func<Incident, bool> isWanted
+    )
     {
         var untold = present.RemoveAll(i => alerts.Incidents.GetValueOrDefault(i.Key) is { IsOpen: true });
-        var causes = untold.Where(i => Incident.IsCause(i.Kind) && i.Follows is null && isWanted(i))
+        var causes = untold
+            .Where(i => Incident.IsCause(i.Kind) && i.Follows is null && isWanted(i))
             .ToLookup(i => i.Subject, StringComparer.Ordinal);
-        var felt = present.Where(i => i.Severity == AlertSeverity.Critical && HasLasted(now, i, Hold(i)))
-            .Select(i => i.Follows).OfType<string>().ToImmutableSortedSet(StringComparer.Ordinal);
+        var felt = present
+            .Where(i => i.Severity == AlertSeverity.Critical && HasLasted(now, i, Hold(i)))
+            .Select(i => i.Follows)
+            .OfType<string>()
+            .ToImmutableSortedSet(StringComparer.Ordinal);
         var shortened = Incident.HoldOf(IncidentKind.ChecksBad);
         return untold.Where(IsRipe).Select(i => i.Key).ToImmutableSortedSet(StringComparer.Ordinal);
 
@@ -110,8 +132,11 @@ public sealed class AlertSchedule
     /// <summary>The keys whose end is due. A cause takes along the effects that have ended too.</summary>
     private IEnumerable<string> Over(TimeSpan now, ImmutableArray<string> gone)
     {
-        var causes = gone.Where(IsDue).Select(IncidentKinds.Split).Where(key => Incident.IsCause(key.Kind))
-            .Select(key => key.Subject).ToImmutableSortedSet(StringComparer.Ordinal);
+        var causes = gone.Where(IsDue)
+            .Select(IncidentKinds.Split)
+            .Where(key => Incident.IsCause(key.Kind))
+            .Select(key => key.Subject)
+            .ToImmutableSortedSet(StringComparer.Ordinal);
         return gone.Where(key => IsDue(key) || (_causes.TryGetValue(key, out var slot) && causes.Contains(slot)));
 
         bool IsDue(string key) => now - _goneSince[key] >= RecoverAfter;
@@ -119,13 +144,20 @@ public sealed class AlertSchedule
 
     private void NoteCauses(AlertState alerts, ImmutableArray<Incident> present)
     {
-        foreach (var key in _causes.Keys.Where(k => !alerts.Incidents.ContainsKey(k)).ToArray()) _causes.Remove(key);
-        foreach (var effect in present.Where(i => i.Follows is not null)) _causes[effect.Key] = effect.Follows!;
+        foreach (var key in _causes.Keys.Where(k => !alerts.Incidents.ContainsKey(k)).ToArray())
+            _causes.Remove(key);
+        foreach (var effect in present.Where(i => i.Follows is not null))
+            _causes[effect.Key] = effect.Follows!;
     }
 
     private AlertNotice? OfPresent(
-        TimeSpan now, DateTimeOffset wall, ClusterState state, ImmutableArray<AlertRow> rows, Incident incident,
-        bool isRipe)
+        TimeSpan now,
+        DateTimeOffset wall,
+        ClusterState state,
+        ImmutableArray<AlertRow> rows,
+        Incident incident,
+        bool isRipe
+    )
     {
         var known = AlertState.Of(state).Incidents.GetValueOrDefault(incident.Key);
         var since = known is { IsOpen: true } ? known.Since : wall - (now - _since[incident.Key]);
@@ -133,7 +165,8 @@ public sealed class AlertSchedule
             incident = incident with { Since = since };
         var number = (known?.Number ?? 0) + 1;
         var labels = Recipients(wall, state, rows, incident);
-        if (labels.IsEmpty) return null;
+        if (labels.IsEmpty)
+            return null;
         if (known is { IsOpen: true })
         {
             var isDue = IncidentRow.Of(incident.Kind).IsRepeated
@@ -141,15 +174,23 @@ public sealed class AlertSchedule
                 : incident.Since > known.Since;
             return isDue ? incident.Notice(AlertStep.Repeated, number, labels) : null;
         }
-        if (!isRipe) return null;
+        if (!isRipe)
+            return null;
         // During maintenance, the operator expects warnings; critical incidents are still reported.
-        return IsExpected(state, incident.Subject) && incident.Severity < AlertSeverity.Critical ? null : incident.Notice(AlertStep.Opened, number, labels);
+        return IsExpected(state, incident.Subject) && incident.Severity < AlertSeverity.Critical
+            ? null
+            : incident.Notice(AlertStep.Opened, number, labels);
     }
 
     private static ImmutableArray<string> Recipients(
-        DateTimeOffset wall, ClusterState state, ImmutableArray<AlertRow> rows, Incident incident)
+        DateTimeOffset wall,
+        ClusterState state,
+        ImmutableArray<AlertRow> rows,
+        Incident incident
+    )
     {
-        if (IsSilenced(wall, state, incident)) return [];
+        if (IsSilenced(wall, state, incident))
+            return [];
         var names = incident.NamesIn(state);
         return [.. rows.Where(r => incident.IsFor(r, names)).Select(r => r.Label)];
     }
@@ -162,14 +203,20 @@ public sealed class AlertSchedule
 
     /// <summary>Whether the node or slot with the problem is in maintenance.</summary>
     private static bool IsExpected(ClusterState state, string subject) =>
-        SlotId.TryParse(subject, out var slot) ? Maintenance.Covers(state, slot) : Maintenance.Covers(state, new NodeId(subject));
+        SlotId.TryParse(subject, out var slot)
+            ? Maintenance.Covers(state, slot)
+            : Maintenance.Covers(state, new NodeId(subject));
 
     /// <summary>The notice that the incident is over. It goes to all recipients of the incident's alerts, unless they are silenced.</summary>
     private static AlertNotice Recovery(DateTimeOffset wall, ClusterState state, AlertState alerts, string key)
     {
         var record = alerts.Incidents[key];
         var incident = Recoveries.Of(state, key, record);
-        return incident.Notice(AlertStep.Recovered, record.Number + 1, IsSilenced(wall, state, incident) ? [] : [.. record.Told]);
+        return incident.Notice(
+            AlertStep.Recovered,
+            record.Number + 1,
+            IsSilenced(wall, state, incident) ? [] : [.. record.Told]
+        );
     }
 
     private static bool IsSilenced(DateTimeOffset wall, ClusterState state, Incident incident) =>
@@ -181,21 +228,31 @@ public sealed class AlertSchedule
     /// it twice, but no alert is lost.</summary>
     private static bool IsOrphaned(ClusterState state, IncidentRecord record) =>
         !record.Owed.IsEmpty
-        && (!state.Nodes.TryGetValue(record.By, out var node) || node.Status != NodeStatus.Up || node.Incarnation != record.Incarnation);
+        && (
+            !state.Nodes.TryGetValue(record.By, out var node)
+            || node.Status != NodeStatus.Up
+            || node.Incarnation != record.Incarnation
+        );
 
     private static AlertNotice Again(string key, IncidentRecord record) =>
         Recoveries.Known(key, record).Notice(record.Step, record.Number + 1, [.. record.Owed]);
 
     /// <summary>The keys of outages that continue while their slot stops or starts for the next attempt.</summary>
-    private static IEnumerable<string> StillDown(ClusterState state, IEnumerable<string> keys) => keys.Where(key =>
-        IncidentKinds.Split(key) is (IncidentKind.NotRunning, var subject) && SlotId.TryParse(subject, out var id)
-        && state.Slots.GetValueOrDefault(id) is { Phase: not SlotPhase.Started } or { IsInRepair: true }
-        && state.StopNote is null && Stops.By(state, id) is null);
+    private static IEnumerable<string> StillDown(ClusterState state, IEnumerable<string> keys) =>
+        keys.Where(key =>
+            IncidentKinds.Split(key) is (IncidentKind.NotRunning, var subject)
+            && SlotId.TryParse(subject, out var id)
+            && state.Slots.GetValueOrDefault(id) is { Phase: not SlotPhase.Started } or { IsInRepair: true }
+            && state.StopNote is null
+            && Stops.By(state, id) is null
+        );
 
     private static void Measure(TimeSpan now, IEnumerable<string> present, SortedDictionary<string, TimeSpan> since)
     {
         var keys = present.ToImmutableSortedSet(StringComparer.Ordinal);
-        foreach (var gone in since.Keys.Where(k => !keys.Contains(k)).ToArray()) since.Remove(gone);
-        foreach (var name in keys) since.TryAdd(name, now);
+        foreach (var gone in since.Keys.Where(k => !keys.Contains(k)).ToArray())
+            since.Remove(gone);
+        foreach (var name in keys)
+            since.TryAdd(name, now);
     }
 }

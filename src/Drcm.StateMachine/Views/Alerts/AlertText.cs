@@ -38,7 +38,11 @@ public sealed class AlertText(NodeId from, TimeSpan zone)
     /// <param name="bytesMax">Limit of the body in UTF-8. Incidents that do not fit are shortened, then only counted.</param>
     /// <param name="effects">Keys of the incidents that follow from another one of them. Each gets one line.</param>
     public string Body(
-        ImmutableArray<AlertItem> items, DateTimeOffset now, int bytesMax, IReadOnlySet<string>? effects = null)
+        ImmutableArray<AlertItem> items,
+        DateTimeOffset now,
+        int bytesMax,
+        IReadOnlySet<string>? effects = null
+    )
     {
         var own = items.ToLookup(item => effects?.Contains(item.Key) != true);
         items = [.. own[true], .. own[false]];
@@ -46,22 +50,33 @@ public sealed class AlertText(NodeId from, TimeSpan zone)
         for (var (full, named) = most; ; (full, named) = full > 1 ? (full - 1, named) : (full, named / 2))
         {
             var body = Body(items, now, full, named);
-            if (Encoding.UTF8.GetByteCount(body) <= bytesMax || (full <= 1 && named <= 1)) return body;
+            if (Encoding.UTF8.GetByteCount(body) <= bytesMax || (full <= 1 && named <= 1))
+                return body;
         }
     }
 
     private string Body(ImmutableArray<AlertItem> items, DateTimeOffset now, int full, int named)
     {
         var text = new StringBuilder();
-        foreach (var item in items.Take(full)) Full(text, item, now);
-        foreach (var item in items.Skip(full).Take(named - full)) text.Append(CultureInfo.InvariantCulture, $"{Word(item)}: {item.What}, since {Clock(item.Since)}\n");
-        if (items.Length > Math.Max(full, named)) text.Append(CultureInfo.InvariantCulture, $"and {items.Length - Math.Max(full, named)} more: drcm alerts list\n");
+        foreach (var item in items.Take(full))
+            Full(text, item, now);
+        foreach (var item in items.Skip(full).Take(named - full))
+            text.Append(CultureInfo.InvariantCulture, $"{Word(item)}: {item.What}, since {Clock(item.Since)}\n");
+        if (items.Length > Math.Max(full, named))
+            text.Append(
+                CultureInfo.InvariantCulture,
+                $"and {items.Length - Math.Max(full, named)} more: drcm alerts list\n"
+            );
         text.Append(CultureInfo.InvariantCulture, $"\n-- \ndrcm on {from}, {Clock(now)}. ");
         if (items.FirstOrDefault(i => i.Step != AlertStep.Recovered && i.Kind != IncidentKind.Test) is { } open)
         {
             text.Append("Sent again every 4 hours while it lasts, and once\nwhen it is over.");
             // Without a quorum nothing can be silenced any more.
-            if (open.Kind != IncidentKind.NoQuorum) text.Append(CultureInfo.InvariantCulture, $" To silence it: drcm alerts silence {SilenceName(open)} 8h");
+            if (open.Kind != IncidentKind.NoQuorum)
+                text.Append(
+                    CultureInfo.InvariantCulture,
+                    $" To silence it: drcm alerts silence {SilenceName(open)} 8h"
+                );
         }
         text.Append('\n');
         return text.ToString();
@@ -71,13 +86,20 @@ public sealed class AlertText(NodeId from, TimeSpan zone)
     {
         text.Append(CultureInfo.InvariantCulture, $"{Word(item)}: {item.What}\n\n");
         var isOver = item.Step == AlertStep.Recovered;
-        Part(text, isOver ? "was" : "since", isOver ? $"{Clock(item.Since)} until {Clock(item.At)}" : $"{Clock(item.Since)} ({Words.Span(now - item.Since)} ago)");
+        Part(
+            text,
+            isOver ? "was" : "since",
+            isOver
+                ? $"{Clock(item.Since)} until {Clock(item.At)}"
+                : $"{Clock(item.Since)} ({Words.Span(now - item.Since)} ago)"
+        );
         Part(text, "why", item.Why);
         if (!isOver)
         {
             var help = AlertHelp.Of(item.Kind, item.Subject);
             Part(text, "do", help.Do);
-            for (var i = 0; i < help.Type.Length; i++) text.Append(CultureInfo.InvariantCulture, $"  {(i == 0 ? "type" : ""),-7} {help.Type[i]}\n");
+            for (var i = 0; i < help.Type.Length; i++)
+                text.Append(CultureInfo.InvariantCulture, $"  {(i == 0 ? "type" : ""), -7} {help.Type[i]}\n");
         }
         text.Append('\n');
     }
@@ -89,25 +111,33 @@ public sealed class AlertText(NodeId from, TimeSpan zone)
         {
             if (column == 0 || column + word.Length >= WrapColumn)
             {
-                text.Append(CultureInfo.InvariantCulture, $"{(column == 0 ? "" : "\n")}  {(column == 0 ? name : ""),-7}");
+                text.Append(
+                    CultureInfo.InvariantCulture,
+                    $"{(column == 0 ? "" : "\n")}  {(column == 0 ? name : ""), -7}"
+                );
                 column = 9;
             }
             text.Append(' ').Append(word);
             column += word.Length + 1;
         }
-        if (column > 0) text.Append('\n');
+        if (column > 0)
+            text.Append('\n');
     }
 
-    private static string Word(AlertItem item) => item.Step switch
-    {
-        AlertStep.Recovered => "over",
-        AlertStep.Repeated => $"still {item.Severity.ToString().ToLowerInvariant()}",
-        AlertStep.Opened => item.Severity.ToString().ToLowerInvariant(),
-    };
+    private static string Word(AlertItem item) =>
+        item.Step switch
+        {
+            AlertStep.Recovered => "over",
+            AlertStep.Repeated => $"still {item.Severity.ToString().ToLowerInvariant()}",
+            AlertStep.Opened => item.Severity.ToString().ToLowerInvariant(),
+        };
 
     /// <summary>Name that a silence uses for this incident.</summary>
-    private static string SilenceName(AlertItem item) => SlotId.TryParse(item.Subject, out var slot) ? slot.Resource.ToString()
-        : item.Kind is IncidentKind.NoSpareVoter or IncidentKind.Undelivered ? "all" : item.Subject;
+    private static string SilenceName(AlertItem item) =>
+        SlotId.TryParse(item.Subject, out var slot) ? slot.Resource.ToString()
+        : item.Kind is IncidentKind.NoSpareVoter or IncidentKind.Undelivered ? "all"
+        : item.Subject;
 
-    private string Clock(DateTimeOffset at) => at.ToOffset(zone).ToString("yyyy-MM-dd HH:mm:ss zzz", CultureInfo.InvariantCulture);
+    private string Clock(DateTimeOffset at) =>
+        at.ToOffset(zone).ToString("yyyy-MM-dd HH:mm:ss zzz", CultureInfo.InvariantCulture);
 }

@@ -17,12 +17,15 @@ public sealed class FlapDetector
 
     public static TimeSpan Window => Deaths.Window;
 
-    private readonly SortedDictionary<string, (bool IsNode, Queue<DateTimeOffset> At)> _counts = new(StringComparer.Ordinal);
+    private readonly SortedDictionary<string, (bool IsNode, Queue<DateTimeOffset> At)> _counts = new(
+        StringComparer.Ordinal
+    );
     private readonly SortedDictionary<SlotId, NodeId> _owners = [];
 
     /// <summary>Slots whose home node died with them. Their takeover and their return count for that node, so that a
     /// host that dies again and again causes one alert, and not one for each of its slots.</summary>
     private readonly SortedSet<SlotId> _orphans = [];
+
     /// <summary>Slots that stop for planned work, or that fail back from it. Their next move does not count.</summary>
     private readonly SortedSet<SlotId> _planned = [];
 
@@ -36,12 +39,16 @@ public sealed class FlapDetector
     {
         foreach (var applied in events)
         {
-            if (!applied.IsEffective) continue;
-            if (applied.Event.Event is QuorumConflict) _conflictAt = batch.At;
-            if (applied.Event.Event is NodeDown down) Died(state, down.Node, batch.At);
+            if (!applied.IsEffective)
+                continue;
+            if (applied.Event.Event is QuorumConflict)
+                _conflictAt = batch.At;
+            if (applied.Event.Event is NodeDown down)
+                Died(state, down.Node, batch.At);
             if (applied.Event.Event is SlotRevoked revoked)
                 Revoked(state, revoked.Slot, AuditCauses.OfRevoked(applied.Event));
-            if (applied.Event.Event is SlotAssigned assigned) Assigned(assigned.Slot, assigned.Node, batch.At);
+            if (applied.Event.Event is SlotAssigned assigned)
+                Assigned(assigned.Slot, assigned.Node, batch.At);
         }
     }
 
@@ -54,7 +61,8 @@ public sealed class FlapDetector
         foreach (var (subject, (isNode, at)) in _counts)
         {
             var recent = at.Where(t => IsRecent(wall, t)).ToArray();
-            if (recent.Length >= (isNode ? DeathsMin : OwnersMin)) flaps.Add(new Flap(subject, isNode, recent.Length, recent[0]));
+            if (recent.Length >= (isNode ? DeathsMin : OwnersMin))
+                flaps.Add(new Flap(subject, isNode, recent.Length, recent[0]));
         }
         return flaps.ToImmutable();
     }
@@ -65,10 +73,17 @@ public sealed class FlapDetector
     private void Revoked(ClusterState state, SlotId slot, AuditCause cause)
     {
         // An address for reading makes way for a new primary. If a fault has caused that, the database's move counts.
-        if (cause == AuditCause.Check && _owners.TryGetValue(slot, out var owner)
-            && UnfitNode.PrimaryAvoidedBy(state, slot.Resource) == owner) _planned.Add(slot);
-        if (cause is AuditCause.Operator or AuditCause.Standby or AuditCause.Shutdown or AuditCause.Configuration
-            || (cause == AuditCause.Failback && !_counted.Contains(slot))) _planned.Add(slot);
+        if (
+            cause == AuditCause.Check
+            && _owners.TryGetValue(slot, out var owner)
+            && UnfitNode.PrimaryAvoidedBy(state, slot.Resource) == owner
+        )
+            _planned.Add(slot);
+        if (
+            cause is AuditCause.Operator or AuditCause.Standby or AuditCause.Shutdown or AuditCause.Configuration
+            || (cause == AuditCause.Failback && !_counted.Contains(slot))
+        )
+            _planned.Add(slot);
     }
 
     private void Died(ClusterState state, NodeId node, DateTimeOffset at)
@@ -82,7 +97,8 @@ public sealed class FlapDetector
     {
         var isMoved = _owners.TryGetValue(slot, out var before) && before != node;
         var isByDeath = node == slot.Home ? _orphans.Remove(slot) : before == slot.Home && _orphans.Contains(slot);
-        if (_planned.Remove(slot) || isByDeath) _counted.Remove(slot);
+        if (_planned.Remove(slot) || isByDeath)
+            _counted.Remove(slot);
         else if (isMoved)
         {
             _counted.Add(slot);
@@ -94,8 +110,10 @@ public sealed class FlapDetector
 
     private void Count(string subject, bool isNode, DateTimeOffset at)
     {
-        if (!_counts.TryGetValue(subject, out var known)) _counts.Add(subject, known = (isNode, new Queue<DateTimeOffset>()));
+        if (!_counts.TryGetValue(subject, out var known))
+            _counts.Add(subject, known = (isNode, new Queue<DateTimeOffset>()));
         known.At.Enqueue(at);
-        if (known.At.Count > KeptMax) known.At.Dequeue();
+        if (known.At.Count > KeptMax)
+            known.At.Dequeue();
     }
 }

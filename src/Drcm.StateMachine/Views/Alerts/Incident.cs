@@ -38,21 +38,21 @@ public sealed record Incident(IncidentKind Kind, string Subject, DateTimeOffset?
     /// <summary>One incident for each key. Several findings about a node, such as its bad checks, are one. Of a slot,
     /// the first finding says most.</summary>
     internal static ImmutableArray<Incident> Joined(IEnumerable<Incident> all) =>
-    [
-        .. from incident in all
-           group incident by incident.Key into found
-           let first = found.First()
-           let parts = found.Where(part => part.What == first.What || !SlotId.TryParse(part.Subject, out _)).ToList()
-           select first with
-           {
-               IsPlanned = found.All(part => part.IsPlanned),
-               Follows = found.All(part => part.Follows is not null) ? first.Follows : null,
-               Since = parts.Min(part => part.Since),
-               What = List(parts.Select(part => part.What)),
-               Why = Sentences([.. parts.SelectMany(part => parts.Count == 1 ? [part.Why] : part.Why.Split(". "))]),
-               Others = [.. found.SelectMany(part => part.Others).Distinct(StringComparer.Ordinal)],
-           },
-    ];
+        [
+            .. from incident in all
+            group incident by incident.Key into found
+            let first = found.First()
+            let parts = found.Where(part => part.What == first.What || !SlotId.TryParse(part.Subject, out _)).ToList()
+            select first with
+            {
+                IsPlanned = found.All(part => part.IsPlanned),
+                Follows = found.All(part => part.Follows is not null) ? first.Follows : null,
+                Since = parts.Min(part => part.Since),
+                What = List(parts.Select(part => part.What)),
+                Why = Sentences([.. parts.SelectMany(part => parts.Count == 1 ? [part.Why] : part.Why.Split(". "))]),
+                Others = [.. found.SelectMany(part => part.Others).Distinct(StringComparer.Ordinal)],
+            },
+        ];
 
     internal static string List(IEnumerable<string> names) =>
         Words.List([.. names.Distinct(StringComparer.Ordinal)], NamesMax);
@@ -63,7 +63,8 @@ public sealed record Incident(IncidentKind Kind, string Subject, DateTimeOffset?
         var joined = "";
         foreach (var text in texts)
         {
-            if (joined.Contains(text, StringComparison.Ordinal)) continue;
+            if (joined.Contains(text, StringComparison.Ordinal))
+                continue;
             joined += $"{(joined.Length > 0 ? " " : "")}{text.TrimEnd('.', ' ')}.";
         }
 
@@ -83,7 +84,8 @@ public sealed record Incident(IncidentKind Kind, string Subject, DateTimeOffset?
 
     /// <summary>True if the row's recipient wants alerts about this incident.</summary>
     /// <param name="names">All that means this incident.</param>
-    public bool IsFor(AlertRow row, ImmutableArray<string> names) => Severity >= row.Severity
+    public bool IsFor(AlertRow row, ImmutableArray<string> names) =>
+        Severity >= row.Severity
         && (row.Events.IsEmpty || row.Events.Contains(Kind.Word(), StringComparer.Ordinal))
         && (row.Only.IsEmpty || names.Intersect(row.Only, StringComparer.Ordinal).Any())
         // A row whose alerts do not arrive cannot report that itself.
@@ -97,7 +99,8 @@ public sealed record Incident(IncidentKind Kind, string Subject, DateTimeOffset?
 
     private static ImmutableArray<string> NamesOf(ClusterState state, string name)
     {
-        if (!SlotId.TryParse(name, out var slot)) return [name];
+        if (!SlotId.TryParse(name, out var slot))
+            return [name];
         ImmutableArray<string> names = [name, slot.Resource.ToString(), slot.Resource.Nickname, slot.Home.Value];
         var group = state.Definition is { } known ? Topology.Of(known).Groups.GetValueOrDefault(slot.Resource) : null;
         return group is null ? names : names.Add(group.Name);
@@ -113,17 +116,45 @@ public sealed record Flap(string Subject, bool IsNode, int Count, DateTimeOffset
 /// <param name="Since">Start of the incident, by the wall clock.</param>
 /// <param name="At">Time when this step was raised, by the wall clock.</param>
 public sealed record AlertItem(
-    IncidentKind Kind, string Subject, AlertStep Step, AlertSeverity Severity, DateTimeOffset Since, DateTimeOffset At, string What, string Why, int Number)
+    IncidentKind Kind,
+    string Subject,
+    AlertStep Step,
+    AlertSeverity Severity,
+    DateTimeOffset Since,
+    DateTimeOffset At,
+    string What,
+    string Why,
+    int Number
+)
 {
     public string Key => $"{Kind.Word()}:{Subject}";
 
     public static AlertItem Of(string key, IncidentRecord record)
     {
         var (kind, subject) = IncidentKinds.Split(key);
-        return new AlertItem(kind, subject, record.Step, record.Severity, record.Since, record.At, record.What, record.Why, record.Number);
+        return new AlertItem(
+            kind,
+            subject,
+            record.Step,
+            record.Severity,
+            record.Since,
+            record.At,
+            record.What,
+            record.Why,
+            record.Number
+        );
     }
 
     public static AlertItem Of(Incident incident, AlertStep step, DateTimeOffset at) =>
-        new(incident.Kind, incident.Subject, step, incident.Severity, incident.Since ?? at, at,
-            incident.What, incident.Why, 1);
+        new(
+            incident.Kind,
+            incident.Subject,
+            step,
+            incident.Severity,
+            incident.Since ?? at,
+            at,
+            incident.What,
+            incident.Why,
+            1
+        );
 }

@@ -21,8 +21,9 @@ public static class Recoveries
         return new Incident(kind, subject, record.Since, Short(what), Short($"It was: {record.What}.{now}"));
 
         // The home node only tells several slots of one resource apart.
-        string Short(string text) => SlotId.TryParse(subject, out var slot) && state.SlotsOf(slot.Resource).Count() == 1
-            ? text.Replace(subject, $"{slot.Resource}", StringComparison.Ordinal)
-            : text;
+        string Short(string text) =>
+            SlotId.TryParse(subject, out var slot) && state.SlotsOf(slot.Resource).Count() == 1
+                ? text.Replace(subject, $"{slot.Resource}", StringComparison.Ordinal)
+                : text;
     }
 }

@@ -11,17 +11,34 @@ namespace Drcm.StateMachine.Views.Explanations;
 /// <param name="Changes">Events and commands that would move the slot or change the node.</param>
 /// <param name="Chain">The newest events that led to this, in the order of the log.</param>
 public sealed record Explanation(
-    string Subject, ImmutableArray<string> Now, ImmutableArray<Verdict> Nodes, ImmutableArray<string> Waits, ImmutableArray<string> Changes,
-    ImmutableArray<EventLine> Chain)
+    string Subject,
+    ImmutableArray<string> Now,
+    ImmutableArray<Verdict> Nodes,
+    ImmutableArray<string> Waits,
+    ImmutableArray<string> Changes,
+    ImmutableArray<EventLine> Chain
+)
 {
     /// <summary>What operators want of it, of its nodes and of the whole cluster.</summary>
-    public ImmutableArray<WishLine> Wishes { get => field.IsDefault ? [] : field; init; } = [];
+    public ImmutableArray<WishLine> Wishes
+    {
+        get => field.IsDefault ? [] : field;
+        init;
+    } = [];
 
     /// <summary>What <c>drcm status</c> says about it, with the remedies.</summary>
-    public ImmutableArray<Finding> Findings { get => field.IsDefault ? [] : field; init; } = [];
+    public ImmutableArray<Finding> Findings
+    {
+        get => field.IsDefault ? [] : field;
+        init;
+    } = [];
 
     /// <summary>For a slot: where each of its checks is good.</summary>
-    public ImmutableArray<string> Checks { get => field.IsDefault ? [] : field; init; } = [];
+    public ImmutableArray<string> Checks
+    {
+        get => field.IsDefault ? [] : field;
+        init;
+    } = [];
 }
 
 /// <summary>What speaks for or against one node.</summary>

@@ -17,7 +17,13 @@ public static class Why
     /// address, or a group for all members.</param>
     /// <param name="events">Events up to this state, in the order of the log, as far as they are available.</param>
     /// <param name="whyNot">Empty, or why there is no answer, with what may have been meant.</param>
-    public static ImmutableArray<Explanation> Of(ClusterState state, WhyFacts facts, IEnumerable<EventLine> events, string name, out string whyNot)
+    public static ImmutableArray<Explanation> Of(
+        ClusterState state,
+        WhyFacts facts,
+        IEnumerable<EventLine> events,
+        string name,
+        out string whyNot
+    )
     {
         whyNot = "";
         if (state.Definition is null)
@@ -27,12 +33,22 @@ public static class Why
         }
         var groups = Topology.Of(state.Definition).Groups;
         var address = state.Definition.Resources.OfType<IpAddressDefinition>().FirstOrDefault(ip => ip.Address == name);
-        var slots = state.Slots.Values.Where(s => IsMeant(s.Id, name) || s.Id.Resource == address?.Id
-            || groups.GetValueOrDefault(s.Id.Resource)?.Name == name).Take(AnswersMax).ToArray();
+        var slots = state
+            .Slots.Values.Where(s =>
+                IsMeant(s.Id, name)
+                || s.Id.Resource == address?.Id
+                || groups.GetValueOrDefault(s.Id.Resource)?.Name == name
+            )
+            .Take(AnswersMax)
+            .ToArray();
         var node = state.Nodes.GetValueOrDefault(new NodeId(name));
-        if (node is null && slots.Length == 0 && state.Definition.NodeOf(name) is { } host) node = state.Nodes.GetValueOrDefault(host.Id);
-        if (slots.Length == 0 && node is null
-            && state.Definition.Groups.FirstOrDefault(g => g.Nickname == name) is { } group)
+        if (node is null && slots.Length == 0 && state.Definition.NodeOf(name) is { } host)
+            node = state.Nodes.GetValueOrDefault(host.Id);
+        if (
+            slots.Length == 0
+            && node is null
+            && state.Definition.Groups.FirstOrDefault(g => g.Nickname == name) is { } group
+        )
             slots = [.. state.Slots.Values.Where(s => group.Members.Contains(s.Id.Resource)).Take(AnswersMax)];
         if (slots.Length == 0 && node is null)
         {
@@ -43,7 +59,10 @@ public static class Why
         return
         [
             .. slots.Select(s => WhySlot.Of(state, facts, s, Chain(past, e => IsOf(s, e)))),
-            .. node is null ? [] : (Explanation[])[WhyNode.Of(state, facts, node, Chain(past, e => e.Node == node.Id.Value && e.Slot is null))],
+            .. node is null
+                ? []
+                : (Explanation[])
+                    [WhyNode.Of(state, facts, node, Chain(past, e => e.Node == node.Id.Value && e.Slot is null))],
         ];
     }
 
@@ -51,21 +70,32 @@ public static class Why
         slot.ToString() == name || slot.Resource.ToString() == name || slot.Resource.Nickname == name;
 
     private static string[] Names(ClusterState state) =>
-    [
-        .. state.Slots.Keys.Select(s => s.Resource.ToString()).Distinct(StringComparer.Ordinal),
-        .. state.Definition!.Groups.Select(g => g.Name),
-        .. state.Nodes.Keys.Select(n => n.Value),
-        .. state.Slots.Keys.Select(s => s.Resource.Nickname).Distinct(StringComparer.Ordinal),
-    ];
+        [
+            .. state.Slots.Keys.Select(s => s.Resource.ToString()).Distinct(StringComparer.Ordinal),
+            .. state.Definition!.Groups.Select(g => g.Name),
+            .. state.Nodes.Keys.Select(n => n.Value),
+            .. state.Slots.Keys.Select(s => s.Resource.Nickname).Distinct(StringComparer.Ordinal),
+        ];
 
     /// <summary>Whether an event concerns the slot, its home node, its owner, or the maintenance of the cluster.</summary>
     private static bool IsOf(SlotState slot, EventLine line) =>
         line.Slot == slot.Id.ToString()
-        || (line.Slot is null && line.Event is "node.down" or "node.up" or "node.standby" or "node.activated" or "node.fenced" or "node.fencing_failed" or "node.original_heard"
-            && (line.Node == slot.Id.Home.Value || line.Node == slot.Owner?.Value))
+        || (
+            line.Slot is null
+            && line.Event
+                is "node.down"
+                    or "node.up"
+                    or "node.standby"
+                    or "node.activated"
+                    or "node.fenced"
+                    or "node.fencing_failed"
+                    or "node.original_heard"
+            && (line.Node == slot.Id.Home.Value || line.Node == slot.Owner?.Value)
+        )
         || line.Event is "maintenance.entered" or "maintenance.left";
 
-    private static ImmutableArray<EventLine> Chain(EventLine[] past, Func<EventLine, bool> isOf) => [.. past.Where(isOf).TakeLast(ChainMax)];
+    private static ImmutableArray<EventLine> Chain(EventLine[] past, Func<EventLine, bool> isOf) =>
+        [.. past.Where(isOf).TakeLast(ChainMax)];
 }
 
 /// <summary>What the asked node knows beyond its projection.</summary>

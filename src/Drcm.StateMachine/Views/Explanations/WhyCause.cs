@@ -13,11 +13,12 @@ internal static class WhyCause
         if (slot.Phase == SlotPhase.Free && Lacking(state, slot).FirstOrDefault(Fails) is { } needed)
             return Told($"it needs {needed.Id}", needed);
         // drcm does not know what a check depends on.
-        return HasBadCheck(state, slot)
+        return
+            HasBadCheck(state, slot)
             && !UnfitNode.Of(state).Any(unfit => unfit.Served.Contains(slot.Id) && unfit.IsLocal(state.Definition!))
             && state.Slots.Values.FirstOrDefault(s => s.Id.Resource.Kind != ResourceKind.Cron && Fails(s)) is { } other
-                ? Told($"the cause may be {other.Id}", other)
-                : null;
+            ? Told($"the cause may be {other.Id}", other)
+            : null;
     }
 
     public static bool HasBadCheck(ClusterState state, SlotState slot) =>
@@ -27,9 +28,13 @@ internal static class WhyCause
     public static IEnumerable<SlotState> Lacking(ClusterState state, SlotState slot)
     {
         var topology = Topology.Of(state.Definition!);
-        if (topology.Slots.GetValueOrDefault(slot.Id) is not { } own) return [];
-        return topology.AllBefore(slot.Id.Resource).Except(own.Unit.Members.Select(m => m.Id.Resource))
-            .Where(before => !state.SlotsOf(before).Any(Runs)).SelectMany(before => state.SlotsOf(before));
+        if (topology.Slots.GetValueOrDefault(slot.Id) is not { } own)
+            return [];
+        return topology
+            .AllBefore(slot.Id.Resource)
+            .Except(own.Unit.Members.Select(m => m.Id.Resource))
+            .Where(before => !state.SlotsOf(before).Any(Runs))
+            .SelectMany(before => state.SlotsOf(before));
     }
 
     private static bool Runs(SlotState slot) => slot is { Phase: SlotPhase.Started, IsInRepair: false };

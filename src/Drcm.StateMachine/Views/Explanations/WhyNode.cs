@@ -11,11 +11,18 @@ namespace Drcm.StateMachine.Views.Explanations;
 /// <summary>Explains the state of a node.</summary>
 internal static class WhyNode
 {
-    public static Explanation Of(ClusterState state, WhyFacts facts, NodeState node, ImmutableArray<EventLine> chain) => new(
-        node.Id.Value, [.. Now(state, facts, node)], [], [.. Waits(state, facts, node)], [.. Changes(state, node)], chain)
-    {
-        Wishes = WishesAbout.Node(state, node),
-    };
+    public static Explanation Of(ClusterState state, WhyFacts facts, NodeState node, ImmutableArray<EventLine> chain) =>
+        new(
+            node.Id.Value,
+            [.. Now(state, facts, node)],
+            [],
+            [.. Waits(state, facts, node)],
+            [.. Changes(state, node)],
+            chain
+        )
+        {
+            Wishes = WishesAbout.Node(state, node),
+        };
 
     private static IEnumerable<string> Now(ClusterState state, WhyFacts facts, NodeState node)
     {
@@ -32,40 +39,61 @@ internal static class WhyNode
             (_, StandbyKind.Trouble) => $"{node.Id} is up and has trouble of its own",
             _ => $"{node.Id} is up",
         };
-        if (state.Maintained.ContainsKey(node.Id.Value)) yield return "it is in maintenance: drcm starts, stops and moves nothing there";
-        if (node.DelaysFailback) yield return $"it {Deaths.Often}: failback to it waits, takeovers by it do not";
-        if (node.Reason.Length > 0) yield return node.Reason;
-        if (defined is { IsWitness: true }) yield return "it is a witness: it votes, and runs no resources";
-        else if (state.Voters.Contains(node.Id)) yield return "it votes";
+        if (state.Maintained.ContainsKey(node.Id.Value))
+            yield return "it is in maintenance: drcm starts, stops and moves nothing there";
+        if (node.DelaysFailback)
+            yield return $"it {Deaths.Often}: failback to it waits, takeovers by it do not";
+        if (node.Reason.Length > 0)
+            yield return node.Reason;
+        if (defined is { IsWitness: true })
+            yield return "it is a witness: it votes, and runs no resources";
+        else if (state.Voters.Contains(node.Id))
+            yield return "it votes";
         var owned = state.Slots.Values.Where(s => s.Owner == node.Id).ToArray();
-        var reported = facts.View is { } view ? CurrentReports.OfSlots(state, view.Reports) : ImmutableSortedDictionary<SlotId, SlotReport>.Empty;
+        var reported = facts.View is { } view
+            ? CurrentReports.OfSlots(state, view.Reports)
+            : ImmutableSortedDictionary<SlotId, SlotReport>.Empty;
         foreach (var slot in owned)
         {
-            var isDown = slot.Phase == SlotPhase.Started && reported.GetValueOrDefault(slot.Id) is { Phase: RunPhase.Starting };
+            var isDown =
+                slot.Phase == SlotPhase.Started && reported.GetValueOrDefault(slot.Id) is { Phase: RunPhase.Starting };
             yield return $"has {slot.Id} ({(isDown ? "not running" : Words.Of(slot.Phase))}): {slot.Reason}";
         }
         foreach (var slot in state.Slots.Values.Where(s => s.Id.Home == node.Id && s.Owner != node.Id))
-            yield return slot.Owner is { } other ? $"its {slot.Id.Resource} is on {other}: {slot.Reason}" : $"its {slot.Id.Resource} runs nowhere: {slot.Reason}";
-        if (owned.Length == 0 && node.Status == NodeStatus.Up && defined is { IsWitness: false }) yield return "it has nothing to run";
+            yield return slot.Owner is { } other
+                ? $"its {slot.Id.Resource} is on {other}: {slot.Reason}"
+                : $"its {slot.Id.Resource} runs nowhere: {slot.Reason}";
+        if (owned.Length == 0 && node.Status == NodeStatus.Up && defined is { IsWitness: false })
+            yield return "it has nothing to run";
     }
 
     /// <summary>What the leader would report about the node now.</summary>
     private static IEnumerable<string> Waits(ClusterState state, WhyFacts facts, NodeState node)
     {
-        if (facts.View is not { } view) yield break;
+        if (facts.View is not { } view)
+            yield break;
         var heard = CurrentReports.Of(view, node);
         if (node.Id != view.Self)
         {
-            if (heard is null) yield return $"{Asked(view)} has received nothing from its present daemon";
-            else if (!heard.IsFresh) yield return $"{Asked(view)} receives no keep-alives from it";
+            if (heard is null)
+                yield return $"{Asked(view)} has received nothing from its present daemon";
+            else if (!heard.IsFresh)
+                yield return $"{Asked(view)} receives no keep-alives from it";
         }
-        if (heard?.Report.Trouble is { Length: > 0 } trouble) yield return $"it reports trouble: {trouble}";
+        if (heard?.Report.Trouble is { Length: > 0 } trouble)
+            yield return $"it reports trouble: {trouble}";
         if (node.Status != NodeStatus.Down && Suspicion.Of(state, view, node) is { By.Length: > 0 } suspicion)
             yield return $"{Words.List(suspicion.By)} did not acknowledge it for D; {state.Majority} of {state.Voters.Count} voters together declare it down";
         var decision = Decider.Decide(state, new Observe(view));
-        var own = decision.Events.Where(e => facts.IsLeading && e.Event.Type.About(e.Event, default) is { Slot: null, Node: { } about } && about == node.Id);
-        foreach (var next in own) yield return $"next: {next.Reason}";
-        foreach (var refusal in decision.Refusals.Where(r => r.Node == node.Id)) yield return refusal.Sentence;
+        var own = decision.Events.Where(e =>
+            facts.IsLeading
+            && e.Event.Type.About(e.Event, default) is { Slot: null, Node: { } about }
+            && about == node.Id
+        );
+        foreach (var next in own)
+            yield return $"next: {next.Reason}";
+        foreach (var refusal in decision.Refusals.Where(r => r.Node == node.Id))
+            yield return refusal.Sentence;
     }
 
     private static string Asked(LeaderView view) => view.Self == default ? "the node that was asked" : view.Self.Value;
@@ -84,7 +112,8 @@ internal static class WhyNode
             yield break;
         }
         var again = Sentences.Unless(state, node.Id, "it may run resources again");
-        if (state.Maintained.ContainsKey(node.Id.Value)) yield return $"drcm maintenance off {ShellWords.Quoted(node.Id)}: it may run resources again";
+        if (state.Maintained.ContainsKey(node.Id.Value))
+            yield return $"drcm maintenance off {ShellWords.Quoted(node.Id)}: it may run resources again";
         if (node.DelaysFailback)
         {
             var at = node.FailbackWaitsUntil is { } until ? $" (at {WishEnd.TimeOf(until)})" : "";

@@ -20,14 +20,36 @@ internal static class WhySlot
         var board = new Board(state, facts.View ?? LeaderView.Blind);
         return new Explanation(
             slot.Id.ToString(),
-            [.. Now(state, slot, facts.View is { } view ? CurrentReports.OfSlots(state, view.Reports).GetValueOrDefault(slot.Id) : null)],
+            [
+                .. Now(
+                    state,
+                    slot,
+                    facts.View is { } view
+                        ? CurrentReports.OfSlots(state, view.Reports).GetValueOrDefault(slot.Id)
+                        : null
+                ),
+            ],
             topology is null ? [] : [.. new SlotVerdicts(state, facts, board, topology, slot).All()],
-            [.. Waits(state, facts, slot), .. Links(state, slot), .. slot.Disturbances.Select(d => $"{d.Key}: {d.Value.Detail}"), .. Outside(board, topology, slot)],
+            [
+                .. Waits(state, facts, slot),
+                .. Links(state, slot),
+                .. slot.Disturbances.Select(d => $"{d.Key}: {d.Value.Detail}"),
+                .. Outside(board, topology, slot),
+            ],
             topology is null
                 ? ["nothing: it has left the configuration, and goes away when it is stopped"]
-                : [.. new WhatWouldMove(
-                    state, facts.View ?? PredictedView.Of(state, default), board, topology, slot).All()],
-            chain)
+                :
+                [
+                    .. new WhatWouldMove(
+                        state,
+                        facts.View ?? PredictedView.Of(state, default),
+                        board,
+                        topology,
+                        slot
+                    ).All(),
+                ],
+            chain
+        )
         {
             Wishes = WishesAbout.Slot(state, slot),
             Checks = topology is null ? [] : [.. WhyChecks.Of(state, board, topology)],
@@ -44,12 +66,20 @@ internal static class WhySlot
             SlotPhase.Free => $"{slot.Id} runs nowhere",
             SlotPhase.Assigned or SlotPhase.Started when KeptSlots.IsLeft(state, slot) =>
                 $"{slot.Id} was running on {slot.Owner} when drcm was stopped there, and continues without drcm",
-            SlotPhase.Assigned or SlotPhase.Started when reported is { IsFailing: true } => $"{slot.Id} does not run: it failed on {slot.Owner}, which tries to start it again",
-            SlotPhase.Assigned or SlotPhase.Started when reported?.Halt is { } halt => $"{slot.Id} does not run on {slot.Owner}: {halt.Detail}"
-                + (halt.Cause == HaltCause.ByHand ? "" : $"; drcm resource restart {ShellWords.Quoted(slot.Id)} starts it again"),
-            SlotPhase.Assigned or SlotPhase.Started when reported?.WaitsFor is { } first => $"{slot.Id} does not run: it starts on {slot.Owner} when {first} runs there",
+            SlotPhase.Assigned or SlotPhase.Started when reported is { IsFailing: true } =>
+                $"{slot.Id} does not run: it failed on {slot.Owner}, which tries to start it again",
+            SlotPhase.Assigned or SlotPhase.Started when reported?.Halt is { } halt =>
+                $"{slot.Id} does not run on {slot.Owner}: {halt.Detail}"
+                    + (
+                        halt.Cause == HaltCause.ByHand
+                            ? ""
+                            : $"; drcm resource restart {ShellWords.Quoted(slot.Id)} starts it again"
+                    ),
+            SlotPhase.Assigned or SlotPhase.Started when reported?.WaitsFor is { } first =>
+                $"{slot.Id} does not run: it starts on {slot.Owner} when {first} runs there",
             SlotPhase.Assigned => $"{slot.Id} is assigned to {slot.Owner}, which has not reported yet that it runs",
-            SlotPhase.Started when reported?.Degraded is { } why => $"{slot.Id} runs on {slot.Owner}, and its agent reports it as degraded{(why.Length > 0 ? $": {why}" : "")}",
+            SlotPhase.Started when reported?.Degraded is { } why =>
+                $"{slot.Id} runs on {slot.Owner}, and its agent reports it as degraded{(why.Length > 0 ? $": {why}" : "")}",
             SlotPhase.Started when reported is not null => $"{slot.Id} is being started again on {slot.Owner}",
             SlotPhase.Started when WhyCause.HasBadCheck(state, slot) =>
                 $"{slot.Id} runs on {slot.Owner}, but a check of it is bad there",
@@ -59,40 +89,66 @@ internal static class WhySlot
             SlotPhase.Unknown => $"it is unknown whether {slot.Id} still runs on {slot.Owner}",
             SlotPhase.Releasing => $"{slot.Owner} went down with {slot.Id} and still has time to release it",
         };
-        if (WhyCause.Of(state, slot) is { } cause) yield return cause;
-        if (slot.IsRetired) yield return "it has left the configuration";
+        if (WhyCause.Of(state, slot) is { } cause)
+            yield return cause;
+        if (slot.IsRetired)
+            yield return "it has left the configuration";
         if (slot.Phase == SlotPhase.Started && slot.Reason == Sentences.GoesHome(slot.Id))
             yield return $"{slot.Id.Home} is its home node";
-        else if (slot.Reason.Length > 0) yield return slot.Reason;
-        if (slot.OpenFailure.Length > 0 && !slot.Reason.Contains(slot.OpenFailure, StringComparison.Ordinal)) yield return $"last failure: {slot.OpenFailure}";
-        if (Topology.Of(state.Definition!).Slots.GetValueOrDefault(slot.Id) is { } topology && Companions.Wanted(state, topology.Unit) is { } target) yield return $"an operator wants it on {target}; drcm resource move {ShellWords.Quoted(slot.Id)} cancels that";
+        else if (slot.Reason.Length > 0)
+            yield return slot.Reason;
+        if (slot.OpenFailure.Length > 0 && !slot.Reason.Contains(slot.OpenFailure, StringComparison.Ordinal))
+            yield return $"last failure: {slot.OpenFailure}";
+        if (
+            Topology.Of(state.Definition!).Slots.GetValueOrDefault(slot.Id) is { } topology
+            && Companions.Wanted(state, topology.Unit) is { } target
+        )
+            yield return $"an operator wants it on {target}; drcm resource move {ShellWords.Quoted(slot.Id)} cancels that";
     }
 
     /// <summary>Clients cannot reach the slot on its owner, and no other node has a better link.</summary>
-    private static IEnumerable<string> Links(ClusterState state, SlotState slot) => LinkTrouble.Of(state)
-        .Where(t => t.Served.Contains(slot.Id))
-        .Select(t => $"{t.What}, and no other node that can run it has a working link; {t.Remedy}");
+    private static IEnumerable<string> Links(ClusterState state, SlotState slot) =>
+        LinkTrouble
+            .Of(state)
+            .Where(t => t.Served.Contains(slot.Id))
+            .Select(t => $"{t.What}, and no other node that can run it has a working link; {t.Remedy}");
 
     /// <summary>Other nodes that run the slot without drcm. That prevents a move if it is exclusive.</summary>
     private static IEnumerable<string> Outside(Board board, SlotTopology? topology, SlotState slot)
     {
-        if (topology is null || !slot.IsPlaced) return [];
+        if (topology is null || !slot.IsPlaced)
+            return [];
         if (topology.Identity.Length == 0)
-            return board.Outsiders.Services(slot).Select(o => $"{o.Node} runs it as well, and drcm has not started it there; {o.Remedy}");
-        return board.Outsiders.Against(topology, default) is { IsSeen: true } outsider ? [$"it does not move: {outsider}"] : [];
+            return board
+                .Outsiders.Services(slot)
+                .Select(o => $"{o.Node} runs it as well, and drcm has not started it there; {o.Remedy}");
+        return board.Outsiders.Against(topology, default) is { IsSeen: true } outsider
+            ? [$"it does not move: {outsider}"]
+            : [];
     }
 
     /// <summary>What the leader would report about the slot now: an event that it is about to propose, or its refusal.</summary>
     private static IEnumerable<string> Waits(ClusterState state, WhyFacts facts, SlotState slot)
     {
-        if (!facts.HasQuorum) yield return "no majority of the voters is connected: nothing is started or moved until one is";
-        if (facts.View is not { } view) yield break;
+        if (!facts.HasQuorum)
+            yield return "no majority of the voters is connected: nothing is started or moved until one is";
+        if (facts.View is not { } view)
+            yield break;
         var decision = Decider.Decide(state, new Observe(view));
-        var own = decision.Events.Where(e => facts.IsLeading && e.Event.Type.About(e.Event, default).Slot == slot.Id && e.Event is SlotAssigned or SlotRevoked or SlotReleased or SlotCutOff or SlotOccupied);
-        foreach (var next in own) yield return $"next: {next.Reason}";
+        var own = decision.Events.Where(e =>
+            facts.IsLeading
+            && e.Event.Type.About(e.Event, default).Slot == slot.Id
+            && e.Event is SlotAssigned or SlotRevoked or SlotReleased or SlotCutOff or SlotOccupied
+        );
+        foreach (var next in own)
+            yield return $"next: {next.Reason}";
         // An unknown slot waits for the fencing of its owner, so refusals about the owner apply to it as well.
-        var about = decision.Refusals.Where(r => r.Slots.Contains(slot.Id) || (slot.Phase == SlotPhase.Unknown && r.Node == slot.Owner));
-        foreach (var refusal in about) yield return refusal.Sentence;
-        if (Maintenance.Covers(state, slot.Id)) yield return $"{Maintenance.Why(state, slot.Id)}: nothing is started, moved or stopped";
+        var about = decision.Refusals.Where(r =>
+            r.Slots.Contains(slot.Id) || (slot.Phase == SlotPhase.Unknown && r.Node == slot.Owner)
+        );
+        foreach (var refusal in about)
+            yield return refusal.Sentence;
+        if (Maintenance.Covers(state, slot.Id))
+            yield return $"{Maintenance.Why(state, slot.Id)}: nothing is started, moved or stopped";
     }
 }

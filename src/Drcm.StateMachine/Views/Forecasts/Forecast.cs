@@ -29,6 +29,7 @@ public sealed class Forecast
     private readonly SortedDictionary<NodeId, TimeSpan> _lostAt = [];
     private readonly SortedDictionary<TimeSpan, FenceStep> _fencing = [];
     private readonly List<ForecastStep> _steps = [];
+
     /// <summary>The wall clock at the beginning; null: not known.</summary>
     private readonly DateTimeOffset? _clock;
 
@@ -58,8 +59,12 @@ public sealed class Forecast
         _reports = new SortedDictionary<NodeId, HeardReport>(view.Reports);
         _clock = ClusterClock.Of(state, view.Reports);
         _rows = RowsOf(state);
-        _stoppedByHand = [.. view.Reports.Values.SelectMany(r => r.Report.Slots
-            .Where(s => s.Halt?.Cause == HaltCause.ByHand).Select(s => (s.Slot, r.Report.Node)))];
+        _stoppedByHand =
+        [
+            .. view.Reports.Values.SelectMany(r =>
+                r.Report.Slots.Where(s => s.Halt?.Cause == HaltCause.ByHand).Select(s => (s.Slot, r.Report.Node))
+            ),
+        ];
         foreach (var (node, _) in view.Reports.Where(r => !r.Value.IsFresh && state.Nodes.ContainsKey(r.Key)))
             _lostAt[node] = -DeadAfter;
     }
@@ -98,7 +103,8 @@ public sealed class Forecast
             Owners(first, State),
             HasQuorum,
             isSettled,
-            _movedAt - began)
+            _movedAt - began
+        )
         {
             EndsAt = _endedAt - began,
             Warnings = decision?.Warnings ?? [],
@@ -108,24 +114,39 @@ public sealed class Forecast
     private static ImmutableArray<ForecastOwner> Owners(ClusterState first, ClusterState last) =>
         first.Slots.Keys.SequenceEqual(last.Slots.Keys)
             ? [.. first.Slots.Values.Zip(last.Slots.Values, (a, b) => new ForecastOwner(a.Id, OwnerOf(a), OwnerOf(b)))]
-            : [.. first.Slots.Keys.Union(last.Slots.Keys).Order().Select(s => new ForecastOwner(
-                s, OwnerOf(first.Slots.GetValueOrDefault(s)), OwnerOf(last.Slots.GetValueOrDefault(s))))];
+            :
+            [
+                .. first
+                    .Slots.Keys.Union(last.Slots.Keys)
+                    .Order()
+                    .Select(s => new ForecastOwner(
+                        s,
+                        OwnerOf(first.Slots.GetValueOrDefault(s)),
+                        OwnerOf(last.Slots.GetValueOrDefault(s))
+                    )),
+            ];
 
     private static NodeId? OwnerOf(SlotState? slot) =>
         slot is { Phase: SlotPhase.Started or SlotPhase.Revoked } ? slot.Owner : null;
 
-    private string WhyDown(SlotState slot) => !HasQuorum ? "no majority of the voters is left"
-        : _leader.Refusals.FirstOrDefault(r => r.Slots.Contains(slot.Id))?.Sentence
-        ?? (IsLeftAlone(slot) ? $"nothing starts {slot.Id} again (restart in [CM_OPTIONS])" : slot.Reason);
+    private string WhyDown(SlotState slot) =>
+        !HasQuorum
+            ? "no majority of the voters is left"
+            : _leader.Refusals.FirstOrDefault(r => r.Slots.Contains(slot.Id))?.Sentence
+                ?? (IsLeftAlone(slot) ? $"nothing starts {slot.Id} again (restart in [CM_OPTIONS])" : slot.Reason);
 
-    private bool IsLeftAlone(SlotState slot) => slot.Owner is { } owner && _nodes.TryGetValue(owner, out var node)
+    private bool IsLeftAlone(SlotState slot) =>
+        slot.Owner is { } owner
+        && _nodes.TryGetValue(owner, out var node)
         && node.ReportOn(State).Slots.Any(s => s.Slot == slot.Id && s.Halt is not null);
 
     private Decision Obey(Command command)
     {
         var decision = _leader.Ask(_now, Completion.Of(command, State, _leader.View(_now, Reports())));
-        if (command is Configure) FollowRows();
-        if (decision.Events.IsEmpty) return decision;
+        if (command is Configure)
+            FollowRows();
+        if (decision.Events.IsEmpty)
+            return decision;
         foreach (var (node, heard) in _reports.ToArray())
         {
             var report = Replication.Predictions.Aggregate(heard.Report, (r, kind) => kind.After(command, r));
@@ -141,12 +162,14 @@ public sealed class Forecast
         foreach (var slot in State.Slots.Values.Where(s => s.Phase == SlotPhase.Started))
         {
             var resource = slot.Id.Resource;
-            if (rows.GetValueOrDefault(resource) != _rows.GetValueOrDefault(resource)) NodeOf(slot.Owner!.Value);
+            if (rows.GetValueOrDefault(resource) != _rows.GetValueOrDefault(resource))
+                NodeOf(slot.Owner!.Value);
         }
     }
 
     private static ImmutableSortedDictionary<ResourceId, ResourceDefinition> RowsOf(ClusterState state) =>
-        state.Definition is { } definition ? Topology.Of(definition).Resources
+        state.Definition is { } definition
+            ? Topology.Of(definition).Resources
             : ImmutableSortedDictionary<ResourceId, ResourceDefinition>.Empty;
 
     private Decision? Lose(ImmutableArray<NodeId> nodes)
@@ -155,7 +178,8 @@ public sealed class Forecast
         {
             _nodes.Remove(node);
             _lostAt[node] = _now;
-            if (_reports.TryGetValue(node, out var heard)) _reports[node] = heard with { IsFresh = false };
+            if (_reports.TryGetValue(node, out var heard))
+                _reports[node] = heard with { IsFresh = false };
             foreach (var slot in State.Slots.Values.Where(s => s is { Phase: SlotPhase.Started } && s.Owner == node))
                 _service.End(slot.Id, _now);
         }
@@ -165,7 +189,8 @@ public sealed class Forecast
     private Decision? Boot(NodeId node)
     {
         _lostAt.Remove(node);
-        if (!_reports.TryGetValue(node, out var heard)) return null;
+        if (!_reports.TryGetValue(node, out var heard))
+            return null;
         var report = heard.Report with
         {
             Incarnation = new Incarnation(heard.Report.Incarnation.Value + 1),
@@ -194,9 +219,12 @@ public sealed class Forecast
     /// <summary>The node acts from now on. Nodes that have nothing to do are not simulated.</summary>
     private ForecastNode? NodeOf(NodeId id)
     {
-        if (_nodes.TryGetValue(id, out var node)) return node;
-        if (_lostAt.ContainsKey(id) || !_reports.TryGetValue(id, out var heard) || !heard.IsFresh) return null;
-        if (State.Nodes.GetValueOrDefault(id)?.Incarnation != heard.Report.Incarnation) return null;
+        if (_nodes.TryGetValue(id, out var node))
+            return node;
+        if (_lostAt.ContainsKey(id) || !_reports.TryGetValue(id, out var heard) || !heard.IsFresh)
+            return null;
+        if (State.Nodes.GetValueOrDefault(id)?.Incarnation != heard.Report.Incarnation)
+            return null;
         return _nodes[id] = new ForecastNode(State, heard.Report, _times, _rows);
     }
 
@@ -207,14 +235,16 @@ public sealed class Forecast
         for (var round = 0; round < RoundsMax && _now < end; round++)
         {
             // What the nodes report comes first: without news from them, the leader has nothing more to decide.
-            if (Act()) _movedAt = _now;
+            if (Act())
+                _movedAt = _now;
             if (Decide())
             {
                 _movedAt = _now;
                 continue;
             }
             var (next, over) = (NextAfterNow(), NextEndOfWish());
-            if ((next ?? over) is not { } later) return true;
+            if ((next ?? over) is not { } later)
+                return true;
             if (over <= later)
             {
                 // It may be days away, and what follows from it is new.
@@ -223,7 +253,8 @@ public sealed class Forecast
                 _endedAt ??= later;
             }
             _now = later;
-            foreach (var node in _nodes.Values) Finish(node);
+            foreach (var node in _nodes.Values)
+                Finish(node);
         }
         return false;
     }
@@ -231,7 +262,8 @@ public sealed class Forecast
     /// <returns>True: something was decided.</returns>
     private bool Decide()
     {
-        if (!HasQuorum) return GoAlone();
+        if (!HasQuorum)
+            return GoAlone();
         foreach (var (at, step) in _fencing.TakeWhile(f => f.Key <= _now).ToArray())
         {
             _fencing.Remove(at);
@@ -249,7 +281,8 @@ public sealed class Forecast
     /// more.</summary>
     private bool GoAlone()
     {
-        if (!MayGoAlone || _now - _lostAt.Values.Max() < DeadAfter) return false;
+        if (!MayGoAlone || _now - _lostAt.Values.Max() < DeadAfter)
+            return false;
         _leader.GoAlone(_now, State.Voters.Single(v => !_lostAt.ContainsKey(v)));
         return true;
     }
@@ -266,17 +299,21 @@ public sealed class Forecast
     private bool Act()
     {
         var (isMoving, hasLease) = (false, HasLease);
-        var concerned = hasLease ? State.NotAtRest.Where(s => s.Phase is not (SlotPhase.Free or SlotPhase.Started))
+        var concerned = hasLease
+            ? State.NotAtRest.Where(s => s.Phase is not (SlotPhase.Free or SlotPhase.Started))
             : State.Slots.Values.Where(s => s.Phase != SlotPhase.Free);
-        foreach (var owner in concerned.Select(s => s.Owner!.Value).Distinct().ToArray()) NodeOf(owner);
+        foreach (var owner in concerned.Select(s => s.Owner!.Value).Distinct().ToArray())
+            NodeOf(owner);
         foreach (var (slot, node) in _stoppedByHand)
         {
-            if (!Maintenance.Covers(State, slot)) NodeOf(node);
+            if (!Maintenance.Covers(State, slot))
+                NodeOf(node);
         }
         foreach (var node in _nodes.Values.ToArray())
         {
             var before = node.ReportOn(State).Slots;
-            foreach (var begun in node.Step(_now, State, hasLease)) Note(node, begun);
+            foreach (var begun in node.Step(_now, State, hasLease))
+                Note(node, begun);
             isMoving |= !before.AsSpan().SequenceEqual(node.ReportOn(State).Slots.AsSpan());
         }
         return isMoving;
@@ -288,15 +325,17 @@ public sealed class Forecast
         var kind = begun.Request.Kind == ActionKind.Start ? StepKind.Start : StepKind.Stop;
         var known = State.Slots.GetValueOrDefault(slot);
         var isInPlace = known is { Phase: SlotPhase.Started };
-        var why = isInPlace ? WhyInPlace(node, begun.Request)
+        var why =
+            isInPlace ? WhyInPlace(node, begun.Request)
             : known is { Reason.Length: > 0 } && HasQuorum ? known.Reason
             : begun.Request.Reason;
-        _steps.Add(new ForecastStep(begun.Begun, kind, slot, node.Id, begun.Took, begun.Fails, why)
-        {
-            IsInPlace = isInPlace,
-        });
-        if (kind == StepKind.Stop) _service.End(slot, _now);
-        if (begun.Took is null) _service.Blur(slot);
+        _steps.Add(
+            new ForecastStep(begun.Begun, kind, slot, node.Id, begun.Took, begun.Fails, why) { IsInPlace = isInPlace }
+        );
+        if (kind == StepKind.Stop)
+            _service.End(slot, _now);
+        if (begun.Took is null)
+            _service.Blur(slot);
     }
 
     /// <summary>A node restarts a resource for one reason, which it gives when it stops it.</summary>
@@ -317,26 +356,42 @@ public sealed class Forecast
     /// <summary>When something is due next; null: nothing moves any more.</summary>
     private TimeSpan? NextAfterNow()
     {
-        var next = _nodes.Values.Select(n => n.NextWake).Concat(_fencing.Keys)
+        var next = _nodes
+            .Values.Select(n => n.NextWake)
+            .Concat(_fencing.Keys)
             .Concat(_lostAt.Values.Select(l => l + DeadAfter))
-            .Concat(Retries()).Where(t => t > _now).DefaultIfEmpty(TimeSpan.MaxValue).Min();
-        if (HasQuorum && _leader.NextDeadline(_now, Reports()) is var wait && wait != TimeSpan.MaxValue
-            && _now + wait < next)
+            .Concat(Retries())
+            .Where(t => t > _now)
+            .DefaultIfEmpty(TimeSpan.MaxValue)
+            .Min();
+        if (
+            HasQuorum
+            && _leader.NextDeadline(_now, Reports()) is var wait
+            && wait != TimeSpan.MaxValue
+            && _now + wait < next
+        )
             next = _now + wait;
         return next == TimeSpan.MaxValue ? null : next;
     }
 
     /// <summary>When the next wish of an operator ends by itself; null: none does.</summary>
-    private TimeSpan? NextEndOfWish() => !HasQuorum || _lastEnd is null || _clock is not { } clock ? null
-        : Ends().Where(w => w.Until <= _lastEnd).Select(w => w.Until - clock).Where(t => t > _now).Min();
+    private TimeSpan? NextEndOfWish() =>
+        !HasQuorum || _lastEnd is null || _clock is not { } clock
+            ? null
+            : Ends().Where(w => w.Until <= _lastEnd).Select(w => w.Until - clock).Where(t => t > _now).Min();
 
     /// <summary>Wishes that may end by themselves, and waits for failback, which have no kind. Silences move
     /// nothing.</summary>
     private IEnumerable<(WishKind? Kind, string Subject, DateTimeOffset? Until)> Ends() =>
-    [
-        .. Wishes.Of(State).Where(w => w.Kind != WishKind.Silence).Select(w => ((WishKind?)w.Kind, w.Subject, w.Until)),
-        .. State.Nodes.Values.Where(n => n.DelaysFailback).Select(n => ((WishKind?)null, n.Id.Value, n.FailbackWaitsUntil)),
-    ];
+        [
+            .. Wishes
+                .Of(State)
+                .Where(w => w.Kind != WishKind.Silence)
+                .Select(w => ((WishKind?)w.Kind, w.Subject, w.Until)),
+            .. State
+                .Nodes.Values.Where(n => n.DelaysFailback)
+                .Select(n => ((WishKind?)null, n.Id.Value, n.FailbackWaitsUntil)),
+        ];
 
     /// <summary>Nodes that have to start or stop something, and wait for time.</summary>
     private IEnumerable<TimeSpan> Retries() =>
@@ -351,10 +406,16 @@ public sealed class Forecast
         foreach (var (id, heard) in _reports)
         {
             var report = _nodes.GetValueOrDefault(id)?.ReportOn(State)
-                ?? heard.Report with { Applied = State.Version, MountsSeenFor = State.ConfiguredAt };
-            if (heard.IsFresh) report = report with { Expiries = [.. silent.Select(ExpiryOf)], Clock = _clock + _now };
-            reports[id] = Replication.Predictions.Aggregate(
-                heard with { Report = report }, (before, kind) => kind.Following(before, State));
+                ?? heard.Report with
+                {
+                    Applied = State.Version,
+                    MountsSeenFor = State.ConfiguredAt,
+                };
+            if (heard.IsFresh)
+                report = report with { Expiries = [.. silent.Select(ExpiryOf)], Clock = _clock + _now };
+            reports[id] = Replication.Predictions.Aggregate(heard with { Report = report }, (before, kind) =>
+                kind.Following(before, State)
+            );
         }
         return reports.ToImmutable();
     }

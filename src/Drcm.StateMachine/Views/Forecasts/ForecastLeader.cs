@@ -37,7 +37,8 @@ internal sealed class ForecastLeader
     public Decision Ask(TimeSpan now, Command command)
     {
         var decision = Decider.DecideWhole(State, command);
-        if (!decision.Events.IsEmpty) Append(now, decision.Events);
+        if (!decision.Events.IsEmpty)
+            Append(now, decision.Events);
         return decision;
     }
 
@@ -70,27 +71,29 @@ internal sealed class ForecastLeader
     {
         State = state;
         _clocks.Follow(now, state);
-        _upSinceBefore = _upSinceBefore.Except(state.Nodes.Values.Where(n => n.Status != NodeStatus.Up)
-            .Select(n => n.Id));
+        _upSinceBefore = _upSinceBefore.Except(
+            state.Nodes.Values.Where(n => n.Status != NodeStatus.Up).Select(n => n.Id)
+        );
     }
 
     private TimeSpan UpBefore(NodeId node) =>
         _upSinceBefore.Contains(node) ? _first.UpFor.GetValueOrDefault(node) : TimeSpan.Zero;
 
-    public LeaderView View(TimeSpan now, ImmutableSortedDictionary<NodeId, HeardReport> reports) => _first with
-    {
-        Reports = reports,
-        LeadingFor = _first.LeadingFor + now,
-        UpFor = _clocks.UpFor(now).ToImmutableSortedDictionary(u => u.Key, u => u.Value + UpBefore(u.Key)),
-        GoodFor = _first.GoodFor.ToImmutableSortedDictionary(l => l.Key, l => l.Value + now),
-        ReleasingFor = _clocks.ReleasingFor(now),
-        TakeoverFor = _clocks.TakeoverFor(now),
-        FencingNeededFor = _clocks.FencingNeededFor(now),
-        // A forecast is about the next minutes, not about what happens when failures are forgotten.
-        ExpiredFailures = [],
-        // Members of the log change in the background, and no resource waits for them.
-        LogMembers = null,
-        Edited = null,
-        FenceReports = [],
-    };
+    public LeaderView View(TimeSpan now, ImmutableSortedDictionary<NodeId, HeardReport> reports) =>
+        _first with
+        {
+            Reports = reports,
+            LeadingFor = _first.LeadingFor + now,
+            UpFor = _clocks.UpFor(now).ToImmutableSortedDictionary(u => u.Key, u => u.Value + UpBefore(u.Key)),
+            GoodFor = _first.GoodFor.ToImmutableSortedDictionary(l => l.Key, l => l.Value + now),
+            ReleasingFor = _clocks.ReleasingFor(now),
+            TakeoverFor = _clocks.TakeoverFor(now),
+            FencingNeededFor = _clocks.FencingNeededFor(now),
+            // A forecast is about the next minutes, not about what happens when failures are forgotten.
+            ExpiredFailures = [],
+            // Members of the log change in the background, and no resource waits for them.
+            LogMembers = null,
+            Edited = null,
+            FenceReports = [],
+        };
 }

@@ -26,20 +26,34 @@ internal sealed class ForecastNode : IReconcilerEffects
     /// <param name="report">The newest report of the node.</param>
     /// <param name="rows">The rows by which its resources were started.</param>
     public ForecastNode(
-        ClusterState state, NodeReport report, RunTimes times, IReadOnlyDictionary<ResourceId, ResourceDefinition> rows)
+        ClusterState state,
+        NodeReport report,
+        RunTimes times,
+        IReadOnlyDictionary<ResourceId, ResourceDefinition> rows
+    )
     {
         (_report, _times, _share) = (report, times, new NodeShare(report.Node));
         var owned = state.Slots.Values.Where(s => s.Owner == report.Node).ToArray();
-        var absent = report.Slots.Where(r => r.Phase is RunPhase.Starting or RunPhase.Stopped).Select(r => (r.Slot, r.Token)).ToHashSet();
-        var running = owned.Where(s => s.Phase is not (SlotPhase.Free or SlotPhase.Assigned) && !absent.Contains((s.Id, s.Token))).ToArray();
+        var absent = report
+            .Slots.Where(r => r.Phase is RunPhase.Starting or RunPhase.Stopped)
+            .Select(r => (r.Slot, r.Token))
+            .ToHashSet();
+        var running = owned
+            .Where(s => s.Phase is not (SlotPhase.Free or SlotPhase.Assigned) && !absent.Contains((s.Id, s.Token)))
+            .ToArray();
         _here = [.. running.Select(s => s.Id.Resource)];
         _unstoppable = [.. owned.Where(s => s.Phase == SlotPhase.Unknown).Select(s => s.Id.Resource)];
         foreach (var slot in report.Slots.Where(s => s is { Phase: RunPhase.Starting, Failures: > 0 }))
             _unstartable.Add(slot.Slot.Resource);
-        _reconciler = new Reconciler(report.Node, report.Incarnation, new RunTable([
-            .. running.DistinctBy(s => s.Id.Resource)
-                .Select(s => new RunEntry(s.Id, s.Token, IsSettled: true, rows.GetValueOrDefault(s.Id.Resource))),
-        ]));
+        _reconciler = new Reconciler(
+            report.Node,
+            report.Incarnation,
+            new RunTable([
+                .. running
+                    .DistinctBy(s => s.Id.Resource)
+                    .Select(s => new RunEntry(s.Id, s.Token, IsSettled: true, rows.GetValueOrDefault(s.Id.Resource))),
+            ])
+        );
     }
 
     public NodeId Id => _report.Node;
@@ -54,14 +68,15 @@ internal sealed class ForecastNode : IReconcilerEffects
 
     public bool IsBroken(ResourceId resource) => _unstartable.Contains(resource);
 
-    public NodeReport ReportOn(ClusterState state) => _report with
-    {
-        Applied = state.Version,
-        Epoch = state.Nodes.GetValueOrDefault(Id)?.Epoch ?? default,
-        MountsSeenFor = state.ConfiguredAt,
-        Slots = _reconciler.Reports,
-        HoldsExclusive = _reconciler.HoldsExclusive,
-    };
+    public NodeReport ReportOn(ClusterState state) =>
+        _report with
+        {
+            Applied = state.Version,
+            Epoch = state.Nodes.GetValueOrDefault(Id)?.Epoch ?? default,
+            MountsSeenFor = state.ConfiguredAt,
+            Slots = _reconciler.Reports,
+            HoldsExclusive = _reconciler.HoldsExclusive,
+        };
 
     /// <summary>The resource fails, and cannot be started here again.</summary>
     public void Break(TimeSpan now, ClusterState state, ResourceId resource)
@@ -82,8 +97,7 @@ internal sealed class ForecastNode : IReconcilerEffects
         {
             TimeSpan? leaseEnd = hasLease ? now + Forecast.Horizon : null;
             _reconciler.Step(new ReconcilerInput(now, _share.Of(state), leaseEnd, hasLease, IsClosing: false), this);
-        }
-        while (Answer(now));
+        } while (Answer(now));
         return [.. _running.Skip(before)];
     }
 
@@ -96,8 +110,10 @@ internal sealed class ForecastNode : IReconcilerEffects
         foreach (var action in ended)
         {
             var (resource, isStart) = (action.Request.Resource.Id, action.Request.Kind == ActionKind.Start);
-            if (!action.Fails && isStart) _here.Add(resource);
-            else if (!action.Fails) _here.Remove(resource);
+            if (!action.Fails && isStart)
+                _here.Add(resource);
+            else if (!action.Fails)
+                _here.Remove(resource);
             Tell(now, action.Request, action.Fails ? ActionOutcome.Failed : ActionOutcome.Succeeded);
         }
         return ended;
@@ -107,7 +123,8 @@ internal sealed class ForecastNode : IReconcilerEffects
 
     void IReconcilerEffects.Kill(long actionId)
     {
-        if (_running.Find(r => r.Request.Id == actionId) is not { } killed) return;
+        if (_running.Find(r => r.Request.Id == actionId) is not { } killed)
+            return;
         _running.Remove(killed);
         Tell(killed.Begun, killed.Request, ActionOutcome.Killed);
     }
@@ -151,6 +168,12 @@ internal sealed class ForecastNode : IReconcilerEffects
     }
 
     private void Tell(TimeSpan now, ActionRequest request, ActionOutcome outcome) =>
-        _reconciler.Finish(now,
-            new ActionResult(request.Id, outcome, outcome == ActionOutcome.Succeeded ? "" : "as it did before") { IsFault = true }, this);
+        _reconciler.Finish(
+            now,
+            new ActionResult(request.Id, outcome, outcome == ActionOutcome.Succeeded ? "" : "as it did before")
+            {
+                IsFault = true,
+            },
+            this
+        );
 }

@@ -15,7 +15,14 @@ public enum StepKind
 /// <param name="Fails">The step does not succeed.</param>
 /// <param name="Reason">The sentence that the log will have for it.</param>
 public sealed record ForecastStep(
-    TimeSpan At, StepKind Kind, SlotId Slot, NodeId Node, TimeSpan? Took, bool Fails, string Reason)
+    TimeSpan At,
+    StepKind Kind,
+    SlotId Slot,
+    NodeId Node,
+    TimeSpan? Took,
+    bool Fails,
+    string Reason
+)
 {
     /// <summary>The node restarts the slot by itself, for example because its row has changed. The log does not
     /// show that.</summary>
@@ -45,7 +52,8 @@ public sealed record ForecastResult(
     ImmutableArray<ForecastOwner> Owners,
     bool HasQuorum,
     bool IsSettled,
-    TimeSpan Lasted)
+    TimeSpan Lasted
+)
 {
     /// <summary>When the first wish of an operator ends by itself; null: none does. Steps from then on follow from
     /// that.</summary>

@@ -20,13 +20,17 @@ public sealed class PastTimes(Topology topology)
     /// <param name="name">Its stored name.</param>
     public void Add(string name, SlotId slot, DateTimeOffset at)
     {
-        if (!_passages.TryGetValue(slot, out var passage)) _passages[slot] = passage = new Passage();
-        if (name == EventTable.SlotAssigned.Name) passage.Assigned = at;
-        else if (name == EventTable.SlotRevoked.Name) passage.Revoked = at;
+        if (!_passages.TryGetValue(slot, out var passage))
+            _passages[slot] = passage = new Passage();
+        if (name == EventTable.SlotAssigned.Name)
+            passage.Assigned = at;
+        else if (name == EventTable.SlotRevoked.Name)
+            passage.Revoked = at;
         else if (name == EventTable.ResourceStarted.Name)
         {
             // The first start of a database includes its setup, and says nothing about a promotion.
-            if (passage.Started is null && slot.Resource.Kind.IsDatabase()) passage.Assigned = null;
+            if (passage.Started is null && slot.Resource.Kind.IsDatabase())
+                passage.Assigned = null;
             passage.Started = at;
             Keep(_starts, slot.Resource, passage.Assigned, at, Before(slot).Select(b => b.Started));
             passage.Assigned = null;
@@ -38,28 +42,38 @@ public sealed class PastTimes(Topology topology)
             Keep(_stops, slot.Resource, passage.Revoked, at, awaited.Select(other => other.Stopped));
             passage.Revoked = null;
         }
-        else if (name == EventTable.ResourceFailed.Name) passage.Assigned = null;
-        else if (name == EventTable.ResourceUnknown.Name) passage.Revoked = null;
+        else if (name == EventTable.ResourceFailed.Name)
+            passage.Assigned = null;
+        else if (name == EventTable.ResourceUnknown.Name)
+            passage.Revoked = null;
     }
 
     public RunTimes Result() => new(Medians(_starts), Medians(_stops));
 
     private static ImmutableSortedDictionary<ResourceId, TimeSpan> Medians(
-        SortedDictionary<ResourceId, Queue<TimeSpan>> samples) =>
-        samples.ToImmutableSortedDictionary(s => s.Key, s => s.Value.Order().ElementAt(s.Value.Count / 2));
+        SortedDictionary<ResourceId, Queue<TimeSpan>> samples
+    ) => samples.ToImmutableSortedDictionary(s => s.Key, s => s.Value.Order().ElementAt(s.Value.Count / 2));
 
     /// <param name="others">When the resources were ready for which this one had to wait.</param>
     private static void Keep(
-        SortedDictionary<ResourceId, Queue<TimeSpan>> all, ResourceId id, DateTimeOffset? asked, DateTimeOffset done,
-        IEnumerable<DateTimeOffset?> others)
+        SortedDictionary<ResourceId, Queue<TimeSpan>> all,
+        ResourceId id,
+        DateTimeOffset? asked,
+        DateTimeOffset done,
+        IEnumerable<DateTimeOffset?> others
+    )
     {
-        if (asked is not { } begun) return;
+        if (asked is not { } begun)
+            return;
         foreach (var ready in others.OfType<DateTimeOffset>().Where(o => o > begun && o <= done).ToArray())
             begun = ready > begun ? ready : begun;
-        if (done < begun) return;
-        if (!all.TryGetValue(id, out var samples)) all[id] = samples = new Queue<TimeSpan>();
+        if (done < begun)
+            return;
+        if (!all.TryGetValue(id, out var samples))
+            all[id] = samples = new Queue<TimeSpan>();
         samples.Enqueue(done - begun);
-        if (samples.Count > SamplesMax) samples.Dequeue();
+        if (samples.Count > SamplesMax)
+            samples.Dequeue();
     }
 
     private IEnumerable<Passage> Before(SlotId slot) =>
@@ -69,9 +83,10 @@ public sealed class PastTimes(Topology topology)
         Passages(topology.After.Where(a => a.Value.Contains(slot.Resource)).Select(a => a.Key), slot.Home);
 
     /// <summary>When the server of a database ends, its address waits for it, against the usual order.</summary>
-    private IEnumerable<Passage> Outlasted(SlotId slot) => slot.Resource.Kind == ResourceKind.Ip
-        ? Passages(StartOrder.AllBefore(topology.After, slot.Resource).Where(r => r != slot.Resource), slot.Home)
-        : [];
+    private IEnumerable<Passage> Outlasted(SlotId slot) =>
+        slot.Resource.Kind == ResourceKind.Ip
+            ? Passages(StartOrder.AllBefore(topology.After, slot.Resource).Where(r => r != slot.Resource), slot.Home)
+            : [];
 
     private IEnumerable<Passage> Passages(IEnumerable<ResourceId> resources, NodeId home) =>
         resources.Select(r => _passages.GetValueOrDefault(new SlotId(r, home))).OfType<Passage>();

@@ -20,7 +20,8 @@ public static class PredictedView
     public static LeaderView Of(ClusterState state, DateTimeOffset at)
     {
         var owned = state.Slots.Values.Where(s => s.Owner is not null).ToLookup(s => s.Owner!.Value);
-        var foreign = state.Slots.Values.SelectMany(s => s.Foreign.Keys, (s, node) => (node, s.Id.Resource))
+        var foreign = state
+            .Slots.Values.SelectMany(s => s.Foreign.Keys, (s, node) => (node, s.Id.Resource))
             .ToLookup(f => f.node, f => f.Resource);
         return Of(state, state.Nodes.Values.Select(n => ReportOf(state, n, owned[n.Id], foreign[n.Id], at)));
     }
@@ -33,12 +34,15 @@ public static class PredictedView
         // The definition as the leader will store it. A large one is then read and related only once.
         var text = CanonicalText.Under(UseRule.Second, CanonicalText.Render(definition));
         definition = DefinitionText.Read(text, out _) ?? definition;
-        var reports = definition.Nodes.Where(n => n.IsActive)
-            .Select(n => new HeardReport(WithFirstCopies(FirstReport(n.Id), definition), IsFresh: true)).ToArray();
+        var reports = definition
+            .Nodes.Where(n => n.IsActive)
+            .Select(n => new HeardReport(WithFirstCopies(FirstReport(n.Id), definition), IsFresh: true))
+            .ToArray();
         var view = Of(first, reports);
         var leader = new ForecastLeader(first, view);
         leader.Ask(TimeSpan.Zero, new Configure(text) { Reports = view.Reports });
-        if (leader.State.Definition is null) return leader.State;
+        if (leader.State.Definition is null)
+            return leader.State;
         // To follow the steps of each node would take as long as the forecast that begins with this state.
         do view = Of(first, reports.Select(r => WithAllStarted(r, leader.State)));
         while (!leader.Observe(TimeSpan.Zero, view.Reports).Events.IsEmpty);
@@ -49,21 +53,23 @@ public static class PredictedView
         return cluster.State;
     }
 
-    private static LeaderView Of(ClusterState state, IEnumerable<HeardReport> reports) => new()
-    {
-        Reports = reports.ToImmutableSortedDictionary(r => r.Report.Node, r => r),
-        LeadingFor = Long,
-        UpFor = state.Nodes.Keys.ToImmutableSortedDictionary(n => n, n => UpFor(state.Nodes[n])),
-        KnowsSolo = true,
-        HasWatched = true,
-    };
+    private static LeaderView Of(ClusterState state, IEnumerable<HeardReport> reports) =>
+        new()
+        {
+            Reports = reports.ToImmutableSortedDictionary(r => r.Report.Node, r => r),
+            LeadingFor = Long,
+            UpFor = state.Nodes.Keys.ToImmutableSortedDictionary(n => n, n => UpFor(state.Nodes[n])),
+            KnowsSolo = true,
+            HasWatched = true,
+        };
 
     /// <summary>The node has started what it was given, apart from what has to wait for an operator.</summary>
     private static HeardReport WithAllStarted(HeardReport first, ClusterState state)
     {
         var (node, topology) = (first.Report.Node, Topology.Of(state.Definition!));
-        var started = state.Slots.Values
-            .Where(s => s.Owner == node && !AwaitsFirstCommand(topology.SlotOf(s.Id)!.Unit));
+        var started = state.Slots.Values.Where(s =>
+            s.Owner == node && !AwaitsFirstCommand(topology.SlotOf(s.Id)!.Unit)
+        );
         var report = first.Report with
         {
             Applied = state.Version,
@@ -78,23 +84,30 @@ public static class PredictedView
     private static TimeSpan UpFor(NodeState node) => node.DelaysFailback ? TimeSpan.Zero : Long;
 
     private static HeardReport ReportOf(
-        ClusterState state, NodeState node, IEnumerable<SlotState> owned, IEnumerable<ResourceId> foreign, DateTimeOffset at) => new(
-        WithKnownCopies(FirstReport(node.Id), state) with
-        {
-            Clock = at,
-            Incarnation = node.Incarnation,
-            BootId = node.BootId,
-            Identity = node.Identity,
-            Trouble = node.Standby == StandbyKind.Trouble ? node.Reason : "",
-            Applied = state.Version,
-            Epoch = node.Epoch,
-            MountsSeenFor = state.ConfiguredAt,
-            Slots = [.. owned.Select(ReportOf)],
-            Foreign = [.. foreign.Distinct()],
-            Unfit = [.. node.Unfit.Select(u => new UnfitReport(u.Key, u.Value.Why))],
-            Links = [.. node.LostLinks.Select(l => new LinkReport(l.Key, l.Value.Fault))],
-        },
-        IsFresh: node.Status == NodeStatus.Up);
+        ClusterState state,
+        NodeState node,
+        IEnumerable<SlotState> owned,
+        IEnumerable<ResourceId> foreign,
+        DateTimeOffset at
+    ) =>
+        new(
+            WithKnownCopies(FirstReport(node.Id), state) with
+            {
+                Clock = at,
+                Incarnation = node.Incarnation,
+                BootId = node.BootId,
+                Identity = node.Identity,
+                Trouble = node.Standby == StandbyKind.Trouble ? node.Reason : "",
+                Applied = state.Version,
+                Epoch = node.Epoch,
+                MountsSeenFor = state.ConfiguredAt,
+                Slots = [.. owned.Select(ReportOf)],
+                Foreign = [.. foreign.Distinct()],
+                Unfit = [.. node.Unfit.Select(u => new UnfitReport(u.Key, u.Value.Why))],
+                Links = [.. node.LostLinks.Select(l => new LinkReport(l.Key, l.Value.Fault))],
+            },
+            IsFresh: node.Status == NodeStatus.Up
+        );
 
     private static NodeReport WithFirstCopies(NodeReport report, ClusterDefinition definition) =>
         Replication.Predictions.Aggregate(report, (before, kind) => kind.WithFirstCopies(before, definition));
@@ -104,24 +117,32 @@ public static class PredictedView
 
     private static bool AwaitsFirstCommand(Unit unit) => Replication.Predictions.Any(k => k.AwaitsFirstCommand(unit));
 
-    private static SlotReport ReportOf(SlotState slot) => new(slot.Id, slot.Token, slot.Phase switch
-    {
-        SlotPhase.Started => RunPhase.Started,
-        SlotPhase.Unknown => RunPhase.Unknown,
-        SlotPhase.Revoked or SlotPhase.Releasing => RunPhase.Stopping,
-        SlotPhase.Free or SlotPhase.Assigned => RunPhase.Starting,
-    }, slot.FailuresCounted, slot.LastFailure);
+    private static SlotReport ReportOf(SlotState slot) =>
+        new(
+            slot.Id,
+            slot.Token,
+            slot.Phase switch
+            {
+                SlotPhase.Started => RunPhase.Started,
+                SlotPhase.Unknown => RunPhase.Unknown,
+                SlotPhase.Revoked or SlotPhase.Releasing => RunPhase.Stopping,
+                SlotPhase.Free or SlotPhase.Assigned => RunPhase.Starting,
+            },
+            slot.FailuresCounted,
+            slot.LastFailure
+        );
 
-    private static NodeReport FirstReport(NodeId node) => new()
-    {
-        Node = node,
-        Incarnation = new Incarnation(1),
-        BootId = "1",
-        Identity = $"{node}",
-        Applied = LogIndex.None,
-        Epoch = LogIndex.None,
-        ConfigDigest = "",
-        Level = FeatureLevel.Newest,
-        Release = "this one",
-    };
+    private static NodeReport FirstReport(NodeId node) =>
+        new()
+        {
+            Node = node,
+            Incarnation = new Incarnation(1),
+            BootId = "1",
+            Identity = $"{node}",
+            Applied = LogIndex.None,
+            Epoch = LogIndex.None,
+            ConfigDigest = "",
+            Level = FeatureLevel.Newest,
+            Release = "this one",
+        };
 }

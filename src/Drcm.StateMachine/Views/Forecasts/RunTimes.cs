@@ -2,14 +2,19 @@ namespace Drcm.StateMachine.Views.Forecasts;
 
 /// <summary>How long starts and stops of resources take, from the history of the cluster.</summary>
 public sealed record RunTimes(
-    ImmutableSortedDictionary<ResourceId, TimeSpan> Starts, ImmutableSortedDictionary<ResourceId, TimeSpan> Stops)
+    ImmutableSortedDictionary<ResourceId, TimeSpan> Starts,
+    ImmutableSortedDictionary<ResourceId, TimeSpan> Stops
+)
 {
     /// <summary>Assumed for a start or stop without a history, so that the order of the steps is right.</summary>
     public static readonly TimeSpan Assumed = TimeSpan.FromSeconds(0.1);
 
     /// <summary>There is no history.</summary>
-    public static RunTimes None { get; } = new(
-        ImmutableSortedDictionary<ResourceId, TimeSpan>.Empty, ImmutableSortedDictionary<ResourceId, TimeSpan>.Empty);
+    public static RunTimes None { get; } =
+        new(
+            ImmutableSortedDictionary<ResourceId, TimeSpan>.Empty,
+            ImmutableSortedDictionary<ResourceId, TimeSpan>.Empty
+        );
 
     /// <summary>The time of a step; null: not known.</summary>
     public TimeSpan? Of(ResourceId resource, StepKind kind) =>

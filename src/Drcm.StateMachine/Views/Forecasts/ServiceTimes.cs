@@ -15,7 +15,8 @@ internal sealed class ServiceTimes(TimeSpan began)
     /// <summary>A step for a slot that does not serve takes a time that nobody knows.</summary>
     public void Blur(SlotId slot)
     {
-        if (_open.TryGetValue(slot, out var gap)) gap.IsExact = false;
+        if (_open.TryGetValue(slot, out var gap))
+            gap.IsExact = false;
     }
 
     public void Begin(SlotId slot, TimeSpan now)
@@ -26,19 +27,26 @@ internal sealed class ServiceTimes(TimeSpan began)
 
     /// <param name="why">Why a slot stays down.</param>
     public ImmutableArray<ForecastOutage> Close(ClusterState state, Func<SlotState, string> why) =>
-    [
-        .. _over.Concat(
-                from open in _open
-                let slot = state.Slots.GetValueOrDefault(open.Key) ?? IdleSuccessor(state, open.Key.Resource)
-                where slot is not null
-                select new ForecastOutage(slot.Id, open.Value.Begins - began, null, open.Value.IsExact, why(slot)))
-            .OrderBy(o => o.Slot).ThenBy(o => o.Begins),
-    ];
+        [
+            .. _over
+                .Concat(
+                    from open in _open
+                    let slot = state.Slots.GetValueOrDefault(open.Key) ?? IdleSuccessor(state, open.Key.Resource)
+                    where slot is not null
+                    select new ForecastOutage(slot.Id, open.Value.Begins - began, null, open.Value.IsExact, why(slot))
+                )
+                .OrderBy(o => o.Slot)
+                .ThenBy(o => o.Begins),
+        ];
 
     /// <summary>A resource with a new home has a new slot. Null: the resource runs, or has left the configuration.</summary>
     private static SlotState? IdleSuccessor(ClusterState state, ResourceId resource)
     {
-        var slots = Topology.Of(state.Definition!).SlotsOf(resource).Select(s => state.Slots.GetValueOrDefault(s)).ToArray();
+        var slots = Topology
+            .Of(state.Definition!)
+            .SlotsOf(resource)
+            .Select(s => state.Slots.GetValueOrDefault(s))
+            .ToArray();
         return slots.Any(s => s is { Phase: SlotPhase.Started }) ? null : slots.FirstOrDefault();
     }
 

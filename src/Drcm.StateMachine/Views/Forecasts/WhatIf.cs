@@ -5,9 +5,7 @@ namespace Drcm.StateMachine.Views.Forecasts;
 /// <summary>Something that may happen to a cluster, and whose consequences are to be known before it does.</summary>
 public abstract record WhatIf
 {
-    private WhatIf()
-    {
-    }
+    private WhatIf() { }
 
     /// <summary>An operator gives a command.</summary>
     public sealed record Commanded(Command Command) : WhatIf;

@@ -62,25 +62,31 @@ public enum AuditCause
 public static class AuditCauses
 {
     /// <summary>The stored words: the names of the causes in snake_case. So a cause is never renamed, and its word never reused.</summary>
-    private static readonly ImmutableArray<string> All = [.. Enum.GetNames<AuditCause>().Select(JsonNamingPolicy.SnakeCaseLower.ConvertName)];
+    private static readonly ImmutableArray<string> All =
+    [
+        .. Enum.GetNames<AuditCause>().Select(JsonNamingPolicy.SnakeCaseLower.ConvertName),
+    ];
 
     public static string Word(this AuditCause cause) => All[(int)cause];
 
     /// <summary>The cause that a <see cref="SlotRevoked"/> stands for.</summary>
-    public static AuditCause OfRevoked(ReasonedEvent revoked) => CauseText.CodeOf(revoked) switch
-    {
-        CauseCode.Operator or CauseCode.Stop or CauseCode.Restart => AuditCause.Operator,
-        CauseCode.Failures => AuditCause.Failures,
-        CauseCode.Standby or CauseCode.Maintenance => AuditCause.Standby,
-        CauseCode.Trouble => AuditCause.Trouble,
-        CauseCode.Link => AuditCause.Link,
-        CauseCode.Check => AuditCause.Check,
-        CauseCode.Primary => AuditCause.Primary,
-        CauseCode.Shutdown => AuditCause.Shutdown,
-        CauseCode.Failback or CauseCode.DelayedFailback => AuditCause.Failback,
-        CauseCode.Retired or CauseCode.Redefined or CauseCode.Unlisted or CauseCode.Inactive or CauseCode.Witness => AuditCause.Configuration,
-        CauseCode.Original or CauseCode.FileSystem or CauseCode.Group or CauseCode.Needs or null => AuditCause.Stopped,
-    };
+    public static AuditCause OfRevoked(ReasonedEvent revoked) =>
+        CauseText.CodeOf(revoked) switch
+        {
+            CauseCode.Operator or CauseCode.Stop or CauseCode.Restart => AuditCause.Operator,
+            CauseCode.Failures => AuditCause.Failures,
+            CauseCode.Standby or CauseCode.Maintenance => AuditCause.Standby,
+            CauseCode.Trouble => AuditCause.Trouble,
+            CauseCode.Link => AuditCause.Link,
+            CauseCode.Check => AuditCause.Check,
+            CauseCode.Primary => AuditCause.Primary,
+            CauseCode.Shutdown => AuditCause.Shutdown,
+            CauseCode.Failback or CauseCode.DelayedFailback => AuditCause.Failback,
+            CauseCode.Retired or CauseCode.Redefined or CauseCode.Unlisted or CauseCode.Inactive or CauseCode.Witness =>
+                AuditCause.Configuration,
+            CauseCode.Original or CauseCode.FileSystem or CauseCode.Group or CauseCode.Needs or null =>
+                AuditCause.Stopped,
+        };
 
     /// <summary>False for a word that this release does not know.</summary>
     public static bool TryParse(string word, out AuditCause cause)

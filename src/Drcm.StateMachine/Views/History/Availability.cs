@@ -16,20 +16,34 @@ public static class Availability
     public static HashSet<string> Unavailable(ClusterState state, IReadOnlyDictionary<SlotId, SlotReport> reported)
     {
         var down = state.Slots.Values.Where(s => IsDown(s, reported)).Select(s => s.Id).Concat(CutOff(state));
-        return Around(state, reported, down).Where(s => s.IsUnavailable).Select(s => s.Name).ToHashSet(StringComparer.Ordinal);
+        return Around(state, reported, down)
+            .Where(s => s.IsUnavailable)
+            .Select(s => s.Name)
+            .ToHashSet(StringComparer.Ordinal);
     }
 
     /// <summary>The given slots, and the slots and groups that need them. Nothing else changes with them.</summary>
     internal static IEnumerable<(string Name, bool IsUnavailable)> Around(
-        ClusterState state, IReadOnlyDictionary<SlotId, SlotReport> reported, IEnumerable<SlotId> slots)
+        ClusterState state,
+        IReadOnlyDictionary<SlotId, SlotReport> reported,
+        IEnumerable<SlotId> slots
+    )
     {
         var cutOff = CutOff(state).ToHashSet();
         var (bySlot, bySubject) = ClientNeeds.Indexed(state.Definition);
-        return slots.SelectMany(s => bySlot[s].Select(n => n.Subject).Append($"{s}")).Distinct(StringComparer.Ordinal)
-            .Select(name => (name, (SlotId.TryParse(name, out var slot) && Lacks(slot))
-                || bySubject[name].Any(n => Lacks(n.Slot) && (!n.IsCopy || IsBeside(state, n)))));
+        return slots
+            .SelectMany(s => bySlot[s].Select(n => n.Subject).Append($"{s}"))
+            .Distinct(StringComparer.Ordinal)
+            .Select(name =>
+                (
+                    name,
+                    (SlotId.TryParse(name, out var slot) && Lacks(slot))
+                        || bySubject[name].Any(n => Lacks(n.Slot) && (!n.IsCopy || IsBeside(state, n)))
+                )
+            );
 
-        bool Lacks(SlotId id) => cutOff.Contains(id) || (state.Slots.TryGetValue(id, out var slot) && IsDown(slot, reported));
+        bool Lacks(SlotId id) =>
+            cutOff.Contains(id) || (state.Slots.TryGetValue(id, out var slot) && IsDown(slot, reported));
     }
 
     /// <summary>Slots that are served over an interface that does not work, or where a check of them is bad.</summary>
@@ -41,12 +55,15 @@ public static class Availability
         from node in state.Nodes.Values
         from unfit in node.Unfit
         from id in Checked.GetValue(state.Definition!, AddressesByCheck)[unfit.Key]
-        where state.Slots.GetValueOrDefault(id) is { Phase: SlotPhase.Started or SlotPhase.Revoked } slot
+        where
+            state.Slots.GetValueOrDefault(id) is { Phase: SlotPhase.Started or SlotPhase.Revoked } slot
             && slot.Owner == node.Id
         select (id, UnfitNode.ProblemOf(node.Id.Value, unfit.Key, unfit.Value.Why));
 
     private static ILookup<string, SlotId> AddressesByCheck(ClusterDefinition definition) =>
-        Topology.Of(definition).InOrder.Where(slot => slot.Id.Resource.Kind == ResourceKind.Ip)
+        Topology
+            .Of(definition)
+            .InOrder.Where(slot => slot.Id.Resource.Kind == ResourceKind.Ip)
             .SelectMany(slot => slot.Resource.Checks.Split(' '), (slot, check) => (slot.Id, Check: check))
             .ToLookup(pair => CheckDefinition.NameOf(pair.Check), pair => pair.Id, StringComparer.Ordinal);
 
@@ -54,14 +71,16 @@ public static class Availability
         !slot.IsRetired && !Runs(slot, reported.GetValueOrDefault(slot.Id));
 
     /// <summary>An address, a disk or a crontab works until it is stopped, which takes no time.</summary>
-    private static bool Runs(SlotState slot, SlotReport? report) => slot.Phase switch
-    {
-        SlotPhase.Started => !slot.IsInRepair && report is null or { Phase: RunPhase.Started, Halt: null },
-        SlotPhase.Revoked => !ClientNeeds.Answers(slot.Id.Resource.Kind),
-        _ => false,
-    };
+    private static bool Runs(SlotState slot, SlotReport? report) =>
+        slot.Phase switch
+        {
+            SlotPhase.Started => !slot.IsInRepair && report is null or { Phase: RunPhase.Started, Halt: null },
+            SlotPhase.Revoked => !ClientNeeds.Answers(slot.Id.Resource.Kind),
+            _ => false,
+        };
 
     private static bool IsBeside(ClusterState state, ClientNeed need) =>
-        SlotId.TryParse(need.Subject, out var subject) && state.Slots.GetValueOrDefault(subject)?.Owner is { } owner
+        SlotId.TryParse(need.Subject, out var subject)
+        && state.Slots.GetValueOrDefault(subject)?.Owner is { } owner
         && state.Slots[need.Slot].Owner == owner;
 }

@@ -22,8 +22,10 @@ public static class ClientNeeds
     public static IReadOnlyList<ClientNeed> Of(ClusterDefinition? definition) =>
         definition is null ? [] : Known.GetValue(definition, d => [.. Find(Topology.Of(d))]);
 
-    internal static NeedIndex Indexed(ClusterDefinition? definition) => Indexes.GetValue(
-        Of(definition), all => new(all.ToLookup(n => n.Slot), all.ToLookup(n => n.Subject, StringComparer.Ordinal)));
+    internal static NeedIndex Indexed(ClusterDefinition? definition) =>
+        Indexes.GetValue(Of(definition), all =>
+            new(all.ToLookup(n => n.Slot), all.ToLookup(n => n.Subject, StringComparer.Ordinal))
+        );
 
     public static bool IsGroup(string subject) => GroupDefinition.NicknameIn(subject) is not null;
 
@@ -33,19 +35,24 @@ public static class ClientNeeds
 
     private static IEnumerable<ClientNeed> Find(Topology topology)
     {
-        var users = topology.Uses.Where(u => Answers(u.Key.Kind))
-            .SelectMany(u => u.Value, (u, used) => (Used: used, User: u.Key)).ToLookup(u => u.Used, u => u.User);
+        var users = topology
+            .Uses.Where(u => Answers(u.Key.Kind))
+            .SelectMany(u => u.Value, (u, used) => (Used: used, User: u.Key))
+            .ToLookup(u => u.Used, u => u.User);
         foreach (var slot in topology.InOrder)
         {
             foreach (var needed in NeededBy(topology, slot, users).Distinct().Order())
             {
                 var isMember = slot.Group?.Members.Contains(needed) == true;
                 SlotId[] copies = [.. topology.SlotsOf(needed).Where(c => !isMember || c.Home == slot.Id.Home)];
-                foreach (var copy in copies) yield return new ClientNeed($"{slot.Id}", copy, copies.Length > 1);
+                foreach (var copy in copies)
+                    yield return new ClientNeed($"{slot.Id}", copy, copies.Length > 1);
             }
-            if (slot.Group is not { } group) continue;
+            if (slot.Group is not { } group)
+                continue;
             var hasOnlyCrontabs = group.Members.All(m => m.Kind == ResourceKind.Cron);
-            if (slot.Id.Resource.Kind == ResourceKind.Cron && !hasOnlyCrontabs) continue;
+            if (slot.Id.Resource.Kind == ResourceKind.Cron && !hasOnlyCrontabs)
+                continue;
             var home = topology.SlotsOf(slot.Id.Resource).Skip(1).Any() ? $"@{slot.Id.Home}" : "";
             yield return new ClientNeed(group.Name + home, slot.Id, IsCopy: false);
         }
@@ -53,11 +60,15 @@ public static class ClientNeeds
 
     /// <param name="users">The services that name a resource in <c>with</c>.</param>
     private static IEnumerable<ResourceId> NeededBy(
-        Topology topology, SlotTopology slot, ILookup<ResourceId, ResourceId> users)
+        Topology topology,
+        SlotTopology slot,
+        ILookup<ResourceId, ResourceId> users
+    )
     {
         var (self, members) = (slot.Id.Resource, slot.Group?.Members ?? []);
         var before = StartOrder.AllBefore(topology.After, self);
-        var needed = self.Kind == ResourceKind.Ip
+        var needed =
+            self.Kind == ResourceKind.Ip
                 ? before.Concat(members).Concat(users[self]).Where(r => r.Kind != ResourceKind.Ip)
             : Answers(self.Kind) ? before.Concat(members.Where(m => m.Kind == ResourceKind.Ip))
             : before.Where(r => r.Kind != ResourceKind.Ip);

@@ -26,4 +26,5 @@ public sealed record EventLine(
     long? Token,
     string? Detail,
     string Reason,
-    bool IsEffective);
+    bool IsEffective
+);

@@ -12,14 +12,33 @@ public static class EventLines
     /// <summary>The line that replaces the events after <paramref name="after"/> up to <paramref name="upTo"/>. Only a snapshot has their
     /// result.</summary>
     /// <param name="state">The state in the snapshot.</param>
-    public static EventLine Gap(LogIndex after, LogIndex upTo, Term term, ClusterState state) => new(
-        upTo.Value, 0, term.Value, NewestTime(state), "log", GapName, null, null, null, null, null,
-        after == LogIndex.None
-            ? $"events up to index {upTo} are in the snapshot: this node's history begins after it"
-            : $"events after index {after} up to {upTo} are in the snapshot: this node has not got them",
-        IsEffective: true);
+    public static EventLine Gap(LogIndex after, LogIndex upTo, Term term, ClusterState state) =>
+        new(
+            upTo.Value,
+            0,
+            term.Value,
+            NewestTime(state),
+            "log",
+            GapName,
+            null,
+            null,
+            null,
+            null,
+            null,
+            after == LogIndex.None
+                ? $"events up to index {upTo} are in the snapshot: this node's history begins after it"
+                : $"events after index {after} up to {upTo} are in the snapshot: this node has not got them",
+            IsEffective: true
+        );
 
-    public static EventLine Of(LogIndex index, int ordinal, Term term, EventBatch batch, ReasonedEvent reasoned, bool isEffective)
+    public static EventLine Of(
+        LogIndex index,
+        int ordinal,
+        Term term,
+        EventBatch batch,
+        ReasonedEvent reasoned,
+        bool isEffective
+    )
     {
         var subject = reasoned.Event.Type.About(reasoned.Event, index);
         return new EventLine(
@@ -36,7 +55,8 @@ public static class EventLines
             // Earlier releases stored these texts with their secrets.
             Secrets.Shown(subject.Detail),
             Secrets.Shown(reasoned.Reason),
-            isEffective);
+            isEffective
+        );
     }
 
     /// <summary>A snapshot contains only the times of the present values. The newest of them is the best estimate for its end.</summary>
@@ -57,13 +77,14 @@ public static class EventSentence
         var subject = string.Join(" ", new[] { line.Slot ?? line.Resource, line.Node }.Where(part => part is not null));
         var name = line.Event.PadRight(NameWidth);
         var stale = line.IsEffective ? "" : "[no effect] ";
-        var isInner = !isVerbose
-            && (line.Event == EventTable.NodeStarted.Name || line.Event == EventTable.NodeDown.Name);
+        var isInner =
+            !isVerbose && (line.Event == EventTable.NodeStarted.Name || line.Event == EventTable.NodeDown.Name);
         // Many reasons already quote the detail.
-        var detail = isInner || line.Detail is null || line.Reason.Contains(line.Detail, StringComparison.Ordinal)
-            ? ""
-            : $" ({line.Detail})";
+        var detail =
+            isInner || line.Detail is null || line.Reason.Contains(line.Detail, StringComparison.Ordinal)
+                ? ""
+                : $" ({line.Detail})";
         var about = subject.Length > 0 ? $"{subject}: " : "";
-        return $"{line.Index,6}  {time}  {name} {about}{stale}{line.Reason}{detail}";
+        return $"{line.Index, 6}  {time}  {name} {about}{stale}{line.Reason}{detail}";
     }
 }

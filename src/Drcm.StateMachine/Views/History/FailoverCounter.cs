@@ -11,11 +11,17 @@ public sealed class FailoverCounter
     /// <param name="now">When the move ended, by the clock of <see cref="MoveFault.Since"/>.</param>
     public void Add(TimeSpan now, Move move)
     {
-        if (move.Fault is not { } fault) return;
+        if (move.Fault is not { } fault)
+            return;
         var (former, duration) = (Newest.GetValueOrDefault(fault.Node), now - fault.Since);
-        var failover = former is not null && fault.Since <= former.EndedAt
-            ? former with { EndedAt = now, Duration = duration > former.Duration ? duration : former.Duration }
-            : new Failover((former?.Number ?? 0) + 1, move.Cause, move.At, now, duration);
+        var failover =
+            former is not null && fault.Since <= former.EndedAt
+                ? former with
+                {
+                    EndedAt = now,
+                    Duration = duration > former.Duration ? duration : former.Duration,
+                }
+                : new Failover((former?.Number ?? 0) + 1, move.Cause, move.At, now, duration);
         Newest = Newest.SetItem(fault.Node, failover);
     }
 }

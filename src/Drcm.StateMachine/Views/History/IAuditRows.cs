@@ -10,7 +10,15 @@ public interface IAuditRows
     void Happened(in AuditedEvent happened);
 
     /// <summary>A slot got an owner. The key of the row is (slot, token).</summary>
-    void OwnershipBegan(SlotId slot, LogIndex token, NodeId owner, DateTimeOffset at, OwnershipKind kind, AuditCause cause, string why);
+    void OwnershipBegan(
+        SlotId slot,
+        LogIndex token,
+        NodeId owner,
+        DateTimeOffset at,
+        OwnershipKind kind,
+        AuditCause cause,
+        string why
+    );
 
     void OwnershipStarted(SlotId slot, LogIndex token, AuditMoment at);
 

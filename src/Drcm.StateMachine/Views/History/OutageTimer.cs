@@ -26,25 +26,39 @@ public sealed class OutageTimer
     /// <param name="state">The state after the entry.</param>
     /// <param name="heardAgo">Time since the newest keep-alive of a node; null if none arrived.</param>
     public void Applied(
-        TimeSpan now, ClusterState state, ImmutableArray<AppliedEvent> events, Func<NodeId, TimeSpan?> heardAgo)
+        TimeSpan now,
+        ClusterState state,
+        ImmutableArray<AppliedEvent> events,
+        Func<NodeId, TimeSpan?> heardAgo
+    )
     {
         CatchUp();
         var before = _state;
         _state = state;
-        if (ReferenceEquals(before.Slots, state.Slots) && ReferenceEquals(before.Nodes, state.Nodes)) return;
+        if (ReferenceEquals(before.Slots, state.Slots) && ReferenceEquals(before.Nodes, state.Nodes))
+            return;
         // The fault came before its event.
-        var silence = events.Where(e => e.IsEffective).Max(e => e.Event.Event switch
-        {
-            NodeDown { Delay.Ticks: > 0 } late => state.Definition!.Timing.DeadAfter + late.Delay,
-            NodeDown down => heardAgo(down.Node),
-            NodeStarted rebooted => rebooted.Delay,
-            ResourceStopped stopped => stopped.Delay,
-            _ => null,
-        });
+        var silence = events
+            .Where(e => e.IsEffective)
+            .Max(e =>
+                e.Event.Event switch
+                {
+                    NodeDown { Delay.Ticks: > 0 } late => state.Definition!.Timing.DeadAfter + late.Delay,
+                    NodeDown down => heardAgo(down.Node),
+                    NodeStarted rebooted => rebooted.Delay,
+                    ResourceStopped stopped => stopped.Delay,
+                    _ => null,
+                }
+            );
         var began = now - (silence ?? TimeSpan.Zero);
-        var changed = state.Table.ChangedSince(before.Table).Concat(Availability.CutOff(before)).Concat(Availability.CutOff(state));
-        if (ReferenceEquals(before.Definition, state.Definition)) Note(now, began, Availability.Around(state, NoReports, changed));
-        else LookAtAll(now, began);
+        var changed = state
+            .Table.ChangedSince(before.Table)
+            .Concat(Availability.CutOff(before))
+            .Concat(Availability.CutOff(state));
+        if (ReferenceEquals(before.Definition, state.Definition))
+            Note(now, began, Availability.Around(state, NoReports, changed));
+        else
+            LookAtAll(now, began);
     }
 
     /// <summary>The sum for each slot and group that has had an outage, including one that lasts.</summary>
@@ -52,13 +66,15 @@ public sealed class OutageTimer
     {
         CatchUp();
         var sums = new Dictionary<string, TimeSpan>(_ended, StringComparer.Ordinal);
-        foreach (var (name, since) in _since) sums[name] = sums.GetValueOrDefault(name) + (now - since);
+        foreach (var (name, since) in _since)
+            sums[name] = sums.GetValueOrDefault(name) + (now - since);
         return sums;
     }
 
     private void CatchUp()
     {
-        if (_skippedAt is not { } at) return;
+        if (_skippedAt is not { } at)
+            return;
         _skippedAt = null;
         LookAtAll(at, began: at);
     }
@@ -66,7 +82,11 @@ public sealed class OutageTimer
     private void LookAtAll(TimeSpan now, TimeSpan began)
     {
         var unavailable = Availability.Unavailable(_state, NoReports);
-        Note(now, began, [.. unavailable.Union(_since.Keys, StringComparer.Ordinal).Select(n => (n, unavailable.Contains(n)))]);
+        Note(
+            now,
+            began,
+            [.. unavailable.Union(_since.Keys, StringComparer.Ordinal).Select(n => (n, unavailable.Contains(n)))]
+        );
         ForgetRemoved();
     }
 
@@ -74,15 +94,19 @@ public sealed class OutageTimer
     {
         foreach (var (name, isUnavailable) in seen)
         {
-            if (isUnavailable) _since.TryAdd(name, began);
-            else if (_since.Remove(name, out var since)) _ended[name] = _ended.GetValueOrDefault(name) + (now - since);
+            if (isUnavailable)
+                _since.TryAdd(name, began);
+            else if (_since.Remove(name, out var since))
+                _ended[name] = _ended.GetValueOrDefault(name) + (now - since);
         }
     }
 
     private void ForgetRemoved()
     {
-        var known = _state.Slots.Keys.Select(s => $"{s}")
+        var known = _state
+            .Slots.Keys.Select(s => $"{s}")
             .Concat(ClientNeeds.Of(_state.Definition).Select(n => n.Subject));
-        foreach (var name in _ended.Keys.Except(known, StringComparer.Ordinal).ToArray()) _ended.Remove(name);
+        foreach (var name in _ended.Keys.Except(known, StringComparer.Ordinal).ToArray())
+            _ended.Remove(name);
     }
 }

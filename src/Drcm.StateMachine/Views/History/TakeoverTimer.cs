@@ -29,12 +29,18 @@ public sealed class TakeoverTimer
     /// <param name="state">The state after the entry.</param>
     /// <param name="heardAgo">Time since the newest keep-alive of a node; null if none arrived.</param>
     /// <returns>The moves that this entry completed.</returns>
-    public ImmutableArray<Move> Applied(TimeSpan now, ClusterState state, ImmutableArray<AppliedEvent> events, Func<NodeId, TimeSpan?> heardAgo)
+    public ImmutableArray<Move> Applied(
+        TimeSpan now,
+        ClusterState state,
+        ImmutableArray<AppliedEvent> events,
+        Func<NodeId, TimeSpan?> heardAgo
+    )
     {
         var moves = ImmutableArray.CreateBuilder<Move>();
         foreach (var applied in events)
         {
-            if (!applied.IsEffective) continue;
+            if (!applied.IsEffective)
+                continue;
             switch (applied.Event.Event)
             {
                 case NodeDown { Delay.Ticks: > 0 } e:
@@ -66,7 +72,8 @@ public sealed class TakeoverTimer
                     End(now, state, e.Slot, moves);
                     break;
                 case ClusterConfigured:
-                    foreach (var gone in _losses.Keys.Where(s => !state.Slots.ContainsKey(s)).ToArray()) _losses.Remove(gone);
+                    foreach (var gone in _losses.Keys.Where(s => !state.Slots.ContainsKey(s)).ToArray())
+                        _losses.Remove(gone);
                     break;
             }
         }
@@ -75,45 +82,57 @@ public sealed class TakeoverTimer
     }
 
     /// <summary>When the fault began for which the owner has to stop the slot; null: the move is planned.</summary>
-    private TimeSpan? FaultSince(TimeSpan now, ClusterState state, SlotState slot, AuditCause cause) => cause switch
-    {
-        AuditCause.Failures or AuditCause.Trouble or AuditCause.Link => now,
-        // An address for readers leaves a replica that has become the primary.
-        AuditCause.Check when UnfitNode.PrimaryAvoidedBy(state, slot.Id.Resource) != slot.Owner => now,
-        AuditCause.Primary
-            when Topology.Of(state.Definition!).Slots.GetValueOrDefault(slot.Id)?.Unit.Databases is [var first, ..]
-            && _failedPrimaries.TryGetValue(first.Nickname, out var since) => since,
-        _ => null,
-    };
+    private TimeSpan? FaultSince(TimeSpan now, ClusterState state, SlotState slot, AuditCause cause) =>
+        cause switch
+        {
+            AuditCause.Failures or AuditCause.Trouble or AuditCause.Link => now,
+            // An address for readers leaves a replica that has become the primary.
+            AuditCause.Check when UnfitNode.PrimaryAvoidedBy(state, slot.Id.Resource) != slot.Owner => now,
+            AuditCause.Primary
+                when Topology.Of(state.Definition!).Slots.GetValueOrDefault(slot.Id)?.Unit.Databases is [var first, ..]
+                    && _failedPrimaries.TryGetValue(first.Nickname, out var since) => since,
+            _ => null,
+        };
 
     /// <summary>A slot in maintenance outlasts the death of its owner. Its next move has another cause.</summary>
     private void ForgetKept(ClusterState state, NodeId node)
     {
         foreach (var slot in state.Slots.Values.Where(s => s.Owner == node && s.Phase == SlotPhase.Started))
         {
-            if (_losses.TryGetValue(slot.Id, out var loss) && loss.From == node) _losses.Remove(slot.Id);
+            if (_losses.TryGetValue(slot.Id, out var loss) && loss.From == node)
+                _losses.Remove(slot.Id);
         }
     }
 
-    private bool HasNewBoot(NodeStarted e) => _before.Nodes.TryGetValue(e.Node, out var node) && node.BootId.Length > 0 && node.BootId != e.BootId;
+    private bool HasNewBoot(NodeStarted e) =>
+        _before.Nodes.TryGetValue(e.Node, out var node) && node.BootId.Length > 0 && node.BootId != e.BootId;
 
     /// <summary>A slot that was already being stopped when its owner died keeps its earlier cause and time.</summary>
     private void Lose(NodeId node, AuditCause cause, TimeSpan since)
     {
         foreach (var slot in _before.Slots.Values)
         {
-            if (slot.Owner == node) _losses.TryAdd(slot.Id, new Loss(cause, node, since, since));
+            if (slot.Owner == node)
+                _losses.TryAdd(slot.Id, new Loss(cause, node, since, since));
         }
     }
 
     private void End(TimeSpan now, ClusterState state, SlotId id, ImmutableArray<Move>.Builder moves)
     {
-        if (!_losses.Remove(id, out var loss) || !state.Slots.TryGetValue(id, out var slot) || slot.Owner is not { } owner || owner == loss.From) return;
-        moves.Add(new Move(id.Resource.Kind, loss.Cause, owner == id.Home, now - loss.Since)
-        {
-            At = slot.Since,
-            Fault = loss.FaultSince is { } since ? new MoveFault(loss.From, since) : null,
-        });
+        if (
+            !_losses.Remove(id, out var loss)
+            || !state.Slots.TryGetValue(id, out var slot)
+            || slot.Owner is not { } owner
+            || owner == loss.From
+        )
+            return;
+        moves.Add(
+            new Move(id.Resource.Kind, loss.Cause, owner == id.Home, now - loss.Since)
+            {
+                At = slot.Since,
+                Fault = loss.FaultSince is { } since ? new MoveFault(loss.From, since) : null,
+            }
+        );
     }
 }
 

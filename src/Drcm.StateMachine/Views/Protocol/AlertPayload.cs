@@ -8,24 +8,68 @@ namespace Drcm.StateMachine.Views.Protocol;
 /// <param name="Id">The same for all attempts to send the same message.</param>
 /// <param name="From">The node that sends it.</param>
 /// <param name="LeftOut">Number of incidents that did not fit.</param>
-public sealed record AlertPayload(int Version, string Id, string From, DateTimeOffset SentAt, string Subject, ImmutableArray<PayloadIncident> Incidents, int LeftOut)
+public sealed record AlertPayload(
+    int Version,
+    string Id,
+    string From,
+    DateTimeOffset SentAt,
+    string Subject,
+    ImmutableArray<PayloadIncident> Incidents,
+    int LeftOut
+)
 {
     /// <summary>Number of incidents in one message.</summary>
     public const int IncidentsMax = 50;
 
-    public static AlertPayload Of(string id, NodeId from, DateTimeOffset now, string subject, ImmutableArray<AlertItem> items, int most) => new(
-        1, id, from.Value, now, subject, [.. items.Take(Math.Min(most, IncidentsMax)).Select(PayloadIncident.Of)], Math.Max(0, items.Length - Math.Min(most, IncidentsMax)));
+    public static AlertPayload Of(
+        string id,
+        NodeId from,
+        DateTimeOffset now,
+        string subject,
+        ImmutableArray<AlertItem> items,
+        int most
+    ) =>
+        new(
+            1,
+            id,
+            from.Value,
+            now,
+            subject,
+            [.. items.Take(Math.Min(most, IncidentsMax)).Select(PayloadIncident.Of)],
+            Math.Max(0, items.Length - Math.Min(most, IncidentsMax))
+        );
 }
 
 /// <param name="Key">Identifies the incident. It is the same for its beginning, repetitions and end.</param>
 /// <param name="Do">What to do, in words.</param>
 /// <param name="Commands">The commands to use.</param>
 public sealed record PayloadIncident(
-    string Key, string Kind, string Subject, AlertStep Step, AlertSeverity Severity, DateTimeOffset Since, string What, string Why, string Do, ImmutableArray<string> Commands)
+    string Key,
+    string Kind,
+    string Subject,
+    AlertStep Step,
+    AlertSeverity Severity,
+    DateTimeOffset Since,
+    string What,
+    string Why,
+    string Do,
+    ImmutableArray<string> Commands
+)
 {
     public static PayloadIncident Of(AlertItem item)
     {
         var help = item.Step == AlertStep.Recovered ? new("Nothing.", []) : AlertHelp.Of(item.Kind, item.Subject);
-        return new PayloadIncident(item.Key, item.Kind.Word(), item.Subject, item.Step, item.Severity, item.Since, item.What, item.Why, help.Do, help.Type);
+        return new PayloadIncident(
+            item.Key,
+            item.Kind.Word(),
+            item.Subject,
+            item.Step,
+            item.Severity,
+            item.Since,
+            item.What,
+            item.Why,
+            help.Do,
+            help.Type
+        );
     }
 }

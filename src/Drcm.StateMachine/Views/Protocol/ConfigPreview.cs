@@ -21,19 +21,31 @@ public sealed record ConfigPreview(ImmutableArray<UseLine> Uses, ImmutableArray<
     public bool IsInForce { get; init; }
 
     /// <summary>A sentence for each database whose commits would begin to wait.</summary>
-    public ImmutableArray<string> Waits { get => field.IsDefault ? [] : field; init; } = [];
-
-    public static ConfigPreview Of(ClusterState state, ClusterDefinition next) => Ended(state, next) with
+    public ImmutableArray<string> Waits
     {
-        ConfiguredAt = state.ConfiguredAt.Value,
-        Waits = [.. WaitingCommits.After(state, next)],
-        IsInForce = CanonicalText.AreOfSameFile(state.DefinitionText, CanonicalText.Render(next)),
-    };
+        get => field.IsDefault ? [] : field;
+        init;
+    } = [];
+
+    public static ConfigPreview Of(ClusterState state, ClusterDefinition next) =>
+        Ended(state, next) with
+        {
+            ConfiguredAt = state.ConfiguredAt.Value,
+            Waits = [.. WaitingCommits.After(state, next)],
+            IsInForce = CanonicalText.AreOfSameFile(state.DefinitionText, CanonicalText.Render(next)),
+        };
 
     private static ConfigPreview Ended(ClusterState state, ClusterDefinition next) =>
         state.Definition is not { } current
-        ? new([], [])
-        : new([.. EndingUses.Of(current, next).Select(u => new UseLine(u.Key.ToString(), [.. u.Value.Select(f => f.ToString())]))], DroppedLine.Of(state, current, next));
+            ? new([], [])
+            : new(
+                [
+                    .. EndingUses
+                        .Of(current, next)
+                        .Select(u => new UseLine(u.Key.ToString(), [.. u.Value.Select(f => f.ToString())])),
+                ],
+                DroppedLine.Of(state, current, next)
+            );
 }
 
 /// <param name="Resource"><c>kind:nickname</c>.</param>
@@ -46,21 +58,47 @@ public sealed record UseLine(string Resource, ImmutableArray<string> Filesystems
 /// <param name="Why">A clause.</param>
 public sealed record DroppedLine(string Name, ImmutableArray<string> RunsOn, string Why)
 {
-    internal static ImmutableArray<DroppedLine> Of(ClusterState state, ClusterDefinition current, ClusterDefinition next)
+    internal static ImmutableArray<DroppedLine> Of(
+        ClusterState state,
+        ClusterDefinition current,
+        ClusterDefinition next
+    )
     {
         var (before, after) = (Topology.Of(current), Topology.Of(next));
         // A row with another nickname stands for the same resource.
         var identities = Running(after).Select(r => after.Resources[r].Identity).ToHashSet(StringComparer.Ordinal);
-        ImmutableArray<ResourceId> dropped = [.. Running(before).Except(Running(after)).Where(r => !identities.Contains(before.Resources[r].Identity)).Order()];
-        return [.. dropped.GroupBy(r => before.NameOf(r, dropped)).Select(g => new DroppedLine(g.Key, OwnersOf(state, [.. g]), ReasonOf(next, after, g.First())))];
+        ImmutableArray<ResourceId> dropped =
+        [
+            .. Running(before)
+                .Except(Running(after))
+                .Where(r => !identities.Contains(before.Resources[r].Identity))
+                .Order(),
+        ];
+        return
+        [
+            .. dropped
+                .GroupBy(r => before.NameOf(r, dropped))
+                .Select(g => new DroppedLine(g.Key, OwnersOf(state, [.. g]), ReasonOf(next, after, g.First()))),
+        ];
     }
 
     /// <summary>The resources that an active node is listed for.</summary>
-    private static IEnumerable<ResourceId> Running(Topology topology) => topology.InOrder
-        .Where(s => s.Candidates.Any(c => topology.Definition.Nodes[c] is { IsActive: true, IsWitness: false })).Select(s => s.Id.Resource).Distinct();
+    private static IEnumerable<ResourceId> Running(Topology topology) =>
+        topology
+            .InOrder.Where(s =>
+                s.Candidates.Any(c => topology.Definition.Nodes[c] is { IsActive: true, IsWitness: false })
+            )
+            .Select(s => s.Id.Resource)
+            .Distinct();
 
     private static ImmutableArray<string> OwnersOf(ClusterState state, ImmutableArray<ResourceId> resources) =>
-        [.. state.Slots.Values.Where(s => resources.Contains(s.Id.Resource) && s.Owner is not null).Select(s => s.Owner!.Value.Value).Distinct().Order(StringComparer.Ordinal)];
+        [
+            .. state
+                .Slots.Values.Where(s => resources.Contains(s.Id.Resource) && s.Owner is not null)
+                .Select(s => s.Owner!.Value.Value)
+                .Distinct()
+                .Order(StringComparer.Ordinal),
+        ];
 
     private static string ReasonOf(ClusterDefinition next, Topology after, ResourceId resource) =>
         !after.Resources.ContainsKey(resource) ? "the file has no row for it"

@@ -44,7 +44,8 @@ public sealed record ControlAnswer(
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] PostgresPlan? Postgres = null,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] DiskHost? Disk = null,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] Invitation? Invitation = null,
-    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] FileCopy? Copy = null)
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] FileCopy? Copy = null
+)
 {
     public static ControlAnswer End { get; } = new(Done: true);
 
@@ -63,7 +64,11 @@ public sealed record PingAnswer(string Node, double DeadAfterMs, ImmutableArray<
 public sealed record PingLine(string Name, string Address, double? HeardMs, bool Answers)
 {
     /// <summary>The same as <see cref="NodeLine.Paths"/>.</summary>
-    public ImmutableArray<PathLine> Paths { get => field.IsDefault ? [] : field; init; } = [];
+    public ImmutableArray<PathLine> Paths
+    {
+        get => field.IsDefault ? [] : field;
+        init;
+    } = [];
 }
 
 public sealed record VersionAnswer(string Node, string Version, int Protocol);
@@ -95,8 +100,12 @@ public sealed record ForwardedCommand(string Actor, ControlRequest Request);
 /// progress.</param>
 /// <param name="WaitingFor">Live nodes that have not confirmed yet, each with the reason.</param>
 /// <param name="LeftOut">Nodes that are not live. They need the new key file by hand.</param>
-public sealed record KeyProgress(string Fingerprint, KeyStep Step, ImmutableArray<string> WaitingFor,
-    ImmutableArray<string> LeftOut)
+public sealed record KeyProgress(
+    string Fingerprint,
+    KeyStep Step,
+    ImmutableArray<string> WaitingFor,
+    ImmutableArray<string> LeftOut
+)
 {
     public static KeyProgress None { get; } = new("", KeyStep.Done, [], []);
 }
@@ -106,8 +115,8 @@ public sealed record KeyProgress(string Fingerprint, KeyStep Step, ImmutableArra
 /// <param name="Lines">Each difference, then what was compared or done.</param>
 public sealed record AuditAnswer(bool IsSound, ImmutableArray<string> Lines);
 
-internal sealed class WordOf<T>() : JsonStringEnumConverter<T>(System.Text.Json.JsonNamingPolicy.SnakeCaseLower,
-    allowIntegerValues: false)
+internal sealed class WordOf<T>()
+    : JsonStringEnumConverter<T>(System.Text.Json.JsonNamingPolicy.SnakeCaseLower, allowIntegerValues: false)
     where T : struct, Enum;
 
 /// <summary>The JSON of the control protocol: snake_case. Fields that were added later have defaults, so that an older
@@ -120,14 +129,28 @@ internal sealed class WordOf<T>() : JsonStringEnumConverter<T>(System.Text.Json.
     PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower,
     RespectNullableAnnotations = true,
     RespectRequiredConstructorParameters = true,
-    Converters = [typeof(WordOf<NodeStatus>), typeof(WordOf<StandbyKind>), typeof(WordOf<SlotPhase>),
-        typeof(WordOf<CommandOutcome>), typeof(WordOf<KeyStep>),
+    Converters = [
+        typeof(WordOf<NodeStatus>),
+        typeof(WordOf<StandbyKind>),
+        typeof(WordOf<SlotPhase>),
+        typeof(WordOf<CommandOutcome>),
+        typeof(WordOf<KeyStep>),
         typeof(WordOf<HealthLevel>),
-        typeof(WordOf<Protector>), typeof(WordOf<ProtectionState>), typeof(WordOf<AlertStep>),
+        typeof(WordOf<Protector>),
+        typeof(WordOf<ProtectionState>),
+        typeof(WordOf<AlertStep>),
         typeof(WordOf<AlertSeverity>),
-        typeof(WordOf<StepKind>), typeof(WordOf<HaltCause>), typeof(WordOf<WishKind>),
-        typeof(WordOf<SyncMode>), typeof(WordOf<ReplicaRole>), typeof(WordOf<DiskStep>),
-        typeof(WordOf<GuestStep>), typeof(WordOf<CopyOutcome>), typeof(WordOf<ReplacementGround>)])]
+        typeof(WordOf<StepKind>),
+        typeof(WordOf<HaltCause>),
+        typeof(WordOf<WishKind>),
+        typeof(WordOf<SyncMode>),
+        typeof(WordOf<ReplicaRole>),
+        typeof(WordOf<DiskStep>),
+        typeof(WordOf<GuestStep>),
+        typeof(WordOf<CopyOutcome>),
+        typeof(WordOf<ReplacementGround>),
+    ]
+)]
 [JsonSerializable(typeof(ControlRequest))]
 [JsonSerializable(typeof(WireRequest))]
 [JsonSerializable(typeof(NodeAnswer))]

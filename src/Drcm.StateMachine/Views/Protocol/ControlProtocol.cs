@@ -181,28 +181,42 @@ public static partial class ControlProtocol
     private static readonly string Until = "_until";
 
     /// <summary>How long a client waits for each line of the answer; null: as long as it takes.</summary>
-    public static TimeSpan? TimeoutFor(ControlRequest request) => request.Command switch
-    {
-        // A push takes as long as its files need, and a database first writes what it has in memory.
-        SyncRun or PostgresRestart or DatabaseJob or AuditVerify or AuditRebuild or AuditReport => null,
-        Events when request is EventsRequest { Follow: true } => null,
-        // A daemon that works answers these within milliseconds, even if it is busy.
-        Status or Ping or VersionCommand or State or Events or Why or ConfigPreview or SyncStatus
-            or RotateKey or KeyProgressCommand => TimeSpan.FromSeconds(5),
-        // The nodes store one file after the other.
-        ConfigFiles or ConfigFilesPreview => TimeSpan.FromMinutes(2),
-        // A little longer than the time limit for sending to one row.
-        AlertsTest => TimeSpan.FromSeconds(40),
-        // After its own time, the daemon may still have to find out an unknown result.
-        _ => CommandTimeout * 2,
-    };
+    public static TimeSpan? TimeoutFor(ControlRequest request) =>
+        request.Command switch
+        {
+            // A push takes as long as its files need, and a database first writes what it has in memory.
+            SyncRun or PostgresRestart or DatabaseJob or AuditVerify or AuditRebuild or AuditReport => null,
+            Events when request is EventsRequest { Follow: true } => null,
+            // A daemon that works answers these within milliseconds, even if it is busy.
+            Status
+            or Ping
+            or VersionCommand
+            or State
+            or Events
+            or Why
+            or ConfigPreview
+            or SyncStatus
+            or RotateKey
+            or KeyProgressCommand => TimeSpan.FromSeconds(5),
+            // The nodes store one file after the other.
+            ConfigFiles or ConfigFilesPreview => TimeSpan.FromMinutes(2),
+            // A little longer than the time limit for sending to one row.
+            AlertsTest => TimeSpan.FromSeconds(40),
+            // After its own time, the daemon may still have to find out an unknown result.
+            _ => CommandTimeout * 2,
+        };
 
     /// <summary>The command that does the same until a time.</summary>
     public static string WithEnd(string command) => command + Until;
 
     /// <summary>The command that does the same without an end; null: it is none with an end.</summary>
     public static string? WithoutEnd(string command) =>
-        command is NodeStandbyUntil or ResourceMoveUntil or ResourceStopUntil or MaintenanceOnUntil or PartMaintenanceOnUntil
+        command
+            is NodeStandbyUntil
+                or ResourceMoveUntil
+                or ResourceStopUntil
+                or MaintenanceOnUntil
+                or PartMaintenanceOnUntil
             ? command[..^Until.Length]
             : null;
 }

@@ -53,10 +53,18 @@ public sealed record DiskHost(string Node, string Problem)
     public int Version { get; init; }
 
     /// <summary>Numbers of devices that other resources have.</summary>
-    public ImmutableArray<int> Minors { get => field.IsDefault ? [] : field; init; } = [];
+    public ImmutableArray<int> Minors
+    {
+        get => field.IsDefault ? [] : field;
+        init;
+    } = [];
 
     /// <summary>TCP ports that other resources have.</summary>
-    public ImmutableArray<int> Ports { get => field.IsDefault ? [] : field; init; } = [];
+    public ImmutableArray<int> Ports
+    {
+        get => field.IsDefault ? [] : field;
+        init;
+    } = [];
 
     /// <summary>Per cent of the disk that the host has.</summary>
     public int Synchronised { get; init; }

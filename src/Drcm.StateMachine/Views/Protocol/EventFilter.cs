@@ -5,7 +5,13 @@ using Drcm.StateMachine.Views.Status;
 namespace Drcm.StateMachine.Views.Protocol;
 
 /// <summary>Selects events.</summary>
-public sealed record EventFilter(DateTimeOffset? Since, string? Node, string? Resource, DateTimeOffset? Until = null, string? Type = null)
+public sealed record EventFilter(
+    DateTimeOffset? Since,
+    string? Node,
+    string? Resource,
+    DateTimeOffset? Until = null,
+    string? Type = null
+)
 {
     /// <summary>The members of a group, as <c>kind:nickname</c>. Events of any member match, because events do not name groups.</summary>
     public ImmutableArray<string> Members { get; init; } = [];
@@ -17,7 +23,13 @@ public sealed record EventFilter(DateTimeOffset? Since, string? Node, string? Re
         };
 
     /// <summary>The filter with the members that the group has now.</summary>
-    public EventFilter In(ClusterStatus status) => Resource is null ? this : this with { Members = [.. status.Slots.Where(s => s.Group == Resource).Select(s => $"{s.Kind}:{s.Nickname}")] };
+    public EventFilter In(ClusterStatus status) =>
+        Resource is null
+            ? this
+            : this with
+            {
+                Members = [.. status.Slots.Where(s => s.Group == Resource).Select(s => $"{s.Kind}:{s.Nickname}")],
+            };
 
     /// <summary>A gap is accepted whatever the names in the filter, because the missing events may have matched.</summary>
     public bool Accepts(EventLine line) =>
@@ -26,7 +38,11 @@ public sealed record EventFilter(DateTimeOffset? Since, string? Node, string? Re
         && (line.Event == EventLines.GapName || IsAsked(line));
 
     private bool IsAsked(EventLine line) =>
-        (Type is null || line.Event == Type || (line.Event.StartsWith(Type, StringComparison.Ordinal) && line.Event[Type.Length] == '.'))
+        (
+            Type is null
+            || line.Event == Type
+            || (line.Event.StartsWith(Type, StringComparison.Ordinal) && line.Event[Type.Length] == '.')
+        )
         && (Node is null || IsAboutNode(line))
         && (Resource is null || IsAboutResource(line));
 

@@ -10,13 +10,18 @@ public static class EventNamesKnown
     /// <returns>Null if an event or a family of events has that name, or if no name is given.</returns>
     public static UnknownName? Type(string? type)
     {
-        if (type is null) return null;
+        if (type is null)
+            return null;
         string[] names = [.. EventNames.All, EventLines.GapName];
         string[] families = [.. names.Select(n => n[..n.IndexOf('.')]).Distinct(StringComparer.Ordinal)];
-        if (names.Contains(type) || families.Contains(type)) return null;
-        return new($"there is no event {type}", Nearest.To(type, [.. names, .. families]) is { } near
-            ? $"did you mean {near}?"
-            : $"families are {string.Join(", ", families)}; docs/events.md lists all");
+        if (names.Contains(type) || families.Contains(type))
+            return null;
+        return new(
+            $"there is no event {type}",
+            Nearest.To(type, [.. names, .. families]) is { } near
+                ? $"did you mean {near}?"
+                : $"families are {string.Join(", ", families)}; docs/events.md lists all"
+        );
     }
 
     /// <summary>Compares the names with the present cluster. Nodes and resources that have left it may still have events.</summary>
@@ -25,11 +30,22 @@ public static class EventNamesKnown
     {
         if (filter.Node is { } node && status.Nodes.All(n => n.Name != node))
             return new($"the cluster has no node {node}", Nearest.Remedy(node, [.. status.Nodes.Select(n => n.Name)]));
-        if (filter.Resource is not { } resource) return null;
+        if (filter.Resource is not { } resource)
+            return null;
         string[] resources = [.. status.Slots.Select(s => $"{s.Kind}:{s.Nickname}").Distinct(StringComparer.Ordinal)];
-        string[] names = [.. resources, .. status.Slots.Select(s => s.Group).OfType<string>(), .. status.Slots.Select(s => s.Nickname), .. status.Slots.Select(s => s.Slot)];
-        if (names.Contains(resource)) return null;
-        return new($"the cluster has no resource {resource}", Nearest.To(resource, names) is { } near ? $"did you mean {near}?" : Nearest.Remedy(resource, resources));
+        string[] names =
+        [
+            .. resources,
+            .. status.Slots.Select(s => s.Group).OfType<string>(),
+            .. status.Slots.Select(s => s.Nickname),
+            .. status.Slots.Select(s => s.Slot),
+        ];
+        if (names.Contains(resource))
+            return null;
+        return new(
+            $"the cluster has no resource {resource}",
+            Nearest.To(resource, names) is { } near ? $"did you mean {near}?" : Nearest.Remedy(resource, resources)
+        );
     }
 }
 

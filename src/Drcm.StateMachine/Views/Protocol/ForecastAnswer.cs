@@ -21,7 +21,8 @@ public sealed record ForecastAnswer(
     ImmutableArray<ForecastOwnerLine> Owners,
     bool HasQuorum,
     bool IsSettled,
-    double LastsMs)
+    double LastsMs
+)
 {
     /// <summary>When something that an operator wants ends by itself; null: nothing does. Steps from then on follow from
     /// that.</summary>
@@ -35,30 +36,57 @@ public sealed record ForecastAnswer(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? Warnings { get; init; }
 
-    public static ForecastAnswer Of(ForecastResult result) => new(
-        [.. result.Refusals.Select(r => r.Sentence)],
-        result.Notes,
-        [.. result.Steps.Select(s => new ForecastStepLine(
-            s.At.TotalMilliseconds, s.Kind, s.Slot.ToString(), s.Node.Value, s.Took?.TotalMilliseconds, s.Fails,
-            s.Reason) { InPlace = s.IsInPlace })],
-        [.. result.Outages.Select(o => new ForecastOutageLine(
-            o.Slot.ToString(), o.Begins.TotalMilliseconds, (o.Ends - o.Begins)?.TotalMilliseconds, o.IsExact, o.Why))],
-        [.. result.Owners.Select(o => new ForecastOwnerLine(o.Slot.ToString(), o.Before?.Value, o.After?.Value))],
-        result.HasQuorum,
-        result.IsSettled,
-        result.Lasted.TotalMilliseconds)
-    {
-        Warnings = result.Warnings.IsEmpty ? null : result.Warnings,
-        EndsMs = result.EndsAt?.TotalMilliseconds,
-        Refusal = result.Refusals is [var first, ..] ? first.Code.Word() : null,
-    };
+    public static ForecastAnswer Of(ForecastResult result) =>
+        new(
+            [.. result.Refusals.Select(r => r.Sentence)],
+            result.Notes,
+            [
+                .. result.Steps.Select(s => new ForecastStepLine(
+                    s.At.TotalMilliseconds,
+                    s.Kind,
+                    s.Slot.ToString(),
+                    s.Node.Value,
+                    s.Took?.TotalMilliseconds,
+                    s.Fails,
+                    s.Reason
+                )
+                {
+                    InPlace = s.IsInPlace,
+                }),
+            ],
+            [
+                .. result.Outages.Select(o => new ForecastOutageLine(
+                    o.Slot.ToString(),
+                    o.Begins.TotalMilliseconds,
+                    (o.Ends - o.Begins)?.TotalMilliseconds,
+                    o.IsExact,
+                    o.Why
+                )),
+            ],
+            [.. result.Owners.Select(o => new ForecastOwnerLine(o.Slot.ToString(), o.Before?.Value, o.After?.Value))],
+            result.HasQuorum,
+            result.IsSettled,
+            result.Lasted.TotalMilliseconds
+        )
+        {
+            Warnings = result.Warnings.IsEmpty ? null : result.Warnings,
+            EndsMs = result.EndsAt?.TotalMilliseconds,
+            Refusal = result.Refusals is [var first, ..] ? first.Code.Word() : null,
+        };
 }
 
 /// <param name="AtMs">Time since the beginning.</param>
 /// <param name="TakesMs">Median of earlier ones; null: there were none.</param>
 /// <param name="Fails">It would not succeed.</param>
 public sealed record ForecastStepLine(
-    double AtMs, StepKind Action, string Slot, string Node, double? TakesMs, bool Fails, string Reason)
+    double AtMs,
+    StepKind Action,
+    string Slot,
+    string Node,
+    double? TakesMs,
+    bool Fails,
+    string Reason
+)
 {
     /// <summary>True if the node restarts the slot by itself, without an event in the log.</summary>
     public bool InPlace { get; init; }

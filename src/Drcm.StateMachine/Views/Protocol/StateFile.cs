@@ -18,26 +18,36 @@ public sealed record StateFile(
     DateTimeOffset At,
     ReadOnlyMemory<byte> State,
     ImmutableSortedDictionary<string, double> StartsMs,
-    ImmutableSortedDictionary<string, double> StopsMs)
+    ImmutableSortedDictionary<string, double> StopsMs
+)
 {
     public const int NewestFormat = 1;
 
-    public static StateFile Of(ClusterState state, RunTimes times, string release, DateTimeOffset at) => new(
-        NewestFormat, release, at, StateSnapshot.Encode(WithoutSecrets(state)),
-        Milliseconds(times.Starts), Milliseconds(times.Stops));
+    public static StateFile Of(ClusterState state, RunTimes times, string release, DateTimeOffset at) =>
+        new(
+            NewestFormat,
+            release,
+            at,
+            StateSnapshot.Encode(WithoutSecrets(state)),
+            Milliseconds(times.Starts),
+            Milliseconds(times.Stops)
+        );
 
     /// <exception cref="StateSnapshotException">The state cannot be read.</exception>
     public ClusterState ToState() => StateSnapshot.Decode(State);
 
     /// <summary>False for a damaged file. No start or stop takes longer than <see cref="int.MaxValue"/> ms, 24 days.</summary>
     public bool HasSoundTimes() =>
-        StartsMs is not null && StopsMs is not null && StartsMs.Values.Concat(StopsMs.Values).All(ms => ms is >= 0 and <= int.MaxValue);
+        StartsMs is not null
+        && StopsMs is not null
+        && StartsMs.Values.Concat(StopsMs.Values).All(ms => ms is >= 0 and <= int.MaxValue);
 
     public RunTimes ToTimes() => new(Times(StartsMs), Times(StopsMs));
 
     private static ClusterState WithoutSecrets(ClusterState state)
     {
-        if (state.Definition is not { } definition) return state;
+        if (state.Definition is not { } definition)
+            return state;
         var masked = definition with
         {
             Nodes = [.. definition.Nodes.Select(n => n with { Fence = n.Fence?.WithoutSecrets() })],
@@ -54,13 +64,21 @@ public sealed record StateFile(
     }
 
     private static ImmutableSortedDictionary<string, double> Milliseconds(
-        ImmutableSortedDictionary<ResourceId, TimeSpan> times) =>
-        times.ToImmutableSortedDictionary(t => t.Key.ToString(), t => t.Value.TotalMilliseconds,
-            StringComparer.Ordinal);
+        ImmutableSortedDictionary<ResourceId, TimeSpan> times
+    ) =>
+        times.ToImmutableSortedDictionary(
+            t => t.Key.ToString(),
+            t => t.Value.TotalMilliseconds,
+            StringComparer.Ordinal
+        );
 
     private static ImmutableSortedDictionary<ResourceId, TimeSpan> Times(
-        ImmutableSortedDictionary<string, double> milliseconds) =>
-        milliseconds.Where(m => ResourceId.TryParse(m.Key, out _))
-            .ToImmutableSortedDictionary(m => ResourceId.TryParse(m.Key, out var id) ? id : default,
-                m => TimeSpan.FromMilliseconds(m.Value));
+        ImmutableSortedDictionary<string, double> milliseconds
+    ) =>
+        milliseconds
+            .Where(m => ResourceId.TryParse(m.Key, out _))
+            .ToImmutableSortedDictionary(
+                m => ResourceId.TryParse(m.Key, out var id) ? id : default,
+                m => TimeSpan.FromMilliseconds(m.Value)
+            );
 }

@@ -6,9 +6,21 @@ namespace Drcm.StateMachine.Views.Protocol;
 /// <param name="Value">Name of the option's value; empty if it has no value.</param>
 public sealed record ToolOption(string Name, string Value, string Meaning)
 {
-    private static readonly ToolOption Spool = new("--spool", "DIR", "the spool directory (default: spool_dir of cm.cfg)");
-    private static readonly ToolOption RunDir = new("--run-dir", "DIR", "the daemon's run directory (default: run_dir of cm.cfg)");
-    private static readonly ToolOption Config = new("--config", "FILE", "the cluster configuration (default /etc/drcm/cm.cfg)");
+    private static readonly ToolOption Spool = new(
+        "--spool",
+        "DIR",
+        "the spool directory (default: spool_dir of cm.cfg)"
+    );
+    private static readonly ToolOption RunDir = new(
+        "--run-dir",
+        "DIR",
+        "the daemon's run directory (default: run_dir of cm.cfg)"
+    );
+    private static readonly ToolOption Config = new(
+        "--config",
+        "FILE",
+        "the cluster configuration (default /etc/drcm/cm.cfg)"
+    );
     private static readonly ToolOption Json = new("--json", "", "one JSON object");
 
     /// <summary>Options of <c>drcm audit verify</c> and <c>rebuild</c>.</summary>
@@ -30,7 +42,13 @@ public sealed record ToolOption(string Name, string Value, string Meaning)
         .. AuditPlace,
     ];
 
-    public static ImmutableArray<ToolOption> LogVerify { get; } = [Spool, Config, new("--log", "NAME", "a log that is set aside, by its directory in the spool; inspect lists them"), Json];
+    public static ImmutableArray<ToolOption> LogVerify { get; } =
+    [
+        Spool,
+        Config,
+        new("--log", "NAME", "a log that is set aside, by its directory in the spool; inspect lists them"),
+        Json,
+    ];
 
     public static ImmutableArray<ToolOption> LogInspect { get; } =
     [
@@ -41,5 +59,6 @@ public sealed record ToolOption(string Name, string Value, string Meaning)
     ];
 
     /// <summary>The options as lines of a help text.</summary>
-    public static string Lines(ImmutableArray<ToolOption> options) => string.Join('\n', options.Select(o => $"  {$"{o.Name} {o.Value}",-15}{o.Meaning}"));
+    public static string Lines(ImmutableArray<ToolOption> options) =>
+        string.Join('\n', options.Select(o => $"  {$"{o.Name} {o.Value}", -15}{o.Meaning}"));
 }

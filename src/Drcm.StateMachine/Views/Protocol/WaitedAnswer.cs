@@ -6,4 +6,9 @@ namespace Drcm.StateMachine.Views.Protocol;
 /// <param name="TookMs">Time until it had taken effect, or until it was clear that it cannot.</param>
 /// <param name="Missed">What it has not reached, with the reasons.</param>
 public sealed record WaitedAnswer(
-    CommandOutcome Outcome, long Index, ImmutableArray<string> Lines, double TookMs, ImmutableArray<string> Missed);
+    CommandOutcome Outcome,
+    long Index,
+    ImmutableArray<string> Lines,
+    double TookMs,
+    ImmutableArray<string> Missed
+);

@@ -16,29 +16,46 @@ public sealed record ClusterStatus(
     ClusterLine Cluster,
     ImmutableArray<NodeLine> Nodes,
     ImmutableArray<SlotLine> Slots,
-    ImmutableArray<CounterLine> Counters)
+    ImmutableArray<CounterLine> Counters
+)
 {
     /// <summary>True if the answering node is a witness: it runs nothing, and so needs no lease.</summary>
     [JsonIgnore]
     public bool IsOfWitness => Nodes.Any(n => n.Name == Cluster.Node && n.IsWitness);
 
     /// <summary>Nodes because of which the newest features cannot be used; empty if there are none.</summary>
-    public ImmutableArray<BehindLine> UpgradeWaitsFor { get => field.IsDefault ? [] : field; init; } = [];
+    public ImmutableArray<BehindLine> UpgradeWaitsFor
+    {
+        get => field.IsDefault ? [] : field;
+        init;
+    } = [];
 
     /// <summary>Peers that the answering node refused recently, or that refused it.</summary>
-    public ImmutableArray<RefusedLine> Refused { get => field.IsDefault ? [] : field; init; } = [];
+    public ImmutableArray<RefusedLine> Refused
+    {
+        get => field.IsDefault ? [] : field;
+        init;
+    } = [];
 
     /// <summary>True if the cluster does not have the answering node. Its other lines are then out of date.</summary>
     public bool IsRemoved { get; init; }
 
     /// <summary>Hosts that are no nodes of the cluster, and still connect to the answering node.</summary>
-    public ImmutableArray<RemovedLine> RemovedHosts { get => field.IsDefault ? [] : field; init; } = [];
+    public ImmutableArray<RemovedLine> RemovedHosts
+    {
+        get => field.IsDefault ? [] : field;
+        init;
+    } = [];
 
     /// <summary>Events up to this index are no longer on the answering node; a snapshot has their result. 0 if the node has all events.</summary>
     public long HistoryBeginsAfter { get; init; }
 
     /// <summary>Each <c>keep_alive_ip</c> of the answering node that is on no interface of its host.</summary>
-    public ImmutableArray<string> MissingAddresses { get => field.IsDefault ? [] : field; init; } = [];
+    public ImmutableArray<string> MissingAddresses
+    {
+        get => field.IsDefault ? [] : field;
+        init;
+    } = [];
 
     /// <summary>Why the answering node takes no part in the log now, because its disk refuses writes; null if it takes part.</summary>
     public string? LogTrouble { get; init; }
@@ -51,46 +68,94 @@ public sealed record ClusterStatus(
     public string? LogWaiting { get; init; }
 
     /// <summary>What protects the answering node, one line for each <see cref="Protector"/>; empty from an older daemon.</summary>
-    public ImmutableArray<ProtectionLine> Protection { get => field.IsDefault ? [] : field; init; } = [];
+    public ImmutableArray<ProtectionLine> Protection
+    {
+        get => field.IsDefault ? [] : field;
+        init;
+    } = [];
 
     /// <summary>Privileges that the host refuses to the answering node. Empty if none of them matters, or from an older daemon.</summary>
-    public ImmutableArray<RefusalLine> Without { get => field.IsDefault ? [] : field; init; } = [];
+    public ImmutableArray<RefusalLine> Without
+    {
+        get => field.IsDefault ? [] : field;
+        init;
+    } = [];
 
     /// <summary>The answering node's own trouble, for which its slots are handed over; null if there is none.</summary>
     public string? Trouble { get; init; }
 
     /// <summary>Resources that could not be stopped on the answering node, even if another node owns them now.</summary>
-    public ImmutableArray<UnstoppedLine> Unstopped { get => field.IsDefault ? [] : field; init; } = [];
+    public ImmutableArray<UnstoppedLine> Unstopped
+    {
+        get => field.IsDefault ? [] : field;
+        init;
+    } = [];
 
     /// <summary>Exclusive file systems that nodes have mounted without drcm, from the reports that the answering node has received.</summary>
-    public ImmutableArray<MountLine> Mounts { get => field.IsDefault ? [] : field; init; } = [];
+    public ImmutableArray<MountLine> Mounts
+    {
+        get => field.IsDefault ? [] : field;
+        init;
+    } = [];
 
     /// <summary>Services that run without drcm on nodes that they are not assigned to.</summary>
-    public ImmutableArray<ForeignLine> Foreign { get => field.IsDefault ? [] : field; init; } = [];
+    public ImmutableArray<ForeignLine> Foreign
+    {
+        get => field.IsDefault ? [] : field;
+        init;
+    } = [];
 
     /// <summary>Interfaces for floating addresses that do not work.</summary>
-    public ImmutableArray<LinkLine> Links { get => field.IsDefault ? [] : field; init; } = [];
+    public ImmutableArray<LinkLine> Links
+    {
+        get => field.IsDefault ? [] : field;
+        init;
+    } = [];
 
     /// <summary>What nodes cannot serve at present: checks that are bad.</summary>
-    public ImmutableArray<UnfitLine> Unfit { get => field.IsDefault ? [] : field; init; } = [];
+    public ImmutableArray<UnfitLine> Unfit
+    {
+        get => field.IsDefault ? [] : field;
+        init;
+    } = [];
 
     /// <summary>The checks of the slot that are bad on its owner.</summary>
     public IEnumerable<UnfitLine> BadChecksOf(SlotLine slot) => Unfit.Where(line => line.Slots.Contains(slot.Slot));
 
     /// <summary>Replicated databases. One that an operator has stopped is left out.</summary>
-    public ImmutableArray<DatabaseLine> Databases { get => field.IsDefault ? [] : field; init; } = [];
+    public ImmutableArray<DatabaseLine> Databases
+    {
+        get => field.IsDefault ? [] : field;
+        init;
+    } = [];
 
     /// <summary>DRBD resources of file systems.</summary>
-    public ImmutableArray<DiskLine> Disks { get => field.IsDefault ? [] : field; init; } = [];
+    public ImmutableArray<DiskLine> Disks
+    {
+        get => field.IsDefault ? [] : field;
+        init;
+    } = [];
 
     /// <summary>Data that nodes keep, because drcm would otherwise have destroyed them.</summary>
-    public ImmutableArray<SetAsideLine> SetAside { get => field.IsDefault ? [] : field; init; } = [];
+    public ImmutableArray<SetAsideLine> SetAside
+    {
+        get => field.IsDefault ? [] : field;
+        init;
+    } = [];
 
     /// <summary>Slots that no other node could run now.</summary>
-    public ImmutableArray<LastHomeLine> LastHomes { get => field.IsDefault ? [] : field; init; } = [];
+    public ImmutableArray<LastHomeLine> LastHomes
+    {
+        get => field.IsDefault ? [] : field;
+        init;
+    } = [];
 
     /// <summary>Nodes that often went down within the last hour, and slots that often changed their owner.</summary>
-    public ImmutableArray<Flap> Flapping { get => field.IsDefault ? [] : field; init; } = [];
+    public ImmutableArray<Flap> Flapping
+    {
+        get => field.IsDefault ? [] : field;
+        init;
+    } = [];
 
     /// <summary>What <see cref="Health"/> finds in the other fields. Null until <see cref="Judged"/>.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
@@ -104,14 +169,22 @@ public sealed record ClusterStatus(
     public ClusterStatus Judged() => this with { Findings = Health.Of(this).Findings, Margin = VoterMargin.Of(this) };
 
     /// <summary>What operators want until somebody ends it: standbys, moves, stops, maintenance and silences.</summary>
-    public ImmutableArray<WishLine> Wishes { get => field.IsDefault ? [] : field; init; } = [];
+    public ImmutableArray<WishLine> Wishes
+    {
+        get => field.IsDefault ? [] : field;
+        init;
+    } = [];
 
     /// <summary>The stop of the whole cluster; null: there is none.</summary>
     [JsonIgnore]
     public WishLine? ClusterStop => Wishes.FirstOrDefault(wish => wish is { Kind: WishKind.Stop, Subject: "" });
 
     /// <summary>What programs and machines outside of drcm do to floating addresses.</summary>
-    public ImmutableArray<DisturbanceLine> Disturbances { get => field.IsDefault ? [] : field; init; } = [];
+    public ImmutableArray<DisturbanceLine> Disturbances
+    {
+        get => field.IsDefault ? [] : field;
+        init;
+    } = [];
 
     /// <summary>Incidents, rows and silences of [CM_ALERTS]; null if there are no rows, or from an older daemon.</summary>
     public AlertsStatus? Alerts { get; init; }
@@ -121,7 +194,11 @@ public sealed record ClusterStatus(
 
     /// <summary>How the answering node fences the other nodes, and what failed. Empty if no other node has a <c>fence</c>, or from an older
     /// daemon.</summary>
-    public ImmutableArray<FenceLine> Fencing { get => field.IsDefault ? [] : field; init; } = [];
+    public ImmutableArray<FenceLine> Fencing
+    {
+        get => field.IsDefault ? [] : field;
+        init;
+    } = [];
 
     /// <summary>Set if the cluster was recovered without some hosts, of which this node may be one; null if it was not, or from an older
     /// daemon.</summary>
@@ -139,7 +216,14 @@ public sealed record ClusterStatus(
 /// <param name="Missing">Nodes that have not come back with a new spool.</param>
 /// <param name="SpoolDir">The spool of the answering node.</param>
 public sealed record RecoveryLine(
-    long Generation, string On, DateTimeOffset? At, string By, bool IsLeftBehind, ImmutableArray<MissingNode> Missing, string SpoolDir);
+    long Generation,
+    string On,
+    DateTimeOffset? At,
+    string By,
+    bool IsLeftBehind,
+    ImmutableArray<MissingNode> Missing,
+    string SpoolDir
+);
 
 /// <param name="RefusedMs">Milliseconds since the answering node last refused this node, because of its old spool or an old auth key; null if it did
 /// not.</param>
@@ -164,13 +248,26 @@ public sealed record ForeignLine(string Node, string Slot, string Remedy);
 /// <param name="Node">The node on which the disturbance was noticed.</param>
 /// <param name="Slot"><c>ip:nickname@home</c>.</param>
 /// <param name="Detail">Cause and remedy, as a clause.</param>
-public sealed record DisturbanceLine(string Node, string Slot, AddressTrouble Trouble, string Detail, DateTimeOffset Since);
+public sealed record DisturbanceLine(
+    string Node,
+    string Slot,
+    AddressTrouble Trouble,
+    string Detail,
+    DateTimeOffset Since
+);
 
 /// <param name="Link">The interface, or several of which one is enough: <c>eth0|eth1</c>.</param>
 /// <param name="Problem">A clause: <c>eth1 of n1 has no carrier</c>.</param>
 /// <param name="Remedy">A clause.</param>
 /// <param name="Slots">Slots that still run there, because no other node has a working link.</param>
-public sealed record LinkLine(string Node, string Link, string Problem, string Remedy, DateTimeOffset Since, ImmutableArray<string> Slots);
+public sealed record LinkLine(
+    string Node,
+    string Link,
+    string Problem,
+    string Remedy,
+    DateTimeOffset Since,
+    ImmutableArray<string> Slots
+);
 
 /// <param name="What">As <c>check:haproxy</c>.</param>
 /// <param name="Why">A clause.</param>
@@ -186,8 +283,10 @@ public sealed record UnfitLine(string Node, string What, string Why, DateTimeOff
     public bool IsLocal { get; init; }
 
     /// <summary>The check that is bad, or that fails again and again; null if it is about something else.</summary>
-    internal string? Check => HostFault.Of(What) is { Kind: HostFaultKind.Unsteady } fault ? fault.Subject
-        : CheckDefinition.NicknameIn(What) is null ? null : What;
+    internal string? Check =>
+        HostFault.Of(What) is { Kind: HostFaultKind.Unsteady } fault ? fault.Subject
+        : CheckDefinition.NicknameIn(What) is null ? null
+        : What;
 }
 
 /// <param name="Fingerprint">SHA-256 of the key that is sent, in hex.</param>
@@ -223,7 +322,8 @@ public sealed record ClusterLine(
     bool? ConfigMatches,
     bool InMaintenance,
     double LeaseRemainingMs,
-    double DeadAfterMs)
+    double DeadAfterMs
+)
 {
     /// <summary>Level of the features that the cluster uses; 0 from an older daemon.</summary>
     public int FeatureLevel { get; init; }
@@ -239,7 +339,14 @@ public sealed record ClusterLine(
 /// <param name="MayGoAlone">True if each node may continue alone after it has made sure that its peer is gone.</param>
 /// <param name="Arbitrators">The addresses of the arbitrators.</param>
 /// <param name="Lost">The node whose generation lost against this one after both had continued alone; null if there is none.</param>
-public sealed record PairLine(long Generation, string? Owner, bool IsAlone, bool MayGoAlone, string Arbitrators, string? Lost = null)
+public sealed record PairLine(
+    long Generation,
+    string? Owner,
+    bool IsAlone,
+    bool MayGoAlone,
+    string Arbitrators,
+    string? Lost = null
+)
 {
     /// <summary>Why the answering node may start nothing now, with the remedy; null if it may.</summary>
     public string? WhyNotAlone { get; init; }
@@ -273,10 +380,15 @@ public sealed record NodeLine(
     long Epoch,
     double? HeardMs,
     long? Applied,
-    bool? ConfigMatches)
+    bool? ConfigMatches
+)
 {
     /// <summary>The paths to a node with several addresses. Empty for other nodes, and for the answering node.</summary>
-    public ImmutableArray<PathLine> Paths { get => field.IsDefault ? [] : field; init; } = [];
+    public ImmutableArray<PathLine> Paths
+    {
+        get => field.IsDefault ? [] : field;
+        init;
+    } = [];
 
     /// <summary>Release of the node's daemon in its newest report; null without a report.</summary>
     public string? Version { get; init; }
@@ -309,7 +421,11 @@ public sealed record NodeLine(
     public string? Trouble { get; init; }
 
     /// <summary>Of a node that is up in the log: the voters that no longer renew its lease.</summary>
-    public ImmutableArray<string> ExpiredBy { get => field.IsDefault ? [] : field; init; } = [];
+    public ImmutableArray<string> ExpiredBy
+    {
+        get => field.IsDefault ? [] : field;
+        init;
+    } = [];
 
     /// <summary>True if the node is up in the log, and not silent.</summary>
     [JsonIgnore]
@@ -320,13 +436,14 @@ public sealed record NodeLine(
 
     /// <summary>Why no promise may rely on the node although it is up in the log, as a clause; null: one may.</summary>
     [JsonIgnore]
-    public string? Doubt => this switch
-    {
-        { SilentMs: { } silence } => $"{Name} has been silent for {Words.Span(TimeSpan.FromMilliseconds(silence))}",
-        { HasTrouble: true } => $"{Name} has trouble of its own",
-        { ExpiredBy.IsEmpty: false } => $"{Name} is not acknowledged by {Words.List(ExpiredBy)}",
-        _ => null,
-    };
+    public string? Doubt =>
+        this switch
+        {
+            { SilentMs: { } silence } => $"{Name} has been silent for {Words.Span(TimeSpan.FromMilliseconds(silence))}",
+            { HasTrouble: true } => $"{Name} has trouble of its own",
+            { ExpiredBy.IsEmpty: false } => $"{Name} is not acknowledged by {Words.List(ExpiredBy)}",
+            _ => null,
+        };
 }
 
 /// <param name="From">Address of the answering node.</param>
@@ -358,7 +475,8 @@ public sealed record SlotLine(
     bool IsRetired,
     string? MoveTarget,
     ImmutableArray<string> Backups,
-    string Description)
+    string Description
+)
 {
     /// <summary>A node that is listed for the slot and runs the DataReel Cluster Manager. It may run the slot, so no other node starts it. Null if there
     /// is no such node, or if the slot runs in this cluster.</summary>

@@ -13,8 +13,11 @@ internal static class DatabaseDoubts
         var (name, nickname) = (seen.Slot.Resource.ToString(), seen.Slot.Resource.Nickname);
         if (seen.Primary is not { } primary)
         {
-            var awaited = seen.Awaited.Any() ? $"; the takeover has no answer of {string.Join(", ", seen.Awaited)}" : "";
-            if (seen.WhyNoPrimary is null) yield return $"{name} has no confirmed primary at this moment{awaited}";
+            var awaited = seen.Awaited.Any()
+                ? $"; the takeover has no answer of {string.Join(", ", seen.Awaited)}"
+                : "";
+            if (seen.WhyNoPrimary is null)
+                yield return $"{name} has no confirmed primary at this moment{awaited}";
             yield break;
         }
         foreach (var node in seen.Nodes.Where(n => !IsLogged(state, n, name) && !seen.IsRemote(n)))
@@ -24,10 +27,12 @@ internal static class DatabaseDoubts
                 yield return $"{node}, {(node == primary ? "the primary" : "a replica")} of {name}, {fault}";
         }
         var archive = DatabaseRemarks.Archive(nickname);
-        if (!IsLogged(state, primary, archive) && OfArchive(seen.State!, seen.View.Of(primary)!) is { } why) yield return UnfitNode.ProblemOf(primary.Value, archive, why);
+        if (!IsLogged(state, primary, archive) && OfArchive(seen.State!, seen.View.Of(primary)!) is { } why)
+            yield return UnfitNode.ProblemOf(primary.Value, archive, why);
     }
 
-    private static bool IsLogged(ClusterState state, NodeId node, string what) => state.Nodes.GetValueOrDefault(node)?.Unfit.ContainsKey(what) == true;
+    private static bool IsLogged(ClusterState state, NodeId node, string what) =>
+        state.Nodes.GetValueOrDefault(node)?.Unfit.ContainsKey(what) == true;
 
     private static string? OfArchive(DatabaseState database, ReplicaReport primary) =>
         primary.Archive is { GapBefore: > 0 } mark && mark.At == database.Last.At ? DatabaseRemarks.ArchiveGap

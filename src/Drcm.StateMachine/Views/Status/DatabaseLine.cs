@@ -28,7 +28,8 @@ public sealed record DatabaseLine(
     long? Missing,
     string? WhyNoPrimary,
     string? WhyNoSuccessor,
-    ImmutableArray<CopyLine> Copies)
+    ImmutableArray<CopyLine> Copies
+)
 {
     /// <summary>True if the database waits for <c>drcm postgres init</c>.</summary>
     public bool IsNew { get; init; }
@@ -56,7 +57,11 @@ public sealed record DatabaseLine(
     public long? RemoteDelayMs { get; init; }
 
     /// <summary>What the newest reports show against the database and no other finding has, each as a sentence. They raise no alert.</summary>
-    public ImmutableArray<string> Doubts { get => field.IsDefault ? [] : field; init; } = [];
+    public ImmutableArray<string> Doubts
+    {
+        get => field.IsDefault ? [] : field;
+        init;
+    } = [];
 
     /// <summary>Its slot, if there is no primary because the start fails; otherwise null.</summary>
     public SlotLine? Failing(ClusterStatus status) =>
@@ -67,12 +72,25 @@ public sealed record DatabaseLine(
         var (database, view) = (seen.State, seen.View);
         var row = (DatabaseDefinition)Topology.Of(state.Definition!).Slots[seen.Slot].Resource;
         return new DatabaseLine(
-            seen.Slot.Resource.ToString(), seen.Primary?.Value, view.IsAlways ? SyncMode.Always : SyncMode.Available, view.Needed,
-            database?.List.Needed ?? 0, seen.Primary is { } primary && view.Of(primary) is { IsInForce: true } report && report.Entry == database!.ListAt,
-            [.. seen.Successors.Select(n => n.Value)], seen.Missing, seen.WhyNoPrimary, seen.WhyNoSuccessor,
-            [.. seen.Nodes.Select(n => CopyLine.Of(seen, n, state))])
+            seen.Slot.Resource.ToString(),
+            seen.Primary?.Value,
+            view.IsAlways ? SyncMode.Always : SyncMode.Available,
+            view.Needed,
+            database?.List.Needed ?? 0,
+            seen.Primary is { } primary
+                && view.Of(primary) is { IsInForce: true } report
+                && report.Entry == database!.ListAt,
+            [.. seen.Successors.Select(n => n.Value)],
+            seen.Missing,
+            seen.WhyNoPrimary,
+            seen.WhyNoSuccessor,
+            [.. seen.Nodes.Select(n => CopyLine.Of(seen, n, state))]
+        )
         {
-            IsNew = database is null, HasAsyncCommits = seen.HasAsyncCommits, WhyCommitsWait = seen.WhyCommitsWait, Doubts = [.. DatabaseDoubts.Of(seen, state)],
+            IsNew = database is null,
+            HasAsyncCommits = seen.HasAsyncCommits,
+            WhyCommitsWait = seen.WhyCommitsWait,
+            Doubts = [.. DatabaseDoubts.Of(seen, state)],
             IsListTooShort = seen.IsListTooShort,
             WhyHeld = view.IsMaintained ? Maintenance.Why(state, seen.Slot) : null,
             MovesTo = database?.Move?.Node.Value,
@@ -101,7 +119,8 @@ public sealed record CopyLine(
     long Unreplayed,
     long? DelayMs,
     int? Copied,
-    string Note)
+    string Note
+)
 {
     /// <summary>The settings that wait for a restart of its server, as a list for people; null if none does.</summary>
     public string? PendingRestart { get; init; }
@@ -123,10 +142,17 @@ public sealed record CopyLine(
     {
         var report = seen.View.Up.Contains(node) ? seen.View.Of(node) : null;
         return new CopyLine(
-            node.Value, report?.Copy, report?.Role, report is not null && seen.State?.List.Copies.Contains(report.Copy) == true,
-            report is { End.Timeline: > 0 } ? report.End.ToString() : "", seen.BehindOf(node),
+            node.Value,
+            report?.Copy,
+            report?.Role,
+            report is not null && seen.State?.List.Copies.Contains(report.Copy) == true,
+            report is { End.Timeline: > 0 } ? report.End.ToString() : "",
+            seen.BehindOf(node),
             report is { Replayed: > 0 } ? Math.Max(0, report.End.Position - report.Replayed) : 0,
-            report?.DelayMs, report?.Copied, NoteOn(seen, node, state))
+            report?.DelayMs,
+            report?.Copied,
+            NoteOn(seen, node, state)
+        )
         {
             PendingRestart = report?.Settings?.Pending is [_, ..] pending ? pending : null,
             IsRemote = seen.IsRemote(node),
@@ -137,11 +163,17 @@ public sealed record CopyLine(
 
     private static string NoteOn(DatabaseOutlook seen, NodeId node, ClusterState state)
     {
-        if (state.Nodes[node] is { Status: NodeStatus.Up } known && known.Unfit.TryGetValue(seen.Slot.Resource.ToString(), out var problem))
+        if (
+            state.Nodes[node] is { Status: NodeStatus.Up } known
+            && known.Unfit.TryGetValue(seen.Slot.Resource.ToString(), out var problem)
+        )
             return problem.Why;
-        if (node == seen.Primary) return seen.FaultOf(node) ?? "";
+        if (node == seen.Primary)
+            return seen.FaultOf(node) ?? "";
         var unlike = state.Nodes[node].Unfit.GetValueOrDefault(DatabaseRemarks.Settings(seen.Slot.Resource.Nickname));
-        return seen.WhyNotSuccessor(node) ?? seen.FaultOf(node) ?? (seen.Awaited.Contains(node) ? "has not answered in the takeover" : null)
+        return seen.WhyNotSuccessor(node)
+            ?? seen.FaultOf(node)
+            ?? (seen.Awaited.Contains(node) ? "has not answered in the takeover" : null)
             ?? (unlike is null ? "" : $"differs from the primary: {unlike.Why}");
     }
 }

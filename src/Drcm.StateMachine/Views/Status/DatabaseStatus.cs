@@ -12,44 +12,75 @@ namespace Drcm.StateMachine.Views.Status;
 internal sealed class DatabaseStatus : ReplicaStatus
 {
     private static readonly ReplicaGauge Primary = new(
-        "drcm_database_primary", "", "1: a node serves the database as its primary.");
+        "drcm_database_primary",
+        "",
+        "1: a node serves the database as its primary."
+    );
 
     private static readonly ReplicaGauge Ready = new(
-        "drcm_database_standby_ready", "",
-        "Nodes that could take over from the primary now without losing an acknowledged row.");
+        "drcm_database_standby_ready",
+        "",
+        "Nodes that could take over from the primary now without losing an acknowledged row."
+    );
 
     private static readonly ReplicaGauge Awaited = new(
-        "drcm_database_awaited_copies", "", "Copies that can confirm a commit: those in synchronous_standby_names.");
+        "drcm_database_awaited_copies",
+        "",
+        "Copies that can confirm a commit: those in synchronous_standby_names."
+    );
 
     private static readonly ReplicaGauge Role = new(
-        "drcm_database_role", "", "1, with what the server does on the node as a label.");
+        "drcm_database_role",
+        "",
+        "1, with what the server does on the node as a label."
+    );
 
     private static readonly ReplicaGauge Behind = new(
-        "drcm_database_behind", "By", "WAL that the copy of a node lacks. Copies of another history are left out.");
+        "drcm_database_behind",
+        "By",
+        "WAL that the copy of a node lacks. Copies of another history are left out."
+    );
 
     private static readonly ReplicaGauge Delay = new(
-        "drcm_database_delay", "s", "Age of the data that queries on a replica see.");
+        "drcm_database_delay",
+        "s",
+        "Age of the data that queries on a replica see."
+    );
 
     private static readonly ReplicaGauge Archive = new(
-        "drcm_database_archive_at_risk", "", "1: the WAL archive refuses a file, is far behind, or may have a gap.");
+        "drcm_database_archive_at_risk",
+        "",
+        "1: the WAL archive refuses a file, is far behind, or may have a gap."
+    );
 
     public override ImmutableArray<ReplicaGauge> Gauges { get; } =
-        [Primary, Ready, Awaited, Role, Behind, Delay, Archive];
+    [Primary, Ready, Awaited, Role, Behind, Delay, Archive];
 
     public override IEnumerable<ReplicaReading> Readings(ClusterStatus status, ClusterState state, LeaderView view) =>
-        ReplicatedDatabases.Outlooks(state, view).Zip(status.Databases)
+        ReplicatedDatabases
+            .Outlooks(state, view)
+            .Zip(status.Databases)
             .SelectMany(database => Readings(database.First, database.Second, state));
 
-    public override ClusterStatus WithLines(ClusterStatus status, ClusterState state, LeaderView view) => status with
-    {
-        Databases = [.. ReplicatedDatabases.Outlooks(state, view)
-            .Select(seen => ReplicaDoubts.Applied(DatabaseLine.Of(seen, state), seen, status))],
-    };
+    public override ClusterStatus WithLines(ClusterStatus status, ClusterState state, LeaderView view) =>
+        status with
+        {
+            Databases =
+            [
+                .. ReplicatedDatabases
+                    .Outlooks(state, view)
+                    .Select(seen => ReplicaDoubts.Applied(DatabaseLine.Of(seen, state), seen, status)),
+            ],
+        };
 
     internal override IEnumerable<Finding> Findings(ClusterStatus status) => DatabaseFindings.Of(status);
 
     /// <summary>Copies whose node is down or silent have no series, and neither has a value that is unknown.</summary>
-    internal static IEnumerable<ReplicaReading> Readings(DatabaseOutlook database, DatabaseLine line, ClusterState state)
+    internal static IEnumerable<ReplicaReading> Readings(
+        DatabaseOutlook database,
+        DatabaseLine line,
+        ClusterState state
+    )
     {
         var name = ("database", database.Slot.Resource.Nickname);
         yield return new(Primary, line.Copies.Any(copy => copy.Node == line.Primary && copy.SilentMs is null), [name]);
@@ -66,8 +97,10 @@ internal sealed class DatabaseStatus : ReplicaStatus
             var node = ("node", copy.Node);
             var role = JsonNamingPolicy.SnakeCaseLower.ConvertName($"{copy.Role}");
             yield return new(Role, 1, [name, node, ("role", role)]);
-            if (copy.Behind is { } bytes) yield return new(Behind, bytes, [name, node]);
-            if (copy.DelayMs is { } delay) yield return new(Delay, delay / 1000.0, [name, node]);
+            if (copy.Behind is { } bytes)
+                yield return new(Behind, bytes, [name, node]);
+            if (copy.DelayMs is { } delay)
+                yield return new(Delay, delay / 1000.0, [name, node]);
         }
     }
 }

@@ -11,7 +11,12 @@ namespace Drcm.StateMachine.Views.Status;
 /// <param name="Sentence">What is the case, without a full stop.</param>
 /// <param name="Remedy">What to do, without a full stop; empty: nothing, or the sentence says it.</param>
 public sealed record Finding(
-    HealthLevel Severity, string Code, ImmutableArray<string> Subjects, string Sentence, string Remedy = "")
+    HealthLevel Severity,
+    string Code,
+    ImmutableArray<string> Subjects,
+    string Sentence,
+    string Remedy = ""
+)
 {
     /// <summary>The code of the finding that causes this one; null: none is known.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
@@ -37,10 +42,11 @@ public sealed record Finding(
 
     /// <summary>Sentence and remedy for people. A remedy that is a sentence of its own follows a full stop.</summary>
     [JsonIgnore]
-    public string Text => Remedy switch
-    {
-        "" => $"{Sentence}.",
-        [>= 'A' and <= 'Z', ..] => $"{Sentence}. {Remedy}.",
-        _ => $"{Sentence}; {Remedy}.",
-    };
+    public string Text =>
+        Remedy switch
+        {
+            "" => $"{Sentence}.",
+            [>= 'A' and <= 'Z', ..] => $"{Sentence}. {Remedy}.",
+            _ => $"{Sentence}; {Remedy}.",
+        };
 }

@@ -6,9 +6,10 @@ namespace Drcm.StateMachine.Views.Status;
 public static class ForecastDoubts
 {
     /// <returns>Clauses; none: the forecast can be relied on.</returns>
-    public static ImmutableArray<string> Of(ClusterStatus status) => status.Cluster.HasQuorum
-        ? [.. status.Nodes.Select(node => node.Doubt ?? StillVoting(status, node)).OfType<string>()]
-        : [$"{status.Cluster.Node} has no quorum"];
+    public static ImmutableArray<string> Of(ClusterStatus status) =>
+        status.Cluster.HasQuorum
+            ? [.. status.Nodes.Select(node => node.Doubt ?? StillVoting(status, node)).OfType<string>()]
+            : [$"{status.Cluster.Node} has no quorum"];
 
     private static string? StillVoting(ClusterStatus status, NodeLine node) =>
         node is { IsVoter: true, IsUp: false, Standby: not StandbyKind.Shutdown }

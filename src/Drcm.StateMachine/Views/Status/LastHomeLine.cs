@@ -10,21 +10,26 @@ public sealed record LastHomeLine(string Slot, string Node, ImmutableArray<strin
 {
     public static ImmutableArray<LastHomeLine> Of(ClusterState state)
     {
-        if (state.Definition is null) return [];
+        if (state.Definition is null)
+            return [];
         var board = new Board(state, LeaderView.Blind);
         return [.. state.Slots.Values.Select(slot => Of(state, board, slot)).OfType<LastHomeLine>()];
     }
 
     private static LastHomeLine? Of(ClusterState state, Board board, SlotState slot)
     {
-        if (slot is not { IsRetired: false, Phase: SlotPhase.Started, Owner: { } owner }) return null;
-        if (board.SlotOf(slot.Id) is not { } topology) return null;
-        var others = topology.Candidates
-            .Where(c => board.Id(c) != owner && board.Defined(c) is { IsActive: true, IsWitness: false }).ToArray();
+        if (slot is not { IsRetired: false, Phase: SlotPhase.Started, Owner: { } owner })
+            return null;
+        if (board.SlotOf(slot.Id) is not { } topology)
+            return null;
+        var others = topology
+            .Candidates.Where(c => board.Id(c) != owner && board.Defined(c) is { IsActive: true, IsWitness: false })
+            .ToArray();
 
         // Whether another node may become the primary of a database is a question of its data.
         var hasBackup = others.Any(c => board.Why(c, topology, slot) is null or { Code: Fitness.NotPrimary });
-        if (hasBackup || others.Length == 0) return null;
+        if (hasBackup || others.Length == 0)
+            return null;
         var why = others.Select(c => board.Why(c, topology, slot)!.Clause("it"));
         return new(slot.Id.ToString(), owner.Value, [.. why]);
     }

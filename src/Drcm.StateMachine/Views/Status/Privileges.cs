@@ -31,17 +31,33 @@ public sealed record RefusalLine(string What, string Effect, string Capability)
     /// <summary>Only privileges that matter on this node: those of the guard if it may own exclusive resources, raw sockets if it may own addresses.</summary>
     public static ImmutableArray<RefusalLine> Of(Privileges refused, ClusterDefinition definition, NodeId self)
     {
-        if (definition.Nodes.FirstOrDefault(n => n.Id == self) is not { } node) return [];
+        if (definition.Nodes.FirstOrDefault(n => n.Id == self) is not { } node)
+            return [];
         var mine = definition.Resources.Where(r => r.IsExclusive && ReleaseRules.MayRun(node, r.Id)).ToList();
         var lines = ImmutableArray.CreateBuilder<RefusalLine>();
         if (mine.Count > 0)
         {
-            if (refused.HasFlag(Privileges.RealTime)) lines.Add(new RefusalLine("real-time priority", LateGuard, "CAP_SYS_NICE"));
-            if (refused.HasFlag(Privileges.LockedMemory)) lines.Add(new RefusalLine("locked memory", LateGuard, "CAP_IPC_LOCK"));
-            if (refused.HasFlag(Privileges.LastToBeKilled)) lines.Add(new RefusalLine("protection from the out-of-memory killer", "its guard may be killed when memory is short", "CAP_SYS_RESOURCE"));
+            if (refused.HasFlag(Privileges.RealTime))
+                lines.Add(new RefusalLine("real-time priority", LateGuard, "CAP_SYS_NICE"));
+            if (refused.HasFlag(Privileges.LockedMemory))
+                lines.Add(new RefusalLine("locked memory", LateGuard, "CAP_IPC_LOCK"));
+            if (refused.HasFlag(Privileges.LastToBeKilled))
+                lines.Add(
+                    new RefusalLine(
+                        "protection from the out-of-memory killer",
+                        "its guard may be killed when memory is short",
+                        "CAP_SYS_RESOURCE"
+                    )
+                );
         }
         if (refused.HasFlag(Privileges.RawSockets) && mine.Any(r => r is IpAddressDefinition))
-            lines.Add(new RefusalLine("raw sockets", "neighbours do not learn at once that a floating address has moved, and address conflicts are not detected", "CAP_NET_RAW"));
+            lines.Add(
+                new RefusalLine(
+                    "raw sockets",
+                    "neighbours do not learn at once that a floating address has moved, and address conflicts are not detected",
+                    "CAP_NET_RAW"
+                )
+            );
         return lines.ToImmutable();
     }
 }

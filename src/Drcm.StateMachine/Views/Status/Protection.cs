@@ -38,7 +38,8 @@ public sealed record ProtectionLine(Protector By, ProtectionState State, string 
 
     public static ProtectionLine NotNeeded(Protector by) => new(by, ProtectionState.NotNeeded, "", "");
 
-    public static ProtectionLine Missing(Protector by, string why, string remedy) => new(by, ProtectionState.Missing, why, remedy);
+    public static ProtectionLine Missing(Protector by, string why, string remedy) =>
+        new(by, ProtectionState.Missing, why, remedy);
 }
 
 /// <summary>What a daemon knows about the protection of its node.</summary>
@@ -73,35 +74,60 @@ public sealed record ProtectionFacts
         var mine = definition.Nodes.FirstOrDefault(n => n.Id == self) is { } node
             ? definition.Resources.Where(r => r.IsExclusive && ReleaseRules.MayRun(node, r.Id)).ToList()
             : [];
-        return [Guard(mine.Count > 0), Gate(), CronGuard(mine.Any(r => r is CrontabDefinition)), SelfFence(ReleaseRules.SelfFenceOf(definition, self))];
+        return
+        [
+            Guard(mine.Count > 0),
+            Gate(),
+            CronGuard(mine.Any(r => r is CrontabDefinition)),
+            SelfFence(ReleaseRules.SelfFenceOf(definition, self)),
+        ];
     }
 
     private ProtectionLine Guard(bool isNeeded)
     {
-        if (GuardProblem is null) return ProtectionLine.InForce(Protector.Guard);
-        return isNeeded ? ProtectionLine.Missing(Protector.Guard, GuardProblem, GuardRemedy) : ProtectionLine.NotNeeded(Protector.Guard);
+        if (GuardProblem is null)
+            return ProtectionLine.InForce(Protector.Guard);
+        return isNeeded
+            ? ProtectionLine.Missing(Protector.Guard, GuardProblem, GuardRemedy)
+            : ProtectionLine.NotNeeded(Protector.Guard);
     }
 
-    private ProtectionLine Gate() => GateProblem switch
-    {
-        _ when !NeedsGate => ProtectionLine.NotNeeded(Protector.Gate),
-        null => ProtectionLine.InForce(Protector.Gate),
-        _ => ProtectionLine.Missing(Protector.Gate, GateProblem, "install libnftables on a kernel with nftables, and run drcmd as root"),
-    };
+    private ProtectionLine Gate() =>
+        GateProblem switch
+        {
+            _ when !NeedsGate => ProtectionLine.NotNeeded(Protector.Gate),
+            null => ProtectionLine.InForce(Protector.Gate),
+            _ => ProtectionLine.Missing(
+                Protector.Gate,
+                GateProblem,
+                "install libnftables on a kernel with nftables, and run drcmd as root"
+            ),
+        };
 
     private ProtectionLine CronGuard(bool isNeeded)
     {
-        if (!isNeeded) return ProtectionLine.NotNeeded(Protector.CronGuard);
+        if (!isNeeded)
+            return ProtectionLine.NotNeeded(Protector.CronGuard);
         return GuardsCrontabs
             ? ProtectionLine.InForce(Protector.CronGuard)
-            : new ProtectionLine(Protector.CronGuard, ProtectionState.Off, "cron_guard = 0", "remove cron_guard = 0 from its cm.cfg and restart drcmd");
+            : new ProtectionLine(
+                Protector.CronGuard,
+                ProtectionState.Off,
+                "cron_guard = 0",
+                "remove cron_guard = 0 from its cm.cfg and restart drcmd"
+            );
     }
 
     private ProtectionLine SelfFence(SelfFence asked)
     {
-        if (asked == Configuration.Model.SelfFence.Off) return ProtectionLine.NotNeeded(Protector.SelfFence);
+        if (asked == Configuration.Model.SelfFence.Off)
+            return ProtectionLine.NotNeeded(Protector.SelfFence);
         return FenceProblem is null
             ? ProtectionLine.InForce(Protector.SelfFence)
-            : ProtectionLine.Missing(Protector.SelfFence, FenceProblem, "give the host its watchdog or sysrq, or set self_fence = off");
+            : ProtectionLine.Missing(
+                Protector.SelfFence,
+                FenceProblem,
+                "give the host its watchdog or sysrq, or set self_fence = off"
+            );
     }
 }

@@ -8,7 +8,9 @@ namespace Drcm.StateMachine.Views.Status;
 public sealed record ReadinessAnswer(string Node, ImmutableArray<UnfitReport> Findings, string? WhyNot);
 
 [JsonSourceGenerationOptions(
-    PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower, RespectNullableAnnotations = true,
-    RespectRequiredConstructorParameters = true)]
+    PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower,
+    RespectNullableAnnotations = true,
+    RespectRequiredConstructorParameters = true
+)]
 [JsonSerializable(typeof(ReadinessAnswer))]
 public sealed partial class ReadinessJson : JsonSerializerContext;

@@ -17,10 +17,11 @@ internal static class ReplicaDoubts
         var why = primary?.Doubt ?? VoterMargin.DoubtWithout(status, line.Primary);
         ImmutableArray<string> successors = why is null ? [.. heard.Successors.Select(node => node.Value)] : [];
         why ??= unable.FirstOrDefault()?.Doubt;
-        if (why is null) return line;
+        if (why is null)
+            return line;
         // "If the primary fails now" would claim that a silent one still works.
-        var isUncertain = line.Primary is not null && successors.IsEmpty
-            && (line.WhyNoSuccessor is null || primary is not null);
+        var isUncertain =
+            line.Primary is not null && successors.IsEmpty && (line.WhyNoSuccessor is null || primary is not null);
         return line with
         {
             Successors = successors,
@@ -30,13 +31,20 @@ internal static class ReplicaDoubts
             Copies = [.. line.Copies.Select(Aged)],
         };
 
-        CopyLine Aged(CopyLine copy) => silent.Find(node => node.Name == copy.Node) is { } own
-            ? copy with { SilentMs = own.SilentMs, Behind = null, DelayMs = null, Note = own.Doubt! }
-            : copy with
-            {
-                Behind = primary is null ? copy.Behind : null,
-                Note = isUncertain && copy.Node != line.Primary && copy.Note.Length == 0 ? why : copy.Note,
-            };
+        CopyLine Aged(CopyLine copy) =>
+            silent.Find(node => node.Name == copy.Node) is { } own
+                ? copy with
+                {
+                    SilentMs = own.SilentMs,
+                    Behind = null,
+                    DelayMs = null,
+                    Note = own.Doubt!,
+                }
+                : copy with
+                {
+                    Behind = primary is null ? copy.Behind : null,
+                    Note = isUncertain && copy.Node != line.Primary && copy.Note.Length == 0 ? why : copy.Note,
+                };
     }
 
     public static DiskLine Applied(DiskLine line, ClusterStatus status)
@@ -50,12 +58,18 @@ internal static class ReplicaDoubts
             WhyHeld = line.WhyHeld ?? (isBlocked ? "the other nodes would have no quorum" : null),
         };
 
-        DiskCopyLine Aged(DiskCopyLine copy) => silent.Find(node => node.Name == copy.Node) is { } own
-            ? new DiskCopyLine(copy.Node, null, null, false, null, null, own.Doubt) { IsUncertain = true }
-            : copy.Node != line.Owner && copy.WhyNot is null
-                && (why ?? TroubledAmong(status, [copy.Node]).FirstOrDefault()?.Doubt) is { } doubt
-                ? copy with { WhyNot = doubt, IsUncertain = true }
-                : copy;
+        DiskCopyLine Aged(DiskCopyLine copy) =>
+            silent.Find(node => node.Name == copy.Node) is { } own
+                ? new DiskCopyLine(copy.Node, null, null, false, null, null, own.Doubt) { IsUncertain = true }
+            : copy.Node != line.Owner
+            && copy.WhyNot is null
+            && (why ?? TroubledAmong(status, [copy.Node]).FirstOrDefault()?.Doubt) is { } doubt
+                ? copy with
+                {
+                    WhyNot = doubt,
+                    IsUncertain = true,
+                }
+            : copy;
     }
 
     private static List<NodeLine> SilentAmong(ClusterStatus status, IEnumerable<string> names) =>

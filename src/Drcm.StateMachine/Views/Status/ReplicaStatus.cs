@@ -43,9 +43,7 @@ public sealed record ReplicaGauge(string Name, string Unit, string Help);
 public sealed record ReplicaReading(ReplicaGauge Gauge, double Value, ImmutableArray<(string Name, string Word)> Labels)
 {
     internal ReplicaReading(ReplicaGauge gauge, bool isSo, ImmutableArray<(string Name, string Word)> labels)
-        : this(gauge, isSo ? 1 : 0, labels)
-    {
-    }
+        : this(gauge, isSo ? 1 : 0, labels) { }
 }
 
 /// <param name="Primaries">The nodes that can write to it.</param>

@@ -10,21 +10,24 @@ public sealed partial class ShortNames
 {
     private readonly Dictionary<string, string> _names = new(StringComparer.Ordinal);
 
-    private ShortNames()
-    {
-    }
+    private ShortNames() { }
 
     /// <summary>Changes no text.</summary>
     public static ShortNames None { get; } = new();
 
-    public static ShortNames Of(ClusterStatus status) => Of(
-        [.. status.Slots.Select(slot => (slot.Slot, slot.Resource, slot.Nickname))],
-        status.Nodes.SelectMany(node => (string[])[node.Name, node.Hostname])
-            .Concat(status.Slots.Select(slot => GroupDefinition.NicknameIn(slot.Group ?? ""))));
+    public static ShortNames Of(ClusterStatus status) =>
+        Of(
+            [.. status.Slots.Select(slot => (slot.Slot, slot.Resource, slot.Nickname))],
+            status
+                .Nodes.SelectMany(node => (string[])[node.Name, node.Hostname])
+                .Concat(status.Slots.Select(slot => GroupDefinition.NicknameIn(slot.Group ?? "")))
+        );
 
     /// <param name="others">The names of nodes and groups.</param>
     public static ShortNames Of(
-        IReadOnlyList<(string Slot, string Resource, string Nickname)> slots, IEnumerable<string?> others)
+        IReadOnlyList<(string Slot, string Resource, string Nickname)> slots,
+        IEnumerable<string?> others
+    )
     {
         var taken = others.Append(AlertState.Everything).ToHashSet(StringComparer.Ordinal);
         var byNickname = slots.ToLookup(slot => slot.Nickname, StringComparer.Ordinal);

@@ -15,12 +15,29 @@ namespace Drcm.StateMachine.Views.Status;
 /// <param name="NewList">sync_begin with a directory: scripts before feature level 5 did not read its list.</param>
 /// <param name="Rules">With a directory: a word that changes when a push would replace other files.</param>
 public sealed record SyncRequest(
-    string Name = "", bool DryRun = false, bool Overwrite = false, string Primary = "", string Backup = "",
-    long Token = 0, bool SetsAside = false, string Directory = "", string User = "", bool NewList = false,
-    string Rules = "");
+    string Name = "",
+    bool DryRun = false,
+    bool Overwrite = false,
+    string Primary = "",
+    string Backup = "",
+    long Token = 0,
+    bool SetsAside = false,
+    string Directory = "",
+    string User = "",
+    bool NewList = false,
+    string Rules = ""
+);
 
 /// <summary>Result of one push, as the owner reports it to the leader.</summary>
-public sealed record PushedReport(string Name, string Slot, long Token, string From, string To, bool IsComplete, string Detail);
+public sealed record PushedReport(
+    string Name,
+    string Slot,
+    long Token,
+    string From,
+    string To,
+    bool IsComplete,
+    string Detail
+);
 
 /// <summary>One replicated directory and one node that it is pushed to, as the answering node knows them.</summary>
 /// <param name="Follows">The resource whose owner pushes the directory: <c>kind:nickname</c>.</param>
@@ -46,7 +63,8 @@ public sealed record SyncLine(
     string Detail,
     DateTimeOffset? At,
     double? CompleteAgoMs,
-    long Copy);
+    long Copy
+);
 
 /// <summary>The answer to a script that asks whether it may push.</summary>
 /// <param name="Side">Role of the answering node: <c>primary</c> or <c>backup</c>.</param>
@@ -66,4 +84,5 @@ public sealed record SyncGrant(
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] string PeerLock = "",
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] string OwnLock = "",
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] string Aside = "",
-    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] long? AsideRoom = null);
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] long? AsideRoom = null
+);

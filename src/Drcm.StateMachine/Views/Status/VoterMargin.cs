@@ -25,7 +25,8 @@ public sealed record VoterMargin(int Voters, int Up, int Reliable, int MayFail)
     /// up; null: nothing speaks against it.</summary>
     internal static string? DoubtWithout(ClusterStatus status, string? lost)
     {
-        if (!status.Cluster.HasQuorum) return $"{status.Cluster.Node} has no quorum";
+        if (!status.Cluster.HasQuorum)
+            return $"{status.Cluster.Node} has no quorum";
         var voters = status.Nodes.Where(node => node.IsVoter).ToList();
         var others = voters.FindAll(node => node.Name != lost);
         return others.Count(node => node is { IsUp: true, Doubt: null }) * 2 > voters.Count

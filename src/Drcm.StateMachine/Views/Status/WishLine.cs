@@ -11,7 +11,13 @@ namespace Drcm.StateMachine.Views.Status;
 /// <param name="Since">Null if the log does not tell.</param>
 /// <param name="Until">When it ends by itself; null: it does not.</param>
 public sealed record WishLine(
-    WishKind Kind, string Subject, string? Target, string By, DateTimeOffset? Since, DateTimeOffset? Until)
+    WishKind Kind,
+    string Subject,
+    string? Target,
+    string By,
+    DateTimeOffset? Since,
+    DateTimeOffset? Until
+)
 {
     private const string Operator = "operator ";
 
@@ -22,25 +28,28 @@ public sealed record WishLine(
     /// <param name="now">Below the third feature level, silences that have ended by now are left out. Later, the
     /// leader removes them.</param>
     public static ImmutableArray<WishLine> Of(ClusterState state, DateTimeOffset now) =>
-    [
-        .. Wishes.Of(state)
-            .Where(w => w.Kind != WishKind.Silence || w.Until > now || state.Level >= FeatureLevel.Third).Select(Of),
-    ];
+        [
+            .. Wishes
+                .Of(state)
+                .Where(w => w.Kind != WishKind.Silence || w.Until > now || state.Level >= FeatureLevel.Third)
+                .Select(Of),
+        ];
 
     public static WishLine Of(Wish wish) =>
         new(wish.Kind, wish.Subject, wish.Target?.Value, wish.By, wish.Since, wish.Until) { Job = wish.Job?.Title };
 
     /// <summary>What is wanted, in a few words: <c>service:web@n1 on n2</c>.</summary>
     [JsonIgnore]
-    public string What => Kind switch
-    {
-        WishKind.Standby => $"{Subject} on standby",
-        WishKind.Move => $"{Subject} on {Target}",
-        WishKind.Stop when Subject.Length == 0 => "the cluster stopped",
-        WishKind.Stop => Job is null ? $"{Subject} stopped" : $"{Subject} stopped for '{Job}'",
-        WishKind.Maintenance => Subject.Length == 0 ? "maintenance" : $"{Subject} in maintenance",
-        WishKind.Silence => $"no alerts about {Subject}",
-    };
+    public string What =>
+        Kind switch
+        {
+            WishKind.Standby => $"{Subject} on standby",
+            WishKind.Move => $"{Subject} on {Target}",
+            WishKind.Stop when Subject.Length == 0 => "the cluster stopped",
+            WishKind.Stop => Job is null ? $"{Subject} stopped" : $"{Subject} stopped for '{Job}'",
+            WishKind.Maintenance => Subject.Length == 0 ? "maintenance" : $"{Subject} in maintenance",
+            WishKind.Silence => $"no alerts about {Subject}",
+        };
 
     /// <summary><c>root since 14:02:11, until 18:00:00</c>; empty if the log does not tell.</summary>
     /// <param name="time">Writes a time for the reader.</param>

@@ -10,10 +10,19 @@ public static class TextColumns
     {
         var columns = Enumerable.Range(0, rows[0].Count).ToArray();
         var widths = columns.Select(c => rows.Max(r => r[c].Length)).ToArray();
-        var isNumber = columns.Select(c => alignsNumbers && rows.Skip(1).All(r => r[c].All(char.IsAsciiDigit))).ToArray();
+        var isNumber = columns
+            .Select(c => alignsNumbers && rows.Skip(1).All(r => r[c].All(char.IsAsciiDigit)))
+            .ToArray();
         var text = new StringBuilder();
         foreach (var row in rows)
-            text.Append(string.Join("  ", columns.Select(c => isNumber[c] ? row[c].PadLeft(widths[c]) : row[c].PadRight(widths[c]))).TrimEnd(' ')).Append('\n');
+            text.Append(
+                    string.Join(
+                            "  ",
+                            columns.Select(c => isNumber[c] ? row[c].PadLeft(widths[c]) : row[c].PadRight(widths[c]))
+                        )
+                        .TrimEnd(' ')
+                )
+                .Append('\n');
         return text.ToString();
     }
 }

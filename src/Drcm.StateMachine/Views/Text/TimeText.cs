@@ -9,7 +9,8 @@ public static class TimeText
     /// <summary>Local time for a table. The date is left out if it is today.</summary>
     public static string Short(DateTimeOffset? at, DateTimeOffset now)
     {
-        if (at is not { } when) return "";
+        if (at is not { } when)
+            return "";
         var local = when.ToLocalTime();
         return local.Date == now.ToLocalTime().Date
             ? local.ToString("HH:mm:ss", CultureInfo.InvariantCulture)
@@ -17,5 +18,6 @@ public static class TimeText
     }
 
     /// <summary>Local time with milliseconds, for event lines.</summary>
-    public static string Exact(DateTimeOffset at) => at.ToLocalTime().ToString("yyyy-MM-dd HH:mm:ss.fff", CultureInfo.InvariantCulture);
+    public static string Exact(DateTimeOffset at) =>
+        at.ToLocalTime().ToString("yyyy-MM-dd HH:mm:ss.fff", CultureInfo.InvariantCulture);
 }

@@ -2,7 +2,8 @@ using Drcm.Consensus.Tests.Support;
 
 namespace Drcm.Consensus.Tests.Contract.Broken;
 
-internal sealed class BrokenCluster(ILogCluster inner, Func<IReplicatedLog, bool, IReplicatedLog> breaking) : ILogCluster
+internal sealed class BrokenCluster(ILogCluster inner, Func<IReplicatedLog, bool, IReplicatedLog> breaking)
+    : ILogCluster
 {
     private bool _hasRestarted;
 
@@ -18,7 +19,8 @@ internal sealed class BrokenCluster(ILogCluster inner, Func<IReplicatedLog, bool
         return inner.RestartAsync(name, cancellationToken);
     }
 
-    public Task<LogMember> StartNodeAsync(string name, CancellationToken cancellationToken) => inner.StartNodeAsync(name, cancellationToken);
+    public Task<LogMember> StartNodeAsync(string name, CancellationToken cancellationToken) =>
+        inner.StartNodeAsync(name, cancellationToken);
 
     public void LoseNextAppend() => inner.LoseNextAppend();
 

@@ -6,7 +6,10 @@ namespace Drcm.Consensus.Tests.Contract.Broken;
 internal sealed class AcknowledgesBeforeCommit(IReplicatedLog inner) : LogWrapper(inner)
 {
     public override async ValueTask<AppendOutcome> AppendAsync(
-        long expectedVersion, ReadOnlyMemory<byte> payload, CancellationToken cancellationToken)
+        long expectedVersion,
+        ReadOnlyMemory<byte> payload,
+        CancellationToken cancellationToken
+    )
     {
         var outcome = await base.AppendAsync(expectedVersion, payload, cancellationToken);
         return outcome.Status == AppendStatus.Unknown ? new(AppendStatus.Committed, expectedVersion, "") : outcome;
@@ -16,7 +19,9 @@ internal sealed class AcknowledgesBeforeCommit(IReplicatedLog inner) : LogWrappe
 internal sealed class DeliversTwice(IReplicatedLog inner) : LogWrapper(inner)
 {
     public override async IAsyncEnumerable<CommittedEntry> ReadCommittedAsync(
-        long afterIndex, [EnumeratorCancellation] CancellationToken cancellationToken)
+        long afterIndex,
+        [EnumeratorCancellation] CancellationToken cancellationToken
+    )
     {
         await foreach (var entry in base.ReadCommittedAsync(afterIndex, cancellationToken))
         {
@@ -29,7 +34,9 @@ internal sealed class DeliversTwice(IReplicatedLog inner) : LogWrapper(inner)
 internal sealed class Reorders(IReplicatedLog inner) : LogWrapper(inner)
 {
     public override async IAsyncEnumerable<CommittedEntry> ReadCommittedAsync(
-        long afterIndex, [EnumeratorCancellation] CancellationToken cancellationToken)
+        long afterIndex,
+        [EnumeratorCancellation] CancellationToken cancellationToken
+    )
     {
         CommittedEntry? held = null;
         await foreach (var entry in base.ReadCommittedAsync(afterIndex, cancellationToken))
@@ -52,7 +59,9 @@ internal sealed class Reorders(IReplicatedLog inner) : LogWrapper(inner)
 internal sealed class LosesOne(IReplicatedLog inner) : LogWrapper(inner)
 {
     public override async IAsyncEnumerable<CommittedEntry> ReadCommittedAsync(
-        long afterIndex, [EnumeratorCancellation] CancellationToken cancellationToken)
+        long afterIndex,
+        [EnumeratorCancellation] CancellationToken cancellationToken
+    )
     {
         var number = 0;
         await foreach (var entry in base.ReadCommittedAsync(afterIndex, cancellationToken))
@@ -69,10 +78,15 @@ internal sealed class LosesOne(IReplicatedLog inner) : LogWrapper(inner)
 internal sealed class ForgetsTheExpectedVersion(IReplicatedLog inner) : LogWrapper(inner)
 {
     public override async ValueTask<AppendOutcome> AppendAsync(
-        long expectedVersion, ReadOnlyMemory<byte> payload, CancellationToken cancellationToken)
+        long expectedVersion,
+        ReadOnlyMemory<byte> payload,
+        CancellationToken cancellationToken
+    )
     {
         var outcome = await base.AppendAsync(expectedVersion, payload, cancellationToken);
-        return outcome.Status == AppendStatus.Stale ? await AppendAsync(outcome.Index, payload, cancellationToken) : outcome;
+        return outcome.Status == AppendStatus.Stale
+            ? await AppendAsync(outcome.Index, payload, cancellationToken)
+            : outcome;
     }
 }
 
@@ -80,7 +94,10 @@ internal sealed class ForgetsTheExpectedVersion(IReplicatedLog inner) : LogWrapp
 internal sealed class AcceptsOnFollowers(IReplicatedLog inner) : LogWrapper(inner)
 {
     public override async ValueTask<AppendOutcome> AppendAsync(
-        long expectedVersion, ReadOnlyMemory<byte> payload, CancellationToken cancellationToken)
+        long expectedVersion,
+        ReadOnlyMemory<byte> payload,
+        CancellationToken cancellationToken
+    )
     {
         var outcome = await base.AppendAsync(expectedVersion, payload, cancellationToken);
         return outcome.Status == AppendStatus.Rejected ? new(AppendStatus.Committed, expectedVersion, "") : outcome;

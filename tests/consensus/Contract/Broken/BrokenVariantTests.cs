@@ -68,15 +68,21 @@ public sealed class BrokenVariantTests
         cluster.Shared.Lag("b");
         await cluster["a"].AppendNextAsync(0, "not seen by b", limit.Token);
         await new BarrierDoesNothing(cluster["b"]).ReadBarrierAsync(limit.Token);
-        Assert.False(cluster["b"].ReadBarrierAsync(limit.Token).AsTask().IsCompleted, "the broken barrier is seen by comparing with a sound one");
+        Assert.False(
+            cluster["b"].ReadBarrierAsync(limit.Token).AsTask().IsCompleted,
+            "the broken barrier is seen by comparing with a sound one"
+        );
     }
 
     private static Task CaughtAsync(
-        Func<ILogCluster, CancellationToken, Task> check, Func<IReplicatedLog, IReplicatedLog> breaking) =>
-        CaughtAsync(check, (log, _) => breaking(log));
+        Func<ILogCluster, CancellationToken, Task> check,
+        Func<IReplicatedLog, IReplicatedLog> breaking
+    ) => CaughtAsync(check, (log, _) => breaking(log));
 
     private static async Task CaughtAsync(
-        Func<ILogCluster, CancellationToken, Task> check, Func<IReplicatedLog, bool, IReplicatedLog> breaking)
+        Func<ILogCluster, CancellationToken, Task> check,
+        Func<IReplicatedLog, bool, IReplicatedLog> breaking
+    )
     {
         using var limit = new Limit();
         await using (var sound = await InMemoryLogCluster.StartAsync(limit.Token))

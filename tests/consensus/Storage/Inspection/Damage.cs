@@ -46,7 +46,15 @@ internal static class Damage
                 File.Copy(Path.Combine(otherDirectory, name), path, overwrite: true);
                 return $"{name} of another member";
             case 8:
-                var copy = Path.Combine(directory, random.Next(3) switch { 0 => "snapshot-00000000000000000050-1", 1 => "snapshot-x.tmp", _ => "00000000000000000200.log" });
+                var copy = Path.Combine(
+                    directory,
+                    random.Next(3) switch
+                    {
+                        0 => "snapshot-00000000000000000050-1",
+                        1 => "snapshot-x.tmp",
+                        _ => "00000000000000000200.log",
+                    }
+                );
                 File.WriteAllBytes(copy, bytes);
                 return $"{name} copied as {Path.GetFileName(copy)}";
             default:

@@ -34,7 +34,8 @@ public sealed class LogCheckTests
             var refusal = TryOpen(damaged);
             Assert.True(
                 report.IsSound == (refusal is null),
-                $"seed {seed}, round {round}: {string.Join(", ", done)}; opening said {refusal ?? "yes"}, the check {string.Join("; ", report.Findings)}");
+                $"seed {seed}, round {round}: {string.Join(", ", done)}; opening said {refusal ?? "yes"}, the check {string.Join("; ", report.Findings)}"
+            );
             (opened, refused) = refusal is null ? (opened + 1, refused) : (opened, refused + 1);
         }
 
@@ -55,7 +56,10 @@ public sealed class LogCheckTests
             }
 
             var report = Check(damaged);
-            Assert.True(report.IsSound == (TryOpen(damaged) is null), $"cut to {length}: {string.Join("; ", report.Findings)}");
+            Assert.True(
+                report.IsSound == (TryOpen(damaged) is null),
+                $"cut to {length}: {string.Join("; ", report.Findings)}"
+            );
         }
     }
 
@@ -91,7 +95,8 @@ public sealed class LogCheckTests
         Assert.Equal(90, report.Files.Max(f => f.LastIndex));
     }
 
-    private static LogReport Check(StoreDirectory directory) => new LogCheck(directory.Path, new ReadOnlyFiles(), misread: null).Run();
+    private static LogReport Check(StoreDirectory directory) =>
+        new LogCheck(directory.Path, new ReadOnlyFiles(), misread: null).Run();
 
     /// <returns>Null if the log was opened.</returns>
     private static string? TryOpen(StoreDirectory directory)
@@ -107,8 +112,16 @@ public sealed class LogCheckTests
         }
     }
 
-    private static string Snapshot(string path) => string.Join('\n', Directory.EnumerateFiles(path).Order().Select(f =>
-        $"{f} {Convert.ToHexString(System.Security.Cryptography.SHA256.HashData(File.ReadAllBytes(f)))}"));
+    private static string Snapshot(string path) =>
+        string.Join(
+            '\n',
+            Directory
+                .EnumerateFiles(path)
+                .Order()
+                .Select(f =>
+                    $"{f} {Convert.ToHexString(System.Security.Cryptography.SHA256.HashData(File.ReadAllBytes(f)))}"
+                )
+        );
 
     private static async Task<StoreDirectory> FilledAsync(long term = 1)
     {

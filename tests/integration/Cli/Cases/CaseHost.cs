@@ -14,8 +14,10 @@ public sealed class CaseHost : IAsyncLifetime
     public async ValueTask InitializeAsync()
     {
         await _host.InitializeAsync();
-        if (!TestNetwork.IsAvailable) return;
-        await _host.ShellAsync($"""
+        if (!TestNetwork.IsAvailable)
+            return;
+        await _host.ShellAsync(
+            $"""
             set -e
             cp -r {RepositoryScripts.Root}/etc/. /etc/drcm
             mkdir -p /run/layer/up /run/layer/work
@@ -25,7 +27,8 @@ public sealed class CaseHost : IAsyncLifetime
             ip address add 192.0.2.11/24 dev eth0
             ip link add eth1 type bridge
             {TestPrograms.Cli} auth init >/dev/null
-            """);
+            """
+        );
     }
 
     public ValueTask DisposeAsync() => _host.DisposeAsync();
@@ -34,8 +37,15 @@ public sealed class CaseHost : IAsyncLifetime
     public async Task<string> RunAsync(string command)
     {
         var result = await _host.First.RunAsync(
-            ["env", $"PATH={Path.GetDirectoryName(TestPrograms.Cli)}:/run:/usr/sbin:/usr/bin:/sbin:/bin", "bash", "-c", $"cd {Transcript.Folder} && . ./commands.sh && {{ {command}\n}} 2>&1"],
-            TestContext.Current.CancellationToken);
+            [
+                "env",
+                $"PATH={Path.GetDirectoryName(TestPrograms.Cli)}:/run:/usr/sbin:/usr/bin:/sbin:/bin",
+                "bash",
+                "-c",
+                $"cd {Transcript.Folder} && . ./commands.sh && {{ {command}\n}} 2>&1",
+            ],
+            TestContext.Current.CancellationToken
+        );
         return result.Output;
     }
 }

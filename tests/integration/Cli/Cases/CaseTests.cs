@@ -7,8 +7,15 @@ namespace Drcm.Integration.Tests.Cli.Cases;
 [Calm]
 public sealed class CaseTests(CaseHost host) : IClassFixture<CaseHost>
 {
-    public static TheoryData<string, string> Cases(bool isDemo) => new(Transcript.Names.SelectMany(
-        name => Transcript.Read(name).Where(part => part.Command.Split(' ').Contains("demo") == isDemo).Select(part => (name, part.Command))));
+    public static TheoryData<string, string> Cases(bool isDemo) =>
+        new(
+            Transcript.Names.SelectMany(name =>
+                Transcript
+                    .Read(name)
+                    .Where(part => part.Command.Split(' ').Contains("demo") == isDemo)
+                    .Select(part => (name, part.Command))
+            )
+        );
 
     [Theory]
     [MemberData(nameof(Cases), false)]
@@ -23,7 +30,8 @@ public sealed class CaseTests(CaseHost host) : IClassFixture<CaseHost>
     {
         var output = await host.RunAsync(command);
 
-        if (Environment.GetEnvironmentVariable("DRCM_REWRITE") == "1") Transcript.Write(transcript, command, output);
+        if (Environment.GetEnvironmentVariable("DRCM_REWRITE") == "1")
+            Transcript.Write(transcript, command, output);
         Assert.Equal(Transcript.Read(transcript).First(p => p.Command == command).Output, output);
     }
 }

@@ -19,8 +19,16 @@ public sealed class DrillPlanTests
         Protection = [],
     };
 
-    private static readonly ForecastAnswer Moves =
-        new([], [], [], [], [new ForecastOwnerLine(Web, "n1", "n2")], HasQuorum: true, IsSettled: true, 0);
+    private static readonly ForecastAnswer Moves = new(
+        [],
+        [],
+        [],
+        [],
+        [new ForecastOwnerLine(Web, "n1", "n2")],
+        HasQuorum: true,
+        IsSettled: true,
+        0
+    );
 
     [Fact]
     public async Task Plan_HealthyCluster_NeedsNoForce() =>
@@ -48,13 +56,22 @@ public sealed class DrillPlanTests
         var (status, forecast) = why switch
         {
             "No quorum" => (Healthy with { Cluster = Healthy.Cluster with { HasQuorum = false } }, Moves),
-            "n1 is on standby already" =>
-                (Healthy with { Nodes = [.. Healthy.Nodes.Select(n => n with { Standby = StandbyKind.Operator })] },
-                    Moves),
+            "n1 is on standby already" => (
+                Healthy with
+                {
+                    Nodes = [.. Healthy.Nodes.Select(n => n with { Standby = StandbyKind.Operator })],
+                },
+                Moves
+            ),
             "n1 runs no resource" => (Healthy with { Slots = FakeDaemon.Status.Slots }, Moves),
             "Maintenance is on" => (Healthy with { Cluster = Healthy.Cluster with { InMaintenance = true } }, Moves),
-            "No resource of n1 would move" =>
-                (Healthy, Moves with { Owners = [new ForecastOwnerLine(Web, "n1", "n1")] }),
+            "No resource of n1 would move" => (
+                Healthy,
+                Moves with
+                {
+                    Owners = [new ForecastOwnerLine(Web, "n1", "n1")],
+                }
+            ),
             "The moves and --hold would take" => (Healthy, Moves with { LastsMs = 3_600_000 }),
             _ => (Healthy, Moves with { Refused = ["older nodes"] }),
         };
@@ -66,8 +83,14 @@ public sealed class DrillPlanTests
 
     private static Task<DrillPlan> PlanAsync(ClusterStatus status, ForecastAnswer forecast)
     {
-        var options =
-            new DrillOptions("n1", [], TimeSpan.Zero, TimeSpan.Zero, TimeSpan.FromMinutes(10), IsForced: false);
+        var options = new DrillOptions(
+            "n1",
+            [],
+            TimeSpan.Zero,
+            TimeSpan.Zero,
+            TimeSpan.FromMinutes(10),
+            IsForced: false
+        );
         return DrillPlan.MakeAsync(status, options, _ => Task.FromResult(forecast));
     }
 }

@@ -25,7 +25,9 @@ internal sealed class DrillSite : IDisposable
     /// <param name="more">Further lines for the section of n1.</param>
     public async Task StartAsync(string more = "")
     {
-        var script = _files.Write("site.sh", $"""
+        var script = _files.Write(
+            "site.sh",
+            $"""
             #!/bin/bash
             cd {_files.Root}
             if [ "$2" = start ] && [ -e "broken.$DRCM_NODE.$1" ]; then echo "no licence here"; exit 1; fi
@@ -33,20 +35,24 @@ internal sealed class DrillSite : IDisposable
             if [ "$*" = "httpd stop" ]; then rm -f served missed "runs.$DRCM_NODE.$1"; fi
             {_host.Script} "$@" || exit
             if [ "$*" = "httpd start" ]; then touch served "runs.$DRCM_NODE.$1"; fi
-            """, isProgram: true);
+            """,
+            isProgram: true
+        );
         string[] names = ["httpd", "cache", "sql", "ntp", "mail", "jobs", "local"];
         var services = string.Concat(names.Select(s => $"{s}, {s}, {script}\n"));
-        var rows = $"[CM_FILESYSTEMS]\ndata, nas:/data, /srv/data, {script}\n[CM_SERVICES]\n{services}"
+        var rows =
+            $"[CM_FILESYSTEMS]\ndata, nas:/data, /srv/data, {script}\n[CM_SERVICES]\n{services}"
             + "[CM_GROUPS]\nweb, service:cache, service:httpd\ndb, filesystem:data, service:sql\n"
             + "[CM_OPTIONS]\nfilesystem:data, probe=script, failback=manual\n"
             + "service:sql, failback=manual\nservice:jobs, failback=manual\n";
         var text = Cluster.Text([1, 2, 3], node => node switch
-        {
-            1 => $"node_groups = web, db\nnode_services = ntp{more}\nnode_backup_services = n2:mail, n3:jobs\n",
-            2 => "node_backup_groups = n1:web, n1:db\nnode_services = ntp, mail\n",
-            _ => "node_services = jobs\n",
-        }) + rows;
-        foreach (var node in (int[])[1, 2, 3]) Cluster.Start(node, text);
+                {
+                    1 => $"node_groups = web, db\nnode_services = ntp{more}\nnode_backup_services = n2:mail, n3:jobs\n",
+                    2 => "node_backup_groups = n1:web, n1:db\nnode_services = ntp, mail\n",
+                    _ => "node_services = jobs\n",
+                }) + rows;
+        foreach (var node in (int[])[1, 2, 3])
+            Cluster.Start(node, text);
         await Cluster.UntilAtHomeAsync(3, [1, 2, 3], Test);
     }
 
@@ -76,9 +82,13 @@ internal sealed class DrillSite : IDisposable
         var request = new ResourceMoveRequest(slot, node) { End = until is { } end ? new RequestEnd(end) : null };
         var index = (await Cluster.Control(3).CommandAsync(request, Test)).Index;
         await Cluster.UntilAsync(
-            3, $"{slot} has moved",
-            s => s.Cluster.Applied >= index
-                && s.Slots.Any(l => l.Slot == slot && l.IsRunning && l.Owner == (node ?? l.Owner)), Test);
+            3,
+            $"{slot} has moved",
+            s =>
+                s.Cluster.Applied >= index
+                && s.Slots.Any(l => l.Slot == slot && l.IsRunning && l.Owner == (node ?? l.Owner)),
+            Test
+        );
     }
 
     public void Dispose()

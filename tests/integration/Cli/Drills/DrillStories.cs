@@ -33,7 +33,10 @@ public sealed class DrillStories : IDisposable
         Assert.Equal(1, refused.Exit);
         Assert.Contains("1 resource moved by an operator: service:mail@n2", refused.Errors, StringComparison.Ordinal);
         Assert.Contains(
-            "service:local@n1 would stay on n1: it has no backup node.", refused.Errors, StringComparison.Ordinal);
+            "service:local@n1 would stay on n1: it has no backup node.",
+            refused.Errors,
+            StringComparison.Ordinal
+        );
         Assert.DoesNotContain("service:ntp", refused.Errors, StringComparison.Ordinal);
         var unasked = await _site.RunAsync("drill", "n1", "--force");
         Assert.Equal(2, unasked.Exit);
@@ -42,8 +45,16 @@ public sealed class DrillStories : IDisposable
         Assert.Equal(done, _site.Done);
 
         _site.AwaitProbe();
-        var result =
-            await _site.RunAsync([.. Drill, "--hold", "0", "--probe", _site.Probe, "--probe", "true", "--json"]);
+        var result = await _site.RunAsync([
+            .. Drill,
+            "--hold",
+            "0",
+            "--probe",
+            _site.Probe,
+            "--probe",
+            "true",
+            "--json",
+        ]);
 
         var report = ReportOf(result);
         Assert.True((result.Exit, report.Outcome) == (0, DrillOutcome.Passed), result.Output);
@@ -53,10 +64,13 @@ public sealed class DrillStories : IDisposable
         Assert.Equal(moved, Named(report.Back!, m => m.From));
         foreach (var leg in (DrillLeg[])[report.Away!, report.Back!])
         {
-            Assert.All(
-                leg.Moves, m => Assert.True(m.AwayMs >= m.StopMs && m.AwayMs >= m.StartMs && m.AwayMs > 0, $"{m}"));
-            Assert.True(leg.Probes[0] is { IsGood: true, Failures: > 0, FailedMs: > 0,
-                LastFailure: "exit code 7: refused" }, result.Output);
+            Assert.All(leg.Moves, m =>
+                Assert.True(m.AwayMs >= m.StopMs && m.AwayMs >= m.StartMs && m.AwayMs > 0, $"{m}")
+            );
+            Assert.True(
+                leg.Probes[0] is { IsGood: true, Failures: > 0, FailedMs: > 0, LastFailure: "exit code 7: refused" },
+                result.Output
+            );
             Assert.True(leg.Probes[1] is { IsGood: true, Failures: 0, FailedMs: 0, Runs: > 0 }, result.Output);
         }
     }
@@ -73,8 +87,18 @@ public sealed class DrillStories : IDisposable
         Assert.Equal(done, _site.Done);
 
         var atHome = $"test -e {_site.MarkOf(1, "httpd")}";
-        var unserved = await _site.RunAsync(
-            [.. Drill, "--hold", "1h", "--timeout", "2h", "--grace", "0", "--probe", atHome, "--json"]);
+        var unserved = await _site.RunAsync([
+            .. Drill,
+            "--hold",
+            "1h",
+            "--timeout",
+            "2h",
+            "--grace",
+            "0",
+            "--probe",
+            atHome,
+            "--json",
+        ]);
         Assert.Equal(1, unserved.Exit);
         Assert.Equal([$"The probe '{atHome}' fails on the backup nodes: exit code 1"], ReportOf(unserved).Problems);
         Assert.Equal(before, await _site.PictureAsync());
@@ -99,7 +123,10 @@ public sealed class DrillStories : IDisposable
             var output = await interrupted.StandardOutput.ReadToEndAsync(Test);
             await interrupted.WaitForExitAsync(Test);
             Assert.EndsWith(
-                "was interrupted. Everything runs where it ran before.\n", output, StringComparison.Ordinal);
+                "was interrupted. Everything runs where it ran before.\n",
+                output,
+                StringComparison.Ordinal
+            );
             Assert.Equal(130, interrupted.ExitCode);
             Assert.Equal(before, await _site.PictureAsync());
         }
@@ -130,8 +157,10 @@ public sealed class DrillStories : IDisposable
     }
 
     private static DrillReport ReportOf(ProgramResult result) =>
-        JsonSerializer.Deserialize(result.Output.Length > 0
-            ? result.Output : result.Errors, DrillJson.Default.DrillReport)!;
+        JsonSerializer.Deserialize(
+            result.Output.Length > 0 ? result.Output : result.Errors,
+            DrillJson.Default.DrillReport
+        )!;
 
     private static IEnumerable<string> Named(DrillLeg leg, Func<DrillMove, string?> node) =>
         leg.Moves.Select(m => $"{m.Slot.Split(':', '@')[1]} {node(m)}").Order(StringComparer.Ordinal);
@@ -141,12 +170,23 @@ public sealed class DrillStories : IDisposable
     {
         var drill = RunProgram.Start(
             "env",
-            ["--default-signal=INT", RunProgram.Drcm, .. Drill, "--hold", "1h", "--timeout", "2h", "--socket",
-                _site.Cluster.Control(3).SocketPath]);
+            [
+                "--default-signal=INT",
+                RunProgram.Drcm,
+                .. Drill,
+                "--hold",
+                "1h",
+                "--timeout",
+                "2h",
+                "--socket",
+                _site.Cluster.Control(3).SocketPath,
+            ]
+        );
         var said = "";
         while (await drill.StandardError.ReadLineAsync(Test) is { } line)
         {
-            if (line.StartsWith("They stay there", StringComparison.Ordinal)) return drill;
+            if (line.StartsWith("They stay there", StringComparison.Ordinal))
+                return drill;
             said += $"{line}\n";
         }
         drill.Dispose();

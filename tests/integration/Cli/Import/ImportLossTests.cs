@@ -23,7 +23,8 @@ public sealed class ImportLossTests
             foreach (var (extended, where) in SampleEdits.Extended(file, text))
             {
                 var result = ImportSamples.Print(ImportSamples.Import(files.SetItem(file, extended)));
-                if (!result.Contains(SampleEdits.Unknown, StringComparison.Ordinal)) silent.Add(where);
+                if (!result.Contains(SampleEdits.Unknown, StringComparison.Ordinal))
+                    silent.Add(where);
             }
         }
 
@@ -43,7 +44,8 @@ public sealed class ImportLossTests
         {
             foreach (var (reduced, part) in SampleEdits.Reduced(file, text).Where(r => !IsNamed(r.Part, whole)))
             {
-                if (Result(Without(files, file, reduced, part)) == whole) lost.Add(part);
+                if (Result(Without(files, file, reduced, part)) == whole)
+                    lost.Add(part);
             }
         }
 
@@ -62,16 +64,24 @@ public sealed class ImportLossTests
 
     /// <summary>The files without a part. The files of the nodes may all have the same line.</summary>
     private static ImmutableSortedDictionary<string, string> Without(
-        ImmutableSortedDictionary<string, string> files, string file, string reduced, string part)
+        ImmutableSortedDictionary<string, string> files,
+        string file,
+        string reduced,
+        string part
+    )
     {
-        if (!ImportSamples.IsKeepalived(file) && ImportSamples.ManagerOf(file) is null) return files.SetItem(file, reduced);
+        if (!ImportSamples.IsKeepalived(file) && ImportSamples.ManagerOf(file) is null)
+            return files.SetItem(file, reduced);
         return files.ToImmutableSortedDictionary(
-            f => f.Key, f => string.Join('\n', f.Value.Split('\n').Select(l => l.Trim() == part ? "" : l)));
+            f => f.Key,
+            f => string.Join('\n', f.Value.Split('\n').Select(l => l.Trim() == part ? "" : l))
+        );
     }
 
     /// <summary>True if an address, a path or the like of the part is in the result.</summary>
-    private static bool IsNamed(string part, string result) => part.Split((char[])[' ', '"', '{', '}'])
-        .Any(w => w.Length > 6 && w.AsSpan().ContainsAny('/', '.') && result.Contains(w, StringComparison.Ordinal));
+    private static bool IsNamed(string part, string result) =>
+        part.Split((char[])[' ', '"', '{', '}'])
+            .Any(w => w.Length > 6 && w.AsSpan().ContainsAny('/', '.') && result.Contains(w, StringComparison.Ordinal));
 
     private static string Result(IReadOnlyDictionary<string, string> files)
     {

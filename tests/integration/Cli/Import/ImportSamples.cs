@@ -22,19 +22,28 @@ internal static class ImportSamples
     /// pattern.</summary>
     public static ImmutableArray<Regex> WithoutMeaning { get; } =
     [
-        .. File.ReadLines($"{Root}/import/without-meaning.txt").Where(l => l.Length > 0 && !l.StartsWith('#'))
+        .. File.ReadLines($"{Root}/import/without-meaning.txt")
+            .Where(l => l.Length > 0 && !l.StartsWith('#'))
             .Select(l => new Regex(l, RegexOptions.ExplicitCapture, TimeSpan.FromSeconds(1))),
     ];
 
     /// <summary>Names of all samples: a file of Pacemaker, or a directory with the files of the others.</summary>
     public static IEnumerable<string> All =>
-    [
-        .. Files("import/pacemaker", "*.xml"), .. Files("import/pacemaker", "pcs-*.txt").Where(f => !f.Contains("remarks")),
-        .. Files("import/samples", "*.xml"), .. Files("import/samples", "*.txt").Where(f => !f.Contains("columns")),
-        "import/keepalived", .. Directories("import/samples/keepalived"), .. Files("cases/import", "*.conf"),
-        "import/heartbeat", .. Directories("import/samples/heartbeat"), "import/samples/drbd-reactor", .. Directories("cases/import"),
-        .. Directories("import/samples/promoters"), .. Directories("import/samples/replicas"),
-    ];
+        [
+            .. Files("import/pacemaker", "*.xml"),
+            .. Files("import/pacemaker", "pcs-*.txt").Where(f => !f.Contains("remarks")),
+            .. Files("import/samples", "*.xml"),
+            .. Files("import/samples", "*.txt").Where(f => !f.Contains("columns")),
+            "import/keepalived",
+            .. Directories("import/samples/keepalived"),
+            .. Files("cases/import", "*.conf"),
+            "import/heartbeat",
+            .. Directories("import/samples/heartbeat"),
+            "import/samples/drbd-reactor",
+            .. Directories("cases/import"),
+            .. Directories("import/samples/promoters"),
+            .. Directories("import/samples/replicas"),
+        ];
 
     public static string PathOf(string sample) => $"{Root}/{sample}";
 
@@ -59,40 +68,55 @@ internal static class ImportSamples
     {
         if (files.TryGetValue("ha.cf", out var settings))
             return HeartbeatImport.Of(settings, files.GetValueOrDefault("haresources", ""), "", Hosts);
-        if (ManagerOf(files.Keys.First()) is { } manager) return ReplicaImport.Of(manager, [.. files.Select(f => (f.Key, f.Value))], Hosts);
+        if (ManagerOf(files.Keys.First()) is { } manager)
+            return ReplicaImport.Of(manager, [.. files.Select(f => (f.Key, f.Value))], Hosts);
         if (files.Keys.Any(f => f.EndsWith(".toml", StringComparison.Ordinal)))
         {
             var resources = files.GetValueOrDefault("drbd.xml", "");
-            var import = new ReactorImport(name => DrbdFile.ReadAll(resources).FirstOrDefault(f => f.Name == name), _ => "[Mount]\nWhat=/dev/drbd1001\nType=ext4\n");
-            return import.Of([.. files.Where(f => f.Key.EndsWith(".toml", StringComparison.Ordinal)).Select(f => f.Value)], Hosts);
+            var import = new ReactorImport(
+                name => DrbdFile.ReadAll(resources).FirstOrDefault(f => f.Name == name),
+                _ => "[Mount]\nWhat=/dev/drbd1001\nType=ext4\n"
+            );
+            return import.Of(
+                [.. files.Where(f => f.Key.EndsWith(".toml", StringComparison.Ordinal)).Select(f => f.Value)],
+                Hosts
+            );
         }
         if (files.Keys.All(IsKeepalived))
-            return KeepalivedImport.Of([.. files.Select(f => (Path.GetFileNameWithoutExtension(f.Key), f.Value))], Hosts);
+            return KeepalivedImport.Of(
+                [.. files.Select(f => (Path.GetFileNameWithoutExtension(f.Key), f.Value))],
+                Hosts
+            );
         return PacemakerImport.Of(files.Values.Single(), Hosts);
     }
 
-    public static bool IsKeepalived(string file) => file.EndsWith(".conf", StringComparison.Ordinal) && ManagerOf(file) is null;
+    public static bool IsKeepalived(string file) =>
+        file.EndsWith(".conf", StringComparison.Ordinal) && ManagerOf(file) is null;
 
     /// <summary>Null: it is no file of a manager of PostgreSQL.</summary>
-    public static ReplicaManager? ManagerOf(string file) => file switch
-    {
-        _ when file.EndsWith(".yml", StringComparison.Ordinal) => ReplicaManager.Patroni,
-        _ when file.StartsWith("repmgr-", StringComparison.Ordinal) => ReplicaManager.Repmgr,
-        _ when file.StartsWith("pg_autoctl-", StringComparison.Ordinal) => ReplicaManager.AutoFailover,
-        _ => null,
-    };
+    public static ReplicaManager? ManagerOf(string file) =>
+        file switch
+        {
+            _ when file.EndsWith(".yml", StringComparison.Ordinal) => ReplicaManager.Patroni,
+            _ when file.StartsWith("repmgr-", StringComparison.Ordinal) => ReplicaManager.Repmgr,
+            _ when file.StartsWith("pg_autoctl-", StringComparison.Ordinal) => ReplicaManager.AutoFailover,
+            _ => null,
+        };
 
     /// <summary>Everything that an import prints.</summary>
     public static string Print(ImportedCluster cluster)
     {
-        var lines = cluster.Carried.Select(c => $"carried over: {c}").Concat(cluster.Left.Select(l => $"left to you: {l}"));
+        var lines = cluster
+            .Carried.Select(c => $"carried over: {c}")
+            .Concat(cluster.Left.Select(l => $"left to you: {l}"));
         return $"{cluster.Render("")}\n{string.Join('\n', lines)}\n";
     }
 
     private static IEnumerable<string> Files(string directory, string pattern) =>
         Names(Directory.EnumerateFiles(PathOf(directory), pattern));
 
-    private static IEnumerable<string> Directories(string directory) => Names(Directory.EnumerateDirectories(PathOf(directory)));
+    private static IEnumerable<string> Directories(string directory) =>
+        Names(Directory.EnumerateDirectories(PathOf(directory)));
 
     private static IEnumerable<string> Names(IEnumerable<string> paths) =>
         paths.Select(p => Path.GetRelativePath(Root, p)).Order(StringComparer.Ordinal);

@@ -23,7 +23,12 @@ public sealed class ImportTests : IDisposable
     [Fact]
     public void Heartbeat_GivesExactlyThisFileAndTheseRemarks()
     {
-        var cluster = HeartbeatImport.Of(Read("heartbeat/ha.cf"), Read("heartbeat/haresources"), Read("heartbeat/authkeys"), Read("heartbeat/hosts"));
+        var cluster = HeartbeatImport.Of(
+            Read("heartbeat/ha.cf"),
+            Read("heartbeat/haresources"),
+            Read("heartbeat/authkeys"),
+            Read("heartbeat/hosts")
+        );
 
         Golden("heartbeat/expected.cfg", cluster.Render("heartbeat's /etc/ha.d"));
         Golden("heartbeat/expected.txt", Remarks(cluster));
@@ -33,42 +38,72 @@ public sealed class ImportTests : IDisposable
     [Fact]
     public void Pacemaker_PasswordsInWhatIsLeft_AreNotPrinted()
     {
-        var remarks = Remarks(PacemakerImport.Of(
-            """
-            <cib><configuration><nodes><node id="1" uname="n1"/></nodes>
-            <resources><bundle id="b"><podman image="db" options="-e DB_PASSWORD=Mark3r"/></bundle></resources>
-            <alerts><alert id="a" path="/bin/a">
-            <recipient id="r" value="https://u:Mark3r@example.com/"/></alert></alerts>
-            </configuration></cib>
-            """,
-            ""));
+        var remarks = Remarks(
+            PacemakerImport.Of(
+                """
+                <cib><configuration><nodes><node id="1" uname="n1"/></nodes>
+                <resources><bundle id="b"><podman image="db" options="-e DB_PASSWORD=Mark3r"/></bundle></resources>
+                <alerts><alert id="a" path="/bin/a">
+                <recipient id="r" value="https://u:Mark3r@example.com/"/></alert></alerts>
+                </configuration></cib>
+                """,
+                ""
+            )
+        );
 
         Assert.Contains("https://u:***@example.com/", remarks, StringComparison.Ordinal);
         Assert.DoesNotContain("Mark3r", remarks, StringComparison.Ordinal);
     }
 
     [Fact]
-    public void Heartbeat_SwitchInCapitals_Counts() => Assert.Contains(
-        "failback = manual", HeartbeatImport.Of($"{Read("heartbeat/ha.cf")}\nauto_failback Off\n", Read("heartbeat/haresources"), Read("heartbeat/authkeys"), "").Server);
+    public void Heartbeat_SwitchInCapitals_Counts() =>
+        Assert.Contains(
+            "failback = manual",
+            HeartbeatImport
+                .Of(
+                    $"{Read("heartbeat/ha.cf")}\nauto_failback Off\n",
+                    Read("heartbeat/haresources"),
+                    Read("heartbeat/authkeys"),
+                    ""
+                )
+                .Server
+        );
 
     [Theory]
     [InlineData("Off", "-INFINITY", "false", "-INFINITY")]
     [InlineData("0", "-INFINITY", "false", "-INFINITY")]
     [InlineData("Yes", "-infinity", "true", "-INFINITY")]
-    public void Pacemaker_AnotherSpelling_GivesTheSameFile(string symmetric, string score, string usualSymmetric, string usualScore)
+    public void Pacemaker_AnotherSpelling_GivesTheSameFile(
+        string symmetric,
+        string score,
+        string usualSymmetric,
+        string usualScore
+    )
     {
         Assert.Equal(Imported(usualSymmetric, usualScore), Imported(symmetric, score));
 
-        static string Imported(string symmetric, string score) => PacemakerImport.Of(
-            Read("pacemaker/cib.xml").Replace("-INFINITY", score, StringComparison.Ordinal)
-                .Replace("</cluster_property_set>", $"""<nvpair name="symmetric-cluster" value="{symmetric}"/></cluster_property_set>""", StringComparison.Ordinal),
-            "").Render("");
+        static string Imported(string symmetric, string score) =>
+            PacemakerImport
+                .Of(
+                    Read("pacemaker/cib.xml")
+                        .Replace("-INFINITY", score, StringComparison.Ordinal)
+                        .Replace(
+                            "</cluster_property_set>",
+                            $"""<nvpair name="symmetric-cluster" value="{symmetric}"/></cluster_property_set>""",
+                            StringComparison.Ordinal
+                        ),
+                    ""
+                )
+                .Render("");
     }
 
     [Fact]
     public void Keepalived_GivesExactlyThisFileAndTheseRemarks()
     {
-        var cluster = KeepalivedImport.Of([("lb1.example.com", Read("keepalived/lb1.conf")), ("lb2.example.com", Read("keepalived/lb2.conf"))]);
+        var cluster = KeepalivedImport.Of([
+            ("lb1.example.com", Read("keepalived/lb1.conf")),
+            ("lb2.example.com", Read("keepalived/lb2.conf")),
+        ]);
 
         Golden("keepalived/expected.cfg", cluster.Render("keepalived.conf"));
         Golden("keepalived/expected.txt", Remarks(cluster));
@@ -92,10 +127,19 @@ public sealed class ImportTests : IDisposable
     public void Pacemaker_OutputOfPcs_GivesTheSameCluster(string file)
     {
         const string hosts = "192.0.2.11 h1\n192.0.2.12 h2\n192.0.2.13 h3\n";
-        var (cib, pcs) = (PacemakerImport.Of(Read("pacemaker/cib.xml"), hosts), PacemakerImport.Of(Read($"pacemaker/{file}"), hosts));
+        var (cib, pcs) = (
+            PacemakerImport.Of(Read("pacemaker/cib.xml"), hosts),
+            PacemakerImport.Of(Read($"pacemaker/{file}"), hosts)
+        );
 
-        Assert.Equal(cib.Render("").Split('\n').Order(StringComparer.Ordinal), pcs.Render("").Split('\n').Order(StringComparer.Ordinal));
-        Assert.Equal(Remarks(cib).Split('\n').Order(StringComparer.Ordinal), Remarks(pcs).Split('\n').Order(StringComparer.Ordinal));
+        Assert.Equal(
+            cib.Render("").Split('\n').Order(StringComparer.Ordinal),
+            pcs.Render("").Split('\n').Order(StringComparer.Ordinal)
+        );
+        Assert.Equal(
+            Remarks(cib).Split('\n').Order(StringComparer.Ordinal),
+            Remarks(pcs).Split('\n').Order(StringComparer.Ordinal)
+        );
     }
 
     /// <summary>Constraints and devices as administrators write them: the address is placed with its web server and starts before it, and a node has two fence devices.</summary>
@@ -156,7 +200,9 @@ public sealed class ImportTests : IDisposable
     [Fact]
     public void Pacemaker_HostWithTwoOutlets_IsFencedAtBoth()
     {
-        var file = CmConfigReader.Read(ImportSamples.Import(ImportSamples.Read("import/samples/outlets.xml")).Render(""));
+        var file = CmConfigReader.Read(
+            ImportSamples.Import(ImportSamples.Read("import/samples/outlets.xml")).Render("")
+        );
 
         Assert.Contains("port=1", file.Definition!.Nodes[0].Fence!.Options);
         Assert.Contains("port=2,3", file.Definition.Nodes[1].Fence!.Options);
@@ -176,7 +222,10 @@ public sealed class ImportTests : IDisposable
     {
         var cluster = ImportSamples.Import(ImportSamples.Read("import/samples/outlets.xml"));
 
-        Assert.Contains(cluster.Left, l => l.StartsWith("cli-ban-web ", StringComparison.Ordinal) && l.EndsWith("web may run on n1", StringComparison.Ordinal));
+        Assert.Contains(cluster.Left, l =>
+            l.StartsWith("cli-ban-web ", StringComparison.Ordinal)
+            && l.EndsWith("web may run on n1", StringComparison.Ordinal)
+        );
     }
 
     [Fact]
@@ -200,13 +249,22 @@ public sealed class ImportTests : IDisposable
         var cib = ImportSamples.Import(ImportSamples.Read("import/samples/house.xml"));
         var pcs = ImportSamples.Import(ImportSamples.Read($"import/samples/{file}"));
 
-        Assert.Equal(cib.Resources.Select(Row).Order(StringComparer.Ordinal), pcs.Resources.Select(Row).Order(StringComparer.Ordinal));
-        Assert.Equal(cib.Groups.Select(g => string.Join(' ', g.Members)), pcs.Groups.Select(g => string.Join(' ', g.Members)));
         Assert.Equal(
-            cib.Nodes.Select(n => string.Join(' ', n.Fence.Order(StringComparer.Ordinal))).Order(StringComparer.Ordinal),
-            pcs.Nodes.Select(n => string.Join(' ', n.Fence.Order(StringComparer.Ordinal))).Order(StringComparer.Ordinal));
+            cib.Resources.Select(Row).Order(StringComparer.Ordinal),
+            pcs.Resources.Select(Row).Order(StringComparer.Ordinal)
+        );
+        Assert.Equal(
+            cib.Groups.Select(g => string.Join(' ', g.Members)),
+            pcs.Groups.Select(g => string.Join(' ', g.Members))
+        );
+        Assert.Equal(
+            cib.Nodes.Select(n => string.Join(' ', n.Fence.Order(StringComparer.Ordinal)))
+                .Order(StringComparer.Ordinal),
+            pcs.Nodes.Select(n => string.Join(' ', n.Fence.Order(StringComparer.Ordinal))).Order(StringComparer.Ordinal)
+        );
 
-        static string Row(ImportedResource resource) => $"{resource.Name} {string.Join(' ', resource.Values)} {string.Join(' ', resource.Options.Where(o => !o.Contains("with=")))}";
+        static string Row(ImportedResource resource) =>
+            $"{resource.Name} {string.Join(' ', resource.Values)} {string.Join(' ', resource.Options.Where(o => !o.Contains("with=")))}";
     }
 
     /// <summary>pcs cuts <c>pcmk_host_map</c> at the width of the terminal: another number would fence another outlet.</summary>
@@ -224,15 +282,23 @@ public sealed class ImportTests : IDisposable
     [Fact]
     public void Pacemaker_OutputCutByATerminal_IsRefused()
     {
-        var text = ImportSamples.Read("import/samples/farm.txt")["farm.txt"].Replace("storage-02.example.net:22", "storage-02.example.net:2\n2", StringComparison.Ordinal);
+        var text = ImportSamples
+            .Read("import/samples/farm.txt")["farm.txt"]
+            .Replace("storage-02.example.net:22", "storage-02.example.net:2\n2", StringComparison.Ordinal);
 
-        Assert.Contains("it is the rest of a line that was cut", Assert.Throws<FormatException>(() => PacemakerImport.Of(text, "")).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "it is the rest of a line that was cut",
+            Assert.Throws<FormatException>(() => PacemakerImport.Of(text, "")).Message,
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]
-    public void Pacemaker_DefaultsAsPcs09PrintsThem_CountAsThoseOf010() => Assert.Equal(
-        ImportSamples.Print(ImportSamples.Import(ImportSamples.Read("import/samples/stickiness-pcs-0.10.txt"))),
-        ImportSamples.Print(ImportSamples.Import(ImportSamples.Read("import/samples/stickiness-pcs-0.9.txt"))));
+    public void Pacemaker_DefaultsAsPcs09PrintsThem_CountAsThoseOf010() =>
+        Assert.Equal(
+            ImportSamples.Print(ImportSamples.Import(ImportSamples.Read("import/samples/stickiness-pcs-0.10.txt"))),
+            ImportSamples.Print(ImportSamples.Import(ImportSamples.Read("import/samples/stickiness-pcs-0.9.txt")))
+        );
 
     [Theory]
     [InlineData("<cib><configuration>", "line 1")]
@@ -240,11 +306,25 @@ public sealed class ImportTests : IDisposable
     [InlineData("Cluster Name: web", "neither XML nor the output of pcs config")]
     [InlineData("Cluster Name: web\nPacemaker Nodes:\n", "it lists no nodes")]
     public void Pacemaker_AnotherFile_SaysWhatItIsNot(string text, string expected) =>
-        Assert.Contains(expected, Assert.Throws<FormatException>(() => PacemakerImport.Of(text, "")).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            expected,
+            Assert.Throws<FormatException>(() => PacemakerImport.Of(text, "")).Message,
+            StringComparison.Ordinal
+        );
 
     /// <summary>The import must carry over or name everything that matters in the old files.</summary>
     [Theory]
-    [InlineData("postfix", "MailTo", "/var/mail", "httpd", "drbddisk", "dovecot", "192.168.10.50", "192.168.10.51", "/srv/web")]
+    [InlineData(
+        "postfix",
+        "MailTo",
+        "/var/mail",
+        "httpd",
+        "drbddisk",
+        "dovecot",
+        "192.168.10.50",
+        "192.168.10.51",
+        "/srv/web"
+    )]
     [InlineData("192.168.10.254", "ipfail", "stonith_host", "ttyS0", "694")]
     public void Heartbeat_EveryWordThatMatters_IsCarriedOverOrNamed(params string[] words)
     {
@@ -262,7 +342,10 @@ public sealed class ImportTests : IDisposable
         var read = CmConfigReader.Read(cluster.Render("keepalived.conf"));
 
         Assert.False(read.HasErrors);
-        Assert.Equal(["10.0.0.100", "10.0.0.101", "2001:db8::100"], read.Definition!.Resources.OfType<IpAddressDefinition>().Select(r => r.Address));
+        Assert.Equal(
+            ["10.0.0.100", "10.0.0.101", "2001:db8::100"],
+            read.Definition!.Resources.OfType<IpAddressDefinition>().Select(r => r.Address)
+        );
         Assert.Equal("lb2", read.Definition.Nodes.Single(n => n.HomeResources.Any(r => r.Nickname == "VI_6")).Id.Value);
     }
 
@@ -282,21 +365,46 @@ public sealed class ImportTests : IDisposable
     public async Task Heartbeat_AsACommand_WritesTheFileOnceAndTellsWhatIsLeft()
     {
         var output = $"{_directory}/cm.cfg";
-        string[] words = ["import", "heartbeat", "--dir", TestData("heartbeat"), "--hosts", TestData("heartbeat/hosts"), "--output", output];
+        string[] words =
+        [
+            "import",
+            "heartbeat",
+            "--dir",
+            TestData("heartbeat"),
+            "--hosts",
+            TestData("heartbeat/hosts"),
+            "--output",
+            output,
+        ];
 
         var first = await RunProgram.ToEndAsync(RunProgram.Drcm, words, Token);
         var second = await RunProgram.ToEndAsync(RunProgram.Drcm, words, Token);
 
         Assert.Equal((2, ""), (first.Exit, first.Output));
-        Assert.Contains("left to you: authkeys: heartbeat's secret is not used", first.Errors, StringComparison.Ordinal);
-        Assert.Contains("filesystem:var_mail, exclusive=yes", await File.ReadAllTextAsync(output, Token), StringComparison.Ordinal);
-        Assert.Equal((1, $"drcm: {output} exists; move it away or name another file with --output\n"), (second.Exit, second.Errors));
+        Assert.Contains(
+            "left to you: authkeys: heartbeat's secret is not used",
+            first.Errors,
+            StringComparison.Ordinal
+        );
+        Assert.Contains(
+            "filesystem:var_mail, exclusive=yes",
+            await File.ReadAllTextAsync(output, Token),
+            StringComparison.Ordinal
+        );
+        Assert.Equal(
+            (1, $"drcm: {output} exists; move it away or name another file with --output\n"),
+            (second.Exit, second.Errors)
+        );
     }
 
     [Fact]
     public async Task Heartbeat_NoFiles_NamesTheFile()
     {
-        var result = await RunProgram.ToEndAsync(RunProgram.Drcm, ["import", "heartbeat", "--dir", "/nonexistent"], Token);
+        var result = await RunProgram.ToEndAsync(
+            RunProgram.Drcm,
+            ["import", "heartbeat", "--dir", "/nonexistent"],
+            Token
+        );
 
         Assert.Equal(1, result.Exit);
         Assert.Contains("/nonexistent/ha.cf cannot be read", result.Errors, StringComparison.Ordinal);
@@ -307,7 +415,10 @@ public sealed class ImportTests : IDisposable
     {
         var result = await RunProgram.ToEndAsync(RunProgram.Drcm, ["import", "patroni", "/dev/zero"], Token);
 
-        Assert.Equal((1, "drcm: /dev/zero has more than 4194304 bytes; name the right file\n"), (result.Exit, result.Errors));
+        Assert.Equal(
+            (1, "drcm: /dev/zero has more than 4194304 bytes; name the right file\n"),
+            (result.Exit, result.Errors)
+        );
     }
 
     [Fact]
@@ -315,7 +426,12 @@ public sealed class ImportTests : IDisposable
     {
         var cluster = HeartbeatImport.Of("# empty\n", "alpha 192.0.2.100/24/eth0\n", "", "192.0.2.11 alpha\n");
 
-        Assert.Contains(cluster.Left, l => l.StartsWith("ha.cf: it is empty; heartbeat's default deadtime of 30 s is assumed", StringComparison.Ordinal));
+        Assert.Contains(cluster.Left, l =>
+            l.StartsWith(
+                "ha.cf: it is empty; heartbeat's default deadtime of 30 s is assumed",
+                StringComparison.Ordinal
+            )
+        );
     }
 
     [Fact]
@@ -325,7 +441,14 @@ public sealed class ImportTests : IDisposable
 
         var result = await RunProgram.ToEndAsync(RunProgram.Drcm, ["import", "heartbeat", "--dir", _directory], Token);
 
-        Assert.Equal((1, "", "drcm: neither ha.cf nor haresources names a node; name the directory with heartbeat's files with --dir\n"), (result.Exit, result.Output, result.Errors));
+        Assert.Equal(
+            (
+                1,
+                "",
+                "drcm: neither ha.cf nor haresources names a node; name the directory with heartbeat's files with --dir\n"
+            ),
+            (result.Exit, result.Output, result.Errors)
+        );
     }
 
     /// <summary>The text was copied from a terminal that showed it in colours.</summary>
@@ -335,36 +458,74 @@ public sealed class ImportTests : IDisposable
     [InlineData("keepalived", "lb1.conf", "", "lb1.conf")]
     [InlineData("pacemaker", "pcs-0.11.txt", "", "pcs-0.11.txt")]
     [InlineData("pacemaker", "cib.xml", "", "cib.xml")]
-    public async Task Import_TextWithTerminalCodes_IsReadWithoutThemOrRefusedWithTheLine(string source, string file, string option, string argument)
+    public async Task Import_TextWithTerminalCodes_IsReadWithoutThemOrRefusedWithTheLine(
+        string source,
+        string file,
+        string option,
+        string argument
+    )
     {
-        string[] words = [.. new[] { "import", source, option, Path.Join(_directory, argument), "--hosts", TestData("heartbeat/hosts") }.Where(w => w.Length > 0)];
-        foreach (var path in Directory.EnumerateFiles(TestData(source))) File.Copy(path, $"{_directory}/{Path.GetFileName(path)}");
+        string[] words =
+        [
+            .. new[]
+            {
+                "import",
+                source,
+                option,
+                Path.Join(_directory, argument),
+                "--hosts",
+                TestData("heartbeat/hosts"),
+            }.Where(w => w.Length > 0),
+        ];
+        foreach (var path in Directory.EnumerateFiles(TestData(source)))
+            File.Copy(path, $"{_directory}/{Path.GetFileName(path)}");
         var lines = await File.ReadAllLinesAsync($"{_directory}/{file}", Token);
         var plain = await RunProgram.ToEndAsync(RunProgram.Drcm, words, Token);
 
-        await File.WriteAllTextAsync($"{_directory}/{file}", $"\e]0;root@alpha\a{string.Concat(lines.Select(l => $"\e[1;32m{l}\e(B\e[m\e[K\n"))}", Token);
+        await File.WriteAllTextAsync(
+            $"{_directory}/{file}",
+            $"\e]0;root@alpha\a{string.Concat(lines.Select(l => $"\e[1;32m{l}\e(B\e[m\e[K\n"))}",
+            Token
+        );
         var coloured = await RunProgram.ToEndAsync(RunProgram.Drcm, words, Token);
         Assert.NotEmpty(plain.Output);
         Assert.Equal(plain, coloured);
 
-        foreach (var (code, expected) in new[] { ("\e[2A", "there is a control character, U+001B"), ("[1m", "[1m is the rest of a colour code"), ("^[[0;31m", "^[[0;31m is the rest of a colour code") })
+        foreach (
+            var (code, expected) in new[]
+            {
+                ("\e[2A", "there is a control character, U+001B"),
+                ("[1m", "[1m is the rest of a colour code"),
+                ("^[[0;31m", "^[[0;31m is the rest of a colour code"),
+            }
+        )
         {
             await File.WriteAllLinesAsync($"{_directory}/{file}", [lines[0], code + lines[1], .. lines[2..]], Token);
             var refused = await RunProgram.ToEndAsync(RunProgram.Drcm, words, Token);
             Assert.Equal((1, ""), (refused.Exit, refused.Output));
-            Assert.Equal($"drcm: {_directory}/{file} cannot be read: line 2: {expected}; delete it, or print the text again without colours\n", refused.Errors);
+            Assert.Equal(
+                $"drcm: {_directory}/{file} cannot be read: line 2: {expected}; delete it, or print the text again without colours\n",
+                refused.Errors
+            );
         }
     }
 
     [Fact]
     public void Drcm_ExistingTree_SaysWhatIsKeptAndWhatChanges()
     {
-        var text = Captured.Read("cm.cfg").Replace("dead_node_count = 3", "dead_node_count = 60;", StringComparison.Ordinal);
+        var text = Captured
+            .Read("cm.cfg")
+            .Replace("dead_node_count = 3", "dead_node_count = 60;", StringComparison.Ordinal);
 
         var tree = new ExistingTree("/etc/drcm", text, CmConfigReader.Read(text), new Captured.Host());
 
-        Assert.Contains("scripts of your own, called with the same arguments: /opt/example/fakefs.sh, /opt/example/fakesvc.sh", tree.Keeps());
-        Assert.Contains(tree.Changes(), c => c.StartsWith("dead_node_count = 60: a node is given up after 6 s of silence", StringComparison.Ordinal));
+        Assert.Contains(
+            "scripts of your own, called with the same arguments: /opt/example/fakefs.sh, /opt/example/fakesvc.sh",
+            tree.Keeps()
+        );
+        Assert.Contains(tree.Changes(), c =>
+            c.StartsWith("dead_node_count = 60: a node is given up after 6 s of silence", StringComparison.Ordinal)
+        );
         Assert.Contains(tree.Changes(), c => c.StartsWith("no longer needed: sudo_command", StringComparison.Ordinal));
         Assert.Contains(tree.Changes(), c => c.StartsWith("two nodes:", StringComparison.Ordinal));
     }
@@ -372,26 +533,39 @@ public sealed class ImportTests : IDisposable
     [Fact]
     public void Drcm_ExistingTree_KnowsTheScriptsThatComeWithDrcm()
     {
-        var scripts = Directory.EnumerateFiles(RepositoryScripts.Directory).Select(f => Path.GetFileName(f)).Where(n => !n.EndsWith("_include.sh", StringComparison.Ordinal)).Append("mine.sh");
+        var scripts = Directory
+            .EnumerateFiles(RepositoryScripts.Directory)
+            .Select(f => Path.GetFileName(f))
+            .Where(n => !n.EndsWith("_include.sh", StringComparison.Ordinal))
+            .Append("mine.sh");
         var rows = string.Concat(scripts.Select((name, i) => $"s{i}, unit{i}, /etc/drcm/resources/{name}\n"));
-        var text = Captured.Read("cm.cfg").Replace("[CM_SERVICES]\n", $"[CM_SERVICES]\n{rows}", StringComparison.Ordinal);
+        var text = Captured
+            .Read("cm.cfg")
+            .Replace("[CM_SERVICES]\n", $"[CM_SERVICES]\n{rows}", StringComparison.Ordinal);
 
         var tree = new ExistingTree("/srv/copy", text, CmConfigReader.Read(text), new Captured.Host());
 
-        Assert.Contains("scripts of your own, called with the same arguments: /opt/example/fakefs.sh, /etc/drcm/resources/mine.sh, /opt/example/fakesvc.sh", tree.Keeps());
+        Assert.Contains(
+            "scripts of your own, called with the same arguments: /opt/example/fakefs.sh, /etc/drcm/resources/mine.sh, /opt/example/fakesvc.sh",
+            tree.Keeps()
+        );
     }
 
     private static string Remarks(ImportedCluster cluster) =>
-        string.Concat(cluster.Carried.Select(c => $"carried over: {c}\n").Concat(cluster.Left.Select(l => $"left to you: {l}\n")));
+        string.Concat(
+            cluster.Carried.Select(c => $"carried over: {c}\n").Concat(cluster.Left.Select(l => $"left to you: {l}\n"))
+        );
 
     private static void Golden(string name, string actual)
     {
         var path = TestData(name);
-        if (Environment.GetEnvironmentVariable("DRCM_REWRITE") == "1") File.WriteAllText(path, actual);
+        if (Environment.GetEnvironmentVariable("DRCM_REWRITE") == "1")
+            File.WriteAllText(path, actual);
         Assert.Equal(File.Exists(path) ? File.ReadAllText(path) : "", actual);
     }
 
     private static string Read(string name) => File.ReadAllText(TestData(name));
 
-    private static string TestData(string name, [CallerFilePath] string here = "") => Path.GetFullPath($"{Path.GetDirectoryName(here)}/../../testdata/import/{name}");
+    private static string TestData(string name, [CallerFilePath] string here = "") =>
+        Path.GetFullPath($"{Path.GetDirectoryName(here)}/../../testdata/import/{name}");
 }

@@ -24,7 +24,11 @@ public sealed class ReplicaImportTests
 
     [Fact]
     public void Patroni_Password_IsNotShown() =>
-        Assert.DoesNotContain("s3cret", ImportSamples.Print(Import($"{Node}etcd: {{password: s3cret}}")), StringComparison.Ordinal);
+        Assert.DoesNotContain(
+            "s3cret",
+            ImportSamples.Print(Import($"{Node}etcd: {{password: s3cret}}")),
+            StringComparison.Ordinal
+        );
 
     [Theory]
     [InlineData("bootstrap: {dcs: {standby_cluster: {host: far}}}", "a has standby_cluster")]
@@ -32,25 +36,45 @@ public sealed class ReplicaImportTests
     [InlineData("x: &x [*x]", "line 3: *x has no anchor before it")]
     [InlineData("x: [", "it is not valid YAML")]
     [InlineData("---\nname: b", "a second document begins")]
-    public void Patroni_WhatCannotBeImported_IsRefusedWithTheReason(string text, string reason) => AssertRefused(text, reason);
+    public void Patroni_WhatCannotBeImported_IsRefusedWithTheReason(string text, string reason) =>
+        AssertRefused(text, reason);
 
     [Fact]
-    public void Patroni_FilesOfTwoScopes_AreRefused() => Assert.Contains(
-        "a and b differ in scope",
-        Assert.Throws<FormatException>(() => ReplicaImport.Of(
-            ReplicaManager.Patroni, [("a.yml", $"{Node}scope: shop"), ("b.yml", "name: b\npostgresql: {data_dir: /srv/pg}\nscope: crm")], "")).Message,
-        StringComparison.Ordinal);
+    public void Patroni_FilesOfTwoScopes_AreRefused() =>
+        Assert.Contains(
+            "a and b differ in scope",
+            Assert
+                .Throws<FormatException>(() =>
+                    ReplicaImport.Of(
+                        ReplicaManager.Patroni,
+                        [
+                            ("a.yml", $"{Node}scope: shop"),
+                            ("b.yml", "name: b\npostgresql: {data_dir: /srv/pg}\nscope: crm"),
+                        ],
+                        ""
+                    )
+                )
+                .Message,
+            StringComparison.Ordinal
+        );
 
     [Fact]
     public void Patroni_AliasesOfAliases_AreRefused() =>
-        AssertRefused($"a0: &a0 x\n{string.Concat(Enumerable.Range(0, 25).Select(i => $"a{i + 1}: &a{i + 1} [*a{i}, *a{i}, *a{i}]\n"))}", "more than 10000 settings");
+        AssertRefused(
+            $"a0: &a0 x\n{string.Concat(Enumerable.Range(0, 25).Select(i => $"a{i + 1}: &a{i + 1} [*a{i}, *a{i}, *a{i}]\n"))}",
+            "more than 10000 settings"
+        );
 
     [Fact]
-    public void Patroni_DeepLists_AreRefused() => AssertRefused($"x: {new string('[', 100_000)}", "nested more than 32 deep");
+    public void Patroni_DeepLists_AreRefused() =>
+        AssertRefused($"x: {new string('[', 100_000)}", "nested more than 32 deep");
 
     [Fact]
     public void Patroni_LongKeyAboveManyLines_IsRefused() =>
-        AssertRefused($"? {new string('k', 20_000)}\n:\n{string.Concat(Enumerable.Range(0, 5000).Select(i => $"  k{i}: 1\n"))}", "more than 256 characters");
+        AssertRefused(
+            $"? {new string('k', 20_000)}\n:\n{string.Concat(Enumerable.Range(0, 5000).Select(i => $"  k{i}: 1\n"))}",
+            "more than 256 characters"
+        );
 
     [Fact]
     public void Yaml_MergedMappings_YieldToOwnKeys()
@@ -61,7 +85,12 @@ public sealed class ReplicaImportTests
     }
 
     private static void AssertRefused(string text, string reason) =>
-        Assert.Contains(reason, Assert.Throws<FormatException>(() => Import(Node + text)).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            reason,
+            Assert.Throws<FormatException>(() => Import(Node + text)).Message,
+            StringComparison.Ordinal
+        );
 
-    private static ImportedCluster Import(string text) => ReplicaImport.Of(ReplicaManager.Patroni, [("a.yml", text)], "");
+    private static ImportedCluster Import(string text) =>
+        ReplicaImport.Of(ReplicaManager.Patroni, [("a.yml", text)], "");
 }

@@ -17,34 +17,55 @@ internal static class SampleEdits
     private static readonly Regex Settings = new(
         @"^\s+(?=\S)(?!cluster-|dc-version|last-lrm|Rule|Alert|Recipient|Expression|\S+ then |\S+ with |set )"
             + @"[^:(]*(:? .*)?\b[\w-]+=\S",
-        RegexOptions.ExplicitCapture, Timeout);
+        RegexOptions.ExplicitCapture,
+        Timeout
+    );
 
     /// <summary>A line of <c>pcs config</c> that only names the lines below it.</summary>
     private static readonly Regex Heading = new(@"^\s*[A-Z][\w ]+:( [^=\s]+)?$", RegexOptions.ExplicitCapture, Timeout);
 
     /// <summary>The text with a new option in each place that takes options, and that place.</summary>
-    public static IEnumerable<(string Text, string Where)> Extended(string file, string text) => file switch
-    {
-        "haresources" or "authkeys" or "hosts" => [],
-        "ha.cf" => [($"{text}\n{Unknown} 1\n", file)],
-        _ when file.EndsWith(".xml", StringComparison.Ordinal) => ExtendedXml(text),
-        _ when file.EndsWith(".yml", StringComparison.Ordinal) => ExtendedYaml(text),
-        _ when ImportSamples.ManagerOf(file) is not null => ExtendedLines(text, l => l.Contains('='), $"\n{Unknown} = 1"),
-        // The server of a load balancer is not imported, whatever its options are.
-        _ when ImportSamples.IsKeepalived(file) => ExtendedLines(text, l => l.TrimEnd().EndsWith('{') && !l.StartsWith("virtual_server"), $"\n{Unknown} 1"),
-        _ when file.EndsWith(".toml", StringComparison.Ordinal) => ExtendedLines(text, l => l.Contains(" = ") && l[^1] != '[', $"\n{Unknown} = 1"),
-        _ => ExtendedLines(text, Settings.IsMatch, $" {Unknown}=1"),
-    };
+    public static IEnumerable<(string Text, string Where)> Extended(string file, string text) =>
+        file switch
+        {
+            "haresources" or "authkeys" or "hosts" => [],
+            "ha.cf" => [($"{text}\n{Unknown} 1\n", file)],
+            _ when file.EndsWith(".xml", StringComparison.Ordinal) => ExtendedXml(text),
+            _ when file.EndsWith(".yml", StringComparison.Ordinal) => ExtendedYaml(text),
+            _ when ImportSamples.ManagerOf(file) is not null => ExtendedLines(
+                text,
+                l => l.Contains('='),
+                $"\n{Unknown} = 1"
+            ),
+            // The server of a load balancer is not imported, whatever its options are.
+            _ when ImportSamples.IsKeepalived(file) => ExtendedLines(
+                text,
+                l => l.TrimEnd().EndsWith('{') && !l.StartsWith("virtual_server"),
+                $"\n{Unknown} 1"
+            ),
+            _ when file.EndsWith(".toml", StringComparison.Ordinal) => ExtendedLines(
+                text,
+                l => l.Contains(" = ") && l[^1] != '[',
+                $"\n{Unknown} = 1"
+            ),
+            _ => ExtendedLines(text, Settings.IsMatch, $" {Unknown}=1"),
+        };
 
     /// <summary>The text without one of its parts, and that part.</summary>
-    public static IEnumerable<(string Text, string Part)> Reduced(string file, string text) => file switch
-    {
-        "authkeys" or "hosts" => [],
-        _ when file.EndsWith(".xml", StringComparison.Ordinal) => WithoutElement(text).Concat(WithoutAttribute(text)),
-        _ => WithoutLine(text),
-    };
+    public static IEnumerable<(string Text, string Part)> Reduced(string file, string text) =>
+        file switch
+        {
+            "authkeys" or "hosts" => [],
+            _ when file.EndsWith(".xml", StringComparison.Ordinal) => WithoutElement(text)
+                .Concat(WithoutAttribute(text)),
+            _ => WithoutLine(text),
+        };
 
-    private static IEnumerable<(string Text, string Where)> ExtendedLines(string text, Func<string, bool> takesOptions, string option)
+    private static IEnumerable<(string Text, string Where)> ExtendedLines(
+        string text,
+        Func<string, bool> takesOptions,
+        string option
+    )
     {
         var lines = text.Split('\n');
         foreach (var (at, line) in lines.Index().Where(l => takesOptions(l.Item)))
@@ -55,15 +76,23 @@ internal static class SampleEdits
     private static IEnumerable<(string Text, string Where)> ExtendedYaml(string text)
     {
         var lines = text.Split('\n');
-        foreach (var (at, line) in lines.Index().Where(l => l.Item.Contains(':') && char.IsAsciiLetter(l.Item.TrimStart()[0])))
-            yield return (string.Join('\n', [.. lines[..at], $"{line[..^line.TrimStart().Length]}{Unknown}: 1", .. lines[at..]]), line);
+        foreach (
+            var (at, line) in lines
+                .Index()
+                .Where(l => l.Item.Contains(':') && char.IsAsciiLetter(l.Item.TrimStart()[0]))
+        )
+            yield return (
+                string.Join('\n', [.. lines[..at], $"{line[..^line.TrimStart().Length]}{Unknown}: 1", .. lines[at..]]),
+                line
+            );
     }
 
     /// <summary>A new pair in each set of pairs, and a new attribute in each other element.</summary>
     private static IEnumerable<(string Text, string Where)> ExtendedXml(string text)
     {
         var document = XDocument.Parse(text);
-        var elements = Elements(document).Where(e => e.Name != Pair && e.Name != "cluster_property_set" && e.HasAttributes);
+        var elements = Elements(document)
+            .Where(e => e.Name != Pair && e.Name != "cluster_property_set" && e.HasAttributes);
         foreach (var element in elements.ToArray())
         {
             XObject added = element.Elements(Pair).Any()
@@ -71,8 +100,10 @@ internal static class SampleEdits
                 : new XAttribute(Unknown, "1");
             element.Add(added);
             yield return (document.ToString(), Shown(element));
-            if (added is XElement pair) pair.Remove();
-            else ((XAttribute)added).Remove();
+            if (added is XElement pair)
+                pair.Remove();
+            else
+                ((XAttribute)added).Remove();
         }
     }
 
@@ -84,15 +115,23 @@ internal static class SampleEdits
             var (parent, next) = (element.Parent!, element.NextNode);
             element.Remove();
             yield return (document.ToString(), Shown(element));
-            if (next is null) parent.Add(element);
-            else next.AddBeforeSelf(element);
+            if (next is null)
+                parent.Add(element);
+            else
+                next.AddBeforeSelf(element);
         }
     }
 
     private static IEnumerable<(string Text, string Part)> WithoutAttribute(string text)
     {
         var document = XDocument.Parse(text);
-        foreach (var attribute in Elements(document).Where(e => e.Name != Pair).Attributes().Where(a => a.Name != "id").ToArray())
+        foreach (
+            var attribute in Elements(document)
+                .Where(e => e.Name != Pair)
+                .Attributes()
+                .Where(a => a.Name != "id")
+                .ToArray()
+        )
         {
             var element = attribute.Parent!;
             attribute.Remove();
@@ -113,13 +152,19 @@ internal static class SampleEdits
         }
     }
 
-    private static IEnumerable<XElement> Elements(XDocument document) => document.Descendants("configuration").Descendants();
+    private static IEnumerable<XElement> Elements(XDocument document) =>
+        document.Descendants("configuration").Descendants();
 
     /// <summary><c>name=value</c>, or the element with its attributes in alphabetical order.</summary>
     private static string Shown(XElement element)
     {
-        if (element.Name == Pair) return $"{element.Attribute("name")?.Value}={element.Attribute("value")?.Value}";
-        var attributes = element.Attributes().Where(a => a.Name != "id").Select(a => $" {a}").Order(StringComparer.Ordinal);
+        if (element.Name == Pair)
+            return $"{element.Attribute("name")?.Value}={element.Attribute("value")?.Value}";
+        var attributes = element
+            .Attributes()
+            .Where(a => a.Name != "id")
+            .Select(a => $" {a}")
+            .Order(StringComparer.Ordinal);
         return $"<{element.Name}{string.Concat(attributes)}>";
     }
 }

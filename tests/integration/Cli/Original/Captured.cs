@@ -21,15 +21,26 @@ internal static class Captured
     public static string Example(string name) => File.ReadAllText(Path($"../../../property/testdata/config/{name}"));
 
     /// <summary>The lines of a text without the time at their beginning.</summary>
-    public static List<string> Unstamped(string text) => [.. text.TrimEnd('\n').Split('\n').Select(l => l[StampLength..])];
+    public static List<string> Unstamped(string text) =>
+        [.. text.TrimEnd('\n').Split('\n').Select(l => l[StampLength..])];
 
     /// <summary>A time from the captured texts, in this host's time zone.</summary>
-    public static DateTimeOffset At(string time) => new(DateTime.ParseExact($"2026 Nov 22 {time}", "yyyy MMM dd HH:mm:ss", CultureInfo.InvariantCulture));
+    public static DateTimeOffset At(string time) =>
+        new(DateTime.ParseExact($"2026 Nov 22 {time}", "yyyy MMM dd HH:mm:ss", CultureInfo.InvariantCulture));
 
     /// <summary>The first of the two machines, with everything that its cm.cfg names, except the paths in <c>missing</c>.</summary>
     internal sealed class Host(params string[] missing) : IHostFacts
     {
-        private static readonly string[] Directories = ["/etc/drcm", "/etc/drcm/.auth", "/etc/cron.d", "/var/run/drcm", "/var/log/drcm", "/var/spool/drcm", "/mnt"];
+        private static readonly string[] Directories =
+        [
+            "/etc/drcm",
+            "/etc/drcm/.auth",
+            "/etc/cron.d",
+            "/var/run/drcm",
+            "/var/log/drcm",
+            "/var/spool/drcm",
+            "/mnt",
+        ];
 
         public string Hostname => "vm1.example.com";
 
@@ -44,17 +55,24 @@ internal static class Captured
         /// <summary>Every path exists, except those in <c>missing</c>.</summary>
         public HostPath? Stat(string path)
         {
-            if (missing.Contains(path)) return null;
+            if (missing.Contains(path))
+                return null;
             var mode = path.Contains("/.auth/", StringComparison.Ordinal) ? 0b110_000_000 : 0b111_000_000;
-            return new HostPath(Directories.Contains(path), IsReadable: true, (UnixFileMode)mode, AuthKeyRules.KeyLength);
+            return new HostPath(
+                Directories.Contains(path),
+                IsReadable: true,
+                (UnixFileMode)mode,
+                AuthKeyRules.KeyLength
+            );
         }
 
-        public string? Read(string path) => path switch
-        {
-            "/etc/passwd" => "root:x:0:0:root:/root:/bin/bash\n",
-            _ when path.Contains("/.auth/", StringComparison.Ordinal) => null,
-            _ => "",
-        };
+        public string? Read(string path) =>
+            path switch
+            {
+                "/etc/passwd" => "root:x:0:0:root:/root:/bin/bash\n",
+                _ when path.Contains("/.auth/", StringComparison.Ordinal) => null,
+                _ => "",
+            };
 
         public byte[]? ReadBytes(string path) => null;
 

@@ -7,13 +7,16 @@ namespace Drcm.Integration.Tests.Cli.Original;
 public sealed class FormatTests
 {
     [Fact]
-    public void StatusMonitor_Healthy_IsAsCaptured() => Assert.Equal(Captured.Read("cm_stat-healthy.txt"), StatusMonitor.Render(Situations.Healthy));
+    public void StatusMonitor_Healthy_IsAsCaptured() =>
+        Assert.Equal(Captured.Read("cm_stat-healthy.txt"), StatusMonitor.Render(Situations.Healthy));
 
     [Fact]
-    public void StatusMonitor_FailedOver_IsAsCaptured() => Assert.Equal(Captured.Read("cm_stat-failedover.txt"), StatusMonitor.Render(Situations.FailedOver));
+    public void StatusMonitor_FailedOver_IsAsCaptured() =>
+        Assert.Equal(Captured.Read("cm_stat-failedover.txt"), StatusMonitor.Render(Situations.FailedOver));
 
     [Fact]
-    public void StatusMonitor_AllDown_IsAsCaptured() => Assert.Equal(Captured.Read("cm_stat-alldown.txt"), StatusMonitor.Render(Situations.AllDown));
+    public void StatusMonitor_AllDown_IsAsCaptured() =>
+        Assert.Equal(Captured.Read("cm_stat-alldown.txt"), StatusMonitor.Render(Situations.AllDown));
 
     /// <summary>The original asks every node of its file, also inactive ones.</summary>
     [Fact]
@@ -24,7 +27,16 @@ public sealed class FormatTests
 
         Assert.Equal(Captured.Read("cm_stat-failedover.txt"), StatusMonitor.Render(view));
         Assert.Equal((Captured.Read("ping-failedover.txt"), true), PingReport.Render(null, [view.Nodes]));
-        Assert.False(PingReport.Render("cmnode1", [[view.Nodes[0]]]).IsGood);
+        Assert.False(
+            PingReport
+                .Render(
+                    "cmnode1",
+                    [
+                        [view.Nodes[0]],
+                    ]
+                )
+                .IsGood
+        );
     }
 
     [Fact]
@@ -32,9 +44,18 @@ public sealed class FormatTests
     {
         var status = Situations.FailedOverStatus;
 
-        var view = ClusterView.Of(status with { Nodes = [status.Nodes[0] with { IsActive = false, HeardMs = 40 }, status.Nodes[1]] });
+        var view = ClusterView.Of(
+            status with
+            {
+                Nodes = [status.Nodes[0] with { IsActive = false, HeardMs = 40 }, status.Nodes[1]],
+            }
+        );
 
-        Assert.Contains("  cmnode1\tvm1.example.com\tUp  \t10.77.0.1\n", StatusMonitor.Render(view), StringComparison.Ordinal);
+        Assert.Contains(
+            "  cmnode1\tvm1.example.com\tUp  \t10.77.0.1\n",
+            StatusMonitor.Render(view),
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]
@@ -44,8 +65,16 @@ public sealed class FormatTests
 
         var text = StatusMonitor.Render(view with { Loaded = [.. view.Loaded.Where(l => l.Id.Nickname != "web1")] });
 
-        Assert.Contains("\n  IPaddr: 0 resource ipaddrs loaded out of 1\n\n   Crontab:", text, StringComparison.Ordinal);
-        Assert.EndsWith("  Resource status: 6 resoruces loaded out of 7\n  Cluster status:  MISSING resources\n\n", text, StringComparison.Ordinal);
+        Assert.Contains(
+            "\n  IPaddr: 0 resource ipaddrs loaded out of 1\n\n   Crontab:",
+            text,
+            StringComparison.Ordinal
+        );
+        Assert.EndsWith(
+            "  Resource status: 6 resoruces loaded out of 7\n  Cluster status:  MISSING resources\n\n",
+            text,
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]
@@ -53,17 +82,21 @@ public sealed class FormatTests
     {
         var status = Situations.FailedOverStatus;
 
-        var text = StatusMonitor.Render(ClusterView.Of(status with { Cluster = status.Cluster with { HasQuorum = false } }));
+        var text = StatusMonitor.Render(
+            ClusterView.Of(status with { Cluster = status.Cluster with { HasQuorum = false } })
+        );
 
         Assert.Contains("IPaddr: 0 resource ipaddrs loaded out of 1", text, StringComparison.Ordinal);
         Assert.Contains("   Service:\tweb\tvm2.example.com\tOK-Normal\t", text, StringComparison.Ordinal);
     }
 
     [Fact]
-    public void RawStats_Healthy_IsAsCaptured() => Assert.Equal(Captured.Read("rstats-healthy.txt"), Stats(Situations.Healthy));
+    public void RawStats_Healthy_IsAsCaptured() =>
+        Assert.Equal(Captured.Read("rstats-healthy.txt"), Stats(Situations.Healthy));
 
     [Fact]
-    public void RawStats_FailedOver_IsAsCaptured() => Assert.Equal(Captured.Read("rstats-failedover.txt"), Stats(Situations.FailedOver));
+    public void RawStats_FailedOver_IsAsCaptured() =>
+        Assert.Equal(Captured.Read("rstats-failedover.txt"), Stats(Situations.FailedOver));
 
     [Fact]
     public void Ping_Healthy_IsAsCaptured()
@@ -78,7 +111,15 @@ public sealed class FormatTests
     {
         var (text, isGood) = PingReport.Render(null, [Situations.FailedOver.Nodes]);
 
-        Assert.Equal((Captured.Read("ping-failedover.txt").Replace("cluster successful", "cluster failed", StringComparison.Ordinal), false), (text, isGood));
+        Assert.Equal(
+            (
+                Captured
+                    .Read("ping-failedover.txt")
+                    .Replace("cluster successful", "cluster failed", StringComparison.Ordinal),
+                false
+            ),
+            (text, isGood)
+        );
     }
 
     [Fact]

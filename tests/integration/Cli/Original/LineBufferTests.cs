@@ -48,11 +48,13 @@ public sealed class LineBufferTests
 
     private void Type(string text)
     {
-        foreach (var c in text) _line.Press(new ConsoleKeyInfo(c, c == '\n' ? ConsoleKey.Enter : ConsoleKey.None, false, false, false));
+        foreach (var c in text)
+            _line.Press(new ConsoleKeyInfo(c, c == '\n' ? ConsoleKey.Enter : ConsoleKey.None, false, false, false));
     }
 
     private void Press(params ConsoleKey[] keys)
     {
-        foreach (var key in keys) _line.Press(new ConsoleKeyInfo('\0', key, false, false, false));
+        foreach (var key in keys)
+            _line.Press(new ConsoleKeyInfo('\0', key, false, false, false));
     }
 }

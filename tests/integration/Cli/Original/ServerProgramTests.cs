@@ -32,7 +32,11 @@ public sealed class ServerProgramTests : IDisposable
 
         Assert.Equal((0, ConfigTemplate.Text), (first.Exit, await File.ReadAllTextAsync(file, Token)));
         Assert.Equal(1, second.Exit);
-        Assert.Contains("drcm_server: ERROR - The hostname of this server does not match any node hostname in config file", second.Output, StringComparison.Ordinal);
+        Assert.Contains(
+            "drcm_server: ERROR - The hostname of this server does not match any node hostname in config file",
+            second.Output,
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]
@@ -61,12 +65,19 @@ public sealed class ServerProgramTests : IDisposable
         var run = Path.GetDirectoryName(served.Path);
 
         var result = await RunProgram.ToEndAsync(
-            "/bin/sh", ["-c", $"printf 'ping -n vm2.example.com\\nping -nnobody\\nrstats nobody\\n\\ncm_stat\\nquit\\nrstats\\n' | {Server} --client --config-file={Captured.Path("cm.cfg")} --run-dir={run}"], Token);
+            "/bin/sh",
+            [
+                "-c",
+                $"printf 'ping -n vm2.example.com\\nping -nnobody\\nrstats nobody\\n\\ncm_stat\\nquit\\nrstats\\n' | {Server} --client --config-file={Captured.Path("cm.cfg")} --run-dir={run}",
+            ],
+            Token
+        );
 
         Assert.Equal(
             "ping vm2.example.com\nping cmnode2@10.77.0.2 successful\nping vm2.example.com successful\nping nobody\nping ERROR no cluster node found for nobody\nrstats ERROR no cluster node found for nobody\n"
-            + Captured.Read("cm_stat-failedover.txt"),
-            result.Output);
+                + Captured.Read("cm_stat-failedover.txt"),
+            result.Output
+        );
         Assert.Equal(0, result.Exit);
     }
 
@@ -76,7 +87,12 @@ public sealed class ServerProgramTests : IDisposable
         await using var served = await ServedSocket.StartAsync();
         served.Source.Shown = Situations.FailedOverStatus;
 
-        var result = await RunAsync("--client", "--command=ping", $"--config-file={Captured.Path("cm.cfg")}", $"--run-dir={Path.GetDirectoryName(served.Path)}");
+        var result = await RunAsync(
+            "--client",
+            "--command=ping",
+            $"--config-file={Captured.Path("cm.cfg")}",
+            $"--run-dir={Path.GetDirectoryName(served.Path)}"
+        );
 
         Assert.Equal(1, result.Exit);
     }
@@ -84,11 +100,38 @@ public sealed class ServerProgramTests : IDisposable
     [Fact]
     public void Arguments_OfTheDaemon_AreHandedOn()
     {
-        var arguments = ServerArguments.Parse(["--config-file=/x/cm.cfg", "--log-file=a.log", "--log-level=5", "--log-file-clear", "--log-disable", "--debug", "--DEBUG-LEVEL=2", "--verbose=1", "-v", "-D"]);
+        var arguments = ServerArguments.Parse([
+            "--config-file=/x/cm.cfg",
+            "--log-file=a.log",
+            "--log-level=5",
+            "--log-file-clear",
+            "--log-disable",
+            "--debug",
+            "--DEBUG-LEVEL=2",
+            "--verbose=1",
+            "-v",
+            "-D",
+        ]);
 
         Assert.Equal(
-            ["--config", "/x/cm.cfg", "--log-file", "a.log", "--log-level", "5", "--log-file-clear", "--log-disable", "--debug", "--debug-level", "2", "--verbose=1", "--verbose", "--debug"],
-            arguments.DaemonWords);
+            [
+                "--config",
+                "/x/cm.cfg",
+                "--log-file",
+                "a.log",
+                "--log-level",
+                "5",
+                "--log-file-clear",
+                "--log-disable",
+                "--debug",
+                "--debug-level",
+                "2",
+                "--verbose=1",
+                "--verbose",
+                "--debug",
+            ],
+            arguments.DaemonWords
+        );
     }
 
     private Task<ProgramResult> RunAsync(params string[] arguments) => RunProgram.ToEndAsync(Server, arguments, Token);

@@ -40,12 +40,18 @@ public sealed class AuditCheckTests : IDisposable
     [InlineData("delete from event_rows where id = (select max(id) from events)")]
     [InlineData("update event_rows set reason = 'nothing' where id = (select max(id) from events)")]
     [InlineData("update event_rows set is_effective = 0 where id = (select max(id) from events)")]
-    [InlineData("insert into event_rows (id, term, at_ms, actor, event, reason, is_effective) select id + 1, term, at_ms, actor, event, reason, is_effective from event_rows order by id desc limit 1")]
+    [InlineData(
+        "insert into event_rows (id, term, at_ms, actor, event, reason, is_effective) select id + 1, term, at_ms, actor, event, reason, is_effective from event_rows order by id desc limit 1"
+    )]
     [InlineData("update ownership_rows set owner = 'n9' where until_idx is null and slot = 'application:app1-1@n1'")]
-    [InlineData("update ownership_rows set until_idx = 1, until_ms = 1 where until_idx is null and slot = 'application:app1-1@n1'")]
+    [InlineData(
+        "update ownership_rows set until_idx = 1, until_ms = 1 where until_idx is null and slot = 'application:app1-1@n1'"
+    )]
     [InlineData("update ownership_rows set cause = 'operator' where token = (select max(token) from ownership)")]
     [InlineData("delete from outage_rows where from_idx = (select max(from_idx) from outages)")]
-    [InlineData("insert into outage_rows (slot, from_idx, from_ms, silence_ms, cause, why) values ('application:app1-1@n1', 5, 0, 0, 'death', 'made up')")]
+    [InlineData(
+        "insert into outage_rows (slot, from_idx, from_ms, silence_ms, cause, why) values ('application:app1-1@n1', 5, 0, 0, 'death', 'made up')"
+    )]
     [InlineData("update node_intervals set status = 'down' where until_idx is null and node = 'n2'")]
     public async Task Verify_PlantedDifference_IsFoundAndRebuiltAway(string change)
     {
@@ -58,7 +64,10 @@ public sealed class AuditCheckTests : IDisposable
         Assert.NotEmpty(answer.Lines);
         Rebuild(_now);
         Assert.True((await VerifyAsync(_now, _log.State)).IsSound);
-        Assert.Equal(untouched.Count(r => r.StartsWith("events|", StringComparison.Ordinal)), _file.Dump().Count(r => r.StartsWith("events|", StringComparison.Ordinal)));
+        Assert.Equal(
+            untouched.Count(r => r.StartsWith("events|", StringComparison.Ordinal)),
+            _file.Dump().Count(r => r.StartsWith("events|", StringComparison.Ordinal))
+        );
     }
 
     [Fact]
@@ -86,7 +95,8 @@ public sealed class AuditCheckTests : IDisposable
     /// <summary>Rebuilds the history in the same way as <c>drcm audit rebuild</c>.</summary>
     private void Rebuild(IReadOnlyList<CommittedEntry> entries)
     {
-        using (var database = AuditDatabase.Open(_file.Path)) AuditRewind.Run(database, new LogIndex(entries[0].IsSnapshot ? entries[0].Index : 0));
+        using (var database = AuditDatabase.Open(_file.Path))
+            AuditRewind.Run(database, new LogIndex(entries[0].IsSnapshot ? entries[0].Index : 0));
         _file.Project(entries);
     }
 

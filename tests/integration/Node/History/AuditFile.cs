@@ -25,20 +25,24 @@ internal sealed class AuditFile(string? elsewhere = null) : IDisposable
         var taken = 0;
         foreach (var entry in entries)
         {
-            if (taken++ == killedAfter) return;
+            if (taken++ == killedAfter)
+                return;
             projector.Take(entry);
-            if (taken % perTransaction == 0) projector.Commit();
+            if (taken % perTransaction == 0)
+                projector.Commit();
         }
         projector.Commit();
     }
 
     /// <summary>Every row of every table that follows from the log, in order.</summary>
     public IReadOnlyList<string> Dump() =>
-    [
-        .. ((string[])["events", "ownership", "outages", "node_intervals"]).SelectMany(t => Query($"select '{t}', * from {t}")),
-        .. Query("select from_idx, to_idx from gaps"),
-        .. Query($"select key, value from meta where key <> '{HistoryClock.Key}'"),
-    ];
+        [
+            .. ((string[])["events", "ownership", "outages", "node_intervals"]).SelectMany(t =>
+                Query($"select '{t}', * from {t}")
+            ),
+            .. Query("select from_idx, to_idx from gaps"),
+            .. Query($"select key, value from meta where key <> '{HistoryClock.Key}'"),
+        ];
 
     public IReadOnlyList<string> Query(string text)
     {
@@ -47,7 +51,8 @@ internal sealed class AuditFile(string? elsewhere = null) : IDisposable
         command.CommandText = text;
         using var reader = command.ExecuteReader();
         var rows = new List<string>();
-        while (reader.Read()) rows.Add(string.Join('|', Enumerable.Range(0, reader.FieldCount).Select(reader.GetValue)));
+        while (reader.Read())
+            rows.Add(string.Join('|', Enumerable.Range(0, reader.FieldCount).Select(reader.GetValue)));
         return rows;
     }
 
@@ -61,7 +66,14 @@ internal sealed class AuditFile(string? elsewhere = null) : IDisposable
 
     public SqliteConnection Connect(SqliteOpenMode mode)
     {
-        var connection = new SqliteConnection(new SqliteConnectionStringBuilder { DataSource = Path, Mode = mode, Pooling = false }.ToString());
+        var connection = new SqliteConnection(
+            new SqliteConnectionStringBuilder
+            {
+                DataSource = Path,
+                Mode = mode,
+                Pooling = false,
+            }.ToString()
+        );
         connection.Open();
         return connection;
     }

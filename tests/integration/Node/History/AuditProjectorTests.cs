@@ -22,7 +22,10 @@ public sealed class AuditProjectorTests : IDisposable
         using var connection = _file.Connect(SqliteOpenMode.ReadOnly);
         Assert.Empty(OpenRowsReader.Read(connection).Differences(_log.State));
         Assert.Equal("0", _file.Query("select count(*) from gaps").Single());
-        Assert.NotEqual("0", _file.Query("select count(*) from ownership where kind = 'takeover' and cause = 'death'").Single());
+        Assert.NotEqual(
+            "0",
+            _file.Query("select count(*) from ownership where kind = 'takeover' and cause = 'death'").Single()
+        );
         Assert.NotEqual("0", _file.Query("select count(*) from ownership where kind = 'failback'").Single());
     }
 
@@ -32,7 +35,8 @@ public sealed class AuditProjectorTests : IDisposable
         using var straight = new AuditFile();
         straight.Project(_log.Entries);
 
-        foreach (var killedAfter in (int[])[1, 49, 50, 51, 133, 380]) _file.Project(_log.Entries, killedAfter);
+        foreach (var killedAfter in (int[])[1, 49, 50, 51, 133, 380])
+            _file.Project(_log.Entries, killedAfter);
         _file.Project(_log.Entries);
 
         Assert.Equal(straight.Dump(), _file.Dump());
@@ -47,7 +51,8 @@ public sealed class AuditProjectorTests : IDisposable
         _file.Project(_log.Entries.Take(200));
         _file.Change($"update meta set value = value + {off} where key = 'applied_index'");
 
-        if (off < 0) Assert.Throws<SqliteException>(() => _file.Project(_log.Entries));
+        if (off < 0)
+            Assert.Throws<SqliteException>(() => _file.Project(_log.Entries));
         else
         {
             _file.Project(_log.Entries);
@@ -106,7 +111,13 @@ public sealed class AuditProjectorTests : IDisposable
         _file.Project(_log.Entries.Take(300));
 
         Assert.Throws<AuditDamagedException>(() => _file.Project(_log.Entries.Select(e => e with { Term = 2 })));
-        Assert.Throws<AuditDamagedException>(() => _file.Project(new RealisticLog(2, 8).Grow(900, TimeSpan.FromMinutes(30)).Entries.Where(e => e.Index % 7 != _log.Entries[299].Index % 7)));
+        Assert.Throws<AuditDamagedException>(() =>
+            _file.Project(
+                new RealisticLog(2, 8)
+                    .Grow(900, TimeSpan.FromMinutes(30))
+                    .Entries.Where(e => e.Index % 7 != _log.Entries[299].Index % 7)
+            )
+        );
     }
 
     [Fact]
@@ -118,7 +129,10 @@ public sealed class AuditProjectorTests : IDisposable
 
         var half = _log.At - BeginOf(_log);
         var old = AuditRetention.Prune(database, new AuditOptions(_file.Path, half / 2, long.MaxValue), _log.At);
-        var left = int.Parse(_file.Query("select count(*) from events").Single(), System.Globalization.CultureInfo.InvariantCulture);
+        var left = int.Parse(
+            _file.Query("select count(*) from events").Single(),
+            System.Globalization.CultureInfo.InvariantCulture
+        );
         Assert.InRange(old, 1, _log.Events - 1);
         Assert.Equal(_log.Events, old + left);
         var tooLarge = new AuditOptions(_file.Path, TimeSpan.FromDays(1000), AuditRetention.UsedBytes(database) - 1);
@@ -130,7 +144,10 @@ public sealed class AuditProjectorTests : IDisposable
 
         Assert.Equal("0", _file.Query("select count(*) from events").Single());
         Assert.Equal(open, _file.Query("select slot, token, why from ownership where until_idx is null"));
-        Assert.Equal($"{_log.Entries[^1].Index}", _file.Query("select value from meta where key = 'pruned_up_to'").Single());
+        Assert.Equal(
+            $"{_log.Entries[^1].Index}",
+            _file.Query("select value from meta where key = 'pruned_up_to'").Single()
+        );
     }
 
     /// <summary>The clock of a host stood at 1970 when the host started, and the host proposed an event before its clock was set.</summary>
@@ -141,8 +158,23 @@ public sealed class AuditProjectorTests : IDisposable
         _file.Change($"update event_rows set at_ms = 0 where id / 2048 = {_log.Entries[200].Index}");
         using var database = AuditDatabase.Open(_file.Path);
 
-        Assert.Equal(0, AuditRetention.Prune(database, new AuditOptions(_file.Path, TimeSpan.FromDays(1000), long.MaxValue), _log.At));
-        Assert.InRange(AuditRetention.Prune(database, new AuditOptions(_file.Path, TimeSpan.FromDays(1000), AuditRetention.UsedBytes(database) - 1), _log.At), 1, _log.Events / 2);
+        Assert.Equal(
+            0,
+            AuditRetention.Prune(
+                database,
+                new AuditOptions(_file.Path, TimeSpan.FromDays(1000), long.MaxValue),
+                _log.At
+            )
+        );
+        Assert.InRange(
+            AuditRetention.Prune(
+                database,
+                new AuditOptions(_file.Path, TimeSpan.FromDays(1000), AuditRetention.UsedBytes(database) - 1),
+                _log.At
+            ),
+            1,
+            _log.Events / 2
+        );
     }
 
     private static DateTimeOffset BeginOf(RealisticLog log) => EventCodec.Decode(log.Entries[0].Payload).At;

@@ -24,9 +24,14 @@ public sealed class AuditWriterTests : IDisposable
     [Fact]
     public async Task Run_FileOfAnotherKind_IsSetAsideAndMadeAnew()
     {
-        await File.WriteAllTextAsync(_file.Path, string.Concat(Enumerable.Repeat("no database, whatever its name says\n", 200)), Token);
+        await File.WriteAllTextAsync(
+            _file.Path,
+            string.Concat(Enumerable.Repeat("no database, whatever its name says\n", 200)),
+            Token
+        );
         _log.Add(_history.Entries);
-        using (var writer = Start(_file.Path)) await UntilAsync(writer, () => writer.Applied == Newest);
+        using (var writer = Start(_file.Path))
+            await UntilAsync(writer, () => writer.Applied == Newest);
 
         Assert.True(File.Exists(_file.Aside));
         Assert.Equal($"{_history.Events}", _file.Query("select count(*) from events").Single());
@@ -43,7 +48,8 @@ public sealed class AuditWriterTests : IDisposable
         }
         _log.Add(_history.Entries);
 
-        using (var writer = Start(_file.Path)) await UntilAsync(writer, () => writer.Applied == Newest);
+        using (var writer = Start(_file.Path))
+            await UntilAsync(writer, () => writer.Applied == Newest);
 
         Assert.True(File.Exists(_file.Aside));
         Assert.Equal($"{_history.Events}", _file.Query("select count(*) from events").Single());
@@ -74,7 +80,10 @@ public sealed class AuditWriterTests : IDisposable
             await UntilAsync(writer, () => writer.Applied == Newest);
         }
 
-        Assert.Equal(["start|7|0|succeeded|250|8", "watch|7|1|failed|250|4097"], _file.Query("select action, token, exit_code, outcome, duration_ms, length(output) from script_runs"));
+        Assert.Equal(
+            ["start|7|0|succeeded|250|8", "watch|7|1|failed|250|4097"],
+            _file.Query("select action, token, exit_code, outcome, duration_ms, length(output) from script_runs")
+        );
     }
 
     [Fact]
@@ -134,7 +143,8 @@ public sealed class AuditWriterTests : IDisposable
         using (var writer = Start(disk.Path))
         {
             await UntilAsync(writer, () => writer.Trouble is not null);
-            for (var i = 0; i < 20; i++) writer.Ran(Call(ScriptAction.Stop), Result(1, "busy\n"));
+            for (var i = 0; i < 20; i++)
+                writer.Ran(Call(ScriptAction.Stop), Result(1, "busy\n"));
             var readings = _log.Readings;
             await UntilAsync(writer, () => _log.Readings > readings + 1); // A try that had them, and failed.
             await disk.EnlargeAsync(Token);
@@ -166,7 +176,10 @@ public sealed class AuditWriterTests : IDisposable
         // The writer was disposed, although its thread still hangs.
         await disk.ThawAsync(Token);
         // In a daemon, the thread ends with the process. Here it would continue to write beside the next one.
-        await Wait.UntilAsync(() => Directory.EnumerateFiles("/proc/self/fd").All(f => new FileInfo(f).LinkTarget != disk.Path), Token);
+        await Wait.UntilAsync(
+            () => Directory.EnumerateFiles("/proc/self/fd").All(f => new FileInfo(f).LinkTarget != disk.Path),
+            Token
+        );
         _log.Add(_history.Entries.Skip(150));
         using (var writer = Start(disk.Path))
         {
@@ -180,7 +193,10 @@ public sealed class AuditWriterTests : IDisposable
     {
         var options = new AuditOptions(path, TimeSpan.FromDays(36_500), long.MaxValue)
         {
-            Pace = pace ?? TimeSpan.FromMilliseconds(1), RetryPause = TimeSpan.FromMilliseconds(10), ReachTimeout = TimeSpan.FromMilliseconds(300), RowsPerTransactionMax = 100,
+            Pace = pace ?? TimeSpan.FromMilliseconds(1),
+            RetryPause = TimeSpan.FromMilliseconds(10),
+            ReachTimeout = TimeSpan.FromMilliseconds(300),
+            RowsPerTransactionMax = 100,
             FirstEntryTimeout = firstEntryTimeout ?? TimeSpan.FromMinutes(5),
         };
         var writer = new AuditWriter(_log, options, TimeProvider.System, NullLogger<AuditWriter>.Instance);
@@ -189,13 +205,20 @@ public sealed class AuditWriterTests : IDisposable
     }
 
     private static Task UntilAsync(AuditWriter writer, Func<bool> holds) =>
-        Wait.UntilAsync("the writer is as expected", holds, Token, () => Task.FromResult($"it stands at entry {writer.Applied}, and says '{writer.Trouble}'"));
+        Wait.UntilAsync("the writer is as expected", holds, Token, () =>
+            Task.FromResult($"it stands at entry {writer.Applied}, and says '{writer.Trouble}'")
+        );
 
-    private static ScriptCall Call(ScriptAction action) => new()
-    {
-        Resource = new ResourceId(ResourceKind.Service, "web"), Action = action, Context = new ScriptContext(new NodeId("n1"), new LogIndex(7), "because"), Words = ["true"],
-        Timeout = TimeSpan.FromSeconds(1),
-    };
+    private static ScriptCall Call(ScriptAction action) =>
+        new()
+        {
+            Resource = new ResourceId(ResourceKind.Service, "web"),
+            Action = action,
+            Context = new ScriptContext(new NodeId("n1"), new LogIndex(7), "because"),
+            Words = ["true"],
+            Timeout = TimeSpan.FromSeconds(1),
+        };
 
-    private static ScriptResult Result(int exit, string output) => new(exit, false, false, output, TimeSpan.FromMilliseconds(250));
+    private static ScriptResult Result(int exit, string output) =>
+        new(exit, false, false, output, TimeSpan.FromMilliseconds(250));
 }

@@ -14,7 +14,8 @@ public sealed class ClientOutageTests : IDisposable
     private const int End = 1000;
     private const string Service = ShopLog.Service;
 
-    private static readonly NodeId N1 = new("n1"), N2 = new("n2");
+    private static readonly NodeId N1 = new("n1"),
+        N2 = new("n2");
 
     private readonly AuditFile _file = new();
     private ShopLog _log = new();
@@ -27,9 +28,14 @@ public sealed class ClientOutageTests : IDisposable
         MoveShop(100);
 
         Assert.Equal(
-            [$"{Jobs} 100-131 standby", "group:shop 100-130 standby service:shop@n1",
-                $"{Address} 100-130 standby {Service}", $"{Service} 100-130 standby"],
-            Outages());
+            [
+                $"{Jobs} 100-131 standby",
+                "group:shop 100-130 standby service:shop@n1",
+                $"{Address} 100-130 standby {Service}",
+                $"{Service} 100-130 standby",
+            ],
+            Outages()
+        );
         Assert.Equal([30, 30, 30], Sums("group:shop", Address, Service));
     }
 
@@ -51,9 +57,15 @@ public sealed class ClientOutageTests : IDisposable
         _log.Fail(103, Service, "start");
         _log.Fail(200, Service);
 
-        var outages = Outages("--resource=ip:shop", () => Ran(
-            ("watch", "failed", 97, 98), ("watch", "failed", 99, 100), ("start", "failed", 100, 103),
-            ("start", "succeeded", 104, 110), ("start", "succeeded", 200, 202)));
+        var outages = Outages("--resource=ip:shop", () =>
+            Ran(
+                ("watch", "failed", 97, 98),
+                ("watch", "failed", 99, 100),
+                ("start", "failed", 100, 103),
+                ("start", "succeeded", 104, 110),
+                ("start", "succeeded", 200, 202)
+            )
+        );
 
         Assert.Equal([$"{Address} 200-202 repair {Service}", $"{Address} 97-110 repair {Service}"], outages);
     }
@@ -68,7 +80,9 @@ public sealed class ClientOutageTests : IDisposable
         _log.Fail(990, Service);
 
         Assert.Equal(
-            [$"{Address} 100-110 repair {Service}", $"{Address} 990- repair {Service}"], Outages("--resource=ip:shop"));
+            [$"{Address} 100-110 repair {Service}", $"{Address} 990- repair {Service}"],
+            Outages("--resource=ip:shop")
+        );
         Assert.Equal([20, 20], Sums("group:shop", Address));
     }
 
@@ -107,7 +121,8 @@ public sealed class ClientOutageTests : IDisposable
 
         Assert.Matches(
             $@"^{Mail} (39\d\S*|400)-402 death$",
-            Assert.Single(Outages("--since=2026-01-01T00:05:00Z"), o => o.StartsWith(Mail, StringComparison.Ordinal)));
+            Assert.Single(Outages("--since=2026-01-01T00:05:00Z"), o => o.StartsWith(Mail, StringComparison.Ordinal))
+        );
     }
 
     [Fact]
@@ -119,7 +134,8 @@ public sealed class ClientOutageTests : IDisposable
 
         Assert.Equal(
             [Jobs, $"{Proxy} 300", "service:proxy@n1 300", "service:proxy@n2 200"],
-            Outages().Select(o => o.StartsWith(Jobs, StringComparison.Ordinal) ? Jobs : o.Split('-')[0]));
+            Outages().Select(o => o.StartsWith(Jobs, StringComparison.Ordinal) ? Jobs : o.Split('-')[0])
+        );
     }
 
     [Fact]
@@ -127,8 +143,10 @@ public sealed class ClientOutageTests : IDisposable
     {
         _log.Fail(100, Service);
         _log.Configure(
-            200, Text.Replace("ip:shop, service:shop, cron:shop", "service:shop, cron:shop", StringComparison.Ordinal)
-            .Replace("addrs = proxy", "addrs = proxy, shop", StringComparison.Ordinal));
+            200,
+            Text.Replace("ip:shop, service:shop, cron:shop", "service:shop, cron:shop", StringComparison.Ordinal)
+                .Replace("addrs = proxy", "addrs = proxy, shop", StringComparison.Ordinal)
+        );
         _log.Fail(300, Service);
 
         Assert.Equal([$"{Address} 100-100 repair {Service} at least"], Outages("--resource=ip:shop"));
@@ -140,7 +158,9 @@ public sealed class ClientOutageTests : IDisposable
         MoveShop(100);
 
         Assert.Equal(
-            [$"{Address} 111-112 standby"], Outages("--resource=ip:shop", () => _file.Change("drop table needs")));
+            [$"{Address} 111-112 standby"],
+            Outages("--resource=ip:shop", () => _file.Change("drop table needs"))
+        );
         Assert.Equal([$"{Address} 100-130 standby {Service}"], Outages("--resource=ip:shop"));
     }
 
@@ -169,8 +189,9 @@ public sealed class ClientOutageTests : IDisposable
 
         Assert.Matches(
             @"^From .*\n\nAvailability\n(.+\n)+\nIncidents\nFROM .*\n.* 30\.0 s +operator +n1 +group:shop.*: "
-            + @"Operator\. Then 2 starts failed, last service:shop@n1: start failed: exit 1\n\nTimeline\n",
-            Print());
+                + @"Operator\. Then 2 starts failed, last service:shop@n1: start failed: exit 1\n\nTimeline\n",
+            Print()
+        );
     }
 
     [Fact]
@@ -178,8 +199,11 @@ public sealed class ClientOutageTests : IDisposable
     {
         var (n1, n2) = (new NodeId("n1"), new NodeId("n2"));
         _log = new ShopLog(FeatureLevel.Third);
-        _log.Configure(0, Text.Replace("with=service:proxy", "with=service:proxy check:up", StringComparison.Ordinal)
-            .Replace("[CM_OPTIONS]", "[CM_CHECKS]\nup, http://127.0.0.1/\n[CM_OPTIONS]", StringComparison.Ordinal));
+        _log.Configure(
+            0,
+            Text.Replace("with=service:proxy", "with=service:proxy check:up", StringComparison.Ordinal)
+                .Replace("[CM_OPTIONS]", "[CM_CHECKS]\nup, http://127.0.0.1/\n[CM_OPTIONS]", StringComparison.Ordinal)
+        );
         _log.At(50, new NodeUnfit(n2, "check:up", "503"));
         _log.At(100, new NodeUnfit(n1, "check:up", "503"));
         _file.Project(_log.Entries);
@@ -196,8 +220,11 @@ public sealed class ClientOutageTests : IDisposable
     public void Outages_FirstStart_CountsOnlyWhileItLasts()
     {
         const string News = "service:news@n1";
-        _log.Configure(100, Text.Replace("[CM_CRONTABS]", "news, inn, s.sh\n[CM_CRONTABS]", StringComparison.Ordinal)
-            .Replace("proxy, mail", "proxy, mail, news", StringComparison.Ordinal));
+        _log.Configure(
+            100,
+            Text.Replace("[CM_CRONTABS]", "news, inn, s.sh\n[CM_CRONTABS]", StringComparison.Ordinal)
+                .Replace("proxy, mail", "proxy, mail, news", StringComparison.Ordinal)
+        );
         Assert.Equal([$"{News} 100- first_start"], Outages());
 
         _log.Start(120, News, "n1");
@@ -211,11 +238,16 @@ public sealed class ClientOutageTests : IDisposable
     {
         const string News = "ip:news@n1";
         _log = new ShopLog(FeatureLevel.Third);
-        _log.Configure(100, Text
-            .Replace("[CM_SERVICES]", "news, 192.0.2.52, 24, eth0, s.sh\n[CM_SERVICES]", StringComparison.Ordinal)
-            .Replace("addrs = proxy", "addrs = proxy, news", StringComparison.Ordinal)
-            .Replace("[CM_OPTIONS]", "[CM_CHECKS]\nup, http://127.0.0.1/\n[CM_OPTIONS]\nip:news, with=check:up",
-                StringComparison.Ordinal));
+        _log.Configure(
+            100,
+            Text.Replace("[CM_SERVICES]", "news, 192.0.2.52, 24, eth0, s.sh\n[CM_SERVICES]", StringComparison.Ordinal)
+                .Replace("addrs = proxy", "addrs = proxy, news", StringComparison.Ordinal)
+                .Replace(
+                    "[CM_OPTIONS]",
+                    "[CM_CHECKS]\nup, http://127.0.0.1/\n[CM_OPTIONS]\nip:news, with=check:up",
+                    StringComparison.Ordinal
+                )
+        );
         _log.At(101, new NodeUnfit(N1, "check:up", "503"));
         _log.Start(102, News, "n1");
         Assert.Equal([$"{News} 102- check"], Outages());
@@ -331,10 +363,15 @@ public sealed class ClientOutageTests : IDisposable
         [.. names.Select(n => _log.Timer.Read(TimeSpan.FromSeconds(End))[n].TotalSeconds)];
 
     private void Ran(params (string Action, string Outcome, int From, int To)[] runs) =>
-        _file.Change(string.Concat(runs.Select(r =>
-        "insert into script_runs (at_ms, resource, action, token, outcome, duration_ms, output) values "
-        + $"({Zero.AddSeconds(r.To).ToUnixTimeMilliseconds()}, 'service:shop', '{r.Action}', {_log[Service].Token}, "
-        + $"'{r.Outcome}', {(r.To - r.From) * 1000}, '');")));
+        _file.Change(
+            string.Concat(
+                runs.Select(r =>
+                    "insert into script_runs (at_ms, resource, action, token, outcome, duration_ms, output) values "
+                    + $"({Zero.AddSeconds(r.To).ToUnixTimeMilliseconds()}, 'service:shop', '{r.Action}', {_log[Service].Token}, "
+                    + $"'{r.Outcome}', {(r.To - r.From) * 1000}, '');"
+                )
+            )
+        );
 
     /// <summary>Each outage as "slot from-until cause because_of", sorted.</summary>
     /// <param name="change">Changes the file after the log is in it.</param>
@@ -343,8 +380,14 @@ public sealed class ClientOutageTests : IDisposable
         _file.Project(_log.Entries);
         change?.Invoke();
         var report = JsonNode.Parse(Print("--outages", "--json", option))!;
-        return [.. report["outages"]!.AsArray().Concat(report["groups"]!.AsArray()).Select(o => Line(o!))
-            .Order(StringComparer.Ordinal)];
+        return
+        [
+            .. report["outages"]!
+                .AsArray()
+                .Concat(report["groups"]!.AsArray())
+                .Select(o => Line(o!))
+                .Order(StringComparer.Ordinal),
+        ];
 
         static string Line(JsonNode o) =>
             $"{o["slot"]} {Second(o["from"])}-{Second(o["until"])} {o["cause"]} {o["because_of"]}".TrimEnd()
@@ -357,8 +400,9 @@ public sealed class ClientOutageTests : IDisposable
     private string Print(params string[] words)
     {
         using var output = new StringWriter();
-        string[] since =
-            words.Any(w => w.StartsWith("--since", StringComparison.Ordinal)) ? [] : ["--since=2026-01-01T00:00:01Z"];
+        string[] since = words.Any(w => w.StartsWith("--since", StringComparison.Ordinal))
+            ? []
+            : ["--since=2026-01-01T00:00:01Z"];
         var arguments = AuditArguments.Parse([.. since, .. words.Distinct()], Zero.AddSeconds(End));
         AuditReports.Print(_file.Path, arguments, output);
         return output.ToString();

@@ -33,21 +33,28 @@ internal sealed class GrowingLog : IReplicatedLog
         }
     }
 
-    public async IAsyncEnumerable<CommittedEntry> ReadCommittedAsync(long afterIndex, [EnumeratorCancellation] CancellationToken cancellationToken)
+    public async IAsyncEnumerable<CommittedEntry> ReadCommittedAsync(
+        long afterIndex,
+        [EnumeratorCancellation] CancellationToken cancellationToken
+    )
     {
         Interlocked.Increment(ref _readings);
-        if (IsElsewhere) await Task.Yield();
-        for (var next = 0; ;)
+        if (IsElsewhere)
+            await Task.Yield();
+        for (var next = 0; ; )
         {
             Task more;
             CommittedEntry[] entries;
-            lock (_lock) (entries, more) = ([.. _entries.Skip(next)], _more.Task);
+            lock (_lock)
+                (entries, more) = ([.. _entries.Skip(next)], _more.Task);
             foreach (var entry in entries)
             {
-                if (entry.Index > afterIndex) yield return entry;
+                if (entry.Index > afterIndex)
+                    yield return entry;
             }
             next += entries.Length;
-            if (entries.Length == 0) await more.WaitAsync(cancellationToken);
+            if (entries.Length == 0)
+                await more.WaitAsync(cancellationToken);
         }
     }
 
@@ -55,18 +62,25 @@ internal sealed class GrowingLog : IReplicatedLog
 
     public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    public IAsyncEnumerable<Leadership> WatchLeadershipAsync(CancellationToken cancellationToken) => throw new NotSupportedException();
-
-    public ValueTask<AppendOutcome> AppendAsync(long expectedVersion, ReadOnlyMemory<byte> payload, CancellationToken cancellationToken) =>
+    public IAsyncEnumerable<Leadership> WatchLeadershipAsync(CancellationToken cancellationToken) =>
         throw new NotSupportedException();
 
-    public ValueTask CompactAsync(long index, ReadOnlyMemory<byte> state, CancellationToken cancellationToken) => throw new NotSupportedException();
+    public ValueTask<AppendOutcome> AppendAsync(
+        long expectedVersion,
+        ReadOnlyMemory<byte> payload,
+        CancellationToken cancellationToken
+    ) => throw new NotSupportedException();
+
+    public ValueTask CompactAsync(long index, ReadOnlyMemory<byte> state, CancellationToken cancellationToken) =>
+        throw new NotSupportedException();
 
     public ValueTask ReadBarrierAsync(CancellationToken cancellationToken) => throw new NotSupportedException();
 
-    public ValueTask<AppendOutcome> AddMemberAsync(LogMember member, CancellationToken cancellationToken) => throw new NotSupportedException();
+    public ValueTask<AppendOutcome> AddMemberAsync(LogMember member, CancellationToken cancellationToken) =>
+        throw new NotSupportedException();
 
-    public ValueTask<AppendOutcome> RemoveMemberAsync(string name, CancellationToken cancellationToken) => throw new NotSupportedException();
+    public ValueTask<AppendOutcome> RemoveMemberAsync(string name, CancellationToken cancellationToken) =>
+        throw new NotSupportedException();
 
     public ValueTask ResignAsync(CancellationToken cancellationToken) => throw new NotSupportedException();
 }

@@ -32,9 +32,12 @@ public sealed class HistoryAgeTests : IDisposable
     [InlineData(true)]
     public void Prune_ClockTenYearsAheadForADay_NothingGoes(bool wasSeenBefore)
     {
-        if (wasSeenBefore) Assert.Equal(0, Look(_log.At, TimeSpan.Zero));
+        if (wasSeenBefore)
+            Assert.Equal(0, Look(_log.At, TimeSpan.Zero));
 
-        var pruned = Enumerable.Range(0, 24).Sum(h => Look(_log.At + TenYears + (h * Hour), h == 0 && !wasSeenBefore ? TimeSpan.Zero : Hour));
+        var pruned = Enumerable
+            .Range(0, 24)
+            .Sum(h => Look(_log.At + TenYears + (h * Hour), h == 0 && !wasSeenBefore ? TimeSpan.Zero : Hour));
 
         Assert.Equal(0, pruned);
         Assert.Equal(0, Look(_log.At + TimeSpan.FromDays(1), Hour));
@@ -75,7 +78,9 @@ public sealed class HistoryAgeTests : IDisposable
     [Fact]
     public void Prune_OneStampInTheFuture_KeepsNobodyElse()
     {
-        _file.Change($"update event_rows set at_ms = at_ms + {(long)TenYears.TotalMilliseconds} where id / 2048 = {_log.Entries[50].Index}");
+        _file.Change(
+            $"update event_rows set at_ms = at_ms + {(long)TenYears.TotalMilliseconds} where id / 2048 = {_log.Entries[50].Index}"
+        );
 
         Assert.Equal(_log.Events, AuditRetention.Prune(_database, _options, _log.At + TimeSpan.FromDays(402)));
     }
@@ -88,5 +93,6 @@ public sealed class HistoryAgeTests : IDisposable
         Assert.Equal(known, HistoryClock.Advance(_database, DateTimeOffset.UnixEpoch + Hour, Hour));
     }
 
-    private int Look(DateTimeOffset wall, TimeSpan elapsed) => AuditRetention.Prune(_database, _options, HistoryClock.Advance(_database, wall, elapsed));
+    private int Look(DateTimeOffset wall, TimeSpan elapsed) =>
+        AuditRetention.Prune(_database, _options, HistoryClock.Advance(_database, wall, elapsed));
 }

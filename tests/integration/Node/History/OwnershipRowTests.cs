@@ -34,9 +34,21 @@ public sealed class OwnershipRowTests
     {
         OwnershipRow[] moves =
         [
-            .. Enumerable.Range(0, 6).Select(i => new OwnershipRow(
-                "ip:reports@n3", i, i % 2 == 0 ? "n2" : "n3", "", i % 2 == 0 ? "check" : "failback", "",
-                ShopLog.Zero.AddMinutes(i), null, null, null, null)),
+            .. Enumerable
+                .Range(0, 6)
+                .Select(i => new OwnershipRow(
+                    "ip:reports@n3",
+                    i,
+                    i % 2 == 0 ? "n2" : "n3",
+                    "",
+                    i % 2 == 0 ? "check" : "failback",
+                    "",
+                    ShopLog.Zero.AddMinutes(i),
+                    null,
+                    null,
+                    null,
+                    null
+                )),
         ];
         DateTimeOffset[] promotions = [.. moves.Select(move => move.From.AddSeconds(secondsApart))];
 

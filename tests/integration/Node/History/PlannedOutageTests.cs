@@ -12,7 +12,10 @@ public sealed class PlannedOutageTests : IDisposable
     private static readonly TimeSpan StopTime = TimeSpan.FromSeconds(30);
 
     private readonly AuditFile _file = new();
-    private readonly RealisticLog _log = new RealisticLog(1, 7) { StopTime = StopTime }.Grow(120, TimeSpan.FromMinutes(30));
+    private readonly RealisticLog _log = new RealisticLog(1, 7) { StopTime = StopTime }.Grow(
+        120,
+        TimeSpan.FromMinutes(30)
+    );
 
     public void Dispose() => _file.Dispose();
 
@@ -31,10 +34,12 @@ public sealed class PlannedOutageTests : IDisposable
     public void Outages_StopScriptsRanHere_BeginWithTheScripts()
     {
         _file.Project(_log.Entries);
-        _file.Change("""
+        _file.Change(
+            """
             insert into script_runs (at_ms, resource, action, token, outcome, duration_ms, output)
             select until_ms, substr(slot, 1, instr(slot, '@') - 1), 'stop', token, 'succeeded', 10000, '' from ownership where until_cause in ('standby', 'failback')
-            """);
+            """
+        );
 
         var planned = Outages().Where(o => o.IsPlanned).ToArray();
 
@@ -60,7 +65,11 @@ public sealed class PlannedOutageTests : IDisposable
         var slot = _log.State.Slots.Values.First(s => s.Phase == SlotPhase.Started);
         var incarnation = _log.State.Nodes[slot.Owner!.Value].Incarnation;
 
-        _file.Project([.. _log.Entries, Next(0, new SlotRevoked(slot.Id, slot.Token)), Next(1, new ResourceUnknown(slot.Id, slot.Token, incarnation, "it hangs"))]);
+        _file.Project([
+            .. _log.Entries,
+            Next(0, new SlotRevoked(slot.Id, slot.Token)),
+            Next(1, new ResourceUnknown(slot.Id, slot.Token, incarnation, "it hangs")),
+        ]);
 
         Assert.Equal(_log.At, Assert.Single(Outages(), o => o.Until is null).From);
     }
@@ -73,7 +82,16 @@ public sealed class PlannedOutageTests : IDisposable
     }
 
     /// <summary>An entry after the end of the log.</summary>
-    private CommittedEntry Next(int place, ClusterEvent happened) => new(
-        _log.Entries[^1].Index + 1 + place, 1,
-        EventCodec.Encode(new EventBatch(_log.At + (StopTime * place), "node:n1", [new ReasonedEvent(happened, "an operator wants it elsewhere")])));
+    private CommittedEntry Next(int place, ClusterEvent happened) =>
+        new(
+            _log.Entries[^1].Index + 1 + place,
+            1,
+            EventCodec.Encode(
+                new EventBatch(
+                    _log.At + (StopTime * place),
+                    "node:n1",
+                    [new ReasonedEvent(happened, "an operator wants it elsewhere")]
+                )
+            )
+        );
 }

@@ -17,7 +17,9 @@ public sealed class ReportGeneratorTests : IDisposable
     {
         _file.Project(new RealisticLog(2, 7).Grow(900, TimeSpan.FromMinutes(30)).Entries);
         _config = Path.ChangeExtension(_file.Path, ".cfg");
-        File.WriteAllText(_config, """
+        File.WriteAllText(
+            _config,
+            """
             [CM_SERVER]
             [CM_APPLICATIONS]
             app1-1, root:root, true, true
@@ -29,7 +31,8 @@ public sealed class ReportGeneratorTests : IDisposable
             hostname = n1
             keep_alive_ip = 192.0.2.1
             node_groups = shop
-            """);
+            """
+        );
     }
 
     private static CancellationToken Ended => TestContext.Current.CancellationToken;
@@ -89,12 +92,19 @@ public sealed class ReportGeneratorTests : IDisposable
             await using var pieces = generator.ReadAsync(Everything, Ended).GetAsyncEnumerator(Ended);
             Assert.True(await pieces.MoveNextAsync());
         }
-        var open = Enumerable.Range(0, ReportGenerator.ReportsMax).Select(_ => generator.ReadAsync(Everything, Ended).GetAsyncEnumerator(Ended)).ToArray();
-        foreach (var pieces in open) Assert.True(await pieces.MoveNextAsync());
+        var open = Enumerable
+            .Range(0, ReportGenerator.ReportsMax)
+            .Select(_ => generator.ReadAsync(Everything, Ended).GetAsyncEnumerator(Ended))
+            .ToArray();
+        foreach (var pieces in open)
+            Assert.True(await pieces.MoveNextAsync());
 
-        await Assert.ThrowsAsync<IOException>(async () => await generator.ReadAsync(Everything, Ended).GetAsyncEnumerator(Ended).MoveNextAsync());
+        await Assert.ThrowsAsync<IOException>(async () =>
+            await generator.ReadAsync(Everything, Ended).GetAsyncEnumerator(Ended).MoveNextAsync()
+        );
 
-        foreach (var pieces in open) await pieces.DisposeAsync();
+        foreach (var pieces in open)
+            await pieces.DisposeAsync();
     }
 
     private ReportGenerator Generator() => new(_file.Path, _config, TimeProvider.System);

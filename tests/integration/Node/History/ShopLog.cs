@@ -12,8 +12,11 @@ namespace Drcm.Integration.Tests.Node.History;
 /// service. Everything runs at home from second 0 on.</summary>
 internal sealed class ShopLog
 {
-    public const string Address = "ip:shop@n1", Service = "service:shop@n1", Jobs = "cron:shop@n1";
-    public const string Proxy = "ip:proxy@n1", Mail = "service:mail@n1";
+    public const string Address = "ip:shop@n1",
+        Service = "service:shop@n1",
+        Jobs = "cron:shop@n1";
+    public const string Proxy = "ip:proxy@n1",
+        Mail = "service:mail@n1";
 
     public const string Text = """
         [CM_SERVER]
@@ -59,14 +62,19 @@ internal sealed class ShopLog
     /// <param name="level">Feature level of the cluster.</param>
     public ShopLog(int level = FeatureLevel.Second)
     {
-        Configure(0, Text.Replace("[CM_GROUPS]\nshop, ip:shop, service:shop, cron:shop\n", "", StringComparison.Ordinal)
-            .Replace("ip:proxy, with=service:proxy", "", StringComparison.Ordinal)
-            .Replace("node_groups = shop\n", "", StringComparison.Ordinal)
-            .Replace("node_backup_groups = n1:shop\n", "", StringComparison.Ordinal));
+        Configure(
+            0,
+            Text.Replace("[CM_GROUPS]\nshop, ip:shop, service:shop, cron:shop\n", "", StringComparison.Ordinal)
+                .Replace("ip:proxy, with=service:proxy", "", StringComparison.Ordinal)
+                .Replace("node_groups = shop\n", "", StringComparison.Ordinal)
+                .Replace("node_backup_groups = n1:shop\n", "", StringComparison.Ordinal)
+        );
         At(0, new FeaturesEnabled(level));
         Configure(0, Text);
-        foreach (var node in State.Nodes.Keys) At(0, new NodeStarted(node, Run, "boot"), new NodeUp(node, Run));
-        foreach (var slot in State.Slots.Keys) Start(0, $"{slot}", slot.Home.Value);
+        foreach (var node in State.Nodes.Keys)
+            At(0, new NodeStarted(node, Run, "boot"), new NodeUp(node, Run));
+        foreach (var slot in State.Slots.Keys)
+            Start(0, $"{slot}", slot.Home.Value);
     }
 
     public static DateTimeOffset Zero { get; } = new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
@@ -83,19 +91,31 @@ internal sealed class ShopLog
     public void Configure(double second, string text) =>
         At(second, new ClusterConfigured(CanonicalText.Render(CmConfigReader.Read(text).Definition!)));
 
-    public void Fail(double second, string slot, string what = "monitor") => At(second, new ResourceFailed(
-        this[slot].Id, this[slot].Token, Run, this[slot].FailuresCounted + 1, $"{what} failed: exit 1"));
+    public void Fail(double second, string slot, string what = "monitor") =>
+        At(
+            second,
+            new ResourceFailed(
+                this[slot].Id,
+                this[slot].Token,
+                Run,
+                this[slot].FailuresCounted + 1,
+                $"{what} failed: exit 1"
+            )
+        );
 
     public void Repair(double second, string slot) =>
         At(second, new ResourceRepaired(this[slot].Id, this[slot].Token, Run));
 
-    public void Revoke(double second, CauseCode cause, params string[] slots) => Commit(second,
-    [
-        .. slots.Select(s => new ReasonedEvent(new SlotRevoked(this[s].Id, this[s].Token), $"{cause}")
-        {
-            Cause = new Cause(cause, this[s].Owner!.Value),
-        }),
-    ]);
+    public void Revoke(double second, CauseCode cause, params string[] slots) =>
+        Commit(
+            second,
+            [
+                .. slots.Select(s => new ReasonedEvent(new SlotRevoked(this[s].Id, this[s].Token), $"{cause}")
+                {
+                    Cause = new Cause(cause, this[s].Owner!.Value),
+                }),
+            ]
+        );
 
     public void Stop(double second, string slot) =>
         At(second, new ResourceStopped(this[slot].Id, this[slot].Token, Run));

@@ -13,7 +13,10 @@ internal sealed class SmallDisk : IDisposable
     private SmallDisk() => Mount = _directory.Make("disk");
 
     public static bool CanFreeze =>
-        Environment.IsPrivilegedProcess && File.Exists("/dev/loop-control") && File.Exists("/sbin/mkfs.ext4") && File.Exists("/sbin/fsfreeze");
+        Environment.IsPrivilegedProcess
+        && File.Exists("/dev/loop-control")
+        && File.Exists("/sbin/mkfs.ext4")
+        && File.Exists("/sbin/fsfreeze");
 
     public string Path => System.IO.Path.Combine(Mount, AuditDatabase.FileName);
 
@@ -30,15 +33,18 @@ internal sealed class SmallDisk : IDisposable
     {
         var disk = new SmallDisk();
         var image = disk._directory["image"];
-        await using (var file = File.Create(image)) file.SetLength(LoopMiB * 1024 * 1024);
+        await using (var file = File.Create(image))
+            file.SetLength(LoopMiB * 1024 * 1024);
         await MustAsync(cancellationToken, "mkfs.ext4", "-q", "-F", image);
         await MustAsync(cancellationToken, "mount", "-o", "loop", image, disk.Mount);
         return disk;
     }
 
-    public Task EnlargeAsync(CancellationToken cancellationToken) => MustAsync(cancellationToken, "mount", "-o", "remount,size=64m", Mount);
+    public Task EnlargeAsync(CancellationToken cancellationToken) =>
+        MustAsync(cancellationToken, "mount", "-o", "remount,size=64m", Mount);
 
-    public Task FreezeAsync(CancellationToken cancellationToken) => MustAsync(cancellationToken, "fsfreeze", "-f", Mount);
+    public Task FreezeAsync(CancellationToken cancellationToken) =>
+        MustAsync(cancellationToken, "fsfreeze", "-f", Mount);
 
     public Task ThawAsync(CancellationToken cancellationToken) => MustAsync(cancellationToken, "fsfreeze", "-u", Mount);
 
@@ -52,6 +58,7 @@ internal sealed class SmallDisk : IDisposable
     private static async Task MustAsync(CancellationToken cancellationToken, params string[] words)
     {
         var result = await RunProgram.ToEndAsync("/usr/bin/env", words, cancellationToken);
-        if (result.Exit != 0) throw new InvalidOperationException($"{string.Join(' ', words)}: {result.Errors}");
+        if (result.Exit != 0)
+            throw new InvalidOperationException($"{string.Join(' ', words)}: {result.Errors}");
     }
 }

@@ -55,7 +55,8 @@ public sealed class DescriptorTests : IDisposable
         var strangers = new List<SafeFileHandle>();
         try
         {
-            for (var i = 0; i < StrangerCount; i++) strangers.Add(File.OpenHandle(_directory[$"stranger{i}"], FileMode.Create, FileAccess.Write));
+            for (var i = 0; i < StrangerCount; i++)
+                strangers.Add(File.OpenHandle(_directory[$"stranger{i}"], FileMode.Create, FileAccess.Write));
             owner.Dispose();
             Assert.All(strangers, s => RandomAccess.Write(s, "still open"u8, fileOffset: 0));
         }

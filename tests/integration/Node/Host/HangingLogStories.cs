@@ -28,7 +28,10 @@ public sealed class HangingLogStories : IDisposable
     [Fact]
     public async Task LogDirectory_IsFrozen_ResourcesStopAndStartAndTheLinesFollow()
     {
-        Assert.SkipUnless(Environment.IsPrivilegedProcess && FailingDisk.IsPossible, "needs root, loop devices and mkfs.ext4");
+        Assert.SkipUnless(
+            Environment.IsPrivilegedProcess && FailingDisk.IsPossible,
+            "needs root, loop devices and mkfs.ext4"
+        );
         var text = _cluster.Text([1]);
         _cluster.Prepare(1, text);
         await using var disk = await FailingDisk.MountAsync(LogDirectory, DiskMebibytes, Test);
@@ -45,8 +48,14 @@ public sealed class HangingLogStories : IDisposable
             await disk.ThawAsync();
         }
 
-        await _cluster.UntilAsync(1, "the logs have the stop", _ => Has(Log, "stopped application:app1")
-            && Has(Path.Combine(LogDirectory, "application_resource.log"), "application:app1 stop"), Test);
+        await _cluster.UntilAsync(
+            1,
+            "the logs have the stop",
+            _ =>
+                Has(Log, "stopped application:app1")
+                && Has(Path.Combine(LogDirectory, "application_resource.log"), "application:app1 stop"),
+            Test
+        );
     }
 
     [Fact]
@@ -72,7 +81,8 @@ public sealed class HangingLogStories : IDisposable
         await StopAndStartAsync();
     }
 
-    private static bool Has(string file, string words) => File.ReadAllText(file).Contains(words, StringComparison.Ordinal);
+    private static bool Has(string file, string words) =>
+        File.ReadAllText(file).Contains(words, StringComparison.Ordinal);
 
     private async Task StopAndStartAsync()
     {

@@ -10,14 +10,32 @@ public sealed class LogWriterTests
     [Fact]
     public void Write_WhileTheDiskHangs_KeepsWhatFitsAndReportsTheRestInItsLog()
     {
-        using ManualResetEventSlim hangs = new(), disk = new(), caughtUp = new(), done = new();
-        List<string> daemon = [], scripts = [];
+        using ManualResetEventSlim hangs = new(),
+            disk = new(),
+            caughtUp = new(),
+            done = new();
+        List<string> daemon = [],
+            scripts = [];
         var full = new string('x', LogWriter.CharsMax);
         using var writer = new LogWriter();
-        writer.Write(_ => { hangs.Set(); disk.Wait(); }, "first");
+        writer.Write(
+            _ =>
+            {
+                hangs.Set();
+                disk.Wait();
+            },
+            "first"
+        );
         hangs.Wait(Test);
 
-        writer.Write(text => { scripts.Add(text); caughtUp.Set(); }, full);
+        writer.Write(
+            text =>
+            {
+                scripts.Add(text);
+                caughtUp.Set();
+            },
+            full
+        );
         writer.Write(daemon.Add, "lost");
         writer.Write(daemon.Add, "lost as well");
         disk.Set();

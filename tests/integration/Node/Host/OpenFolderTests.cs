@@ -46,8 +46,9 @@ public sealed class OpenFolderTests : IDisposable
     {
         var folder = _root.Make("own");
 
-        var failure = Assert.Throws<IOException>(
-            () => OpenFolder.Use(_root.Root, folder, open => File.Create(open["absent/script"]).Dispose()));
+        var failure = Assert.Throws<IOException>(() =>
+            OpenFolder.Use(_root.Root, folder, open => File.Create(open["absent/script"]).Dispose())
+        );
 
         Assert.Contains($"{folder}/absent/script", failure.Message, StringComparison.Ordinal);
     }

@@ -18,12 +18,25 @@ public sealed class ProgramPagesTests
     [InlineData("r--s 00001000 fe:00 17 /run/drcm/guard", 0, 0, false)]
     [InlineData("r--p 00000000 00:00 0", 0, 0, false)]
     [InlineData("r-xp 00000000 00:00 0 [vdso]", 0, 0, false)]
-    public void Unchanged_OneMapping_IsFoundWhenItIsAsItsFile(string mapping, int anonymous, int swapped, bool isUnchanged)
+    public void Unchanged_OneMapping_IsFoundWhenItIsAsItsFile(
+        string mapping,
+        int anonymous,
+        int swapped,
+        bool isUnchanged
+    )
     {
         string[] smaps =
         [
-            "00100000-00101000 rw-p 00000000 00:00 0 [heap]", "Rss: 4 kB", "Anonymous: 4 kB", "Swap: 0 kB", "VmFlags: rd wr",
-            $"55a000-55c000 {mapping}", "Rss: 8 kB", $"Anonymous: {anonymous} kB", $"Swap: {swapped} kB", "VmFlags: rd ex",
+            "00100000-00101000 rw-p 00000000 00:00 0 [heap]",
+            "Rss: 4 kB",
+            "Anonymous: 4 kB",
+            "Swap: 0 kB",
+            "VmFlags: rd wr",
+            $"55a000-55c000 {mapping}",
+            "Rss: 8 kB",
+            $"Anonymous: {anonymous} kB",
+            $"Swap: {swapped} kB",
+            "VmFlags: rd ex",
         ];
         Assert.Equal(isUnchanged ? [(0x55a000, 0x2000)] : [], ProgramPages.Unchanged(smaps, "/usr/bin/drcmd"));
     }

@@ -26,6 +26,9 @@ public sealed class EventHistoryTests
             history.Add(new LogIndex(index), new Term(1), batch, events, ClusterState.Empty);
 
         Assert.Equal(Entries - kept, history.DroppedUpTo.Value);
-        Assert.Equal(Enumerable.Range(Entries - kept + 1, kept), history.After(LogIndex.None).Entries.Select(e => (int)e.Index.Value));
+        Assert.Equal(
+            Enumerable.Range(Entries - kept + 1, kept),
+            history.After(LogIndex.None).Entries.Select(e => (int)e.Index.Value)
+        );
     }
 }

@@ -82,8 +82,10 @@ public sealed class LogCompactionTests : IDisposable
     }
 
     [Fact]
-    public void SnapshotOfAnotherIndex_IsRefused() => Assert.Throws<StateSnapshotException>(
-        () => AppliedEntry.Restore(new CommittedEntry(7, 1, StateSnapshot.Encode(ClusterState.Empty), IsSnapshot: true)));
+    public void SnapshotOfAnotherIndex_IsRefused() =>
+        Assert.Throws<StateSnapshotException>(() =>
+            AppliedEntry.Restore(new CommittedEntry(7, 1, StateSnapshot.Encode(ClusterState.Empty), IsSnapshot: true))
+        );
 
     private static LogCompaction Compaction(IReplicatedLog log, EventHistory history) =>
         new(log, history, NullLogger<LogCompaction>.Instance);
@@ -100,7 +102,8 @@ public sealed class LogCompactionTests : IDisposable
                 Keys = new TransportKeys(AuthKeys.Derive(new byte[2048]).Tls),
                 Directory = _directory["log"],
             },
-            NullLogger.Instance);
+            NullLogger.Instance
+        );
         await log.StartAsync(cancellationToken);
         return log;
     }
@@ -110,18 +113,29 @@ public sealed class LogCompactionTests : IDisposable
     {
         await foreach (var leadership in log.WatchLeadershipAsync(cancellationToken))
         {
-            if (leadership.IsSelf) break;
+            if (leadership.IsSelf)
+                break;
         }
         long newest = 0;
         for (var done = 0; done < count; done += 500)
         {
-            var outcomes = await Task.WhenAll(Enumerable.Range(done, 500).Select(i => log.AppendAsync(LogVersion.Any, Entry(i), cancellationToken).AsTask()));
+            var outcomes = await Task.WhenAll(
+                Enumerable
+                    .Range(done, 500)
+                    .Select(i => log.AppendAsync(LogVersion.Any, Entry(i), cancellationToken).AsTask())
+            );
             Assert.All(outcomes, o => Assert.Equal(AppendStatus.Committed, o.Status));
             newest = outcomes.Max(o => o.Index);
         }
         return newest;
     }
 
-    private static byte[] Entry(int number) => EventCodec.Encode(new EventBatch(
-        DateTimeOffset.UnixEpoch.AddSeconds(number), "operator:test", [new ReasonedEvent(new MaintenanceEntered(), $"round {number}")]));
+    private static byte[] Entry(int number) =>
+        EventCodec.Encode(
+            new EventBatch(
+                DateTimeOffset.UnixEpoch.AddSeconds(number),
+                "operator:test",
+                [new ReasonedEvent(new MaintenanceEntered(), $"round {number}")]
+            )
+        );
 }

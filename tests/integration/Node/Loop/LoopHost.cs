@@ -46,8 +46,21 @@ internal sealed class LoopHost : IAsyncDisposable
         _logs = new ResourceLogs(ResourceLogsTests.Settings(_directory.Make("log")), TimeProvider.System);
         var keys = new KeyRing(new AuthKeyStore(ConfigFile, [.. Enumerable.Repeat((byte)7, 64)]));
         var nodes = definition.Nodes.ToDictionary(n => n.Id.Value, n => NodeAddresses.Of(n, definition).Log);
-        var log = new ClusterLog(new ClusterLogOptions { Self = self.Value, Nodes = nodes, Members = nodes, Keys = keys.Transport, Directory = spool }, NullLogger.Instance);
-        var (groups, interfaces) = (new StartedGroups(run, isSameBoot: false), new InterfaceRecord(run, isSameBoot: false));
+        var log = new ClusterLog(
+            new ClusterLogOptions
+            {
+                Self = self.Value,
+                Nodes = nodes,
+                Members = nodes,
+                Keys = keys.Transport,
+                Directory = spool,
+            },
+            NullLogger.Instance
+        );
+        var (groups, interfaces) = (
+            new StartedGroups(run, isSameBoot: false),
+            new InterfaceRecord(run, isSameBoot: false)
+        );
         var (runner, history) = (new ScriptRunner(), new EventHistory());
         Parts = new NodeLoopParts(
             Options: options,
@@ -60,14 +73,33 @@ internal sealed class LoopHost : IAsyncDisposable
             RunTable: new RunTableFile(run, boot, self),
             Lease: new LeaseFile(run, boot),
             Guard: new GuardLink(run, boot, self, groups, interfaces, options.Adopted, definition, watchdog: ""),
-            Configuration: new ConfigurationWriter(ConfigFile, spool, null, null, NullLogger<ConfigurationWriter>.Instance),
+            Configuration: new ConfigurationWriter(
+                ConfigFile,
+                spool,
+                null,
+                null,
+                NullLogger<ConfigurationWriter>.Instance
+            ),
             Versions: new ConfigurationVersions(ConfigFile, spool, NullLogger<ConfigurationVersions>.Instance),
             Addresses: new PeerAddresses(self, definition, isOfCluster: false, null, _ => { }),
             OwnPaths: new OwnPaths(self, isBound: false, link, new PeerPaths(), NullLogger<OwnPaths>.Instance),
-            Actions: new ActionExecutor(self, runner, resource => new Work(resource, this), groups, _logs, NullLogger<ActionExecutor>.Instance),
+            Actions: new ActionExecutor(
+                self,
+                runner,
+                resource => new Work(resource, this),
+                groups,
+                _logs,
+                NullLogger<ActionExecutor>.Instance
+            ),
             Crontabs: new CrontabObserver(run, isGuarded: false, TimeProvider.System),
             CatchUp: new CatchUpRunner(run, boot, self, runner, groups, _logs),
-            Replicator: new Replicator(self, new CopyHistory(spool), new PushGates(run, ""), TimeProvider.System, NullLogger<Replicator>.Instance),
+            Replicator: new Replicator(
+                self,
+                new CopyHistory(spool),
+                new PushGates(run, ""),
+                TimeProvider.System,
+                NullLogger<Replicator>.Instance
+            ),
             FloatingAddresses: Floating(self, interfaces),
             Mounts: new MountMonitor(),
             Links: new LinkMonitor(self, definition, NullLogger<LinkMonitor>.Instance),
@@ -80,12 +112,18 @@ internal sealed class LoopHost : IAsyncDisposable
             History: history,
             Meter: new EventMeter(self),
             LeaseMargin: new LeaseMargin(),
-            SpoolDir: spool);
+            SpoolDir: spool
+        );
         Loop = new NodeLoop(Parts, Said);
         link.Received = Loop.DeliverFrame;
         _leaseFile = MemoryMappedFile.CreateFromFile(
             new FileStream(Path.Combine(run, LeaseFile.Name), FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite),
-            null, 0, MemoryMappedFileAccess.ReadWrite, HandleInheritability.None, leaveOpen: false);
+            null,
+            0,
+            MemoryMappedFileAccess.ReadWrite,
+            HandleInheritability.None,
+            leaveOpen: false
+        );
         _leaseView = _leaseFile.CreateViewAccessor();
     }
 
@@ -115,9 +153,19 @@ internal sealed class LoopHost : IAsyncDisposable
     {
         IDisposable[] parts =
         [
-            Loop, Parts.Guard, Parts.Lease, Parts.Replicator, Parts.FloatingAddresses, Parts.Mounts, Parts.Links, Parts.Checks, Parts.Arbitration, Parts.Router,
+            Loop,
+            Parts.Guard,
+            Parts.Lease,
+            Parts.Replicator,
+            Parts.FloatingAddresses,
+            Parts.Mounts,
+            Parts.Links,
+            Parts.Checks,
+            Parts.Arbitration,
+            Parts.Router,
         ];
-        foreach (var part in parts) part.Dispose();
+        foreach (var part in parts)
+            part.Dispose();
         await Parts.Databases.DisposeAsync();
         await Parts.Log.DisposeAsync();
         _leaseView.Dispose();
@@ -136,7 +184,8 @@ internal sealed class LoopHost : IAsyncDisposable
             new KernelGate("drcm-unused", NullLogger<KernelGate>.Instance),
             new AddressAnnouncer(),
             new ClaimMonitor(_ => { }, NullLogger<ClaimMonitor>.Instance),
-            removed => new AddressMonitor(holder, removed, NullLogger<AddressMonitor>.Instance));
+            removed => new AddressMonitor(holder, removed, NullLogger<AddressMonitor>.Instance)
+        );
     }
 
     /// <summary>Starts and stops without a script.</summary>
@@ -144,10 +193,16 @@ internal sealed class LoopHost : IAsyncDisposable
     {
         public override ProbeResult Probe() => new(host.IsRunning ? ProbeState.Active : ProbeState.Absent, "");
 
-        public override Task<WorkStep> ActAsync(ScriptAction action, LogIndex token, CancellationToken cancellationToken)
+        public override Task<WorkStep> ActAsync(
+            ScriptAction action,
+            LogIndex token,
+            CancellationToken cancellationToken
+        )
         {
-            if (host.Fault is { } fault) throw fault;
-            if (host.IsRunning && action == ScriptAction.Stop) host.Stops++;
+            if (host.Fault is { } fault)
+                throw fault;
+            if (host.IsRunning && action == ScriptAction.Stop)
+                host.Stops++;
             host.IsRunning = action == ScriptAction.Start;
             return Task.FromResult(WorkStep.Done);
         }

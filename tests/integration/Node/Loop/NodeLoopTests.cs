@@ -43,7 +43,9 @@ public sealed class NodeLoopTests : IAsyncLifetime
 
         var times = _cluster.Sent.Where(s => s.Message.To == Leader).Select(s => s.At).ToArray();
         Assert.InRange(times.Length, intervals - 1, intervals);
-        Assert.All(times.Zip(times.Skip(1)), pair => Assert.InRange(pair.Second - pair.First, Timing.KeepAliveInterval, Timing.KeepAliveInterval + Slack));
+        Assert.All(times.Zip(times.Skip(1)), pair =>
+            Assert.InRange(pair.Second - pair.First, Timing.KeepAliveInterval, Timing.KeepAliveInterval + Slack)
+        );
     }
 
     [Theory]
@@ -86,7 +88,13 @@ public sealed class NodeLoopTests : IAsyncLifetime
     {
         Host.Fault = new IOException("Input/output error");
         var slot = _cluster.State.Slots.Values.Single();
-        _cluster.Append(new EventBatch(Time.Wall, "user:test", [new ReasonedEvent(new SlotRevoked(slot.Id, slot.Token), "the test wants it")]));
+        _cluster.Append(
+            new EventBatch(
+                Time.Wall,
+                "user:test",
+                [new ReasonedEvent(new SlotRevoked(slot.Id, slot.Token), "the test wants it")]
+            )
+        );
 
         _cluster.RunUntil(() => _cluster.State.Slots[slot.Id].Phase == SlotPhase.Unknown);
 
@@ -205,11 +213,16 @@ public sealed class NodeLoopTests : IAsyncLifetime
     public void Commit_LargeConfiguration_PreparesItBeforeTheLoopGetsIt()
     {
         var definition = CmConfigReader.Read(Large("a")).Definition! with { };
-        var (decoded, committed) = (EventCodec.Encode(_cluster.Applying(Large("b"))), EventCodec.Encode(_cluster.Applying(Large("c"))));
+        var (decoded, committed) = (
+            EventCodec.Encode(_cluster.Applying(Large("b"))),
+            EventCodec.Encode(_cluster.Applying(Large("c")))
+        );
         var preparing = AllocatedBy(() => Topology.Of(definition));
         var decoding = AllocatedBy(() => EventCodec.Decode(decoded));
 
-        var committing = AllocatedBy(() => _cluster.Loop.Commit(new CommittedEntry(_cluster.State.Version.Value + 1, 1, committed)));
+        var committing = AllocatedBy(() =>
+            _cluster.Loop.Commit(new CommittedEntry(_cluster.State.Version.Value + 1, 1, committed))
+        );
 
         Assert.InRange(committing - decoding, preparing / 2, long.MaxValue);
     }
@@ -251,10 +264,12 @@ public sealed class NodeLoopTests : IAsyncLifetime
         var heardAt = TimeSpan.Zero;
         _cluster.IsLost = message =>
         {
-            if (message.From != Third || message.To != Self) return false;
+            if (message.From != Third || message.To != Self)
+                return false;
             if (heardAt == TimeSpan.Zero)
             {
-                if (message is KeepAliveMessage) heardAt = Time.Now;
+                if (message is KeepAliveMessage)
+                    heardAt = Time.Now;
                 return false;
             }
             delayed.Add(message);
@@ -322,7 +337,8 @@ public sealed class NodeLoopTests : IAsyncLifetime
         _cluster.IsLogCut = true;
     }
 
-    private LogIndex? StoredExpiryOfThird() => Host.Parts.Promises.Read().Promises.GetValueOrDefault(Third).ExpiredInRound;
+    private LogIndex? StoredExpiryOfThird() =>
+        Host.Parts.Promises.Read().Promises.GetValueOrDefault(Third).ExpiredInRound;
 
     /// <summary>The lease never came close to its end, and the resource was never stopped.</summary>
     private void AssertUndisturbed()

@@ -69,8 +69,11 @@ public sealed class PeerDoorTests
     [Theory]
     [InlineData("?")]
     [InlineData("?n2")]
-    public void Check_ProgramWithTheKey_GetsNeitherLogNorKey(string from) => Assert.Equal(
-        [PeerKind.Dismissal, PeerKind.Status, PeerKind.ReportPiece, PeerKind.HostCheck], Admitted(from, Now));
+    public void Check_ProgramWithTheKey_GetsNeitherLogNorKey(string from) =>
+        Assert.Equal(
+            [PeerKind.Dismissal, PeerKind.Status, PeerKind.ReportPiece, PeerKind.HostCheck],
+            Admitted(from, Now)
+        );
 
     [Fact]
     public void Check_DaemonReadsOldEntriesAgain_GoesByTheConfigurationThatItHasStored()
@@ -99,19 +102,26 @@ public sealed class PeerDoorTests
         return CmConfigReader.Read($"[CM_SERVER]\n{string.Concat(sections)}").Definition!;
     }
 
-    private static ClusterState State(ClusterDefinition definition, params int[] up) => ClusterState.Empty with
-    {
-        Version = new(50),
-        Definition = definition,
-        Nodes = up.Select(n => new NodeId($"n{n}"))
-            .ToImmutableSortedDictionary(id => id, id => new NodeState { Id = id, Status = NodeStatus.Up }),
-    };
+    private static ClusterState State(ClusterDefinition definition, params int[] up) =>
+        ClusterState.Empty with
+        {
+            Version = new(50),
+            Definition = definition,
+            Nodes = up.Select(n => new NodeId($"n{n}"))
+                .ToImmutableSortedDictionary(id => id, id => new NodeState { Id = id, Status = NodeStatus.Up }),
+        };
 
-    private static PeerRequest Command(string from, string word) => new(
-        from,
-        JsonSerializer.SerializeToUtf8Bytes(
-            new ForwardedCommand($"node:{from}", RequestCodec.Decode(new WireRequest(ControlProtocol.Version, word))),
-            ControlJson.Default.ForwardedCommand));
+    private static PeerRequest Command(string from, string word) =>
+        new(
+            from,
+            JsonSerializer.SerializeToUtf8Bytes(
+                new ForwardedCommand(
+                    $"node:{from}",
+                    RequestCodec.Decode(new WireRequest(ControlProtocol.Version, word))
+                ),
+                ControlJson.Default.ForwardedCommand
+            )
+        );
 
     private byte[] Admitted(string from, DoorView view) =>
         [.. Kinds.Where(kind => _door.Check(kind, new(from, default), view) is null)];

@@ -37,7 +37,8 @@ internal sealed class Projection(LogCompaction compaction, EventHistory history)
                 compaction.Applied(State, entry.Payload.Length);
                 Applied++;
             }
-            if (entry.Index >= upTo) return;
+            if (entry.Index >= upTo)
+                return;
         }
     }
 }

@@ -25,18 +25,25 @@ internal sealed class RefusingLog : IReplicatedLog
 
     public Task StartAsync(CancellationToken cancellationToken) => throw new NotSupportedException();
 
-    public IAsyncEnumerable<Leadership> WatchLeadershipAsync(CancellationToken cancellationToken) => throw new NotSupportedException();
-
-    public ValueTask<AppendOutcome> AppendAsync(long expectedVersion, ReadOnlyMemory<byte> payload, CancellationToken cancellationToken) =>
+    public IAsyncEnumerable<Leadership> WatchLeadershipAsync(CancellationToken cancellationToken) =>
         throw new NotSupportedException();
 
-    public IAsyncEnumerable<CommittedEntry> ReadCommittedAsync(long afterIndex, CancellationToken cancellationToken) => throw new NotSupportedException();
+    public ValueTask<AppendOutcome> AppendAsync(
+        long expectedVersion,
+        ReadOnlyMemory<byte> payload,
+        CancellationToken cancellationToken
+    ) => throw new NotSupportedException();
+
+    public IAsyncEnumerable<CommittedEntry> ReadCommittedAsync(long afterIndex, CancellationToken cancellationToken) =>
+        throw new NotSupportedException();
 
     public ValueTask ReadBarrierAsync(CancellationToken cancellationToken) => throw new NotSupportedException();
 
     public ValueTask ResignAsync(CancellationToken cancellationToken) => throw new NotSupportedException();
 
-    public ValueTask<AppendOutcome> AddMemberAsync(LogMember member, CancellationToken cancellationToken) => throw new NotSupportedException();
+    public ValueTask<AppendOutcome> AddMemberAsync(LogMember member, CancellationToken cancellationToken) =>
+        throw new NotSupportedException();
 
-    public ValueTask<AppendOutcome> RemoveMemberAsync(string name, CancellationToken cancellationToken) => throw new NotSupportedException();
+    public ValueTask<AppendOutcome> RemoveMemberAsync(string name, CancellationToken cancellationToken) =>
+        throw new NotSupportedException();
 }

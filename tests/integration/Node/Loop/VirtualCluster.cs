@@ -56,7 +56,8 @@ internal sealed class VirtualCluster : IAsyncDisposable
     {
         Link = new VirtualLink(Time, FromLoop);
         Host = new LoopHost(OptionsOf(Self), Text, Time, Link);
-        foreach (var id in new[] { Leader, Third }) _peers[id] = new VirtualPeer(Time, OptionsOf(id), FromPeer, Append);
+        foreach (var id in new[] { Leader, Third })
+            _peers[id] = new VirtualPeer(Time, OptionsOf(id), FromPeer, Append);
     }
 
     public static TimingDefinition Timing => Definition.Timing;
@@ -109,7 +110,8 @@ internal sealed class VirtualCluster : IAsyncDisposable
         Time.Moved = () =>
         {
             var left = Host.LeaseEnd - Time.Now ?? TimeSpan.Zero;
-            if (left < LeastLease) LeastLease = left;
+            if (left < LeastLease)
+                LeastLease = left;
         };
     }
 
@@ -119,7 +121,10 @@ internal sealed class VirtualCluster : IAsyncDisposable
     public void RunUntil(Func<bool> isReached)
     {
         RunTo(Time.Now + Timeout, isReached);
-        Assert.True(isReached(), $"not reached within {Timeout} of virtual time; the loop said:\n{string.Join('\n', Host.Said.Lines)}");
+        Assert.True(
+            isReached(),
+            $"not reached within {Timeout} of virtual time; the loop said:\n{string.Join('\n', Host.Said.Lines)}"
+        );
     }
 
     /// <summary>Gives the loop inputs, each of which keeps it busy for that time.</summary>
@@ -129,11 +134,13 @@ internal sealed class VirtualCluster : IAsyncDisposable
         var done = 0;
         for (var i = 0; i < inputs; i++)
         {
-            Loop.Notice((_, _) =>
-            {
-                Time.Spend(each);
-                done++;
-            });
+            Loop.Notice(
+                (_, _) =>
+                {
+                    Time.Spend(each);
+                    done++;
+                }
+            );
         }
         return () => done == inputs;
     }
@@ -148,7 +155,16 @@ internal sealed class VirtualCluster : IAsyncDisposable
 
     /// <summary>An entry with which an operator applies this cm.cfg.</summary>
     public EventBatch Applying(string file) =>
-        new(Time.Wall, "user:test", [new ReasonedEvent(new ClusterConfigured(CanonicalText.Render(CmConfigReader.Read(file).Definition!), file), "the test wants it")]);
+        new(
+            Time.Wall,
+            "user:test",
+            [
+                new ReasonedEvent(
+                    new ClusterConfigured(CanonicalText.Render(CmConfigReader.Read(file).Definition!), file),
+                    "the test wants it"
+                ),
+            ]
+        );
 
     public void Append(EventBatch batch) => Append(_version, batch);
 
@@ -157,22 +173,25 @@ internal sealed class VirtualCluster : IAsyncDisposable
 
     public ValueTask DisposeAsync() => Host.DisposeAsync();
 
-    private static NodeCoreOptions OptionsOf(NodeId id) => new()
-    {
-        Self = id,
-        Incarnation = new Incarnation(1),
-        BootId = $"boot of {id}",
-        Definition = Definition,
-        ConfigDigest = ConfigDigest.Of(Definition),
-        Promises = PromiseTable.Empty,
-        Adopted = RunTable.Empty,
-    };
+    private static NodeCoreOptions OptionsOf(NodeId id) =>
+        new()
+        {
+            Self = id,
+            Incarnation = new Incarnation(1),
+            BootId = $"boot of {id}",
+            Definition = Definition,
+            ConfigDigest = ConfigDigest.Of(Definition),
+            Promises = PromiseTable.Empty,
+            Adopted = RunTable.Empty,
+        };
 
-    private void RunTo(TimeSpan end, Func<bool> isReached) => OnLoop(() =>
-    {
-        Link.InterruptAt = end;
-        for (; Time.Now < end && !isReached(); Turns++) Loop.StepOnce();
-    });
+    private void RunTo(TimeSpan end, Func<bool> isReached) =>
+        OnLoop(() =>
+        {
+            Link.InterruptAt = end;
+            for (; Time.Now < end && !isReached(); Turns++)
+                Loop.StepOnce();
+        });
 
     /// <summary>Work that the loop leaves to other threads goes to <see cref="Time"/>.</summary>
     private void OnLoop(Action run)
@@ -191,12 +210,15 @@ internal sealed class VirtualCluster : IAsyncDisposable
 
     private LogIndex? Append(LogIndex expected, EventBatch batch)
     {
-        if (expected != _version) return null;
+        if (expected != _version)
+            return null;
         var index = _version = new LogIndex(_version.Value + 1);
         Time.After(TimeSpan.Zero, () =>
         {
-            foreach (var peer in _peers.Values) peer.Core.Committed(Time.Now, index, new Term(1), batch);
-            if (!IsLogCut) Loop.Commit(new CommittedEntry(index.Value, 1, EventCodec.Encode(batch)));
+            foreach (var peer in _peers.Values)
+                peer.Core.Committed(Time.Now, index, new Term(1), batch);
+            if (!IsLogCut)
+                Loop.Commit(new CommittedEntry(index.Value, 1, EventCodec.Encode(batch)));
         });
         return index;
     }
@@ -204,19 +226,26 @@ internal sealed class VirtualCluster : IAsyncDisposable
     private void FromLoop(NodeId to, byte[] bytes, bool isDatagram)
     {
         // The other datagrams ask for the DataReel Cluster Manager.
-        if (!Host.Parts.Keys.Codec.TryDecode(bytes, out var message, out _)) return;
-        if (isDatagram && message is KeepAliveMessage keepAlive) Sent.Add((Time.Now, keepAlive));
-        if (!IsLost(message) && !(isDatagram && AreDatagramsLost)) Time.After(Latency, () => _peers[to].Core.Receive(Time.Now, message));
+        if (!Host.Parts.Keys.Codec.TryDecode(bytes, out var message, out _))
+            return;
+        if (isDatagram && message is KeepAliveMessage keepAlive)
+            Sent.Add((Time.Now, keepAlive));
+        if (!IsLost(message) && !(isDatagram && AreDatagramsLost))
+            Time.After(Latency, () => _peers[to].Core.Receive(Time.Now, message));
     }
 
     private void FromPeer(Message message)
     {
-        if (IsLost(message)) return;
+        if (IsLost(message))
+            return;
         Time.After(Latency, () =>
         {
-            if (message.To != Self) _peers[message.To].Core.Receive(Time.Now, message);
-            else if (AreDatagramsLost) Link.Received!((byte[])[(byte)SecondPathReason.Unheard, .. Host.Parts.Keys.Codec.Encode(message)]);
-            else Arrive(message);
+            if (message.To != Self)
+                _peers[message.To].Core.Receive(Time.Now, message);
+            else if (AreDatagramsLost)
+                Link.Received!((byte[])[(byte)SecondPathReason.Unheard, .. Host.Parts.Keys.Codec.Encode(message)]);
+            else
+                Arrive(message);
         });
     }
 }

@@ -42,7 +42,8 @@ internal sealed class VirtualLink(VirtualTime time, Action<NodeId, byte[], bool>
         for (var i = 0; i < most; i++)
         {
             time.Spend(ReadCost);
-            if (!HasDatagram) return;
+            if (!HasDatagram)
+                return;
             received(_arrived.TryDequeue(out var datagram) ? datagram : Noise, null);
         }
     }
@@ -50,7 +51,8 @@ internal sealed class VirtualLink(VirtualTime time, Action<NodeId, byte[], bool>
     public void Send(NodeId to, ReadOnlySpan<byte> datagram) => sent(to, datagram.ToArray(), true);
 
     /// <summary>The first byte of a frame says why it takes this path.</summary>
-    public void Send(string member, ReadOnlyMemory<byte> frame) => sent(new NodeId(member), frame[1..].ToArray(), false);
+    public void Send(string member, ReadOnlyMemory<byte> frame) =>
+        sent(new NodeId(member), frame[1..].ToArray(), false);
 
     public void Reply(ReadOnlySpan<byte> datagram) => throw new NotSupportedException();
 

@@ -12,7 +12,12 @@ namespace Drcm.Integration.Tests.Node.Loop;
 
 /// <summary>Another node: a real core on a host where everything succeeds at once.</summary>
 /// <param name="append">Appends to the log if it has that version, and returns the index; null: it has another.</param>
-internal sealed class VirtualPeer(VirtualTime time, NodeCoreOptions options, Action<Message> send, Func<LogIndex, EventBatch, LogIndex?> append) : INodeEffects
+internal sealed class VirtualPeer(
+    VirtualTime time,
+    NodeCoreOptions options,
+    Action<Message> send,
+    Func<LogIndex, EventBatch, LogIndex?> append
+) : INodeEffects
 {
     private static readonly TimeSpan TickPause = TimeSpan.FromMilliseconds(5);
 
@@ -24,7 +29,8 @@ internal sealed class VirtualPeer(VirtualTime time, NodeCoreOptions options, Act
     public void Start()
     {
         Core.SetClock(time.Now, time.Wall);
-        if (Core.NextWake <= time.Now) Core.Tick(time.Now);
+        if (Core.NextWake <= time.Now)
+            Core.Tick(time.Now);
         time.After(TickPause, Start);
     }
 
@@ -37,14 +43,30 @@ internal sealed class VirtualPeer(VirtualTime time, NodeCoreOptions options, Act
     public void Propose(LogIndex expectedVersion, ImmutableArray<ReasonedEvent> events, string actor)
     {
         var index = append(expectedVersion, new EventBatch(time.Wall, actor, events));
-        Next(now => Core.ProposalEnded(now, index is null ? ProposalFate.WithoutEffect : ProposalFate.Committed, index ?? LogIndex.None));
+        Next(now =>
+            Core.ProposalEnded(
+                now,
+                index is null ? ProposalFate.WithoutEffect : ProposalFate.Committed,
+                index ?? LogIndex.None
+            )
+        );
     }
 
     /// <summary>A look finds nothing.</summary>
     public void Run(ActionRequest request) =>
-        Next(now => Core.ActionDone(now, new ActionResult(request.Id, request.Kind == ActionKind.Look ? ActionOutcome.Failed : ActionOutcome.Succeeded, "")));
+        Next(now =>
+            Core.ActionDone(
+                now,
+                new ActionResult(
+                    request.Id,
+                    request.Kind == ActionKind.Look ? ActionOutcome.Failed : ActionOutcome.Succeeded,
+                    ""
+                )
+            )
+        );
 
-    public void ConfigurationInForce(LogIndex index, ClusterState state, string file) => Next(now => Core.OwnFile(now, options.ConfigDigest));
+    public void ConfigurationInForce(LogIndex index, ClusterState state, string file) =>
+        Next(now => Core.OwnFile(now, options.ConfigDigest));
 
     public void ChangeMembers(LogStep step) => throw new NotSupportedException();
 
@@ -52,7 +74,8 @@ internal sealed class VirtualPeer(VirtualTime time, NodeCoreOptions options, Act
 
     public void Sample(long id) => throw new NotSupportedException();
 
-    public void BeginGeneration(PromiseTable promises, Func<ClusterState, ClusterState> first) => throw new NotSupportedException();
+    public void BeginGeneration(PromiseTable promises, Func<ClusterState, ClusterState> first) =>
+        throw new NotSupportedException();
 
     public void TakeOver(PromiseTable promises) => throw new NotSupportedException();
 
@@ -66,7 +89,13 @@ internal sealed class VirtualPeer(VirtualTime time, NodeCoreOptions options, Act
 
     public void Restored(LogIndex from, ClusterState state) { }
 
-    public void Answer(long commandId, CommandOutcome outcome, LogIndex index, string text, RefusalCode? refusal = null) { }
+    public void Answer(
+        long commandId,
+        CommandOutcome outcome,
+        LogIndex index,
+        string text,
+        RefusalCode? refusal = null
+    ) { }
 
     public void Leave() { }
 

@@ -48,18 +48,22 @@ internal sealed class VirtualTime : SynchronizationContext, IClock
     public void ResumeWork()
     {
         _isStalled = false;
-        while (_stalled.TryPop(out var work)) After(TimeSpan.Zero, work);
+        while (_stalled.TryPop(out var work))
+            After(TimeSpan.Zero, work);
     }
 
     public override void Post(SendOrPostCallback d, object? state)
     {
-        if (_isStalled) _stalled.Push(() => d(state));
-        else After(TimeSpan.Zero, () => d(state));
+        if (_isStalled)
+            _stalled.Push(() => d(state));
+        else
+            After(TimeSpan.Zero, () => d(state));
     }
 
     private void MoveTo(TimeSpan time)
     {
-        if (time <= Now) return;
+        if (time <= Now)
+            return;
         Now = time;
         Moved?.Invoke();
     }

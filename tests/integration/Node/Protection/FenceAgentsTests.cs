@@ -38,20 +38,25 @@ public sealed class FenceAgentsTests : IDisposable
         Assert.Equal(FenceOutcome.Ended, await FenceAsync(agent, "ip=10.0.0.9", "password=hush"));
 
         Assert.False(File.Exists(agent + ".power"));
-        Assert.Equal(["ip=10.0.0.9 password=hush nodename=n3 action=off", "ip=10.0.0.9 password=hush nodename=n3 action=status"], Asked(agent));
+        Assert.Equal(
+            ["ip=10.0.0.9 password=hush nodename=n3 action=off", "ip=10.0.0.9 password=hush nodename=n3 action=status"],
+            Asked(agent)
+        );
     }
 
     /// <summary>A site's own programs do not know the action "metadata". They read their action only from stdin, so stdin must name one that fences nobody.</summary>
     [Fact]
     public async Task Off_AgentWithoutMetadata_IsBelievedAsBefore()
     {
-        var agent = Write("""
+        var agent = Write(
+            """
             #!/bin/sh
             action=reboot
             while read -r line; do case $line in action=*) action=${line#action=} ;; esac; done
             echo "$action" >> "$0.asked"
             test "$action" != status || exit 2
-            """);
+            """
+        );
 
         Assert.Equal(FenceOutcome.Ended, await FenceAsync(agent));
 
@@ -63,7 +68,16 @@ public sealed class FenceAgentsTests : IDisposable
     {
         var agent = Agent(Device);
 
-        Assert.Equal(FenceOutcome.Ended, await FenceAsync(Step(agent) with { Agent = new FenceDefinition(agent, [], Reboots: true, TimeSpan.Zero) }, Test));
+        Assert.Equal(
+            FenceOutcome.Ended,
+            await FenceAsync(
+                Step(agent) with
+                {
+                    Agent = new FenceDefinition(agent, [], Reboots: true, TimeSpan.Zero),
+                },
+                Test
+            )
+        );
 
         Assert.Equal("again\n", await File.ReadAllTextAsync(agent + ".power", Test));
     }
@@ -86,7 +100,10 @@ public sealed class FenceAgentsTests : IDisposable
     [Fact]
     public async Task Off_AgentThatCutsOffStorage_ReportsNoMoreThanThat()
     {
-        var agent = Agent(Device, "<action name='on' on_target='1' automatic='1'/><action name='off'/><action name='status'/>");
+        var agent = Agent(
+            Device,
+            "<action name='on' on_target='1' automatic='1'/><action name='off'/><action name='status'/>"
+        );
 
         Assert.Equal(FenceOutcome.StorageCut, await FenceAsync(Step(agent) with { OnStorage = [Disk] }, Test));
     }
@@ -106,7 +123,15 @@ public sealed class FenceAgentsTests : IDisposable
     {
         var agent = Agent(Device);
         var metadata = await File.ReadAllTextAsync(agent + ".xml", Test);
-        await File.WriteAllTextAsync(agent + ".xml", metadata.Replace("<parameters/>", "<parameters><parameter name='power_timeout'><content type='second' default='20'/></parameter></parameters>", StringComparison.Ordinal), Test);
+        await File.WriteAllTextAsync(
+            agent + ".xml",
+            metadata.Replace(
+                "<parameters/>",
+                "<parameters><parameter name='power_timeout'><content type='second' default='20'/></parameter></parameters>",
+                StringComparison.Ordinal
+            ),
+            Test
+        );
 
         Assert.Equal(FenceOutcome.Ended, await FenceAsync(agent));
 
@@ -125,7 +150,8 @@ public sealed class FenceAgentsTests : IDisposable
                 *) {Device} ;;
             esac
             """,
-            name: "fence_azure_arm");
+            name: "fence_azure_arm"
+        );
         await File.WriteAllTextAsync(agent + ".power", "on", Test);
 
         Assert.Equal(FenceOutcome.Ended, await FenceAsync(agent, "network-fencing=1"));
@@ -160,7 +186,12 @@ public sealed class FenceAgentsTests : IDisposable
     [Fact]
     public async Task Off_AgentThatHangs_HasTheTimeoutsOfItsNode()
     {
-        var outcome = await FenceAsync(Agent("test $action = status || sleep 600"), "login_timeout=0.2", "shell_timeout=0.2", "power_timeout=0.5");
+        var outcome = await FenceAsync(
+            Agent("test $action = status || sleep 600"),
+            "login_timeout=0.2",
+            "shell_timeout=0.2",
+            "power_timeout=0.5"
+        );
 
         Assert.Equal(FenceEnd.Failed, outcome.End);
         // A busy machine ends the agent some seconds late.
@@ -182,7 +213,10 @@ public sealed class FenceAgentsTests : IDisposable
 
     [Fact]
     public async Task Off_AgentThatIsMissing_NamesIt() =>
-        Assert.Equal(new FenceOutcome(FenceEnd.NotReached, "the agent fence_nowhere is missing on n1"), await FenceAsync("fence_nowhere"));
+        Assert.Equal(
+            new FenceOutcome(FenceEnd.NotReached, "the agent fence_nowhere is missing on n1"),
+            await FenceAsync("fence_nowhere")
+        );
 
     /// <summary>Without its metadata, it is unknown whether the agent's action "off" stops the host. So the agent does not run until its metadata can be read.</summary>
     [Fact]
@@ -193,21 +227,28 @@ public sealed class FenceAgentsTests : IDisposable
         await File.WriteAllTextAsync(agent + ".xml", metadata[..^20], Test);
         var agents = Agents();
 
-        Assert.Contains("prints damaged metadata", (await agents.FenceAsync(Step(agent), Test)).Why, StringComparison.Ordinal);
+        Assert.Contains(
+            "prints damaged metadata",
+            (await agents.FenceAsync(Step(agent), Test)).Why,
+            StringComparison.Ordinal
+        );
         Assert.Empty(Asked(agent));
 
         await File.WriteAllTextAsync(agent + ".xml", metadata, Test);
         Assert.Equal(FenceOutcome.Ended, await agents.FenceAsync(Step(agent), Test));
     }
 
-    private static string[] Asked(string agent) => File.Exists(agent + ".asked") ? File.ReadAllLines(agent + ".asked") : [];
+    private static string[] Asked(string agent) =>
+        File.Exists(agent + ".asked") ? File.ReadAllLines(agent + ".asked") : [];
 
     private string Write(string text, string name = "fence_test") => _directory.Write(name, text, isProgram: true);
 
     /// <param name="actions">The actions in the agent's metadata; null: those of a power switch.</param>
     private string Agent(string text, string? actions = null, string name = "fence_test")
     {
-        var agent = Write(name: name, text: $$"""
+        var agent = Write(
+            name: name,
+            text: $$"""
             #!/bin/sh
             if [ "$1" = -o ]; then exec cat "$0.xml"; fi
             all=
@@ -217,18 +258,30 @@ public sealed class FenceAgentsTests : IDisposable
             done
             echo "${all# }" >> "$0.asked"
             {{text}}
-            """);
-        actions ??= "<action name='on' automatic='0'/><action name='off'/><action name='reboot'/><action name='status'/><action name='monitor'/>";
-        File.WriteAllText(agent + ".xml", $"<?xml version=\"1.0\" ?>\n<resource-agent name=\"fence_test\" shortdesc=\"Of a test\" >\n<parameters/>\n<actions>{actions}</actions>\n</resource-agent>\n");
+            """
+        );
+        actions ??=
+            "<action name='on' automatic='0'/><action name='off'/><action name='reboot'/><action name='status'/><action name='monitor'/>";
+        File.WriteAllText(
+            agent + ".xml",
+            $"<?xml version=\"1.0\" ?>\n<resource-agent name=\"fence_test\" shortdesc=\"Of a test\" >\n<parameters/>\n<actions>{actions}</actions>\n</resource-agent>\n"
+        );
         return agent;
     }
 
-    private static FenceAgents Agents() => new(new NodeId("n1"), new ScriptRunner(new ScriptRunnerOptions { Grace = TimeSpan.FromMilliseconds(200) }));
+    private static FenceAgents Agents() =>
+        new(new NodeId("n1"), new ScriptRunner(new ScriptRunnerOptions { Grace = TimeSpan.FromMilliseconds(200) }));
 
     private static FenceStep Step(string agent, params string[] options) =>
-        new(new NodeId("n3"), new FenceDefinition(agent, [.. options], Reboots: false, TimeSpan.Zero), "the test wants it");
+        new(
+            new NodeId("n3"),
+            new FenceDefinition(agent, [.. options], Reboots: false, TimeSpan.Zero),
+            "the test wants it"
+        );
 
-    private static Task<FenceOutcome> FenceAsync(string agent, params string[] options) => FenceAsync(Step(agent, options), Test);
+    private static Task<FenceOutcome> FenceAsync(string agent, params string[] options) =>
+        FenceAsync(Step(agent, options), Test);
 
-    private static Task<FenceOutcome> FenceAsync(FenceStep step, CancellationToken cancellationToken) => Agents().FenceAsync(step, cancellationToken);
+    private static Task<FenceOutcome> FenceAsync(FenceStep step, CancellationToken cancellationToken) =>
+        Agents().FenceAsync(step, cancellationToken);
 }

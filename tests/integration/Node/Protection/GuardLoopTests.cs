@@ -41,8 +41,10 @@ public sealed class GuardLoopTests : IDisposable
     [Fact]
     public void Memory_OfAnotherBoot_IsWiped()
     {
-        using (var memory = new GuardMemory(_directory.Root, Boot)) memory.Write(new GuardOrder(TimeSpan.FromSeconds(5), IsAcknowledged: false));
-        using (var again = new GuardMemory(_directory.Root, Boot)) Assert.Equal(new GuardOrder(TimeSpan.FromSeconds(5), IsAcknowledged: false), again.Order);
+        using (var memory = new GuardMemory(_directory.Root, Boot))
+            memory.Write(new GuardOrder(TimeSpan.FromSeconds(5), IsAcknowledged: false));
+        using (var again = new GuardMemory(_directory.Root, Boot))
+            Assert.Equal(new GuardOrder(TimeSpan.FromSeconds(5), IsAcknowledged: false), again.Order);
         using var other = new GuardMemory(_directory.Root, "boot-2");
         Assert.Null(other.Order.Deadline);
     }
@@ -62,7 +64,16 @@ public sealed class GuardLoopTests : IDisposable
     {
         using var memory = new GuardMemory(_directory.Root, Boot);
         using var table = new GuardTable();
-        memory.Write(new GuardTableWriter().Write([Entry("one"), Entry("two") with { Address = [10, 0, 0, 1], Groups = [new ProcessGroup(7, 8)] }]));
+        memory.Write(
+            new GuardTableWriter().Write([
+                Entry("one"),
+                Entry("two") with
+                {
+                    Address = [10, 0, 0, 1],
+                    Groups = [new ProcessGroup(7, 8)],
+                },
+            ])
+        );
         Assert.True(table.TryLoad(memory, memory.TableNumber));
         Assert.Equal(2, table.Count);
         Assert.Equal(0, table[0].AddressLength);
@@ -81,17 +92,37 @@ public sealed class GuardLoopTests : IDisposable
         Assert.SkipUnless(TestNetwork.IsAvailable, TestNetwork.WhyUnavailable);
         await using var network = await TestNetwork.CreateAsync(1, TestContext.Current.CancellationToken);
         var host = network.Hosts[0];
-        await host.RunAsync(["bash", "-c", "for i in eth0 lo; do ip addr add 10.88.0.100/32 dev $i; ip addr add fe80::1/64 dev $i nodad; done; ip link add lan0 type veth peer name veth9; ip addr add 10.88.0.100/32 dev lan0"], TestContext.Current.CancellationToken);
+        await host.RunAsync(
+            [
+                "bash",
+                "-c",
+                "for i in eth0 lo; do ip addr add 10.88.0.100/32 dev $i; ip addr add fe80::1/64 dev $i nodad; done; ip link add lan0 type veth peer name veth9; ip addr add 10.88.0.100/32 dev lan0",
+            ],
+            TestContext.Current.CancellationToken
+        );
         using var memory = new GuardMemory(_directory.Root, Boot);
         using var table = new GuardTable();
-        var four = Entry("four") with { Address = [10, 88, 0, 100], Interfaces = ["eth7", "eth0"], Links = [host.Within(() => NetlinkAddresses.IndexOf("lan0"))] };
-        var six = Entry("six") with { Address = [.. IPAddress.Parse("fe80::1").GetAddressBytes()], Interfaces = ["eth0"], Script = null };
+        var four = Entry("four") with
+        {
+            Address = [10, 88, 0, 100],
+            Interfaces = ["eth7", "eth0"],
+            Links = [host.Within(() => NetlinkAddresses.IndexOf("lan0"))],
+        };
+        var six = Entry("six") with
+        {
+            Address = [.. IPAddress.Parse("fe80::1").GetAddressBytes()],
+            Interfaces = ["eth0"],
+            Script = null,
+        };
         memory.Write(new GuardTableWriter().Write([four, six]));
         Assert.True(table.TryLoad(memory, memory.TableNumber));
         var removal = new AddressRemoval(table);
         host.Within(removal.Remove);
         Assert.True(removal.IsGone(0) && removal.IsGone(1));
-        var left = host.Within(NetlinkAddresses.List).Where(a => new[] { four.Address, six.Address }.Any(g => g.AsSpan().SequenceEqual(a.Address.GetAddressBytes())));
+        var left = host.Within(NetlinkAddresses.List)
+            .Where(a =>
+                new[] { four.Address, six.Address }.Any(g => g.AsSpan().SequenceEqual(a.Address.GetAddressBytes()))
+            );
         Assert.Equal(["lo", "lo"], left.Select(a => a.Interface));
     }
 
@@ -100,7 +131,9 @@ public sealed class GuardLoopTests : IDisposable
     {
         var large = Entry("large") with { Files = [new string('x', GuardMemory.TableBytesMax)] };
         Assert.True(new GuardTableWriter().Write([large]).IsEmpty);
-        Assert.True(new GuardTableWriter().Write([.. Enumerable.Repeat(Entry("many"), GuardTable.EntriesMax + 1)]).IsEmpty);
+        Assert.True(
+            new GuardTableWriter().Write([.. Enumerable.Repeat(Entry("many"), GuardTable.EntriesMax + 1)]).IsEmpty
+        );
     }
 
     /// <summary>Repeats the round if the garbage collector has run for another test meanwhile, because that changes the figure.</summary>
@@ -110,14 +143,24 @@ public sealed class GuardLoopTests : IDisposable
         {
             var collections = GC.CollectionCount(0);
             var bytes = Round(memory, loop, writer);
-            if (GC.CollectionCount(0) == collections) return bytes;
+            if (GC.CollectionCount(0) == collections)
+                return bytes;
         }
     }
 
     /// <returns>Bytes that the guard's thread has allocated.</returns>
     private static long Round(GuardMemory memory, GuardLoop loop, GuardTableWriter writer)
     {
-        memory.Write(writer.Write([Entry("web") with { Address = [0, 0, 0, 0], Files = ["/nowhere/file"], Groups = [new ProcessGroup(int.MaxValue, 1)] }]));
+        memory.Write(
+            writer.Write([
+                Entry("web") with
+                {
+                    Address = [0, 0, 0, 0],
+                    Files = ["/nowhere/file"],
+                    Groups = [new ProcessGroup(int.MaxValue, 1)],
+                },
+            ])
+        );
         var now = MonotonicClock.Now;
         memory.Write(new GuardOrder(now + TimeSpan.FromHours(1), IsAcknowledged: false));
         var before = GC.GetAllocatedBytesForCurrentThread();
@@ -128,8 +171,10 @@ public sealed class GuardLoopTests : IDisposable
         return GC.GetAllocatedBytesForCurrentThread() - before;
     }
 
-    private static ReleaseEntry Entry(string name) => new(new ResourceId(ResourceKind.Service, name), [])
-    {
-        Script = new LaunchPlan("/bin/true", ["true", "word"], ["A=b"], "/", null), Timeout = TimeSpan.FromMinutes(1),
-    };
+    private static ReleaseEntry Entry(string name) =>
+        new(new ResourceId(ResourceKind.Service, name), [])
+        {
+            Script = new LaunchPlan("/bin/true", ["true", "word"], ["A=b"], "/", null),
+            Timeout = TimeSpan.FromMinutes(1),
+        };
 }

@@ -29,8 +29,16 @@ public sealed class GuardProcessTests : IDisposable
         await File.WriteAllTextAsync(crontab, "", Test);
         var stop = _run.WriteScript("stop.sh", $"echo \"$1 $MARK\" >{_run["stopped"]}");
         _run.List(
-            Entry(ResourceKind.Cron, "jobs") with { Files = [crontab, _run[".jobs.drcm"]] },
-            Entry(ResourceKind.Service, "web") with { Script = Plan(stop, "stop.sh", "a b"), Timeout = TimeSpan.FromMinutes(1) });
+            Entry(ResourceKind.Cron, "jobs") with
+            {
+                Files = [crontab, _run[".jobs.drcm"]],
+            },
+            Entry(ResourceKind.Service, "web") with
+            {
+                Script = Plan(stop, "stop.sh", "a b"),
+                Timeout = TimeSpan.FromMinutes(1),
+            }
+        );
         await _run.StartAsync(Test);
         Assert.True(File.Exists(crontab) && _run.IsDaemonAlive);
         _run.Give(new GuardOrder(MonotonicClock.Now - Ago, IsAcknowledged: false));
@@ -60,19 +68,28 @@ public sealed class GuardProcessTests : IDisposable
         _run.Give(new GuardOrder(MonotonicClock.Now + TimeSpan.FromMinutes(10), IsAcknowledged: false));
         _run.KillDaemon();
         var beat = _run.Beat;
-        await _run.UntilAsync("the guard has looked twice", () => _run.Beat - beat > TimeSpan.FromMilliseconds(600).Ticks, Test);
+        await _run.UntilAsync(
+            "the guard has looked twice",
+            () => _run.Beat - beat > TimeSpan.FromMilliseconds(600).Ticks,
+            Test
+        );
         Assert.False(hearing.IsCompleted);
         _run.Give(new GuardOrder(MonotonicClock.Now - Ago, IsAcknowledged: false));
         Assert.Equal(word, heard.AsSpan(0, await hearing).ToArray());
         Assert.False(File.Exists(crontab));
-        await _run.UntilAsync("its log names that", () => _run.Said.Contains("reported to the other node", StringComparison.Ordinal), Test);
+        await _run.UntilAsync(
+            "its log names that",
+            () => _run.Said.Contains("reported to the other node", StringComparison.Ordinal),
+            Test
+        );
 
         // After a planned end of the daemon, the guard has nothing left to release and ends. Before that, it repeats the message until the other node can have received it.
         _run.List();
         _run.Leave();
         await _run.UntilAsync("the guard has ended", () => !_run.IsGuardAlive, Test);
         var times = 1;
-        for (; ear.Available > 0; times++) await ear.ReceiveAsync(heard, Test);
+        for (; ear.Available > 0; times++)
+            await ear.ReceiveAsync(heard, Test);
         Assert.InRange(times, 10, 100);
     }
 
@@ -108,14 +125,16 @@ public sealed class GuardProcessTests : IDisposable
         Assert.All(groups, g => Assert.True(ProcessGroups.IsEmpty(g)));
         Assert.Equal(137, (await atWork).ExitCode);
 
-        ScriptCall Call(string text) => Host.Scripts.Sample.Shell(text, TimeSpan.FromMinutes(5)) with
-        {
-            OnStarted = group =>
+        ScriptCall Call(string text) =>
+            Host.Scripts.Sample.Shell(text, TimeSpan.FromMinutes(5)) with
             {
-                lock (groups) groups.Add(group);
-                started.Signal();
-            },
-        };
+                OnStarted = group =>
+                {
+                    lock (groups)
+                        groups.Add(group);
+                    started.Signal();
+                },
+            };
     }
 
     [Fact]
@@ -123,7 +142,13 @@ public sealed class GuardProcessTests : IDisposable
     {
         var stop = _run["stop"];
         ProgramFile.Write(stop, $"echo \"$1\" >{_run["stopped"]}\n");
-        _run.List(Entry(ResourceKind.Service, "web") with { Script = Plan(stop, "stop", "word"), Timeout = TimeSpan.FromMinutes(1) });
+        _run.List(
+            Entry(ResourceKind.Service, "web") with
+            {
+                Script = Plan(stop, "stop", "word"),
+                Timeout = TimeSpan.FromMinutes(1),
+            }
+        );
         await _run.StartAsync(Test);
         _run.Give(new GuardOrder(MonotonicClock.Now - Ago, IsAcknowledged: false));
         await _run.UntilAsync("it is released", () => _run.ReleasedCount == 1, Test);
@@ -134,7 +159,13 @@ public sealed class GuardProcessTests : IDisposable
     public async Task ScriptThatFails_IsRunAgainUntilItSucceeds()
     {
         var stop = _run.WriteScript("stop.sh", $"echo x >>{_run["tries"]}; [ $(wc -l <{_run["tries"]}) -ge 3 ]");
-        _run.List(Entry(ResourceKind.Service, "web") with { Script = Plan(stop, "stop.sh"), Timeout = TimeSpan.FromMinutes(1) });
+        _run.List(
+            Entry(ResourceKind.Service, "web") with
+            {
+                Script = Plan(stop, "stop.sh"),
+                Timeout = TimeSpan.FromMinutes(1),
+            }
+        );
         await _run.StartAsync(Test);
         _run.Give(new GuardOrder(MonotonicClock.Now - Ago, IsAcknowledged: false));
         await _run.UntilAsync("it is released", () => _run.ReleasedCount == 1, Test);
@@ -192,7 +223,9 @@ public sealed class GuardProcessTests : IDisposable
         Assert.SkipUnless(TestPrograms.ArePackaged, "needs the programs of `make` in DRCM_PROGRAMS");
         Assert.Null(GuardStarter.Start(TestPrograms.Daemon, _run.RunDir));
         await _run.UntilAsync("the guard is there", () => _run.IsGuardAlive, Test);
-        var program = new FileInfo(File.ResolveLinkTarget($"/proc/{_run.GuardId}/exe", returnFinalTarget: false)!.FullName);
+        var program = new FileInfo(
+            File.ResolveLinkTarget($"/proc/{_run.GuardId}/exe", returnFinalTarget: false)!.FullName
+        );
         Assert.InRange(program.Length, 1, new FileInfo(TestPrograms.Daemon).Length / 10);
         Assert.Equal("drcmd\n", await File.ReadAllTextAsync($"/proc/{_run.GuardId}/comm", Test));
     }
@@ -201,9 +234,14 @@ public sealed class GuardProcessTests : IDisposable
     public async Task OtherSignals_GuardLivesOn()
     {
         await _run.StartAsync(Test);
-        foreach (var signal in new[] { 1, 10, 12 }) Assert.Equal(0, Posix.Kill(_run.GuardId, signal));
+        foreach (var signal in new[] { 1, 10, 12 })
+            Assert.Equal(0, Posix.Kill(_run.GuardId, signal));
         var beat = _run.Beat;
-        await _run.UntilAsync("the guard has looked twice", () => _run.Beat - beat > TimeSpan.FromMilliseconds(600).Ticks, Test);
+        await _run.UntilAsync(
+            "the guard has looked twice",
+            () => _run.Beat - beat > TimeSpan.FromMilliseconds(600).Ticks,
+            Test
+        );
         Assert.True(_run.IsGuardAlive);
     }
 
@@ -233,11 +271,13 @@ public sealed class GuardProcessTests : IDisposable
     public async Task RunDirectoryRemoved_GuardEnds()
     {
         await _run.StartAsync(Test);
-        foreach (var file in Directory.GetFiles(_run.RunDir)) File.Delete(file);
+        foreach (var file in Directory.GetFiles(_run.RunDir))
+            File.Delete(file);
         await _run.UntilAsync("the guard has ended", () => !_run.IsGuardAlive, Test);
     }
 
     private static ReleaseEntry Entry(ResourceKind kind, string name) => new(new ResourceId(kind, name), []);
 
-    private static LaunchPlan Plan(string path, params string[] words) => new(path, [.. words], ["MARK=marked", "PATH=/usr/bin:/bin"], "/", null);
+    private static LaunchPlan Plan(string path, params string[] words) =>
+        new(path, [.. words], ["MARK=marked", "PATH=/usr/bin:/bin"], "/", null);
 }

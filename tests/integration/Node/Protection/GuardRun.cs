@@ -40,16 +40,19 @@ internal sealed class GuardRun : IDisposable
 
     public unsafe long FenceState => Volatile.Read(ref Memory.Header->FenceState);
 
-    public string Said => File.Exists(Path.Combine(RunDir, "guard.log")) ? File.ReadAllText(Path.Combine(RunDir, "guard.log")) : "";
+    public string Said =>
+        File.Exists(Path.Combine(RunDir, "guard.log")) ? File.ReadAllText(Path.Combine(RunDir, "guard.log")) : "";
 
     public string this[string name] => _directory[name];
 
-    public string WriteScript(string name, string text) => _directory.Write(name, $"#!/bin/sh\n{text}\n", isProgram: true);
+    public string WriteScript(string name, string text) =>
+        _directory.Write(name, $"#!/bin/sh\n{text}\n", isProgram: true);
 
     public async Task StartAsync(CancellationToken cancellationToken)
     {
         var problem = GuardStarter.Start(_program, RunDir);
-        if (problem is not null) throw new InvalidOperationException(problem);
+        if (problem is not null)
+            throw new InvalidOperationException(problem);
         await UntilAsync("the guard is there", () => IsGuardAlive, cancellationToken);
     }
 
@@ -88,7 +91,8 @@ internal sealed class GuardRun : IDisposable
     /// <summary>Removes the run directory, which also ends the guard.</summary>
     public void Dispose()
     {
-        if (!_daemon.HasExited) _daemon.Kill();
+        if (!_daemon.HasExited)
+            _daemon.Kill();
         _daemon.Dispose();
         _directory.Dispose();
         Memory.Dispose();

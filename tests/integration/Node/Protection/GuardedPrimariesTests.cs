@@ -15,8 +15,9 @@ public sealed class GuardedPrimariesTests : IDisposable
 
     private readonly TemporaryDirectory _directory = new();
     private readonly SafeFileHandle _nowhere = File.OpenHandle("/dev/null", FileMode.Open, FileAccess.Write);
-    private readonly Process _server =
-        Process.Start(new ProcessStartInfo("cat") { RedirectStandardInput = true, UseShellExecute = false })!;
+    private readonly Process _server = Process.Start(
+        new ProcessStartInfo("cat") { RedirectStandardInput = true, UseShellExecute = false }
+    )!;
     private readonly GuardMemory _memory;
     private readonly GuardLog _log;
     private readonly PrimaryTable _table;

@@ -53,14 +53,24 @@ public sealed class KernelGateTests
     {
         await using var network = await CreateAsync();
         using var gate = Start(network, out var done);
-        ImmutableArray<ScopedAddress> many = [.. Enumerable.Range(0, 10_000).Select(i => (ScopedAddress)new IPAddress([10, 89, (byte)(i >> 8), (byte)i]))];
+        ImmutableArray<ScopedAddress> many =
+        [
+            .. Enumerable.Range(0, 10_000).Select(i => (ScopedAddress)new IPAddress([10, 89, (byte)(i >> 8), (byte)i])),
+        ];
         var until = MonotonicClock.Now + TimeSpan.FromSeconds(50);
         gate.Order(new GateOrder(many, many, until));
         Assert.True(done.Take(Test));
         var asked = MonotonicClock.Now;
         var set = (await network.Hosts[0].RunAsync(["nft", "list", "set", "arp", Table, "lease"], Test)).Output;
         // For example "expires 49s812ms".
-        int[] rest = [.. set.Split("expires ")[1].Split(' ')[0].Split('s', 'm').Where(n => n.Length > 0).Select(n => int.Parse(n, CultureInfo.InvariantCulture))];
+        int[] rest =
+        [
+            .. set.Split("expires ")[1]
+                .Split(' ')[0]
+                .Split('s', 'm')
+                .Where(n => n.Length > 0)
+                .Select(n => int.Parse(n, CultureInfo.InvariantCulture)),
+        ];
         var closes = asked + TimeSpan.FromSeconds(rest[0]) + TimeSpan.FromMilliseconds(rest.ElementAtOrDefault(1));
         Assert.True(closes <= until + Rounding, $"{closes - until} too late");
     }
@@ -86,7 +96,11 @@ public sealed class KernelGateTests
         Order(gate, done, Long);
         await network.Hosts[0].RunAsync(["nft", "flush", "ruleset"], Test);
         Order(gate, done, Long);
-        Assert.Contains(Table, (await network.Hosts[0].RunAsync(["nft", "list", "tables"], Test)).Output, StringComparison.Ordinal);
+        Assert.Contains(
+            Table,
+            (await network.Hosts[0].RunAsync(["nft", "list", "tables"], Test)).Output,
+            StringComparison.Ordinal
+        );
     }
 
     /// <summary>The saved tables have the gate's names, so a renewal succeeds in them.</summary>
@@ -101,7 +115,10 @@ public sealed class KernelGateTests
         using var directory = new TemporaryDirectory();
         using var gate = Start(network, out var done);
         Own(!isOwner);
-        Assert.Equal(0, (await network.Hosts[0].RunAsync(["sh", "-c", "nft list ruleset >$0", directory["saved"]], Test)).ExitCode);
+        Assert.Equal(
+            0,
+            (await network.Hosts[0].RunAsync(["sh", "-c", "nft list ruleset >$0", directory["saved"]], Test)).ExitCode
+        );
         Own(isOwner);
         Assert.Equal(0, (await network.Hosts[0].RunAsync(["sh", "-c", change, directory["saved"]], Test)).ExitCode);
 
@@ -113,7 +130,9 @@ public sealed class KernelGateTests
         void Own(bool has)
         {
             var other = IPAddress.Parse("10.88.0.101");
-            gate.Order(new GateOrder([Four, Six, other], has ? [Four, Six, other] : [other], MonotonicClock.Now + Long));
+            gate.Order(
+                new GateOrder([Four, Six, other], has ? [Four, Six, other] : [other], MonotonicClock.Now + Long)
+            );
             Assert.True(done.Take(Test));
         }
     }
@@ -128,10 +147,17 @@ public sealed class KernelGateTests
         GateText.AppendTables(saved, table, [Four, Six], hasZones: false);
         Order(gate, done, Long);
 
-        Assert.Equal(0, (await network.Hosts[0].RunAsync(["nft", "-f", directory.Write("saved", saved.ToString())], Test)).ExitCode);
+        Assert.Equal(
+            0,
+            (await network.Hosts[0].RunAsync(["nft", "-f", directory.Write("saved", saved.ToString())], Test)).ExitCode
+        );
 
         await Wait.UntilAsync(
-            "the table is gone", async token => (await network.Hosts[0].RunAsync(["nft", "list", "table", "arp", table], token)).ExitCode != 0, Test);
+            "the table is gone",
+            async token =>
+                (await network.Hosts[0].RunAsync(["nft", "list", "table", "arp", table], token)).ExitCode != 0,
+            Test
+        );
         await AssertReachableAsync(network);
     }
 
@@ -191,7 +217,10 @@ public sealed class KernelGateTests
 
         Assert.Equal(first, await HandleAsync());
 
-        async Task<string> HandleAsync() => (await network.Hosts[0].RunAsync(["nft", "--handle", "list", "table", "inet", Table], Test)).Output.Split('\n')[0];
+        async Task<string> HandleAsync() =>
+            (await network.Hosts[0].RunAsync(["nft", "--handle", "list", "table", "inet", Table], Test)).Output.Split(
+                '\n'
+            )[0];
     }
 
     [Fact]
@@ -199,7 +228,8 @@ public sealed class KernelGateTests
     {
         await using var network = await CreateAsync();
         // A running gate would repair what the test changes.
-        using (var gate = Start(network, out var done)) Order(gate, done, TimeSpan.FromMinutes(1));
+        using (var gate = Start(network, out var done))
+            Order(gate, done, TimeSpan.FromMinutes(1));
         using var renewal = network.Hosts[0].Within(() => new LeaseRenewal(Table));
         Assert.True(network.Hosts[0].Within(() => renewal.TryRenew(TimeSpan.FromHours(2))));
         foreach (var family in new[] { "inet", "arp" })
@@ -222,7 +252,11 @@ public sealed class KernelGateTests
             network.Hosts[0].Within(gate.Start);
             gate.Order(new GateOrder([Four, Six], [Four, Six], MonotonicClock.Now + Long));
         }
-        Assert.Contains(Table, (await network.Hosts[0].RunAsync(["nft", "list", "tables"], Test)).Output, StringComparison.Ordinal);
+        Assert.Contains(
+            Table,
+            (await network.Hosts[0].RunAsync(["nft", "list", "tables"], Test)).Output,
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]
@@ -242,8 +276,14 @@ public sealed class KernelGateTests
     {
         await using var network = await CreateAsync();
         var (gated, holder) = (network.Hosts[0], network.Hosts[1]);
-        await gated.RunAsync(["bash", "-c", "ip addr del 10.88.0.100/24 dev eth0; ip addr del fd88::100/64 dev eth0"], Test);
-        await holder.RunAsync(["bash", "-c", "ip addr add 10.88.0.100/24 dev eth0; ip addr add fd88::100/64 dev eth0 nodad"], Test);
+        await gated.RunAsync(
+            ["bash", "-c", "ip addr del 10.88.0.100/24 dev eth0; ip addr del fd88::100/64 dev eth0"],
+            Test
+        );
+        await holder.RunAsync(
+            ["bash", "-c", "ip addr add 10.88.0.100/24 dev eth0; ip addr add fd88::100/64 dev eth0 nodad"],
+            Test
+        );
         using var gate = Start(network, out var done);
         gate.Order(new GateOrder([Four, Six], [], null));
         Assert.True(done.Take(Test));
@@ -258,13 +298,19 @@ public sealed class KernelGateTests
     {
         await using var network = await CreateAsync();
         var host = network.Hosts[0];
-        await host.RunAsync(["bash", "-c", "ip addr del 10.88.0.100/24 dev eth0; ip addr add 10.88.0.100/32 dev lo"], Test);
+        await host.RunAsync(
+            ["bash", "-c", "ip addr del 10.88.0.100/24 dev eth0; ip addr add 10.88.0.100/32 dev lo"],
+            Test
+        );
         Assert.NotNull(await AskAsync(network, Four, isExpected: true));
         using var gate = Start(network, out var done);
         gate.Order(new GateOrder([new ScopedAddress(Four, "eth0")], [], MonotonicClock.Now + Long));
         Assert.True(done.Take(Test));
         Assert.Null(await AskAsync(network, Four, isExpected: false));
-        await network.Client.RunAsync(["ip", "neigh", "replace", "10.88.0.100", "lladdr", "02:00:00:88:00:0b", "dev", "eth0"], Test);
+        await network.Client.RunAsync(
+            ["ip", "neigh", "replace", "10.88.0.100", "lladdr", "02:00:00:88:00:0b", "dev", "eth0"],
+            Test
+        );
         Assert.True(await AnswersPingAsync(network, Four, isExpected: true));
     }
 
@@ -301,7 +347,8 @@ public sealed class KernelGateTests
         using var gate = Start(network, out var done);
         Order(gate, done, Long);
         var started = Stopwatch.GetTimestamp();
-        for (var i = 0; i < renewals; i++) Order(gate, done, Long);
+        for (var i = 0; i < renewals; i++)
+            Order(gate, done, Long);
         var each = Stopwatch.GetElapsedTime(started) / renewals;
         TestContext.Current.TestOutputHelper?.WriteLine($"one renewal of two addresses: {each.TotalMicroseconds:0} µs");
     }
@@ -350,7 +397,13 @@ public sealed class KernelGateTests
     }
 
     private static Task<byte[]?> AskAsync(TestNetwork network, IPAddress address, bool isExpected) =>
-        network.Client.Within(() => new NeighbourProbe { Interval = TimeSpan.FromMilliseconds(isExpected ? 10_000 : 100) }.AskAsync("eth0", address, Test));
+        network.Client.Within(() =>
+            new NeighbourProbe { Interval = TimeSpan.FromMilliseconds(isExpected ? 10_000 : 100) }.AskAsync(
+                "eth0",
+                address,
+                Test
+            )
+        );
 
     private static Task<bool> AnswersPingAsync(TestNetwork network, IPAddress address, bool isExpected) =>
         network.Client.IsAnsweredByAsync(address, isExpected ? Timeout : TimeSpan.FromSeconds(1));
@@ -360,7 +413,12 @@ public sealed class KernelGateTests
     {
         Assert.SkipUnless(TestNetwork.IsAvailable, TestNetwork.WhyUnavailable);
         var network = await TestNetwork.CreateAsync(2, Test);
-        await network.Hosts[0].RunAsync(["bash", "-c", "ip addr add 10.88.0.100/24 dev eth0; ip addr add fd88::100/64 dev eth0 nodad"], Test);
+        await network
+            .Hosts[0]
+            .RunAsync(
+                ["bash", "-c", "ip addr add 10.88.0.100/24 dev eth0; ip addr add fd88::100/64 dev eth0 nodad"],
+                Test
+            );
         return network;
     }
 }

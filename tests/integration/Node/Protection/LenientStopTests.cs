@@ -31,10 +31,14 @@ public sealed class LenientStopTests : IDisposable
     public async Task Deadline_ProgramHasEnded_StopCommandFindsNothing_Released()
     {
         var tick = Sample.Application(Environment.UserName, "", "sleep 600 &", "exit 1") with { IsExclusive = true };
-        var call = ResourceCalls.For(tick, ScriptAction.Start, Sample.Context)! with { OnStarted = g => _groups.Remember(tick.Id, g, GroupWork.Start) };
+        var call = ResourceCalls.For(tick, ScriptAction.Start, Sample.Context)! with
+        {
+            OnStarted = g => _groups.Remember(tick.Id, g, GroupWork.Start),
+        };
         Assert.True((await new ScriptRunner().RunAsync(call, Test)).Succeeded);
         _groups.Tidy(tick.Id, tick);
-        foreach (var group in _groups.Of(tick.Id)) ProcessGroups.Kill(group, Posix.SigKill);
+        foreach (var group in _groups.Of(tick.Id))
+            ProcessGroups.Kill(group, Posix.SigKill);
 
         await PassDeadlineAsync(tick);
 
@@ -45,7 +49,9 @@ public sealed class LenientStopTests : IDisposable
     public async Task Deadline_ServiceDoesNotRun_ItsStatusDecides()
     {
         var script = _run.WriteScript(
-            "web.sh", $"echo $2 $DRCM_EXCLUSIVE >>{_run["asked"]}; [ $2 = status ] && exit 3; exit 1");
+            "web.sh",
+            $"echo $2 $DRCM_EXCLUSIVE >>{_run["asked"]}; [ $2 = status ] && exit 3; exit 1"
+        );
 
         await PassDeadlineAsync(Sample.Service("web", script) with { IsExclusive = true });
 
@@ -55,7 +61,9 @@ public sealed class LenientStopTests : IDisposable
 
     private async Task PassDeadlineAsync(ResourceDefinition resource)
     {
-        var running = new RunTable([new RunEntry(new SlotId(resource.Id, Self), new LogIndex(7), IsSettled: true, resource)]);
+        var running = new RunTable([
+            new RunEntry(new SlotId(resource.Id, Self), new LogIndex(7), IsSettled: true, resource),
+        ]);
         _run.List([.. new ReleaseEntries(Self, _groups).Of(running)]);
         _run.KillDaemon();
         await _run.StartAsync(Test);

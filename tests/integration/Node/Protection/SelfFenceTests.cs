@@ -54,10 +54,18 @@ public sealed class SelfFenceTests : IDisposable
         await _run.StartAsync(Test);
         _run.KillDaemon();
         _run.Give(new GuardOrder(MonotonicClock.Now, IsAcknowledged: false));
-        await _run.UntilAsync("the limit has passed", () => _run.Said.Contains("service:web is still here after its release budget", StringComparison.Ordinal), Test);
+        await _run.UntilAsync(
+            "the limit has passed",
+            () => _run.Said.Contains("service:web is still here after its release budget", StringComparison.Ordinal),
+            Test
+        );
         var eaten = Eaten;
         var beat = _run.Beat;
-        await _run.UntilAsync("it has looked on for longer than it would take to feed", () => _run.Beat - beat > TimeSpan.FromSeconds(2).Ticks, Test);
+        await _run.UntilAsync(
+            "it has looked on for longer than it would take to feed",
+            () => _run.Beat - beat > TimeSpan.FromSeconds(2).Ticks,
+            Test
+        );
         Assert.Equal(eaten, Eaten);
         Assert.NotEmpty(eaten);
         Assert.DoesNotContain(Magic, eaten, StringComparison.Ordinal);
@@ -70,7 +78,11 @@ public sealed class SelfFenceTests : IDisposable
         _run.List(Stubborn(TimeSpan.FromMilliseconds(1)));
         await _run.StartAsync(Test);
         _run.Give(new GuardOrder(MonotonicClock.Now, IsAcknowledged: true));
-        await _run.UntilAsync("the limit has passed", () => _run.Said.Contains("after its release budget", StringComparison.Ordinal), Test);
+        await _run.UntilAsync(
+            "the limit has passed",
+            () => _run.Said.Contains("after its release budget", StringComparison.Ordinal),
+            Test
+        );
         var eaten = Eaten;
         _run.Give(new GuardOrder(MonotonicClock.Now + TimeSpan.FromHours(1), IsAcknowledged: false));
         await _run.UntilAsync("it is fed", () => Eaten.Length > eaten.Length, Test);
@@ -80,7 +92,14 @@ public sealed class SelfFenceTests : IDisposable
     public async Task Released_InTime_WatchdogIsFedOnAndClosedInOrder()
     {
         Ask(SelfFence.Watchdog);
-        _run.List(Entry() with { Script = Plan("/bin/true"), Timeout = TimeSpan.FromMinutes(1), Limit = TimeSpan.FromMinutes(2) });
+        _run.List(
+            Entry() with
+            {
+                Script = Plan("/bin/true"),
+                Timeout = TimeSpan.FromMinutes(1),
+                Limit = TimeSpan.FromMinutes(2),
+            }
+        );
         await _run.StartAsync(Test);
         _run.Give(new GuardOrder(MonotonicClock.Now, IsAcknowledged: false));
         await _run.UntilAsync("it is released", () => _run.ReleasedCount == 1, Test);
@@ -101,7 +120,8 @@ public sealed class SelfFenceTests : IDisposable
         await _run.StartAsync(Test);
         _run.Give(new GuardOrder(MonotonicClock.Now + TimeSpan.FromHours(1), IsAcknowledged: false));
         await _run.UntilAsync("it is fed", () => Eaten.Length > 0, Test);
-        using (var term = Process.Start("sh", ["-c", $"kill -TERM {_run.GuardId}"])) await term.WaitForExitAsync(Test);
+        using (var term = Process.Start("sh", ["-c", $"kill -TERM {_run.GuardId}"]))
+            await term.WaitForExitAsync(Test);
         await _run.UntilAsync("the guard has ended", () => !_run.IsGuardAlive, Test);
         Assert.Equal(string.Concat(Enumerable.Repeat(Food, Eaten.Length)), Eaten);
         Assert.Contains("this host resets unless another guard starts in time", _run.Said, StringComparison.Ordinal);
@@ -118,7 +138,11 @@ public sealed class SelfFenceTests : IDisposable
         await _run.StartAsync(Test);
         Assert.Equal(-2, _run.FenceState);
         var beat = _run.Beat;
-        await _run.UntilAsync("it has looked again", () => _run.Beat - beat > TimeSpan.FromMilliseconds(500).Ticks, Test);
+        await _run.UntilAsync(
+            "it has looked again",
+            () => _run.Beat - beat > TimeSpan.FromMilliseconds(500).Ticks,
+            Test
+        );
         Assert.Equal(2, _run.Said.Split("cannot be carried out").Length);
         await File.WriteAllTextAsync(_run["watchdog"], "", Test);
         await _run.UntilAsync("it is ready", () => _run.FenceState == GuardHeader.FenceReady, Test);
@@ -147,7 +171,12 @@ public sealed class SelfFenceTests : IDisposable
     [InlineData(null, null, "pid:[4026531836]", "net:[4026531840]", 1)]
     [InlineData(null, null, null, null, 1)]
     public void Sysrq_Namespaces_MustBeThoseOfTheMachine(
-        string? firstPid, string? firstNet, string? ownPid, string? ownNet, int error)
+        string? firstPid,
+        string? firstNet,
+        string? ownPid,
+        string? ownNet,
+        int error
+    )
     {
         var proc = new ProcFolder(_run.RunDir, Pair(firstPid, firstNet), Pair(ownPid, ownNet));
         using var trigger = new SysrqTrigger(ProcFolder.In(_run.RunDir));
@@ -173,7 +202,9 @@ public sealed class SelfFenceTests : IDisposable
             """;
         string[] container = ["--pid", "--net", "--fork", "--kill-child", "--mount-proc", "sh", "-ec", start, "sh"];
         using var guard = RunProgram.Start(
-            "unshare", [.. container, _run["trigger"], TestPrograms.Daemon, _run.RunDir]);
+            "unshare",
+            [.. container, _run["trigger"], TestPrograms.Daemon, _run.RunDir]
+        );
         await _run.UntilAsync("the guard has tried", () => _run.FenceState != 0 || guard.HasExited, Test);
         guard.Kill();
         await guard.WaitForExitAsync(Test);
@@ -188,7 +219,11 @@ public sealed class SelfFenceTests : IDisposable
         Ask(SelfFence.Watchdog, "8080 5 0");
         await _run.StartAsync(Test);
         Assert.Equal(-95, _run.FenceState);
-        Assert.Contains("its driver stops it when the guard is killed; load the driver with nowayout=1", _run.Said, StringComparison.Ordinal);
+        Assert.Contains(
+            "its driver stops it when the guard is killed; load the driver with nowayout=1",
+            _run.Said,
+            StringComparison.Ordinal
+        );
         Assert.DoesNotContain(Food, Eaten, StringComparison.Ordinal);
         await File.WriteAllTextAsync(_run["watchdog.driver"], "8080 5 1", Test);
         await _run.UntilAsync("it is ready", () => _run.FenceState == GuardHeader.FenceReady, Test);
@@ -206,9 +241,11 @@ public sealed class SelfFenceTests : IDisposable
     public unsafe void Open_Driver_MustResetTheHostInTimeWhateverBecomesOfTheGuard(string? driver, int error)
     {
         File.WriteAllText(_run["other"], "");
-        if (driver is not null) File.WriteAllText(_run["other.driver"], driver);
+        if (driver is not null)
+            File.WriteAllText(_run["other.driver"], driver);
         var device = new WatchdogDevice(new WatchdogFile());
-        fixed (byte* path = System.Text.Encoding.UTF8.GetBytes(_run["other"] + "\0")) Assert.Equal(error, device.Open(path));
+        fixed (byte* path = System.Text.Encoding.UTF8.GetBytes(_run["other"] + "\0"))
+            Assert.Equal(error, device.Open(path));
         device.Feed(TimeSpan.Zero);
         device.Feed(TimeSpan.FromMilliseconds(1));
         device.Feed(TimeSpan.FromSeconds(1));

@@ -52,8 +52,11 @@ public sealed class ConfigurationWriterTests
         File.WriteAllText(file, "# Grüße\n", Encoding.Latin1);
         string[] theirs = [directory.Write("cm.cfg.new", "mine"), directory.Write("cm.cfg.previous.new", "mine")];
 
-        new ConfigurationWriter(file, directory.Root, null, null, NullLogger<ConfigurationWriter>.Instance)
-            .Keep(new LogIndex(7), "", "# new\n");
+        new ConfigurationWriter(file, directory.Root, null, null, NullLogger<ConfigurationWriter>.Instance).Keep(
+            new LogIndex(7),
+            "",
+            "# new\n"
+        );
 
         Assert.Equal(["mine", "mine"], theirs.Select(File.ReadAllText));
         Assert.Equal(("# new\n", "# Grüße\n"), (File.ReadAllText(file), File.ReadAllText($"{file}.previous")));
@@ -65,10 +68,14 @@ public sealed class ConfigurationWriterTests
     {
         using var directory = new TemporaryDirectory();
         string[] files = [directory.Write("cm.cfg", WithPassword), directory.Write("cm.cfg.edited", WithPassword)];
-        foreach (var file in files) File.SetUnixFileMode(file, OfGroup | UnixFileMode.OtherRead);
+        foreach (var file in files)
+            File.SetUnixFileMode(file, OfGroup | UnixFileMode.OtherRead);
 
-        new ConfigurationWriter(files[0], directory.Root, null, null, NullLogger<ConfigurationWriter>.Instance)
-            .Keep(new LogIndex(7), "", $"# new\n{WithPassword}");
+        new ConfigurationWriter(files[0], directory.Root, null, null, NullLogger<ConfigurationWriter>.Instance).Keep(
+            new LogIndex(7),
+            "",
+            $"# new\n{WithPassword}"
+        );
 
         Assert.All([.. files, $"{files[0]}.previous"], (string f) => Assert.Equal(OfGroup, File.GetUnixFileMode(f)));
     }
@@ -80,10 +87,15 @@ public sealed class ConfigurationWriterTests
         directory.Make("configurations");
         var secret = directory.Write("configurations/000000000003.cfg", "shop, ssl_passphrase_command = echo hush\n");
         var plain = directory.Write("configurations/000000000004.cfg", "shop, work_mem = 64MB\n");
-        foreach (var file in new[] { secret, plain }) File.SetUnixFileMode(file, OfGroup);
+        foreach (var file in new[] { secret, plain })
+            File.SetUnixFileMode(file, OfGroup);
 
-        new ConfigurationVersions(directory["cm.cfg"], directory.Root, NullLogger<ConfigurationVersions>.Instance)
-            .Keep(new LogIndex(7), null, "operator:root", new ClusterConfigured("", "# new\n"));
+        new ConfigurationVersions(directory["cm.cfg"], directory.Root, NullLogger<ConfigurationVersions>.Instance).Keep(
+            new LogIndex(7),
+            null,
+            "operator:root",
+            new ClusterConfigured("", "# new\n")
+        );
 
         Assert.Equal(OfGroup & ~UnixFileMode.GroupRead, File.GetUnixFileMode(secret));
         Assert.Equal(OfGroup, File.GetUnixFileMode(plain));
@@ -100,8 +112,11 @@ public sealed class ConfigurationWriterTests
         PeerCredentials.GiveTo(file, operators);
         File.SetUnixFileMode(file, OfGroup);
 
-        new ConfigurationWriter(file, directory.Root, null, null, NullLogger<ConfigurationWriter>.Instance)
-            .Keep(new LogIndex(7), "", "# new\n");
+        new ConfigurationWriter(file, directory.Root, null, null, NullLogger<ConfigurationWriter>.Instance).Keep(
+            new LogIndex(7),
+            "",
+            "# new\n"
+        );
 
         Assert.Equal("# new\n", File.ReadAllText(file));
         foreach (var path in new[] { file, $"{file}.previous" })
@@ -115,7 +130,13 @@ public sealed class ConfigurationWriterTests
         var file = directory.Write("cm.cfg", "# old\n");
         // Modes do not stop root.
         var obstacle = Directory.CreateDirectory($"{file}.previous");
-        var writer = new ConfigurationWriter(file, directory.Root, null, null, NullLogger<ConfigurationWriter>.Instance);
+        var writer = new ConfigurationWriter(
+            file,
+            directory.Root,
+            null,
+            null,
+            NullLogger<ConfigurationWriter>.Instance
+        );
 
         writer.Keep(new LogIndex(7), "", "# new\n");
         writer.TryAgain();

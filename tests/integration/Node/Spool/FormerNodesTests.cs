@@ -41,8 +41,9 @@ public sealed class FormerNodesTests : IDisposable
         if (isInLog)
             state = state with { Nodes = state.Nodes.Add(Leaving, new() { Id = Leaving, Status = NodeStatus.Up }) };
         var isReached = false;
-        var addresses = new PeerAddresses(
-            new NodeId("n1"), definition, isOfCluster: true, null, known => isReached = known.ContainsKey(Leaving))
+        var addresses = new PeerAddresses(new NodeId("n1"), definition, isOfCluster: true, null, known =>
+            isReached = known.ContainsKey(Leaving)
+        )
         {
             Former = node => FormerNodes.Find(_spool.Root, node),
         };

@@ -13,16 +13,20 @@ namespace Drcm.Integration.Tests.Node.Spool;
 public sealed class NicknameWithBlanksTests : IDisposable
 {
     private static readonly NodeId Self = new("n1");
-    private static readonly ResourceDefinition Resource = CmConfigReader.Read("""
-        [CM_SERVER]
-        [CM_APPLICATIONS]
-        my first app, root:root, start it, stop it
-        [CM_NODE]
-        nodename = n1
-        hostname = n1
-        keep_alive_ip = 192.0.2.1
-        node_applications = my first app
-        """).Definition!.Resources[0];
+    private static readonly ResourceDefinition Resource = CmConfigReader
+        .Read(
+            """
+            [CM_SERVER]
+            [CM_APPLICATIONS]
+            my first app, root:root, start it, stop it
+            [CM_NODE]
+            nodename = n1
+            hostname = n1
+            keep_alive_ip = 192.0.2.1
+            node_applications = my first app
+            """
+        )
+        .Definition!.Resources[0];
 
     private readonly TemporaryDirectory _directory = new();
 
@@ -32,7 +36,11 @@ public sealed class NicknameWithBlanksTests : IDisposable
     public void RunTable_WrittenAndRead_IsTheSame()
     {
         var file = new RunTableFile(_directory.Root, "boot", Self);
-        RunEntry[] entries = [new(new SlotId(Resource.Id, Self), new LogIndex(7), IsSettled: true, Resource), new(new SlotId(Resource.Id, new NodeId("n2")), new LogIndex(8), IsSettled: false)];
+        RunEntry[] entries =
+        [
+            new(new SlotId(Resource.Id, Self), new LogIndex(7), IsSettled: true, Resource),
+            new(new SlotId(Resource.Id, new NodeId("n2")), new LogIndex(8), IsSettled: false),
+        ];
 
         file.Write(new RunTable([.. entries]));
 

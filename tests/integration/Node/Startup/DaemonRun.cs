@@ -26,12 +26,14 @@ internal sealed class DaemonRun : IDisposable
     {
         get
         {
-            lock (_lock) return _text.ToString();
+            lock (_lock)
+                return _text.ToString();
         }
     }
 
     /// <param name="directory">Has cm.cfg and .auth. The run, log and spool directories are created in it.</param>
-    public static DaemonRun Start(TemporaryDirectory directory, params string[] more) => StartProgram(TestPrograms.Daemon, directory, more);
+    public static DaemonRun Start(TemporaryDirectory directory, params string[] more) =>
+        StartProgram(TestPrograms.Daemon, directory, more);
 
     /// <param name="program">Path of a drcmd, of this or of another release.</param>
     public static DaemonRun StartProgram(string program, TemporaryDirectory directory, params string[] more)
@@ -42,9 +44,13 @@ internal sealed class DaemonRun : IDisposable
         string[] words = ["env", "--default-signal=HUP", .. TestPrograms.Priority, program];
         var start = new ProcessStartInfo(words[0], words[1..])
         {
-            UseShellExecute = false, RedirectStandardOutput = true, RedirectStandardError = true, RedirectStandardInput = true,
+            UseShellExecute = false,
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+            RedirectStandardInput = true,
         };
-        foreach (var word in configuration) start.ArgumentList.Add(word);
+        foreach (var word in configuration)
+            start.ArgumentList.Add(word);
         foreach (var part in new[] { "run", "log", "spool" })
         {
             start.ArgumentList.Add($"--{part}-dir");
@@ -72,18 +78,24 @@ internal sealed class DaemonRun : IDisposable
                 await _process.WaitForExitAsync(limit);
                 return _process.ExitCode;
             },
-            cancellationToken, TellAsync);
+            cancellationToken,
+            TellAsync
+        );
     }
 
-    public Task UntilSaidAsync(string words, CancellationToken cancellationToken) => Wait.UntilAsync(
-        $"drcmd says '{words}'",
-        async limit =>
-        {
-            // Its last words may still be in the pipe.
-            if (_process.HasExited) await _process.WaitForExitAsync(limit);
-            return Text.Contains(words, StringComparison.Ordinal);
-        },
-        cancellationToken, TellAsync);
+    public Task UntilSaidAsync(string words, CancellationToken cancellationToken) =>
+        Wait.UntilAsync(
+            $"drcmd says '{words}'",
+            async limit =>
+            {
+                // Its last words may still be in the pipe.
+                if (_process.HasExited)
+                    await _process.WaitForExitAsync(limit);
+                return Text.Contains(words, StringComparison.Ordinal);
+            },
+            cancellationToken,
+            TellAsync
+        );
 
     /// <summary>The story is about to do something, other than by the methods here, that ends the daemon.</summary>
     public void ExpectEnd() => _life.ExpectEnd();
@@ -106,7 +118,8 @@ internal sealed class DaemonRun : IDisposable
     public void Dispose()
     {
         _life.Close();
-        if (!_process.HasExited) _process.Kill();
+        if (!_process.HasExited)
+            _process.Kill();
         _process.WaitForExit();
         _process.Dispose();
     }
@@ -117,11 +130,14 @@ internal sealed class DaemonRun : IDisposable
     {
         // The runtime refuses to open a file that a test has locked.
         using var file = Posix.Open(configuration, Posix.CloseOnExec, 0);
-        if (file.IsInvalid) return;
+        if (file.IsInvalid)
+            return;
         using var handle = new SafeFileHandle(file.DangerousGetHandle(), ownsHandle: false);
         using var reader = new StreamReader(new FileStream(handle, FileAccess.Read));
-        if (CmConfigReader.Read(reader.ReadToEnd()).Definition is not { } definition) return;
-        if (definition.SelfFence != SelfFence.Off) throw new InvalidOperationException($"{configuration} has self_fence: use a {nameof(TestHost)}");
+        if (CmConfigReader.Read(reader.ReadToEnd()).Definition is not { } definition)
+            return;
+        if (definition.SelfFence != SelfFence.Off)
+            throw new InvalidOperationException($"{configuration} has self_fence: use a {nameof(TestHost)}");
         TestRecord.Current?.RunsAgainst(definition.Timing.Lease);
     }
 
@@ -129,7 +145,9 @@ internal sealed class DaemonRun : IDisposable
 
     private void Keep(string? line)
     {
-        if (line is null) return;
-        lock (_lock) _text.Append(line).Append('\n');
+        if (line is null)
+            return;
+        lock (_lock)
+            _text.Append(line).Append('\n');
     }
 }

@@ -28,7 +28,10 @@ public sealed class LaterReleaseTests : IDisposable
         await WritePromisesAsync();
         await File.WriteAllTextAsync(FormatFile, $"drcm-log 2, features {Later}\n", Test);
 
-        await RefusedAsync($"drcmd: error: the cluster has features of level {Later} ({FormatFile})", "install the release that the other nodes run");
+        await RefusedAsync(
+            $"drcmd: error: the cluster has features of level {Later} ({FormatFile})",
+            "install the release that the other nodes run"
+        );
     }
 
     /// <summary>Like a node that joins with an empty spool, the daemon learns this only from the log entry. It marks its spool, and the next start finds the mark.</summary>
@@ -42,7 +45,9 @@ public sealed class LaterReleaseTests : IDisposable
 
         Assert.Contains(
             $"drcmd: error: the cluster has features of level {Later}, and this release knows those up to level {FeatureLevel.Newest}: install the release of the other nodes",
-            run.Text, StringComparison.Ordinal);
+            run.Text,
+            StringComparison.Ordinal
+        );
         Assert.DoesNotContain("   at Drcm.", run.Text, StringComparison.Ordinal);
         await RefusedAsync($"drcmd: error: the cluster has features of level {Later} ({FormatFile})");
     }
@@ -53,26 +58,49 @@ public sealed class LaterReleaseTests : IDisposable
     {
         using var run = _directory.Start();
         Assert.Equal(1, await run.ExitAsync(Test));
-        foreach (var word in words) Assert.Contains(word, run.Text, StringComparison.Ordinal);
+        foreach (var word in words)
+            Assert.Contains(word, run.Text, StringComparison.Ordinal);
         Assert.DoesNotContain("drcmd runs as node", run.Text, StringComparison.Ordinal);
     }
 
-    private Task WritePromisesAsync() => File.WriteAllTextAsync(Path.Combine(_directory["spool"], "promises"), "drcm promises 1\nend 0\n", Test);
+    private Task WritePromisesAsync() =>
+        File.WriteAllTextAsync(Path.Combine(_directory["spool"], "promises"), "drcm promises 1\nend 0\n", Test);
 
     /// <summary>Writes an event to the log of the only node, as a later release would have done.</summary>
     private async Task CommitAsync(ClusterEvent happened)
     {
         Directory.CreateDirectory(_directory["spool"]);
         await WritePromisesAsync();
-        var nodes = new Dictionary<string, IPEndPoint> { ["node-a"] = new(IPAddress.Parse(_directory.Address()), _directory.Port) };
+        var nodes = new Dictionary<string, IPEndPoint>
+        {
+            ["node-a"] = new(IPAddress.Parse(_directory.Address()), _directory.Port),
+        };
         var keys = new TransportKeys(AuthKeys.Derive(await File.ReadAllBytesAsync(_directory.KeyFile, Test)).Tls);
-        await using var log = new ClusterLog(new ClusterLogOptions { Self = "node-a", Nodes = nodes, Members = nodes, Keys = keys, Directory = _directory["spool"] }, NullLogger.Instance);
+        await using var log = new ClusterLog(
+            new ClusterLogOptions
+            {
+                Self = "node-a",
+                Nodes = nodes,
+                Members = nodes,
+                Keys = keys,
+                Directory = _directory["spool"],
+            },
+            NullLogger.Instance
+        );
         await log.StartAsync(Test);
         await foreach (var leadership in log.WatchLeadershipAsync(Test))
         {
-            if (leadership.IsSelf) break;
+            if (leadership.IsSelf)
+                break;
         }
-        var batch = new EventBatch(DateTimeOffset.UnixEpoch, "node:node-a", [new ReasonedEvent(happened, "every configured node knows them")]);
-        Assert.Equal(AppendStatus.Committed, (await log.AppendAsync(LogVersion.Any, EventCodec.Encode(batch), Test)).Status);
+        var batch = new EventBatch(
+            DateTimeOffset.UnixEpoch,
+            "node:node-a",
+            [new ReasonedEvent(happened, "every configured node knows them")]
+        );
+        Assert.Equal(
+            AppendStatus.Committed,
+            (await log.AppendAsync(LogVersion.Any, EventCodec.Encode(batch), Test)).Status
+        );
     }
 }

@@ -27,7 +27,9 @@ public sealed class LogDetailTests
     {
         var file = CmConfigReader.Read($"[CM_SERVER]\n{keys}\n");
 
-        var detail = LogDetail.Of(DaemonArguments.Parse(words.Split(' ', StringSplitOptions.RemoveEmptyEntries)).Logging(file.Local));
+        var detail = LogDetail.Of(
+            DaemonArguments.Parse(words.Split(' ', StringSplitOptions.RemoveEmptyEntries)).Logging(file.Local)
+        );
 
         Assert.Equal((ours, engines), (LogDetail.Least(detail), LogDetail.LeastOfEngine(detail)));
     }

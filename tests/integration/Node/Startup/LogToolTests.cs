@@ -1,6 +1,6 @@
-using Drcm.TestHosts;
 using System.Text.Json;
 using Drcm.Integration.Tests.Cli;
+using Drcm.TestHosts;
 using Xunit;
 
 namespace Drcm.Integration.Tests.Node.Startup;
@@ -72,8 +72,14 @@ public sealed class LogToolTests : IDisposable
         using var json = JsonDocument.Parse(run.Output);
         var last = json.RootElement.GetProperty("log").GetProperty("last_index").GetInt64();
         var entries = json.RootElement.GetProperty("entries").EnumerateArray().ToArray();
-        Assert.Equal(Enumerable.Range(1, (int)last).Select(i => (long)i), entries.Select(e => e.GetProperty("index").GetInt64()));
-        var names = entries.SelectMany(e => e.GetProperty("events").EnumerateArray()).Select(e => e.GetProperty("event").GetString()).ToArray();
+        Assert.Equal(
+            Enumerable.Range(1, (int)last).Select(i => (long)i),
+            entries.Select(e => e.GetProperty("index").GetInt64())
+        );
+        var names = entries
+            .SelectMany(e => e.GetProperty("events").EnumerateArray())
+            .Select(e => e.GetProperty("event").GetString())
+            .ToArray();
         Assert.Contains("cluster.configured", names);
         Assert.Contains("node.up", names);
     }
@@ -85,14 +91,27 @@ public sealed class LogToolTests : IDisposable
         await first.UntilSaidAsync(Runs, Test);
         var second = await RunProgram.ToEndAsync(
             TestPrograms.Daemon,
-            ["--config", _directory["cm.cfg"], "--node", "node-a", "--run-dir", _directory["run2"], "--log-dir", _directory["log2"], "--spool-dir", Spool],
-            Test);
+            [
+                "--config",
+                _directory["cm.cfg"],
+                "--node",
+                "node-a",
+                "--run-dir",
+                _directory["run2"],
+                "--log-dir",
+                _directory["log2"],
+                "--spool-dir",
+                Spool,
+            ],
+            Test
+        );
         Assert.Equal(1, second.Exit);
         Assert.Contains($"another drcmd uses the spool {Spool}", second.Errors, StringComparison.Ordinal);
         Assert.Equal(0, await first.TerminateAsync(Test));
     }
 
-    private static Task<ProgramResult> LogAsync(params string[] words) => RunProgram.ToEndAsync(RunProgram.Drcm, words, Test);
+    private static Task<ProgramResult> LogAsync(params string[] words) =>
+        RunProgram.ToEndAsync(RunProgram.Drcm, words, Test);
 
     private async Task RunOnceAsync()
     {

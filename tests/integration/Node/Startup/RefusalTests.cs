@@ -30,13 +30,20 @@ public sealed class RefusalTests : IDisposable
 
     [Fact]
     public Task Start_HostnameNotInTheFile_NamesItAndTheOption() =>
-        RefusedAsync(["--config", _directory["cm.cfg"]], $"no node with hostname {Dns.GetHostName()}", "host-a", "--node");
+        RefusedAsync(
+            ["--config", _directory["cm.cfg"]],
+            $"no node with hostname {Dns.GetHostName()}",
+            "host-a",
+            "--node"
+        );
 
     [Fact]
-    public Task Start_NodeNotInTheFile_ListsTheNodes() => RefusedAsync(["--node", "node-x"], "no node named node-x", "its nodes are node-a");
+    public Task Start_NodeNotInTheFile_ListsTheNodes() =>
+        RefusedAsync(["--node", "node-x"], "no node named node-x", "its nodes are node-a");
 
     [Fact]
-    public Task Start_UnknownOption_NamesTheHelp() => RefusedAsync(["--nodes", "node-a"], "unknown option --nodes", "drcmd --help");
+    public Task Start_UnknownOption_NamesTheHelp() =>
+        RefusedAsync(["--nodes", "node-a"], "unknown option --nodes", "drcmd --help");
 
     [Fact]
     public Task Start_KeyMissing_NamesTheCommandThatMakesOne()
@@ -94,7 +101,12 @@ public sealed class RefusalTests : IDisposable
     {
         using var other = new Socket(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp);
         other.Bind(new IPEndPoint(IPAddress.Parse(_directory.Address()), _directory.Port));
-        await RefusedAsync([], $"cannot listen on UDP {_directory.Address()}:{_directory.Port}", $"(pid {Environment.ProcessId}) holds the port", "udpport");
+        await RefusedAsync(
+            [],
+            $"cannot listen on UDP {_directory.Address()}:{_directory.Port}",
+            $"(pid {Environment.ProcessId}) holds the port",
+            "udpport"
+        );
     }
 
     [Fact]
@@ -103,7 +115,12 @@ public sealed class RefusalTests : IDisposable
         using var other = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
         other.Bind(new IPEndPoint(IPAddress.Parse(_directory.Address()), _directory.Port));
         other.Listen();
-        await RefusedAsync([], $"cannot listen on TCP {_directory.Address()}:{_directory.Port}", $"(pid {Environment.ProcessId}) holds the port", "tcpport");
+        await RefusedAsync(
+            [],
+            $"cannot listen on TCP {_directory.Address()}:{_directory.Port}",
+            $"(pid {Environment.ProcessId}) holds the port",
+            "tcpport"
+        );
     }
 
     [Fact]
@@ -132,10 +149,12 @@ public sealed class RefusalTests : IDisposable
         using var run = _directory.Start(arguments);
         Assert.Equal(1, await run.ExitAsync(Test));
         Assert.StartsWith("drcmd: error: ", LastMessage(run.Text), StringComparison.Ordinal);
-        foreach (var word in words) Assert.Contains(word, run.Text, StringComparison.Ordinal);
+        foreach (var word in words)
+            Assert.Contains(word, run.Text, StringComparison.Ordinal);
         Assert.DoesNotContain("   at Drcm.", run.Text, StringComparison.Ordinal);
     }
 
     /// <summary>The text from the last line on that begins with the program's name.</summary>
-    private static string LastMessage(string text) => text[Math.Max(0, text.LastIndexOf("drcmd: ", StringComparison.Ordinal))..];
+    private static string LastMessage(string text) =>
+        text[Math.Max(0, text.LastIndexOf("drcmd: ", StringComparison.Ordinal))..];
 }

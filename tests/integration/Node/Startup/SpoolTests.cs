@@ -64,7 +64,10 @@ public sealed class SpoolTests : IDisposable
     public async Task Start_BackupOfAnUnknownNode_SaysSoInTheLogAndGoesOn()
     {
         _directory.Write(
-            "[CM_IPADDRS]\nweb, 192.0.2.1, 24, lo, /bin/true\n\n" + _directory.Nodes(1) + "node_backup_floating_ip_addrs = node-x:web\n");
+            "[CM_IPADDRS]\nweb, 192.0.2.1, 24, lo, /bin/true\n\n"
+                + _directory.Nodes(1)
+                + "node_backup_floating_ip_addrs = node-x:web\n"
+        );
         using var run = _directory.Start();
         await run.UntilSaidAsync(Runs, Test);
         Assert.Contains("names the unknown node \"node-x\"", run.Text, StringComparison.Ordinal);
@@ -84,6 +87,7 @@ public sealed class SpoolTests : IDisposable
         using var run = _directory.Start();
         Assert.Equal(1, await run.ExitAsync(Test));
         Assert.Contains("drcmd: error: ", run.Text, StringComparison.Ordinal);
-        foreach (var word in words) Assert.Contains(word, run.Text, StringComparison.Ordinal);
+        foreach (var word in words)
+            Assert.Contains(word, run.Text, StringComparison.Ordinal);
     }
 }

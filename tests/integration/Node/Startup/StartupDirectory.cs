@@ -29,16 +29,20 @@ internal sealed class StartupDirectory : IDisposable
     public string this[string name] => _files[name];
 
     /// <summary>Writes another cm.cfg, from its text without [CM_SERVER]. A single voter leads without waiting for an election.</summary>
-    public void Write(string nodes) => _files.Write("cm.cfg", $"""
-        [CM_SERVER]
-        udpport = {Port}
-        tcpport = {Port}
-        http_port = 0
-        dead_node_count = 6000
-        election_timeout_ms = 750
+    public void Write(string nodes) =>
+        _files.Write(
+            "cm.cfg",
+            $"""
+            [CM_SERVER]
+            udpport = {Port}
+            tcpport = {Port}
+            http_port = 0
+            dead_node_count = 6000
+            election_timeout_ms = 750
 
-        {nodes}
-        """);
+            {nodes}
+            """
+        );
 
     /// <summary>The sections of the first nodes: node-a, node-b, …</summary>
     public string Nodes(int count) => string.Concat(Enumerable.Range(0, count).Select(i => Node(i, (char)('a' + i))));
@@ -48,7 +52,8 @@ internal sealed class StartupDirectory : IDisposable
 
     public string Address(int place = 0) => $"127.77.{_number}.{place + 1}";
 
-    public DaemonRun Start(params string[] more) => DaemonRun.Start(_files, more.Length > 0 ? more : ["--node", "node-a"]);
+    public DaemonRun Start(params string[] more) =>
+        DaemonRun.Start(_files, more.Length > 0 ? more : ["--node", "node-a"]);
 
     public void Dispose() => _files.Dispose();
 }

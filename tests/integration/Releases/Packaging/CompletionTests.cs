@@ -30,15 +30,24 @@ public sealed class CompletionTests
     public async Task Bash_CommandLines_OfferWhatFits()
     {
         using var directory = new TemporaryDirectory();
-        var script = BashScript.Of(DrcmCommand.Create()) + """
-            drcm() { case $2 in nodes) echo alpha; echo beta ;; resources) echo ip:web; echo cron:jobs ;; esac; }
-            for COMP_LINE in "$@"; do COMP_POINT=${#COMP_LINE} COMPREPLY=(); _drcm; echo "${COMPREPLY[*]}"; done
-            """;
+        var script =
+            BashScript.Of(DrcmCommand.Create())
+            + """
+                drcm() { case $2 in nodes) echo alpha; echo beta ;; resources) echo ip:web; echo cron:jobs ;; esac; }
+                for COMP_LINE in "$@"; do COMP_POINT=${#COMP_LINE} COMPREPLY=(); _drcm; echo "${COMPREPLY[*]}"; done
+                """;
         var result = await RunProgram.ToEndAsync(
-            "/bin/bash", [directory.Write("try.sh", script), .. Cases.Select(c => c.Line)], TestContext.Current.CancellationToken, ("COMP_WORDBREAKS", " :="));
+            "/bin/bash",
+            [directory.Write("try.sh", script), .. Cases.Select(c => c.Line)],
+            TestContext.Current.CancellationToken,
+            ("COMP_WORDBREAKS", " :=")
+        );
 
         Assert.Equal("", result.Errors);
-        Assert.Equal(Cases.Select(c => $"{c.Line}> {c.Offered}"), Cases.Zip(result.Output.Split('\n'), (c, offered) => $"{c.Line}> {offered}"));
+        Assert.Equal(
+            Cases.Select(c => $"{c.Line}> {c.Offered}"),
+            Cases.Zip(result.Output.Split('\n'), (c, offered) => $"{c.Line}> {offered}")
+        );
     }
 
     [Fact]
@@ -46,9 +55,12 @@ public sealed class CompletionTests
     {
         var script = ZshScript.Of(DrcmCommand.Create());
 
-        Assert.All(CommandTree.Of(DrcmCommand.Create()), e => Assert.Contains($"\n_{e.Path.Replace(' ', '_')}() {{\n", script, StringComparison.Ordinal));
+        Assert.All(CommandTree.Of(DrcmCommand.Create()), e =>
+            Assert.Contains($"\n_{e.Path.Replace(' ', '_')}() {{\n", script, StringComparison.Ordinal)
+        );
         Assert.All(
             CommandTree.Of(DrcmCommand.Create()).SelectMany(e => e.Options).SelectMany(CommandTree.Spellings),
-            spelling => Assert.Contains($"'{spelling}[", script, StringComparison.Ordinal));
+            spelling => Assert.Contains($"'{spelling}[", script, StringComparison.Ordinal)
+        );
     }
 }

@@ -22,24 +22,31 @@ public sealed class ConfinementTests
     {
         Assert.SkipUnless(File.Exists(Analyze), $"{Analyze} is missing: install systemd");
         var result = await RunProgram.ToEndAsync(
-            Analyze, ["security", "--offline=true", "--json=short", PathOf($"packaging/systemd/{unit}")], Test);
+            Analyze,
+            ["security", "--offline=true", "--json=short", PathOf($"packaging/systemd/{unit}")],
+            Test
+        );
         using var lines = JsonDocument.Parse(result.Output);
-        var complaints = lines.RootElement.EnumerateArray()
+        var complaints = lines
+            .RootElement.EnumerateArray()
             .Where(line => line.GetProperty("set").ValueKind == JsonValueKind.False)
-            .Select(line => line.GetProperty("name").GetString()!).ToArray();
+            .Select(line => line.GetProperty("name").GetString()!)
+            .ToArray();
 
         // For the witness, a row that ends with "set" explains nothing.
         var isWitness = unit.Contains('@', StringComparison.Ordinal);
         var rows = (await File.ReadAllLinesAsync(PathOf("docs/internals/confinement.md"), Test))
             .Where(row => row.StartsWith("| `", StringComparison.Ordinal))
             .Where(row => !isWitness || !row.EndsWith("| set |", StringComparison.Ordinal));
-        var explained = rows
-            .SelectMany(row => row.Split(" | ")[0].Replace("\\", "", StringComparison.Ordinal).Split('`'))
+        var explained = rows.SelectMany(row =>
+                row.Split(" | ")[0].Replace("\\", "", StringComparison.Ordinal).Split('`')
+            )
             .ToHashSet(StringComparer.Ordinal);
 
         Assert.NotEmpty(complaints);
-        Assert.All(complaints, name => Assert.True(
-            explained.Overlaps([name, name.Split('=')[0] + "=", name.Split('~')[^1]]), name));
+        Assert.All(complaints, name =>
+            Assert.True(explained.Overlaps([name, name.Split('=')[0] + "=", name.Split('~')[^1]]), name)
+        );
     }
 
     /// <summary>Without the minus, the unit would not start on a host that has not loaded the profile.</summary>
@@ -47,9 +54,9 @@ public sealed class ConfinementTests
     [MemberData(nameof(Units))]
     public void Profile_OfAUnit_ExistsAndIsOptional(string unit)
     {
-        var setting = Assert.Single(
-            File.ReadLines(PathOf($"packaging/systemd/{unit}")),
-            line => line.StartsWith("AppArmorProfile=-", StringComparison.Ordinal));
+        var setting = Assert.Single(File.ReadLines(PathOf($"packaging/systemd/{unit}")), line =>
+            line.StartsWith("AppArmorProfile=-", StringComparison.Ordinal)
+        );
 
         var profiles = File.ReadAllText(PathOf("packaging/apparmor/drcm"));
         Assert.Contains($"\nprofile {setting.Split('-', 2)[1]} ", profiles, StringComparison.Ordinal);
@@ -60,7 +67,10 @@ public sealed class ConfinementTests
     {
         Assert.SkipUnless(File.Exists(Parser), $"{Parser} is missing: install apparmor");
         var result = await RunProgram.ToEndAsync(
-            Parser, ["--skip-kernel-load", "--skip-cache", "--quiet", PathOf("packaging/apparmor/drcm")], Test);
+            Parser,
+            ["--skip-kernel-load", "--skip-cache", "--quiet", PathOf("packaging/apparmor/drcm")],
+            Test
+        );
 
         Assert.True(result.Exit == 0, result.Errors);
     }

@@ -31,16 +31,25 @@ public sealed class DrbdUnitTests
     public async Task Stop_OnlyAtAShutdown_WaitsForTheDaemon(string state, string asked)
     {
         using var programs = new TemporaryDirectory();
-        programs.Write("systemctl", $"#!/bin/sh\nif [ \"$1\" = is-system-running ]; then echo {state}; else echo \"$*\"; fi\n", isProgram: true);
+        programs.Write(
+            "systemctl",
+            $"#!/bin/sh\nif [ \"$1\" = is-system-running ]; then echo {state}; else echo \"$*\"; fi\n",
+            isProgram: true
+        );
 
         var result = await RunProgram.ToEndAsync(
-            "/usr/bin/env", [$"PATH={programs.Root}", Path.Combine(Folder, "stop-before-drbd")], TestContext.Current.CancellationToken);
+            "/usr/bin/env",
+            [$"PATH={programs.Root}", Path.Combine(Folder, "stop-before-drbd")],
+            TestContext.Current.CancellationToken
+        );
 
         Assert.Equal((0, asked, ""), (result.Exit, result.Output, result.Errors));
     }
 
     private static string[] Named(string unit, string setting) =>
-    [
-        .. File.ReadLines(Path.Combine(Folder, "systemd", unit)).Where(l => l.StartsWith($"{setting}=", StringComparison.Ordinal)).SelectMany(l => l.Split('=')[1].Split(' ')),
-    ];
+        [
+            .. File.ReadLines(Path.Combine(Folder, "systemd", unit))
+                .Where(l => l.StartsWith($"{setting}=", StringComparison.Ordinal))
+                .SelectMany(l => l.Split('=')[1].Split(' ')),
+        ];
 }

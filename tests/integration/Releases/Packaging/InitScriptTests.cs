@@ -24,8 +24,16 @@ public sealed class InitScriptTests : IDisposable
     public async Task Script_SettingsOfTheOriginal_DaemonRunsByThemUntilItIsStopped()
     {
         await WriteScriptAsync();
-        await File.WriteAllTextAsync(_directory["sysconfig"], $"CFGFILE={_directory["cm.cfg"]}\nARGS=\"--node node-a --spool-dir {_directory["spool"]}\"\n", Test);
-        await File.WriteAllTextAsync(_directory["default"], $"DRCM_OPTIONS=\"--run-dir {_directory["run"]} --log-dir {_directory["log"]}\"\n", Test);
+        await File.WriteAllTextAsync(
+            _directory["sysconfig"],
+            $"CFGFILE={_directory["cm.cfg"]}\nARGS=\"--node node-a --spool-dir {_directory["spool"]}\"\n",
+            Test
+        );
+        await File.WriteAllTextAsync(
+            _directory["default"],
+            $"DRCM_OPTIONS=\"--run-dir {_directory["run"]} --log-dir {_directory["log"]}\"\n",
+            Test
+        );
 
         Assert.Equal((3, "drcm is stopped\n"), await CallAsync("status"));
         Assert.Equal((7, "drcm not running\n"), await CallAsync("reload"));
@@ -54,11 +62,19 @@ public sealed class InitScriptTests : IDisposable
     private async Task WriteScriptAsync()
     {
         var text = await File.ReadAllTextAsync(Path.Combine(RepositoryScripts.Root, "packaging/sysv/drcm"), Test);
-        foreach (var (path, here) in new[]
-        {
-            ("/run/systemd/system", _directory["no-systemd"]), ("=/usr/sbin/drcmd", $"={TestPrograms.Daemon}"), ("/usr/sbin/drcm_server", Server), ("/etc/sysconfig/drcm_server", _directory["sysconfig"]), ("/etc/default/drcm", _directory["default"]),
-            ("/run/drcm", _directory["run"]), ("/var/log/drcm", _directory["log"]), ("/var/spool/drcm", _directory["spool"]),
-        })
+        foreach (
+            var (path, here) in new[]
+            {
+                ("/run/systemd/system", _directory["no-systemd"]),
+                ("=/usr/sbin/drcmd", $"={TestPrograms.Daemon}"),
+                ("/usr/sbin/drcm_server", Server),
+                ("/etc/sysconfig/drcm_server", _directory["sysconfig"]),
+                ("/etc/default/drcm", _directory["default"]),
+                ("/run/drcm", _directory["run"]),
+                ("/var/log/drcm", _directory["log"]),
+                ("/var/spool/drcm", _directory["spool"]),
+            }
+        )
         {
             Assert.Contains(path, text, StringComparison.Ordinal);
             text = text.Replace(path, here, StringComparison.Ordinal);

@@ -28,13 +28,17 @@ public sealed partial class ManualTests
         Assert.All(CommandTree.Of(DrcmCommand.Create()).Skip(1).Where(e => !e.Subcommands.Any()), e =>
         {
             Assert.Contains($".SS {e.Path}", page, StringComparison.Ordinal);
-            Assert.All(e.Command.Options.Where(o => !o.Hidden).Cast<System.CommandLine.Symbol>().Append(e.Command), s => Assert.NotEmpty(s.Description ?? ""));
+            Assert.All(e.Command.Options.Where(o => !o.Hidden).Cast<System.CommandLine.Symbol>().Append(e.Command), s =>
+                Assert.NotEmpty(s.Description ?? "")
+            );
         });
     }
 
     [Fact]
     public void CmCfg_EveryKey_IsThere() =>
-        Assert.All(KeyTable.All.SelectMany(s => s.Keys.Concat(s.Reserved)), key => Assert.Matches($@"\b{key}\b", CmCfgPage.Text().Replace("\\fB", "", StringComparison.Ordinal)));
+        Assert.All(KeyTable.All.SelectMany(s => s.Keys.Concat(s.Reserved)), key =>
+            Assert.Matches($@"\b{key}\b", CmCfgPage.Text().Replace("\\fB", "", StringComparison.Ordinal))
+        );
 
     /// <summary>drcmd reads the arguments of <c>drcm log</c> and <c>drcm audit</c>. drcm only declares them, for completions and manual pages.</summary>
     [Fact]
@@ -50,7 +54,8 @@ public sealed partial class ManualTests
     [InlineData("drcm_server.8", ServerTexts.Help)]
     public void WrittenByHand_EveryOption_IsThere(string name, string help)
     {
-        var page = File.ReadAllText(Path.Combine(RepositoryScripts.Root, "docs/man", name)).Replace("\\-", "-", StringComparison.Ordinal);
+        var page = File.ReadAllText(Path.Combine(RepositoryScripts.Root, "docs/man", name))
+            .Replace("\\-", "-", StringComparison.Ordinal);
 
         Assert.All(OptionsIn(help), option => Assert.Contains(option, page, StringComparison.Ordinal));
     }
@@ -64,25 +69,38 @@ public sealed partial class ManualTests
         using var directory = new TemporaryDirectory();
         string[] pages =
         [
-            directory.Write("drcm.1", DrcmPage.Of(DrcmCommand.Create())), directory.Write("cm.cfg.5", CmCfgPage.Text()),
+            directory.Write("drcm.1", DrcmPage.Of(DrcmCommand.Create())),
+            directory.Write("cm.cfg.5", CmCfgPage.Text()),
             .. Directory.GetFiles(Path.Combine(RepositoryScripts.Root, "docs/man")),
         ];
         var result = await RunProgram.ToEndAsync(
-            "/usr/bin/man", ["--warnings", "--encoding=utf8", "--local-file", .. pages], TestContext.Current.CancellationToken, ("MANPAGER", "cat"), ("LC_ALL", "C.UTF-8"));
+            "/usr/bin/man",
+            ["--warnings", "--encoding=utf8", "--local-file", .. pages],
+            TestContext.Current.CancellationToken,
+            ("MANPAGER", "cat"),
+            ("LC_ALL", "C.UTF-8")
+        );
 
         Assert.Equal("", result.Errors);
         Assert.Equal(0, result.Exit);
     }
 
-    private static IEnumerable<string> OptionsIn(string help) => OptionPattern().Matches(help).Select(m => m.Value).Where(o => o is not ("--help" or "--version")).Distinct().Order(StringComparer.Ordinal);
+    private static IEnumerable<string> OptionsIn(string help) =>
+        OptionPattern()
+            .Matches(help)
+            .Select(m => m.Value)
+            .Where(o => o is not ("--help" or "--version"))
+            .Distinct()
+            .Order(StringComparer.Ordinal);
 
-    private static string[] Typed(ToolOption option) => option.Value switch
-    {
-        "" => [option.Name],
-        "TIME" => [option.Name, "1h"],
-        "F" => [option.Name, "json"],
-        _ => [option.Name, "1"],
-    };
+    private static string[] Typed(ToolOption option) =>
+        option.Value switch
+        {
+            "" => [option.Name],
+            "TIME" => [option.Name, "1h"],
+            "F" => [option.Name, "json"],
+            _ => [option.Name, "1"],
+        };
 
     [GeneratedRegex("--[a-z][a-z-]*", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
     private static partial Regex OptionPattern();

@@ -13,7 +13,8 @@ public sealed class NeedsTests : IDisposable
     public NeedsTests()
     {
         string[] basic = ["dirname", "mktemp", "rm", "readlink", "find", "tr", "date"];
-        foreach (var tool in basic) File.CreateSymbolicLink(_host[tool], $"/usr/bin/{tool}");
+        foreach (var tool in basic)
+            File.CreateSymbolicLink(_host[tool], $"/usr/bin/{tool}");
         Give("uname", "echo x86_64");
         Give("dotnet", $"[ \"$1\" = --version ] || {{ : >{_host["compiled"]}; exit 1; }}");
     }
@@ -54,6 +55,9 @@ public sealed class NeedsTests : IDisposable
         Assert.SkipUnless(File.Exists("/usr/bin/make"), "make is missing: install it");
         string[] make = ["/usr/bin/make", "-s", "-C", RepositoryScripts.Root, $"OUT={_host["out"]}/", .. words];
         return RunProgram.ToEndAsync(
-            "/usr/bin/env", ["-i", $"PATH={_host.Root}", .. make], TestContext.Current.CancellationToken);
+            "/usr/bin/env",
+            ["-i", $"PATH={_host.Root}", .. make],
+            TestContext.Current.CancellationToken
+        );
     }
 }

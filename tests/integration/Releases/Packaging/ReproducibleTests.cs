@@ -11,10 +11,18 @@ public sealed partial class ReproducibleTests
     [Fact]
     public void LogMessages_OfAClass_StandInOneFile()
     {
-        var files = from path in Directory.EnumerateFiles(Path.Combine(RepositoryScripts.Root, "src"), "*.cs", SearchOption.AllDirectories)
-                    let text = File.ReadAllText(path)
-                    where text.Contains("[LoggerMessage(", StringComparison.Ordinal)
-                    select (Class: $"{Path.GetDirectoryName(path)}/{PartialType().Match(text).Groups["name"].Value}", Path: path);
+        var files =
+            from path in Directory.EnumerateFiles(
+                Path.Combine(RepositoryScripts.Root, "src"),
+                "*.cs",
+                SearchOption.AllDirectories
+            )
+            let text = File.ReadAllText(path)
+            where text.Contains("[LoggerMessage(", StringComparison.Ordinal)
+            select (
+                Class: $"{Path.GetDirectoryName(path)}/{PartialType().Match(text).Groups["name"].Value}",
+                Path: path
+            );
 
         var scattered = files.GroupBy(f => f.Class).Where(g => g.Count() > 1).SelectMany(g => g.Select(f => f.Path));
 
@@ -22,6 +30,10 @@ public sealed partial class ReproducibleTests
         Assert.Empty(scattered);
     }
 
-    [GeneratedRegex(@"partial (class|record|struct) (?<name>\w+)", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex(
+        @"partial (class|record|struct) (?<name>\w+)",
+        RegexOptions.ExplicitCapture,
+        matchTimeoutMilliseconds: 1000
+    )]
     private static partial Regex PartialType();
 }

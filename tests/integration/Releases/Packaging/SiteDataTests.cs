@@ -15,16 +15,22 @@ public sealed class SiteDataTests : IDisposable
     [Fact]
     public async Task Purge_DataThatAreSetAside_StayAndAreNamed()
     {
-        var said = await RunAsync("packaging/deb/postrm", "purge", """
+        var said = await RunAsync(
+            "packaging/deb/postrm",
+            "purge",
+            """
             mkdir -p var/spool/drcm/{log,'my files'} var/lib/drcm
             touch var/spool/drcm/{log,'my files'}/a var/lib/drcm/own
             echo "1 0 share why 2 3 ${dir//\//%2F}%2Fvar%2Fspool%2Fdrcm%2Fmy%20files" >var/spool/drcm/set-aside
-            """, "find var -type f | sort");
+            """,
+            "find var -type f | sort"
+        );
 
         Assert.Equal(
             $"drcm: these data were set aside, and stay until you delete them:\n{_shell["var/spool/drcm/my files"]}\n"
-            + "var/lib/drcm/own\nvar/spool/drcm/my files/a\n",
-            said);
+                + "var/lib/drcm/own\nvar/spool/drcm/my files/a\n",
+            said
+        );
     }
 
     [Fact]
@@ -32,10 +38,15 @@ public sealed class SiteDataTests : IDisposable
     {
         _shell.StandIn("cron", "kill $PPID");
 
-        var said = await RunAsync("packaging/image/entrypoint", "2>/dev/null || :", """
+        var said = await RunAsync(
+            "packaging/image/entrypoint",
+            "2>/dev/null || :",
+            """
             mkdir -p data etc/cron.d; echo '* * * * * root mine' >etc/cron.d/own
             echo '* * * * * root /usr/sbin/drcmd cron-exec /run/drcm cron:jobs -- job' >etc/cron.d/jobs
-            """, "grep -r . etc/cron.d");
+            """,
+            "grep -r . etc/cron.d"
+        );
 
         Assert.Matches(@"(^|\n)etc/cron.d/\.own\.drcm-old-[0-9a-f]{8}:[* ]+root mine\n$", said);
         Assert.DoesNotContain("cron-exec", said, StringComparison.Ordinal);
@@ -45,22 +56,27 @@ public sealed class SiteDataTests : IDisposable
     public async Task CrontabScript_TemplateIsTheInstalledFile_Stays()
     {
         var said = await RunAsync(
-            "etc/resources/crontab.sh", "$dir/jobs $dir stop", "echo mine >jobs",
-            "cat jobs; ./script $dir/jobs $dir start 2>&1 || :");
+            "etc/resources/crontab.sh",
+            "$dir/jobs $dir stop",
+            "echo mine >jobs",
+            "cat jobs; ./script $dir/jobs $dir start 2>&1 || :"
+        );
 
         Assert.Matches("^mine\ncrontab.sh: the template .* is the installed file", said);
     }
 
     private async Task<string> RunAsync(string script, string arguments, string before, string after)
     {
-        var result = await _shell.RunAsync($"""
+        var result = await _shell.RunAsync(
+            $"""
             set -e; cd $dir
             sed -E "s,(^|\W)/(etc|var|run|data|seed)\b,\1$dir/\2,g" {RepositoryScripts.Root}/{script} >script
             chmod +x script
             {before}
             ./script {arguments}
             {after}
-            """);
+            """
+        );
         Assert.True(result.Succeeded, result.Output);
         return result.Output;
     }

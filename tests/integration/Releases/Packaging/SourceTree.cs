@@ -15,12 +15,37 @@ internal sealed class SourceTree : IDisposable
 
     public SourceTree()
     {
-        foreach (var folder in new[] { "src", "etc", "packaging" }) _files.Make($"tree/{folder}");
-        foreach (var name in new[] { ".gitattributes", "Makefile", "packaging/release.sh", "packaging/target.sh", "packaging/version.sh" })
+        foreach (var folder in new[] { "src", "etc", "packaging" })
+            _files.Make($"tree/{folder}");
+        foreach (
+            var name in new[]
+            {
+                ".gitattributes",
+                "Makefile",
+                "packaging/release.sh",
+                "packaging/target.sh",
+                "packaging/version.sh",
+            }
+        )
         {
-            _files.Write($"tree/{name}", File.ReadAllText(Path.Combine(RepositoryScripts.Root, name)), isProgram: name.EndsWith(".sh", StringComparison.Ordinal));
+            _files.Write(
+                $"tree/{name}",
+                File.ReadAllText(Path.Combine(RepositoryScripts.Root, name)),
+                isProgram: name.EndsWith(".sh", StringComparison.Ordinal)
+            );
         }
-        foreach (var name in new[] { "packaging/Publish.proj", "packaging/Cross.targets", "Directory.Packages.props", "global.json", "src/a.cs", "etc/cm.cfg" }) _files.Write($"tree/{name}", "");
+        foreach (
+            var name in new[]
+            {
+                "packaging/Publish.proj",
+                "packaging/Cross.targets",
+                "Directory.Packages.props",
+                "global.json",
+                "src/a.cs",
+                "etc/cm.cfg",
+            }
+        )
+            _files.Write($"tree/{name}", "");
         _files.Write("tree/Directory.Build.props", "    <VersionPrefix>2.0.0</VersionPrefix>\n");
         // Not a copy: the tests may run in an archive, where this file is filled in.
         _files.Write("tree/packaging/commit", "$Format:%ct %H$\n");
@@ -32,7 +57,8 @@ internal sealed class SourceTree : IDisposable
 
     public static void Needs(params string[] tools)
     {
-        foreach (var tool in tools) Assert.SkipUnless(File.Exists($"/usr/bin/{tool}"), $"{tool} is missing: install it");
+        foreach (var tool in tools)
+            Assert.SkipUnless(File.Exists($"/usr/bin/{tool}"), $"{tool} is missing: install it");
     }
 
     public void StandIn(string name, string script)
@@ -42,10 +68,20 @@ internal sealed class SourceTree : IDisposable
     }
 
     /// <summary>Runs a script in the tree, without the variables and git settings of the user, and in another time zone than UTC.</summary>
-    public Task<ProgramResult> RunAsync(string script) => RunProgram.ToEndAsync(
-        "/usr/bin/env",
-        ["-i", $"PATH={this["tools"]}:/usr/bin:/bin", $"HOME={_files.Root}", "TZ=JST-9", "/bin/sh", "-ec", $"cd {this[""]}; {script}"],
-        TestContext.Current.CancellationToken);
+    public Task<ProgramResult> RunAsync(string script) =>
+        RunProgram.ToEndAsync(
+            "/usr/bin/env",
+            [
+                "-i",
+                $"PATH={this["tools"]}:/usr/bin:/bin",
+                $"HOME={_files.Root}",
+                "TZ=JST-9",
+                "/bin/sh",
+                "-ec",
+                $"cd {this[""]}; {script}",
+            ],
+            TestContext.Current.CancellationToken
+        );
 
     /// <returns>Output of a script that has to succeed without a warning.</returns>
     public async Task<string> OutputAsync(string script)

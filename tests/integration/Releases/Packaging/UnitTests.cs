@@ -8,15 +8,33 @@ public sealed class UnitTests
 {
     /// <summary>A unit with one of these settings does not start if the host refuses the privilege, as in most containers. So drcmd requests these privileges itself.</summary>
     private static readonly string[] FatalWhenRefused =
-        ["CPUSchedulingPolicy", "CPUSchedulingPriority", "CPUAffinity", "NUMAPolicy", "IOSchedulingClass", "IOSchedulingPriority", "Nice", "AmbientCapabilities", "SecureBits"];
+    [
+        "CPUSchedulingPolicy",
+        "CPUSchedulingPriority",
+        "CPUAffinity",
+        "NUMAPolicy",
+        "IOSchedulingClass",
+        "IOSchedulingPriority",
+        "Nice",
+        "AmbientCapabilities",
+        "SecureBits",
+    ];
 
-    public static TheoryData<string> Units => [.. Directory.EnumerateFiles(Path.Combine(RepositoryScripts.Root, "packaging/systemd")).Select(f => Path.GetFileName(f))];
+    public static TheoryData<string> Units =>
+        [
+            .. Directory
+                .EnumerateFiles(Path.Combine(RepositoryScripts.Root, "packaging/systemd"))
+                .Select(f => Path.GetFileName(f)),
+        ];
 
     [Theory]
     [MemberData(nameof(Units))]
     public void Unit_NeedsNoPrivilegeToStart(string name)
     {
-        var settings = File.ReadLines(Path.Combine(RepositoryScripts.Root, "packaging/systemd", name)).Where(l => l.Contains('=', StringComparison.Ordinal) && l[0] != '#').Select(l => l.Split('=')[0]).ToList();
+        var settings = File.ReadLines(Path.Combine(RepositoryScripts.Root, "packaging/systemd", name))
+            .Where(l => l.Contains('=', StringComparison.Ordinal) && l[0] != '#')
+            .Select(l => l.Split('=')[0])
+            .ToList();
         Assert.Contains("ExecStart", settings);
         Assert.DoesNotContain(settings, FatalWhenRefused.Contains);
     }

@@ -12,15 +12,21 @@ public sealed class VersionBuildTests : IDisposable
     {
         _tree.StandIn("packaging/needs.sh", "");
         _tree.StandIn("packaging/install.sh", "");
-        _tree.StandIn("packaging/deb/build.sh", ". packaging/target.sh; touch \"$2/drcm_$(packaging/version.sh \"$1\")_$ARCH.deb\"");
-        _tree.StandIn("tools/dotnet", """
+        _tree.StandIn(
+            "packaging/deb/build.sh",
+            ". packaging/target.sh; touch \"$2/drcm_$(packaging/version.sh \"$1\")_$ARCH.deb\""
+        );
+        _tree.StandIn(
+            "tools/dotnet",
+            """
             [ -z "$VERSION" ] || exit 1
             for word; do case $word in -p:Release=*) release=${word#*=} ;; esac; done
             echo "${release%+*}" >>../compiled
             mkdir -p artifacts/package/bin
             printf '#!/bin/sh\necho drcmd %s\n' "$release" >artifacts/package/bin/drcmd
             chmod +x artifacts/package/bin/drcmd
-            """);
+            """
+        );
     }
 
     public void Dispose() => _tree.Dispose();
@@ -29,7 +35,9 @@ public sealed class VersionBuildTests : IDisposable
     [Theory]
     [InlineData("git clone -q . ../other; cd ../other")]
     [InlineData("git clone -q --depth 1 \"file://$PWD\" ../other; cd ../other")]
-    [InlineData("mkdir other; git archive HEAD | tar -mx -C other; git -c user.name=a -c user.email=a@example.com commit -q --allow-empty -m later; cd other")]
+    [InlineData(
+        "mkdir other; git archive HEAD | tar -mx -C other; git -c user.name=a -c user.email=a@example.com commit -q --allow-empty -m later; cd other"
+    )]
     public async Task Release_OfACloneOrAnArchive_IsThatOfTheCommit(string copy)
     {
         await CommitAsync(SourceTree.Time - 1);
@@ -67,11 +75,13 @@ public sealed class VersionBuildTests : IDisposable
     private Task<string> CommitAsync(long time)
     {
         SourceTree.Needs("git");
-        return _tree.OutputAsync($"""
+        return _tree.OutputAsync(
+            $"""
             [ -e .git ] || git init -q -b main
             git add .gitattributes Directory.Build.props packaging
             GIT_COMMITTER_DATE='{time} +0500' git -c user.name=a -c user.email=a@example.com commit -q --allow-empty -m next
             git rev-parse HEAD
-            """);
+            """
+        );
     }
 }

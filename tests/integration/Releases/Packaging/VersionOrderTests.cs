@@ -22,7 +22,10 @@ public sealed class VersionOrderTests : IDisposable
         var package = EarlierReleases.PackageOf(release);
         SourceTree.Needs("dpkg", "rpm");
 
-        await AssertOrderAsync(await _tree.OutputAsync($"dpkg-deb --field '{package}' Version"), await VersionAsync(RepositoryScripts.Root));
+        await AssertOrderAsync(
+            await _tree.OutputAsync($"dpkg-deb --field '{package}' Version"),
+            await VersionAsync(RepositoryScripts.Root)
+        );
     }
 
     /// <summary>One second later, the time has another number of leading zeros, or it is another day or year.</summary>
@@ -51,6 +54,9 @@ public sealed class VersionOrderTests : IDisposable
     private async Task AssertOrderAsync(string earlier, string later)
     {
         await _tree.OutputAsync($"dpkg --compare-versions '{earlier}' lt '{later}'");
-        Assert.Equal("-1", await _tree.OutputAsync($"rpm --eval '%{{lua:print(rpm.vercmp(\"{earlier}\", \"{later}\"))}}'"));
+        Assert.Equal(
+            "-1",
+            await _tree.OutputAsync($"rpm --eval '%{{lua:print(rpm.vercmp(\"{earlier}\", \"{later}\"))}}'")
+        );
     }
 }

@@ -26,7 +26,9 @@ public sealed class LaterFormatTests : IDisposable
     {
         Replace(Path.Combine(_sample.SpoolOf("n1"), "raft", "format"), "drcm-log 2", "drcm-log 3");
 
-        var finding = Assert.Single(new StoredLog(_sample.SpoolOf("n1")).Verify().Findings, f => f.Kind == FindingKind.Refused);
+        var finding = Assert.Single(new StoredLog(_sample.SpoolOf("n1")).Verify().Findings, f =>
+            f.Kind == FindingKind.Refused
+        );
 
         Assert.Contains("start the release that wrote it", finding.Remedy, StringComparison.Ordinal);
     }
@@ -39,7 +41,11 @@ public sealed class LaterFormatTests : IDisposable
 
         var refusal = Assert.Throws<StartupException>(() => promises.Read());
 
-        Assert.Contains("says 'drcm promises 2', this release reads 'drcm promises 1'", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "says 'drcm promises 2', this release reads 'drcm promises 1'",
+            refusal.Message,
+            StringComparison.Ordinal
+        );
         Assert.Contains("start the release that wrote it", refusal.Message, StringComparison.Ordinal);
     }
 
@@ -49,7 +55,11 @@ public sealed class LaterFormatTests : IDisposable
         using var audit = new AuditFile(Path.Combine(_sample.SpoolOf("n1"), AuditDatabase.FileName));
         audit.Change($"pragma user_version = {AuditSchema.Version + 1}");
 
-        Assert.Contains("use the drcm of the release that wrote it", Assert.Throws<AuditDamagedException>(() => AuditQueries.Open(audit.Path)).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "use the drcm of the release that wrote it",
+            Assert.Throws<AuditDamagedException>(() => AuditQueries.Open(audit.Path)).Message,
+            StringComparison.Ordinal
+        );
         Assert.Throws<AuditDamagedException>(() => AuditDatabase.Open(audit.Path));
     }
 
@@ -59,12 +69,20 @@ public sealed class LaterFormatTests : IDisposable
     {
         var path = Path.Combine(_sample.RunOf("n1"), RunTableFile.Name);
         var words = File.ReadAllLines(path)[1].Split(' ');
-        var later = Encoding.UTF8.GetString(Convert.FromBase64String(words[3])).Replace("probe=", "colour=red, probe=", StringComparison.Ordinal);
+        var later = Encoding
+            .UTF8.GetString(Convert.FromBase64String(words[3]))
+            .Replace("probe=", "colour=red, probe=", StringComparison.Ordinal);
         Replace(path, words[3], Convert.ToBase64String(Encoding.UTF8.GetBytes(later)));
 
-        var refusal = Assert.Throws<StartupException>(() => new RunTableFile(_sample.RunOf("n1"), StoredSample.BootId, new NodeId("n1")).Read());
+        var refusal = Assert.Throws<StartupException>(() =>
+            new RunTableFile(_sample.RunOf("n1"), StoredSample.BootId, new NodeId("n1")).Read()
+        );
 
-        Assert.Contains("unknown key colour; install the release that wrote it", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "unknown key colour; install the release that wrote it",
+            refusal.Message,
+            StringComparison.Ordinal
+        );
     }
 
     private static void Replace(string path, string known, string later)

@@ -30,17 +30,40 @@ public sealed class StoredClusterTests : IDisposable
         var sample = StoredSample.Unpack(name, _files.Root);
         var stored = sample.Printed("status");
         var applied = stored.GetProperty("cluster").GetProperty("applied").GetInt64();
-        string[] words = ["--config", Path.Combine(sample.DirectoryOf("n1"), "cm.cfg"), "--node", "n1", "--run-dir", sample.RunOf("n1"), "--spool-dir", sample.SpoolOf("n1"), "--log-dir", _files.Make("log")];
+        string[] words =
+        [
+            "--config",
+            Path.Combine(sample.DirectoryOf("n1"), "cm.cfg"),
+            "--node",
+            "n1",
+            "--run-dir",
+            sample.RunOf("n1"),
+            "--spool-dir",
+            sample.SpoolOf("n1"),
+            "--log-dir",
+            _files.Make("log"),
+        ];
         using var daemon = RunProgram.Start(TestPrograms.Daemon, words, ("DRCM_BOOT_ID", StoredSample.BootId));
         try
         {
             daemon.BeginOutputReadLine();
             daemon.BeginErrorReadLine();
-            var status = await StatusAsync(new ControlClient(Path.Combine(sample.RunOf("n1"), ControlProtocol.SocketName)), applied);
+            var status = await StatusAsync(
+                new ControlClient(Path.Combine(sample.RunOf("n1"), ControlProtocol.SocketName)),
+                applied
+            );
 
             // The first release still showed the last failure of an owner after that owner was fenced.
             PrintedJson.AssertWithin(stored.GetProperty("slots"), status.GetProperty("slots"), "last_failure");
-            PrintedJson.AssertWithin(stored.GetProperty("nodes"), status.GetProperty("nodes"), "heard_ms", "applied", "config_matches", "paths", "version");
+            PrintedJson.AssertWithin(
+                stored.GetProperty("nodes"),
+                status.GetProperty("nodes"),
+                "heard_ms",
+                "applied",
+                "config_matches",
+                "paths",
+                "version"
+            );
             Assert.True(status.GetProperty("cluster").GetProperty("config_matches").GetBoolean());
         }
         finally
@@ -67,7 +90,8 @@ public sealed class StoredClusterTests : IDisposable
                     return false; // The daemon does not listen yet.
                 }
             },
-            Test);
+            Test
+        );
         return JsonSerializer.SerializeToElement(status!, ControlJson.Default.ClusterStatus);
     }
 }

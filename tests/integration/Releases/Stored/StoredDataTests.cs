@@ -36,7 +36,12 @@ public sealed class StoredDataTests : IDisposable
         foreach (var node in sample.Nodes)
         {
             var stored = new StoredNode(sample.SpoolOf(node));
-            await stored.AssertLogAsync(sample.Printed($"{node}-verify"), sample.Printed($"{node}-inspect"), "--from", "1");
+            await stored.AssertLogAsync(
+                sample.Printed($"{node}-verify"),
+                sample.Printed($"{node}-inspect"),
+                "--from",
+                "1"
+            );
             await stored.AssertAuditAsync(sample.Printed($"{node}-audit"));
         }
     }
@@ -50,7 +55,12 @@ public sealed class StoredDataTests : IDisposable
         var cluster = sample.Printed("status").GetProperty("cluster");
         var applied = cluster.GetProperty("applied").GetInt64();
 
-        Assert.All(sample.Nodes, node => Assert.Equal(cluster.GetProperty("state_digest").GetString(), StateDigest.Of(new StoredNode(sample.SpoolOf(node)).State(applied))));
+        Assert.All(sample.Nodes, node =>
+            Assert.Equal(
+                cluster.GetProperty("state_digest").GetString(),
+                StateDigest.Of(new StoredNode(sample.SpoolOf(node)).State(applied))
+            )
+        );
     }
 
     [Theory]
@@ -66,10 +76,16 @@ public sealed class StoredDataTests : IDisposable
             var file = CmConfigReader.Read(File.ReadAllText(Path.Combine(sample.DirectoryOf(id), "cm.cfg")));
 
             Assert.Equal(node.Identity, SpoolIdentity.ReadOrMake(sample.SpoolOf(id)).ToString());
-            Assert.Equal(node.Incarnation.Value + 1, IncarnationFile.Next(sample.SpoolOf(id), new StoppedClock()).Value);
+            Assert.Equal(
+                node.Incarnation.Value + 1,
+                IncarnationFile.Next(sample.SpoolOf(id), new StoppedClock()).Value
+            );
             Assert.Equal(state.Voters, promises.Voters);
             Assert.Equal(state.Pair?.Generation ?? default, promises.Generation);
-            Assert.Equal(state.DefinitionText, CanonicalText.Under(state.Definition!.UseRule, CanonicalText.Render(file.Definition!)));
+            Assert.Equal(
+                state.DefinitionText,
+                CanonicalText.Under(state.Definition!.UseRule, CanonicalText.Render(file.Definition!))
+            );
         }
     }
 
@@ -85,7 +101,9 @@ public sealed class StoredDataTests : IDisposable
     {
         var sample = StoredSample.Unpack(name, _files.Root);
 
-        Assert.All(sample.Nodes, node => StoredWishes.AssertHold(new StoredNode(sample.SpoolOf(node)).State(), new("n1"), new("n2")));
+        Assert.All(sample.Nodes, node =>
+            StoredWishes.AssertHold(new StoredNode(sample.SpoolOf(node)).State(), new("n1"), new("n2"))
+        );
     }
 
     [Theory]
@@ -97,7 +115,9 @@ public sealed class StoredDataTests : IDisposable
     {
         var sample = StoredSample.Unpack(name, _files.Root);
 
-        Assert.All(sample.Nodes, node => StoredWishes.AssertAsPrinted(new StoredNode(sample.SpoolOf(node)).State(), sample.Printed("status")));
+        Assert.All(sample.Nodes, node =>
+            StoredWishes.AssertAsPrinted(new StoredNode(sample.SpoolOf(node)).State(), sample.Printed("status"))
+        );
     }
 
     /// <summary>An older release has to be able to read what this release writes.</summary>
@@ -126,19 +146,29 @@ public sealed class StoredDataTests : IDisposable
     {
         var sample = StoredSample.Unpack(name, _files.Root);
         var state = new StoredNode(sample.SpoolOf(node)).State();
-        var owned = state.Slots.Values.Where(s => s.Owner == new NodeId(node) && s.Phase == SlotPhase.Started).ToArray();
+        var owned = state
+            .Slots.Values.Where(s => s.Owner == new NodeId(node) && s.Phase == SlotPhase.Started)
+            .ToArray();
         var entries = new RunTableFile(sample.RunOf(node), StoredSample.BootId, new NodeId(node)).Read().Entries;
         using var guard = new GuardMemory(sample.RunOf(node), StoredSample.BootId);
         using var table = new GuardTable();
 
         Assert.NotEmpty(owned);
-        Assert.Equal(owned.Select(s => (s.Id, s.Token)).Order(), entries.Where(e => e.IsSettled).Select(e => (e.Slot, e.Token)).Order());
-        Assert.All(entries, e => Assert.Equal(state.Definition!.Resources.Single(r => r.Id == e.Slot.Resource), e.Definition));
+        Assert.Equal(
+            owned.Select(s => (s.Id, s.Token)).Order(),
+            entries.Where(e => e.IsSettled).Select(e => (e.Slot, e.Token)).Order()
+        );
+        Assert.All(entries, e =>
+            Assert.Equal(state.Definition!.Resources.Single(r => r.Id == e.Slot.Resource), e.Definition)
+        );
         Assert.True(table.TryLoad(guard, guard.TableNumber));
         // Since the second release, the guard also stops what uses exclusive resources.
         var hasUsers = name is not (StoredSample.Three or StoredSample.Pair);
         var topology = Topology.Of(state.Definition!);
-        Assert.Equal(entries.Count(e => e.Definition!.IsExclusive || (hasUsers && topology.UsesExclusive(e.Slot.Resource))), table.Count);
+        Assert.Equal(
+            entries.Count(e => e.Definition!.IsExclusive || (hasUsers && topology.UsesExclusive(e.Slot.Resource))),
+            table.Count
+        );
     }
 
     /// <summary>For a resource that it found without a record, release 370a1c6 wrote a line without a slot, and could not read that line again.</summary>
@@ -147,11 +177,16 @@ public sealed class StoredDataTests : IDisposable
     {
         var sample = StoredSample.Unpack(StoredSample.Three, _files.Root);
         var path = Path.Combine(sample.RunOf("n1"), RunTableFile.Name);
-        File.WriteAllText(path, File.ReadAllText(path).Replace("application:worker@n1", "ip:@", StringComparison.Ordinal));
+        File.WriteAllText(
+            path,
+            File.ReadAllText(path).Replace("application:worker@n1", "ip:@", StringComparison.Ordinal)
+        );
 
         var entries = new RunTableFile(sample.RunOf("n1"), StoredSample.BootId, new NodeId("n1")).Read().Entries;
 
-        Assert.Contains(entries, e => e.Slot == new SlotId(new ResourceId(ResourceKind.Application, "worker"), new NodeId("n1")));
+        Assert.Contains(entries, e =>
+            e.Slot == new SlotId(new ResourceId(ResourceKind.Application, "worker"), new NodeId("n1"))
+        );
     }
 
     /// <summary>The history continues where the older release left it.</summary>
@@ -161,7 +196,13 @@ public sealed class StoredDataTests : IDisposable
         const string query = "select id, at_ms, event, slot, reason from events order by id";
         var spool = StoredSample.Unpack(StoredSample.Three, _files.Root).SpoolOf("n1");
         var entries = StoredEntries.Read(spool, 0);
-        var next = new CommittedEntry(entries[^1].Index + 1, entries[^1].Term, EventCodec.Encode(new EventBatch(DateTimeOffset.UnixEpoch, "operator", [new(new MaintenanceEntered(), "a test")])));
+        var next = new CommittedEntry(
+            entries[^1].Index + 1,
+            entries[^1].Term,
+            EventCodec.Encode(
+                new EventBatch(DateTimeOffset.UnixEpoch, "operator", [new(new MaintenanceEntered(), "a test")])
+            )
+        );
         using var audit = new AuditFile(Path.Combine(spool, AuditDatabase.FileName));
         audit.Project(entries);
         var before = audit.Query(query);
@@ -178,7 +219,9 @@ public sealed class StoredDataTests : IDisposable
     public void AuthKey_OfTheRelease_IsAccepted()
     {
         var sample = StoredSample.Unpack(StoredSample.Three, _files.Root);
-        var keys = sample.Nodes.Select(n => AuthKeyRules.KeyPathOf(Path.Combine(sample.DirectoryOf(n), "cm.cfg"))).ToArray();
+        var keys = sample
+            .Nodes.Select(n => AuthKeyRules.KeyPathOf(Path.Combine(sample.DirectoryOf(n), "cm.cfg")))
+            .ToArray();
 
         Assert.All(keys, k => Assert.Empty(AuthKeyRules.Check(k, File.GetUnixFileMode(k), new FileInfo(k).Length)));
         Assert.Single(keys.Select(k => Convert.ToHexString(File.ReadAllBytes(k))).Distinct());

@@ -30,7 +30,11 @@ internal sealed class StoredNode(string spool)
     public async Task AssertLogAsync(JsonElement verified, JsonElement inspected, params string[] entries)
     {
         PrintedJson.AssertWithin(verified, await DrcmAsync("log", "verify", "--spool", spool, "--json"), "directory");
-        PrintedJson.AssertWithin(inspected, await DrcmAsync(["log", "inspect", "--spool", spool, "--json", .. entries]), "directory");
+        PrintedJson.AssertWithin(
+            inspected,
+            await DrcmAsync(["log", "inspect", "--spool", spool, "--json", .. entries]),
+            "directory"
+        );
     }
 
     /// <summary>Checks that the history reports the same as before, and agrees with the log. The first release called the takeover by a
@@ -38,16 +42,35 @@ internal sealed class StoredNode(string spool)
     /// Both earlier releases began the outage of a dead node when its death was declared.</summary>
     public async Task AssertAuditAsync(JsonElement printed)
     {
-        var span = new[] { $"--since={printed.GetProperty("since").GetString()}", $"--until={printed.GetProperty("until").GetString()}" };
+        var span = new[]
+        {
+            $"--since={printed.GetProperty("since").GetString()}",
+            $"--until={printed.GetProperty("until").GetString()}",
+        };
         string[] place = ["--spool", spool, "--run-dir", Path.Combine(spool, "no-daemon")];
-        PrintedJson.AssertWithin(printed, await DrcmAsync(["audit", .. span, "--format", "json", .. place]), "kind", "availability", "down_seconds", "outages", "longest_seconds", "seconds", "from");
-        Assert.True((await DrcmAsync(["audit", "verify", "--format", "json", .. place])).GetProperty("is_sound").GetBoolean());
+        PrintedJson.AssertWithin(
+            printed,
+            await DrcmAsync(["audit", .. span, "--format", "json", .. place]),
+            "kind",
+            "availability",
+            "down_seconds",
+            "outages",
+            "longest_seconds",
+            "seconds",
+            "from"
+        );
+        Assert.True(
+            (await DrcmAsync(["audit", "verify", "--format", "json", .. place])).GetProperty("is_sound").GetBoolean()
+        );
     }
 
     private static async Task<JsonElement> DrcmAsync(params string[] words)
     {
         var run = await RunProgram.ToEndAsync(RunProgram.Drcm, words, Test);
-        Assert.True(run.Exit == 0, $"drcm {string.Join(' ', words)}: {run.Errors}{run.Output[..Math.Min(run.Output.Length, 2000)]}");
+        Assert.True(
+            run.Exit == 0,
+            $"drcm {string.Join(' ', words)}: {run.Errors}{run.Output[..Math.Min(run.Output.Length, 2000)]}"
+        );
         using var json = JsonDocument.Parse(run.Output);
         return json.RootElement.Clone();
     }

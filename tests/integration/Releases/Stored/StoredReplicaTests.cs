@@ -21,7 +21,11 @@ public sealed class StoredReplicaTests : IDisposable
     [Fact]
     public void CopyFile_OfEachNode_HasTheNameThatTheReleasePrinted()
     {
-        var copies = _sample.Printed("status").GetProperty("databases")[0].GetProperty("copies").EnumerateArray()
+        var copies = _sample
+            .Printed("status")
+            .GetProperty("databases")[0]
+            .GetProperty("copies")
+            .EnumerateArray()
             .ToDictionary(c => c.GetProperty("node").GetString()!, c => c.GetProperty("copy").GetString());
 
         foreach (var node in _sample.Nodes)
@@ -35,12 +39,12 @@ public sealed class StoredReplicaTests : IDisposable
 
     [Fact]
     public void Settings_OfEachNode_AreThoseOfTheSecondFile() => Assert.All(_sample.Nodes, node =>
-    {
-        var accepted = new SettingsFile(PathOf(node, "shop@settings")).Accepted;
+        {
+            var accepted = new SettingsFile(PathOf(node, "shop@settings")).Accepted;
 
-        Assert.Equal(["ssl_passphrase_command = echo second-phrase", "work_mem = 8MB"], accepted.Settings);
-        Assert.Equal(["host shop app 192.0.2.0/24 scram-sha-256"], accepted.Access);
-    });
+            Assert.Equal(["ssl_passphrase_command = echo second-phrase", "work_mem = 8MB"], accepted.Settings);
+            Assert.Equal(["host shop app 192.0.2.0/24 scram-sha-256"], accepted.Access);
+        });
 
     /// <summary>The folders themselves are not in the sample.</summary>
     [Fact]
@@ -55,8 +59,9 @@ public sealed class StoredReplicaTests : IDisposable
     [Fact]
     public void CopyHistory_OfTheOwner_EndsWithItsToken()
     {
-        var slot = new StoredNode(_sample.SpoolOf("n2")).State()
-            .Slots[new SlotId(new ResourceId(ResourceKind.Service, "site"), new NodeId("n1"))];
+        var slot = new StoredNode(_sample.SpoolOf("n2")).State().Slots[
+            new SlotId(new ResourceId(ResourceKind.Service, "site"), new NodeId("n1"))
+        ];
 
         var lineage = new CopyHistory(_sample.SpoolOf("n2")).Of(new CopyName("site", IsList: false));
 

@@ -15,17 +15,33 @@ internal static class StoredWishes
         var group = Assert.Single(state.Definition!.Groups, g => g.Name == "group:shop");
 
         // The log has the request at one member, and it counts for all.
-        Assert.Equal(other, Assert.Single(group.Members.Select(m => state.Slots[new SlotId(m, home)].MoveTarget).OfType<NodeId>()));
+        Assert.Equal(
+            other,
+            Assert.Single(group.Members.Select(m => state.Slots[new SlotId(m, home)].MoveTarget).OfType<NodeId>())
+        );
         Assert.All(group.Members, m => Assert.Equal(other, state.Slots[new SlotId(m, home)].Owner));
-        Assert.Equal(new StopOrder(RestartOn: null), state.Slots[new SlotId(new ResourceId(ResourceKind.Service, "mail"), home)].Stop);
+        Assert.Equal(
+            new StopOrder(RestartOn: null),
+            state.Slots[new SlotId(new ResourceId(ResourceKind.Service, "mail"), home)].Stop
+        );
         Assert.Contains(other.Value, AlertState.Of(state).Silences.Keys);
     }
 
     /// <summary>Checks the stops and the maintenance that <c>drcm status --json</c> has listed, since release fc604ebd.</summary>
     public static void AssertAsPrinted(ClusterState state, JsonElement status)
     {
-        var printed = status.GetProperty("wishes").EnumerateArray().Where(w => w.GetProperty("kind").GetString() is "stop" or "maintenance")
-            .Select(w => (w.GetProperty("subject").GetString()!, w.GetProperty("by").GetString()!, Time(w, "since"), Time(w, "until")));
+        var printed = status
+            .GetProperty("wishes")
+            .EnumerateArray()
+            .Where(w => w.GetProperty("kind").GetString() is "stop" or "maintenance")
+            .Select(w =>
+                (
+                    w.GetProperty("subject").GetString()!,
+                    w.GetProperty("by").GetString()!,
+                    Time(w, "since"),
+                    Time(w, "until")
+                )
+            );
         var stored = Wishes.Of(state).Where(w => w.Kind is WishKind.Stop or WishKind.Maintenance).ToArray();
 
         Assert.Equal(printed, stored.Select(w => (w.Subject, w.By, w.Since, w.Until)));

@@ -17,31 +17,77 @@ public sealed class CommandStories(EarlierReleases releases) : IDisposable
     /// <remarks>Level of the first release that knows the command, its exit status, and its words.</remarks>
     private static readonly (int Level, int Exit, string Words)[] Commands =
     [
-        (1, 0, "version"), (1, 0, "ping"), (1, 0, "ping --json"), (1, 0, "status"), (1, 0, "status --check"), (1, 0, "status --json"), (3, 0, "status --state"),
-        (1, 0, "why app1"), (1, 0, "why n1 --json"), (1, 0, "events tail -n 5"), (1, 0, "events tail -n 5 --json"),
+        (1, 0, "version"),
+        (1, 0, "ping"),
+        (1, 0, "ping --json"),
+        (1, 0, "status"),
+        (1, 0, "status --check"),
+        (1, 0, "status --json"),
+        (3, 0, "status --state"),
+        (1, 0, "why app1"),
+        (1, 0, "why n1 --json"),
+        (1, 0, "events tail -n 5"),
+        (1, 0, "events tail -n 5 --json"),
         (3, 0, "drill n1 --dry-run --force"),
-        (1, 0, "alerts list"), (1, 0, "alerts list --json"), (1, 0, "alerts test"), (1, 0, "alerts silence n2 1h"),
-        (1, 0, "sync status"), (1, 2, "sync run nothing"), (1, 0, "sync begin nothing n1 n2"), (1, 1, "sync end nothing n1 n2 --token 1"),
-        (3, 0, "config apply --dry-run "), (1, 0, "config apply "),
-        (3, 1, "drbd accept-loss nothing n1"), (3, 1, "drbd init r9 --disk /dev/null --nodes n1,n2 --yes"), (3, 1, "postgres init nothing"), (3, 1, "postgres accept-loss nothing n1 --yes"), (3, 1, "postgres restart nothing"),
-        (4, 1, "postgres reload nothing"), (4, 1, "postgres restart nothing --all"),
-        (4, 1, "postgres switchover nothing"), (4, 1, "postgres reinit nothing n1"),
-        (4, 1, "postgres restore nothing --to 1h --yes"), (4, 1, "postgres upgrade nothing 18 --yes"),
-        (4, 0, "cluster stop --wait false"), (4, 0, "cluster start --wait false"), (4, 0, "node invite"),
-        (1, 0, "maintenance on"), (1, 0, "maintenance off"), (1, 0, "node standby n3"), (1, 0, "node activate n3"), (1, 1, "node confirm-down n3 --yes --reason test"),
-        (3, 0, "node standby n3 --dry-run"), (3, 0, "simulate --fail n3"),
-        (1, 0, "resource move app1 n2"), (1, 0, "resource move app1"), (1, 1, "resource clear app1"),
-        (2, 0, "resource restart app2"), (2, 0, "resource stop app2"), (2, 0, "resource start app2"),
-        (1, 0, "audit --since 1h"), (1, 0, "audit --owners --json"), (1, 0, "audit verify"), (1, 0, "audit rebuild"),
-        (2, 1, "cluster recover --dry-run"), (1, 0, "auth rotate"),
-        (3, 0, "resource move app1 n2 --until 23:59"), (3, 0, "resource stop app1 --for 1h"), (3, 0, "node standby n3 --for 1h"), (3, 0, "maintenance on --for 1h"),
+        (1, 0, "alerts list"),
+        (1, 0, "alerts list --json"),
+        (1, 0, "alerts test"),
+        (1, 0, "alerts silence n2 1h"),
+        (1, 0, "sync status"),
+        (1, 2, "sync run nothing"),
+        (1, 0, "sync begin nothing n1 n2"),
+        (1, 1, "sync end nothing n1 n2 --token 1"),
+        (3, 0, "config apply --dry-run "),
+        (1, 0, "config apply "),
+        (3, 1, "drbd accept-loss nothing n1"),
+        (3, 1, "drbd init r9 --disk /dev/null --nodes n1,n2 --yes"),
+        (3, 1, "postgres init nothing"),
+        (3, 1, "postgres accept-loss nothing n1 --yes"),
+        (3, 1, "postgres restart nothing"),
+        (4, 1, "postgres reload nothing"),
+        (4, 1, "postgres restart nothing --all"),
+        (4, 1, "postgres switchover nothing"),
+        (4, 1, "postgres reinit nothing n1"),
+        (4, 1, "postgres restore nothing --to 1h --yes"),
+        (4, 1, "postgres upgrade nothing 18 --yes"),
+        (4, 0, "cluster stop --wait false"),
+        (4, 0, "cluster start --wait false"),
+        (4, 0, "node invite"),
+        (1, 0, "maintenance on"),
+        (1, 0, "maintenance off"),
+        (1, 0, "node standby n3"),
+        (1, 0, "node activate n3"),
+        (1, 1, "node confirm-down n3 --yes --reason test"),
+        (3, 0, "node standby n3 --dry-run"),
+        (3, 0, "simulate --fail n3"),
+        (1, 0, "resource move app1 n2"),
+        (1, 0, "resource move app1"),
+        (1, 1, "resource clear app1"),
+        (2, 0, "resource restart app2"),
+        (2, 0, "resource stop app2"),
+        (2, 0, "resource start app2"),
+        (1, 0, "audit --since 1h"),
+        (1, 0, "audit --owners --json"),
+        (1, 0, "audit verify"),
+        (1, 0, "audit rebuild"),
+        (2, 1, "cluster recover --dry-run"),
+        (1, 0, "auth rotate"),
+        (3, 0, "resource move app1 n2 --until 23:59"),
+        (3, 0, "resource stop app1 --for 1h"),
+        (3, 0, "node standby n3 --for 1h"),
+        (3, 0, "maintenance on --for 1h"),
         (1, 0, "status --json"),
     ];
 
     /// <summary>They have no request of their own: they read files and variables first, or what every daemon answers to <c>status</c>.</summary>
     private static readonly string[] WithoutRequest =
     [
-        "aside list", "aside remove", "config edit", "config rollback", "drbd fence-peer", "node remove",
+        "aside list",
+        "aside remove",
+        "config edit",
+        "config rollback",
+        "drbd fence-peer",
+        "node remove",
         "postgres status",
     ];
 
@@ -59,10 +105,16 @@ public sealed class CommandStories(EarlierReleases releases) : IDisposable
     [Fact]
     public void Commands_ThatAskADaemon_AreAllTried()
     {
-        var known = File.ReadLines(Path.Combine(RepositoryScripts.Root, "tests/property/testdata/interfaces/commands.txt"))
-            .Select(l => l.Split(' ')).Where(w => w is ["drcm", .., "--run-dir", "VALUE"]).Select(w => string.Join(' ', w[1..^2]));
+        var known = File.ReadLines(
+                Path.Combine(RepositoryScripts.Root, "tests/property/testdata/interfaces/commands.txt")
+            )
+            .Select(l => l.Split(' '))
+            .Where(w => w is ["drcm", .., "--run-dir", "VALUE"])
+            .Select(w => string.Join(' ', w[1..^2]));
 
-        Assert.All(known.Except(WithoutRequest), name => Assert.Contains(Commands, c => c.Words == name || c.Words.StartsWith($"{name} ", StringComparison.Ordinal)));
+        Assert.All(known.Except(WithoutRequest), name =>
+            Assert.Contains(Commands, c => c.Words == name || c.Words.StartsWith($"{name} ", StringComparison.Ordinal))
+        );
     }
 
     [Theory]
@@ -71,7 +123,12 @@ public sealed class CommandStories(EarlierReleases releases) : IDisposable
     [InlineData(EarlierReleases.Third, FeatureLevel.Third)]
     [InlineData(EarlierReleases.Fourth, FeatureLevel.Fourth)]
     public async Task Drcm_OfThisRelease_WorksWithAnEarlierDaemon(string release, int level) =>
-        await TryAllAsync(RunProgram.Drcm, await releases.DaemonAsync(release), level, "use a drcm of the same release");
+        await TryAllAsync(
+            RunProgram.Drcm,
+            await releases.DaemonAsync(release),
+            level,
+            "use a drcm of the same release"
+        );
 
     [Theory]
     [InlineData(EarlierReleases.First, FeatureLevel.First)]
@@ -86,7 +143,8 @@ public sealed class CommandStories(EarlierReleases releases) : IDisposable
     private async Task TryAllAsync(string drcm, string drcmd, int level, params string[] remedies)
     {
         var text = $"{_cluster.Text([1, 2, 3])}[CM_ALERTS]\nexec, program=/bin/true\n";
-        foreach (var node in new[] { 1, 2, 3 }) _cluster.Start(node, text, drcmd);
+        foreach (var node in new[] { 1, 2, 3 })
+            _cluster.Start(node, text, drcmd);
         await _cluster.UntilAtHomeAsync(1, [1, 2, 3], Test);
         // One of the commands has this as its exit status. A guard may be ready only after the applications.
         await _cluster.UntilAsync(1, "it is healthy", s => Health.Of(s).Level == HealthLevel.Good, Test);
@@ -95,13 +153,22 @@ public sealed class CommandStories(EarlierReleases releases) : IDisposable
         var wrong = new List<string>();
         foreach (var (since, exit, words) in Commands)
         {
-            var run = await _cluster.RunAsync(1, [.. words.Split(' ', StringSplitOptions.RemoveEmptyEntries), .. words.EndsWith(' ') ? [file] : Array.Empty<string>()], Test, drcm);
+            var run = await _cluster.RunAsync(
+                1,
+                [
+                    .. words.Split(' ', StringSplitOptions.RemoveEmptyEntries),
+                    .. words.EndsWith(' ') ? [file] : Array.Empty<string>(),
+                ],
+                Test,
+                drcm
+            );
             var isKnown = since <= level;
             var hasRemedy = remedies.Any(r => run.Errors.Contains(r, StringComparison.Ordinal));
             // This command applies its own rules to the state, so it refuses that of a later level.
             if (isKnown && drcmd == TestPrograms.Daemon && words.StartsWith("simulate", StringComparison.Ordinal))
             {
-                if (run.Exit != 1 || !run.Errors.Contains("; use drcm ", StringComparison.Ordinal)) wrong.Add($"drcm {words}: exit status {run.Exit}\n{run.Errors}");
+                if (run.Exit != 1 || !run.Errors.Contains("; use drcm ", StringComparison.Ordinal))
+                    wrong.Add($"drcm {words}: exit status {run.Exit}\n{run.Errors}");
             }
             else if (run.Exit != (isKnown ? exit : 2) || !(isKnown || hasRemedy))
                 wrong.Add($"drcm {words}: exit status {run.Exit}\n{run.Output}\n{run.Errors}");

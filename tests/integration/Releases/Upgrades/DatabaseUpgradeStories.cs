@@ -54,7 +54,17 @@ public sealed class DatabaseUpgradeStories(EarlierReleases releases)
             await daemon.StartAsync(Test);
             await shop.Hosts.UntilAsync(
                 "it names the folders without a record",
-                () => daemon.LastLines(int.MaxValue).Any(l => l.Contains($"has no record of {ShopCluster.Data}.copy-{SiteFolders.Date}, ", StringComparison.Ordinal)), Test);
+                () =>
+                    daemon
+                        .LastLines(int.MaxValue)
+                        .Any(l =>
+                            l.Contains(
+                                $"has no record of {ShopCluster.Data}.copy-{SiteFolders.Date}, ",
+                                StringComparison.Ordinal
+                            )
+                        ),
+                Test
+            );
             await shop.UntilWholeAsync();
             await shop.UntilRowAsync();
         }
@@ -67,9 +77,16 @@ public sealed class DatabaseUpgradeStories(EarlierReleases releases)
         // A copy that counts as stray, or that is replaced, gets another name.
         Assert.Equal(copies, await CopiesAsync(shop));
         await shop.NoRowIsLostAsync();
-        foreach (var daemon in shop.Hosts.Daemons) Assert.Empty(await SiteFolders.DamagedAsync(daemon.Host, Test));
+        foreach (var daemon in shop.Hosts.Daemons)
+            Assert.Empty(await SiteFolders.DamagedAsync(daemon.Host, Test));
     }
 
     private static async Task<string> CopiesAsync(ShopCluster shop) =>
-        string.Join(' ', (await shop.Hosts.StatusAsync(await shop.UntilWholeAsync(), Test)).Databases[0].Copies.Select(c => c.Copy).Order(StringComparer.Ordinal));
+        string.Join(
+            ' ',
+            (await shop.Hosts.StatusAsync(await shop.UntilWholeAsync(), Test))
+                .Databases[0]
+                .Copies.Select(c => c.Copy)
+                .Order(StringComparer.Ordinal)
+        );
 }

@@ -27,9 +27,15 @@ public sealed class EarlierReleases : IDisposable
     public const string Previous = Fourth;
 
     /// <summary>The folder with a subfolder for each release. docs/internals/tests.md says how to fill it.</summary>
-    internal static string Folder { get; } = Path.GetFullPath(Path.Combine(
-        RepositoryScripts.Root,
-        Environment.GetEnvironmentVariable("DRCM_RELEASES") is { Length: > 0 } named ? named : "../shared/releases"));
+    internal static string Folder { get; } =
+        Path.GetFullPath(
+            Path.Combine(
+                RepositoryScripts.Root,
+                Environment.GetEnvironmentVariable("DRCM_RELEASES") is { Length: > 0 } named
+                    ? named
+                    : "../shared/releases"
+            )
+        );
 
     private readonly TemporaryDirectory _directory = new();
     private readonly Lock _unpacking = new();
@@ -56,7 +62,8 @@ public sealed class EarlierReleases : IDisposable
         var package = PackageOf(release);
         lock (_unpacking)
         {
-            if (!_unpacked.TryGetValue(release, out var programs)) _unpacked[release] = programs = UnpackAsync(package, _directory[release]);
+            if (!_unpacked.TryGetValue(release, out var programs))
+                _unpacked[release] = programs = UnpackAsync(package, _directory[release]);
             return programs;
         }
     }
@@ -64,6 +71,8 @@ public sealed class EarlierReleases : IDisposable
     private static async Task<string> UnpackAsync(string package, string directory)
     {
         var unpacked = await RunProgram.ToEndAsync("dpkg-deb", ["-x", package, directory], CancellationToken.None);
-        return unpacked.Exit == 0 ? Path.Combine(directory, "usr/lib/drcm") : throw new InvalidOperationException($"{package}: {unpacked.Errors}");
+        return unpacked.Exit == 0
+            ? Path.Combine(directory, "usr/lib/drcm")
+            : throw new InvalidOperationException($"{package}: {unpacked.Errors}");
     }
 }

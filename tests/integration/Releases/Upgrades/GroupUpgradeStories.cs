@@ -26,8 +26,15 @@ public sealed class GroupUpgradeStories(EarlierReleases releases) : IDisposable
         get
         {
             var port = _cluster.EndPoint(1).Port;
-            string[] own = ["node_groups = g1\nnode_backup_groups = n2:g2\nnode_backup_services = n3:web\n", "node_groups = g2\nnode_backup_groups = n1:g1\n", "node_services = web\nnode_backup_groups = n1:g1, n2:g2\n"];
-            var nodes = All.Zip(own, (n, lines) => $"[CM_NODE]\nnodename = n{n}\nhostname = n{n}\nkeep_alive_ip = {_cluster.Address(n)}\nservices_check = 1\nfilesystems_check = 1\n{lines}");
+            string[] own =
+            [
+                "node_groups = g1\nnode_backup_groups = n2:g2\nnode_backup_services = n3:web\n",
+                "node_groups = g2\nnode_backup_groups = n1:g1\n",
+                "node_services = web\nnode_backup_groups = n1:g1, n2:g2\n",
+            ];
+            var nodes = All.Zip(own, (n, lines) =>
+                $"[CM_NODE]\nnodename = n{n}\nhostname = n{n}\nkeep_alive_ip = {_cluster.Address(n)}\nservices_check = 1\nfilesystems_check = 1\n{lines}"
+            );
             return $"""
                 [CM_SERVER]
                 udpport = {port}
@@ -79,11 +86,13 @@ public sealed class GroupUpgradeStories(EarlierReleases releases) : IDisposable
 
     [Full]
     [Fact]
-    public Task Upgrade_FromTheThirdReleaseLeaderFirst_NothingRunsTwice() => UpgradeAsync(EarlierReleases.Third, LeaderFirst);
+    public Task Upgrade_FromTheThirdReleaseLeaderFirst_NothingRunsTwice() =>
+        UpgradeAsync(EarlierReleases.Third, LeaderFirst);
 
     [Full]
     [Fact]
-    public Task Upgrade_FromTheThirdReleaseLeaderLast_NothingRunsTwice() => UpgradeAsync(EarlierReleases.Third, LeaderLast);
+    public Task Upgrade_FromTheThirdReleaseLeaderLast_NothingRunsTwice() =>
+        UpgradeAsync(EarlierReleases.Third, LeaderLast);
 
     private static int LeaderFirst(int node, int leader) => node == leader ? 0 : 1;
 
@@ -93,7 +102,8 @@ public sealed class GroupUpgradeStories(EarlierReleases releases) : IDisposable
     private async Task UpgradeAsync(string release, Func<int, int, int> turn)
     {
         var old = await releases.DaemonAsync(release);
-        foreach (var node in All) Start(node, old);
+        foreach (var node in All)
+            Start(node, old);
         await AtHomeAsync();
         var first = await LeaderAsync();
         int[] order = [.. All.OrderBy(n => turn(n, first))];
@@ -109,13 +119,25 @@ public sealed class GroupUpgradeStories(EarlierReleases releases) : IDisposable
         {
             foreach (var node in order[..2])
             {
-                AssertRefused($"restart in [CM_OPTIONS] needs a newer drcm on n{order[2]} (2.0.0+7c04e8e)", await ApplyNewKeyAsync(node));
-                AssertRefused("this needs a newer release on every node", await _cluster.RunAsync(node, ["maintenance", "on", "n1"], Test));
+                AssertRefused(
+                    $"restart in [CM_OPTIONS] needs a newer drcm on n{order[2]} (2.0.0+7c04e8e)",
+                    await ApplyNewKeyAsync(node)
+                );
+                AssertRefused(
+                    "this needs a newer release on every node",
+                    await _cluster.RunAsync(node, ["maintenance", "on", "n1"], Test)
+                );
             }
         }
 
         await ReplaceAsync(order[2]);
-        foreach (var node in All) await _cluster.UntilAsync(node, "the new features are there", s => s.Cluster.FeatureLevel == FeatureLevel.Newest, Test);
+        foreach (var node in All)
+            await _cluster.UntilAsync(
+                node,
+                "the new features are there",
+                s => s.Cluster.FeatureLevel == FeatureLevel.Newest,
+                Test
+            );
         var applied = await ApplyNewKeyAsync(order[0]);
         Assert.True(applied.Exit == 0, applied.Errors);
         await AtHomeAsync();
@@ -130,16 +152,28 @@ public sealed class GroupUpgradeStories(EarlierReleases releases) : IDisposable
         await _cluster.UntilAsync(through, "g1 has moved", s => IsOn(s, "group:g1", "n3"), Test);
         await DoneAsync(through, "resource", "move", "group:g1", "n1");
         await AtHomeAsync();
-        Assert.All(_host.Done[before..], a => Assert.EndsWith("d1", a.Replace("db1", "d1", StringComparison.Ordinal), StringComparison.Ordinal));
+        Assert.All(_host.Done[before..], a =>
+            Assert.EndsWith("d1", a.Replace("db1", "d1", StringComparison.Ordinal), StringComparison.Ordinal)
+        );
     }
 
     /// <summary>Kills a node, and starts the same release on it again after another node has taken over.</summary>
     private async Task TakeOverAsync(int dies, int asked)
     {
         _cluster.Kill(dies);
-        await _cluster.UntilAsync(asked, "it is dead, and its guard has released everything", s => s.Nodes[dies - 1].Status == NodeStatus.Down && _host.IsIdle(dies), Test);
+        await _cluster.UntilAsync(
+            asked,
+            "it is dead, and its guard has released everything",
+            s => s.Nodes[dies - 1].Status == NodeStatus.Down && _host.IsIdle(dies),
+            Test
+        );
         await DoneAsync(asked, "node", "confirm-down", $"n{dies}", "--yes");
-        await _cluster.UntilAsync(asked, "others have taken over", s => s.Slots.All(l => l.Phase == SlotPhase.Started && l.Owner != $"n{dies}"), Test);
+        await _cluster.UntilAsync(
+            asked,
+            "others have taken over",
+            s => s.Slots.All(l => l.Phase == SlotPhase.Started && l.Owner != $"n{dies}"),
+            Test
+        );
         Start(dies, _programs[dies]);
         await AtHomeAsync();
     }
@@ -161,7 +195,8 @@ public sealed class GroupUpgradeStories(EarlierReleases releases) : IDisposable
     /// <summary>Waits until everything runs at home, and all nodes have the same state.</summary>
     private async Task AtHomeAsync()
     {
-        foreach (var node in All) await _cluster.UntilAtHomeAsync(node, All, Test);
+        foreach (var node in All)
+            await _cluster.UntilAtHomeAsync(node, All, Test);
         await _cluster.UntilEqualAsync(Test);
     }
 
@@ -172,12 +207,26 @@ public sealed class GroupUpgradeStories(EarlierReleases releases) : IDisposable
     }
 
     /// <summary>Applies a configuration with a key that the second release does not know.</summary>
-    private Task<ProgramResult> ApplyNewKeyAsync(int through) => _cluster.ApplyAsync(
-        through,
-        Text.Replace("[CM_GROUPS]", $"[CM_APPLICATIONS]\nnap, {Me.User}:{Me.Group}, setsid sleep 600 >/dev/null 2>&1 &, true\n[CM_GROUPS]", StringComparison.Ordinal)
-            .Replace("service:web, exclusive=yes", "service:web, exclusive=yes\napplication:nap, restart=always", StringComparison.Ordinal)
-            .Replace("node_services = web", "node_services = web\nnode_applications = nap", StringComparison.Ordinal),
-        Test);
+    private Task<ProgramResult> ApplyNewKeyAsync(int through) =>
+        _cluster.ApplyAsync(
+            through,
+            Text.Replace(
+                    "[CM_GROUPS]",
+                    $"[CM_APPLICATIONS]\nnap, {Me.User}:{Me.Group}, setsid sleep 600 >/dev/null 2>&1 &, true\n[CM_GROUPS]",
+                    StringComparison.Ordinal
+                )
+                .Replace(
+                    "service:web, exclusive=yes",
+                    "service:web, exclusive=yes\napplication:nap, restart=always",
+                    StringComparison.Ordinal
+                )
+                .Replace(
+                    "node_services = web",
+                    "node_services = web\nnode_applications = nap",
+                    StringComparison.Ordinal
+                ),
+            Test
+        );
 
     private async Task DoneAsync(int through, params string[] words)
     {
@@ -200,8 +249,13 @@ public sealed class GroupUpgradeStories(EarlierReleases releases) : IDisposable
         var runs = new Dictionary<string, string>(StringComparer.Ordinal);
         foreach (var words in _host.Done.Select(a => a.Split(' ')))
         {
-            if (words is [var node, "start", var name]) Assert.True(runs.TryAdd(name, node), $"{name} started on {node} beside {runs[name]}:\n{string.Join('\n', _host.Done)}");
-            else Assert.True(runs.Remove(words[2]));
+            if (words is [var node, "start", var name])
+                Assert.True(
+                    runs.TryAdd(name, node),
+                    $"{name} started on {node} beside {runs[name]}:\n{string.Join('\n', _host.Done)}"
+                );
+            else
+                Assert.True(runs.Remove(words[2]));
         }
     }
 }

@@ -15,7 +15,8 @@ public sealed class MixedPairStories(EarlierReleases releases)
 
     [Full]
     [Fact]
-    public Task PowerOff_EachInTurn_TheOtherContinuesAloneAndTheReturnedNodeTakesItsSnapshot() => PowerOffEachAsync(EarlierReleases.First);
+    public Task PowerOff_EachInTurn_TheOtherContinuesAloneAndTheReturnedNodeTakesItsSnapshot() =>
+        PowerOffEachAsync(EarlierReleases.First);
 
     [Fact]
     public Task PowerOff_EachInTurnWithThePreviousRelease_TheOtherContinuesAloneAndTheReturnedNodeTakesItsSnapshot() =>
@@ -23,7 +24,8 @@ public sealed class MixedPairStories(EarlierReleases releases)
 
     [Full]
     [Fact]
-    public Task PowerOff_EachInTurnWithTheThirdRelease_TheOtherContinuesAloneAndTheReturnedNodeTakesItsSnapshot() => PowerOffEachAsync(EarlierReleases.Third);
+    public Task PowerOff_EachInTurnWithTheThirdRelease_TheOtherContinuesAloneAndTheReturnedNodeTakesItsSnapshot() =>
+        PowerOffEachAsync(EarlierReleases.Third);
 
     /// <summary>A generation begins with a snapshot, so the returning node has to read a snapshot of the other release.</summary>
     private async Task PowerOffEachAsync(string release)
@@ -31,7 +33,13 @@ public sealed class MixedPairStories(EarlierReleases releases)
         Assert.SkipUnless(TestNetwork.IsAvailable, TestNetwork.WhyUnavailable);
         var old = await releases.DaemonAsync(release);
         await using var cluster = await ClusterOfHosts.StartAsync(
-            ClusterTiming.Story, PairConfiguration.Text(ClusterTiming.Story, ThirdNode.None), _ => { }, Test, hosts: 2, program: n => n == 1 ? old : TestPrograms.Daemon);
+            ClusterTiming.Story,
+            PairConfiguration.Text(ClusterTiming.Story, ThirdNode.None),
+            _ => { },
+            Test,
+            hosts: 2,
+            program: n => n == 1 ? old : TestPrograms.Daemon
+        );
         using var observer = cluster.Observe();
         await UntilWellAsync(cluster);
 
@@ -39,10 +47,20 @@ public sealed class MixedPairStories(EarlierReleases releases)
         {
             var survivor = cluster.Daemons.Single(d => d != gone);
             await gone.PowerOffAsync(Test);
-            await cluster.UntilAsync(survivor, "the other one is silent", s => s.Nodes.Single(n => n.Name == gone.Name).HeardMs > s.Cluster.DeadAfterMs, Test);
+            await cluster.UntilAsync(
+                survivor,
+                "the other one is silent",
+                s => s.Nodes.Single(n => n.Name == gone.Name).HeardMs > s.Cluster.DeadAfterMs,
+                Test
+            );
             // The survivor may not continue by itself yet, because its daemon has just started (T1). If it does, this command is refused, which is fine.
             await survivor.Control.CommandAsync(new ConfirmDownRequest(gone.Name, "its plug is out"), Test);
-            await cluster.UntilAsync(survivor, "it has everything", s => s.Cluster.Pair is { IsAlone: true } && ClusterOfHosts.IsWithout(s, gone.Name), Test);
+            await cluster.UntilAsync(
+                survivor,
+                "it has everything",
+                s => s.Cluster.Pair is { IsAlone: true } && ClusterOfHosts.IsWithout(s, gone.Name),
+                Test
+            );
             await gone.Host.PowerOnAsync(Test);
             await gone.StartAsync(Test);
             await UntilWellAsync(cluster);
@@ -62,13 +80,16 @@ public sealed class MixedPairStories(EarlierReleases releases)
                 while (true)
                 {
                     var seen = await Task.WhenAll(cluster.Daemons.Select(d => d.Control.StatusAsync(limit)));
-                    if (seen[0].Cluster.Applied != seen[1].Cluster.Applied) continue;
+                    if (seen[0].Cluster.Applied != seen[1].Cluster.Applied)
+                        continue;
                     Assert.Equal(seen[0].Cluster.StateDigest, seen[1].Cluster.StateDigest);
                     return true;
                 }
             },
-            Test);
+            Test
+        );
     }
 
-    private static bool IsWell(ClusterStatus status) => ClusterOfHosts.IsAtHome(status) && status.Cluster.Pair is { MayGoAlone: true, IsAlone: false };
+    private static bool IsWell(ClusterStatus status) =>
+        ClusterOfHosts.IsAtHome(status) && status.Cluster.Pair is { MayGoAlone: true, IsAlone: false };
 }

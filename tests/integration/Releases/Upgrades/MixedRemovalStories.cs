@@ -33,7 +33,10 @@ public sealed class MixedRemovalStories(EarlierReleases releases) : IDisposable
         _cluster.ExpectEnd(4);
 
         var removed = await _cluster.RunAsync(
-            1, ["node", "remove", "n4", "--yes", "--config", _cluster.ConfigOf(1)], Test);
+            1,
+            ["node", "remove", "n4", "--yes", "--config", _cluster.ConfigOf(1)],
+            Test
+        );
 
         Assert.True(removed.Exit == 0, removed.Errors);
         Assert.Equal(78, await _cluster.ExitAsync(4, Test));

@@ -24,18 +24,31 @@ public sealed class OlderNodeStories(EarlierReleases releases) : IDisposable
     {
         var old = await releases.DaemonAsync(EarlierReleases.First);
         var text = _cluster.Text([1, 2, 3]);
-        foreach (var node in new[] { 1, 2, 3 }) _cluster.Start(node, text, old);
+        foreach (var node in new[] { 1, 2, 3 })
+            _cluster.Start(node, text, old);
         await _cluster.UntilAtHomeAsync(1, [1, 2, 3], Test);
 
         await ReplaceAsync(1, text);
         await ReplaceAsync(2, text);
-        var between = await _cluster.UntilAsync(1, "n3 is waited for", s => s.UpgradeWaitsFor.Length == 1 && s.Cluster.Leader is not null, Test);
+        var between = await _cluster.UntilAsync(
+            1,
+            "n3 is waited for",
+            s => s.UpgradeWaitsFor.Length == 1 && s.Cluster.Leader is not null,
+            Test
+        );
         Assert.Equal(new BehindLine("n3", "2.0.0-dev+370a1c6 or older"), between.UpgradeWaitsFor[0]);
         Assert.Equal(FeatureLevel.First, between.Cluster.FeatureLevel);
-        Assert.Contains(Health.Of(between).Sentences, s => s.Contains("new features wait for n3 (2.0.0-dev+370a1c6 or older)", StringComparison.Ordinal));
+        Assert.Contains(Health.Of(between).Sentences, s =>
+            s.Contains("new features wait for n3 (2.0.0-dev+370a1c6 or older)", StringComparison.Ordinal)
+        );
 
         await ReplaceAsync(3, text);
-        var after = await _cluster.UntilAsync(1, "the features are there", s => s.Cluster.FeatureLevel == FeatureLevel.Newest, Test);
+        var after = await _cluster.UntilAsync(
+            1,
+            "the features are there",
+            s => s.Cluster.FeatureLevel == FeatureLevel.Newest,
+            Test
+        );
         Assert.Empty(after.UpgradeWaitsFor);
         Assert.Single(after.Nodes.Select(n => n.Version).Distinct());
     }
@@ -49,8 +62,18 @@ public sealed class OlderNodeStories(EarlierReleases releases) : IDisposable
         _cluster.Start(2, text, old);
         _cluster.Start(3, text, old);
 
-        var ofThis = await _cluster.UntilAsync(1, "all have reported", s => s.Nodes.Count(n => n.Version is not null) == 3, Test);
-        var ofOld = await _cluster.UntilAsync(2, "all have reported", s => s.Nodes.Count(n => n.Version is not null) == 3, Test);
+        var ofThis = await _cluster.UntilAsync(
+            1,
+            "all have reported",
+            s => s.Nodes.Count(n => n.Version is not null) == 3,
+            Test
+        );
+        var ofOld = await _cluster.UntilAsync(
+            2,
+            "all have reported",
+            s => s.Nodes.Count(n => n.Version is not null) == 3,
+            Test
+        );
 
         Assert.Equal([ofThis.Nodes[0].Version, "2.0.0+fc604eb", "2.0.0+fc604eb"], ofThis.Nodes.Select(n => n.Version));
         Assert.Equal(ofThis.Nodes.Select(n => n.Version), ofOld.Nodes.Select(n => n.Version));
@@ -65,7 +88,8 @@ public sealed class OlderNodeStories(EarlierReleases releases) : IDisposable
         string[] programs = [await releases.CliAsync(EarlierReleases.Previous), RunProgram.Drcm];
         int[] all = [1, 2, 3];
         var text = _cluster.Text(all);
-        foreach (var node in all) _cluster.Start(node, text, old);
+        foreach (var node in all)
+            _cluster.Start(node, text, old);
         await _cluster.UntilAtHomeAsync(1, all, Test);
 
         foreach (var upgraded in all)
@@ -98,7 +122,10 @@ public sealed class OlderNodeStories(EarlierReleases releases) : IDisposable
         var refused = await _cluster.RunAsync(1, ["node", "standby", "n3", "--for", "1h"], Test);
 
         Assert.Equal(1, refused.Exit);
-        Assert.Equal("drcm: refused: an end needs a newer release on every node; 'drcm status' shows the release of each\n", refused.Errors);
+        Assert.Equal(
+            "drcm: refused: an end needs a newer release on every node; 'drcm status' shows the release of each\n",
+            refused.Errors
+        );
         var status = await _cluster.UntilAsync(1, "n1 answers", _ => true, Test);
         Assert.All(status.Nodes, n => Assert.Equal(StandbyKind.None, n.Standby));
     }
@@ -122,7 +149,10 @@ public sealed class OlderNodeStories(EarlierReleases releases) : IDisposable
         Assert.Contains("\ndrcm: the daemon of n1 (2.0.0", refused.Errors, StringComparison.Ordinal);
         Assert.EndsWith(
             $") is too old for {key} in [CM_OPTIONS], nothing was changed; "
-            + "upgrade drcm there; if it is upgraded, restart drcmd\n", refused.Errors, StringComparison.Ordinal);
+                + "upgrade drcm there; if it is upgraded, restart drcmd\n",
+            refused.Errors,
+            StringComparison.Ordinal
+        );
     }
 
     /// <summary>With an empty spool, the older daemon only notices the newer features when it reads the log.</summary>
@@ -133,17 +163,27 @@ public sealed class OlderNodeStories(EarlierReleases releases) : IDisposable
         var text = _cluster.Text([1, 2, 3]);
         _cluster.Start(1, text);
         _cluster.Start(2, text);
-        await _cluster.UntilAsync(1, "two nodes begin with all features", s => s.Cluster.FeatureLevel == FeatureLevel.Newest && s.Nodes.Count(n => n.Status == NodeStatus.Up) == 2, Test);
+        await _cluster.UntilAsync(
+            1,
+            "two nodes begin with all features",
+            s => s.Cluster.FeatureLevel == FeatureLevel.Newest && s.Nodes.Count(n => n.Status == NodeStatus.Up) == 2,
+            Test
+        );
 
         _cluster.Start(3, text, old);
         Assert.Equal(1, await _cluster.ExitAsync(3, Test));
 
         Assert.Contains("install the release that wrote it", _cluster.SaidBy(3), StringComparison.Ordinal);
         _cluster.Kill(3);
-        Assert.All(new[] { 1, 2, 3 }, n => Assert.DoesNotContain("n3", _cluster.RunnerOf($"app{n}"), StringComparison.Ordinal));
+        Assert.All(new[] { 1, 2, 3 }, n =>
+            Assert.DoesNotContain("n3", _cluster.RunnerOf($"app{n}"), StringComparison.Ordinal)
+        );
         var status = await _cluster.UntilAsync(1, "n3 is named", s => s.Nodes[2].IsTooOld, Test);
         Assert.NotEqual(NodeStatus.Up, status.Nodes[2].Status);
-        Assert.Contains(Health.Of(status).Sentences, s => s.StartsWith("n3 runs drcm 2.0.0-dev+370a1c6 or older", StringComparison.Ordinal) && s.EndsWith("upgrade drcm there.", StringComparison.Ordinal));
+        Assert.Contains(Health.Of(status).Sentences, s =>
+            s.StartsWith("n3 runs drcm 2.0.0-dev+370a1c6 or older", StringComparison.Ordinal)
+            && s.EndsWith("upgrade drcm there.", StringComparison.Ordinal)
+        );
     }
 
     [Theory]
@@ -153,15 +193,21 @@ public sealed class OlderNodeStories(EarlierReleases releases) : IDisposable
     {
         using var services = new StandIns();
         var old = await releases.DaemonAsync(EarlierReleases.Third);
-        var text = _cluster.Text([1, 2, 3], n => n == 3 ? "node_services = web\n" : "node_backup_services = n3:web\n")
+        var text =
+            _cluster.Text([1, 2, 3], n => n == 3 ? "node_services = web\n" : "node_backup_services = n3:web\n")
             + $"[CM_SERVICES]\nweb, web, {services.Script}\n[CM_OPTIONS]\nservice:web, migration_threshold=1\n";
-        foreach (var node in new[] { 1, 2, 3 }) _cluster.Start(node, text, node == older ? old : null);
+        foreach (var node in new[] { 1, 2, 3 })
+            _cluster.Start(node, text, node == older ? old : null);
         await _cluster.UntilAtHomeAsync(1, [1, 2, 3], Test);
         await _cluster.UntilAsync(1, "one node is waited for", s => s.UpgradeWaitsFor.Length == 1, Test);
-        foreach (var node in new[] { 1, 2 }) services.Break(node, "web");
+        foreach (var node in new[] { 1, 2 })
+            services.Break(node, "web");
 
         var failed = await _cluster.RunAsync(
-            1, ["node", "remove", "n3", "--yes", "--config", _cluster.ConfigOf(1)], Test);
+            1,
+            ["node", "remove", "n3", "--yes", "--config", _cluster.ConfigOf(1)],
+            Test
+        );
 
         Assert.Contains(expected, failed.Errors, StringComparison.Ordinal);
         await _cluster.UntilAsync(1, "n3 runs it", _ => services.Runs(3, "web"), Test);

@@ -28,7 +28,28 @@ internal sealed class OriginalHost : IDisposable
     {
         using var client = new Socket(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp);
         client.Bind(new IPEndPoint(((IPEndPoint)_socket.LocalEndPoint!).Address, 0));
-        client.SendTo([0xfe, 0xfe, 0x10, 0x10, 0, 0, 0, 0, 0xdc, 0x05, 0, 0, KeepAlive, 0, 0, 0, .. Encoding.ASCII.GetBytes(hash)], to);
+        client.SendTo(
+            [
+                0xfe,
+                0xfe,
+                0x10,
+                0x10,
+                0,
+                0,
+                0,
+                0,
+                0xdc,
+                0x05,
+                0,
+                0,
+                KeepAlive,
+                0,
+                0,
+                0,
+                .. Encoding.ASCII.GetBytes(hash),
+            ],
+            to
+        );
     }
 
     public void Dispose()
@@ -46,7 +67,8 @@ internal sealed class OriginalHost : IDisposable
             while (true)
             {
                 var count = _socket.ReceiveFrom(buffer, ref from);
-                if (count != Bytes || buffer[0] != 0xfe) continue;
+                if (count != Bytes || buffer[0] != 0xfe)
+                    continue;
                 buffer[CommandAt] = Acknowledged;
                 _socket.SendTo(buffer.AsSpan(0, count), from);
             }

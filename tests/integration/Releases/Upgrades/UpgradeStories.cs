@@ -42,9 +42,15 @@ public sealed class UpgradeStories(EarlierReleases releases) : IDisposable
         var old = await releases.DaemonAsync(EarlierReleases.First);
         await LeadInTurnAsync(old);
 
-        Assert.DoesNotContain("features.enabled", (await _cluster.RunAsync(Upgraded, ["events", "tail", "-n", "1000"], Test)).Output, StringComparison.Ordinal);
-        foreach (var node in All.Where(n => n != Upgraded)) await ReplaceAsync(node, program: null);
-        foreach (var node in All) await _cluster.UntilEventAsync(node, "features.enabled", about: null, Test);
+        Assert.DoesNotContain(
+            "features.enabled",
+            (await _cluster.RunAsync(Upgraded, ["events", "tail", "-n", "1000"], Test)).Output,
+            StringComparison.Ordinal
+        );
+        foreach (var node in All.Where(n => n != Upgraded))
+            await ReplaceAsync(node, program: null);
+        foreach (var node in All)
+            await _cluster.UntilEventAsync(node, "features.enabled", about: null, Test);
 
         Assert.Equal(0, await _cluster.TerminateAsync(Upgraded, Test));
         Start(Upgraded, old);
@@ -69,13 +75,24 @@ public sealed class UpgradeStories(EarlierReleases releases) : IDisposable
         var old = await releases.DaemonAsync(release);
         await LeadInTurnAsync(old);
 
-        foreach (var node in All.Where(n => n != Upgraded)) await ReplaceAsync(node, program: null);
-        foreach (var node in All) await _cluster.UntilAsync(node, "all features are there", s => s.Cluster.FeatureLevel == FeatureLevel.Newest, Test);
+        foreach (var node in All.Where(n => n != Upgraded))
+            await ReplaceAsync(node, program: null);
+        foreach (var node in All)
+            await _cluster.UntilAsync(
+                node,
+                "all features are there",
+                s => s.Cluster.FeatureLevel == FeatureLevel.Newest,
+                Test
+            );
 
         Assert.Equal(0, await _cluster.TerminateAsync(Upgraded, Test));
         Start(Upgraded, old);
         Assert.NotEqual(0, await _cluster.ExitAsync(Upgraded, Test));
-        Assert.Contains("install the release that the other nodes run", _cluster.SaidBy(Upgraded), StringComparison.Ordinal);
+        Assert.Contains(
+            "install the release that the other nodes run",
+            _cluster.SaidBy(Upgraded),
+            StringComparison.Ordinal
+        );
     }
 
     /// <summary>Starts a cluster of the old release, and lets each release lead the other. In the end, only <see cref="Upgraded"/> has this release.</summary>
@@ -83,7 +100,8 @@ public sealed class UpgradeStories(EarlierReleases releases) : IDisposable
     {
         var program = _files.Write("alert.sh", $"#!/bin/sh\necho >>{Alerts}\n", isProgram: true);
         _text = $"{_cluster.Text(All, witness: Witness)}[CM_ALERTS]\nexec, program={program}\n";
-        foreach (var node in All) Start(node, old);
+        foreach (var node in All)
+            Start(node, old);
         await AtHomeAsync();
 
         // The old release leads two newer nodes. n1 is the first candidate of an election, and n2 is the first without n1.
@@ -109,12 +127,22 @@ public sealed class UpgradeStories(EarlierReleases releases) : IDisposable
         await _cluster.UntilAsync(asked, "somebody is told", _ => File.Exists(Alerts), Test);
         await DoneAsync(asked, "node", "standby", "n1");
         await DoneAsync(dies, "auth", "rotate");
-        await _cluster.UntilAsync(asked, "n1 serves nothing", s => s.Slots.All(l => l is { Phase: SlotPhase.Started, Owner: not "n1" }), Test);
+        await _cluster.UntilAsync(
+            asked,
+            "n1 serves nothing",
+            s => s.Slots.All(l => l is { Phase: SlotPhase.Started, Owner: not "n1" }),
+            Test
+        );
         await DoneAsync(dies, "node", "activate", "n1");
         await AtHomeAsync();
 
         _cluster.Kill(dies);
-        await _cluster.UntilAsync(asked, $"n{dies} is taken over", s => s.Slots.All(l => l.Phase == SlotPhase.Started && l.Owner != $"n{dies}"), Test);
+        await _cluster.UntilAsync(
+            asked,
+            $"n{dies} is taken over",
+            s => s.Slots.All(l => l.Phase == SlotPhase.Started && l.Owner != $"n{dies}"),
+            Test
+        );
         Start(dies, _programs[dies]);
         await AtHomeAsync();
     }
@@ -135,9 +163,11 @@ public sealed class UpgradeStories(EarlierReleases releases) : IDisposable
 
     private async Task AtHomeAsync()
     {
-        foreach (var node in All) await _cluster.UntilAtHomeAsync(node, All, Test);
+        foreach (var node in All)
+            await _cluster.UntilAtHomeAsync(node, All, Test);
         await _cluster.UntilEqualAsync(Test);
-        foreach (var node in Workers) Assert.Equal($"n{node}", _cluster.RunnerOf($"app{node}"));
+        foreach (var node in Workers)
+            Assert.Equal($"n{node}", _cluster.RunnerOf($"app{node}"));
     }
 
     /// <summary>Restarts each other leader, so that it hands the leadership over. A busy machine may cause an election at any time.</summary>
@@ -147,7 +177,8 @@ public sealed class UpgradeStories(EarlierReleases releases) : IDisposable
         {
             var status = await _cluster.UntilAsync(1, "somebody leads", s => s.Cluster.Leader is not null, Test);
             var leader = int.Parse(status.Cluster.Leader![1..], CultureInfo.InvariantCulture);
-            if (leader == node) return;
+            if (leader == node)
+                return;
             await ReplaceAsync(leader, _programs[leader]);
         }
     }

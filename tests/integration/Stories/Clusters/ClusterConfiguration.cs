@@ -26,7 +26,8 @@ internal static class ClusterConfiguration
     /// <param name="services">Further services, at home on node2 and backed up by node3, each with a script of its own name.</param>
     public static string Text(ClusterTiming timing, params string[] services)
     {
-        var text = new StringBuilder($"""
+        var text = new StringBuilder(
+            $"""
             [CM_SERVER]
             http_port = 0
             keep_alive_interval_ms = {timing.IntervalMs}
@@ -55,8 +56,10 @@ internal static class ClusterConfiguration
             [CM_OPTIONS]
             {string.Join('\n', services.Select(s => $"service:{s}, start_timeout=2, migration_threshold=2"))}
 
-            """);
-        for (var node = 1; node <= Nodes; node++) text.Append(Node(node, services));
+            """
+        );
+        for (var node = 1; node <= Nodes; node++)
+            text.Append(Node(node, services));
         return text.ToString();
     }
 
@@ -66,13 +69,15 @@ internal static class ClusterConfiguration
     {
         var others = Enumerable.Range(1, Nodes - 1).Select(step => (node - 1 + Nodes - step) % Nodes + 1).ToArray();
         string Backups(string name) => string.Join(", ", others.Select(home => $"node{home}:{name}{home}"));
-        var only = node == 1
-            ? "node_services = web1\nnode_applications = worker1\nnode_filesystems = data1"
-            : "node_backup_applications = node1:worker1\nnode_backup_filesystems = node1:data1";
+        var only =
+            node == 1
+                ? "node_services = web1\nnode_applications = worker1\nnode_filesystems = data1"
+                : "node_backup_applications = node1:worker1\nnode_backup_filesystems = node1:data1";
         var serviceLists = node switch
         {
             2 => $"node_services = {string.Join(", ", services)}\nnode_backup_services = node1:web1",
-            3 => $"node_backup_services = {string.Join(", ", services.Select(s => "node2:" + s).Prepend("node1:web1"))}",
+            3 =>
+                $"node_backup_services = {string.Join(", ", services.Select(s => "node2:" + s).Prepend("node1:web1"))}",
             _ => "",
         };
         return $"""

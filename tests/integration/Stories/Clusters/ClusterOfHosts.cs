@@ -27,7 +27,7 @@ internal sealed partial class ClusterOfHosts : IAsyncDisposable
     public ImmutableArray<HostDaemon> Daemons { get; }
 
     public static IPAddress[] Addresses { get; } =
-        [.. Enumerable.Range(1, ClusterConfiguration.Nodes).Select(ClusterConfiguration.AddressOf)];
+    [.. Enumerable.Range(1, ClusterConfiguration.Nodes).Select(ClusterConfiguration.AddressOf)];
 
     /// <summary>Starts all daemons, and does not wait for any state of the cluster.</summary>
     /// <param name="prepare">Changes files of a host before its daemon starts.</param>
@@ -38,21 +38,32 @@ internal sealed partial class ClusterOfHosts : IAsyncDisposable
     /// <param name="program">The drcmd of a host by its number; null: this release's everywhere.</param>
     /// <param name="mayEnd">See <see cref="HostDaemon.MayEnd"/>.</param>
     public static async Task<ClusterOfHosts> StartAsync(
-        ClusterTiming timing, string configuration, Action<TestHost> prepare, CancellationToken cancellationToken,
-        int hosts = ClusterConfiguration.Nodes, int spoolMiB = 0, IReadOnlyList<string>? environment = null, bool isPair = false, string site = "",
-        Func<int, string>? program = null, bool mayEnd = false)
+        ClusterTiming timing,
+        string configuration,
+        Action<TestHost> prepare,
+        CancellationToken cancellationToken,
+        int hosts = ClusterConfiguration.Nodes,
+        int spoolMiB = 0,
+        IReadOnlyList<string>? environment = null,
+        bool isPair = false,
+        string site = "",
+        Func<int, string>? program = null,
+        bool mayEnd = false
+    )
     {
         var cluster = await CreateAsync(timing, configuration, hosts, cancellationToken, spoolMiB, isPair);
         foreach (var daemon in cluster.Daemons)
         {
             daemon.Environment = environment ?? [];
             daemon.MayEnd = mayEnd;
-            if (program is not null) daemon.Program = program(daemon.Host.Number);
+            if (program is not null)
+                daemon.Program = program(daemon.Host.Number);
             prepare(daemon.Host);
         }
         foreach (var daemon in cluster.Daemons)
         {
-            if (site.Length > 0) await RunSiteAsync(daemon.Host, site, cancellationToken);
+            if (site.Length > 0)
+                await RunSiteAsync(daemon.Host, site, cancellationToken);
             await daemon.StartAsync(cancellationToken);
         }
         return cluster;
@@ -60,12 +71,18 @@ internal sealed partial class ClusterOfHosts : IAsyncDisposable
 
     /// <summary>Hosts that are on and have their files. No daemon runs yet.</summary>
     public static async Task<ClusterOfHosts> CreateAsync(
-        ClusterTiming timing, string configuration, int hosts, CancellationToken cancellationToken, int spoolMiB = 0,
-        bool isPair = false)
+        ClusterTiming timing,
+        string configuration,
+        int hosts,
+        CancellationToken cancellationToken,
+        int spoolMiB = 0,
+        bool isPair = false
+    )
     {
         var network = await TestNetwork.CreateAsync(hosts, cancellationToken, spoolMiB, isPair);
         var key = RandomNumberGenerator.GetBytes(AuthKeyRules.KeyLength);
-        foreach (var host in network.Hosts) HostFiles.Write(host, configuration, key);
+        foreach (var host in network.Hosts)
+            HostFiles.Write(host, configuration, key);
         return new ClusterOfHosts(network, timing);
     }
 
@@ -94,8 +111,10 @@ internal sealed partial class ClusterOfHosts : IAsyncDisposable
         await Network.HealAsync(cancellationToken);
         foreach (var daemon in Daemons)
         {
-            if (!daemon.Host.IsOn) await daemon.Host.PowerOnAsync(cancellationToken);
-            if (!daemon.IsRunning) await daemon.StartAsync(cancellationToken);
+            if (!daemon.Host.IsOn)
+                await daemon.Host.PowerOnAsync(cancellationToken);
+            if (!daemon.IsRunning)
+                await daemon.StartAsync(cancellationToken);
         }
     }
 
@@ -113,7 +132,8 @@ internal sealed partial class ClusterOfHosts : IAsyncDisposable
         {
             foreach (var host in Network.Hosts)
             {
-                foreach (var log in Directory.GetFiles(host.LogDirectory, "*.log")) record.Keep($"{host.Name}-{Path.GetFileName(log)}", await File.ReadAllTextAsync(log));
+                foreach (var log in Directory.GetFiles(host.LogDirectory, "*.log"))
+                    record.Keep($"{host.Name}-{Path.GetFileName(log)}", await File.ReadAllTextAsync(log));
             }
         }
         await Network.DisposeAsync();
@@ -140,19 +160,23 @@ internal sealed partial class ClusterOfHosts : IAsyncDisposable
         TestRecord.InTime(now == tokens, $"something has moved: {tokens}, and now {now}");
     }
 
-    public Task<ClusterStatus> StatusAsync(HostDaemon of, CancellationToken cancellationToken) => of.Control.StatusAsync(cancellationToken);
+    public Task<ClusterStatus> StatusAsync(HostDaemon of, CancellationToken cancellationToken) =>
+        of.Control.StatusAsync(cancellationToken);
 
     /// <summary>All events that a daemon has applied.</summary>
     public static async Task<IReadOnlyList<EventLine>> EventsAsync(HostDaemon of, CancellationToken cancellationToken)
     {
         var events = new List<EventLine>();
         var request = new EventsRequest();
-        await foreach (var line in of.Control.EventsAsync(request, cancellationToken)) events.Add(line);
+        await foreach (var line in of.Control.EventsAsync(request, cancellationToken))
+            events.Add(line);
         return events;
     }
 
     public async Task<string> LeaderAsync(CancellationToken cancellationToken) =>
-        (await UntilAllAsync("all agree on a leader", s => s.Cluster.Leader is not null, cancellationToken)).Cluster.Leader!;
+        (await UntilAllAsync("all agree on a leader", s => s.Cluster.Leader is not null, cancellationToken))
+            .Cluster
+            .Leader!;
 
     /// <returns>The status; null: the daemon does not listen yet, or has just ended.</returns>
     public static async Task<ClusterStatus?> TryStatusAsync(HostDaemon daemon, CancellationToken cancellationToken)
@@ -171,6 +195,7 @@ internal sealed partial class ClusterOfHosts : IAsyncDisposable
     public static async Task RunSiteAsync(TestHost host, string site, CancellationToken cancellationToken)
     {
         var ran = await host.RunAsync(["bash", "-euc", site, "site", $"{host.Number}"], cancellationToken);
-        if (ran.ExitCode != 0) throw new InvalidOperationException($"{host.Name} is not as its site wants it: {ran.Output}");
+        if (ran.ExitCode != 0)
+            throw new InvalidOperationException($"{host.Name} is not as its site wants it: {ran.Output}");
     }
 }

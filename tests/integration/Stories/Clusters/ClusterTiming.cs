@@ -25,5 +25,6 @@ internal sealed record ClusterTiming(int IntervalMs, int DeadCount, int Election
     public TimeSpan DeadAfter => TimeSpan.FromMilliseconds(IntervalMs * DeadCount);
 
     /// <summary>The lines of [CM_SERVER].</summary>
-    public string Lines => $"keep_alive_interval_ms = {IntervalMs}\ndead_node_count = {DeadCount}\nelection_timeout_ms = {ElectionMs}";
+    public string Lines =>
+        $"keep_alive_interval_ms = {IntervalMs}\ndead_node_count = {DeadCount}\nelection_timeout_ms = {ElectionMs}";
 }

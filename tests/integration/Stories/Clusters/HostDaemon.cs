@@ -48,22 +48,50 @@ internal sealed class HostDaemon
     public string Program { get; set; } = TestPrograms.Daemon;
 
     /// <summary>The .NET installation of the test process. It has the runtime in shared/NAME/VERSION.</summary>
-    public static string DotnetRoot { get; } = Path.GetFullPath(Path.Combine(RuntimeEnvironment.GetRuntimeDirectory(), "../../.."));
+    public static string DotnetRoot { get; } =
+        Path.GetFullPath(Path.Combine(RuntimeEnvironment.GetRuntimeDirectory(), "../../.."));
 
     /// <summary>Starts the daemon with a higher priority, so that its node does not look dead while a build runs beside the tests.</summary>
     public async Task StartAsync(CancellationToken cancellationToken)
     {
         // A new start must not hide why the one before has ended.
-        if (_life?.UncausedEnd is not null) TestRecord.Current?.Judge();
-        if (_life is { HasCrashed: true }) throw new InvalidOperationException(_life.Ending);
-        if (TestRecord.Current is { } record
-            && CmConfigReader.Read(await File.ReadAllTextAsync(Path.Combine(Host.ConfigurationDirectory, "cm.cfg"), cancellationToken)).Definition is { } definition)
+        if (_life?.UncausedEnd is not null)
+            TestRecord.Current?.Judge();
+        if (_life is { HasCrashed: true })
+            throw new InvalidOperationException(_life.Ending);
+        if (
+            TestRecord.Current is { } record
+            && CmConfigReader
+                .Read(
+                    await File.ReadAllTextAsync(Path.Combine(Host.ConfigurationDirectory, "cm.cfg"), cancellationToken)
+                )
+                .Definition
+                is { } definition
+        )
             record.RunsAgainst(definition.Timing.Lease);
         var process = _process = await Host.StartAsync(
-            ["env", "DOTNET_EnableDiagnostics=0", $"DOTNET_ROOT={DotnetRoot}", .. Environment, "nice", "-n", $"{Niceness}", Program, "--config", "/etc/drcm/cm.cfg"],
-            cancellationToken);
-        _life = new DaemonLife(Name, () => process.HasExited ? process.ExitCode : null, () => process.Output, TestRecord.Current);
-        if (MayEnd) _life.ClaimEnd();
+            [
+                "env",
+                "DOTNET_EnableDiagnostics=0",
+                $"DOTNET_ROOT={DotnetRoot}",
+                .. Environment,
+                "nice",
+                "-n",
+                $"{Niceness}",
+                Program,
+                "--config",
+                "/etc/drcm/cm.cfg",
+            ],
+            cancellationToken
+        );
+        _life = new DaemonLife(
+            Name,
+            () => process.HasExited ? process.ExitCode : null,
+            () => process.Output,
+            TestRecord.Current
+        );
+        if (MayEnd)
+            _life.ClaimEnd();
     }
 
     /// <summary>The story is about to do something, other than by the methods here, that ends the daemon.</summary>
@@ -102,7 +130,8 @@ internal sealed class HostDaemon
     public async Task PowerOffAsync(CancellationToken cancellationToken)
     {
         await Host.PowerOffAsync(cancellationToken);
-        if (_process is not null) await _process.WaitForExitAsync(cancellationToken);
+        if (_process is not null)
+            await _process.WaitForExitAsync(cancellationToken);
     }
 
     /// <summary>The last lines of the daemon's log, for the message of a failure.</summary>
@@ -116,11 +145,16 @@ internal sealed class HostDaemon
     public IEnumerable<string> LastPrinted(int count) => (_process?.Output ?? "").Split('\n').TakeLast(count);
 
     /// <summary>For the message of a failure: whether the daemon runs, or how it ended.</summary>
-    public string Standing => _process is null ? "was never started" : IsRunning ? "runs" : _process.HasExited ? $"ended with status {_process.ExitCode}" : "was killed while it was stopped";
+    public string Standing =>
+        _process is null ? "was never started"
+        : IsRunning ? "runs"
+        : _process.HasExited ? $"ended with status {_process.ExitCode}"
+        : "was killed while it was stopped";
 
     private async Task<int> EndAsync(int signal, CancellationToken cancellationToken)
     {
-        if (_process is null) throw new InvalidOperationException($"the daemon of {Name} was never started");
+        if (_process is null)
+            throw new InvalidOperationException($"the daemon of {Name} was never started");
         ExpectEnd();
         _process.Kill(signal);
         await _process.WaitForExitAsync(cancellationToken);

@@ -19,12 +19,22 @@ internal sealed record HostView(ImmutableArray<string> Resources, ImmutableSorte
     public static async Task<HostView> OfAsync(TestHost host, CancellationToken cancellationToken)
     {
         var seen = await host.RunAsync(["bash", "-c", Look], cancellationToken);
-        if (seen.ExitCode != 0) throw new InvalidOperationException($"cannot look at {host.Name}: {seen.Output}");
-        var lines = seen.Output.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => line.Split(' ')).ToArray();
+        if (seen.ExitCode != 0)
+            throw new InvalidOperationException($"cannot look at {host.Name}: {seen.Output}");
+        var lines = seen
+            .Output.Split('\n', StringSplitOptions.RemoveEmptyEntries)
+            .Select(line => line.Split(' '))
+            .ToArray();
         return new HostView(
             [.. lines.Select(words => words[0]).Order(StringComparer.Ordinal)],
-            lines.Where(words => words.Length == 2).ToImmutableSortedDictionary(
-                words => words[0], words => int.Parse(words[1], CultureInfo.InvariantCulture), StringComparer.Ordinal));
+            lines
+                .Where(words => words.Length == 2)
+                .ToImmutableSortedDictionary(
+                    words => words[0],
+                    words => int.Parse(words[1], CultureInfo.InvariantCulture),
+                    StringComparer.Ordinal
+                )
+        );
     }
 
     public override string ToString() => string.Join(' ', Resources);

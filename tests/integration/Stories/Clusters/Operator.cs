@@ -14,9 +14,11 @@ internal static class Operator
     public static async Task<ClusterStatus?> AttendAsync(HostDaemon daemon, CancellationToken cancellationToken)
     {
         var status = await ClusterOfHosts.TryStatusAsync(daemon, cancellationToken);
-        var waiting = status?.Nodes.FirstOrDefault(
-            n => n is { DelaysFailback: true, Status: NodeStatus.Up, Standby: StandbyKind.None });
-        if (waiting is null || !status!.Cluster.HasQuorum) return status;
+        var waiting = status?.Nodes.FirstOrDefault(n =>
+            n is { DelaysFailback: true, Status: NodeStatus.Up, Standby: StandbyKind.None }
+        );
+        if (waiting is null || !status!.Cluster.HasQuorum)
+            return status;
         try
         {
             var request = new NodeActivateRequest(waiting.Name);

@@ -12,7 +12,8 @@ internal static class RepositoryScripts
         for (var at = new DirectoryInfo(AppContext.BaseDirectory); at is not null; at = at.Parent)
         {
             var candidate = Path.Combine(at.FullName, "etc", "resources");
-            if (File.Exists(Path.Combine(candidate, "crontab.sh"))) return candidate;
+            if (File.Exists(Path.Combine(candidate, "crontab.sh")))
+                return candidate;
         }
         throw new DirectoryNotFoundException("etc/resources above the program's directory");
     }

@@ -8,8 +8,29 @@ namespace Drcm.Integration.Tests.Stories.Contract;
 /// <summary>Each kind of resource obeys each operation, as <see cref="ContractTable"/> says. A story is one cluster.</summary>
 public sealed class ContractStories(EarlierReleases releases)
 {
-    private static readonly Operation[] Commands = [Restart, Stop, Start, Move, CancelMove, Standby, Activate, Maintenance, EndMaintenance];
-    private static readonly Operation[] Changes = [ChangeRow, Rollback, StopDaemon, StartDaemon, Shutdown, StartDaemon, RemoveNode, RemoveRow];
+    private static readonly Operation[] Commands =
+    [
+        Restart,
+        Stop,
+        Start,
+        Move,
+        CancelMove,
+        Standby,
+        Activate,
+        Maintenance,
+        EndMaintenance,
+    ];
+    private static readonly Operation[] Changes =
+    [
+        ChangeRow,
+        Rollback,
+        StopDaemon,
+        StartDaemon,
+        Shutdown,
+        StartDaemon,
+        RemoveNode,
+        RemoveRow,
+    ];
     private static readonly Operation[] Upgrading = [Upgrade, Stop, Start];
     private static readonly Operation[] Recovering = [Recover];
     private static readonly Operation[] OfPair = [Stop, Start, TwoNodes];
@@ -18,11 +39,13 @@ public sealed class ContractStories(EarlierReleases releases)
 
     [Calm]
     [Fact]
-    public Task Commands_OnEachKind_HostsShowWhatTheTableSays() => ContractCluster.RunAsync(Commands, ClusterTiming.Calm);
+    public Task Commands_OnEachKind_HostsShowWhatTheTableSays() =>
+        ContractCluster.RunAsync(Commands, ClusterTiming.Calm);
 
     [Calm]
     [Fact]
-    public Task ChangesOfRowsAndNodes_OnEachKind_HostsShowWhatTheTableSays() => ContractCluster.RunAsync(Changes, ClusterTiming.Calm);
+    public Task ChangesOfRowsAndNodes_OnEachKind_HostsShowWhatTheTableSays() =>
+        ContractCluster.RunAsync(Changes, ClusterTiming.Calm);
 
     [Calm]
     [Full]
@@ -35,10 +58,12 @@ public sealed class ContractStories(EarlierReleases releases)
     [Timed]
     [Full]
     [Fact]
-    public Task Recovery_TwoOfThreeHostsAreLost_HostsShowWhatTheTableSays() => ContractCluster.RunAsync(Recovering, ClusterTiming.Story);
+    public Task Recovery_TwoOfThreeHostsAreLost_HostsShowWhatTheTableSays() =>
+        ContractCluster.RunAsync(Recovering, ClusterTiming.Story);
 
     [Timed]
     [Full]
     [Fact]
-    public Task TwoNodes_HomeLosesItsPower_HostsShowWhatTheTableSays() => ContractCluster.RunAsync(OfPair, ClusterTiming.Story, nodes: 2);
+    public Task TwoNodes_HomeLosesItsPower_HostsShowWhatTheTableSays() =>
+        ContractCluster.RunAsync(OfPair, ClusterTiming.Story, nodes: 2);
 }

@@ -30,11 +30,17 @@ internal static class ContractTable
         TwoNodes          | -R       | -R         | -R       | -R       | -R       | -R          | -R
         """;
 
-    private static readonly string[][] Lines = [.. Text.Split('\n').Select(line => line.Split('|', StringSplitOptions.TrimEntries))];
+    private static readonly string[][] Lines =
+    [
+        .. Text.Split('\n').Select(line => line.Split('|', StringSplitOptions.TrimEntries)),
+    ];
 
     /// <returns>Null: the table has no entry.</returns>
     public static Promise? Of(Operation operation, Subject subject) =>
-        Lines.SingleOrDefault(line => line[0] == operation.ToString())?.ElementAtOrDefault(Array.IndexOf(Lines[0], subject.Name))?.Split(' ', 2) switch
+        Lines
+            .SingleOrDefault(line => line[0] == operation.ToString())
+            ?.ElementAtOrDefault(Array.IndexOf(Lines[0], subject.Name))
+            ?.Split(' ', 2) switch
         {
             [{ Length: > 0 } hosts] => new Promise(hosts, null),
             [var hosts, var command] => new Promise(hosts, command),
@@ -47,5 +53,6 @@ internal static class ContractTable
 /// <param name="Instead">The command that the refusal names; null: the operation is not refused.</param>
 internal sealed record Promise(string Hosts, string? Instead)
 {
-    public bool IsKeptBy(string seen) => seen.Length <= Hosts.Length && Hosts.Zip(seen).All(h => h.First == h.Second || h is ('R', '=' or 'N'));
+    public bool IsKeptBy(string seen) =>
+        seen.Length <= Hosts.Length && Hosts.Zip(seen).All(h => h.First == h.Second || h is ('R', '=' or 'N'));
 }

@@ -23,36 +23,51 @@ internal sealed class Operations(ClusterOfHosts hosts, DrbdHosts drbd, ContractC
     private HostDaemon Second => hosts.Daemons[1];
 
     /// <returns>The result of the first command that fails, or of the last one.</returns>
-    public Task<ToolResult> RunAsync(Operation operation, ImmutableArray<Subject> subjects) => operation switch
-    {
-        Operation.Restart => AskAsync(slot => new ResourceRestartRequest(slot), subjects),
-        Operation.Stop => AskAsync(slot => new ResourceStopRequest(slot), subjects),
-        Operation.Start => AskAsync(slot => new ResourceStartRequest(slot), subjects),
-        Operation.Move => AskAsync(slot => new ResourceMoveRequest(slot, "node2"), subjects),
-        Operation.CancelMove => AskAsync(slot => new ResourceMoveRequest(slot), subjects),
-        Operation.Standby => DrcmAsync("node standby node1"),
-        Operation.Activate => DrcmAsync("node activate node1"),
-        Operation.Maintenance => StopByHandAsync(subjects),
-        Operation.EndMaintenance => DrcmAsync("maintenance off"),
-        Operation.ChangeRow => ApplyAsync(_configuration with { Changed = subjects }),
-        Operation.Rollback => RollBackAsync(),
-        Operation.StopDaemon => StopDaemonAsync(),
-        Operation.StartDaemon => StartDaemonAsync(),
-        Operation.Shutdown => ShutDownAsync(),
-        Operation.RemoveNode => ApplyAsync(_configuration with { Nodes = _configuration.Nodes.Remove(1) }),
-        Operation.RemoveRow => ApplyAsync(_configuration with { Subjects = _configuration.Subjects.RemoveRange(subjects) }),
-        Operation.Upgrade => UpgradeAsync(),
-        Operation.Recover => RecoverAsync(),
-        Operation.TwoNodes => CutPowerAsync(),
-    };
+    public Task<ToolResult> RunAsync(Operation operation, ImmutableArray<Subject> subjects) =>
+        operation switch
+        {
+            Operation.Restart => AskAsync(slot => new ResourceRestartRequest(slot), subjects),
+            Operation.Stop => AskAsync(slot => new ResourceStopRequest(slot), subjects),
+            Operation.Start => AskAsync(slot => new ResourceStartRequest(slot), subjects),
+            Operation.Move => AskAsync(slot => new ResourceMoveRequest(slot, "node2"), subjects),
+            Operation.CancelMove => AskAsync(slot => new ResourceMoveRequest(slot), subjects),
+            Operation.Standby => DrcmAsync("node standby node1"),
+            Operation.Activate => DrcmAsync("node activate node1"),
+            Operation.Maintenance => StopByHandAsync(subjects),
+            Operation.EndMaintenance => DrcmAsync("maintenance off"),
+            Operation.ChangeRow => ApplyAsync(_configuration with { Changed = subjects }),
+            Operation.Rollback => RollBackAsync(),
+            Operation.StopDaemon => StopDaemonAsync(),
+            Operation.StartDaemon => StartDaemonAsync(),
+            Operation.Shutdown => ShutDownAsync(),
+            Operation.RemoveNode => ApplyAsync(_configuration with { Nodes = _configuration.Nodes.Remove(1) }),
+            Operation.RemoveRow => ApplyAsync(
+                _configuration with
+                {
+                    Subjects = _configuration.Subjects.RemoveRange(subjects),
+                }
+            ),
+            Operation.Upgrade => UpgradeAsync(),
+            Operation.Recover => RecoverAsync(),
+            Operation.TwoNodes => CutPowerAsync(),
+        };
 
     private async Task<ToolResult> StopByHandAsync(ImmutableArray<Subject> subjects)
     {
         Assert.Equal(0, (await DrcmAsync("maintenance on")).ExitCode);
         await hosts.UntilAllAsync("all nodes know of the maintenance", s => s.Cluster.InMaintenance, Test);
-        await ClusterOfHosts.RunSiteAsync(Home.Host, $"cd /\n{string.Join('\n', subjects.Select(s => s.StopByHand))}", Test);
+        await ClusterOfHosts.RunSiteAsync(
+            Home.Host,
+            $"cd /\n{string.Join('\n', subjects.Select(s => s.StopByHand))}",
+            Test
+        );
         // A node reports its stopped server only after 5 s, in which it checks each resource twice.
-        await hosts.UntilAsync(Second, "node1 leaves its server stopped", s => s.Unfit.Any(u => u.Why.Contains("until the maintenance ends", StringComparison.Ordinal)), Test);
+        await hosts.UntilAsync(
+            Second,
+            "node1 leaves its server stopped",
+            s => s.Unfit.Any(u => u.Why.Contains("until the maintenance ends", StringComparison.Ordinal)),
+            Test
+        );
         return Done;
     }
 
@@ -61,7 +76,8 @@ internal sealed class Operations(ClusterOfHosts hosts, DrbdHosts drbd, ContractC
         var file = Path.Combine(Second.Host.SharedDirectory, "next.cfg");
         await File.WriteAllTextAsync(file, next.Text, Test);
         var applied = await DrcmAsync($"config apply {file} --yes");
-        if (applied.ExitCode == 0) _configuration = next;
+        if (applied.ExitCode == 0)
+            _configuration = next;
         return applied;
     }
 
@@ -107,7 +123,11 @@ internal sealed class Operations(ClusterOfHosts hosts, DrbdHosts drbd, ContractC
     {
         await hosts.Daemons[2].PowerOffAsync(Test);
         await CutPowerAsync();
-        await hosts.UntilAsync("node2 has given the others up", async limit => (await Second.Control.RecoveryAsync(limit)).WhyNot.Length == 0, Test);
+        await hosts.UntilAsync(
+            "node2 has given the others up",
+            async limit => (await Second.Control.RecoveryAsync(limit)).WhyNot.Length == 0,
+            Test
+        );
         return await DrcmAsync("cluster recover --yes");
     }
 
@@ -124,11 +144,15 @@ internal sealed class Operations(ClusterOfHosts hosts, DrbdHosts drbd, ContractC
         foreach (var subject in subjects)
         {
             var answer = await Second.Control.CommandAsync(requestFor($"{subject.Id}@node1"), Test);
-            if (answer.Outcome != CommandOutcome.Committed) return new ToolResult(1, string.Join('\n', answer.Lines));
+            if (answer.Outcome != CommandOutcome.Committed)
+                return new ToolResult(1, string.Join('\n', answer.Lines));
         }
         return Done;
     }
 
     private Task<ToolResult> DrcmAsync(string words) =>
-        Second.Host.RunAsync(["env", $"DOTNET_ROOT={HostDaemon.DotnetRoot}", TestPrograms.Cli, .. words.Split(' ')], Test);
+        Second.Host.RunAsync(
+            ["env", $"DOTNET_ROOT={HostDaemon.DotnetRoot}", TestPrograms.Cli, .. words.Split(' ')],
+            Test
+        );
 }

@@ -20,9 +20,12 @@ public sealed class AnnouncementTests
     {
         var frames = AnnouncementFrames.For(IPAddress.Parse("10.88.0.100"), Mac);
         Assert.Equal(
-            ["FFFFFFFFFFFF02000088000B08060001080006040001" + "02000088000B0A580064" + "0000000000000A580064",
-             "FFFFFFFFFFFF02000088000B08060001080006040002" + "02000088000B0A580064" + "02000088000B0A580064"],
-            frames.Select(Convert.ToHexString));
+            [
+                "FFFFFFFFFFFF02000088000B08060001080006040001" + "02000088000B0A580064" + "0000000000000A580064",
+                "FFFFFFFFFFFF02000088000B08060001080006040002" + "02000088000B0A580064" + "02000088000B0A580064",
+            ],
+            frames.Select(Convert.ToHexString)
+        );
     }
 
     [Fact]
@@ -34,7 +37,10 @@ public sealed class AnnouncementTests
         await host.RunAsync(["ip", "address", "add", $"{address}/24", "dev", "eth0"], Test);
         var (listed, relinked) = (Signal(), Signal());
         using var monitor = new AddressMonitor(
-            new AddressHolder(new NeighbourProbe()), _ => { }, NullLogger<AddressMonitor>.Instance)
+            new AddressHolder(new NeighbourProbe()),
+            _ => { },
+            NullLogger<AddressMonitor>.Instance
+        )
         {
             Listed = _ => listed.TrySetResult(),
             Relinked = a => _ = a.Address.Equals(address) && relinked.TrySetResult(),
@@ -60,12 +66,16 @@ public sealed class AnnouncementTests
         {
             await a.RunAsync(["ip", "address", "add", $"{address}/{length}", "dev", "eth0", "nodad"], Test);
             Assert.True(await network.Client.IsAnsweredByAsync(IPAddress.Parse(address), TimeSpan.FromSeconds(30)));
-            await network.Client.RunAsync(["ip", "neigh", "change", address, "lladdr", "02:00:00:88:00:0b", "nud", "reachable", "dev", "eth0"], Test);
+            await network.Client.RunAsync(
+                ["ip", "neigh", "change", address, "lladdr", "02:00:00:88:00:0b", "nud", "reachable", "dev", "eth0"],
+                Test
+            );
             await a.RunAsync(["ip", "address", "del", $"{address}/{length}", "dev", "eth0"], Test);
             b.Within(() =>
             {
                 using var socket = PacketSocket.Open("eth0");
-                foreach (var frame in AnnouncementFrames.For(IPAddress.Parse(address), socket.Mac)) socket.Send(frame);
+                foreach (var frame in AnnouncementFrames.For(IPAddress.Parse(address), socket.Mac))
+                    socket.Send(frame);
             });
             string neighbour;
             do neighbour = (await network.Client.RunAsync(["ip", "neigh", "show", "to", address], Test)).Output;
@@ -75,7 +85,11 @@ public sealed class AnnouncementTests
 
     [Fact]
     public void Open_NoSuchInterface_SaysSo() =>
-        Assert.Contains("nosuch0", Assert.Throws<IOException>(() => PacketSocket.Open("nosuch0")).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "nosuch0",
+            Assert.Throws<IOException>(() => PacketSocket.Open("nosuch0")).Message,
+            StringComparison.Ordinal
+        );
 
     [Fact]
     public async Task AnnounceAsync_AddressNotHere_NothingIsSent()
@@ -100,9 +114,15 @@ public sealed class AnnouncementTests
         await using var network = await TestNetwork.CreateAsync(1, Test);
         var host = network.Hosts[0];
         var resource = Node.Host.Scripts.Sample.Ip("10.88.0.100", "24", "'eth7|eth0:1'");
-        string Look() => host.Within(
-            () => IpAddressProbe.Of(resource, NetlinkAddresses.List().Where(
-                a => a.Address.ToString() == resource.Address && a.IsOn(resource))).State.ToString());
+        string Look() =>
+            host.Within(() =>
+                IpAddressProbe
+                    .Of(
+                        resource,
+                        NetlinkAddresses.List().Where(a => a.Address.ToString() == resource.Address && a.IsOn(resource))
+                    )
+                    .State.ToString()
+            );
         Assert.Equal("Absent", Look());
         await host.RunAsync(["ip", "address", "add", "10.88.0.100/24", "dev", "lo"], Test);
         Assert.Equal("Absent", Look());

@@ -24,9 +24,13 @@ public sealed class LeftoversTests
     {
         var directory = Directory.CreateDirectory(Path.Combine(Path.GetTempPath(), $"{DeadRun}"));
         // Every new network of another test sweeps too. So the process gets the name of its run when its child is complete: the sweep would miss one that is just being started.
-        const string leave = "env -i sleep 600 & until [ $(cat /proc/$!/comm) = sleep ]; do :; done; TMPDIR=$0 exec sleep 600";
+        const string leave =
+            "env -i sleep 600 & until [ $(cat /proc/$!/comm) = sleep ]; do :; done; TMPDIR=$0 exec sleep 600";
         using var left = RunProgram.Start("sh", ["-c", leave, directory.FullName]);
-        await Wait.UntilAsync(() => left.HasExited || RunName.In(Processes.Environment(left.Id)).Contains(DeadRun), Test);
+        await Wait.UntilAsync(
+            () => left.HasExited || RunName.In(Processes.Environment(left.Id)).Contains(DeadRun),
+            Test
+        );
 
         var sweep = await RunProgram.ToEndAsync(Path.Combine(AppContext.BaseDirectory, "Drcm.TestHosts"), [], Test);
 
@@ -56,9 +60,15 @@ public sealed class LeftoversTests
     public async Task Run_Killed_ItsDaemonAndGuardEndAndItsFilesAreGone()
     {
         using var files = new TemporaryDirectory();
-        using var run = RunProgram.Start(Environment.ProcessPath!, ["-explicit", "only", "-method", $"{typeof(LeftoversTests)}.{nameof(Run_ToBeKilled)}"], (Ready, files["ready"]), ("DRCM_RESULTS", files.Root));
+        using var run = RunProgram.Start(
+            Environment.ProcessPath!,
+            ["-explicit", "only", "-method", $"{typeof(LeftoversTests)}.{nameof(Run_ToBeKilled)}"],
+            (Ready, files["ready"]),
+            ("DRCM_RESULTS", files.Root)
+        );
         await Wait.UntilAsync(() => run.HasExited || File.Exists(files["ready"]), Test);
-        if (run.HasExited) Assert.Fail(await run.StandardOutput.ReadToEndAsync(Test));
+        if (run.HasExited)
+            Assert.Fail(await run.StandardOutput.ReadToEndAsync(Test));
         var directory = await File.ReadAllTextAsync(files["ready"], Test);
         // The daemon starts its guard beside its other work.
         await Wait.UntilAsync(() => ProcessesOf(directory) == 2, Test);
@@ -75,7 +85,8 @@ public sealed class LeftoversTests
         using var directory = new StartupDirectory();
         using var daemon = directory.Start();
         await daemon.UntilSaidAsync("drcmd runs as node node-a", Test);
-        var ready = Environment.GetEnvironmentVariable(Ready) ?? throw new InvalidOperationException($"{Ready} is not set: another test runs this one");
+        var ready = Environment.GetEnvironmentVariable(Ready)
+            ?? throw new InvalidOperationException($"{Ready} is not set: another test runs this one");
         await File.WriteAllTextAsync(ready + ".part", directory["run"], Test);
         File.Move(ready + ".part", ready);
         await Task.Delay(Timeout.Infinite, Test);
@@ -92,23 +103,30 @@ public sealed class LeftoversTests
             Assert.True(Directory.Exists(root));
         }
         Assert.False(Directory.Exists(root));
-        Assert.DoesNotContain(Directory.GetFiles("/run/netns"), f => f.Contains(Path.GetFileName(root), StringComparison.Ordinal));
-        Assert.DoesNotContain(await File.ReadAllLinesAsync("/proc/self/mountinfo", Test), l => l.Contains(root, StringComparison.Ordinal));
+        Assert.DoesNotContain(Directory.GetFiles("/run/netns"), f =>
+            f.Contains(Path.GetFileName(root), StringComparison.Ordinal)
+        );
+        Assert.DoesNotContain(await File.ReadAllLinesAsync("/proc/self/mountinfo", Test), l =>
+            l.Contains(root, StringComparison.Ordinal)
+        );
     }
 
     /// <summary>Counts the daemon and its guard, which have their run directory as an argument.</summary>
-    private static int ProcessesOf(string runDirectory) => Process.GetProcesses().Count(p =>
-    {
-        using (p)
-        {
-            try
+    private static int ProcessesOf(string runDirectory) =>
+        Process
+            .GetProcesses()
+            .Count(p =>
             {
-                return File.ReadAllText($"/proc/{p.Id}/cmdline").Split('\0').Contains(runDirectory);
-            }
-            catch (IOException)
-            {
-                return false;
-            }
-        }
-    });
+                using (p)
+                {
+                    try
+                    {
+                        return File.ReadAllText($"/proc/{p.Id}/cmdline").Split('\0').Contains(runDirectory);
+                    }
+                    catch (IOException)
+                    {
+                        return false;
+                    }
+                }
+            });
 }

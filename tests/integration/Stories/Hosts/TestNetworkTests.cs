@@ -23,15 +23,19 @@ public sealed class TestNetworkTests
         foreach (var host in network.Hosts)
         {
             await File.WriteAllTextAsync(Path.Combine(host.ConfigurationDirectory, "mark"), host.Name, Test);
-            var seen = await RunAsync(host, """
+            var seen = await RunAsync(
+                host,
+                """
                 uname -n; cat /etc/drcm/mark; echo
                 ls /etc/cron.d | wc -l; ls -d /proc/[0-9]* | wc -l; cat /proc/sys/kernel/random/boot_id
-                """);
+                """
+            );
             var lines = seen.Output.Split('\n');
             Assert.Equal([host.Name, host.Name, "0"], lines[..3]);
             Assert.InRange(int.Parse(lines[3], System.Globalization.CultureInfo.InvariantCulture), 2, 8);
             Assert.Equal(host.BootId.ToString(), lines[4]);
-            foreach (var other in network.Hosts) Assert.True(await host.IsAnsweredByAsync(other.Address, Timeout));
+            foreach (var other in network.Hosts)
+                Assert.True(await host.IsAnsweredByAsync(other.Address, Timeout));
         }
         Assert.False(File.Exists("/etc/drcm/mark"));
         Assert.True(await network.Client.IsAnsweredByAsync(network.Hosts[2].Address, Timeout));
@@ -55,7 +59,12 @@ public sealed class TestNetworkTests
         Assert.False(await network.Client.IsAnsweredByAsync(host.Address, Soon));
         await host.PowerOnAsync(Test);
         Assert.NotEqual(boot, host.BootId);
-        Assert.Equal("kept\n", (await RunAsync(host, "ls /var/spool/drcm /var/run/drcm | grep -v :")).Output.TrimStart('\n').Replace("\n\n", "\n", StringComparison.Ordinal));
+        Assert.Equal(
+            "kept\n",
+            (await RunAsync(host, "ls /var/spool/drcm /var/run/drcm | grep -v :"))
+                .Output.TrimStart('\n')
+                .Replace("\n\n", "\n", StringComparison.Ordinal)
+        );
         await AnswersAsync(network.Client.IsAnsweredByAsync, host);
     }
 
@@ -82,7 +91,8 @@ public sealed class TestNetworkTests
             var first = Path.GetFileName(network.Hosts[0].FirstProcess);
             using var other = RunProgram.Start("bash", ["-c", reuse, "bash", first, last]);
             // Now and then, a process or thread of another test gets the number first, and may keep it.
-            if (await other.StandardOutput.ReadLineAsync(Test) is null) continue;
+            if (await other.StandardOutput.ReadLineAsync(Test) is null)
+                continue;
 
             Assert.NotEqual(0, (await network.Hosts[0].RunAsync(["true"], Test)).ExitCode);
             await network.DisposeAsync();
@@ -139,7 +149,8 @@ public sealed class TestNetworkTests
     private static async Task AnswersAsync(Func<IPAddress, TimeSpan, Task<bool>> isAnsweredBy, TestHost host)
     {
         // If the kernel could not resolve a neighbour, it asks again only after some time.
-        while (!await isAnsweredBy(host.Address, Soon)) Test.ThrowIfCancellationRequested();
+        while (!await isAnsweredBy(host.Address, Soon))
+            Test.ThrowIfCancellationRequested();
     }
 
     private static Task<ToolResult> RunAsync(TestHost host, string text) => host.RunAsync(["bash", "-c", text], Test);

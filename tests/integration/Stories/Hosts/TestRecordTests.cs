@@ -69,7 +69,11 @@ public sealed class TestRecordTests : IDisposable
 
         _record.Doubt(Observation.Doubt(Observation.GapMax * 2));
 
-        Assert.StartsWith($"{TestRecord.NotJudgedPrefix}the observer did not look for 1000 ms", Verdict(), StringComparison.Ordinal);
+        Assert.StartsWith(
+            $"{TestRecord.NotJudgedPrefix}the observer did not look for 1000 ms",
+            Verdict(),
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]
@@ -88,11 +92,25 @@ public sealed class TestRecordTests : IDisposable
         using var results = new TemporaryDirectory();
 
         var run = await RunProgram.ToEndAsync(
-            Environment.ProcessPath!, ["-explicit", "only", "-method", $"{typeof(TestRecordTests)}.{nameof(Story_WithAPlantedCrash)}"], Test, ("DRCM_RESULTS", results.Root));
+            Environment.ProcessPath!,
+            ["-explicit", "only", "-method", $"{typeof(TestRecordTests)}.{nameof(Story_WithAPlantedCrash)}"],
+            Test,
+            ("DRCM_RESULTS", results.Root)
+        );
 
         Assert.True(run.Exit == 1, run.Output);
-        Assert.Matches(@"\Afailed\t.*PlantedCrash\tthe daemon of node-a ended by itself, with status 137", await File.ReadAllTextAsync(Directory.GetFiles(results.Root).Single(), Test));
-        Assert.Contains("node.started", await File.ReadAllTextAsync(Directory.GetFiles(results.Root, "*.out", SearchOption.AllDirectories).Single(), Test), StringComparison.Ordinal);
+        Assert.Matches(
+            @"\Afailed\t.*PlantedCrash\tthe daemon of node-a ended by itself, with status 137",
+            await File.ReadAllTextAsync(Directory.GetFiles(results.Root).Single(), Test)
+        );
+        Assert.Contains(
+            "node.started",
+            await File.ReadAllTextAsync(
+                Directory.GetFiles(results.Root, "*.out", SearchOption.AllDirectories).Single(),
+                Test
+            ),
+            StringComparison.Ordinal
+        );
     }
 
     /// <summary>Not a test: the run of <see cref="Run_RealDaemonCrashesUnnoticed_FailsAndKeepsItsLog"/>.</summary>
@@ -129,7 +147,13 @@ public sealed class TestRecordTests : IDisposable
         _record.RunsAgainst(TinyLease);
         var watcher = _record.WatcherId!.Value;
         Assert.Equal(0, Processes.Kill(watcher, Processes.SigStop));
-        await Wait.UntilAsync(() => Directory.GetDirectories($"/proc/{watcher}/task").All(t => File.ReadAllText($"{t}/stat").Contains(") T ", StringComparison.Ordinal)), Test);
+        await Wait.UntilAsync(
+            () =>
+                Directory
+                    .GetDirectories($"/proc/{watcher}/task")
+                    .All(t => File.ReadAllText($"{t}/stat").Contains(") T ", StringComparison.Ordinal)),
+            Test
+        );
         var stopped = Stopwatch.GetTimestamp();
         await Wait.UntilAsync(() => Stopwatch.GetElapsedTime(stopped) > TinyLease, Test);
         Assert.Equal(0, Processes.Kill(watcher, Processes.SigContinue));

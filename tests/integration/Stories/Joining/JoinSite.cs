@@ -33,26 +33,27 @@ internal sealed class JoinSite : IAsyncDisposable
     public ClusterOfHosts Cluster { get; }
 
     /// <summary>node1 with an address, a crontab and a service of its own script, and a comment.</summary>
-    public static string File { get; } = $"""
-        # The shop's cluster.
-        [CM_SERVER]
-        http_port = 0
-        {ClusterTiming.Calm.Lines}
-        [CM_IPADDRS]
-        web, {TestNetwork.FloatingAddress(1)}, 24, eth0, /etc/drcm/resources/ipv4addr.sh
-        [CM_CRONTABS]
-        jobs, /etc/drcm/crontabs/jobs1, /etc/cron.d, /etc/drcm/resources/crontab.sh
-        [CM_SERVICES]
-        web, web, /etc/drcm/resources/init.sh
-        [CM_NODE]
-        nodename = node1
-        hostname = node1
-        keep_alive_ip = 10.88.0.11
-        node_floating_ip_addrs = web
-        node_crontabs = jobs
-        node_services = web
+    public static string File { get; } =
+        $"""
+            # The shop's cluster.
+            [CM_SERVER]
+            http_port = 0
+            {ClusterTiming.Calm.Lines}
+            [CM_IPADDRS]
+            web, {TestNetwork.FloatingAddress(1)}, 24, eth0, /etc/drcm/resources/ipv4addr.sh
+            [CM_CRONTABS]
+            jobs, /etc/drcm/crontabs/jobs1, /etc/cron.d, /etc/drcm/resources/crontab.sh
+            [CM_SERVICES]
+            web, web, /etc/drcm/resources/init.sh
+            [CM_NODE]
+            nodename = node1
+            hostname = node1
+            keep_alive_ip = 10.88.0.11
+            node_floating_ip_addrs = web
+            node_crontabs = jobs
+            node_services = web
 
-        """;
+            """;
 
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
@@ -68,9 +69,11 @@ internal sealed class JoinSite : IAsyncDisposable
             for (var number = 1; number <= hosts; number++)
             {
                 await site.MustAsync(number, $"cd /etc/init.d; cat >drcm <<'END'\n{InitScript}\nEND\nchmod +x drcm");
-                if (number > 1 || file is null) await site.WipeAsync(number);
+                if (number > 1 || file is null)
+                    await site.WipeAsync(number);
             }
-            if (file is not null) await site.BeginAsync(1);
+            if (file is not null)
+                await site.BeginAsync(1);
         });
         return site;
     }
@@ -79,25 +82,37 @@ internal sealed class JoinSite : IAsyncDisposable
     public async Task BeginAsync(int number)
     {
         await Cluster.Daemons[number - 1].StartAsync(Test);
-        await UntilAsync(number, "its own resources run", s => s.Cluster.FeatureLevel == FeatureLevel.Newest
+        await UntilAsync(number, "its own resources run", s =>
+            s.Cluster.FeatureLevel == FeatureLevel.Newest
             && s.Nodes[0].Status == NodeStatus.Up
-            && s.Slots.All(l => l.Phase == SlotPhase.Started || l.Home != s.Cluster.Node));
+            && s.Slots.All(l => l.Phase == SlotPhase.Started || l.Home != s.Cluster.Node)
+        );
     }
 
     /// <summary>Leaves what the package has: its scripts, and empty directories.</summary>
-    public Task WipeAsync(int number) => MustAsync(
-        number, "cd /etc/drcm; rm -rf cm.cfg* .auth/* crontabs/* resources/init.sh /var/spool/drcm/*");
+    public Task WipeAsync(int number) =>
+        MustAsync(number, "cd /etc/drcm; rm -rf cm.cfg* .auth/* crontabs/* resources/init.sh /var/spool/drcm/*");
 
     /// <summary>Runs shell text in which <c>drcm</c> is the program of the tests.</summary>
-    public Task<ToolResult> RunAsync(int number, string script) => Wait.ForAsync(
-        $"a command on node{number} ends",
-        limit => this[number].RunAsync(
-            [
-                "env", "DOTNET_EnableDiagnostics=0", $"DOTNET_ROOT={HostDaemon.DotnetRoot}", "bash", "-euc",
-                $"drcm() {{ {TestPrograms.Cli} \"$@\"; }}\n{script}",
-            ],
-            limit),
-        Test, () => Cluster.TellAsync("", Test));
+    public Task<ToolResult> RunAsync(int number, string script) =>
+        Wait.ForAsync(
+            $"a command on node{number} ends",
+            limit =>
+                this[number]
+                    .RunAsync(
+                        [
+                            "env",
+                            "DOTNET_EnableDiagnostics=0",
+                            $"DOTNET_ROOT={HostDaemon.DotnetRoot}",
+                            "bash",
+                            "-euc",
+                            $"drcm() {{ {TestPrograms.Cli} \"$@\"; }}\n{script}",
+                        ],
+                        limit
+                    ),
+            Test,
+            () => Cluster.TellAsync("", Test)
+        );
 
     public async Task<string> MustAsync(int number, string script)
     {
@@ -122,13 +137,14 @@ internal sealed class JoinSite : IAsyncDisposable
 
     /// <summary>Names, modes and contents of all that is in the host's /etc/drcm and spool.</summary>
     public string[] Files(int number) =>
-    [
-        .. from directory in new[] { this[number].ConfigurationDirectory, this[number].SpoolDirectory }
-           from path in Directory.GetFileSystemEntries(directory, "*", SearchOption.AllDirectories)
-               .Order(StringComparer.Ordinal)
-           let content = Directory.Exists(path) ? "" : AuthKeyRules.OldHashOf(System.IO.File.ReadAllBytes(path))
-           select $"{path} {System.IO.File.GetUnixFileMode(path)} {content}",
-    ];
+        [
+            .. from directory in new[] { this[number].ConfigurationDirectory, this[number].SpoolDirectory }
+            from path in Directory
+                .GetFileSystemEntries(directory, "*", SearchOption.AllDirectories)
+                .Order(StringComparer.Ordinal)
+            let content = Directory.Exists(path) ? "" : AuthKeyRules.OldHashOf(System.IO.File.ReadAllBytes(path))
+            select $"{path} {System.IO.File.GetUnixFileMode(path)} {content}",
+        ];
 
     public string Read(int number, string name) =>
         System.IO.File.ReadAllText(Path.Combine(this[number].ConfigurationDirectory, name));
@@ -147,10 +163,11 @@ internal sealed class JoinSite : IAsyncDisposable
     }
 
     /// <summary>Waits until these are all nodes, and all of them are up and vote.</summary>
-    public Task<ClusterStatus> UntilVotersAsync(params string[] names) => UntilAsync(
-        1, $"{string.Join(", ", names)} vote",
-        s => s.Nodes.Select(n => n.Name).SequenceEqual(names)
-            && s.Nodes.All(n => n is { Status: NodeStatus.Up, IsVoter: true, ConfigMatches: true }));
+    public Task<ClusterStatus> UntilVotersAsync(params string[] names) =>
+        UntilAsync(1, $"{string.Join(", ", names)} vote", s =>
+            s.Nodes.Select(n => n.Name).SequenceEqual(names)
+            && s.Nodes.All(n => n is { Status: NodeStatus.Up, IsVoter: true, ConfigMatches: true })
+        );
 
     public ValueTask DisposeAsync() => Cluster.DisposeAsync();
 }

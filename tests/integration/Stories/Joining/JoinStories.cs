@@ -12,8 +12,11 @@ public sealed class JoinStories
     private const string Second = "\n[CM_NODE]\nnodename = node2\nhostname = node2\nkeep_alive_ip = 10.88.0.12\n";
 
     /// <summary>For stories that wait for D: until a node is down, or a daemon without a log has ended.</summary>
-    private static readonly string Quick =
-        JoinSite.File.Replace(ClusterTiming.Calm.Lines, ClusterTiming.Loopback.Lines, StringComparison.Ordinal);
+    private static readonly string Quick = JoinSite.File.Replace(
+        ClusterTiming.Calm.Lines,
+        ClusterTiming.Loopback.Lines,
+        StringComparison.Ordinal
+    );
 
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
@@ -49,7 +52,9 @@ public sealed class JoinStories
     public async Task Init_OthersWriteIntoTheSpoolWhileItFails_TheirFilesStay()
     {
         await using var site = await JoinSite.StartAsync(1, file: null);
-        await site.MustAsync(1, """
+        await site.MustAsync(
+            1,
+            """
             cat >/etc/init.d/drcm <<'END'
             #!/bin/sh
             [ $1 = start ] || exit 0
@@ -58,20 +63,23 @@ public sealed class JoinStories
             touch promises audit.db audit.db-wal audit.db.copy raft-2-notes dumps/shop postgres/shop
             false
             END
-            """);
+            """
+        );
 
         var failed = await site.RunAsync(1, "drcm cluster init");
 
         Assert.Contains("/etc/init.d/drcm start has failed", failed.Output, StringComparison.Ordinal);
         Assert.Equal(
             "audit.db.copy dumps dumps/shop postgres.drcm-old postgres.drcm-old/shop raft-2-notes\n",
-            await site.MustAsync(1, "cd /var/spool/drcm; find * | LC_ALL=C sort | xargs"));
+            await site.MustAsync(1, "cd /var/spool/drcm; find * | LC_ALL=C sort | xargs")
+        );
     }
 
     [Fact]
     public async Task Join_FromOneNodeToThree_NothingMovesAndEachHostHasKeyAndFiles()
     {
-        var file = JoinSite.File.Replace("node_floating_ip_addrs = web\n", "", StringComparison.Ordinal)
+        var file = JoinSite
+            .File.Replace("node_floating_ip_addrs = web\n", "", StringComparison.Ordinal)
             .Replace("ipv4addr.sh", "ipv4addr.sh, nodes=all", StringComparison.Ordinal);
         await using var site = await JoinSite.StartAsync(3, file);
         var tokens = ClusterOfHosts.Tokens((await site.StatusAsync(1))!);
@@ -101,12 +109,15 @@ public sealed class JoinStories
         await site.MustAsync(2, "test -x /etc/drcm/resources/init.sh; [ $(stat -c %a /etc/drcm/.auth/authkey) = 600 ]");
         await site.MustAsync(3, "test ! -e /etc/drcm/resources/init.sh");
         Assert.Equal(["10.88.0.12", "10.88.0.13"], (await site.EventsAsync("join.admitted")).Select(e => e.Detail));
-        await site.MustAsync(1, $"""
+        await site.MustAsync(
+            1,
+            $"""
             drcm report /run/report.tar.gz
             tar -xOf /run/report.tar.gz >/run/report
             grep -q join.admitted /run/report
             ! grep -r -e {first.Split(' ')[4]} -e {words[4]} /run/report /var/log/drcm /var/spool/drcm
-            """);
+            """
+        );
     }
 
     [Fact]
@@ -114,12 +125,16 @@ public sealed class JoinStories
     {
         await using var site = await JoinSite.StartAsync(3, JoinSite.File);
         await site.MustAsync(2, "mount -t tmpfs -o size=200m,mode=750 spool /var/spool/drcm");
-        foreach (var node in new[] { 2, 3 }) await site.MustAsync(node, await site.InviteAsync());
+        foreach (var node in new[] { 2, 3 })
+            await site.MustAsync(node, await site.InviteAsync());
         await site.UntilVotersAsync("node1", "node2", "node3");
-        await site.MustAsync(2, """
+        await site.MustAsync(
+            2,
+            """
             used=$(df -k --output=used /var/spool/drcm | tail -n 1)
             fallocate -l $((195 * 1024 - used))K /var/spool/drcm/filler
-            """);
+            """
+        );
 
         var refused = await site.RunAsync(1, "drcm node remove node3 --yes");
 
@@ -130,14 +145,20 @@ public sealed class JoinStories
     [Fact]
     public async Task Join_HostHasData_AsksAndKeepsWhatWasThere()
     {
-        var file = JoinSite.File + Second + "node_backup_floating_ip_addrs = node1:web\n"
+        var file =
+            JoinSite.File
+            + Second
+            + "node_backup_floating_ip_addrs = node1:web\n"
             + "[CM_REPLICATION]\nwww, ip:web, /var/www-shop, mirror\n";
         await using var site = await JoinSite.StartAsync(2, JoinSite.File);
         await site.MustAsync(1, $"cat >/run/next.cfg <<'END'\n{file}END\ndrcm config apply /run/next.cfg");
-        await site.MustAsync(2, """
+        await site.MustAsync(
+            2,
+            """
             mkdir /var/www-shop; touch /var/www-shop/mine /etc/cron.d/jobs1
             echo old | tee /etc/drcm/cm.cfg /etc/drcm/.auth/authkey.next /var/spool/drcm/{promises,notes}
-            """);
+            """
+        );
         var line = await site.InviteAsync();
 
         var asked = await site.RefusedAsync(2, line, "nothing was changed; to agree, add --yes");
@@ -145,13 +166,20 @@ public sealed class JoinStories
 
         Assert.All(
             ["all files in /var/www-shop", "/etc/cron.d/jobs1", "cm.cfg; kept as", "the auth key", "the cluster log"],
-            place => Assert.Contains(place, asked, StringComparison.Ordinal));
+            place => Assert.Contains(place, asked, StringComparison.Ordinal)
+        );
         await site.UntilVotersAsync("node1", "node2");
         Assert.Equal(file, site.Read(2, "cm.cfg"));
-        Assert.Equal("old\nold\nold\n", await site.MustAsync(2, """
-            cd /etc/drcm; test ! -e .auth/authkey.next; test -e /var/spool/drcm/notes
-            cat cm.cfg.drcm-old .auth.drcm-old/authkey.next /var/spool/drcm/spool.drcm-old/promises
-            """));
+        Assert.Equal(
+            "old\nold\nold\n",
+            await site.MustAsync(
+                2,
+                """
+                cd /etc/drcm; test ! -e .auth/authkey.next; test -e /var/spool/drcm/notes
+                cat cm.cfg.drcm-old .auth.drcm-old/authkey.next /var/spool/drcm/spool.drcm-old/promises
+                """
+            )
+        );
     }
 
     [Fact]
@@ -160,18 +188,22 @@ public sealed class JoinStories
         const string late = "ip address add 10.88.0.151/24 dev eth0";
         await using var site = await JoinSite.StartAsync(2, JoinSite.File);
         // The new daemon is to read the first file by itself, so many entries come between the two.
-        await site.MustAsync(1, """
+        await site.MustAsync(
+            1,
+            """
             for turn in 1 2 3; do drcm maintenance on; drcm maintenance off; done
             sed '/^web, 10/a late, 10.88.0.151, nodes=all' /etc/drcm/cm.cfg >/run/next.cfg
             drcm config apply /run/next.cfg --wait
-            """);
+            """
+        );
 
         await site.MustAsync(2, $"{late}; {await site.InviteAsync()} --witness --yes");
 
         await site.Cluster.UntilAsync(
             "node2 has lost the address",
             async _ => !(await site.MustAsync(2, "ip address")).Contains("10.88.0.151", StringComparison.Ordinal),
-            Test);
+            Test
+        );
     }
 
     [Fact]
@@ -180,10 +212,13 @@ public sealed class JoinStories
         await using var site = await JoinSite.StartAsync(2, JoinSite.File);
         await site.MustAsync(2, $"{await site.InviteAsync()}; ip address add 10.88.0.151/24 dev eth0");
 
-        var said = await site.MustAsync(1, """
+        var said = await site.MustAsync(
+            1,
+            """
             sed '/^web, 10/a typo, 10.88.0.151, nodes=all' /etc/drcm/cm.cfg >/run/next.cfg
             drcm config apply /run/next.cfg --dry-run
-            """);
+            """
+        );
 
         Assert.Matches("node2 .*ip:typo: it has 10.88.0.151 on eth0 already", said);
     }
@@ -333,7 +368,8 @@ public sealed class JoinStories
         await site.Cluster.UntilAsync(
             "node1 has given the others up",
             async limit => (await site.Cluster.Daemons[0].Control.RecoveryAsync(limit)).WhyNot.Length == 0,
-            Test);
+            Test
+        );
         await site.MustAsync(1, "drcm cluster recover --yes");
         await site.UntilAsync(1, "it has a quorum", s => s.Cluster.HasQuorum);
         await site.WipeAsync(2);
@@ -341,7 +377,10 @@ public sealed class JoinStories
         await site.MustAsync(2, await site.InviteAsync());
 
         await site.Cluster.UntilAsync(
-            "node2 has a version", async _ => (await site.RunAsync(2, "drcm config history")).ExitCode == 0, Test);
+            "node2 has a version",
+            async _ => (await site.RunAsync(2, "drcm config history")).ExitCode == 0,
+            Test
+        );
         var history = await site.MustAsync(2, "drcm config history");
         Assert.Contains("at an unknown time", history, StringComparison.Ordinal);
     }

@@ -55,7 +55,8 @@ internal sealed class LossyLink : IAsyncDisposable
         {
             using var guest = await _listener.AcceptAsync(_stop.Token);
             var loss = lossOf(number);
-            if (loss == Loss.Handshake) continue;
+            if (loss == Loss.Handshake)
+                continue;
             using var node = _host.OpenSocket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
             node.Bind(new IPEndPoint(_host.Address, isRoot ? 1024 - number : 0));
             await node.ConnectAsync(new IPEndPoint(_host.Address, ConfigDefaults.Port), _stop.Token);
@@ -83,7 +84,8 @@ internal sealed class LossyLink : IAsyncDisposable
         var buffer = new byte[64 * 1024];
         while (await from.ReceiveAsync(buffer, _stop.Token) is > 0 and var count && passes() is { } isPassed)
         {
-            if (isPassed) await to.SendAsync(buffer.AsMemory(0, count), _stop.Token);
+            if (isPassed)
+                await to.SendAsync(buffer.AsMemory(0, count), _stop.Token);
         }
     }
 }

@@ -19,7 +19,8 @@ public sealed class TokenStories
         var line = await site.InviteAsync();
         Assert.True(await AnswersAsync(site));
 
-        for (var tried = 0; tried < 5; tried++) await site.RefusedAsync(2, Mistyped(line, 40), "the token is wrong");
+        for (var tried = 0; tried < 5; tried++)
+            await site.RefusedAsync(2, Mistyped(line, 40), "the token is wrong");
 
         await site.RefusedAsync(2, line, "does not answer a join");
         Assert.False(await AnswersAsync(site));
@@ -122,8 +123,9 @@ public sealed class TokenStories
         await socket.ConnectAsync(new IPEndPoint(site[1].Address, ConfigDefaults.Port), Test);
         await socket.SendAsync("J"u8.ToArray(), Test);
         await using var tls = new SslStream(new NetworkStream(socket));
-        var failure =
-            await Record.ExceptionAsync(() => tls.AuthenticateAsClientAsync(new() { TargetHost = "x" }, Test));
+        var failure = await Record.ExceptionAsync(() =>
+            tls.AuthenticateAsClientAsync(new() { TargetHost = "x" }, Test)
+        );
         // No authority has signed the certificate. Without one, the connection just ends.
         return failure is System.Security.Authentication.AuthenticationException;
     }

@@ -13,11 +13,14 @@ public sealed class TravellingFileStories
     public async Task Apply_NewScriptAndAChangedTemplate_ArriveBeforeTheResourceStarts()
     {
         await using var site = await TwoNodesAsync();
-        await site.MustAsync(1, """
+        await site.MustAsync(
+            1,
+            """
             cd /etc/drcm; mkdir -m 750 own; install -m 710 resources/init.sh own/mail.sh; echo '# new' >crontabs/jobs1
             sed '/^web, web,/a mail, mail, /etc/drcm/own/mail.sh' cm.cfg >/run/next.cfg
             echo 'node_services = mail' >>/run/next.cfg
-            """);
+            """
+        );
 
         var foreseen = await site.MustAsync(1, $"{Apply} --dry-run");
         await site.MustAsync(2, "test ! -e /etc/drcm/own; test ! -e /etc/drcm/crontabs/jobs1.drcm-old");
@@ -26,8 +29,9 @@ public sealed class TravellingFileStories
         Assert.Contains("node2 would get /etc/drcm/own/mail.sh\n", foreseen, StringComparison.Ordinal);
         Assert.Contains("keeps its own as /etc/drcm/crontabs/jobs1.drcm-old\n", said, StringComparison.Ordinal);
         Assert.DoesNotContain("Not every node has", said, StringComparison.Ordinal);
-        var status = await site.UntilAsync(
-            1, "mail runs", s => s.Slots.Any(l => l is { Home: "node2", Phase: SlotPhase.Started }));
+        var status = await site.UntilAsync(1, "mail runs", s =>
+            s.Slots.Any(l => l is { Home: "node2", Phase: SlotPhase.Started })
+        );
         Assert.Empty(status.Slots.Single(l => l.Home == "node2").Failures);
         Assert.Equal("750\n710\n", await site.MustAsync(2, "stat -c %a /etc/drcm/own /etc/drcm/own/mail.sh"));
 
@@ -35,28 +39,33 @@ public sealed class TravellingFileStories
 
         Assert.Equal(
             "# newest\n# jobs of node1\n# new\n",
-            await site.MustAsync(2, "cd /etc/drcm/crontabs; cat jobs1 jobs1.drcm-old jobs1.drcm-old.2"));
+            await site.MustAsync(2, "cd /etc/drcm/crontabs; cat jobs1 jobs1.drcm-old jobs1.drcm-old.2")
+        );
     }
 
     [Fact]
     public async Task Apply_FilesOfOtherAccounts_KeepTheirOwnersOrAreNamed()
     {
         await using var site = await TwoNodesAsync();
-        await site.MustAsync(1, """
+        await site.MustAsync(
+            1,
+            """
             cd /etc/drcm; install -d -m 750 -g daemon own
             install -m 750 -o bin -g daemon resources/init.sh own/known
             install -m 755 -o 54321 resources/init.sh own/open
             install -m 750 -g 54321 resources/init.sh own/closed
             { cat cm.cfg; echo '[CM_APPLICATIONS]'; } >/run/next.cfg
             for name in known open closed; do echo "$name, root:root, $PWD/own/$name, true"; done >>/run/next.cfg
-            """);
+            """
+        );
 
         var said = await site.MustAsync(1, Apply);
 
         Assert.Contains("closed is not copied: node2 lacks the user or the group of", said, StringComparison.Ordinal);
         Assert.Equal(
             ". root:daemon\nknown bin:daemon\nopen root:root\n",
-            await site.MustAsync(2, "cd /etc/drcm/own; stat -c '%n %U:%G' . *"));
+            await site.MustAsync(2, "cd /etc/drcm/own; stat -c '%n %U:%G' . *")
+        );
     }
 
     [Fact]
@@ -64,21 +73,29 @@ public sealed class TravellingFileStories
     {
         (string Path, string Why)[] files =
         [
-            ("link", "it is a link"), ("linked/init.sh", "/etc/drcm/linked is a link"),
-            ("pipe", "it is not a regular file"), ("setuid", "it has the setuid"), ("large", "it is larger than"),
-            (".auth/extra", "a name in its path"), ("../outside", "a name in its path"),
-            ("absent", "it does not exist"), ("blocked", "/etc/drcm/blocked is a link on node2"),
+            ("link", "it is a link"),
+            ("linked/init.sh", "/etc/drcm/linked is a link"),
+            ("pipe", "it is not a regular file"),
+            ("setuid", "it has the setuid"),
+            ("large", "it is larger than"),
+            (".auth/extra", "a name in its path"),
+            ("../outside", "a name in its path"),
+            ("absent", "it does not exist"),
+            ("blocked", "/etc/drcm/blocked is a link on node2"),
         ];
         await using var site = await TwoNodesAsync();
         await site.MustAsync(2, "ln -s /etc/elsewhere /etc/drcm/blocked");
-        await site.MustAsync(1, $"""
+        await site.MustAsync(
+            1,
+            $"""
             cd /etc/drcm; ln -s resources/init.sh link; ln -s resources linked; mkfifo pipe
             for name in setuid .auth/extra ../outside blocked; do cp resources/init.sh $name; done
             chmod u+s setuid; truncate -s 257K large
             cp cm.cfg /run/next.cfg; echo '[CM_APPLICATIONS]' >>/run/next.cfg
             printf '%s\n' {string.Join(' ', files.Select((f, i) => $"'a{i}, root:root, /etc/drcm/{f.Path}, true'"))} \
                 >>/run/next.cfg
-            """);
+            """
+        );
         const string list = "find /etc/drcm /etc/outside /etc/elsewhere ! -name 'cm.cfg*' 2>&1 | sort";
         var before = await site.MustAsync(2, list);
 

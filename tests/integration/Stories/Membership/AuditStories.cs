@@ -24,14 +24,21 @@ public sealed class AuditStories : IDisposable
     public async Task Audit_StalledDuringATakeoverAndKilled_HasEachEventOnceAndTellsTheStory()
     {
         var text = _cluster.Text([1, 2, 3]);
-        foreach (var node in new[] { 1, 2, 3 }) _cluster.Start(node, text);
-        foreach (var node in new[] { 1, 2, 3 }) await WrittenAsync(node, (await _cluster.UntilAtHomeAsync(node, [1, 2, 3], Test)).Cluster.Applied);
+        foreach (var node in new[] { 1, 2, 3 })
+            _cluster.Start(node, text);
+        foreach (var node in new[] { 1, 2, 3 })
+            await WrittenAsync(node, (await _cluster.UntilAtHomeAsync(node, [1, 2, 3], Test)).Cluster.Applied);
 
         using (Hold(1))
         using (Hold(2))
         {
             _cluster.Kill(3);
-            await _cluster.UntilAsync(1, "app3 is taken over", s => s.Slots.Single(l => l.Nickname == "app3") is { Phase: SlotPhase.Started, Owner: not "n3" }, Test);
+            await _cluster.UntilAsync(
+                1,
+                "app3 is taken over",
+                s => s.Slots.Single(l => l.Nickname == "app3") is { Phase: SlotPhase.Started, Owner: not "n3" },
+                Test
+            );
         }
         _cluster.Start(3, text);
         var end = (await _cluster.UntilAtHomeAsync(1, [1, 2, 3], Test)).Cluster.Applied;
@@ -53,7 +60,10 @@ public sealed class AuditStories : IDisposable
         Assert.True(offline.Exit == 0, offline.Output + offline.Errors);
         Assert.Equal(0, (await AuditAsync(1, "rebuild")).Exit);
         await TellsTheStoryAsync();
-        Assert.Equal((2, "drcm audit: the history knows no resource app4; did you mean app1?\n"), Of(await AuditAsync(1, "--resource", "app4")));
+        Assert.Equal(
+            (2, "drcm audit: the history knows no resource app4; did you mean app1?\n"),
+            Of(await AuditAsync(1, "--resource", "app4"))
+        );
     }
 
     private async Task TellsTheStoryAsync()
@@ -62,8 +72,12 @@ public sealed class AuditStories : IDisposable
         Assert.True(run.Exit == 0, run.Errors);
         using var json = JsonDocument.Parse(run.Output);
         Assert.Empty(json.RootElement.GetProperty("gaps").EnumerateArray());
-        var moves = json.RootElement.GetProperty("summary").GetProperty("takeovers").EnumerateArray()
-            .Where(t => t.GetProperty("slot").GetString() == "application:app3@n3").Select(t => $"{t.GetProperty("kind")} {t.GetProperty("cause")}");
+        var moves = json
+            .RootElement.GetProperty("summary")
+            .GetProperty("takeovers")
+            .EnumerateArray()
+            .Where(t => t.GetProperty("slot").GetString() == "application:app3@n3")
+            .Select(t => $"{t.GetProperty("kind")} {t.GetProperty("cause")}");
         Assert.Equal(["start first_start", "takeover death", "failback failback"], moves);
     }
 
@@ -78,27 +92,42 @@ public sealed class AuditStories : IDisposable
         return connection;
     }
 
-    private Task WrittenAsync(int node, long index) => Wait.UntilAsync(
-        $"entry {index} is in the history of n{node}",
-        () =>
-        {
-            if (!File.Exists(PathOf(node))) return false;
-            try
+    private Task WrittenAsync(int node, long index) =>
+        Wait.UntilAsync(
+            $"entry {index} is in the history of n{node}",
+            () =>
             {
-                using var book = AuditQueries.Open(PathOf(node));
-                return book.Applied >= index;
-            }
-            catch (Exception e) when (e is SqliteException or AuditDamagedException)
-            {
-                return false; // The daemon is still creating the file.
-            }
-        },
-        Test, () => Task.FromResult(_cluster.SaidBy(node)));
+                if (!File.Exists(PathOf(node)))
+                    return false;
+                try
+                {
+                    using var book = AuditQueries.Open(PathOf(node));
+                    return book.Applied >= index;
+                }
+                catch (Exception e) when (e is SqliteException or AuditDamagedException)
+                {
+                    return false; // The daemon is still creating the file.
+                }
+            },
+            Test,
+            () => Task.FromResult(_cluster.SaidBy(node))
+        );
 
     private string PathOf(int node) => Path.Combine(_cluster.SpoolOf(node), "audit.db");
 
-    private Task<ProgramResult> AuditAsync(int node, params string[] words) => RunProgram.ToEndAsync(
-        RunProgram.Drcm, ["audit", .. words, "--spool", _cluster.SpoolOf(node), "--run-dir", Path.Combine(_cluster.SpoolOf(node), "..", "run")], Test);
+    private Task<ProgramResult> AuditAsync(int node, params string[] words) =>
+        RunProgram.ToEndAsync(
+            RunProgram.Drcm,
+            [
+                "audit",
+                .. words,
+                "--spool",
+                _cluster.SpoolOf(node),
+                "--run-dir",
+                Path.Combine(_cluster.SpoolOf(node), "..", "run"),
+            ],
+            Test
+        );
 
     private static (int Exit, string Errors) Of(ProgramResult result) => (result.Exit, result.Errors);
 }

@@ -24,19 +24,27 @@ public sealed class EverywhereStories : IDisposable
     [Fact]
     public async Task Restart_ApplicationOnEveryNode_IsNodeByNodeAndEndsAtTheFirstThatFails()
     {
-        var start = _files.Write("start",
+        var start = _files.Write(
+            "start",
             $"#!/bin/sh\ntest ! -e {_files["broken"]}.$DRCM_NODE || {{ echo no room here; exit 1; }}\ntouch \"$1\"\n",
-                isProgram: true);
-        foreach (var node in new[] { 1, 2, 3 }) _cluster.Start(node, Text(start));
+            isProgram: true
+        );
+        foreach (var node in new[] { 1, 2, 3 })
+            _cluster.Start(node, Text(start));
         await _cluster.UntilAtHomeAsync(2, [1, 2, 3], Test);
         var before = await TokensAsync();
         await using var page = Chromium.IsInstalled ? await Chromium.StartAsync(Test) : null;
 
         await SeeAsync(page, "3 of 3 nodes", rows: 1);
-        Assert.Matches("\napplication:all +- +3 of 3 nodes +running",
-            (await _cluster.RunAsync(2, ["status"], Test)).Output);
+        Assert.Matches(
+            "\napplication:all +- +3 of 3 nodes +running",
+            (await _cluster.RunAsync(2, ["status"], Test)).Output
+        );
         var plan = await _cluster.RunAsync(2, ["resource", "restart", "all", "--dry-run"], Test);
-        Assert.Matches("(?s)stop .*all +n1 .*start .*all +n1 .*stop .*all +n2 .*start .*all +n2 .*stop .*all +n3 .*start .*all +n3 ", plan.Output);
+        Assert.Matches(
+            "(?s)stop .*all +n1 .*start .*all +n1 .*stop .*all +n2 .*start .*all +n2 .*stop .*all +n3 .*start .*all +n3 ",
+            plan.Output
+        );
         Assert.Equal(before, await TokensAsync());
 
         var restarted = await _cluster.RunAsync(2, ["resource", "restart", "all", "--wait"], Test);
@@ -48,38 +56,56 @@ public sealed class EverywhereStories : IDisposable
         var failed = await _cluster.RunAsync(2, ["resource", "restart", "all", "--wait"], Test);
         Assert.Equal(1, failed.Exit);
         Assert.Contains("drcm: application:all@n2 does not run on n2: ", failed.Errors, StringComparison.Ordinal);
-        Assert.Contains("drcm: application:all@n3 was not restarted and goes on running; ", failed.Errors,
-            StringComparison.Ordinal);
+        Assert.Contains(
+            "drcm: application:all@n3 was not restarted and goes on running; ",
+            failed.Errors,
+            StringComparison.Ordinal
+        );
         Assert.Equal(after[2], (await TokensAsync())[2]);
         var why = await _cluster.RunAsync(3, ["why", "application:all@n3"], Test);
-        Assert.Contains("because application:all@n2 failed on n2: it was restarted on n1 only", why.Output,
-            StringComparison.Ordinal);
-        Assert.Matches("\napplication:all +- +2 of 3 nodes +not everywhere .*\n  application:all +n2 +n2 +not running", (await _cluster.RunAsync(2, ["status"], Test)).Output);
+        Assert.Contains(
+            "because application:all@n2 failed on n2: it was restarted on n1 only",
+            why.Output,
+            StringComparison.Ordinal
+        );
+        Assert.Matches(
+            "\napplication:all +- +2 of 3 nodes +not everywhere .*\n  application:all +n2 +n2 +not running",
+            (await _cluster.RunAsync(2, ["status"], Test)).Output
+        );
         await SeeAsync(page, "2 of 3 nodes", rows: 2);
     }
 
     /// <param name="rows">Rows of the application on the status page.</param>
     private async Task SeeAsync(Chromium? page, string count, int rows)
     {
-        if (page is null) return;
+        if (page is null)
+            return;
         await page.ResizeAsync(1200, 900, Test);
         await page.GoAsync(new Uri($"http://{_cluster.Address(1)}:{_cluster.HttpPort}/"), Test);
         await page.UntilShownAsync(count, Test);
         await page.PictureAsync($"everywhere-{rows}", Test);
         await page.ResizeAsync(360, 900, Test);
         await page.PictureAsync($"everywhere-{rows}-phone", Test);
-        Assert.Equal($"{rows}",
-            await page.EvaluateAsync("[...document.querySelectorAll('#resources b')].filter(b => b.textContent.startsWith('application:all')).length", Test));
+        Assert.Equal(
+            $"{rows}",
+            await page.EvaluateAsync(
+                "[...document.querySelectorAll('#resources b')].filter(b => b.textContent.startsWith('application:all')).length",
+                Test
+            )
+        );
     }
 
     private string Text(string start)
     {
         var text = _cluster.Text([1, 2, 3]);
-        var row = text.Split('\n').First(l =>
-            l.StartsWith("app1,", StringComparison.Ordinal)).Replace("app1", "all", StringComparison.Ordinal);
-        return text.Replace("[CM_APPLICATIONS]\n",
-            $"[CM_APPLICATIONS]\n{row.Replace(" touch ", $" {start} ", StringComparison.Ordinal)}\n",
-                StringComparison.Ordinal)
+        var row = text.Split('\n')
+            .First(l => l.StartsWith("app1,", StringComparison.Ordinal))
+            .Replace("app1", "all", StringComparison.Ordinal);
+        return text.Replace(
+                "[CM_APPLICATIONS]\n",
+                $"[CM_APPLICATIONS]\n{row.Replace(" touch ", $" {start} ", StringComparison.Ordinal)}\n",
+                StringComparison.Ordinal
+            )
             .Replace("node_applications = ", "node_applications = all, ", StringComparison.Ordinal);
     }
 

@@ -6,14 +6,20 @@ namespace Drcm.Integration.Tests.Stories.Membership;
 /// <summary>An ext4 file system on a loop device. A test can simulate an error, after which the kernel makes the file system read-only although files are open.</summary>
 internal sealed class FailingDisk(string directory, string device) : IAsyncDisposable
 {
-    public static bool IsPossible => File.Exists("/dev/loop-control") && File.Exists("/usr/sbin/mkfs.ext4") && Directory.Exists("/sys/fs/ext4");
+    public static bool IsPossible =>
+        File.Exists("/dev/loop-control") && File.Exists("/usr/sbin/mkfs.ext4") && Directory.Exists("/sys/fs/ext4");
 
     private static string Image(string directory) => $"{directory}.img";
 
-    public static async Task<FailingDisk> MountAsync(string directory, int mebibytes, CancellationToken cancellationToken)
+    public static async Task<FailingDisk> MountAsync(
+        string directory,
+        int mebibytes,
+        CancellationToken cancellationToken
+    )
     {
         Directory.CreateDirectory(directory);
-        await using (var image = new FileStream(Image(directory), FileMode.CreateNew)) image.SetLength(mebibytes * 1024L * 1024);
+        await using (var image = new FileStream(Image(directory), FileMode.CreateNew))
+            image.SetLength(mebibytes * 1024L * 1024);
         await MustAsync("/usr/sbin/mkfs.ext4", ["-q", "-F", Image(directory)], cancellationToken);
         await MustAsync("mount", ["-o", "loop,errors=remount-ro", Image(directory), directory], cancellationToken);
         File.SetUnixFileMode(directory, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
@@ -28,7 +34,8 @@ internal sealed class FailingDisk(string directory, string device) : IAsyncDispo
 
     public Task ThawAsync() => MustAsync("fsfreeze", ["--unfreeze", directory], CancellationToken.None);
 
-    public async ValueTask DisposeAsync() => await RunProgram.ToEndAsync("umount", ["-l", directory], CancellationToken.None);
+    public async ValueTask DisposeAsync() =>
+        await RunProgram.ToEndAsync("umount", ["-l", directory], CancellationToken.None);
 
     private static async Task<string> MustAsync(string program, string[] words, CancellationToken cancellationToken)
     {

@@ -19,16 +19,17 @@ public sealed class KeptStories : IDisposable
     public async Task Terminate_UntilTheNodeCountsAsDead_NoBackupStartsWhatItKeeps()
     {
         var text = _cluster.Text([1, 2, 3], n => n == 1 ? "keep_applications = 1\n" : "");
-        for (var node = 1; node <= 3; node++) _cluster.Start(node, text);
+        for (var node = 1; node <= 3; node++)
+            _cluster.Start(node, text);
         await _cluster.UntilAtHomeAsync(2, [1, 2, 3], Test);
 
         Assert.Equal(0, await _cluster.TerminateAsync(1, Test));
 
         var seen = await _cluster.UntilAsync(2, "n1 is down", s => s.Nodes[0].Status == NodeStatus.Down, Test);
         Assert.Equal(("n1", "n1"), (seen.Slots[0].Owner, _cluster.RunnerOf("app1")));
-        Assert.Contains(
-            Health.Of(seen).Sentences,
-            s => s.StartsWith("1 resource left running on n1, where drcm was stopped: ", StringComparison.Ordinal));
+        Assert.Contains(Health.Of(seen).Sentences, s =>
+            s.StartsWith("1 resource left running on n1, where drcm was stopped: ", StringComparison.Ordinal)
+        );
 
         _cluster.Start(1, text);
 

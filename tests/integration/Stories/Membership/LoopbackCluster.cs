@@ -52,19 +52,31 @@ internal sealed class LoopbackCluster : IDisposable
     public string Text(IReadOnlyList<int> nodes, Func<int, string>? more = null, int witness = 0)
     {
         var own = nodes.Where(n => n != witness).ToArray();
-        var text = new StringBuilder($"[CM_SERVER]\nudpport = {_port}\ntcpport = {_port}\nhttp_port = {HttpPort}\n{Timing.Lines}\ninitdead = 20\n");
+        var text = new StringBuilder(
+            $"[CM_SERVER]\nudpport = {_port}\ntcpport = {_port}\nhttp_port = {HttpPort}\n{Timing.Lines}\ninitdead = 20\n"
+        );
         text.Append("[CM_APPLICATIONS]\n");
         foreach (var n in own)
-            text.Append(CultureInfo.InvariantCulture, $"app{n}, {Me.User}:{Me.Group}, touch {Running}/app{n}.$DRCM_NODE, rm -f {Running}/app{n}.$DRCM_NODE, test -e {Running}/app{n}.$DRCM_NODE\n");
+            text.Append(
+                CultureInfo.InvariantCulture,
+                $"app{n}, {Me.User}:{Me.Group}, touch {Running}/app{n}.$DRCM_NODE, rm -f {Running}/app{n}.$DRCM_NODE, test -e {Running}/app{n}.$DRCM_NODE\n"
+            );
         for (var i = 0; i < nodes.Count; i++)
         {
             var n = nodes[i];
-            text.Append(CultureInfo.InvariantCulture, $"[CM_NODE]\nnodename = {Name(n)}\nhostname = {Name(n)}\nkeep_alive_ip = {Address(n)}\n");
-            if (n == witness) text.Append("witness = 1\n");
+            text.Append(
+                CultureInfo.InvariantCulture,
+                $"[CM_NODE]\nnodename = {Name(n)}\nhostname = {Name(n)}\nkeep_alive_ip = {Address(n)}\n"
+            );
+            if (n == witness)
+                text.Append("witness = 1\n");
             else
             {
                 var homes = own.Where(o => o != n).Select(o => $"{Name(o)}:app{o}");
-                text.Append(CultureInfo.InvariantCulture, $"node_applications = app{n}\nnode_backup_applications = {string.Join(", ", homes)}\n");
+                text.Append(
+                    CultureInfo.InvariantCulture,
+                    $"node_applications = app{n}\nnode_backup_applications = {string.Join(", ", homes)}\n"
+                );
             }
             text.Append(more?.Invoke(n));
         }
@@ -82,7 +94,8 @@ internal sealed class LoopbackCluster : IDisposable
     /// <summary>Writes the node's files, if it has none yet, and does not start its daemon.</summary>
     public void Prepare(int node, string text)
     {
-        if (_files.ContainsKey(node)) return;
+        if (_files.ContainsKey(node))
+            return;
         var files = _files[node] = new TemporaryDirectory();
         Directory.CreateDirectory(files[".auth"], AuthKeyRules.DirectoryMode);
         var key = Path.Combine(files.Root, ".auth", "authkey");
@@ -98,17 +111,21 @@ internal sealed class LoopbackCluster : IDisposable
     }
 
     /// <summary>Waits until the daemon ends by itself, and returns its exit status.</summary>
-    public Task<int> ExitAsync(int node, CancellationToken cancellationToken) => _runs[node].ExitAsync(cancellationToken);
+    public Task<int> ExitAsync(int node, CancellationToken cancellationToken) =>
+        _runs[node].ExitAsync(cancellationToken);
 
     /// <inheritdoc cref="DaemonRun.ExpectEnd"/>
     public void ExpectEnd(int node) => _runs[node].ExpectEnd();
 
-    public Task<int> TerminateAsync(int node, CancellationToken cancellationToken) => _runs[node].TerminateAsync(cancellationToken);
+    public Task<int> TerminateAsync(int node, CancellationToken cancellationToken) =>
+        _runs[node].TerminateAsync(cancellationToken);
 
-    public Task SignalAsync(int node, string name, CancellationToken cancellationToken) => _runs[node].SignalAsync(name, cancellationToken);
+    public Task SignalAsync(int node, string name, CancellationToken cancellationToken) =>
+        _runs[node].SignalAsync(name, cancellationToken);
 
     /// <summary>Waits until the daemon has written these words to its log.</summary>
-    public Task UntilSaidAsync(int node, string words, CancellationToken cancellationToken) => _runs[node].UntilSaidAsync(words, cancellationToken);
+    public Task UntilSaidAsync(int node, string words, CancellationToken cancellationToken) =>
+        _runs[node].UntilSaidAsync(words, cancellationToken);
 
     public ControlClient Control(int node) => new(Socket(node));
 
@@ -121,18 +138,40 @@ internal sealed class LoopbackCluster : IDisposable
 
     /// <summary>Runs drcm with these arguments on the control socket of this node. <c>drcm audit</c> also reads its files.</summary>
     /// <param name="program">drcm of another release; null: of this one.</param>
-    public Task<ProgramResult> RunAsync(int through, string[] words, CancellationToken cancellationToken, string? program = null) =>
+    public Task<ProgramResult> RunAsync(
+        int through,
+        string[] words,
+        CancellationToken cancellationToken,
+        string? program = null
+    ) =>
         RunProgram.ToEndAsync(
             program ?? RunProgram.Drcm,
-            [.. words, .. words is ["audit", ..] ? ["--run-dir", _files[through]["run"], "--spool", SpoolOf(through)] : (string[])["--socket", Socket(through)]],
-            cancellationToken);
+            [
+                .. words,
+                .. words is ["audit", ..]
+                    ? ["--run-dir", _files[through]["run"], "--spool", SpoolOf(through)]
+                    : (string[])["--socket", Socket(through)],
+            ],
+            cancellationToken
+        );
 
     /// <summary>The nodes that run the application according to the files, separated by blanks; empty: none.</summary>
-    public string RunnerOf(string application) => string.Join(
-        ' ', Directory.GetFiles(Running, $"{application}.*").Select(f => Path.GetFileName(f)[(application.Length + 1)..]).Order(StringComparer.Ordinal));
+    public string RunnerOf(string application) =>
+        string.Join(
+            ' ',
+            Directory
+                .GetFiles(Running, $"{application}.*")
+                .Select(f => Path.GetFileName(f)[(application.Length + 1)..])
+                .Order(StringComparer.Ordinal)
+        );
 
     /// <summary>Waits until the status of one daemon fulfils the condition.</summary>
-    public async Task<ClusterStatus> UntilAsync(int asked, string what, Func<ClusterStatus, bool> holds, CancellationToken cancellationToken)
+    public async Task<ClusterStatus> UntilAsync(
+        int asked,
+        string what,
+        Func<ClusterStatus, bool> holds,
+        CancellationToken cancellationToken
+    )
     {
         ClusterStatus? last = null;
         await Wait.UntilAsync(
@@ -148,26 +187,38 @@ internal sealed class LoopbackCluster : IDisposable
                     return false; // The daemon does not listen yet.
                 }
                 Compare(asked, last);
-                if (holds(last)) return true;
-                return last.Slots.Any(HasFailedEverywhere) ? throw new InvalidOperationException($"{what}: {await TellAsync()}") : false;
+                if (holds(last))
+                    return true;
+                return last.Slots.Any(HasFailedEverywhere)
+                    ? throw new InvalidOperationException($"{what}: {await TellAsync()}")
+                    : false;
             },
-            cancellationToken, TellAsync);
+            cancellationToken,
+            TellAsync
+        );
         return last!;
 
-        Task<string> TellAsync() => Task.FromResult(
-            $"not on {Name(asked)}'s word: {Describe(last)}\n{string.Join('\n', _runs.Select(r => $"--- {Name(r.Key)}\n{Tail(r.Value.Text)}"))}");
+        Task<string> TellAsync() =>
+            Task.FromResult(
+                $"not on {Name(asked)}'s word: {Describe(last)}\n{string.Join('\n', _runs.Select(r => $"--- {Name(r.Key)}\n{Tail(r.Value.Text)}"))}"
+            );
     }
 
     /// <summary>Waits until every running daemon has applied the same index, and checks that their states are equal.</summary>
     public async Task UntilEqualAsync(CancellationToken cancellationToken)
     {
         long newest = 0;
-        for (var isEqual = false; !isEqual;)
+        for (var isEqual = false; !isEqual; )
         {
             isEqual = true;
             foreach (var node in _runs.Keys)
             {
-                var status = await UntilAsync(node, $"it has applied {newest}", s => s.Cluster.Applied >= newest, cancellationToken);
+                var status = await UntilAsync(
+                    node,
+                    $"it has applied {newest}",
+                    s => s.Cluster.Applied >= newest,
+                    cancellationToken
+                );
                 isEqual &= status.Cluster.Applied == newest;
                 newest = status.Cluster.Applied;
             }
@@ -175,23 +226,45 @@ internal sealed class LoopbackCluster : IDisposable
     }
 
     /// <summary>Reads the events of one daemon from the first one until this event arrives. A state that lasts only for a moment could be missed in the status.</summary>
-    public Task UntilEventAsync(int asked, string name, int? about, CancellationToken cancellationToken) => Wait.ForAsync(
-        $"{name}{(about is { } of ? $" of {Name(of)}" : "")} is among the events of {Name(asked)}",
-        async limit => await Control(asked).EventsAsync(new EventsRequest(Follow: true), limit)
-            .FirstAsync(line => line.Event == name && (about is not { } node || line.Node == Name(node)), limit),
-        cancellationToken, () => Task.FromResult(Tail(_runs[asked].Text)));
+    public Task UntilEventAsync(int asked, string name, int? about, CancellationToken cancellationToken) =>
+        Wait.ForAsync(
+            $"{name}{(about is { } of ? $" of {Name(of)}" : "")} is among the events of {Name(asked)}",
+            async limit =>
+                await Control(asked)
+                    .EventsAsync(new EventsRequest(Follow: true), limit)
+                    .FirstAsync(
+                        line => line.Event == name && (about is not { } node || line.Node == Name(node)),
+                        limit
+                    ),
+            cancellationToken,
+            () => Task.FromResult(Tail(_runs[asked].Text))
+        );
 
     /// <summary>Waits until every application runs at home, and these nodes vote.</summary>
-    public Task<ClusterStatus> UntilAtHomeAsync(int asked, int[] voters, CancellationToken cancellationToken) => UntilAsync(
-        asked, "all at home", s => s.Slots.All(l => l.Phase == SlotPhase.Started && l.Owner == l.Home) && !s.Slots.IsEmpty && Votes(s, voters), cancellationToken);
+    public Task<ClusterStatus> UntilAtHomeAsync(int asked, int[] voters, CancellationToken cancellationToken) =>
+        UntilAsync(
+            asked,
+            "all at home",
+            s =>
+                s.Slots.All(l => l.Phase == SlotPhase.Started && l.Owner == l.Home)
+                && !s.Slots.IsEmpty
+                && Votes(s, voters),
+            cancellationToken
+        );
 
     public static bool Votes(ClusterStatus status, params int[] voters) =>
-        status.Nodes.Where(n => n.IsVoter).Select(n => n.Name).Order(StringComparer.Ordinal).SequenceEqual(voters.Select(Name).Order(StringComparer.Ordinal));
+        status
+            .Nodes.Where(n => n.IsVoter)
+            .Select(n => n.Name)
+            .Order(StringComparer.Ordinal)
+            .SequenceEqual(voters.Select(Name).Order(StringComparer.Ordinal));
 
     public void Dispose()
     {
-        foreach (var run in _runs.Values) run.Dispose();
-        foreach (var files in _files.Values) files.Dispose();
+        foreach (var run in _runs.Values)
+            run.Dispose();
+        foreach (var files in _files.Values)
+            files.Dispose();
         _shared.Dispose();
     }
 
@@ -200,7 +273,10 @@ internal sealed class LoopbackCluster : IDisposable
     {
         var (index, digest) = (status.Cluster.Applied, status.Cluster.StateDigest);
         var known = _digests.GetOrAdd(index, digest);
-        if (known != digest) throw new InvalidOperationException($"{Name(asked)} has the state {digest} at index {index}, another node has {known}");
+        if (known != digest)
+            throw new InvalidOperationException(
+                $"{Name(asked)} has the state {digest} at index {index}, another node has {known}"
+            );
     }
 
     public string Socket(int node) => Path.Combine(_files[node]["run"], ControlProtocol.SocketName);
@@ -213,13 +289,16 @@ internal sealed class LoopbackCluster : IDisposable
     public string Address(int node) => $"127.78.{_network}.{node}";
 
     /// <summary>Whether no node will start the slot any more.</summary>
-    private static bool HasFailedEverywhere(SlotLine slot) => slot.Phase == SlotPhase.Free && slot.Failures.Length > slot.Backups.Length;
+    private static bool HasFailedEverywhere(SlotLine slot) =>
+        slot.Phase == SlotPhase.Free && slot.Failures.Length > slot.Backups.Length;
 
     private static string Tail(string text) => string.Join('\n', text.Split('\n').TakeLast(25));
 
-    private static string Describe(ClusterStatus? status) => status is null
-        ? "it does not answer"
-        : $"leader {status.Cluster.Leader}, voters {string.Join(' ', status.Nodes.Where(n => n.IsVoter).Select(n => n.Name))}, "
-            + string.Join(' ', status.Nodes.Select(n => $"{n.Name}={n.Status}")) + " "
-            + string.Join(' ', status.Slots.Select(s => $"{s.Slot}={s.Phase}@{s.Owner} {s.LastFailure}"));
+    private static string Describe(ClusterStatus? status) =>
+        status is null
+            ? "it does not answer"
+            : $"leader {status.Cluster.Leader}, voters {string.Join(' ', status.Nodes.Where(n => n.IsVoter).Select(n => n.Name))}, "
+                + string.Join(' ', status.Nodes.Select(n => $"{n.Name}={n.Status}"))
+                + " "
+                + string.Join(' ', status.Slots.Select(s => $"{s.Slot}={s.Phase}@{s.Owner} {s.LastFailure}"));
 }

@@ -24,8 +24,10 @@ public sealed class ManyNodesStories : IDisposable
     public async Task TwelveNodes_AVoterDiesAndALearnerRestarts_TakenOverAndAllHaveTheSameState()
     {
         var text = _cluster.Text(All);
-        foreach (var node in All) _cluster.Start(node, text);
-        foreach (var node in All) await _cluster.UntilAtHomeAsync(node, [1, 2, 3, 4, 5], Test);
+        foreach (var node in All)
+            _cluster.Start(node, text);
+        foreach (var node in All)
+            await _cluster.UntilAtHomeAsync(node, [1, 2, 3, 4, 5], Test);
         await AgreeAsync(All);
 
         _cluster.Kill(2);
@@ -33,7 +35,8 @@ public sealed class ManyNodesStories : IDisposable
         _cluster.Start(12, text);
 
         var living = All.Where(n => n != 2).ToArray();
-        foreach (var node in living) await _cluster.UntilAsync(node, "app2 is taken over, all else at home", AwaitsPrimary, Test);
+        foreach (var node in living)
+            await _cluster.UntilAsync(node, "app2 is taken over, all else at home", AwaitsPrimary, Test);
         await AgreeAsync(living);
         Assert.Equal("n12", _cluster.RunnerOf("app12"));
         Assert.Contains(_cluster.RunnerOf("app2").Split(' '), r => r != "n2");
@@ -41,7 +44,9 @@ public sealed class ManyNodesStories : IDisposable
 
     private static bool AwaitsPrimary(ClusterStatus status) =>
         status.Nodes.All(n => n.Status == (n.Name == "n2" ? NodeStatus.Down : NodeStatus.Up))
-        && status.Slots.All(s => s.Phase == SlotPhase.Started && (s.Home == "n2" ? s.Owner != "n2" : s.Owner == s.Home));
+        && status.Slots.All(s =>
+            s.Phase == SlotPhase.Started && (s.Home == "n2" ? s.Owner != "n2" : s.Owner == s.Home)
+        );
 
     /// <summary>Waits until all nodes have applied the same index. Whenever two of them have, their states must be equal.</summary>
     private async Task AgreeAsync(int[] nodes)
@@ -55,10 +60,14 @@ public sealed class ManyNodesStories : IDisposable
                 foreach (var cluster in seen.Select(s => s.Cluster))
                 {
                     digests.TryAdd(cluster.Applied, cluster.StateDigest);
-                    Assert.True(digests[cluster.Applied] == cluster.StateDigest, $"{cluster.Node} has another state than another node at entry {cluster.Applied}");
+                    Assert.True(
+                        digests[cluster.Applied] == cluster.StateDigest,
+                        $"{cluster.Node} has another state than another node at entry {cluster.Applied}"
+                    );
                 }
                 return seen.Select(s => s.Cluster.Applied).Distinct().Count() == 1;
             },
-            Test);
+            Test
+        );
     }
 }

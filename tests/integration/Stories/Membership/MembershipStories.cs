@@ -37,7 +37,12 @@ public sealed class MembershipStories : IDisposable
         await _cluster.UntilAtHomeAsync(4, [1, 2, 3, 4], Test);
         foreach (var node in new[] { 1, 2, 3 })
         {
-            await _cluster.UntilAsync(node, "its own file is the applied one", s => s.Cluster.ConfigMatches == true, Test);
+            await _cluster.UntilAsync(
+                node,
+                "its own file is the applied one",
+                s => s.Cluster.ConfigMatches == true,
+                Test
+            );
             Assert.Equal(text, await File.ReadAllTextAsync(_cluster.ConfigOf(node), Test));
             Assert.Equal(former, await File.ReadAllTextAsync(_cluster.ConfigOf(node) + ".previous", Test));
         }
@@ -53,8 +58,18 @@ public sealed class MembershipStories : IDisposable
 
         Assert.True(applied.Exit == 0, applied.Errors);
         Assert.Contains("- node n4: it stops its resources, then leaves", applied.Output, StringComparison.Ordinal);
-        await _cluster.UntilAsync(1, "it has stopped what it had, and three vote", s => s.Slots.All(l => l.Home != "n4") && LoopbackCluster.Votes(s, 1, 2, 3), Test);
-        await _cluster.UntilAsync(4, "it knows", _ => _cluster.SaidBy(4).Contains("does not name this node, n4", StringComparison.Ordinal), Test);
+        await _cluster.UntilAsync(
+            1,
+            "it has stopped what it had, and three vote",
+            s => s.Slots.All(l => l.Home != "n4") && LoopbackCluster.Votes(s, 1, 2, 3),
+            Test
+        );
+        await _cluster.UntilAsync(
+            4,
+            "it knows",
+            _ => _cluster.SaidBy(4).Contains("does not name this node, n4", StringComparison.Ordinal),
+            Test
+        );
         Assert.Equal("", _cluster.RunnerOf("app4"));
         Assert.Equal("n1", _cluster.RunnerOf("app1"));
 
@@ -105,7 +120,11 @@ public sealed class MembershipStories : IDisposable
         var text = _cluster.Text([1, 2, 3]);
         await StartAsync(text, 1, 2, 3);
         Assert.Equal(0, await _cluster.TerminateAsync(3, Test));
-        await File.WriteAllTextAsync(_cluster.ConfigOf(3), _cluster.Text([1, 2, 3], n => n == 1 ? "keep_services = 1\n" : ""), Test);
+        await File.WriteAllTextAsync(
+            _cluster.ConfigOf(3),
+            _cluster.Text([1, 2, 3], n => n == 1 ? "keep_services = 1\n" : ""),
+            Test
+        );
 
         _cluster.Start(3, text);
 
@@ -148,7 +167,12 @@ public sealed class MembershipStories : IDisposable
 
         _cluster.Start(3, text);
 
-        await _cluster.UntilAsync(3, "it has a log of its own", _ => _cluster.SaidBy(3).Contains("n3 keeps the log", StringComparison.Ordinal), Test);
+        await _cluster.UntilAsync(
+            3,
+            "it has a log of its own",
+            _ => _cluster.SaidBy(3).Contains("n3 keeps the log", StringComparison.Ordinal),
+            Test
+        );
         await _cluster.UntilAtHomeAsync(3, [1, 2, 3, 4], Test);
     }
 
@@ -169,7 +193,8 @@ public sealed class MembershipStories : IDisposable
         _cluster.Start(2, text);
         _cluster.Start(3, text);
 
-        foreach (var node in new[] { 1, 2, 3 }) await _cluster.UntilAtHomeAsync(node, [1, 2, 3], Test);
+        foreach (var node in new[] { 1, 2, 3 })
+            await _cluster.UntilAtHomeAsync(node, [1, 2, 3], Test);
     }
 
     [Timed]
@@ -183,7 +208,11 @@ public sealed class MembershipStories : IDisposable
         _cluster.Kill(1);
 
         var seen = await _cluster.UntilAsync(
-            2, "n2 has taken over", s => s.Slots.All(l => l.Phase == SlotPhase.Started && l.Owner == "n2"), Test);
+            2,
+            "n2 has taken over",
+            s => s.Slots.All(l => l.Phase == SlotPhase.Started && l.Owner == "n2"),
+            Test
+        );
         Assert.True(seen.Nodes.Single(n => n.Name == "n3") is { IsWitness: true, IsVoter: true });
     }
 
@@ -215,14 +244,18 @@ public sealed class MembershipStories : IDisposable
         await using var log = new DotNextLog(options, NullLogger.Instance);
         await log.StartAsync(Test);
         var met = new MetMembers(new DiskFiles(), Path.Combine(_cluster.SpoolOf(node), LogGeneration.FirstDirectory));
-        foreach (var other in members.Where(m => m != node)) met.Note(LoopbackCluster.Name(other));
+        foreach (var other in members.Where(m => m != node))
+            met.Note(LoopbackCluster.Name(other));
     }
 
-    private static ProtectionState GuardOf(ClusterStatus status) => status.Protection.Single(l => l.By == Protector.Guard).State;
+    private static ProtectionState GuardOf(ClusterStatus status) =>
+        status.Protection.Single(l => l.By == Protector.Guard).State;
 
     private async Task StartAsync(string text, params int[] nodes)
     {
-        foreach (var node in nodes) _cluster.Start(node, text);
-        foreach (var node in nodes) await _cluster.UntilAtHomeAsync(node, nodes, Test);
+        foreach (var node in nodes)
+            _cluster.Start(node, text);
+        foreach (var node in nodes)
+            await _cluster.UntilAtHomeAsync(node, nodes, Test);
     }
 }

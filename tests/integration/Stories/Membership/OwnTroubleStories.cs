@@ -36,8 +36,11 @@ public sealed class OwnTroubleStories : IDisposable
         _cluster.Kill(2);
 
         var status = await _cluster.UntilAsync(
-            3, "app2 has moved",
-            s => s.Slots.Single(l => l.Nickname == "app2") is { Phase: SlotPhase.Started, Owner: not "n2" }, Test);
+            3,
+            "app2 has moved",
+            s => s.Slots.Single(l => l.Nickname == "app2") is { Phase: SlotPhase.Started, Owner: not "n2" },
+            Test
+        );
         Assert.Null(status.Trouble);
     }
 
@@ -80,7 +83,11 @@ public sealed class OwnTroubleStories : IDisposable
         disk.MakeRoom();
         await _cluster.UntilAtHomeAsync(1, [1, 2, 3], Test);
 
-        Assert.Contains("No space left on device", troubled.Nodes.Single(n => n.Name == "n3").Reason, StringComparison.Ordinal);
+        Assert.Contains(
+            "No space left on device",
+            troubled.Nodes.Single(n => n.Name == "n3").Reason,
+            StringComparison.Ordinal
+        );
         Assert.DoesNotContain("node.down", events, StringComparison.Ordinal);
     }
 
@@ -98,7 +105,12 @@ public sealed class OwnTroubleStories : IDisposable
         {
             // n3 has to store on its disk that it no longer acknowledges n2.
             _cluster.Kill(2);
-            await _cluster.UntilAsync(3, "n2 has been silent for much longer than a lease lasts", s => s.Nodes.Single(n => n.Name == "n2").HeardMs > 2 * s.Cluster.DeadAfterMs, Test);
+            await _cluster.UntilAsync(
+                3,
+                "n2 has been silent for much longer than a lease lasts",
+                s => s.Nodes.Single(n => n.Name == "n2").HeardMs > 2 * s.Cluster.DeadAfterMs,
+                Test
+            );
         }
         finally
         {
@@ -131,27 +143,47 @@ public sealed class OwnTroubleStories : IDisposable
         await UntilAwayAsync();
         _cluster.Kill(3);
 
-        Assert.Contains("Read-only file system", troubled.Nodes.Single(n => n.Name == "n3").Reason, StringComparison.Ordinal);
-        Assert.Contains(Health.Of(own).Sentences, s => s.StartsWith("n3 has trouble of its own", StringComparison.Ordinal));
+        Assert.Contains(
+            "Read-only file system",
+            troubled.Nodes.Single(n => n.Name == "n3").Reason,
+            StringComparison.Ordinal
+        );
+        Assert.Contains(Health.Of(own).Sentences, s =>
+            s.StartsWith("n3 has trouble of its own", StringComparison.Ordinal)
+        );
     }
 
     /// <summary>Mounts a disk for the spool of n3, before its daemon starts.</summary>
     private Task<FailingDisk> DiskOfThirdAsync(string text)
     {
-        Assert.SkipUnless(Environment.IsPrivilegedProcess && FailingDisk.IsPossible, "needs root, loop devices and mkfs.ext4");
+        Assert.SkipUnless(
+            Environment.IsPrivilegedProcess && FailingDisk.IsPossible,
+            "needs root, loop devices and mkfs.ext4"
+        );
         _cluster.Prepare(3, text);
         return FailingDisk.MountAsync(_cluster.SpoolOf(3), DiskMebibytes, Test);
     }
 
     private async Task StartAsync(string text)
     {
-        foreach (var node in new[] { 1, 2, 3 }) _cluster.Start(node, text);
+        foreach (var node in new[] { 1, 2, 3 })
+            _cluster.Start(node, text);
         await _cluster.UntilAtHomeAsync(1, [1, 2, 3], Test);
     }
 
-    private Task<ClusterStatus> UntilTroubledAsync() => _cluster.UntilAsync(
-        1, "n3 stands by for its trouble", s => s.Nodes.Single(n => n.Name == "n3").Standby == StandbyKind.Trouble, Test);
+    private Task<ClusterStatus> UntilTroubledAsync() =>
+        _cluster.UntilAsync(
+            1,
+            "n3 stands by for its trouble",
+            s => s.Nodes.Single(n => n.Name == "n3").Standby == StandbyKind.Trouble,
+            Test
+        );
 
-    private Task<ClusterStatus> UntilAwayAsync() => _cluster.UntilAsync(
-        1, "app3 has moved", s => s.Slots.Single(l => l.Nickname == "app3") is { Phase: SlotPhase.Started, Owner: not "n3" }, Test);
+    private Task<ClusterStatus> UntilAwayAsync() =>
+        _cluster.UntilAsync(
+            1,
+            "app3 has moved",
+            s => s.Slots.Single(l => l.Nickname == "app3") is { Phase: SlotPhase.Started, Owner: not "n3" },
+            Test
+        );
 }

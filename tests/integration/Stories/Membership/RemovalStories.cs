@@ -50,7 +50,11 @@ public sealed class RemovalStories : IDisposable
         // The slot is still watched under its new name.
         _services.Stop(3, "away");
         await _cluster.UntilAsync(
-            3, "the failure counts", s => s.Slots.Any(l => l is { Slot: "service:away@n3", Failures: [_] }), Test);
+            3,
+            "the failure counts",
+            s => s.Slots.Any(l => l is { Slot: "service:away@n3", Failures: [_] }),
+            Test
+        );
     }
 
     [Calm]
@@ -60,7 +64,8 @@ public sealed class RemovalStories : IDisposable
     public async Task Remove_NoOtherNodeTakesResources_IsRefused(string family, string command)
     {
         await StartAsync();
-        foreach (var node in new[] { "n2", "n3", "n4" }) await DoneAsync(family, command, node);
+        foreach (var node in new[] { "n2", "n3", "n4" })
+            await DoneAsync(family, command, node);
 
         var refused = await DrcmAsync("node", "remove", "n1", "--yes");
 
@@ -76,7 +81,11 @@ public sealed class RemovalStories : IDisposable
         await DoneAsync("resource", "move", "service:here", "n2", "--wait");
         _services.Stop(2, "here");
         await _cluster.UntilAsync(
-            2, "it is back", s => s.Slots.Any(l => l is { Nickname: "here", Owner: "n1", IsRunning: true }), Test);
+            2,
+            "it is back",
+            s => s.Slots.Any(l => l is { Nickname: "here", Owner: "n1", IsRunning: true }),
+            Test
+        );
 
         var refused = await DrcmAsync("node", "remove", "n1", "--yes");
 
@@ -108,7 +117,15 @@ public sealed class RemovalStories : IDisposable
         var file = await File.ReadAllTextAsync(_cluster.ConfigOf(2), Test);
         _services.Hold("here");
         using var removal = RunProgram.StartInterruptible(
-            "node", "remove", "n1", "--yes", "--config", _cluster.ConfigOf(2), "--socket", _cluster.Socket(2));
+            "node",
+            "remove",
+            "n1",
+            "--yes",
+            "--config",
+            _cluster.ConfigOf(2),
+            "--socket",
+            _cluster.Socket(2)
+        );
         await _cluster.UntilAsync(2, "n1 stops it", _ => _services.Asked.Contains("n1 stop here"), Test);
 
         await RunProgram.InterruptAsync(removal, Test);
@@ -145,7 +162,11 @@ public sealed class RemovalStories : IDisposable
         await StartAsync();
         _cluster.Kill(1);
         await _cluster.UntilAsync(
-            2, "n2 has taken over", s => s.Slots.All(l => l is { Phase: SlotPhase.Started, Owner: not "n1" }), Test);
+            2,
+            "n2 has taken over",
+            s => s.Slots.All(l => l is { Phase: SlotPhase.Started, Owner: not "n1" }),
+            Test
+        );
         var before = _services.Done;
 
         var removed = await DoneAsync("node", "remove", "n1", "--yes");
@@ -160,7 +181,8 @@ public sealed class RemovalStories : IDisposable
     public async Task Remove_OneOfTwoNodes_TheOtherGoesOnAlone()
     {
         var text = _cluster.Text([1, 2]).Replace("initdead", "arbitration_ip = none\ninitdead");
-        foreach (var node in new[] { 1, 2 }) _cluster.Start(node, text);
+        foreach (var node in new[] { 1, 2 })
+            _cluster.Start(node, text);
         await _cluster.UntilAtHomeAsync(2, [1, 2], Test);
         _cluster.ExpectEnd(1);
 
@@ -175,11 +197,13 @@ public sealed class RemovalStories : IDisposable
     {
         int[] nodes = [1, 2, 3, 4];
         string[] names = ["here", "away", "stopped"];
-        var text = _cluster.Text(nodes, _ => "services_check = 1\n")
+        var text =
+            _cluster.Text(nodes, _ => "services_check = 1\n")
             + $"[CM_SERVICES]\nother, other, {_services.Script}, nodes=n4 all\n"
             + string.Concat(names.Select(name => $"{name}, {name}, {_services.Script}, nodes=all # {name}\n"))
             + options;
-        foreach (var node in nodes) _cluster.Start(node, text);
+        foreach (var node in nodes)
+            _cluster.Start(node, text);
         await _cluster.UntilAtHomeAsync(2, nodes, Test);
     }
 

@@ -43,13 +43,20 @@ public sealed class RemovedHostStories : IDisposable
         var recovery = await _cluster.RunAsync(4, ["cluster", "recover", "--dry-run"], Test);
         Assert.Contains("this node was removed", recovery.Output + recovery.Errors);
         var asked = await RunProgram.ToEndAsync(
-            TestHosts.TestPrograms.Daemon, ["ask", "--config", _cluster.ConfigOf(4), "--node", "n4"], Test);
+            TestHosts.TestPrograms.Daemon,
+            ["ask", "--config", _cluster.ConfigOf(4), "--node", "n4"],
+            Test
+        );
         Assert.Equal(3, asked.Output.Split('\n').Count(line => line.Contains(NoSay, StringComparison.Ordinal)));
 
         await DoneAsync(1, "auth", "rotate");
 
         seen = await _cluster.UntilAsync(
-            1, "its key is refused", s => s is { RemovedHosts: [{ HasKey: false }], Key.RotatesTo: null }, Test);
+            1,
+            "its key is refused",
+            s => s is { RemovedHosts: [{ HasKey: false }], Key.RotatesTo: null },
+            Test
+        );
         AssertNoted(seen, "and is refused");
         Assert.False(seen.Cluster.InMaintenance);
         Assert.NotEqual(own.Key, seen.Key);
@@ -70,7 +77,11 @@ public sealed class RemovedHostStories : IDisposable
         await ApplyAsync(Text([1, 2, 3], "n1"));
         await _cluster.UntilAsync(4, "it stops the service", _ => _services.Asked.Contains("n4 stop slow"), Test);
         await _cluster.UntilAsync(
-            1, "it does not vote", s => s.Cluster.Leader is not (null or "n4") && s.Nodes.Length == 3, Test);
+            1,
+            "it does not vote",
+            s => s.Cluster.Leader is not (null or "n4") && s.Nodes.Length == 3,
+            Test
+        );
 
         var command = await _cluster.RunAsync(4, ["maintenance", "on"], Test);
         var rotation = await _cluster.RunAsync(1, ["auth", "rotate", "--timeout", "0"], Test);
@@ -79,9 +90,11 @@ public sealed class RemovedHostStories : IDisposable
         Assert.Equal(1, rotation.Exit);
         await TestHosts.Wait.UntilAsync(
             "the rotation waits for n4",
-            async limit => (await _cluster.Control(1).KeyProgressAsync(limit)).WaitingFor is [var only]
+            async limit =>
+                (await _cluster.Control(1).KeyProgressAsync(limit)).WaitingFor is [var only]
                 && only.StartsWith("n4: it gets no key", StringComparison.Ordinal),
-            Test);
+            Test
+        );
         _services.Release("slow");
         await _cluster.UntilAsync(1, "the key is new", s => s.Key is { RotatesTo: null } && s.Key != own.Key, Test);
         await _cluster.UntilAsync(1, "n1 has the service", _ => _services.Runs(1, "slow"), Test);
@@ -119,8 +132,7 @@ public sealed class RemovedHostStories : IDisposable
         await ApplyAsync(_cluster.Text([1]) + second);
         var versions = Path.Combine(_cluster.SpoolOf(1), "configurations");
         await _cluster.UntilAsync(1, "both are kept", _ => Directory.GetFiles(versions, "*.cfg").Length == 2, Test);
-        var rollback =
-            $"{RunProgram.Drcm} config rollback --config {ConfigWithSpool()} --socket {_cluster.Socket(1)}";
+        var rollback = $"{RunProgram.Drcm} config rollback --config {ConfigWithSpool()} --socket {_cluster.Socket(1)}";
         Task<ProgramResult> AnswerAsync(string word) =>
             RunProgram.ToEndAsync("/bin/sh", ["-c", $"echo {word} | {Terminal} -qec '{rollback}' /dev/null"], Test);
 
@@ -137,7 +149,8 @@ public sealed class RemovedHostStories : IDisposable
     [Fact]
     public async Task Apply_NewHostRunsAlready_ItGetsTheLogOnlyThen()
     {
-        foreach (var node in new[] { 1, 2, 3 }) _cluster.Start(node, _cluster.Text([1, 2, 3]));
+        foreach (var node in new[] { 1, 2, 3 })
+            _cluster.Start(node, _cluster.Text([1, 2, 3]));
         await _cluster.UntilAtHomeAsync(1, [1, 2, 3], Test);
         _cluster.Start(4, _cluster.Text([1, 2, 3, 4]));
         Assert.Equal(0, (await _cluster.UntilAsync(4, "it is refused", s => s.IsRemoved, Test)).Cluster.Applied);
@@ -175,8 +188,10 @@ public sealed class RemovedHostStories : IDisposable
     private async Task StartAsync(string text)
     {
         int[] nodes = [1, 2, 3, 4];
-        foreach (var node in nodes) _cluster.Start(node, text);
-        foreach (var node in nodes) await _cluster.UntilAtHomeAsync(node, nodes, Test);
+        foreach (var node in nodes)
+            _cluster.Start(node, text);
+        foreach (var node in nodes)
+            await _cluster.UntilAtHomeAsync(node, nodes, Test);
     }
 
     private async Task ApplyAsync(string text)

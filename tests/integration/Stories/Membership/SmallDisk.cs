@@ -22,7 +22,8 @@ internal sealed class SmallDisk(string directory) : IAsyncDisposable
         try
         {
             using var file = new FileStream(Ballast, FileMode.Append, FileAccess.Write, FileShare.Read, bufferSize: 0);
-            while (true) file.Write(block);
+            while (true)
+                file.Write(block);
         }
         catch (IOException)
         {
@@ -32,7 +33,8 @@ internal sealed class SmallDisk(string directory) : IAsyncDisposable
 
     public void MakeRoom() => File.Delete(Ballast);
 
-    public async ValueTask DisposeAsync() => await RunProgram.ToEndAsync("umount", ["-l", directory], CancellationToken.None);
+    public async ValueTask DisposeAsync() =>
+        await RunProgram.ToEndAsync("umount", ["-l", directory], CancellationToken.None);
 
     private static async Task MustAsync(string[] words, CancellationToken cancellationToken)
     {

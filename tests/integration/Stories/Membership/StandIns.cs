@@ -11,7 +11,9 @@ internal sealed class StandIns : IDisposable
     {
         var (marks, held, broken) = (_files.Make("marks"), _files.Make("held"), _files.Make("broken"));
         File.WriteAllText(_files["actions"], "");
-        Script = _files.Write("stand-in.sh", $"""
+        Script = _files.Write(
+            "stand-in.sh",
+            $"""
             #!/bin/bash
             # stand-in.sh NAME ACTION, or SOURCE NAME ACTION
             name=$(tr / _ <<<"$([ $# = 3 ] && echo "$2" || echo "$1")")
@@ -29,7 +31,9 @@ internal sealed class StandIns : IDisposable
                     rm -f $mark ;;
                 *) [ -e $mark ] || exit 3 ;;
             esac
-            """, isProgram: true);
+            """,
+            isProgram: true
+        );
     }
 
     /// <summary>Path of the script, for rows of cm.cfg.</summary>

@@ -25,10 +25,16 @@ public sealed class WaitStories : IDisposable
     [Fact]
     public async Task Wait_StandbyRestartStopAndAFailingMove_ReturnWhenItIsSoOrCannotBe()
     {
-        var start = _files.Write("start", "#!/bin/sh\ncase $1 in */app3.n2) echo no room here; exit 1 ;; esac\ntouch \"$1\"\n", isProgram: true);
+        var start = _files.Write(
+            "start",
+            "#!/bin/sh\ncase $1 in */app3.n2) echo no room here; exit 1 ;; esac\ntouch \"$1\"\n",
+            isProgram: true
+        );
         var text = _cluster.Text([1, 2, 3]).Replace(" touch ", $" {start} ", StringComparison.Ordinal);
-        foreach (var node in new[] { 1, 2, 3 }) _cluster.Start(node, text);
-        foreach (var node in new[] { 1, 2, 3 }) await _cluster.UntilAtHomeAsync(node, [1, 2, 3], Test);
+        foreach (var node in new[] { 1, 2, 3 })
+            _cluster.Start(node, text);
+        foreach (var node in new[] { 1, 2, 3 })
+            await _cluster.UntilAtHomeAsync(node, [1, 2, 3], Test);
 
         await DoneAsync("node", "standby", "n1", "--for", "1h");
         Assert.NotEqual("n1", (await SlotAsync("app1")).Owner);

@@ -28,7 +28,8 @@ public sealed class AdministeredPostgresStories
         """;
 
     /// <summary>Prints the state of the data, and whether a server runs.</summary>
-    private const string State = """pg_controldata | sed -n 's/^Database cluster state: *//p'; pgrep -c -u postgres || :""";
+    private const string State =
+        """pg_controldata | sed -n 's/^Database cluster state: *//p'; pgrep -c -u postgres || :""";
 
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
@@ -38,7 +39,9 @@ public sealed class AdministeredPostgresStories
     {
         // The unit of the distribution would make this folder at each boot.
         await using var shop = await ShopCluster.StartAsync(
-            ClusterTiming.Calm, site: $"""{Systemd}{'\n'}echo "unix_socket_directories = '$PGHOST, /run/postgresql'" >>$PGDATA/postgresql.conf""");
+            ClusterTiming.Calm,
+            site: $"""{Systemd}{'\n'}echo "unix_socket_directories = '$PGHOST, /run/postgresql'" >>$PGDATA/postgresql.conf"""
+        );
         await shop.BeginAsync();
         Assert.Equal(PostgresProgram.Account, await ShopCluster.RunAsync(shop[1], "stat -c %U /run/postgresql"));
         var unit = $"PATH=/usr/local/sbin:$PATH {RepositoryScripts.Root}/packaging/stop-postgres";
@@ -49,7 +52,10 @@ public sealed class AdministeredPostgresStories
 
         Assert.Equal(0, await shop[3].TerminateAsync(Test));
         Assert.Equal("t", await ShopCluster.RunAsync(shop[3], $"{unit}; sql 'select pg_is_in_recovery()'"));
-        Assert.Equal("shut down in recovery\n0", await ShopCluster.RunAsync(shop[3], $"echo stopping >/run/state; {unit}; {State}"));
+        Assert.Equal(
+            "shut down in recovery\n0",
+            await ShopCluster.RunAsync(shop[3], $"echo stopping >/run/state; {unit}; {State}")
+        );
     }
 
     [Full]
@@ -61,11 +67,14 @@ public sealed class AdministeredPostgresStories
 
         await ShopCluster.RunAsync(shop[2], "drcm cluster stop");
         Assert.StartsWith("shut down", await ShopCluster.RunAsync(shop[1], State), StringComparison.Ordinal);
-        foreach (var daemon in shop.Hosts.Daemons) await daemon.Host.PowerOffAsync(Test);
-        foreach (var daemon in shop.Hosts.Daemons) await ShopCluster.BootAsync(daemon);
+        foreach (var daemon in shop.Hosts.Daemons)
+            await daemon.Host.PowerOffAsync(Test);
+        foreach (var daemon in shop.Hosts.Daemons)
+            await ShopCluster.BootAsync(daemon);
 
-        var status = await shop.UntilAsync(
-            "all nodes hear each other", s => s.Cluster.HasQuorum && s.Nodes.All(n => n.Applied == s.Cluster.Applied));
+        var status = await shop.UntilAsync("all nodes hear each other", s =>
+            s.Cluster.HasQuorum && s.Nodes.All(n => n.Applied == s.Cluster.Applied)
+        );
         Assert.All(status.Slots, slot => Assert.Null(slot.Owner));
         // Not the number of processes: a starting daemon reads the settings with a program of that account.
         Assert.StartsWith("shut down\n", await ShopCluster.RunAsync(shop[1], State), StringComparison.Ordinal);
@@ -92,7 +101,9 @@ public sealed class AdministeredPostgresStories
         await shop[2].StartAsync(Test);
 
         await shop.UntilNoteAsync(shop[2], "has no PostgreSQL database");
-        await shop.UntilAsync("node1 has noticed the stop", s => s.Databases[0].Copies.Any(c => c is { Node: "node1", Role: ReplicaRole.Down }));
+        await shop.UntilAsync("node1 has noticed the stop", s =>
+            s.Databases[0].Copies.Any(c => c is { Node: "node1", Role: ReplicaRole.Down })
+        );
         Assert.Equal("shut down\n0", await ShopCluster.RunAsync(shop[1], State));
         await ShopCluster.RunAsync(shop[2], "rmdir $PGDATA; mv $PGDATA.old $PGDATA");
         await ShopCluster.CommandAsync(shop[1], new MaintenanceOffRequest());
@@ -109,52 +120,94 @@ public sealed class AdministeredPostgresStories
     {
         const string unit = "postgresql@17-main.service";
         await using var shop = await ShopCluster.StartAsync(ClusterTiming.Calm, site: Systemd);
-        await ShopCluster.RunAsync(shop[1], $"""
+        await ShopCluster.RunAsync(
+            shop[1],
+            $"""
             echo "shared_preload_libraries = 'missing'" >>$PGDATA/postgresql.conf
             owner pg_ctl stop
             /usr/local/sbin/systemctl restart
             echo 0::/system.slice/{unit} >/run/cgroup
             mount --bind /run/cgroup "/proc/$(server)/cgroup"
-            """);
+            """
+        );
 
         var said = await ShopCluster.RunAsync(shop[1], "! drcm postgres init shop --yes");
 
-        Assert.Contains("shared_preload_libraries = '' on the command line has no effect", said, StringComparison.Ordinal);
+        Assert.Contains(
+            "shared_preload_libraries = '' on the command line has no effect",
+            said,
+            StringComparison.Ordinal
+        );
         Assert.Contains("could not access file \"missing\"", said, StringComparison.Ordinal);
-        await shop.Hosts.UntilAsync("the server runs as before", () => shop[1].LastLines(int.MaxValue).Any(l => l.Contains("PostgreSQL runs as before", StringComparison.Ordinal)), Test);
-        Assert.Equal($"mask -- {unit}\nunmask -- {unit}\nrestart -- {unit}", await ShopCluster.RunAsync(shop[1], $"grep -F {unit} /run/calls"));
-        Assert.Equal("INSERT 0 1", await ShopCluster.RunAsync(shop[1], $"sql 'insert into {RowWriter.Table} values (1)'"));
+        await shop.Hosts.UntilAsync(
+            "the server runs as before",
+            () =>
+                shop[1]
+                    .LastLines(int.MaxValue)
+                    .Any(l => l.Contains("PostgreSQL runs as before", StringComparison.Ordinal)),
+            Test
+        );
+        Assert.Equal(
+            $"mask -- {unit}\nunmask -- {unit}\nrestart -- {unit}",
+            await ShopCluster.RunAsync(shop[1], $"grep -F {unit} /run/calls")
+        );
+        Assert.Equal(
+            "INSERT 0 1",
+            await ShopCluster.RunAsync(shop[1], $"sql 'insert into {RowWriter.Table} values (1)'")
+        );
     }
 
     /// <summary>The steps of docs/postgresql-by-hand.md. The other nodes have newer rows than the data that count from now on.</summary>
     /// <param name="replace">Puts the data in place, from the backup or from a dump of the same time.</param>
     [Full]
     [Theory]
-    [InlineData("mv $PGDATA.backup $PGDATA; rm -f $PGDATA/{standby.signal,drcm.conf}; owner pg_ctl start -l $PGDATA.log")]
-    [InlineData("owner initdb -A peer; owner cp $PGDATA.old/{postgresql,pg_hba}.conf $PGDATA; owner pg_ctl start -l $PGDATA.log; owner psql -X postgres <$PGDATA.sql")]
+    [InlineData(
+        "mv $PGDATA.backup $PGDATA; rm -f $PGDATA/{standby.signal,drcm.conf}; owner pg_ctl start -l $PGDATA.log"
+    )]
+    [InlineData(
+        "owner initdb -A peer; owner cp $PGDATA.old/{postgresql,pg_hba}.conf $PGDATA; owner pg_ctl start -l $PGDATA.log; owner psql -X postgres <$PGDATA.sql"
+    )]
     public async Task Init_AgainAfterARestoreOrAMajorUpgrade_OtherNodesCopyTheDataAndKeepTheirs(string replace)
     {
         const string rows = $"sql 'select count(*) from {RowWriter.Table}'";
         await using var shop = await ShopCluster.StartAsync(ClusterTiming.Calm);
         await shop.BeginAsync();
-        await ShopCluster.RunAsync(shop[1], $"""
+        await ShopCluster.RunAsync(
+            shop[1],
+            $"""
             sql 'insert into {RowWriter.Table} values (1)'
             owner pg_basebackup -D $PGDATA.backup -c fast --no-sync
             owner pg_dumpall -f $PGDATA.sql
             sql 'select pg_switch_wal()'
             sql 'insert into {RowWriter.Table} select generate_series(2, 1000)'
-            """);
-        foreach (var daemon in shop.Hosts.Daemons) await shop.Hosts.UntilAsync("it has all rows", async _ => await ShopCluster.RunAsync(daemon, rows) == "1000", Test);
+            """
+        );
+        foreach (var daemon in shop.Hosts.Daemons)
+            await shop.Hosts.UntilAsync(
+                "it has all rows",
+                async _ => await ShopCluster.RunAsync(daemon, rows) == "1000",
+                Test
+            );
 
         await ApplyAsync(shop, options: null);
         foreach (var daemon in shop.Hosts.Daemons)
-            await shop.Hosts.UntilAsync("drcm has left the data", async limit => (await daemon.Host.RunAsync(["test", "-e", $"{ShopCluster.Data}/drcm.conf"], limit)).ExitCode != 0, Test);
+            await shop.Hosts.UntilAsync(
+                "drcm has left the data",
+                async limit =>
+                    (await daemon.Host.RunAsync(["test", "-e", $"{ShopCluster.Data}/drcm.conf"], limit)).ExitCode != 0,
+                Test
+            );
         await ShopCluster.RunAsync(shop[1], $"mv $PGDATA $PGDATA.old; {replace}");
         await ApplyAsync(shop, "sync=available");
         await shop.BeginAsync();
 
         await ShopCluster.RunAsync(shop[1], $"sql 'insert into {RowWriter.Table} values (0)'");
-        foreach (var daemon in shop.Hosts.Daemons) await shop.Hosts.UntilAsync("it has the new data", async _ => await ShopCluster.RunAsync(daemon, rows) == "2", Test);
+        foreach (var daemon in shop.Hosts.Daemons)
+            await shop.Hosts.UntilAsync(
+                "it has the new data",
+                async _ => await ShopCluster.RunAsync(daemon, rows) == "2",
+                Test
+            );
         foreach (var daemon in shop.Hosts.Daemons[1..])
             Assert.Equal("1", await ShopCluster.RunAsync(daemon, "ls -d $PGDATA.replaced-* | wc -l"));
     }
@@ -162,7 +215,9 @@ public sealed class AdministeredPostgresStories
     private static async Task ApplyAsync(ShopCluster shop, string? options)
     {
         await ShopCluster.CommandAsync(
-            shop[1], new ConfigApplyRequest(ShopCluster.Configuration(ClusterTiming.Calm, options)));
+            shop[1],
+            new ConfigApplyRequest(ShopCluster.Configuration(ClusterTiming.Calm, options))
+        );
         await shop.UntilAsync("all nodes have the file", s => s.Databases.IsEmpty == (options is null));
     }
 }

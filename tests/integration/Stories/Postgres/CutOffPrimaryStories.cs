@@ -96,15 +96,23 @@ public sealed class CutOffPrimaryStories
     }
 
     /// <param name="answer">Of <see cref="IsInRecovery"/>.</param>
-    private static Task UntilServerAsync(ShopCluster shop, HostDaemon on, string answer) => shop.Hosts.UntilAsync(
-        $"the server on {on.Name} answers: {answer}",
-        async _ => await ShopCluster.RunAsync(on, IsInRecovery) == answer, Test);
+    private static Task UntilServerAsync(ShopCluster shop, HostDaemon on, string answer) =>
+        shop.Hosts.UntilAsync(
+            $"the server on {on.Name} answers: {answer}",
+            async _ => await ShopCluster.RunAsync(on, IsInRecovery) == answer,
+            Test
+        );
 
-    private static Task UntilStatusAsync(ShopCluster shop, HostDaemon of, string text) => shop.Hosts.UntilAsync(
-        $"the status of {of.Name} has: {text}",
-        async _ => (await ShopCluster.RunAsync(of, "drcm status | tr -s ' \\n' ' '"))
-            .Contains($"postgres:shop on {of.Name} {text}", StringComparison.Ordinal),
-        Test);
+    private static Task UntilStatusAsync(ShopCluster shop, HostDaemon of, string text) =>
+        shop.Hosts.UntilAsync(
+            $"the status of {of.Name} has: {text}",
+            async _ =>
+                (await ShopCluster.RunAsync(of, "drcm status | tr -s ' \\n' ' '")).Contains(
+                    $"postgres:shop on {of.Name} {text}",
+                    StringComparison.Ordinal
+                ),
+            Test
+        );
 
     /// <summary>Commits until one is acknowledged after the time within which rule 10 stops a primary.</summary>
     private static async Task OutlastsTheDeadlineAsync(ShopCluster shop, HostDaemon primary)
@@ -118,6 +126,7 @@ public sealed class CutOffPrimaryStories
                 await ShopCluster.RunAsync(primary, """sql "select pg_logical_emit_message(true, 'test', '')" """);
                 return isLate;
             },
-            Test);
+            Test
+        );
     }
 }

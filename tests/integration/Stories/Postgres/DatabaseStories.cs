@@ -13,7 +13,10 @@ public sealed class DatabaseStories
     {
         Assert.SkipUnless(TestNetwork.IsAvailable, TestNetwork.WhyUnavailable);
         Assert.SkipUnless(PostgresProgram.Directory is not null, PostgresProgram.WhyUnavailable);
-        var report = await DatabaseRun.RunAsync(new DatabaseOptions(Moves: 3, TimeSpan.FromSeconds(2)), TestContext.Current.CancellationToken);
+        var report = await DatabaseRun.RunAsync(
+            new DatabaseOptions(Moves: 3, TimeSpan.FromSeconds(2)),
+            TestContext.Current.CancellationToken
+        );
         TestContext.Current.TestOutputHelper?.WriteLine(report.ToString());
         Assert.True(report.IsGood, report.ToString());
         Assert.NotEqual(0, report.Acknowledged);

@@ -22,8 +22,10 @@ public sealed class EncryptedPostgresStories
         await shop.BeginAsync();
         await shop.UntilRowAsync();
         Assert.Equal("2", await ShopCluster.RunAsync(shop[1], $"sql '{Encrypted}'"));
-        var plain = await ShopCluster.RunAsync(shop[2], "! psql -w 'host=10.88.0.11 user=drcm dbname=postgres "
-            + "sslmode=disable' -c '' 2>&1");
+        var plain = await ShopCluster.RunAsync(
+            shop[2],
+            "! psql -w 'host=10.88.0.11 user=drcm dbname=postgres " + "sslmode=disable' -c '' 2>&1"
+        );
         Assert.Contains("pg_hba.conf rejects connection", plain, StringComparison.Ordinal);
         await shop.UntilNoteAsync(shop[3], "the certificate of PostgreSQL on node3 is for another name");
 
@@ -40,9 +42,11 @@ public sealed class EncryptedPostgresStories
         await shop.NoRowIsLostAsync();
     }
 
-    private static Task ApplyAsync(ShopCluster shop, string options) => ShopCluster.CommandAsync(
-        shop[1],
-        new ConfigApplyRequest(ShopCluster.Configuration(ClusterTiming.Calm, options)));
+    private static Task ApplyAsync(ShopCluster shop, string options) =>
+        ShopCluster.CommandAsync(
+            shop[1],
+            new ConfigApplyRequest(ShopCluster.Configuration(ClusterTiming.Calm, options))
+        );
 
     private static string Site()
     {

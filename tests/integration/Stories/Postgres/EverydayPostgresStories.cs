@@ -66,9 +66,9 @@ public sealed class EverydayPostgresStories
     {
         await using var shop = await BeginAsync();
         await ApplyAsync(shop, "shared_preload_libraries = none_such");
-        await shop.UntilAsync(
-            "each server waits for a restart",
-            s => s.Databases[0].Copies.All(c => c.PendingRestart == "shared_preload_libraries"));
+        await shop.UntilAsync("each server waits for a restart", s =>
+            s.Databases[0].Copies.All(c => c.PendingRestart == "shared_preload_libraries")
+        );
         const string started = "sql 'select pg_postmaster_start_time()'";
         var before = await ShopCluster.RunAsync(shop[3], started);
 
@@ -128,7 +128,8 @@ public sealed class EverydayPostgresStories
 
     private static Task ApplyAsync(ShopCluster shop, string setting, string access = "")
     {
-        var file = ShopCluster.Configuration(ClusterTiming.Calm, "sync=available")
+        var file =
+            ShopCluster.Configuration(ClusterTiming.Calm, "sync=available")
             + $"[CM_POSTGRES_SETTINGS]\nshop, {setting}\n"
             + (access.Length > 0 ? $"[CM_POSTGRES_HBA]\nshop, {access}\n" : "");
         var request = new ConfigApplyRequest(file);
@@ -142,7 +143,8 @@ public sealed class EverydayPostgresStories
             await shop.Hosts.UntilAsync(
                 $"{daemon.Name} answers {answer}",
                 async _ => await ShopCluster.RunAsync(daemon, $"sql \"{query}\"") == answer,
-                Test);
+                Test
+            );
         }
     }
 }

@@ -36,7 +36,11 @@ public sealed class FailingPostgresStories
             await ShopCluster.RunAsync(hung, freeze);
 
             await shop.UntilRowAsync(notBy: hung);
-            Assert.StartsWith($"PostgreSQL on {hung.Name}, the primary of postgres:shop, hangs", (await shop.EventsAsync(Takeover))[before].Reason, StringComparison.Ordinal);
+            Assert.StartsWith(
+                $"PostgreSQL on {hung.Name}, the primary of postgres:shop, hangs",
+                (await shop.EventsAsync(Takeover))[before].Reason,
+                StringComparison.Ordinal
+            );
         }
         await shop.UntilWholeAsync();
         await shop.NoRowIsLostAsync();
@@ -52,7 +56,10 @@ public sealed class FailingPostgresStories
         await cut.Host.CutLinkAsync(LinkDirection.Both, Test);
 
         await shop.Hosts.UntilAsync(
-            "it has no quorum", async _ => !(await shop.Hosts.StatusAsync(cut, Test)).Cluster.HasQuorum, Test);
+            "it has no quorum",
+            async _ => !(await shop.Hosts.StatusAsync(cut, Test)).Cluster.HasQuorum,
+            Test
+        );
         var page = await ShopCluster.RunAsync(cut, "! drcm postgres status");
         Assert.StartsWith($"NO QUORUM: {cut.Name} does not know", page, StringComparison.Ordinal);
     }
@@ -73,15 +80,22 @@ public sealed class FailingPostgresStories
                 async limit =>
                 {
                     await FillAsync(shop, clients, limit);
-                    return await clients[0].AskAsync("select pg_terminate_backend(pid) from pg_stat_activity where application_name = 'drcm'", limit) is [];
+                    return await clients[0]
+                        .AskAsync(
+                            "select pg_terminate_backend(pid) from pg_stat_activity where application_name = 'drcm'",
+                            limit
+                        )
+                        is [];
                 },
-                Test);
+                Test
+            );
 
             await StaysLongerThanAHangAsync(shop);
         }
         finally
         {
-            foreach (var client in clients) client.Dispose();
+            foreach (var client in clients)
+                client.Dispose();
         }
         await shop.UntilRowAsync();
         await shop.NoRowIsLostAsync();
@@ -95,9 +109,18 @@ public sealed class FailingPostgresStories
         await shop.BeginAsync();
         await ShopCluster.RunAsync(shop[1], "owner pgbench --initialize --quiet postgres");
         var cores = Environment.ProcessorCount;
-        await using var bench = await shop[1].Host.StartAsync(
-            ShopCluster.Words($"exec {CopiedDatabase.AsOwner} pgbench -b select-only@9 -b simple-update -c {Math.Min(8 * cores, 80)} -j {cores} -T 3600 postgres"), Test);
-        await shop.Hosts.UntilAsync("pgbench writes", async _ => await ShopCluster.RunAsync(shop[1], "sql 'select count(*) > 0 from pgbench_history'") == "t", Test);
+        await using var bench = await shop[1]
+            .Host.StartAsync(
+                ShopCluster.Words(
+                    $"exec {CopiedDatabase.AsOwner} pgbench -b select-only@9 -b simple-update -c {Math.Min(8 * cores, 80)} -j {cores} -T 3600 postgres"
+                ),
+                Test
+            );
+        await shop.Hosts.UntilAsync(
+            "pgbench writes",
+            async _ => await ShopCluster.RunAsync(shop[1], "sql 'select count(*) > 0 from pgbench_history'") == "t",
+            Test
+        );
 
         await StaysLongerThanAHangAsync(shop);
 
@@ -130,10 +153,19 @@ public sealed class FailingPostgresStories
         await shop.UntilRowAsync();
         // Of two replicas with the same WAL, the first is chosen, and the second is complete. So nothing may write any more.
         await shop.Writer.EndAsync();
-        await ShopCluster.RunAsync(shop[1], """kill -STOP $(sql "select pid from pg_stat_activity where backend_type in ('background writer', 'autovacuum launcher')")""");
+        await ShopCluster.RunAsync(
+            shop[1],
+            """kill -STOP $(sql "select pid from pg_stat_activity where backend_type in ('background writer', 'autovacuum launcher')")"""
+        );
         await shop.Hosts.UntilAsync(
             "both replicas have all WAL",
-            async _ => await ShopCluster.RunAsync(shop[1], "sql 'select count(*) from pg_stat_replication where flush_lsn = pg_current_wal_insert_lsn()'") == "2", Test);
+            async _ =>
+                await ShopCluster.RunAsync(
+                    shop[1],
+                    "sql 'select count(*) from pg_stat_replication where flush_lsn = pg_current_wal_insert_lsn()'"
+                ) == "2",
+            Test
+        );
         await ShopCluster.RunAsync(shop[2], RefuseNewWal);
 
         await shop[1].PowerOffAsync(Test);
@@ -145,13 +177,33 @@ public sealed class FailingPostgresStories
     /// <summary>node2 is promoted once, in vain. It becomes a replica again when its fault is corrected.</summary>
     private static async Task AnotherContinuesAsync(ShopCluster shop)
     {
-        await shop.Hosts.UntilAsync("another node is promoted after node2", async _ => (await shop.EventsAsync("database.promoted")).Length > 2, Test);
-        await shop.UntilAsync("another node serves", s => s.Databases is [{ Primary: { } primary and not "node2" }] && s.Slots.All(l => l.IsRunning && l.Owner == primary));
-        await shop.Hosts.UntilEventAsync(shop[3], "node2 reports its failure", e => e is { Event: "node.unfit", Node: "node2" } && e.Reason.Contains("has failed to become", StringComparison.Ordinal), Test);
-        Assert.Contains("could not create file \"pg_wal/", await ShopCluster.RunAsync(shop[3], "drcm status"), StringComparison.Ordinal);
+        await shop.Hosts.UntilAsync(
+            "another node is promoted after node2",
+            async _ => (await shop.EventsAsync("database.promoted")).Length > 2,
+            Test
+        );
+        await shop.UntilAsync("another node serves", s =>
+            s.Databases is [{ Primary: { } primary and not "node2" }]
+            && s.Slots.All(l => l.IsRunning && l.Owner == primary)
+        );
+        await shop.Hosts.UntilEventAsync(
+            shop[3],
+            "node2 reports its failure",
+            e =>
+                e is { Event: "node.unfit", Node: "node2" }
+                && e.Reason.Contains("has failed to become", StringComparison.Ordinal),
+            Test
+        );
+        Assert.Contains(
+            "could not create file \"pg_wal/",
+            await ShopCluster.RunAsync(shop[3], "drcm status"),
+            StringComparison.Ordinal
+        );
         Assert.Single(await shop.EventsAsync("database.promoted"), e => e.Node == "node2");
         await ShopCluster.RunAsync(shop[2], AllowNewWal);
-        await shop.UntilAsync("commits wait for node2", s => s.Databases[0].Copies.Any(c => c is { Node: "node2", IsAwaited: true, Behind: 0 }));
+        await shop.UntilAsync("commits wait for node2", s =>
+            s.Databases[0].Copies.Any(c => c is { Node: "node2", IsAwaited: true, Behind: 0 })
+        );
     }
 
     /// <summary>A replica that hangs from now on is the clock: when the status says so, <c>hang_timeout</c> has passed on the primary, too. The
@@ -164,17 +216,28 @@ public sealed class FailingPostgresStories
 
         Assert.Empty(await shop.EventsAsync(Takeover));
         Assert.Empty(await shop.EventsAsync("resource.failed"));
-        Assert.Equal("node1", Assert.Single<DatabaseLine>((await shop.Hosts.StatusAsync(shop[2], Test)).Databases).Primary);
+        Assert.Equal(
+            "node1",
+            Assert.Single<DatabaseLine>((await shop.Hosts.StatusAsync(shop[2], Test)).Databases).Primary
+        );
     }
 
     /// <summary>Opens sessions until the primary refuses one.</summary>
-    private static async Task FillAsync(ShopCluster shop, List<PostgresConnection> clients, CancellationToken cancellationToken)
+    private static async Task FillAsync(
+        ShopCluster shop,
+        List<PostgresConnection> clients,
+        CancellationToken cancellationToken
+    )
     {
         var refusal = await Assert.ThrowsAsync<IOException>(async () =>
         {
             while (true)
             {
-                var socket = shop.Hosts.Network.Client.OpenSocket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+                var socket = shop.Hosts.Network.Client.OpenSocket(
+                    AddressFamily.InterNetwork,
+                    SocketType.Stream,
+                    ProtocolType.Tcp
+                );
                 clients.Add(await PostgresConnection.OpenAsync(socket, shop[1].Host.Address, cancellationToken));
             }
         });

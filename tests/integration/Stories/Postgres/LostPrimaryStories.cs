@@ -27,12 +27,14 @@ public sealed class LostPrimaryStories
         await shop[1].Host.PowerOffAsync(Test);
 
         await UntilAdviceAsync(shop, "accept-loss");
-        await shop.UntilAsync(
-            "the data grow old", s => s.Databases[0].Copies.Any(c => c is { Node: "node2", DelayMs: > 0 }));
+        await shop.UntilAsync("the data grow old", s =>
+            s.Databases[0].Copies.Any(c => c is { Node: "node2", DelayMs: > 0 })
+        );
         Assert.Equal("streaming", await ShopCluster.RunAsync(shop[2], "sql 'select status from pg_stat_wal_receiver'"));
     }
 
-    private static Task UntilAdviceAsync(ShopCluster shop, string advice) => shop.UntilAsync(
-        $"the status advises: {advice}",
-        s => s.Databases is [{ WhyNoPrimary: { } why }] && why.Contains(advice, StringComparison.Ordinal));
+    private static Task UntilAdviceAsync(ShopCluster shop, string advice) =>
+        shop.UntilAsync($"the status advises: {advice}", s =>
+            s.Databases is [{ WhyNoPrimary: { } why }] && why.Contains(advice, StringComparison.Ordinal)
+        );
 }

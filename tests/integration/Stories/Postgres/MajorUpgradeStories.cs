@@ -29,32 +29,37 @@ public sealed class MajorUpgradeStories
     private static string Former => Path.GetFileName(Path.GetDirectoryName(PostgresProgram.Directory))!;
 
     /// <summary>Only the host sees the new version.</summary>
-    private static string Install => $"""
-        bin=/run/newer/{Version}/bin
-        mkdir -p $bin
-        ln -s {Newer}/bin/* $bin
-        rm $bin/pg_upgrade
-        cat >$bin/pg_upgrade <<'.'
-        #!/bin/sh
-        {Newer}/bin/pg_upgrade "$@" || exit
-        case "$*" in *--check* | --version) ;; *) [ ! -e {Hook} ] || sh {Hook} ;; esac
-        .
-        chmod -R a+rx /run/newer
-        mount -t overlay -o lowerdir=/run/newer:/usr/lib/postgresql overlay /usr/lib/postgresql
-        """;
+    private static string Install =>
+        $"""
+            bin=/run/newer/{Version}/bin
+            mkdir -p $bin
+            ln -s {Newer}/bin/* $bin
+            rm $bin/pg_upgrade
+            cat >$bin/pg_upgrade <<'.'
+            #!/bin/sh
+            {Newer}/bin/pg_upgrade "$@" || exit
+            case "$*" in *--check* | --version) ;; *) [ ! -e {Hook} ] || sh {Hook} ;; esac
+            .
+            chmod -R a+rx /run/newer
+            mount -t overlay -o lowerdir=/run/newer:/usr/lib/postgresql overlay /usr/lib/postgresql
+            """;
 
     [Fact]
     public async Task Upgrade_UnderAWriter_NoRowIsLostAndAFormerStandbyIsTheWayBack()
     {
         await using var shop = await BeginAsync();
-        await ShopCluster.RunAsync(shop[1], """
+        await ShopCluster.RunAsync(
+            shop[1],
+            """
             sql 'create extension pg_trgm; create unlogged table u (n int); create table t as select 1 n'
             sql "alter system set work_mem = '7MB'"
             cp /etc/drcm/cm.cfg /var/copied/former.cfg
-            """);
+            """
+        );
         var plan = await ShopCluster.RunAsync(shop[2], $"{Upgrade} --dry-run; ! {Upgrade} </dev/null 2>&1");
         Assert.Contains("All checks have passed", plan, StringComparison.Ordinal);
-        foreach (var daemon in shop.Hosts.Daemons) await ShopCluster.RunAsync(daemon, $"[ ! -e {NewData} ]");
+        foreach (var daemon in shop.Hosts.Daemons)
+            await ShopCluster.RunAsync(daemon, $"[ ! -e {NewData} ]");
 
         var said = await ShopCluster.RunAsync(shop[2], $"{Upgrade} --yes");
         await AllRunAsync(shop, Version);
@@ -63,10 +68,13 @@ public sealed class MajorUpgradeStories
         var pause = times.Zip(times.Skip(1), (before, after) => after - before).Max();
         TestContext.Current.TestOutputHelper?.WriteLine($"{plan}\n{said}\nwrites paused for {pause}");
         Assert.Equal("7MB", await ShopCluster.RunAsync(shop[1], "sql 'show work_mem'"));
-        await ShopCluster.RunAsync(shop[1], $"""
+        await ShopCluster.RunAsync(
+            shop[1],
+            $"""
             sed 's|^shop, {ShopCluster.Data}$|shop, {NewData}|' /var/copied/former.cfg | cmp - /etc/drcm/cm.cfg
             sql 'insert into t values (2)'
-            """);
+            """
+        );
         var refusal = await ShopCluster.RunAsync(shop[1], "! drcm config rollback --yes 2>&1");
         Assert.Contains("would stop postgres:shop", refusal, StringComparison.Ordinal);
 
@@ -78,13 +86,16 @@ public sealed class MajorUpgradeStories
     [Fact]
     public async Task Upgrade_InTheLayoutOfDebian_EachNodeGetsAClusterWithItsSettings()
     {
-        await using var shop = await BeginAsync(cluster: $"{Former}/shop", site: $"""
+        await using var shop = await BeginAsync(
+            cluster: $"{Former}/shop",
+            site: $"""
             owner pg_ctl stop
             pg_createcluster -p {PostgresConnection.Port} -d $PGDATA {Former} shop
             pg_conftool {Former} shop set unix_socket_directories /var/copied
             install -m 640 -o root -g postgres /dev/null /etc/postgresql/{Former}/shop/server.key
             pg_ctlcluster --skip-systemctl-redirect {Former} shop start
-            """);
+            """
+        );
 
         await ShopCluster.RunAsync(shop[1], $"{Upgrade} --yes");
 
@@ -101,10 +112,12 @@ public sealed class MajorUpgradeStories
     public async Task Upgrade_TheArchiveHangs_Ends()
     {
         const string flag = "/var/copied/hang";
-        await using var shop = await BeginAsync(site: $"""
+        await using var shop = await BeginAsync(
+            site: $"""
             echo "archive_mode = on" >>$PGDATA/postgresql.conf
             echo "archive_command = 'while test -e {flag}; do sleep 0.1; done'" >>$PGDATA/postgresql.conf
-            """);
+            """
+        );
         Assert.Equal("on", await ShopCluster.RunAsync(shop[1], $"touch {flag}; sql 'show archive_mode'"));
 
         var said = await ShopCluster.RunAsync(shop[1], $"sql 'select pg_switch_wal()'; {Upgrade} --yes; rm {flag}");
@@ -121,11 +134,18 @@ public sealed class MajorUpgradeStories
         (int Node, string Fault, string Why, string Repair)[] faults =
         [
             (1, "sql 'create extension adminpack'", "adminpack", "sql 'drop extension adminpack'"),
-            (3, "echo 'old_snapshot_threshold = -1' >>$PGDATA/postgresql.conf", "old_snapshot_threshold",
-                "sed -i '$d' $PGDATA/postgresql.conf"),
-            (1, "sql \"create subscription feed connection '' publication p with (connect = false)\"",
+            (
+                3,
+                "echo 'old_snapshot_threshold = -1' >>$PGDATA/postgresql.conf",
+                "old_snapshot_threshold",
+                "sed -i '$d' $PGDATA/postgresql.conf"
+            ),
+            (
+                1,
+                "sql \"create subscription feed connection '' publication p with (connect = false)\"",
                 "the subscription feed",
-                "sql 'alter subscription feed set (slot_name = none)'; sql 'drop subscription feed'"),
+                "sql 'alter subscription feed set (slot_name = none)'; sql 'drop subscription feed'"
+            ),
             (2, $"mkdir {NewData}", "move it away", $"rmdir {NewData}"),
         ];
         foreach (var (node, fault, why, repair) in faults)
@@ -142,7 +162,8 @@ public sealed class MajorUpgradeStories
 
         Assert.Contains($"continues with {ShopCluster.Data}", failure, StringComparison.Ordinal);
         await AllRunAsync(shop, Former);
-        foreach (var daemon in shop.Hosts.Daemons) await UntilAsync(daemon, $"[ ! -e {NewData} ]");
+        foreach (var daemon in shop.Hosts.Daemons)
+            await UntilAsync(daemon, $"[ ! -e {NewData} ]");
         await shop.NoRowIsLostAsync();
         Assert.Empty(await shop.EventsAsync("database.copy_set_aside"));
     }
@@ -190,21 +211,28 @@ public sealed class MajorUpgradeStories
     /// <summary>The steps of the manual.</summary>
     private static async Task GoBackAsync(ShopCluster shop, HostDaemon replica)
     {
-        await ShopCluster.RunAsync(replica, $"""
+        await ShopCluster.RunAsync(
+            replica,
+            $"""
             cat >/var/copied/without.cfg <<'.'
             {ShopCluster.Configuration(ClusterTiming.Calm, options: null)}
             .
             drcm config apply --yes /var/copied/without.cfg
-            """);
-        foreach (var daemon in shop.Hosts.Daemons) await UntilAsync(daemon, $"[ ! -e {NewData}/drcm.conf ]");
-        await ShopCluster.RunAsync(replica, $"""
+            """
+        );
+        foreach (var daemon in shop.Hosts.Daemons)
+            await UntilAsync(daemon, $"[ ! -e {NewData}/drcm.conf ]");
+        await ShopCluster.RunAsync(
+            replica,
+            $"""
             owner pg_ctl start -w -l /var/copied/data.log
             owner pg_ctl promote -w
             cat >/var/copied/former.cfg <<'.'
             {ShopCluster.Configuration(ClusterTiming.Calm, "sync=available")}
             .
             drcm config apply --yes /var/copied/former.cfg
-            """);
+            """
+        );
         await UntilAsync(replica, "drcm postgres init shop --yes");
     }
 
@@ -215,31 +243,46 @@ public sealed class MajorUpgradeStories
         await UntilAsync(shop[1], $"[ -e {Hook}.in ]");
     }
 
-    private static Task UntilAsync(HostDaemon on, string script) => Wait.UntilAsync(
-        async () => (await on.Host.RunAsync(ShopCluster.Words(script), Test)).ExitCode == 0, Test, script);
+    private static Task UntilAsync(HostDaemon on, string script) =>
+        Wait.UntilAsync(
+            async () => (await on.Host.RunAsync(ShopCluster.Words(script), Test)).ExitCode == 0,
+            Test,
+            script
+        );
 
     private static async Task AllRunAsync(ShopCluster shop, string version, bool isWritten = true)
     {
-        foreach (var daemon in shop.Hosts.Daemons) await UntilAsync(daemon, $"[ \"$({Major})\" = {version} ]");
+        foreach (var daemon in shop.Hosts.Daemons)
+            await UntilAsync(daemon, $"[ \"$({Major})\" = {version} ]");
         await shop.UntilWholeAsync();
-        if (isWritten) await shop.UntilRowAsync();
+        if (isWritten)
+            await shop.UntilRowAsync();
     }
 
     /// <summary>The site has created its table in single-user mode, which is refused.</summary>
     private static async Task<ShopCluster> BeginAsync(
-        ClusterTiming? timing = null, string cluster = ShopCluster.Data, string site = "")
+        ClusterTiming? timing = null,
+        string cluster = ShopCluster.Data,
+        string site = ""
+    )
     {
         Assert.SkipWhen(Newer is null, $"needs PostgreSQL {Version} in {Variable}: see .ci/full");
         var shop = await ShopCluster.StartAsync(
-            timing ?? ClusterTiming.Calm, site: $"{site}\n{Install}", cluster: cluster);
+            timing ?? ClusterTiming.Calm,
+            site: $"{site}\n{Install}",
+            cluster: cluster
+        );
         await shop.Hosts.ReadyAsync(async () =>
         {
             await shop.BeginAsync();
-            await ShopCluster.RunAsync(shop[1], $"""
+            await ShopCluster.RunAsync(
+                shop[1],
+                $"""
                 said=$(! {Upgrade} --yes 2>&1)
                 [[ $said = *'would empty public.{RowWriter.Table} '* ]] || (echo "$said"; false)
                 sql 'drop table {RowWriter.Table}; create table {RowWriter.Table} (number integer primary key)'
-                """);
+                """
+            );
             await shop.UntilRowAsync();
         });
         return shop;

@@ -34,6 +34,9 @@ public sealed class OtherDatabaseStories
         await ShopCluster.RunAsync(shop[3], $"test -f $PGDATA.replaced-*/PG_VERSION; ! {Wages}");
     }
 
-    private static Task<string> ApplyAsync(ShopCluster shop, string file, string option) => ShopCluster.RunAsync(
-        shop[1], $"cat >$PGDATA.cfg <<'END'\n{file}\nEND\ndrcm config apply $PGDATA.cfg {option} 2>&1");
+    private static Task<string> ApplyAsync(ShopCluster shop, string file, string option) =>
+        ShopCluster.RunAsync(
+            shop[1],
+            $"cat >$PGDATA.cfg <<'END'\n{file}\nEND\ndrcm config apply $PGDATA.cfg {option} 2>&1"
+        );
 }

@@ -29,8 +29,12 @@ internal sealed class PooledClient : IAsyncDisposable
     {
         var wanted = _rows + 2;
         await Wait.UntilAsync(
-            "a row through the pooler", () => _rows >= wanted || _writing.IsCompleted, cancellationToken);
-        if (_writing.IsCompleted) await _writing;
+            "a row through the pooler",
+            () => _rows >= wanted || _writing.IsCompleted,
+            cancellationToken
+        );
+        if (_writing.IsCompleted)
+            await _writing;
     }
 
     /// <summary>Ends after the present transaction.</summary>
@@ -57,7 +61,8 @@ internal sealed class PooledClient : IAsyncDisposable
             var begun = Stopwatch.GetTimestamp();
             await connection.AskAsync($"BEGIN; INSERT INTO {RowWriter.Table} VALUES ({first + _rows})", _end.Token);
             await connection.AskAsync("COMMIT", _end.Token);
-            if (Stopwatch.GetElapsedTime(begun) is var waited && waited > LongestWait) LongestWait = waited;
+            if (Stopwatch.GetElapsedTime(begun) is var waited && waited > LongestWait)
+                LongestWait = waited;
             _rows++;
         }
     }

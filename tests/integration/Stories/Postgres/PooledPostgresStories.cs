@@ -20,31 +20,32 @@ public sealed class PooledPostgresStories
 
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
-    private static string Site => $"""
-        cp {RepositoryScripts.Root}/etc/utils/pgbouncer.sh /etc/drcm/
-        cat >/etc/drcm/pause <<.
-        /etc/drcm/pgbouncer.sh pause postgres postgres@{Pooler} || exit
-        [ ! -e {Hangs} ] || (touch {Paused}; sleep 3600)
-        .
-        chmod 755 /etc/drcm/pause
-        [ "$1" = 3 ] || exit 0
-        echo '"postgres" ""' >/var/copied/users
-        cat >/var/copied/pgbouncer.ini <<.
-        [databases]
-        postgres = host={TestNetwork.FloatingAddress(1)}
-        [pgbouncer]
-        listen_addr = {Pooler.Address}
-        listen_port = {Pooler.Port}
-        unix_socket_dir =
-        auth_type = trust
-        auth_file = /var/copied/users
-        admin_users = postgres
-        pool_mode = transaction
-        logfile = /var/copied/pgbouncer.log
-        pidfile = /var/copied/pgbouncer.pid
-        .
-        owner {Program} -d /var/copied/pgbouncer.ini
-        """;
+    private static string Site =>
+        $"""
+            cp {RepositoryScripts.Root}/etc/utils/pgbouncer.sh /etc/drcm/
+            cat >/etc/drcm/pause <<.
+            /etc/drcm/pgbouncer.sh pause postgres postgres@{Pooler} || exit
+            [ ! -e {Hangs} ] || (touch {Paused}; sleep 3600)
+            .
+            chmod 755 /etc/drcm/pause
+            [ "$1" = 3 ] || exit 0
+            echo '"postgres" ""' >/var/copied/users
+            cat >/var/copied/pgbouncer.ini <<.
+            [databases]
+            postgres = host={TestNetwork.FloatingAddress(1)}
+            [pgbouncer]
+            listen_addr = {Pooler.Address}
+            listen_port = {Pooler.Port}
+            unix_socket_dir =
+            auth_type = trust
+            auth_file = /var/copied/users
+            admin_users = postgres
+            pool_mode = transaction
+            logfile = /var/copied/pgbouncer.log
+            pidfile = /var/copied/pgbouncer.pid
+            .
+            owner {Program} -d /var/copied/pgbouncer.ini
+            """;
 
     [Calm]
     [Fact]
@@ -56,8 +57,7 @@ public sealed class PooledPostgresStories
         await Task.WhenAll(one.UntilRowAsync(Test), other.UntilRowAsync(Test));
 
         await HangInAMoveAsync(shop);
-        await ShopCluster.CommandAsync(
-            shop[1], new ResourceMoveRequest("ip:shop@node1"));
+        await ShopCluster.CommandAsync(shop[1], new ResourceMoveRequest("ip:shop@node1"));
         await Task.WhenAll(one.UntilRowAsync(Test), other.UntilRowAsync(Test));
         await ShopCluster.RunAsync(shop[1], $"rm {Hangs}; drcm postgres switchover shop node2");
         await Task.WhenAll(one.UntilRowAsync(Test), other.UntilRowAsync(Test));
@@ -81,8 +81,9 @@ public sealed class PooledPostgresStories
 
         await client.UntilRowAsync(Test);
         await client.EndAsync(Test);
-        var status = await shop.UntilAsync(
-            "a replica has taken over", s => s.Databases[0].Primary is "node2" or "node3");
+        var status = await shop.UntilAsync("a replica has taken over", s =>
+            s.Databases[0].Primary is "node2" or "node3"
+        );
         Assert.Equal($"{client.Rows}", await CountAsync(shop.Hosts.DaemonOf(status.Databases[0].Primary!)));
     }
 
@@ -98,9 +99,13 @@ public sealed class PooledPostgresStories
 
         await shop.Hosts.UntilAsync(
             "the status names the command",
-            async _ => (await ShopCluster.RunAsync(shop[3], "drcm status || :")).Contains(
-                "clients of postgres:shop may still be paused", StringComparison.Ordinal),
-            Test);
+            async _ =>
+                (await ShopCluster.RunAsync(shop[3], "drcm status || :")).Contains(
+                    "clients of postgres:shop may still be paused",
+                    StringComparison.Ordinal
+                ),
+            Test
+        );
         TestContext.Current.SendDiagnosticMessage(await ShopCluster.RunAsync(shop[3], "drcm status || :"));
     }
 
@@ -117,7 +122,8 @@ public sealed class PooledPostgresStories
     private static async Task<ShopCluster> BeginAsync(ClusterTiming timing)
     {
         Assert.SkipUnless(File.Exists(Program), "pgbouncer is not installed");
-        var options = "before_move=/etc/drcm/pause, before_move_timeout=600, "
+        var options =
+            "before_move=/etc/drcm/pause, before_move_timeout=600, "
             + $"after_move=/etc/drcm/pgbouncer.sh resume postgres postgres@{Pooler}";
         var shop = await ShopCluster.StartAsync(timing, options, Site);
         await shop.Hosts.ReadyAsync(shop.BeginAsync);

@@ -41,7 +41,9 @@ public sealed partial class PostgresStories
         Assert.SkipUnless(TestNetwork.IsAvailable, TestNetwork.WhyUnavailable);
         Assert.SkipUnless(PostgresProgram.Directory is not null, PostgresProgram.WhyUnavailable);
         var moves = await CommandedCopies.RunAsync(TestContext.Current.CancellationToken);
-        Assert.All(moves, m => Assert.Equal((m.Command, 0, m.Happened, m.Happened), (m.Command, m.Exit, m.Forecast, m.Simulated)));
+        Assert.All(moves, m =>
+            Assert.Equal((m.Command, 0, m.Happened, m.Happened), (m.Command, m.Exit, m.Forecast, m.Simulated))
+        );
     }
 
     /// <summary>In a planned move, the former primary goes on voting.</summary>
@@ -53,10 +55,9 @@ public sealed partial class PostgresStories
         await shop.BeginAsync();
         await shop.UntilRowAsync();
         await shop[3].PowerOffAsync(TestContext.Current.CancellationToken);
-        await shop.UntilAsync("node3 has left the list", s => s.Databases[0] is
-        {
-            IsListInForce: true, Copies: [_, { IsAwaited: true }, { Role: null }],
-        });
+        await shop.UntilAsync("node3 has left the list", s =>
+            s.Databases[0] is { IsListInForce: true, Copies: [_, { IsAwaited: true }, { Role: null }] }
+        );
 
         var said = await ShopCluster.RunAsync(shop[1], "drcm postgres restart shop --all");
 

@@ -12,14 +12,18 @@ public sealed class RefusedUpgradeStories
     {
         await using var shop = await ShopCluster.StartAsync(ClusterTiming.Calm);
         await shop.BeginAsync();
-        async Task RefusesAsync(string version, string why) => Assert.Contains(
-            why, await ShopCluster.RunAsync(shop[2], $"! drcm postgres upgrade shop {version} --yes 2>&1"),
-            StringComparison.Ordinal);
+        async Task RefusesAsync(string version, string why) =>
+            Assert.Contains(
+                why,
+                await ShopCluster.RunAsync(shop[2], $"! drcm postgres upgrade shop {version} --yes 2>&1"),
+                StringComparison.Ordinal
+            );
 
         await RefusesAsync("18.1", "is no major version");
         await RefusesAsync("13", "name a higher version");
         await RefusesAsync("99", "install its server package");
-        foreach (var daemon in shop.Hosts.Daemons) await ShopCluster.RunAsync(daemon, "owner mkdir /var/copied/fast");
+        foreach (var daemon in shop.Hosts.Daemons)
+            await ShopCluster.RunAsync(daemon, "owner mkdir /var/copied/fast");
         await ShopCluster.RunAsync(shop[1], "sql \"create tablespace fast location '/var/copied/fast'\"");
         await RefusesAsync("99", "tablespaces");
 

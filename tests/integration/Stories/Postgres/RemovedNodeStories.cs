@@ -48,16 +48,20 @@ public sealed class RemovedNodeStories
     {
         await using var shop = await StartAsync();
         var without = new NodeRemoval(
-            FileOf(shop[2]), new NodeId("node1"), new Dictionary<SlotId, NodeId>(),
-            new HashSet<NodeId> { new("node2"), new("node3") }).Text;
+            FileOf(shop[2]),
+            new NodeId("node1"),
+            new Dictionary<SlotId, NodeId>(),
+            new HashSet<NodeId> { new("node2"), new("node3") }
+        ).Text;
         await ShopCluster.RunAsync(shop[2], "drcm maintenance on");
-        await ShopCluster.CommandAsync(
-            shop[2], new ConfigApplyRequest(without));
+        await ShopCluster.CommandAsync(shop[2], new ConfigApplyRequest(without));
         HostDaemon[] replicas = [shop[2], shop[3]];
         await shop.Hosts.UntilAsync("both have stored the file", () => replicas.All(r => FileOf(r) == without), Test);
         // Together: a daemon that has acknowledged the other's former boot would withhold its lease for D (O9).
-        foreach (var replica in replicas) await replica.PowerOffAsync(Test);
-        foreach (var replica in replicas) await ShopCluster.BootAsync(replica);
+        foreach (var replica in replicas)
+            await replica.PowerOffAsync(Test);
+        foreach (var replica in replicas)
+            await ShopCluster.BootAsync(replica);
         await shop.UntilAsync("the log has a leader", s => s.Cluster.Leader is not null);
 
         await ShopCluster.RunAsync(shop[2], "drcm maintenance off");
@@ -101,7 +105,9 @@ public sealed class RemovedNodeStories
     {
         await using var shop = await StartAsync();
 
-        var said = await ShopCluster.RunAsync(shop[2], """
+        var said = await ShopCluster.RunAsync(
+            shop[2],
+            """
             export -f drcm
             export NO_COLOR=1 EDITOR="sed -i '/^nodename *= *node3/a node_is_active = 0'"
             mkfifo /run/answer
@@ -112,7 +118,8 @@ public sealed class RemovedNodeStories
                 *'may have data'*) echo no >/run/answer ;;
                 esac
             done
-            """);
+            """
+        );
 
         Assert.Contains("node3 may have data that no other node has", said, StringComparison.Ordinal);
         Assert.DoesNotContain("is in force", said, StringComparison.Ordinal);
@@ -123,14 +130,17 @@ public sealed class RemovedNodeStories
     {
         await using var shop = await StartAsync();
 
-        var said = await ShopCluster.RunAsync(shop[2], """
+        var said = await ShopCluster.RunAsync(
+            shop[2],
+            """
             export -f drcm
             mkfifo /run/answer
             SHELL=/bin/bash script -qfc 'drcm node remove node1' /dev/null <>/run/answer | while read -r line; do
                 echo "$line"
                 case $line in *'leaves the cluster'*) drcm cluster stop </dev/null; echo yes >/run/answer ;; esac
             done
-            """);
+            """
+        );
 
         Assert.Contains("an operator stops the cluster", said, StringComparison.Ordinal);
         Assert.Contains("node1 may have data that no other node has", said, StringComparison.Ordinal);

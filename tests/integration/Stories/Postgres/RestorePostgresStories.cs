@@ -74,12 +74,16 @@ public sealed class RestorePostgresStories : IDisposable
     public async Task Restore_WithATablespaceAndPowerCuts_EndsWithTheRestoredRowsAndCanBeUndone()
     {
         await using var shop = await BeginAsync(ClusterTiming.Story);
-        foreach (var daemon in shop.Hosts.Daemons) await ShopCluster.RunAsync(daemon, "owner mkdir /var/copied/fast");
-        await ShopCluster.RunAsync(shop[1], """
+        foreach (var daemon in shop.Hosts.Daemons)
+            await ShopCluster.RunAsync(daemon, "owner mkdir /var/copied/fast");
+        await ShopCluster.RunAsync(
+            shop[1],
+            """
             sql "create tablespace fast location '/var/copied/fast'"
             sql 'alter table t set tablespace fast'
             backrest backup
-            """);
+            """
+        );
         var first = await InsertAsync(shop[1], 1);
         await InsertAsync(shop[1], 2);
         await ShopCluster.RunAsync(shop[2], $"! drcm postgres restore shop --to '{first}' </dev/null");
@@ -124,18 +128,23 @@ public sealed class RestorePostgresStories : IDisposable
     private static Task<string> RowsAsync(HostDaemon on) => ShopCluster.RunAsync(on, $"sql \"{Rows}\"");
 
     /// <returns>A whole second after that commit and before the next one.</returns>
-    private static Task<string> InsertAsync(HostDaemon primary, int number) => ShopCluster.RunAsync(primary, $"""
-        sql 'insert into t values ({number})' >/dev/null
-        time=$(sql "select date_trunc('second', now() + interval '2 s')")
-        sql "select pg_sleep_until('$time'::timestamptz + interval '10 ms')" >/dev/null
-        echo "$time UTC" | sed 's/+00//'
-        """);
+    private static Task<string> InsertAsync(HostDaemon primary, int number) =>
+        ShopCluster.RunAsync(
+            primary,
+            $"""
+            sql 'insert into t values ({number})' >/dev/null
+            time=$(sql "select date_trunc('second', now() + interval '2 s')")
+            sql "select pg_sleep_until('$time'::timestamptz + interval '10 ms')" >/dev/null
+            echo "$time UTC" | sed 's/+00//'
+            """
+        );
 
     private static async Task AllHaveAsync(ShopCluster shop, HostDaemon primary, string rows)
     {
         await shop.UntilAsync($"{primary.Name} serves", s => s.Databases.Any(d => d.Primary == primary.Name));
         await shop.UntilWholeAsync();
-        foreach (var daemon in shop.Hosts.Daemons) Assert.Equal(rows, await RowsAsync(daemon));
+        foreach (var daemon in shop.Hosts.Daemons)
+            Assert.Equal(rows, await RowsAsync(daemon));
     }
 
     private async Task<ShopCluster> BeginAsync(ClusterTiming? timing = null)

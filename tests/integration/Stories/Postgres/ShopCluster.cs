@@ -29,16 +29,19 @@ internal sealed class ShopCluster : IAsyncDisposable
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
     /// <summary>What each script on a host begins with.</summary>
-    private static string Tools => $$"""
-        cd /
-        export PATH={{PostgresProgram.Directory}}:$PATH LC_ALL=C PGDATA={{Data}} PGHOST={{Path.GetDirectoryName(Data)}}
-        owner() { {{CopiedDatabase.AsOwner}} "$@"; }
-        sql() { owner psql -XAtc "$1" postgres; }
-        server() { head -n 1 "$PGDATA/postmaster.pid"; }
-        signal() { kill "-$1" "$(server)"; for child in $(pgrep -P "$(server)"); do kill "-$1" "$child" || :; done; }
-        backrest() { owner pgbackrest --config=/var/copied/pgbackrest.conf --stanza=shop "$@"; }
-        drcm() { DOTNET_ROOT={{HostDaemon.DotnetRoot}} {{TestPrograms.Cli}} "$@"; }
-        """;
+    private static string Tools =>
+        $$"""
+            cd /
+            export PATH={{PostgresProgram.Directory}}:$PATH LC_ALL=C PGDATA={{Data}} PGHOST={{Path.GetDirectoryName(
+                Data
+            )}}
+            owner() { {{CopiedDatabase.AsOwner}} "$@"; }
+            sql() { owner psql -XAtc "$1" postgres; }
+            server() { head -n 1 "$PGDATA/postmaster.pid"; }
+            signal() { kill "-$1" "$(server)"; for child in $(pgrep -P "$(server)"); do kill "-$1" "$child" || :; done; }
+            backrest() { owner pgbackrest --config=/var/copied/pgbackrest.conf --stanza=shop "$@"; }
+            drcm() { DOTNET_ROOT={{HostDaemon.DotnetRoot}} {{TestPrograms.Cli}} "$@"; }
+            """;
 
     public HostDaemon this[int number] => Hosts.Daemons[number - 1];
 
@@ -48,35 +51,52 @@ internal sealed class ShopCluster : IAsyncDisposable
     /// <param name="program">The drcmd of all hosts; null: that of this release.</param>
     /// <param name="cluster">For the row of the database.</param>
     public static async Task<ShopCluster> StartAsync(
-        ClusterTiming timing, string options = "sync=available", string site = "", string? program = null,
-        string cluster = Data)
+        ClusterTiming timing,
+        string options = "sync=available",
+        string site = "",
+        string? program = null,
+        string cluster = Data
+    )
     {
         Assert.SkipUnless(TestNetwork.IsAvailable, TestNetwork.WhyUnavailable);
         Assert.SkipUnless(PostgresProgram.Directory is not null, PostgresProgram.WhyUnavailable);
         var hosts = await ClusterOfHosts.StartAsync(
-            timing, Configuration(timing, options, cluster), _ => { }, Test,
-            site: $"{CopiedDatabase.Site}\n{Tools}\n{site}", program: _ => program ?? TestPrograms.Daemon);
-        return new ShopCluster(await hosts.ReadyAsync(
-            () => hosts.UntilAllAsync("all nodes are up", s => !s.Nodes.IsEmpty && s.Nodes.All(n => n.Status == NodeStatus.Up), Test)));
+            timing,
+            Configuration(timing, options, cluster),
+            _ => { },
+            Test,
+            site: $"{CopiedDatabase.Site}\n{Tools}\n{site}",
+            program: _ => program ?? TestPrograms.Daemon
+        );
+        return new ShopCluster(
+            await hosts.ReadyAsync(() =>
+                hosts.UntilAllAsync(
+                    "all nodes are up",
+                    s => !s.Nodes.IsEmpty && s.Nodes.All(n => n.Status == NodeStatus.Up),
+                    Test
+                )
+            )
+        );
     }
 
     /// <param name="options">Null: the file has no database.</param>
-    public static string Configuration(ClusterTiming timing, string? options, string cluster = Data) => options is null
-        ? $"[CM_SERVER]\nhttp_port = 0\n{timing.Lines}\n{Nodes("", "")}"
-        : $"""
-            [CM_SERVER]
-            http_port = 0
-            {timing.Lines}
-            [CM_POSTGRES]
-            shop, {cluster}
-            [CM_IPADDRS]
-            shop, {Address}, 24, eth0, /etc/drcm/resources/ipv4addr.sh
-            [CM_GROUPS]
-            shop, postgres:shop, ip:shop
-            [CM_OPTIONS]
-            postgres:shop, {options}
-            {Nodes("node_groups = shop", "node_backup_groups = node1:shop")}
-            """;
+    public static string Configuration(ClusterTiming timing, string? options, string cluster = Data) =>
+        options is null
+            ? $"[CM_SERVER]\nhttp_port = 0\n{timing.Lines}\n{Nodes("", "")}"
+            : $"""
+                [CM_SERVER]
+                http_port = 0
+                {timing.Lines}
+                [CM_POSTGRES]
+                shop, {cluster}
+                [CM_IPADDRS]
+                shop, {Address}, 24, eth0, /etc/drcm/resources/ipv4addr.sh
+                [CM_GROUPS]
+                shop, postgres:shop, ip:shop
+                [CM_OPTIONS]
+                postgres:shop, {options}
+                {Nodes("node_groups = shop", "node_backup_groups = node1:shop")}
+                """;
 
     /// <summary>Runs shell text as root, which has to succeed.</summary>
     /// <returns>Its output.</returns>
@@ -112,23 +132,39 @@ internal sealed class ShopCluster : IAsyncDisposable
 
     /// <summary>Waits until the group runs, and both replicas may take over.</summary>
     /// <returns>The node of the primary.</returns>
-    public async Task<HostDaemon> UntilWholeAsync() => Hosts.DaemonOf((await UntilAsync(
-        "both replicas may take over",
-        s => s.Databases is [{ Primary: { } primary, Successors.Length: 2 }] && s.Slots.All(l => l.IsRunning && l.Owner == primary))).Databases[0].Primary!);
+    public async Task<HostDaemon> UntilWholeAsync() =>
+        Hosts.DaemonOf(
+            (
+                await UntilAsync("both replicas may take over", s =>
+                    s.Databases is [{ Primary: { } primary, Successors.Length: 2 }]
+                    && s.Slots.All(l => l.IsRunning && l.Owner == primary)
+                )
+            )
+                .Databases[0]
+                .Primary!
+        );
 
     /// <summary>Waits until the status of every running daemon fulfils the condition.</summary>
-    public Task<ClusterStatus> UntilAsync(string what, Func<ClusterStatus, bool> condition) => Hosts.UntilAllAsync(what, condition, Test);
+    public Task<ClusterStatus> UntilAsync(string what, Func<ClusterStatus, bool> condition) =>
+        Hosts.UntilAllAsync(what, condition, Test);
 
     /// <summary>Waits until the status says this about the copy of a node.</summary>
-    public Task UntilNoteAsync(HostDaemon about, string text) => UntilAsync(
-        $"the status of {about.Name} has: {text}", s => s.Databases.SelectMany(d => d.Copies).Any(c => c.Node == about.Name && c.Note.Contains(text, StringComparison.Ordinal)));
+    public Task UntilNoteAsync(HostDaemon about, string text) =>
+        UntilAsync($"the status of {about.Name} has: {text}", s =>
+            s.Databases.SelectMany(d => d.Copies)
+                .Any(c => c.Node == about.Name && c.Note.Contains(text, StringComparison.Ordinal))
+        );
 
     /// <summary>Waits until a further row is acknowledged.</summary>
     /// <param name="notBy">Its rows do not count.</param>
     public Task UntilRowAsync(HostDaemon? notBy = null)
     {
         var last = Writer.Newest;
-        return Hosts.UntilAsync("a further row is acknowledged", () => Writer.Newest is { } row && row != last && row.Host != notBy?.Name, Test);
+        return Hosts.UntilAsync(
+            "a further row is acknowledged",
+            () => Writer.Newest is { } row && row != last && row.Host != notBy?.Name,
+            Test
+        );
     }
 
     /// <summary>Ends the writer, and checks that the primary has each row that was acknowledged.</summary>
@@ -140,7 +176,12 @@ internal sealed class ShopCluster : IAsyncDisposable
         Assert.Empty(Writer.Written.Select(r => r.Number).Except(there));
     }
 
-    public async Task<EventLine[]> EventsAsync(string name) => [.. (await ClusterOfHosts.EventsAsync(Hosts.Daemons.First(d => d.IsRunning), Test)).Where(e => e.Event == name)];
+    public async Task<EventLine[]> EventsAsync(string name) =>
+        [
+            .. (await ClusterOfHosts.EventsAsync(Hosts.Daemons.First(d => d.IsRunning), Test)).Where(e =>
+                e.Event == name
+            ),
+        ];
 
     /// <param name="site">Shell text that the host runs before its daemon starts.</param>
     public static async Task BootAsync(HostDaemon daemon, string site = "")
@@ -152,12 +193,22 @@ internal sealed class ShopCluster : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        if (_writer is not null) await _writer.DisposeAsync();
+        if (_writer is not null)
+            await _writer.DisposeAsync();
         foreach (var daemon in Hosts.Daemons.Where(d => d.Host.IsOn))
-            TestRecord.Current?.Keep($"{daemon.Name}-postgres.log", (await daemon.Host.RunAsync(["sh", "-c", CopiedDatabase.Look], CancellationToken.None)).Output);
+            TestRecord.Current?.Keep(
+                $"{daemon.Name}-postgres.log",
+                (await daemon.Host.RunAsync(["sh", "-c", CopiedDatabase.Look], CancellationToken.None)).Output
+            );
         await Hosts.DisposeAsync();
     }
 
-    private static string Nodes(string home, string backup) => string.Concat(Enumerable.Range(1, ClusterConfiguration.Nodes).Select(
-        n => $"[CM_NODE]\nnodename = node{n}\nhostname = node{n}\nkeep_alive_ip = 10.88.0.{10 + n}\n{(n == 1 ? home : backup)}\n"));
+    private static string Nodes(string home, string backup) =>
+        string.Concat(
+            Enumerable
+                .Range(1, ClusterConfiguration.Nodes)
+                .Select(n =>
+                    $"[CM_NODE]\nnodename = node{n}\nhostname = node{n}\nkeep_alive_ip = 10.88.0.{10 + n}\n{(n == 1 ? home : backup)}\n"
+                )
+        );
 }

@@ -28,15 +28,21 @@ public sealed class SlotsPostgresStories
         await UntilAsync(shop, shop[1], $"sql \"select count(*) from ({restart}) s\"", "1");
 
         var read = await ShopCluster.RunAsync(
-            shop[1], "sql \"select end_lsn from pg_replication_slot_advance('barman', pg_current_wal_lsn())\"");
+            shop[1],
+            "sql \"select end_lsn from pg_replication_slot_advance('barman', pg_current_wal_lsn())\""
+        );
         await UntilAsync(shop, shop[2], $"sql \"{restart}\"", read);
         await UntilAsync(
-            shop, shop[1], "drcm postgres switchover shop node2 --dry-run | grep -c 'on node1: feed\\.' || :", "1");
+            shop,
+            shop[1],
+            "drcm postgres switchover shop node2 --dry-run | grep -c 'on node1: feed\\.' || :",
+            "1"
+        );
         await ShopCluster.RunAsync(shop[1], "drcm postgres switchover shop node2");
 
         Assert.Equal(read, await ShopCluster.RunAsync(shop[2], $"sql \"{restart}\""));
-        var isInNextSegment = "right(pg_walfile_name(pg_current_wal_insert_lsn()), 16) > "
-            + $"right(pg_walfile_name('{read}'), 16)";
+        var isInNextSegment =
+            "right(pg_walfile_name(pg_current_wal_insert_lsn()), 16) > " + $"right(pg_walfile_name('{read}'), 16)";
         await UntilAsync(shop, shop[2], $"sql \"select {isInNextSegment}\"", "t");
         var move = Assert.Single(await shop.EventsAsync("database.move_ordered"));
         Assert.EndsWith("will not have the replication slots feed", move.Reason, StringComparison.Ordinal);
@@ -74,30 +80,35 @@ public sealed class SlotsPostgresStories
         const string rows = $"'select number from {RowWriter.Table} order by 1'";
         Assert.Equal(
             (await ShopCluster.RunAsync(primary, $"sql {rows}")).Split('\n'),
-            (await ShopCluster.RunAsync(shop[3], $"{AtSubscriber} {rows}")).Split('\n'));
+            (await ShopCluster.RunAsync(shop[3], $"{AtSubscriber} {rows}")).Split('\n')
+        );
     }
 
     private static async Task SubscribeAsync(ShopCluster shop)
     {
         await ShopCluster.RunAsync(shop[1], $"sql 'create publication feed for table {RowWriter.Table}'");
         var source = $"host={TestNetwork.FloatingAddress(1)} user=postgres tcp_user_timeout=2000";
-        await ShopCluster.RunAsync(shop[3], $"""
+        await ShopCluster.RunAsync(
+            shop[3],
+            $"""
             owner initdb --no-sync /var/copied/subscriber
             owner pg_ctl start -D /var/copied/subscriber -l /var/copied/subscriber.log \
                 -o '-p 5499 -k /var/copied -c wal_retrieve_retry_interval=200 -c wal_receiver_timeout=4s'
             {AtSubscriber} '{Table}'
             {AtSubscriber} "create subscription feed connection '{source}' publication feed with (failover)"
-            """);
+            """
+        );
     }
 
-    private static Task UntilCopiedAsync(ShopCluster shop, HostDaemon on) => UntilAsync(
-        shop, on, "sql 'select slot_name from pg_replication_slots where synced and not temporary'", "feed");
+    private static Task UntilCopiedAsync(ShopCluster shop, HostDaemon on) =>
+        UntilAsync(shop, on, "sql 'select slot_name from pg_replication_slots where synced and not temporary'", "feed");
 
     private static Task UntilAsync(ShopCluster shop, HostDaemon on, string script, string output) =>
         shop.Hosts.UntilAsync(
             $"{script} prints {output} on {on.Name}",
             async _ => await ShopCluster.RunAsync(on, script) == output,
-            Test);
+            Test
+        );
 
     private static async Task<ShopCluster> BeginAsync(string options, ClusterTiming? timing = null)
     {

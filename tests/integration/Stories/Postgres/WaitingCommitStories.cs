@@ -34,8 +34,7 @@ public sealed class WaitingCommitStories
         await LoseThirdAsync(shop);
         var file = ShopCluster.Configuration(ClusterTiming.Story, Both);
 
-        var answer = await shop[1].Control.CommandAsync(
-            new ConfigApplyRequest(file), Test);
+        var answer = await shop[1].Control.CommandAsync(new ConfigApplyRequest(file), Test);
 
         Assert.Contains(answer.Lines, line => line.StartsWith("COMMITS WILL WAIT", StringComparison.Ordinal));
         await CommitEndsOnlyWithAsync(shop, shop[3]);
@@ -51,8 +50,16 @@ public sealed class WaitingCommitStories
     {
         const string waiting =
             "select count(*) from pg_stat_activity where wait_event = 'SyncRep' and query ~ '^create table'";
-        await shop.UntilAsync("the status says that commits wait for the missing node alone", s => s.Databases is
-            [{ IsListInForce: true, WhyCommitsWait: not null, Copies: [_, { DelayMs: not null }, { Role: null }] }]);
+        await shop.UntilAsync("the status says that commits wait for the missing node alone", s =>
+            s.Databases
+                is [
+                    {
+                        IsListInForce: true,
+                        WhyCommitsWait: not null,
+                        Copies: [_, { DelayMs: not null }, { Role: null }]
+                    },
+                ]
+        );
         var commit = shop[1].Host.RunAsync(ShopCluster.Words("sql 'create table sent ()'"), Test);
         await UntilAsync(shop, shop[2], "select to_regclass('sent')", "sent");
         await UntilAsync(shop, shop[1], waiting, "1");
@@ -68,5 +75,6 @@ public sealed class WaitingCommitStories
         shop.Hosts.UntilAsync(
             $"{query} gives {answer} on {on.Name}",
             async _ => await ShopCluster.RunAsync(on, $"sql \"{query}\"") == answer,
-            Test);
+            Test
+        );
 }

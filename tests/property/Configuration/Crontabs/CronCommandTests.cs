@@ -11,17 +11,19 @@ public sealed class CronCommandTests
 
     /// <summary>Compares the result with MiniCron, which was written independently from cron's source.</summary>
     [FsCheck.Xunit.Property(MaxTest = 500)]
-    public FsCheck.Property TextAndInput_AnyLine_AreWhatCronMakesOfIt() => Prop.ForAll(
-        Gen.Elements(Pieces).NonEmptyListOf().Select(p => "x" + string.Concat(p.Take(40))).ToArbitrary(),
-        command =>
-        {
-            var line = $"5 * * * * root {command}";
+    public FsCheck.Property TextAndInput_AnyLine_AreWhatCronMakesOfIt() =>
+        Prop.ForAll(
+            Gen.Elements(Pieces).NonEmptyListOf().Select(p => "x" + string.Concat(p.Take(40))).ToArbitrary(),
+            command =>
+            {
+                var line = $"5 * * * * root {command}";
 
-            var job = Assert.Single(Crontab.Read(line + "\n", CrontabForm.System).Jobs);
+                var job = Assert.Single(Crontab.Read(line + "\n", CrontabForm.System).Jobs);
 
-            var cron = MiniCron.Of(line, hasUser: true);
-            Assert.Equal((cron.Command, cron.Input ?? ""), (CronCommand.Text(job), CronCommand.Input(job)));
-        });
+                var cron = MiniCron.Of(line, hasUser: true);
+                Assert.Equal((cron.Command, cron.Input ?? ""), (CronCommand.Text(job), CronCommand.Input(job)));
+            }
+        );
 
     [Theory]
     [InlineData("date +\\%F %first%second\\%", "date +%F ", "first\nsecond%\n")]

@@ -10,7 +10,10 @@ public sealed class CronRulesTests
     private static readonly CronRules Cronie = CronRules.Cronie with { HasUser = IsKnown };
 
     [Theory]
-    [InlineData("10 4 * * * tar cf a.tar /srv", "there is no user tar on this host; the word after the times names one")]
+    [InlineData(
+        "10 4 * * * tar cf a.tar /srv",
+        "there is no user tar on this host; the word after the times names one"
+    )]
     [InlineData("10 4 * * * ghost true", "there is no user ghost on this host; the word after the times names one")]
     [InlineData("0 10 4 * * * root true", "the line has six times, and cron knows no seconds")]
     [InlineData("@Daily root true", "@Daily is not a time that cron knows")]
@@ -31,7 +34,8 @@ public sealed class CronRulesTests
     [Theory]
     [InlineData("-10 4 * * * root true")]
     [InlineData("0 4 * * fri-sun root true")]
-    public void Read_LineThatOnlyCronieTakes_IsAJob(string line) => Assert.Single(Crontab.Read(line + "\n", CrontabForm.System, Cronie).Jobs);
+    public void Read_LineThatOnlyCronieTakes_IsAJob(string line) =>
+        Assert.Single(Crontab.Read(line + "\n", CrontabForm.System, Cronie).Jobs);
 
     [Theory]
     [InlineData("PLACE=\"\"", "PLACE", "")]
@@ -61,7 +65,10 @@ public sealed class CronRulesTests
     public void Read_QuotedValueThatIsTooLong_IsAFault()
     {
         var line = $"PLACE=\"{new string('a', 1000)}\"\n";
-        Assert.Equal("the line has more than 998 characters", Assert.Single(Crontab.Read(line, CrontabForm.System, Debian).Faults).What);
+        Assert.Equal(
+            "the line has more than 998 characters",
+            Assert.Single(Crontab.Read(line, CrontabForm.System, Debian).Faults).What
+        );
         Assert.Empty(Crontab.Read(line.Replace("\"", "", StringComparison.Ordinal), CrontabForm.System, Debian).Faults);
         Assert.Empty(Crontab.Read(line, CrontabForm.System, Cronie).Faults);
     }
@@ -69,8 +76,14 @@ public sealed class CronRulesTests
     [Fact]
     public void Wrap_OptionBeforeTheCommand_StaysAnOptionOfCronie()
     {
-        Assert.Equal("10 4 * * * root -n /g -- 'true -n'\n", CrontabGuard.Wrap("10 4 * * * root -n true -n\n", CrontabForm.System, ["/g"], Cronie).Text);
-        Assert.Equal("the line has no command", Assert.Single(Crontab.Read("10 4 * * * root -n\n", CrontabForm.System, Cronie).Faults).What);
+        Assert.Equal(
+            "10 4 * * * root -n /g -- 'true -n'\n",
+            CrontabGuard.Wrap("10 4 * * * root -n true -n\n", CrontabForm.System, ["/g"], Cronie).Text
+        );
+        Assert.Equal(
+            "the line has no command",
+            Assert.Single(Crontab.Read("10 4 * * * root -n\n", CrontabForm.System, Cronie).Faults).What
+        );
     }
 
     [Fact]
@@ -78,7 +91,10 @@ public sealed class CronRulesTests
     {
         const string text = "10 4 * * * ghost true\n20 4 * * * root true\n";
         Assert.Equal("", CrontabGuard.Wrap(text, CrontabForm.System, ["/g"], Debian).Text);
-        Assert.Equal("10 4 * * * ghost true\n20 4 * * * root /g -- 'true'\n", CrontabGuard.Wrap(text, CrontabForm.System, ["/g"], Cronie).Text);
+        Assert.Equal(
+            "10 4 * * * ghost true\n20 4 * * * root /g -- 'true'\n",
+            CrontabGuard.Wrap(text, CrontabForm.System, ["/g"], Cronie).Text
+        );
     }
 
     [Theory]
@@ -96,7 +112,8 @@ public sealed class CronRulesTests
     [InlineData("10 4 * * * root true\r")]
     [InlineData("10 4 * * * root true")]
     [InlineData("\u00FF\u00FE1\00\0 \04\0 \0*\0 \0*\0 \0*\0 \0r\0o\0o\0t\0 \0t\0r\0u\0e\0\n\0")]
-    public void Normal_SavedElsewhere_IsWhatCronReads(string text) => Assert.Equal("10 4 * * * root true\n", CrontabText.Normal(text));
+    public void Normal_SavedElsewhere_IsWhatCronReads(string text) =>
+        Assert.Equal("10 4 * * * root true\n", CrontabText.Normal(text));
 
     [Theory]
     [InlineData("/usr/sbin/cron", "ID=debian", "Debian's cron")]
@@ -104,7 +121,8 @@ public sealed class CronRulesTests
     [InlineData("/usr/sbin/crond", "ID=\"rhel\"", "cronie")]
     [InlineData("/usr/sbin/crond", "ID=alpine", "this cron")]
     [InlineData("/usr/sbin/fcron", null, "this cron")]
-    public void Of_Host_IsItsCron(string program, string? release, string name) => Assert.Equal(name, CronRules.Of(path => path == program, release).Name);
+    public void Of_Host_IsItsCron(string program, string? release, string name) =>
+        Assert.Equal(name, CronRules.Of(path => path == program, release).Name);
 
     private static bool IsKnown(string user) => user == "root";
 }

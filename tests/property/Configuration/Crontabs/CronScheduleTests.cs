@@ -41,7 +41,10 @@ public sealed class CronScheduleTests
     [InlineData("@reboot", "2026-11-24 00:00", false)]
     [InlineData("0~59 * * * *", "2026-11-24 00:00", false)]
     public void IsDueAt_KnownCases(string schedule, string local, bool isDue) =>
-        Assert.Equal(isDue, Read(schedule)!.IsDueAt(DateTime.ParseExact(local, "yyyy-MM-dd HH:mm", CultureInfo.InvariantCulture)));
+        Assert.Equal(
+            isDue,
+            Read(schedule)!.IsDueAt(DateTime.ParseExact(local, "yyyy-MM-dd HH:mm", CultureInfo.InvariantCulture))
+        );
 
     [Theory]
     [InlineData("60 * * * *", "minute")]
@@ -60,5 +63,6 @@ public sealed class CronScheduleTests
         Assert.Equal(bad, found);
     }
 
-    internal static CronSchedule? Read(string text) => text.StartsWith('@') ? CronSchedule.OfWord(text) : CronSchedule.OfFields(text.Split(' '), out _);
+    internal static CronSchedule? Read(string text) =>
+        text.StartsWith('@') ? CronSchedule.OfWord(text) : CronSchedule.OfFields(text.Split(' '), out _);
 }

@@ -48,7 +48,8 @@ public sealed class CrontabRecordTests
     public CrontabRecordTests()
     {
         Commit(new ClusterConfigured(CanonicalText.Render(CmConfigReader.Read(Text).Definition!)));
-        foreach (var node in new[] { "n1", "n2", "n3" }.Select(n => new NodeId(n))) Commit(new NodeStarted(node, Run, "boot"), new NodeUp(node, Run));
+        foreach (var node in new[] { "n1", "n2", "n3" }.Select(n => new NodeId(n)))
+            Commit(new NodeStarted(node, Run, "boot"), new NodeUp(node, Run));
         Commit(new SlotAssigned(Jobs, N1));
         Commit(new ResourceStarted(Jobs, Token, Run));
     }
@@ -80,7 +81,9 @@ public sealed class CrontabRecordTests
     {
         Commit(new FeaturesEnabled(level), new SlotRevoked(Jobs, Token));
         var notices = new CrontabNotices();
-        notices.Add(new CrontabReport(Jobs, Token, CrontabNews.Interrupted, Noon.AddSeconds(-60).ToUnixTimeSeconds(), 0, 0, ""));
+        notices.Add(
+            new CrontabReport(Jobs, Token, CrontabNews.Interrupted, Noon.AddSeconds(-60).ToUnixTimeSeconds(), 0, 0, "")
+        );
 
         var told = Decide(N1, notices.Untold(_state), [new SlotReport(Jobs, Token, RunPhase.Stopped, 0, "")]);
 
@@ -97,8 +100,18 @@ public sealed class CrontabRecordTests
 
         var first = Decide(N2, report);
 
-        Assert.Equal(new CronMissed(Jobs, Token, Run, DateTimeOffset.FromUnixTimeSeconds(60), DateTimeOffset.FromUnixTimeSeconds(120), 2, "lines 1, 3"),
-            Assert.Single(first).Event);
+        Assert.Equal(
+            new CronMissed(
+                Jobs,
+                Token,
+                Run,
+                DateTimeOffset.FromUnixTimeSeconds(60),
+                DateTimeOffset.FromUnixTimeSeconds(120),
+                2,
+                "lines 1, 3"
+            ),
+            Assert.Single(first).Event
+        );
         Assert.Equal("2 runs of cron:jobs@n1 were due while no node owned it", first[0].Reason);
         Commit([.. first.Select(e => e.Event)]);
         Assert.Empty(Decide(N2, report));
@@ -140,8 +153,14 @@ public sealed class CrontabRecordTests
 
         var told = Decide(N2, report);
 
-        Assert.Equal(new CronCaughtUp(Jobs, report.Token, N2, 2, "line 1: exit 0; line 3: exit 3"), Assert.Single(told).Event);
-        Assert.Equal("n2 has caught up on missed runs of cron:jobs@n1, 2 lines once: line 1: exit 0; line 3: exit 3", told[0].Reason);
+        Assert.Equal(
+            new CronCaughtUp(Jobs, report.Token, N2, 2, "line 1: exit 0; line 3: exit 3"),
+            Assert.Single(told).Event
+        );
+        Assert.Equal(
+            "n2 has caught up on missed runs of cron:jobs@n1, 2 lines once: line 1: exit 0; line 3: exit 3",
+            told[0].Reason
+        );
         Commit([.. told.Select(e => e.Event)]);
         Assert.Empty(Decide(N2, report));
         Assert.False(Apply(told[0].Event).IsEffective);
@@ -152,9 +171,15 @@ public sealed class CrontabRecordTests
     {
         TakeOver();
 
-        var told = Decide(N2, new CrontabReport(Jobs, Token, CrontabNews.CaughtUp, 0, 0, 0, "the template has changed"));
+        var told = Decide(
+            N2,
+            new CrontabReport(Jobs, Token, CrontabNews.CaughtUp, 0, 0, 0, "the template has changed")
+        );
 
-        Assert.Equal("n2 does not catch up on missed runs of cron:jobs@n1: the template has changed", Assert.Single(told).Reason);
+        Assert.Equal(
+            "n2 does not catch up on missed runs of cron:jobs@n1: the template has changed",
+            Assert.Single(told).Reason
+        );
     }
 
     private void TakeOver()
@@ -166,29 +191,53 @@ public sealed class CrontabRecordTests
 
     private ImmutableArray<ReasonedEvent> Decide(NodeId node, CrontabReport report) => Decide(node, [report], []);
 
-    private ImmutableArray<ReasonedEvent> Decide(NodeId node, ImmutableArray<CrontabReport> crontabs, ImmutableArray<SlotReport> slots)
+    private ImmutableArray<ReasonedEvent> Decide(
+        NodeId node,
+        ImmutableArray<CrontabReport> crontabs,
+        ImmutableArray<SlotReport> slots
+    )
     {
         var heard = new NodeReport
         {
-            Node = node, Incarnation = Run, BootId = "boot", Applied = _state.Version, Epoch = _state.Nodes[node].Epoch, ConfigDigest = "",
-            Crontabs = crontabs, Slots = slots,
+            Node = node,
+            Incarnation = Run,
+            BootId = "boot",
+            Applied = _state.Version,
+            Epoch = _state.Nodes[node].Epoch,
+            ConfigDigest = "",
+            Crontabs = crontabs,
+            Slots = slots,
         };
         var view = new LeaderView
         {
             Reports = ImmutableSortedDictionary<NodeId, HeardReport>.Empty.Add(node, new HeardReport(heard, true)),
-            Self = N2, LogMembers = [], LeadingFor = TimeSpan.Zero, UpFor = ImmutableSortedDictionary<NodeId, TimeSpan>.Empty, ExpiredFailures = [],
+            Self = N2,
+            LogMembers = [],
+            LeadingFor = TimeSpan.Zero,
+            UpFor = ImmutableSortedDictionary<NodeId, TimeSpan>.Empty,
+            ExpiredFailures = [],
         };
-        return [.. Decider.Decide(_state, new Observe(view)).Events.Where(e => e.Event is CronMissed or CronInterrupted or CronCaughtUp or ResourceStopped)];
+        return
+        [
+            .. Decider
+                .Decide(_state, new Observe(view))
+                .Events.Where(e => e.Event is CronMissed or CronInterrupted or CronCaughtUp or ResourceStopped),
+        ];
     }
 
     private void Commit(params ClusterEvent[] events)
     {
-        foreach (var e in events) Assert.True(Apply(e).IsEffective);
+        foreach (var e in events)
+            Assert.True(Apply(e).IsEffective);
     }
 
     private AppliedEvent Apply(ClusterEvent e)
     {
-        var applied = Transition.Apply(_state, new LogIndex(++_index), new EventBatch(Noon, "node:n2", [new ReasonedEvent(e, "because")]));
+        var applied = Transition.Apply(
+            _state,
+            new LogIndex(++_index),
+            new EventBatch(Noon, "node:n2", [new ReasonedEvent(e, "because")])
+        );
         _state = applied.State;
         return applied.Events[0];
     }

@@ -12,19 +12,23 @@ internal static class MiniCron
     {
         var at = 0;
         var timeWords = line.TrimStart(' ', '\t', '-').StartsWith('@') ? 1 : 5;
-        for (var i = 0; i < timeWords; i++) Word(line, ref at);
+        for (var i = 0; i < timeWords; i++)
+            Word(line, ref at);
         var times = line[..at];
         var user = hasUser ? Word(line, ref at) : "";
-        while (at < line.Length && line[at] is ' ' or '\t') at++;
+        while (at < line.Length && line[at] is ' ' or '\t')
+            at++;
         var (command, input) = Split(line[at..]);
         return new Run(times, user, command, input);
     }
 
     private static string Word(string line, ref int at)
     {
-        while (at < line.Length && line[at] is ' ' or '\t') at++;
+        while (at < line.Length && line[at] is ' ' or '\t')
+            at++;
         var start = at;
-        while (at < line.Length && line[at] is not (' ' or '\t')) at++;
+        while (at < line.Length && line[at] is not (' ' or '\t'))
+            at++;
         return line[start..at];
     }
 
@@ -35,9 +39,11 @@ internal static class MiniCron
         for (var i = 0; i < text.Length; i++)
         {
             var c = text[i];
-            if (!escaped && c == '%') return (command.ToString(), Input(text[(i + 1)..]));
+            if (!escaped && c == '%')
+                return (command.ToString(), Input(text[(i + 1)..]));
             command.Append(c);
-            if (escaped && c == '%') command.Remove(command.Length - 2, 1);
+            if (escaped && c == '%')
+                command.Remove(command.Length - 2, 1);
             escaped = !escaped && c == '\\';
         }
         return (command.ToString(), null);
@@ -50,15 +56,19 @@ internal static class MiniCron
         var needsNewline = false;
         foreach (var c in text)
         {
-            if (escaped && c != '%') input.Append('\\');
+            if (escaped && c != '%')
+                input.Append('\\');
             var written = !escaped && c == '%' ? '\n' : c;
             escaped = written == '\\';
-            if (escaped) continue;
+            if (escaped)
+                continue;
             input.Append(written);
             needsNewline = written != '\n';
         }
-        if (escaped) input.Append('\\');
-        if (needsNewline) input.Append('\n');
+        if (escaped)
+            input.Append('\\');
+        if (needsNewline)
+            input.Append('\n');
         return input.ToString();
     }
 }
@@ -74,7 +84,8 @@ internal static class MiniShell
         {
             if (line[i] == ' ')
             {
-                if (word is not null) words.Add(word.ToString());
+                if (word is not null)
+                    words.Add(word.ToString());
                 word = null;
                 continue;
             }
@@ -87,11 +98,13 @@ internal static class MiniShell
             }
             else
             {
-                if (line[i] == '\\') i++;
+                if (line[i] == '\\')
+                    i++;
                 word.Append(line[i]);
             }
         }
-        if (word is not null) words.Add(word.ToString());
+        if (word is not null)
+            words.Add(word.ToString());
         return words;
     }
 }

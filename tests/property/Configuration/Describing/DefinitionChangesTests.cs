@@ -14,18 +14,32 @@ public sealed class DefinitionChangesTests
     [Theory]
     [InlineData("initdead = 20", "initdead = 40", "~ initdead 20000 ms -> 40000 ms")]
     [InlineData("", "link_check = 192.0.2.254", "~ link_check: none -> 192.0.2.254")]
-    [InlineData("election_timeout_ms = 500", "election_timeout_ms = 600", "~ election timeout 500 ms -> 600 ms: from the next start of each drcmd on")]
-    [InlineData("lease_ms = 900\nstop_budget_ms = 400", "lease_ms = 1000\nstop_budget_ms = 400", "~ timing: dead after 1500 ms -> 1500 ms, lease 900 ms -> 1000 ms; the new ones count when every node that is up has read of them")]
+    [InlineData(
+        "election_timeout_ms = 500",
+        "election_timeout_ms = 600",
+        "~ election timeout 500 ms -> 600 ms: from the next start of each drcmd on"
+    )]
+    [InlineData(
+        "lease_ms = 900\nstop_budget_ms = 400",
+        "lease_ms = 1000\nstop_budget_ms = 400",
+        "~ timing: dead after 1500 ms -> 1500 ms, lease 900 ms -> 1000 ms; the new ones count when every node that is up has read of them"
+    )]
     public void Between_OneSettingOfTheServer_IsTheOnlyChange(string before, string after, string expected) =>
         Assert.Equal([expected], DefinitionChanges.Between(Read(before), Read(after)));
 
     /// <summary>What an operator's command cannot change has another way, and the refusal names it.</summary>
     [Theory]
     [InlineData("", "192.0.2.9", "config apply cannot change the first keep_alive_ip of n1, which is 192.0.2.1 now")]
-    [InlineData("udpport = 53000\ntcpport = 53000", "192.0.2.1", "config apply cannot change udpport and tcpport, which are 53897 and 53897 now")]
+    [InlineData(
+        "udpport = 53000\ntcpport = 53000",
+        "192.0.2.1",
+        "config apply cannot change udpport and tcpport, which are 53897 and 53897 now"
+    )]
     public void WhyNotWhileRunning_AddressOrPorts_NamesTheWay(string server, string address, string what)
     {
-        var next = CmConfigReader.Read($"[CM_SERVER]\n{server}\n{Nodes.Replace("192.0.2.1", address, StringComparison.Ordinal)}").Definition!;
+        var next = CmConfigReader
+            .Read($"[CM_SERVER]\n{server}\n{Nodes.Replace("192.0.2.1", address, StringComparison.Ordinal)}")
+            .Definition!;
 
         var whyNot = DefinitionChanges.WhyNotWhileRunning(Read(""), next, FeatureLevel.Newest);
 
@@ -58,5 +72,6 @@ public sealed class DefinitionChangesTests
         Assert.Equal([expected], DefinitionChanges.Between(Sample.Good(text), Sample.Good(changed)));
     }
 
-    private static ClusterDefinition Read(string line) => CmConfigReader.Read($"[CM_SERVER]\n{line}\n{Nodes}").Definition!;
+    private static ClusterDefinition Read(string line) =>
+        CmConfigReader.Read($"[CM_SERVER]\n{line}\n{Nodes}").Definition!;
 }

@@ -19,7 +19,10 @@ public sealed partial class SiteExampleTests
 
     /// <summary>Each file with its first line.</summary>
     internal static IEnumerable<(string Name, string Title)> Titles =>
-        Directory.GetFiles(Folder).Order(StringComparer.Ordinal).Select(f => (Path.GetFileName(f), File.ReadLines(f).First().TrimStart('#', ' ')));
+        Directory
+            .GetFiles(Folder)
+            .Order(StringComparer.Ordinal)
+            .Select(f => (Path.GetFileName(f), File.ReadLines(f).First().TrimStart('#', ' ')));
 
     [Theory]
     [MemberData(nameof(Names))]
@@ -45,9 +48,14 @@ public sealed partial class SiteExampleTests
         var lines = File.ReadAllLines(path);
         var definition = CmConfigReader.Read(string.Join('\n', lines)).Definition!;
 
-        string[] survives = [$"# Survives: {Survival.Of(ConfigSummary.Of(definition)).Survives[0]}.", $"# {LossOfEachNode(definition)}"];
+        string[] survives =
+        [
+            $"# Survives: {Survival.Of(ConfigSummary.Of(definition)).Survives[0]}.",
+            $"# {LossOfEachNode(definition)}",
+        ];
 
-        if (Environment.GetEnvironmentVariable("DRCM_REWRITE") == "1") File.WriteAllLines(path, [lines[0], .. survives, .. lines[3..]]);
+        if (Environment.GetEnvironmentVariable("DRCM_REWRITE") == "1")
+            File.WriteAllLines(path, [lines[0], .. survives, .. lines[3..]]);
         Assert.Equal(survives, File.ReadLines(path).Skip(1).Take(2));
         Assert.InRange(lines.TakeWhile(l => l.StartsWith('#')).Count(), 4, 6);
     }
@@ -56,7 +64,9 @@ public sealed partial class SiteExampleTests
     [MemberData(nameof(Names))]
     public void Scripts_OfExample_AreInstalled(string name)
     {
-        var scripts = Script().Matches(File.ReadAllText(Path.Combine(Folder, name))).Select(m => m.Groups["name"].Value);
+        var scripts = Script()
+            .Matches(File.ReadAllText(Path.Combine(Folder, name)))
+            .Select(m => m.Groups["name"].Value);
 
         Assert.All(scripts, s => Assert.True(File.Exists(Path.Combine(InterfaceList.Root, "etc", "resources", s)), s));
     }
@@ -64,8 +74,13 @@ public sealed partial class SiteExampleTests
     /// <summary>What <c>drcm simulate --each</c> prints, with one sentence for nodes whose loss does the same.</summary>
     private static string LossOfEachNode(ClusterDefinition definition)
     {
-        var losses = Losses.Of(new Imagined(PredictedView.AfterStart(definition), RunTimes.None, DateTimeOffset.UnixEpoch)).ToLookup(l => Outcome(l.Answer), l => l.Node.Value, StringComparer.Ordinal);
-        return string.Join(' ', losses.Select(l => $"If {(losses.Count == 1 ? "any node" : string.Join(" or ", l))} is lost, {l.Key}."));
+        var losses = Losses
+            .Of(new Imagined(PredictedView.AfterStart(definition), RunTimes.None, DateTimeOffset.UnixEpoch))
+            .ToLookup(l => Outcome(l.Answer), l => l.Node.Value, StringComparer.Ordinal);
+        return string.Join(
+            ' ',
+            losses.Select(l => $"If {(losses.Count == 1 ? "any node" : string.Join(" or ", l))} is lost, {l.Key}.")
+        );
     }
 
     /// <summary>The time does not include the starts of services: how long they take is not known here.</summary>
@@ -76,6 +91,10 @@ public sealed partial class SiteExampleTests
         return longest is { } time ? $"{words} (takeover after {Math.Ceiling(time / 1000):0} s)" : words;
     }
 
-    [GeneratedRegex(@"/etc/drcm/resources/(?<name>[\w.]+)", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex(
+        @"/etc/drcm/resources/(?<name>[\w.]+)",
+        RegexOptions.ExplicitCapture,
+        matchTimeoutMilliseconds: 1000
+    )]
     private static partial Regex Script();
 }

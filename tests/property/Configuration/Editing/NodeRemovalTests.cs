@@ -98,7 +98,12 @@ public sealed class NodeRemovalTests
     [InlineData("n3 all", "n3", null, "", "all")]
     [InlineData("n3 all", "n1", null, "", "n3 all")]
     public void Text_RowWithNodes_HomeIsWhereItRunsOrTheFirstReadyBackup(
-        string nodes, string leaving, string? owner, string down, string expected)
+        string nodes,
+        string leaving,
+        string? owner,
+        string down,
+        string expected
+    )
     {
         var text = $"[CM_SERVER]\n[CM_SERVICES]\nweb, nginx, nodes={nodes} # the site\n{Nodes}";
 
@@ -113,7 +118,8 @@ public sealed class NodeRemovalTests
     [InlineData("n2", "nodes=n1 n3 n4", "remote=none,")]
     public void Text_DatabaseWithARemoteCopy_ThatNodeIsNoHome(string leaving, string nodes, string remote)
     {
-        var text = "[CM_SERVER]\n[CM_POSTGRES]\nshop, 17/main, nodes=n1 n2 n3 n4\n"
+        var text =
+            "[CM_SERVER]\n[CM_POSTGRES]\nshop, 17/main, nodes=n1 n2 n3 n4\n"
             + $"[CM_OPTIONS]\npostgres:shop, remote=n2, sync=available\n{Nodes}";
 
         var edited = Remove(text, leaving).Text;
@@ -146,7 +152,8 @@ public sealed class NodeRemovalTests
             from node in file.Definition!.Nodes
             let removal = Remove(text, node.Id.Value)
             where removal.Obstacles.IsEmpty
-            select (Path: path, Former: file.Definition!, Node: node.Id, removal.Text)).ToArray();
+            select (Path: path, Former: file.Definition!, Node: node.Id, removal.Text)
+        ).ToArray();
 
         Assert.NotEmpty(edits);
         Assert.All(edits, edit =>
@@ -155,8 +162,9 @@ public sealed class NodeRemovalTests
             var next = CmConfigReader.Read(edit.Text).Definition!;
             var homes = edit.Former.Nodes.SelectMany(n => n.HomeResources).CountBy(r => r).ToDictionary();
             Assert.Equal(edit.Former.Nodes.Select(n => n.Id).Where(n => n != edit.Node), next.Nodes.Select(n => n.Id));
-            Assert.All(homes.Where(h => h.Value == 1), home => Assert.Equal(
-                NodesOf(edit.Former, home.Key).Where(n => n != edit.Node), NodesOf(next, home.Key)));
+            Assert.All(homes.Where(h => h.Value == 1), home =>
+                Assert.Equal(NodesOf(edit.Former, home.Key).Where(n => n != edit.Node), NodesOf(next, home.Key))
+            );
         });
 
         static IEnumerable<NodeId> NodesOf(ClusterDefinition definition, ResourceId id) =>
@@ -166,7 +174,9 @@ public sealed class NodeRemovalTests
     private static NodeRemoval Remove(string text, string node, string? owner = null, string down = "")
     {
         var definition = Sample.Good(text);
-        var owners = Topology.Of(definition).InOrder.Where(_ => owner is not null)
+        var owners = Topology
+            .Of(definition)
+            .InOrder.Where(_ => owner is not null)
             .ToDictionary(slot => slot.Id, _ => new NodeId(owner!));
         var ready = definition.Nodes.Select(n => n.Id).Where(n => n.Value != down).ToHashSet();
         return new NodeRemoval(text, new NodeId(node), owners, ready);

@@ -8,8 +8,14 @@ namespace Drcm.Property.Tests.Configuration.Fencing;
 public sealed class AgentMetadataTests
 {
     [Theory]
-    [InlineData("<action name='on' automatic='0'/><action name='off'/><action name='reboot'/><action name='status'/>", FenceReach.Power)]
-    [InlineData("<action name='on' on_target='1' automatic='1'/><action name='off'/><action name='status'/>", FenceReach.Storage)]
+    [InlineData(
+        "<action name='on' automatic='0'/><action name='off'/><action name='reboot'/><action name='status'/>",
+        FenceReach.Power
+    )]
+    [InlineData(
+        "<action name='on' on_target='1' automatic='1'/><action name='off'/><action name='status'/>",
+        FenceReach.Storage
+    )]
     [InlineData("<action name='on' automatic='1'/><action name='off'/><action name='list'/>", FenceReach.Storage)]
     // An older agent for switch ports, without the attribute "automatic". Only agents that leave the host running offer "on" without "reboot".
     [InlineData("<action name='on'/><action name='off'/>", FenceReach.Storage)]
@@ -24,13 +30,20 @@ public sealed class AgentMetadataTests
     [InlineData("/usr/sbin/fence_aws_vpc_net", FenceReach.Nothing)]
     [InlineData("fence_ipmilan", FenceReach.Power)]
     public void Read_AgentThatNamesRebootAndStopsNothing_IsKnownByItsName(string agent, FenceReach reach) =>
-        Assert.Equal(reach, Facts(agent, Metadata("<action name='on'/><action name='off'/><action name='reboot'/>")).Reach);
+        Assert.Equal(
+            reach,
+            Facts(agent, Metadata("<action name='on'/><action name='off'/><action name='reboot'/>")).Reach
+        );
 
     /// <summary>stdout and stderr are read as one stream.</summary>
     [Fact]
     public void Read_WarningsAroundTheMetadata_AreLeftOut()
     {
-        var read = AgentMetadata.Read("fence_x", 0, $"SyntaxWarning: invalid escape sequence\n{Metadata("<action name='off'/>")}\nclosing <stdin>\n");
+        var read = AgentMetadata.Read(
+            "fence_x",
+            0,
+            $"SyntaxWarning: invalid escape sequence\n{Metadata("<action name='off'/>")}\nclosing <stdin>\n"
+        );
 
         Assert.Equal((null, FenceReach.Power), (read.Problem, read.Facts!.Reach));
     }
@@ -38,7 +51,11 @@ public sealed class AgentMetadataTests
     [Theory]
     [InlineData(null, "", "did not print its metadata within 10 s")]
     [InlineData(0, "<resource-agent name='x'><actions><action name='off'/>", "prints damaged metadata: ")]
-    [InlineData(0, "<resource-agent name='x'><actions><action name='status'/></actions></resource-agent>", "has neither off nor reboot among its actions")]
+    [InlineData(
+        0,
+        "<resource-agent name='x'><actions><action name='status'/></actions></resource-agent>",
+        "has neither off nor reboot among its actions"
+    )]
     public void Read_BrokenAgent_CannotBeUsed(int? exitCode, string output, string problem)
     {
         var read = AgentMetadata.Read("fence_x", exitCode, output);
@@ -62,7 +79,10 @@ public sealed class AgentMetadataTests
     {
         const string traceback = "Traceback (most recent call last):\nModuleNotFoundError: No module named 'pexpect'\n";
 
-        Assert.Equal("prints no metadata (exit 1: ModuleNotFoundError: No module named 'pexpect')", AgentMetadata.Read("fence_apc", 1, traceback).Problem);
+        Assert.Equal(
+            "prints no metadata (exit 1: ModuleNotFoundError: No module named 'pexpect')",
+            AgentMetadata.Read("fence_apc", 1, traceback).Problem
+        );
         Assert.Equal(FenceReach.Storage, AgentMetadata.Read("fence_scsi", 1, traceback).Facts!.Reach);
     }
 
@@ -89,11 +109,21 @@ public sealed class AgentMetadataTests
     [InlineData("shell_timeout=500", "", 1800, 120)]
     public void Limits_ComeFromTheNodesLineThenTheMetadata(string defaults, string options, double action, double look)
     {
-        var parameters = defaults.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(d => d.Split('='))
+        var parameters = defaults
+            .Split(' ', StringSplitOptions.RemoveEmptyEntries)
+            .Select(d => d.Split('='))
             .Select(d => $"<parameter name='{d[0]}'><content type='second' default='{d[1]}'/></parameter>");
-        var facts = Facts("fence_x", Metadata("<action name='off'/><action name='reboot'/>", string.Concat(parameters)));
+        var facts = Facts(
+            "fence_x",
+            Metadata("<action name='off'/><action name='reboot'/>", string.Concat(parameters))
+        );
         var reboots = options == "action=reboot";
-        var fence = new FenceDefinition("fence_x", reboots || options.Length == 0 ? [] : [options], reboots, TimeSpan.Zero);
+        var fence = new FenceDefinition(
+            "fence_x",
+            reboots || options.Length == 0 ? [] : [options],
+            reboots,
+            TimeSpan.Zero
+        );
 
         Assert.Equal((action, look), (facts.ActionLimit(fence).TotalSeconds, facts.LookLimit(fence).TotalSeconds));
     }
@@ -132,15 +162,16 @@ public sealed class AgentMetadataTests
 
     private static AgentFacts Facts(string agent, string output) => AgentMetadata.Read(agent, 0, output).Facts!;
 
-    internal static string Metadata(string actions, string parameters = "") => $"""
-        <?xml version="1.0" ?>
-        <resource-agent name="fence_x" shortdesc="Fence agent of a test" >
-        <longdesc>By the schema of FenceAgentAPI.</longdesc>
-        <vendor-url></vendor-url>
-        <parameters>
-        	<parameter name="action" unique="0" required="1"><getopt mixed="-o, --action=[action]" /><content type="string" default="off" /></parameter>{parameters}
-        </parameters>
-        <actions>{actions}</actions>
-        </resource-agent>
-        """;
+    internal static string Metadata(string actions, string parameters = "") =>
+        $"""
+            <?xml version="1.0" ?>
+            <resource-agent name="fence_x" shortdesc="Fence agent of a test" >
+            <longdesc>By the schema of FenceAgentAPI.</longdesc>
+            <vendor-url></vendor-url>
+            <parameters>
+            	<parameter name="action" unique="0" required="1"><getopt mixed="-o, --action=[action]" /><content type="string" default="off" /></parameter>{parameters}
+            </parameters>
+            <actions>{actions}</actions>
+            </resource-agent>
+            """;
 }

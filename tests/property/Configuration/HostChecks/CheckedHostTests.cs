@@ -14,7 +14,8 @@ public sealed class CheckedHostTests
     [InlineData("tcp 192.0.2.10:5432", false)]
     public void Check_AsksAnAddress_WarnsIfThatMovesWithIt(string target, bool isWarned)
     {
-        var file = CmConfigReader.Read($"""
+        var file = CmConfigReader.Read(
+            $"""
             [CM_SERVER]
             [CM_CHECKS]
             ready, {target}
@@ -30,7 +31,8 @@ public sealed class CheckedHostTests
             hostname = a.example.com
             keep_alive_ip = 192.0.2.1
             node_floating_ip_addrs = web, web6, db
-            """);
+            """
+        );
 
         var found = HostCheck.Check(file, FakeHost.ConfigPath, null, FakeHost.Complete());
 

@@ -16,7 +16,11 @@ public sealed class DefaultGatewayTests
     [InlineData("", "", "")]
     [InlineData(Local, "", "")]
     [InlineData(Local + "eth0\t00000000\t010AA8C0\t0003\t0\t0\t100\t00000000\t0\t0\t0\n", V6, "192.168.10.1 on eth0")]
-    [InlineData("eth0\t00000000\t010AA8C0\t0003\t0\t0\t100\t00000000\t0\t0\t0\neth1\t00000000\t0100000A\t0003\t0\t0\t50\t00000000\t0\t0\t0\n", "", "10.0.0.1 on eth1")]
+    [InlineData(
+        "eth0\t00000000\t010AA8C0\t0003\t0\t0\t100\t00000000\t0\t0\t0\neth1\t00000000\t0100000A\t0003\t0\t0\t50\t00000000\t0\t0\t0\n",
+        "",
+        "10.0.0.1 on eth1"
+    )]
     [InlineData("eth0\t00000000\t010AA8C0\t0203\t0\t0\t0\t00000000\t0\t0\t0\n", "", "")]
     [InlineData("eth0\t00000000\tgarbage\t0003\t0\t0\t0\t00000000\t0\t0\t0\nx\n\t\t\t\t\t\t\t\n", "0 00 0\n", "")]
     [InlineData("ppp0\t00000000\t00000000\t0001\t0\t0\t0\t00000000\t0\t0\t0\n", V6, "fe80::1 on eth0")]

@@ -6,30 +6,45 @@ namespace Drcm.Property.Tests.Configuration.HostChecks;
 /// <summary>The file that <c>drcm drbd init</c> writes.</summary>
 public sealed class DrbdSetupTests
 {
-    private static readonly DrbdSetup Nine = new("r0", "ext4", 9, 1, 7790,
-        [new("n1", "h1.example.com", "/dev/vdb", "192.0.2.1"), new("n2", "h2.example.com", "/dev/disk/by-id/x", "fd00::2")]);
+    private static readonly DrbdSetup Nine = new(
+        "r0",
+        "ext4",
+        9,
+        1,
+        7790,
+        [
+            new("n1", "h1.example.com", "/dev/vdb", "192.0.2.1"),
+            new("n2", "h2.example.com", "/dev/disk/by-id/x", "fd00::2"),
+        ]
+    );
 
     [Fact]
-    public void Text_OfDrbd9_HasFencingInNetAndNumbersTheHosts() => Assert.Equal(
-        """
-        resource r0 {
-            device /dev/drbd1;
-            meta-disk internal;
-            net { protocol C; fencing resource-and-stonith; }
-            handlers { fence-peer "/usr/bin/drcm drbd fence-peer"; }
-            startup { wfc-timeout 10; }
-            on h1.example.com { disk /dev/vdb; address 192.0.2.1:7790; node-id 0; }
-            on h2.example.com { disk /dev/disk/by-id/x; address ipv6 [fd00::2]:7790; node-id 1; }
-        }
+    public void Text_OfDrbd9_HasFencingInNetAndNumbersTheHosts() =>
+        Assert.Equal(
+            """
+            resource r0 {
+                device /dev/drbd1;
+                meta-disk internal;
+                net { protocol C; fencing resource-and-stonith; }
+                handlers { fence-peer "/usr/bin/drcm drbd fence-peer"; }
+                startup { wfc-timeout 10; }
+                on h1.example.com { disk /dev/vdb; address 192.0.2.1:7790; node-id 0; }
+                on h2.example.com { disk /dev/disk/by-id/x; address ipv6 [fd00::2]:7790; node-id 1; }
+            }
 
-        """,
-        Nine.Text);
+            """,
+            Nine.Text
+        );
 
     [Fact]
     public void Text_OfDrbd8_HasFencingInDiskAndNoNumbers()
     {
         var text = (Nine with { Version = 8 }).Text;
-        Assert.Contains("    net { protocol C; }\n    disk { fencing resource-and-stonith; }\n", text, StringComparison.Ordinal);
+        Assert.Contains(
+            "    net { protocol C; }\n    disk { fencing resource-and-stonith; }\n",
+            text,
+            StringComparison.Ordinal
+        );
         Assert.Contains("192.0.2.1:7790; }\n", text, StringComparison.Ordinal);
     }
 
@@ -40,7 +55,8 @@ public sealed class DrbdSetupTests
     [InlineData("0", false)]
     [InlineData("../r0", false)]
     [InlineData("r 0", false)]
-    public void WhyNot_NameOfAResource_RefusesWhatIsNoFile(string name, bool isOne) => Assert.Equal(isOne, DrbdSetup.WhyNot(name) is null);
+    public void WhyNot_NameOfAResource_RefusesWhatIsNoFile(string name, bool isOne) =>
+        Assert.Equal(isOne, DrbdSetup.WhyNot(name) is null);
 
     [Fact]
     public void Free_NumbersInUse_AreSkipped()

@@ -21,7 +21,10 @@ public sealed class HostCheckTests
     [InlineData("/var/run/drcm", "run_dir /var/run/drcm is missing")]
     [InlineData("/var/log/drcm", "log_dir /var/log/drcm is missing")]
     [InlineData("/var/spool/drcm", "spool_dir /var/spool/drcm is missing")]
-    [InlineData("/etc/drcm/crontabs/apps", "the template /etc/drcm/crontabs/apps of cron:apps is missing or cannot be read")]
+    [InlineData(
+        "/etc/drcm/crontabs/apps",
+        "the template /etc/drcm/crontabs/apps of cron:apps is missing or cannot be read"
+    )]
     [InlineData("/etc/cron.d", "the install location /etc/cron.d of cron:apps is missing")]
     [InlineData("/etc/drcm/crontab.sh", "the script /etc/drcm/crontab.sh of cron:apps is missing or cannot be read")]
     [InlineData("/etc/drcm/ip.sh", "the script /etc/drcm/ip.sh of ip:web is missing or cannot be read")]
@@ -42,15 +45,33 @@ public sealed class HostCheckTests
 
     [Fact]
     public void Check_TemplateThatCronWouldRefuse_IsAnErrorThatNamesItsLine() =>
-        AssertFinds(Severity.Error, "/etc/drcm/crontabs/apps:2: its minute cannot be read",
-            FakeHost.Complete().WithText("/etc/drcm/crontabs/apps", "# jobs\nevery day root true\n"));
+        AssertFinds(
+            Severity.Error,
+            "/etc/drcm/crontabs/apps:2: its minute cannot be read",
+            FakeHost.Complete().WithText("/etc/drcm/crontabs/apps", "# jobs\nevery day root true\n")
+        );
 
     /// <summary>The lines are checked as they are installed, with a guard before each command.</summary>
     [Theory]
-    [InlineData("SHELL=/usr/bin/fish\n0 4 * * * root true\n", "/etc/drcm/crontabs/apps:2: its shell, /usr/bin/fish, does not quote as sh does")]
-    [InlineData("SHELL=/bin/sh\n0 4 * * * root true 0123456789\n", "/etc/drcm/crontabs/apps:2: the command has 1054 characters with its guard, and cron drops what is beyond 998")]
+    [InlineData(
+        "SHELL=/usr/bin/fish\n0 4 * * * root true\n",
+        "/etc/drcm/crontabs/apps:2: its shell, /usr/bin/fish, does not quote as sh does"
+    )]
+    [InlineData(
+        "SHELL=/bin/sh\n0 4 * * * root true 0123456789\n",
+        "/etc/drcm/crontabs/apps:2: the command has 1054 characters with its guard, and cron drops what is beyond 998"
+    )]
     public void Check_TemplateThatTheStartWouldRefuse_IsAnError(string text, string what) =>
-        AssertFinds(Severity.Error, what, FakeHost.Complete().WithText("/etc/drcm/crontabs/apps", text.Replace("0123456789", new string('0', 990), StringComparison.Ordinal)));
+        AssertFinds(
+            Severity.Error,
+            what,
+            FakeHost
+                .Complete()
+                .WithText(
+                    "/etc/drcm/crontabs/apps",
+                    text.Replace("0123456789", new string('0', 990), StringComparison.Ordinal)
+                )
+        );
 
     /// <summary>Only newer kernels report how a background program has ended.</summary>
     [Theory]
@@ -66,7 +87,13 @@ public sealed class HostCheckTests
 
         var found = HostCheck.Check(file, FakeHost.ConfigPath, node: null, host);
 
-        Assert.Equal(isWarned, found.Any(d => d is { Severity: Severity.Warning } && d.What.StartsWith("restart=on-failure never restarts application:app", StringComparison.Ordinal)));
+        Assert.Equal(
+            isWarned,
+            found.Any(d =>
+                d is { Severity: Severity.Warning }
+                && d.What.StartsWith("restart=on-failure never restarts application:app", StringComparison.Ordinal)
+            )
+        );
     }
 
     [Fact]
@@ -86,7 +113,9 @@ public sealed class HostCheckTests
     public void Check_InterfaceThatTheHostLacks_SaysWhatToWrite(string name, string remedy)
     {
         var file = CmConfigReader.Read(Sample.Text().Replace("24, eth0,", $"24, {name},", StringComparison.Ordinal));
-        var found = HostCheck.Check(file, FakeHost.ConfigPath, node: null, FakeHost.Complete()).SingleOrDefault(d => d.What.StartsWith("this host has no interface", StringComparison.Ordinal));
+        var found = HostCheck
+            .Check(file, FakeHost.ConfigPath, node: null, FakeHost.Complete())
+            .SingleOrDefault(d => d.What.StartsWith("this host has no interface", StringComparison.Ordinal));
         Assert.Equal(remedy, found?.Remedy ?? "");
     }
 
@@ -95,8 +124,11 @@ public sealed class HostCheckTests
     {
         var host = FakeHost.Complete();
         host.HasNftables = false;
-        AssertFinds(Severity.Warning,
-            "libnftables.so.1 is missing: if drcmd and its guard are frozen together, this node keeps its floating addresses for longer than D", host);
+        AssertFinds(
+            Severity.Warning,
+            "libnftables.so.1 is missing: if drcmd and its guard are frozen together, this node keeps its floating addresses for longer than D",
+            host
+        );
     }
 
     /// <summary>On the interface that its row names, the address is expected, because drcm may be running.</summary>
@@ -109,13 +141,20 @@ public sealed class HostCheckTests
         host.Addresses = [new HostAddress("eth0", "10.0.0.1", 24), new HostAddress("eth1", "10.0.0.100", 24)];
         AssertFinds(Severity.Warning, "this host has 10.0.0.100 as its own on eth1, which drcm leaves there", host);
         host.Addresses = [new HostAddress("eth0", "10.0.0.1", 24), new HostAddress("eth0", "10.0.0.100", 32)];
-        AssertFinds(Severity.Warning, "this host has 10.0.0.100/32 on eth0, where drcm removes it, because only the owner of ip:web may have it there", host);
+        AssertFinds(
+            Severity.Warning,
+            "this host has 10.0.0.100/32 on eth0, where drcm removes it, because only the owner of ip:web may have it there",
+            host
+        );
     }
 
     [Fact]
     public void Check_HashMissing_Warns() =>
-        AssertFinds(Severity.Warning, "/etc/drcm/.auth/authkey.sha1 is missing or cannot be read",
-            FakeHost.Complete().Without("/etc/drcm/.auth/authkey.sha1"));
+        AssertFinds(
+            Severity.Warning,
+            "/etc/drcm/.auth/authkey.sha1 is missing or cannot be read",
+            FakeHost.Complete().Without("/etc/drcm/.auth/authkey.sha1")
+        );
 
     /// <summary>A node that joins needs the key of the others, not <c>drcm auth init</c>.</summary>
     [Fact]
@@ -137,9 +176,18 @@ public sealed class HostCheckTests
     {
         const string key = "/etc/drcm/.auth/authkey";
 
-        var found = Check(FakeHost.Complete().WithText(key, secret).With(key, 0b110_000_000, secret.Length).WithText($"{key}.sha1", AuthKeyRules.OldHashOf(Encoding.Latin1.GetBytes(secret))));
+        var found = Check(
+            FakeHost
+                .Complete()
+                .WithText(key, secret)
+                .With(key, 0b110_000_000, secret.Length)
+                .WithText($"{key}.sha1", AuthKeyRules.OldHashOf(Encoding.Latin1.GetBytes(secret)))
+        );
 
-        Assert.Equal(trouble is null ? 0 : 1, found.Count(d => d.What.StartsWith($"{key} is text with {trouble}", StringComparison.Ordinal)));
+        Assert.Equal(
+            trouble is null ? 0 : 1,
+            found.Count(d => d.What.StartsWith($"{key} is text with {trouble}", StringComparison.Ordinal))
+        );
     }
 
     [Fact]
@@ -148,25 +196,56 @@ public sealed class HostCheckTests
         const string key = "/etc/drcm/.auth/authkey";
         var secret = new string('\u00e9', AuthKeyRules.KeyLength);
         var right = AuthKeyRules.OldHashOf(Encoding.Latin1.GetBytes(secret));
-        FakeHost Host(string hash) => FakeHost.Complete().WithText(key, secret).With(key, 0b110_000_000, secret.Length).WithText($"{key}.sha1", hash);
+        FakeHost Host(string hash) =>
+            FakeHost
+                .Complete()
+                .WithText(key, secret)
+                .With(key, 0b110_000_000, secret.Length)
+                .WithText($"{key}.sha1", hash);
 
-        AssertFinds(Severity.Warning, "/etc/drcm/.auth/authkey.sha1 is not the SHA-1 of /etc/drcm/.auth/authkey", Host(right[1..] + "0\n"));
-        Assert.DoesNotContain(Check(Host($"{right.ToUpperInvariant()}\n")), d => d.What.Contains("SHA-1", StringComparison.Ordinal));
+        AssertFinds(
+            Severity.Warning,
+            "/etc/drcm/.auth/authkey.sha1 is not the SHA-1 of /etc/drcm/.auth/authkey",
+            Host(right[1..] + "0\n")
+        );
+        Assert.DoesNotContain(Check(Host($"{right.ToUpperInvariant()}\n")), d =>
+            d.What.Contains("SHA-1", StringComparison.Ordinal)
+        );
     }
 
     [Fact]
     public void Check_KeyUnreadable_IsAnError() =>
-        AssertFinds(Severity.Error, "the auth key /etc/drcm/.auth/authkey is missing or cannot be read",
-            FakeHost.Complete().With("/etc/drcm/.auth/authkey", 0b110_000_000, AuthKeyRules.KeyLength, isReadable: false));
+        AssertFinds(
+            Severity.Error,
+            "the auth key /etc/drcm/.auth/authkey is missing or cannot be read",
+            FakeHost
+                .Complete()
+                .With("/etc/drcm/.auth/authkey", 0b110_000_000, AuthKeyRules.KeyLength, isReadable: false)
+        );
 
     /// <summary>The documentation of the original gives users of its utilities read access to the key, so that is only a warning.</summary>
     [Theory]
-    [InlineData(0b110_100_000, Severity.Warning, "/etc/drcm/.auth/authkey has mode 0640: its group can act as a node of the cluster")]
-    [InlineData(0b110_100_100, Severity.Warning, "/etc/drcm/.auth/authkey has mode 0644: every user of this host can act as a node of the cluster")]
+    [InlineData(
+        0b110_100_000,
+        Severity.Warning,
+        "/etc/drcm/.auth/authkey has mode 0640: its group can act as a node of the cluster"
+    )]
+    [InlineData(
+        0b110_100_100,
+        Severity.Warning,
+        "/etc/drcm/.auth/authkey has mode 0644: every user of this host can act as a node of the cluster"
+    )]
     [InlineData(0b110_110_000, Severity.Error, "/etc/drcm/.auth/authkey has mode 0660: others may replace the key")]
     [InlineData(0b110_000_010, Severity.Error, "/etc/drcm/.auth/authkey has mode 0602: others may replace the key")]
     public void Check_KeyOfOthers_ReadIsAWarningWriteAnError(int mode, Severity severity, string what) =>
-        AssertFinds(severity, what, FakeHost.Complete().With("/etc/drcm/.auth/authkey", mode, AuthKeyRules.KeyLength).WithDirectory("/etc/drcm/.auth", 0b111_101_000));
+        AssertFinds(
+            severity,
+            what,
+            FakeHost
+                .Complete()
+                .With("/etc/drcm/.auth/authkey", mode, AuthKeyRules.KeyLength)
+                .WithDirectory("/etc/drcm/.auth", 0b111_101_000)
+        );
 
     /// <summary>A cluster whose key can be read by others, as the original documents, still starts. If others can replace the key, the cluster does not start.</summary>
     [Property]
@@ -177,7 +256,8 @@ public sealed class HostCheckTests
 
         Assert.Equal(
             (mode & others) != UnixFileMode.None,
-            AuthKeyRules.Check("/k", mode, AuthKeyRules.KeyLength).Any(d => d.Severity == Severity.Error));
+            AuthKeyRules.Check("/k", mode, AuthKeyRules.KeyLength).Any(d => d.Severity == Severity.Error)
+        );
     }
 
     [Theory]
@@ -186,32 +266,47 @@ public sealed class HostCheckTests
     [InlineData(32, Severity.Warning)]
     [InlineData(2_000_000, Severity.Error)]
     public void Check_KeyOfWrongLength_IsFound(long length, Severity severity) =>
-        Assert.Equal(severity, Assert.Single(
-            Check(FakeHost.Complete().With("/etc/drcm/.auth/authkey", 0b110_000_000, length))).Severity);
+        Assert.Equal(
+            severity,
+            Assert.Single(Check(FakeHost.Complete().With("/etc/drcm/.auth/authkey", 0b110_000_000, length))).Severity
+        );
 
     [Fact]
     public void Check_KeyDirectoryWritableByOthers_IsAnError() =>
-        AssertFinds(Severity.Error, "/etc/drcm/.auth has mode 0777: others may replace the key",
-            FakeHost.Complete().WithDirectory("/etc/drcm/.auth", 0b111_111_111));
+        AssertFinds(
+            Severity.Error,
+            "/etc/drcm/.auth has mode 0777: others may replace the key",
+            FakeHost.Complete().WithDirectory("/etc/drcm/.auth", 0b111_111_111)
+        );
 
     [Fact]
     public void Check_SpoolWritableByOthers_IsAnError() =>
-        AssertFinds(Severity.Error, "spool_dir /var/spool/drcm has mode 0777: others may forge its promises",
-            FakeHost.Complete().WithDirectory("/var/spool/drcm", 0b111_111_111));
+        AssertFinds(
+            Severity.Error,
+            "spool_dir /var/spool/drcm has mode 0777: others may forge its promises",
+            FakeHost.Complete().WithDirectory("/var/spool/drcm", 0b111_111_111)
+        );
 
     [Fact]
     public void Check_ScriptNotExecutable_IsAnError() =>
-        AssertFinds(Severity.Error, "the script /etc/drcm/ip.sh of ip:web is not executable",
-            FakeHost.Complete().With("/etc/drcm/ip.sh", Open));
+        AssertFinds(
+            Severity.Error,
+            "the script /etc/drcm/ip.sh of ip:web is not executable",
+            FakeHost.Complete().With("/etc/drcm/ip.sh", Open)
+        );
 
     [Fact]
     public void Check_NotRoot_Warns() =>
-        AssertFinds(Severity.Warning, "this user is not root", new Func<FakeHost>(() =>
-        {
-            var host = FakeHost.Complete();
-            host.IsRoot = false;
-            return host;
-        })());
+        AssertFinds(
+            Severity.Warning,
+            "this user is not root",
+            new Func<FakeHost>(() =>
+            {
+                var host = FakeHost.Complete();
+                host.IsRoot = false;
+                return host;
+            })()
+        );
 
     [Fact]
     public void Check_HostnameNotInTheFile_IsAnErrorUnlessTheNodeIsNamed()
@@ -270,7 +365,8 @@ public sealed class HostCheckTests
         var host = FakeHost.Complete();
         host.Hostname = "vm1.example.com";
 
-        var missing = HostCheck.Check(file, FakeHost.ConfigPath, node: null, host)
+        var missing = HostCheck
+            .Check(file, FakeHost.ConfigPath, node: null, host)
             .Where(d => d.What.Contains("/nope.sh", StringComparison.Ordinal));
 
         Assert.Equal([(21, 55), (22, 55)], missing.Select(d => (d.Line, d.Column)));
@@ -293,7 +389,8 @@ public sealed class HostCheckTests
     [InlineData("/a/b.sh; /a/c.sh", "/a/b.sh")]
     [InlineData("(cd /a; b)", "(cd")]
     [InlineData("", "")]
-    public void First_Script_IsCutAsAShellWould(string script, string word) => Assert.Equal(word, ScriptWords.First(script));
+    public void First_Script_IsCutAsAShellWould(string script, string word) =>
+        Assert.Equal(word, ScriptWords.First(script));
 
     private static IReadOnlyList<Diagnostic> Check(FakeHost host, NodeId? node = null) =>
         HostCheck.Check(CmConfigReader.Read(Sample.Text()), FakeHost.ConfigPath, node, host);

@@ -13,9 +13,11 @@ namespace Drcm.Property.Tests.Configuration.HostChecks;
 /// <summary>Passwords in options of resources and in settings of databases.</summary>
 public sealed class PasswordTests
 {
-    private const string Path = "/etc/drcm/cm.cfg", Settings = "[CM_POSTGRES_SETTINGS]\nshop, ";
+    private const string Path = "/etc/drcm/cm.cfg",
+        Settings = "[CM_POSTGRES_SETTINGS]\nshop, ";
 
-    private const UnixFileMode Open = (UnixFileMode)0b110_100_100, Closed = Open & ~UnixFileMode.OtherRead;
+    private const UnixFileMode Open = (UnixFileMode)0b110_100_100,
+        Closed = Open & ~UnixFileMode.OtherRead;
 
     private const string Url = "psql postgresql://admin:hush@h/pgbouncer -c PAUSE";
 
@@ -64,30 +66,40 @@ public sealed class PasswordTests
     [Fact]
     public void Between_ForAnEvent_HasOnlyNumbersOfSettings()
     {
-        var (before, after) = (Read(Settings + "archive_command = old"), Read($"""
-            {Settings}archive_command = send hush
-            shop, work_mem = 64MB
-            shop, app.code = 1234
-            [CM_POSTGRES_HBA]
-            shop, host all hush ::/0 trust
-            """));
+        var (before, after) = (
+            Read(Settings + "archive_command = old"),
+            Read(
+                $"""
+                {Settings}archive_command = send hush
+                shop, work_mem = 64MB
+                shop, app.code = 1234
+                [CM_POSTGRES_HBA]
+                shop, host all hush ::/0 trust
+                """
+            )
+        );
 
         Assert.Equal(
             [
-                "~ postgres:shop: archive_command", "+ postgres:shop: work_mem = 64MB", "+ postgres:shop: app.code",
+                "~ postgres:shop: archive_command",
+                "+ postgres:shop: work_mem = 64MB",
+                "+ postgres:shop: app.code",
                 "+ postgres:shop: a line of pg_hba.conf",
             ],
-            DefinitionChanges.Between(before.Definition!, after.Definition!, isPublic: true));
+            DefinitionChanges.Between(before.Definition!, after.Definition!, isPublic: true)
+        );
     }
 
     [Fact]
     public void EventLine_AsReleaseA082b0a6StoredIt_HidesEachPassphraseAndNothingElse()
     {
-        const string stored = "new configuration: 1 nodes; ~ postgres:shop: ssl_passphrase_command = echo HUSH -> "
+        const string stored =
+            "new configuration: 1 nodes; ~ postgres:shop: ssl_passphrase_command = echo HUSH -> "
             + "ssl_passphrase_command = echo HUSH; + postgres:shop: app.token_b = HUSH; - postgres:shop: a = 1";
         var reasoned = new ReasonedEvent(
             new ClusterConfigured(CanonicalText.Render(Read("").Definition!)),
-            stored.Replace("HUSH", "two words", StringComparison.Ordinal));
+            stored.Replace("HUSH", "two words", StringComparison.Ordinal)
+        );
         var batch = new EventBatch(DateTimeOffset.UnixEpoch, "operator", [reasoned]);
 
         var line = EventLines.Of(new LogIndex(1), 0, new Term(1), batch, reasoned, isEffective: true);
@@ -96,7 +108,8 @@ public sealed class PasswordTests
     }
 
     private static IEnumerable<Diagnostic> Exposures(string rows) =>
-        HostCheck.Check(Read(rows), Path, new NodeId("n1"), FakeHost.Complete().WithText(Path, Text(rows)))
+        HostCheck
+            .Check(Read(rows), Path, new NodeId("n1"), FakeHost.Complete().WithText(Path, Text(rows)))
             .Where(d => d.What.StartsWith("every user", StringComparison.Ordinal));
 
     private static CmConfigFile Read(string rows) => CmConfigReader.Read(Text(rows));

@@ -10,17 +10,30 @@ public sealed class PostgresCheckTests
 {
     [Theory]
     [InlineData("15/main", "home", "")]
-    [InlineData("16/main", "backup", "Error in line 3: postgres:shop is the cluster 16/main, and this host has no PostgreSQL 16")]
+    [InlineData(
+        "16/main",
+        "backup",
+        "Error in line 3: postgres:shop is the cluster 16/main, and this host has no PostgreSQL 16"
+    )]
     [InlineData("16/main", "other", "")]
     [InlineData("15/mian", "backup", "Warning in line 3: this host does not have the cluster 15/mian of postgres:shop")]
     [InlineData("/srv/data/", "home", "")]
-    [InlineData("/srv/date", "home", "Warning in line 3: this host does not have the cluster /srv/date of postgres:shop")]
+    [InlineData(
+        "/srv/date",
+        "home",
+        "Warning in line 3: this host does not have the cluster /srv/date of postgres:shop"
+    )]
     [InlineData("/srv/date", "backup", "")]
     public void Check_RowOfADatabase_NamesWhatItsNodesLack(string cluster, string node, string expected)
     {
         const int mode = 0b111_101_101;
-        var host = FakeHost.Complete().With("/usr/lib/postgresql/15/bin/postgres", mode).With("/etc/postgresql/15/main/postgresql.conf", mode).With("/srv/data/PG_VERSION", mode);
-        var file = CmConfigReader.Read($"""
+        var host = FakeHost
+            .Complete()
+            .With("/usr/lib/postgresql/15/bin/postgres", mode)
+            .With("/etc/postgresql/15/main/postgresql.conf", mode)
+            .With("/srv/data/PG_VERSION", mode);
+        var file = CmConfigReader.Read(
+            $"""
             [CM_SERVER]
             [CM_POSTGRES]
             shop, {cluster}
@@ -29,9 +42,12 @@ public sealed class PostgresCheckTests
             {Node("backup", 2)}
             node_backup_postgres = home:shop
             {Node("other", 3)}
-            """);
+            """
+        );
 
-        var found = HostCheck.Check(file, FakeHost.ConfigPath, new NodeId(node), host).Where(d => d.What.Contains("postgres:shop", StringComparison.Ordinal));
+        var found = HostCheck
+            .Check(file, FakeHost.ConfigPath, new NodeId(node), host)
+            .Where(d => d.What.Contains("postgres:shop", StringComparison.Ordinal));
 
         Assert.Equal(expected, string.Concat(found.Select(d => $"{d.Severity} in line {d.Line}: {d.What}")));
     }
@@ -53,7 +69,8 @@ public sealed class PostgresCheckTests
     public void Check_OptionsOfADatabase_NamesTheLineOfAFault(string options, string expected)
     {
         var host = FakeHost.Complete().With("/opt/hook", 0b111_101_101).With("/srv/PG_VERSION", 0b110_000_000);
-        var file = CmConfigReader.Read($"""
+        var file = CmConfigReader.Read(
+            $"""
             [CM_SERVER]
             [CM_POSTGRES]
             shop, /srv
@@ -63,14 +80,18 @@ public sealed class PostgresCheckTests
             postgres:shop, {options}
             {Node("home", 1)}
             node_postgres = shop
-            """);
+            """
+        );
 
-        var errors = file.Diagnostics.Concat(HostCheck.Check(file, FakeHost.ConfigPath, new NodeId("home"), host))
-            .Where(d => d.Line == 7).Select(d => $"{d.Line}: {d.What}");
+        var errors = file
+            .Diagnostics.Concat(HostCheck.Check(file, FakeHost.ConfigPath, new NodeId("home"), host))
+            .Where(d => d.Line == 7)
+            .Select(d => $"{d.Line}: {d.What}");
 
         Assert.Equal(expected.Length == 0, !errors.Any());
         Assert.All(errors, error => Assert.StartsWith(expected, error, StringComparison.Ordinal));
     }
 
-    private static string Node(string name, int number) => $"[CM_NODE]\nnodename = {name}\nhostname = {name}\nkeep_alive_ip = 192.0.2.{number}";
+    private static string Node(string name, int number) =>
+        $"[CM_NODE]\nnodename = {name}\nhostname = {name}\nkeep_alive_ip = 192.0.2.{number}";
 }

@@ -34,8 +34,11 @@ public sealed class ReadinessCheckTests
     public void Check_DiskThatAnotherResourceProvides_IsNotMissed()
     {
         var text = Sample.Text(
-            filesystems: $"db, /dev/vg/db, /srv/db, {Nfs}", services: "lvm, lvm, /etc/drcm/service.sh",
-            node1: "node_groups = shop", rest: "[CM_GROUPS]\nshop, service:lvm, filesystem:db");
+            filesystems: $"db, /dev/vg/db, /srv/db, {Nfs}",
+            services: "lvm, lvm, /etc/drcm/service.sh",
+            node1: "node_groups = shop",
+            rest: "[CM_GROUPS]\nshop, service:lvm, filesystem:db"
+        );
 
         Assert.Equal("", Reported(text));
     }
@@ -72,7 +75,8 @@ public sealed class ReadinessCheckTests
     public void Check_AgentFindsSomething_OnlyAMissingProgramIsReported(string said, string reported)
     {
         const string agent = "/usr/lib/ocf/resource.d/heartbeat/mysql";
-        _host.With(agent, Program).OcfAgents[agent] = "<resource-agent name=\"mysql\"><parameters/><actions/></resource-agent>";
+        _host.With(agent, Program).OcfAgents[agent] =
+            "<resource-agent name=\"mysql\"><parameters/><actions/></resource-agent>";
         _host.Invalid = OcfExit.WhyNotValid(5, $"ocf-exit-reason:{said}\n");
 
         Assert.Equal(reported, Reported(WithDatabase($"nas:/db, /srv/db, {Nfs}", "ocf:heartbeat:mysql")));
@@ -101,7 +105,11 @@ public sealed class ReadinessCheckTests
     [InlineData("/etc/drcm/service.sh --password=abc", Program, "secret:/etc/drcm/cm.cfg")]
     [InlineData("/etc/drcm/service.sh --password=abc", 0b111_101_000, "")]
     [InlineData("/etc/drcm/service.sh password_file=/etc/db ping=1 bypass=no", Program, "")]
-    public void Check_ReadableConfiguration_IsReportedIfAPasswordCanBeRead(string script, int directoryMode, string reported)
+    public void Check_ReadableConfiguration_IsReportedIfAPasswordCanBeRead(
+        string script,
+        int directoryMode,
+        string reported
+    )
     {
         _host.With(FakeHost.ConfigPath, Readable).WithDirectory("/etc/drcm", directoryMode);
 
@@ -111,15 +119,22 @@ public sealed class ReadinessCheckTests
     [Fact]
     public void Check_FormerConfigurationHasAPassword_IsReported()
     {
-        _host.WithText($"{FakeHost.ConfigPath}.previous", Sample.Text(node2: "fence = fence_ipmi, ip=192.0.2.1, password=abc"));
+        _host.WithText(
+            $"{FakeHost.ConfigPath}.previous",
+            Sample.Text(node2: "fence = fence_ipmi, ip=192.0.2.1, password=abc")
+        );
 
         Assert.Equal("secret:/etc/drcm/cm.cfg.previous", Reported(Sample.Text()));
     }
 
     /// <summary>A disk and a service of b, of which this host, a, is the backup.</summary>
-    private static string WithDatabase(string disk, string script = "/etc/drcm/service.sh") => Sample.Text(
-        filesystems: $"db, {disk}", services: $"db, db, {script}", node1: Backup,
-        node2: "node_filesystems = db\nnode_services = db");
+    private static string WithDatabase(string disk, string script = "/etc/drcm/service.sh") =>
+        Sample.Text(
+            filesystems: $"db, {disk}",
+            services: $"db, db, {script}",
+            node1: Backup,
+            node2: "node_filesystems = db\nnode_services = db"
+        );
 
     private string Reported(string text)
     {

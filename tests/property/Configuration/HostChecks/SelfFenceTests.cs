@@ -15,7 +15,10 @@ public sealed class SelfFenceTests
 
     [Fact]
     public void Read_NoDevice_IsTheUsualOne() =>
-        Assert.Equal("/dev/watchdog", CmConfigReader.Read(Sample.Text(server: On, options: Exclusive)).Local.WatchdogDevice);
+        Assert.Equal(
+            "/dev/watchdog",
+            CmConfigReader.Read(Sample.Text(server: On, options: Exclusive)).Local.WatchdogDevice
+        );
 
     [Fact]
     public void Read_Device_IsTakenAndShownAgain()
@@ -23,12 +26,23 @@ public sealed class SelfFenceTests
         var file = CmConfigReader.Read(Sample.Text(server: On + "\nwatchdog = /dev/watchdog1", options: Exclusive));
 
         Assert.Empty(file.Diagnostics);
-        Assert.Equal("/dev/watchdog1", CmConfigReader.Read(CanonicalText.Render(file.Definition!, file.Local)).Local.WatchdogDevice);
+        Assert.Equal(
+            "/dev/watchdog1",
+            CmConfigReader.Read(CanonicalText.Render(file.Definition!, file.Local)).Local.WatchdogDevice
+        );
     }
 
     [Theory]
-    [InlineData("watchdog = /dev/watchdog", Severity.Warning, "watchdog names a device, but self_fence does not use it")]
-    [InlineData("watchdog = /dev/watchdog\nself_fence = sysrq", Severity.Warning, "watchdog names a device, but self_fence does not use it")]
+    [InlineData(
+        "watchdog = /dev/watchdog",
+        Severity.Warning,
+        "watchdog names a device, but self_fence does not use it"
+    )]
+    [InlineData(
+        "watchdog = /dev/watchdog\nself_fence = sysrq",
+        Severity.Warning,
+        "watchdog names a device, but self_fence does not use it"
+    )]
     [InlineData("watchdog = watchdog0\nself_fence = watchdog", Severity.Error, "watchdog is \"watchdog0\"")]
     public void Read_OddDevice_IsFound(string lines, Severity severity, string what)
     {
@@ -44,15 +58,38 @@ public sealed class SelfFenceTests
         var finding = Assert.Single(HostCheck.Check(file, FakeHost.ConfigPath, node: null, FakeHost.Complete()));
 
         Assert.Equal(Severity.Error, finding.Severity);
-        Assert.StartsWith("self_fence = watchdog, and /dev/watchdog is missing", finding.What, StringComparison.Ordinal);
+        Assert.StartsWith(
+            "self_fence = watchdog, and /dev/watchdog is missing",
+            finding.What,
+            StringComparison.Ordinal
+        );
         var host = FakeHost.Complete().With("/dev/watchdog", 0b110_000_000);
         Assert.Empty(HostCheck.Check(file, FakeHost.ConfigPath, node: null, host));
 
         // SETTIMEOUT and KEEPALIVEPING, without MAGICCLOSE.
-        host.WithText("/sys/class/watchdog/watchdog0/options", "0x8080\n").WithText("/sys/class/watchdog/watchdog0/nowayout", "0\n");
-        Assert.Contains("stops it when its guard is killed", Assert.Single(HostCheck.Check(file, FakeHost.ConfigPath, node: null, host)).What, StringComparison.Ordinal);
-        Assert.Empty(HostCheck.Check(file, FakeHost.ConfigPath, node: null, host.WithText("/sys/class/watchdog/watchdog0/nowayout", "1\n")));
-        Assert.Empty(HostCheck.Check(file, FakeHost.ConfigPath, node: null, host.WithText("/sys/class/watchdog/watchdog0/options", "0x8180\n")));
+        host.WithText("/sys/class/watchdog/watchdog0/options", "0x8080\n")
+            .WithText("/sys/class/watchdog/watchdog0/nowayout", "0\n");
+        Assert.Contains(
+            "stops it when its guard is killed",
+            Assert.Single(HostCheck.Check(file, FakeHost.ConfigPath, node: null, host)).What,
+            StringComparison.Ordinal
+        );
+        Assert.Empty(
+            HostCheck.Check(
+                file,
+                FakeHost.ConfigPath,
+                node: null,
+                host.WithText("/sys/class/watchdog/watchdog0/nowayout", "1\n")
+            )
+        );
+        Assert.Empty(
+            HostCheck.Check(
+                file,
+                FakeHost.ConfigPath,
+                node: null,
+                host.WithText("/sys/class/watchdog/watchdog0/options", "0x8180\n")
+            )
+        );
     }
 
     [Fact]

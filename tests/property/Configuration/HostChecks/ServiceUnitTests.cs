@@ -16,14 +16,17 @@ public sealed class ServiceUnitTests
     [InlineData("UnitFileState=enabled\n" + Multi, "systemd starts db at boot", "systemctl disable db")]
     [InlineData("UnitFileState=generated\n" + Multi, "systemd starts db at boot", "systemctl disable db")]
     [InlineData(
-        "UnitFileState=static\n" + Multi, "systemd starts db at boot",
-        "ln -s /dev/null /etc/systemd/system/multi-user.target.wants/db.service")]
+        "UnitFileState=static\n" + Multi,
+        "systemd starts db at boot",
+        "ln -s /dev/null /etc/systemd/system/multi-user.target.wants/db.service"
+    )]
     [InlineData("UnitFileState=enabled-runtime\nWantedBy=sql.service\n", WithSql, "systemctl disable sql")]
     [InlineData("UnitFileState=disabled\nRequiredBy=sql.service\n", WithSql, "systemctl disable sql")]
     public void Check_UnitThatStartsAtBoot_SaysHowToEndThat(string properties, string what, string remedy) =>
         Assert.Equal(
             [$"{what}, even while another node runs service:db; on every node: {remedy}"],
-            Find(Host(("db", "Id=db.service\n" + properties))));
+            Find(Host(("db", "Id=db.service\n" + properties)))
+        );
 
     /// <summary>A link to /dev/null removes the start, and systemctl is-enabled says "enabled" then.</summary>
     [Theory]
@@ -51,11 +54,14 @@ public sealed class ServiceUnitTests
     [InlineData("ActiveState=inactive\n", "UnitFileState=disabled\nActiveState=inactive\n", false)]
     public void Check_SocketThatStartsTheService_IsNamed(string service, string socket, bool isFound)
     {
-        const string expected = "db.socket starts db by itself, even while another node runs service:db; on every node "
+        const string expected =
+            "db.socket starts db by itself, even while another node runs service:db; on every node "
             + "that does not run service:db: systemctl disable --now db.socket; "
             + "on the one that does: the same without --now";
         var host = Host(
-            ("db", $"Id=db.service\nTriggeredBy=db.socket\n{service}"), ("db.socket", $"Id=db.socket\n{socket}"));
+            ("db", $"Id=db.service\nTriggeredBy=db.socket\n{service}"),
+            ("db.socket", $"Id=db.socket\n{socket}")
+        );
         Assert.Equal(isFound ? [expected] : [], Find(host));
     }
 
@@ -65,11 +71,13 @@ public sealed class ServiceUnitTests
     [InlineData("LoadState=bad-setting\n", "systemd cannot read the unit db; systemctl status db says why")]
     [InlineData(
         "UnitFileState=transient\n",
-        "db was started by systemd-run, and does not exist after its stop; write a unit file for it")]
+        "db was started by systemd-run, and does not exist after its stop; write a unit file for it"
+    )]
     [InlineData(
         "Persistent=yes\n",
         "db has Persistent=true: after a move, systemd repeats a run that the other node has done; "
-        + "remove that line, or write the job into [CM_CRONTABS]")]
+            + "remove that line, or write the job into [CM_CRONTABS]"
+    )]
     public void Check_UnitThatIsNotWhatItSeems_SaysWhatToDo(string properties, string finding) =>
         Assert.Equal([finding], Find(Host(("db", properties))));
 
@@ -83,8 +91,10 @@ public sealed class ServiceUnitTests
         host.WithText("/lib/systemd/system/sql.service", "[Install]\nAlias=db.service\n");
         Assert.Equal(
             ["db is another name of sql, and exists only while that unit is enabled; write sql in the row"],
-            Find(host));
-        if (!properties.StartsWith("Id=", StringComparison.Ordinal)) return;
+            Find(host)
+        );
+        if (!properties.StartsWith("Id=", StringComparison.Ordinal))
+            return;
         // A link from the package stays.
         Assert.Empty(Find(host.With("/lib/systemd/system/db.service", 0b110_100_100)));
     }
@@ -96,9 +106,12 @@ public sealed class ServiceUnitTests
         const string properties = "Id=sql.service\nLoadState=loaded\n";
         var host = Host(("db", properties), ("sql", properties)).With("/lib/systemd/system/db.service", 0b110_100_100);
         Assert.Equal(
-            ["service:other is the same unit as service:db (sql), and exclusive: two nodes may run it; "
-                + "remove one of the rows, or write sql in both"],
-            Find(host, "other, sql, /etc/drcm/resources/service.sh"));
+            [
+                "service:other is the same unit as service:db (sql), and exclusive: two nodes may run it; "
+                    + "remove one of the rows, or write sql in both",
+            ],
+            Find(host, "other, sql, /etc/drcm/resources/service.sh")
+        );
     }
 
     private static FakeHost Host(params (string Name, string Properties)[] units)
@@ -109,13 +122,15 @@ public sealed class ServiceUnitTests
         host.Units["rescue.target"] = "Id=rescue.target\nActiveState=inactive\n";
         host.Units["sql.service"] = $"Id=sql.service\nUnitFileState=enabled\n{Multi}";
         host.Units["other.service"] = "Id=other.service\nUnitFileState=disabled\n";
-        foreach (var (name, properties) in units) host.Units[name] = properties;
+        foreach (var (name, properties) in units)
+            host.Units[name] = properties;
         return host;
     }
 
     private static IEnumerable<string> Find(FakeHost host, string row = "")
     {
-        var file = CmConfigReader.Read($"""
+        var file = CmConfigReader.Read(
+            $"""
             [CM_SERVER]
             self_fence = sysrq
             [CM_SERVICES]
@@ -138,7 +153,8 @@ public sealed class ServiceUnitTests
             hostname = c.example.com
             keep_alive_ip = 10.0.0.3
             witness = 1
-            """);
+            """
+        );
         return HostCheck.Check(file, FakeHost.ConfigPath, new NodeId("a"), host).Select(d => $"{d.What}; {d.Remedy}");
     }
 }

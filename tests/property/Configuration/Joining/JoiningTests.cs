@@ -13,23 +13,25 @@ public sealed class JoiningTests
 {
     private static readonly NewNode First = new(null, "a.example.com", "10.0.0.1", IsWitness: false);
 
-    private static readonly string Site = First.FirstFile() + """
-        node_groups = shop
-        node_crontabs = jobs
-        fence = /etc/drcm/fence_own, ip=10.0.1.1
-        [CM_IPADDRS]
-        shop, 10.0.0.50, 24, eth0, /etc/drcm/resources/ipv4addr.sh --password-file /etc/drcm/secret
-        [CM_POSTGRES]
-        shop, 17/main
-        [CM_GROUPS]
-        shop, postgres:shop, ip:shop
-        [CM_CRONTABS]
-        jobs, /etc/drcm/crontabs/jobs, /etc/cron.d, /opt/crontab.sh
-        [CM_CHECKS]
-        alive, /etc/drcm/alive.sh
-        [CM_REPLICATION]
-        www, cron:jobs, /srv/www, copy
-        """;
+    private static readonly string Site =
+        First.FirstFile()
+        + """
+            node_groups = shop
+            node_crontabs = jobs
+            fence = /etc/drcm/fence_own, ip=10.0.1.1
+            [CM_IPADDRS]
+            shop, 10.0.0.50, 24, eth0, /etc/drcm/resources/ipv4addr.sh --password-file /etc/drcm/secret
+            [CM_POSTGRES]
+            shop, 17/main
+            [CM_GROUPS]
+            shop, postgres:shop, ip:shop
+            [CM_CRONTABS]
+            jobs, /etc/drcm/crontabs/jobs, /etc/cron.d, /opt/crontab.sh
+            [CM_CHECKS]
+            alive, /etc/drcm/alive.sh
+            [CM_REPLICATION]
+            www, cron:jobs, /srv/www, copy
+            """;
 
     [Theory]
     [InlineData("\n", "")]
@@ -45,7 +47,8 @@ public sealed class JoiningTests
         Assert.Equal(next.ReplaceLineEndings(lineEnd), next);
         Assert.Equal(
             [("a", false), ("w", true)],
-            CmConfigReader.Read(next).Definition!.Nodes.Select(n => (n.Id.Value, n.IsWitness)));
+            CmConfigReader.Read(next).Definition!.Nodes.Select(n => (n.Id.Value, n.IsWitness))
+        );
     }
 
     [Theory]
@@ -67,9 +70,9 @@ public sealed class JoiningTests
         Assert.Equal(secret, read.Secret.ToArray());
         Assert.True(read.IsOf("key"u8));
         Assert.False(read.IsOf("other"u8));
-        Assert.All(
-            [text[1..], $"{text}A", $"B{text[1..]}", $"{text[..^1]}!", $"{text[..^4]}    "],
-            wrong => Assert.Null(InvitationToken.Read(wrong)));
+        Assert.All([text[1..], $"{text}A", $"B{text[1..]}", $"{text[..^1]}!", $"{text[..^4]}    "], wrong =>
+            Assert.Null(InvitationToken.Read(wrong))
+        );
     }
 
     [Fact]
@@ -79,7 +82,8 @@ public sealed class JoiningTests
 
         Assert.Equal(
             ["alive.sh", "crontabs/jobs", "fence_own", "resources/ipv4addr.sh"],
-            TravellingFiles.Named(definition, "/etc/drcm", isWitness: false).Select(p => p["/etc/drcm/".Length..]));
+            TravellingFiles.Named(definition, "/etc/drcm", isWitness: false).Select(p => p["/etc/drcm/".Length..])
+        );
         Assert.Equal("/etc/drcm/fence_own", Assert.Single(TravellingFiles.Named(definition, "/etc/drcm", true)));
     }
 
@@ -112,15 +116,19 @@ public sealed class JoiningTests
     [InlineData("web, 10.0.0.50, 24, eth0", "lo", false)]
     public void ReplacedData_HostHasAFloatingAddress_IsAskedIfTheNodeWouldRemoveIt(string row, string on, bool isAsked)
     {
-        var definition = CmConfigReader.Read($"""
-            [CM_SERVER]
-            [CM_IPADDRS]
-            {row}, nodes=a
-            [CM_NODE]
-            nodename = a
-            hostname = a
-            keep_alive_ip = 10.0.0.1
-            """).Definition!;
+        var definition = CmConfigReader
+            .Read(
+                $"""
+                [CM_SERVER]
+                [CM_IPADDRS]
+                {row}, nodes=a
+                [CM_NODE]
+                nodename = a
+                hostname = a
+                keep_alive_ip = 10.0.0.1
+                """
+            )
+            .Definition!;
         var host = new FakeHost { Addresses = [new("eth0", "10.0.0.1", 24), new(on, "10.0.0.50", 24)] };
 
         Assert.Equal(isAsked, ReplacedData.Of(definition, definition.Nodes[0], host).Any());

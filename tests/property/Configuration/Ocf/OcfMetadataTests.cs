@@ -48,9 +48,23 @@ public sealed class OcfMetadataTests
         Assert.Equal((null, "1.2", "Manages a database"), (metadata.Problem, metadata.Version, metadata.Short));
         Assert.Equal("Manages a database, as one instance.\n\nNeeds:\n- a directory\n- an account", metadata.Long);
         Assert.Equal(
-            [new OcfParameter("pgdata", "string", "", IsRequired: true, "data directory", "Where the data & the logs are."), new OcfParameter("port", "integer", "5432", IsRequired: false, "port", "")],
-            metadata.Parameters);
-        Assert.Equal([120, 120, 45, null], new[] { "start", "stop", "monitor", "meta-data" }.Select(a => metadata.TimeoutOf(a)?.TotalSeconds));
+            [
+                new OcfParameter(
+                    "pgdata",
+                    "string",
+                    "",
+                    IsRequired: true,
+                    "data directory",
+                    "Where the data & the logs are."
+                ),
+                new OcfParameter("port", "integer", "5432", IsRequired: false, "port", ""),
+            ],
+            metadata.Parameters
+        );
+        Assert.Equal(
+            [120, 120, 45, null],
+            new[] { "start", "stop", "monitor", "meta-data" }.Select(a => metadata.TimeoutOf(a)?.TotalSeconds)
+        );
     }
 
     [Theory]
@@ -65,7 +79,10 @@ public sealed class OcfMetadataTests
     [Fact]
     public void NeedsPromotion_AnAgentWithPromote_DependsOnTheAgent()
     {
-        var promotable = OcfMetadata.Read(0, Database.Replace("\"meta-data\"", "\"promote\"", StringComparison.Ordinal));
+        var promotable = OcfMetadata.Read(
+            0,
+            Database.Replace("\"meta-data\"", "\"promote\"", StringComparison.Ordinal)
+        );
 
         Assert.Equal([true, false], new[] { "galera", "pgsql" }.Select(promotable.NeedsPromotion));
         Assert.False(OcfMetadata.Read(0, Database).NeedsPromotion("galera"));

@@ -27,7 +27,9 @@ public sealed class OcfRowTests
     [Fact]
     public void Read_AgentAsAnApplication_IsSentToTheServices()
     {
-        var found = Assert.Single(CmConfigReader.Read(Sample.Text(applications: "db, root:root, ocf:heartbeat:Dummy, true")).Diagnostics);
+        var found = Assert.Single(
+            CmConfigReader.Read(Sample.Text(applications: "db, root:root, ocf:heartbeat:Dummy, true")).Diagnostics
+        );
 
         Assert.Equal("list it in [CM_SERVICES], as the resource_script of a service", found.Remedy);
     }
@@ -44,7 +46,10 @@ public sealed class OcfRowTests
     {
         var resource = Rows().Resources.OfType<ScriptedDefinition>().Single(r => r.Id.ToString() == id);
 
-        Assert.Equal(expected, string.Join(' ', OcfCall.Parameters(resource.Agent!, resource).Select(p => $"{p.Name}={p.Value}")));
+        Assert.Equal(
+            expected,
+            string.Join(' ', OcfCall.Parameters(resource.Agent!, resource).Select(p => $"{p.Name}={p.Value}"))
+        );
     }
 
     [Fact]
@@ -55,16 +60,27 @@ public sealed class OcfRowTests
         var start = service.ScriptFor(ScriptAction.Start)!;
         var watch = service.ScriptFor(ScriptAction.Watch)!;
 
-        Assert.Equal(("/usr/lib/ocf/resource.d/heartbeat/pgsql", "start", 7), (start.Text, Assert.Single(start.Arguments), start.NotActive));
+        Assert.Equal(
+            ("/usr/lib/ocf/resource.d/heartbeat/pgsql", "start", 7),
+            (start.Text, Assert.Single(start.Arguments), start.NotActive)
+        );
         Assert.Equal("monitor", Assert.Single(watch.Arguments));
         Assert.Equal("monitor", Assert.Single(service.ScriptFor(ScriptAction.Status)!.Arguments));
         Assert.Superset(
             new HashSet<string>
             {
-                "OCF_ROOT=/usr/lib/ocf", "OCF_RA_VERSION_MAJOR=1", "OCF_RA_VERSION_MINOR=1", "OCF_RESOURCE_PROVIDER=heartbeat", "OCF_RESOURCE_TYPE=pgsql", "OCF_RESOURCE_INSTANCE=service-db",
-                "OCF_CHECK_LEVEL=10", "OCF_RESKEY_pgdata=/srv/db/my data", "OCF_RESKEY_CRM_meta_interval=30000",
+                "OCF_ROOT=/usr/lib/ocf",
+                "OCF_RA_VERSION_MAJOR=1",
+                "OCF_RA_VERSION_MINOR=1",
+                "OCF_RESOURCE_PROVIDER=heartbeat",
+                "OCF_RESOURCE_TYPE=pgsql",
+                "OCF_RESOURCE_INSTANCE=service-db",
+                "OCF_CHECK_LEVEL=10",
+                "OCF_RESKEY_pgdata=/srv/db/my data",
+                "OCF_RESKEY_CRM_meta_interval=30000",
             },
-            watch.Environment.ToHashSet());
+            watch.Environment.ToHashSet()
+        );
         Assert.Contains("OCF_RESKEY_CRM_meta_interval=0", service.ScriptFor(ScriptAction.Status)!.Environment);
     }
 
@@ -77,21 +93,38 @@ public sealed class OcfRowTests
         var db = stored.Resources.Single(r => r.Id.ToString() == "service:db");
 
         Assert.Equal(Structure.Of(definition), Structure.Of(stored));
-        Assert.Equal(Structure.Of(definition), Structure.Of(CmConfigReader.Read(CanonicalText.Render(definition)).Definition));
-        Assert.Equal((new TimeLimit(TimeSpan.FromSeconds(60)), new TimeLimit(TimeSpan.FromSeconds(30), IsOpen: true)), (db.StartTimeout, db.StopTimeout));
+        Assert.Equal(
+            Structure.Of(definition),
+            Structure.Of(CmConfigReader.Read(CanonicalText.Render(definition)).Definition)
+        );
+        Assert.Equal(
+            (new TimeLimit(TimeSpan.FromSeconds(60)), new TimeLimit(TimeSpan.FromSeconds(30), IsOpen: true)),
+            (db.StartTimeout, db.StopTimeout)
+        );
         Assert.False(stored.Resources.Single(r => r.Id.ToString() == "service:web").StopTimeout.IsOpen);
     }
 
     [Fact]
     public void Features_AnAgent_KeepsOutOlderReleases() =>
-        Assert.Contains("an OCF agent as resource_script", FeatureTable.Missing(FeatureTable.All, Rows(), FeatureLevel.First).Select(f => f.Name));
+        Assert.Contains(
+            "an OCF agent as resource_script",
+            FeatureTable.Missing(FeatureTable.All, Rows(), FeatureLevel.First).Select(f => f.Name)
+        );
 
-    private static ClusterDefinition Rows(string options = "") => Sample.Good(Sample.Text(
-        addresses: "a, 10.0.0.7, 255.255.255.0, eth0:1, ocf:heartbeat:IPaddr2 arp_count=1\nb, 10.0.0.8, 32, 'eth0|eth1', ocf::heartbeat:IPaddr2",
-        filesystems: "disk, /dev/sdb1, /srv/db, \"ocf:heartbeat:Filesystem fstype=xfs options=noatime,ro\"\nother, UUID=1234, /srv/other, ocf:heartbeat:Filesystem device=-U1234 fstype=ext4",
-        crontabs: "jobs, /etc/drcm/crontabs/apps, /srv/cron.d, ocf:heartbeat:symlink",
-        services: "db, db, ocf:heartbeat:pgsql pgdata='/srv/db/my data' OCF_CHECK_LEVEL=10",
-        options: options,
-        node1: "",
-        rest: Sample.Node("c", 3, "node_floating_ip_addrs = a, b\nnode_filesystems = disk, other\nnode_crontabs = jobs\nnode_services = db")));
+    private static ClusterDefinition Rows(string options = "") =>
+        Sample.Good(
+            Sample.Text(
+                addresses: "a, 10.0.0.7, 255.255.255.0, eth0:1, ocf:heartbeat:IPaddr2 arp_count=1\nb, 10.0.0.8, 32, 'eth0|eth1', ocf::heartbeat:IPaddr2",
+                filesystems: "disk, /dev/sdb1, /srv/db, \"ocf:heartbeat:Filesystem fstype=xfs options=noatime,ro\"\nother, UUID=1234, /srv/other, ocf:heartbeat:Filesystem device=-U1234 fstype=ext4",
+                crontabs: "jobs, /etc/drcm/crontabs/apps, /srv/cron.d, ocf:heartbeat:symlink",
+                services: "db, db, ocf:heartbeat:pgsql pgdata='/srv/db/my data' OCF_CHECK_LEVEL=10",
+                options: options,
+                node1: "",
+                rest: Sample.Node(
+                    "c",
+                    3,
+                    "node_floating_ip_addrs = a, b\nnode_filesystems = disk, other\nnode_crontabs = jobs\nnode_services = db"
+                )
+            )
+        );
 }

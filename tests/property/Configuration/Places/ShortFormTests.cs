@@ -36,8 +36,10 @@ public sealed class ShortFormTests
             n1: "node_groups = web\nnode_backup_floating_ip_addrs = n2:six",
             n2: "node_backup_groups = n1:web\nnode_floating_ip_addrs = six\nnode_backup_crontabs = n3:jobs",
             n3: "node_backup_groups = n1:web\nnode_backup_floating_ip_addrs = n2:six\nnode_crontabs = jobs\n"
-                + "node_filesystems = data\nnode_applications = app");
-        var rows = File("""
+                + "node_filesystems = data\nnode_applications = app"
+        );
+        var rows = File(
+            """
             [CM_IPADDRS]
             web, 10.0.0.50, 24, eth0
             six, 2001:db8::5, 64, eth0, nodes=n2 all
@@ -51,7 +53,8 @@ public sealed class ShortFormTests
             app, root:root, start, stop, nodes=n3
             [CM_GROUPS]
             web, ip:web, service:web, nodes=all
-            """);
+            """
+        );
 
         Assert.Empty(CmConfigReader.Read(rows).Diagnostics);
         Assert.Equal(CanonicalText.Render(Sample.Good(lists)), CanonicalText.Render(Sample.Good(rows)));
@@ -74,8 +77,11 @@ public sealed class ShortFormTests
     [InlineData("web, nginx\n[CM_GROUPS]\ng, service:web, nodes=n1", "node_groups = g", "group:g", "node_groups")]
     [InlineData("web, nginx\n[CM_GROUPS]\ng, service:web, nodes=n1", "node_services = web", "group:g", "node_services")]
     [InlineData(
-        "web, nginx\n[CM_GROUPS]\ng, service:web, nodes=n1", "node_backup_groups = n1:g", "group:g",
-        "node_backup_groups")]
+        "web, nginx\n[CM_GROUPS]\ng, service:web, nodes=n1",
+        "node_backup_groups = n1:g",
+        "group:g",
+        "node_backup_groups"
+    )]
     public void Read_BothWays_IsAnErrorThatNamesBothLines(string rows, string list, string name, string key)
     {
         var text = File($"[CM_SERVICES]\n{rows}", n2: list);
@@ -85,8 +91,9 @@ public sealed class ShortFormTests
         Assert.Equal(Severity.Error, finding.Severity);
         Assert.Equal(
             $"{name} gets its nodes twice: from nodes= on line {LineOf(text, "nodes=n1")}, "
-            + $"and from {key} on line {LineOf(text, list)}",
-            finding.What);
+                + $"and from {key} on line {LineOf(text, list)}",
+            finding.What
+        );
     }
 
     [Theory]
@@ -97,7 +104,8 @@ public sealed class ShortFormTests
     [InlineData("[CM_SERVICES]\nweb, nginx\n[CM_GROUPS]\ng, service:web, nodes=n1, n2", "with blanks between")]
     [InlineData(
         "[CM_SERVICES]\nweb, nginx, nodes=n2\n[CM_GROUPS]\ng, service:web, nodes=n1",
-        "from nodes= on line 3, and from group:g on line 5")]
+        "from nodes= on line 3, and from group:g on line 5"
+    )]
     [InlineData($"[CM_SERVICES]\nweb, {Scripts}/service.sh, nodes=n1", "the row has 2, not 3")]
     [InlineData($"[CM_IPADDRS]\nweb, 10.0.0.50, 24, {Scripts}/ipv4addr.sh, nodes=n1", "the row has 4, not 5")]
     [InlineData("[CM_IPADDRS]\nweb, 10.0.0.50, 24, nodes=n1", "the row has 3, not 5")]
@@ -174,8 +182,11 @@ public sealed class ShortFormTests
     {
         HostNetwork[] networks =
         [
-            Network("eth0", "10.0.1.1", 16), Network("eth1", "10.0.0.1", 25), Network("eth2", "2001:db8::1", 64),
-            Network("eth3", "192.0.2.50", 24), Network("lo", "198.51.100.1", 24),
+            Network("eth0", "10.0.1.1", 16),
+            Network("eth1", "10.0.0.1", 25),
+            Network("eth2", "2001:db8::1", 64),
+            Network("eth3", "192.0.2.50", 24),
+            Network("lo", "198.51.100.1", 24),
         ];
         var row = Sample.Good(File($"[CM_IPADDRS]\nweb, {address}, nodes=all")).Resources.Single();
 
@@ -208,10 +219,12 @@ public sealed class ShortFormTests
         Assert.Equal((false, true), (named.IsAnotherThan(auto), auto.IsAnotherThan(named)));
     }
 
-    private static int LineOf(string text, string part) => text[..text.IndexOf(part, StringComparison.Ordinal)]
-        .Count(c => c == '\n') + 1;
+    private static int LineOf(string text, string part) =>
+        text[..text.IndexOf(part, StringComparison.Ordinal)].Count(c => c == '\n') + 1;
 
     private static string File(string rows, string n1 = "", string n2 = "", string n3 = "") =>
         $"[CM_SERVER]\n{rows}\n{Sample.Node("w", 4, "witness = 1")}"
-        + Sample.Node("n1", 1, n1) + Sample.Node("n2", 2, n2) + Sample.Node("n3", 3, n3);
+        + Sample.Node("n1", 1, n1)
+        + Sample.Node("n2", 2, n2)
+        + Sample.Node("n3", 3, n3);
 }

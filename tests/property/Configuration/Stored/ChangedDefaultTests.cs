@@ -13,18 +13,25 @@ namespace Drcm.Property.Tests.Configuration.Stored;
 /// and their text, and nodes of earlier releases read the new default from the log.</summary>
 public sealed class ChangedDefaultTests
 {
-    private static readonly ClusterDefinition Definition =
-        CmConfigReader.Read(EveryKey.Text("/opt/program", "/opt", 9)).Definition!;
+    private static readonly ClusterDefinition Definition = CmConfigReader
+        .Read(EveryKey.Text("/opt/program", "/opt", 9))
+        .Definition!;
 
-    private static readonly MethodInfo CheckMethod =
-        typeof(ChangedDefaultTests).GetMethod(nameof(CheckKey), BindingFlags.NonPublic | BindingFlags.Static)!;
+    private static readonly MethodInfo CheckMethod = typeof(ChangedDefaultTests).GetMethod(
+        nameof(CheckKey),
+        BindingFlags.NonPublic | BindingFlags.Static
+    )!;
 
     [Fact]
     public void ADefault_ChangedInAnySharedKey_LeavesStoredTextAsItIs()
     {
-        var keys = Check(ClusterKeys.All, [Definition]) + Check(NodeKeys.All, Definition.Nodes)
-            + Check(OptionKeys.All, Definition.Resources) + Check(CheckKeys.All, Definition.Checks)
-            + Check(ReplicationKeys.All, Definition.Replications) + Check(AlertKeys.All, Definition.Alerts);
+        var keys =
+            Check(ClusterKeys.All, [Definition])
+            + Check(NodeKeys.All, Definition.Nodes)
+            + Check(OptionKeys.All, Definition.Resources)
+            + Check(CheckKeys.All, Definition.Checks)
+            + Check(ReplicationKeys.All, Definition.Replications)
+            + Check(AlertKeys.All, Definition.Alerts);
 
         Assert.True(keys > 40, $"only {keys} keys were checked");
     }
@@ -33,8 +40,9 @@ public sealed class ChangedDefaultTests
     /// its row lacks <c>leftOut</c>.</summary>
     [Fact]
     public void AFileWithoutLaterKeys_OfAnyCluster_NeedsNoFeature() =>
-        Assert.Empty(FeatureTable.Missing(FeatureTable.All, Sample.Good(Sample.Text()), FeatureLevel.First)
-            .Select(f => f.Name));
+        Assert.Empty(
+            FeatureTable.Missing(FeatureTable.All, Sample.Good(Sample.Text()), FeatureLevel.First).Select(f => f.Name)
+        );
 
     /// <returns>Number of the keys with a default.</returns>
     private static int Check<TOwner>(ImmutableArray<ConfigKey<TOwner>> keys, ImmutableArray<TOwner> owners)
@@ -43,8 +51,10 @@ public sealed class ChangedDefaultTests
         foreach (var key in keys)
         {
             var arguments = key.GetType().GetGenericArguments();
-            if (arguments.Length < 2) continue;
-            CheckMethod.MakeGenericMethod(arguments)
+            if (arguments.Length < 2)
+                continue;
+            CheckMethod
+                .MakeGenericMethod(arguments)
                 .Invoke(null, BindingFlags.DoNotWrapExceptions, binder: null, [key, owners], culture: null);
             count++;
         }
@@ -84,16 +94,17 @@ public sealed class ChangedDefaultTests
         return copy;
     }
 
-    private static object Other(Type type, object value) => value switch
-    {
-        bool isSet => !isSet,
-        int number => number + 1,
-        string => "http://other.example.com",
-        TimeSpan span => span + TimeSpan.FromSeconds(1),
-        TimeLimit limit => new TimeLimit(limit.Time + TimeSpan.FromSeconds(1)),
-        FailbackPolicy => new FailbackPolicy(FailbackKind.Delayed, TimeSpan.FromSeconds(7)),
-        ImmutableArray<string> words => words.Add("other"),
-        Enum => Enum.GetValues(type).Cast<object>().Last(v => !v.Equals(value)),
-        _ => throw new InvalidOperationException($"write another value of {type.Name} here"),
-    };
+    private static object Other(Type type, object value) =>
+        value switch
+        {
+            bool isSet => !isSet,
+            int number => number + 1,
+            string => "http://other.example.com",
+            TimeSpan span => span + TimeSpan.FromSeconds(1),
+            TimeLimit limit => new TimeLimit(limit.Time + TimeSpan.FromSeconds(1)),
+            FailbackPolicy => new FailbackPolicy(FailbackKind.Delayed, TimeSpan.FromSeconds(7)),
+            ImmutableArray<string> words => words.Add("other"),
+            Enum => Enum.GetValues(type).Cast<object>().Last(v => !v.Equals(value)),
+            _ => throw new InvalidOperationException($"write another value of {type.Name} here"),
+        };
 }

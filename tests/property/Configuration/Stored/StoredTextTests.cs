@@ -30,7 +30,12 @@ public sealed class StoredTextTests
     [MemberData(nameof(Samples))]
     public void Read_WhatAReleaseHasStored_IsRenderedAsTheSameText(string sample)
     {
-        var texts = SampleLog.OfStored(sample).States().Select(s => s.DefinitionText).Where(t => t.Length > 0).ToHashSet(StringComparer.Ordinal);
+        var texts = SampleLog
+            .OfStored(sample)
+            .States()
+            .Select(s => s.DefinitionText)
+            .Where(t => t.Length > 0)
+            .ToHashSet(StringComparer.Ordinal);
 
         Assert.NotEmpty(texts);
         foreach (var text in texts)
@@ -41,22 +46,29 @@ public sealed class StoredTextTests
     }
 
     [FsCheck.Xunit.Property(MaxTest = 100)]
-    public FsCheck.Property Read_AnyRenderedDefinition_IsThatDefinition() => Prop.ForAll(Definitions.Any(), definition =>
-    {
-        var stored = StoredText.Read(CanonicalText.Render(definition));
+    public FsCheck.Property Read_AnyRenderedDefinition_IsThatDefinition() =>
+        Prop.ForAll(Definitions.Any(), definition =>
+        {
+            var stored = StoredText.Read(CanonicalText.Render(definition));
 
-        Assert.Equal(Structure.Of(definition), Structure.Of(stored));
-        AssertAsRead(definition);
-    });
+            Assert.Equal(Structure.Of(definition), Structure.Of(stored));
+            AssertAsRead(definition);
+        });
 
     [Theory]
     [InlineData("arbitration_ip = 192.0.2.1, 2001:DB8::1\nself_fence = sysrq\nfailback = delay=0\ninitdead = 0")]
     [InlineData("arbitration_ip = none\nself_fence = watchdog\nfailback = manual")]
     public void Read_EverythingThatAFileCanHave_IsThatDefinition(string server)
     {
-        var definition = Sample.Good(Sample.Text(
-            server: server, options: "cron:apps, catch_up=once, probe=script", node1: "fence = fence_ipmilan, ip=192.0.2.9, passwd=a\\#b, action=reboot, delay=5",
-            node2: "node_backup_floating_ip_addrs = a:web\nwitness = 0", rest: Everything));
+        var definition = Sample.Good(
+            Sample.Text(
+                server: server,
+                options: "cron:apps, catch_up=once, probe=script",
+                node1: "fence = fence_ipmilan, ip=192.0.2.9, passwd=a\\#b, action=reboot, delay=5",
+                node2: "node_backup_floating_ip_addrs = a:web\nwitness = 0",
+                rest: Everything
+            )
+        );
 
         Assert.Equal(4, definition.Alerts.Length);
         Assert.Equal(2, definition.Replications.Length);
@@ -68,13 +80,16 @@ public sealed class StoredTextTests
     [FsCheck.Xunit.Property(MaxTest = 100)]
     public void Read_CommittedFromAMutatedFile_IsWhatTheFormerReaderMadeOfIt(int seed)
     {
-        if (CmConfigReader.Read(MutatedFiles.Text(new SplitMix64((ulong)(uint)seed))).Definition is { } definition) AssertAsRead(definition);
+        if (CmConfigReader.Read(MutatedFiles.Text(new SplitMix64((ulong)(uint)seed))).Definition is { } definition)
+            AssertAsRead(definition);
     }
 
     [Fact]
     public void Read_ADefinitionThatAnOperatorsCheckRefuses_GivesItAllTheSame()
     {
-        var text = CanonicalText.Render(Sample.Good(Sample.Text())).Replace("web, 10.0.0.100,", "web, 10.0.0.1,", StringComparison.Ordinal);
+        var text = CanonicalText
+            .Render(Sample.Good(Sample.Text()))
+            .Replace("web, 10.0.0.100,", "web, 10.0.0.1,", StringComparison.Ordinal);
 
         Assert.Null(CmConfigReader.Read(text).Definition);
         Assert.Equal("10.0.0.1", StoredText.Read(text).Resources.OfType<IpAddressDefinition>().Single().Address);
@@ -91,8 +106,13 @@ public sealed class StoredTextTests
     public void Read_SomethingOfALaterRelease_IsRefusedWithTheRemedy(string known, string later, string what)
     {
         var text = CanonicalText.Render(Sample.Good(Sample.Text()));
-        text = text.Insert(text.IndexOf(known, StringComparison.Ordinal), later).Remove(text.IndexOf(known, StringComparison.Ordinal) + later.Length, known.Length);
-        var batch = new EventBatch(DateTimeOffset.UnixEpoch, "operator", [new ReasonedEvent(new ClusterConfigured(text), "")]);
+        text = text.Insert(text.IndexOf(known, StringComparison.Ordinal), later)
+            .Remove(text.IndexOf(known, StringComparison.Ordinal) + later.Length, known.Length);
+        var batch = new EventBatch(
+            DateTimeOffset.UnixEpoch,
+            "operator",
+            [new ReasonedEvent(new ClusterConfigured(text), "")]
+        );
 
         var refusal = Assert.Throws<StoredTextException>(() => StoredText.Read(text));
         var ofTheLog = Assert.Throws<CorruptEventException>(() => EventCodec.Decode(EventCodec.Encode(batch)));

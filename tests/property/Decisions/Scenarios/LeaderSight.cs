@@ -25,8 +25,16 @@ internal static class LeaderSight
     {
         var (state, view) = (run.Cluster.State, run.Cluster.View());
         var file = ConfigDigest.OfText(state.DefinitionText);
-        var heard = view.Reports.ToImmutableSortedDictionary(r => r.Key, r => new HeardNode(
-            r.Value.Report with { ConfigDigest = file }, r.Value.IsFresh ? TimeSpan.Zero : TimeSpan.FromHours(1)));
+        var heard = view.Reports.ToImmutableSortedDictionary(
+            r => r.Key,
+            r => new HeardNode(
+                r.Value.Report with
+                {
+                    ConfigDigest = file,
+                },
+                r.Value.IsFresh ? TimeSpan.Zero : TimeSpan.FromHours(1)
+            )
+        );
         return new NodeSnapshot(state, TimeSpan.FromSeconds(1), heard, new LeaseCounters(), file, null, null)
         {
             Reported = CurrentReports.OfSlots(state, view.Reports),
@@ -40,9 +48,16 @@ internal static class LeaderSight
     public static ImmutableArray<Incident> IncidentsOf(ClusterState state) => IncidentsOf(Of(state));
 
     /// <summary>A leader that has no reports.</summary>
-    public static NodeSnapshot Of(ClusterState state) => new(
-        state, TimeSpan.FromSeconds(1), ImmutableSortedDictionary<NodeId, HeardNode>.Empty, new LeaseCounters(),
-        ConfigDigest.OfText(state.DefinitionText), null, null);
+    public static NodeSnapshot Of(ClusterState state) =>
+        new(
+            state,
+            TimeSpan.FromSeconds(1),
+            ImmutableSortedDictionary<NodeId, HeardNode>.Empty,
+            new LeaseCounters(),
+            ConfigDigest.OfText(state.DefinitionText),
+            null,
+            null
+        );
 
     public static ClusterStatus Status(StoryRun run, NodeSnapshot seen) => Status(seen, run.Cluster.Leader);
 
@@ -51,8 +66,15 @@ internal static class LeaderSight
         var definition = seen.State.Definition!;
         var identity = new NodeIdentity
         {
-            ConfigFile = "", ConfigText = "", KeyedBy = "", Config = NoFile, Definition = definition,
-            Local = new(), BootId = "", AnnouncedBootId = "", AuthKey = [],
+            ConfigFile = "",
+            ConfigText = "",
+            KeyedBy = "",
+            Config = NoFile,
+            Definition = definition,
+            Local = new(),
+            BootId = "",
+            AnnouncedBootId = "",
+            AuthKey = [],
             Self = definition.Nodes.FirstOrDefault(n => n.Id == leader) ?? definition.Nodes[0],
         };
         return StatusReport.Of(identity, seen, new Leadership(1, (leader ?? identity.Id).Value, true), 0, []);

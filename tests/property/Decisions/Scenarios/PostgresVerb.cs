@@ -11,7 +11,8 @@ internal static class PostgresVerb
     public static void WriteHealth(StoryRun run)
     {
         var seen = LeaderSight.Of(run);
-        foreach (var finding in Health.About(LeaderSight.Status(run, seen), "postgres:shop@n1")) run.Write($"{finding.Severity}: {finding.Text}");
+        foreach (var finding in Health.About(LeaderSight.Status(run, seen), "postgres:shop@n1"))
+            run.Write($"{finding.Severity}: {finding.Text}");
         WriteAlerts(run, seen);
     }
 
@@ -20,7 +21,8 @@ internal static class PostgresVerb
         var seen = LeaderSight.Of(run);
         var status = LeaderSight.Status(run, seen);
         var page = PostgresPage.Of(status, status.Databases);
-        foreach (var line in page.Split('\n', StringSplitOptions.RemoveEmptyEntries)) run.Write(line);
+        foreach (var line in page.Split('\n', StringSplitOptions.RemoveEmptyEntries))
+            run.Write(line);
         WriteAlerts(run, seen);
     }
 

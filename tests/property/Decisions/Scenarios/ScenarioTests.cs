@@ -7,8 +7,12 @@ public sealed class ScenarioTests
     private const int StoriesMin = 40;
 
     public static TheoryData<string> Stories() =>
-        [.. Directory.EnumerateFiles(Story.Folder(), "*.txt", SearchOption.AllDirectories)
-            .Select(f => Path.GetRelativePath(Story.Folder(), f)).Order(StringComparer.Ordinal)];
+        [
+            .. Directory
+                .EnumerateFiles(Story.Folder(), "*.txt", SearchOption.AllDirectories)
+                .Select(f => Path.GetRelativePath(Story.Folder(), f))
+                .Order(StringComparer.Ordinal),
+        ];
 
     [Theory]
     [MemberData(nameof(Stories))]
@@ -19,9 +23,13 @@ public sealed class ScenarioTests
 
         var played = new StoryRun().Play(Story.Parse(text));
 
-        if (Environment.GetEnvironmentVariable("DRCM_REWRITE") == "1" && Environment.GetEnvironmentVariable("CI") is null)
+        if (
+            Environment.GetEnvironmentVariable("DRCM_REWRITE") == "1"
+            && Environment.GetEnvironmentVariable("CI") is null
+        )
             File.WriteAllText(path, played);
-        else Assert.Equal(text, played);
+        else
+            Assert.Equal(text, played);
     }
 
     [Fact]

@@ -25,11 +25,15 @@ internal sealed record Story(string Comment, IReadOnlyList<IReadOnlyList<string>
                 input = [];
                 isInput = false;
             }
-            else if (line.Length == 0) isInput = true;
-            else if (isInput && inputs.Count == 0 && input.Count == 0 && line.StartsWith('#')) comment.Add(line);
-            else if (isInput) input.Add(line);
+            else if (line.Length == 0)
+                isInput = true;
+            else if (isInput && inputs.Count == 0 && input.Count == 0 && line.StartsWith('#'))
+                comment.Add(line);
+            else if (isInput)
+                input.Add(line);
         }
-        if (input.Count > 0) inputs.Add(input);
+        if (input.Count > 0)
+            inputs.Add(input);
         return new Story(string.Join('\n', comment), inputs);
     }
 

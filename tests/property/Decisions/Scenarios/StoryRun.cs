@@ -31,7 +31,8 @@ internal sealed class StoryRun
         foreach (var input in story.Inputs)
         {
             IsQuiet = false;
-            foreach (var line in input) Verbs.Run(this, line);
+            foreach (var line in input)
+                Verbs.Run(this, line);
             var block = Block();
             outputs.Add(outputs.Count == 0 && input.Any(SetsTheStage) ? "" : block);
         }
@@ -42,7 +43,8 @@ internal sealed class StoryRun
     {
         WriteEvents();
         WriteLogSteps();
-        foreach (var refusal in decision.Refusals) Write($"refused: {refusal.Sentence}");
+        foreach (var refusal in decision.Refusals)
+            Write($"refused: {refusal.Sentence}");
     }
 
     public void Write(string line) => _out.Append(line).Append('\n');
@@ -53,11 +55,13 @@ internal sealed class StoryRun
         {
             var (_, _, applied) = Cluster.Log[_logShown];
             Assert.Empty(StateInvariants.Check(applied.State));
-            if (IsQuiet) continue;
+            if (IsQuiet)
+                continue;
             foreach (var entry in applied.Events)
             {
                 Write($"event {EventText.Of(entry.Event.Event)}  ({entry.Event.Reason})");
-                if (!entry.IsEffective) Write($"  no effect: {entry.WhyNot}");
+                if (!entry.IsEffective)
+                    Write($"  no effect: {entry.WhyNot}");
             }
         }
     }
@@ -67,14 +71,18 @@ internal sealed class StoryRun
         for (; _stepsShown < Cluster.LogSteps.Count; _stepsShown++)
         {
             var step = Cluster.LogSteps[_stepsShown];
-            if (!IsQuiet) Write($"log {step.Kind.ToString().ToLowerInvariant()} {step.Node}  ({step.Reason})");
+            if (!IsQuiet)
+                Write($"log {step.Kind.ToString().ToLowerInvariant()} {step.Node}  ({step.Reason})");
         }
     }
 
     public NodeId Node(string name)
     {
         var id = new NodeId(name);
-        Assert.True(Cluster.State.Definition is null || Cluster.State.Nodes.ContainsKey(id) || Cluster.Hosts.ContainsKey(id), $"no node {name}");
+        Assert.True(
+            Cluster.State.Definition is null || Cluster.State.Nodes.ContainsKey(id) || Cluster.Hosts.ContainsKey(id),
+            $"no node {name}"
+        );
         return id;
     }
 
@@ -105,22 +113,29 @@ internal sealed class StoryRun
     {
         WriteEvents();
         WriteLogSteps();
-        if (!_shown.Voters.IsEmpty && !_shown.Voters.SetEquals(Cluster.State.Voters)) Write($"voters {string.Join(' ', Cluster.State.Voters)}");
-        if (StateText.Of(_shown) != StateText.Of(Cluster.State)) Write(StateText.Of(Cluster.State));
+        if (!_shown.Voters.IsEmpty && !_shown.Voters.SetEquals(Cluster.State.Voters))
+            Write($"voters {string.Join(' ', Cluster.State.Voters)}");
+        if (StateText.Of(_shown) != StateText.Of(Cluster.State))
+            Write(StateText.Of(Cluster.State));
         foreach (var node in Cluster.State.Nodes.Values)
         {
             var line = StateText.Of(node);
-            if (!_shown.Nodes.TryGetValue(node.Id, out var before) || StateText.Of(before) != line) Write(line);
+            if (!_shown.Nodes.TryGetValue(node.Id, out var before) || StateText.Of(before) != line)
+                Write(line);
         }
         foreach (var slot in Cluster.State.Slots.Values)
         {
             var line = StateText.Of(slot);
-            if (!_shown.Slots.TryGetValue(slot.Id, out var before) || StateText.Of(before) != line) Write(line);
+            if (!_shown.Slots.TryGetValue(slot.Id, out var before) || StateText.Of(before) != line)
+                Write(line);
         }
-        foreach (var gone in _shown.Slots.Keys.Where(s => !Cluster.State.Slots.ContainsKey(s))) Write($"slot {gone} is gone");
-        foreach (var gone in _shown.Nodes.Keys.Where(n => !Cluster.State.Nodes.ContainsKey(n))) Write($"node {gone} is gone");
+        foreach (var gone in _shown.Slots.Keys.Where(s => !Cluster.State.Slots.ContainsKey(s)))
+            Write($"slot {gone} is gone");
+        foreach (var gone in _shown.Nodes.Keys.Where(n => !Cluster.State.Nodes.ContainsKey(n)))
+            Write($"node {gone} is gone");
         _shown = Cluster.State;
-        if (_out.Length == 0) Write("nothing");
+        if (_out.Length == 0)
+            Write("nothing");
         var block = _out.ToString();
         _out.Clear();
         return block;

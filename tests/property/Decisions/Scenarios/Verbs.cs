@@ -11,7 +11,10 @@ internal static class Verbs
 {
     private static readonly SortedDictionary<string, Action<StoryRun, string[]>> Table = new(StringComparer.Ordinal)
     {
-        ["config"] = (run, words) => run.Tell(run.Cluster.Ask(new Configure(StoryRun.Definition(words[0])) { Reports = run.Cluster.View().Reports })),
+        ["config"] = (run, words) =>
+            run.Tell(
+                run.Cluster.Ask(new Configure(StoryRun.Definition(words[0])) { Reports = run.Cluster.View().Reports })
+            ),
         ["apply"] = Apply,
         ["boot"] = (run, words) => Each(run, words, host => host.BootAnew()),
         ["restart"] = (run, words) => Each(run, words, host => host.Restart()),
@@ -45,7 +48,8 @@ internal static class Verbs
         ["hear"] = Hear,
         ["push"] = Push,
         ["fail"] = (run, words) => Fail(run, words),
-        ["end"] = (run, words) => Marked(run, words).Runs[run.Slot(words[0])].Halt = new Halt(HaltCause.Failed, string.Join(' ', words[3..])),
+        ["end"] = (run, words) =>
+            Marked(run, words).Runs[run.Slot(words[0])].Halt = new Halt(HaltCause.Failed, string.Join(' ', words[3..])),
         ["conflict"] = (run, words) => Conflict(run, words),
         ["unstoppable"] = (run, words) => Marked(run, words).Unstoppable.Add(run.Slot(words[0])),
         ["stoppable"] = (run, words) => Marked(run, words).Unstoppable.Remove(run.Slot(words[0])),
@@ -70,7 +74,8 @@ internal static class Verbs
         ["full"] = (run, words) => Copies(run, words, copy => copy.Fill(true)),
         ["emptied"] = (run, words) => Copies(run, words, copy => copy.Fill(false)),
         ["hang"] = (run, words) => Copies(run, words, copy => copy.Say(r => r with { IsHung = true, IsUnable = true })),
-        ["answer"] = (run, words) => Copies(run, words, copy => copy.Say(r => r with { IsHung = false, IsUnable = false })),
+        ["answer"] = (run, words) =>
+            Copies(run, words, copy => copy.Say(r => r with { IsHung = false, IsUnable = false })),
         ["crash"] = (run, words) => Copies(run, words, copy => copy.Crash()),
         ["slot"] = (run, words) => Copies(run, words, copy => copy.TakeSlot()),
         ["behind"] = (run, words) => Copies(run, words, copy => copy.Lag()),
@@ -79,20 +84,27 @@ internal static class Verbs
         ["unconnected"] = (run, words) => Copies(run, words, copy => copy.LosePrimary()),
         ["slow"] = (run, words) => Copies(run, words, copy => copy.IsSlow = true),
         ["stall"] = (run, words) => Copies(run, words, copy => copy.Stall()),
-        ["unconfirmed"] = (run, words) => Copies(run, words[..3], copy => copy.Say(r => r with { Stalled = [.. words.Skip(4)] })),
+        ["unconfirmed"] = (run, words) =>
+            Copies(run, words[..3], copy => copy.Say(r => r with { Stalled = [.. words.Skip(4)] })),
         ["late"] = (run, words) => Copies(run, words, copy => copy.Say(r => r with { IsLate = true })),
         ["prompt"] = (run, words) => Copies(run, words, copy => copy.Say(r => r with { IsLate = false })),
-        ["confirmed-late"] = (run, words) => Copies(run, words[..3], copy => copy.Say(r => r with { Late = [.. words.Skip(4)] })),
-        ["gap"] = (run, words) => Copies(run, words, copy => copy.Say(r => r with { Archive = new(r.Used, 1, default) { GapBefore = 2 } })),
+        ["confirmed-late"] = (run, words) =>
+            Copies(run, words[..3], copy => copy.Say(r => r with { Late = [.. words.Skip(4)] })),
+        ["gap"] = (run, words) =>
+            Copies(run, words, copy => copy.Say(r => r with { Archive = new(r.Used, 1, default) { GapBefore = 2 } })),
         ["ignoring"] = (run, words) => Copies(run, words, copy => copy.Say(r => r with { IgnoresSettings = true })),
-        ["delay"] = (run, words) => Copies(run, words[..3], copy => copy.Say(
-            r => r with { DelayMs = 1000 * long.Parse(words[3], CultureInfo.InvariantCulture) })),
+        ["delay"] = (run, words) =>
+            Copies(run, words[..3], copy =>
+                copy.Say(r => r with { DelayMs = 1000 * long.Parse(words[3], CultureInfo.InvariantCulture) })
+            ),
         ["without-tablespace"] = (run, words) =>
             Copies(run, words, copy => copy.Say(r => r with { IsUnable = true, LacksTablespace = true })),
         ["fed"] = (run, words) => Copies(run, words, copy => copy.Say(r => r with { ReachesLostPrimary = true })),
         ["unfed"] = (run, words) => Copies(run, words, copy => copy.Say(r => r with { ReachesLostPrimary = false })),
-        ["wal"] = (run, words) => Copies(run, words[..3], copy => copy.Say(
-            r => r with { End = r.End with { Position = Whole(words[3]) }, Replayed = Whole(words[^1]) })),
+        ["wal"] = (run, words) =>
+            Copies(run, words[..3], copy =>
+                copy.Say(r => r with { End = r.End with { Position = Whole(words[3]) }, Replayed = Whole(words[^1]) })
+            ),
         ["refusing"] = (run, words) => Copies(run, words, copy => copy.Say(r => r with { RefusesReplicas = true })),
         ["accepting"] = (run, words) => Copies(run, words, copy => copy.Say(r => r with { RefusesReplicas = false })),
         ["start-fails"] = (run, words) => Copies(run, words, copy => copy.Say(r => r with { FailsToStart = true })),
@@ -114,7 +126,11 @@ internal static class Verbs
         ["pair"] = (run, _) => run.Cluster.Pair = new(),
         ["alone"] = Alone,
         ["unwatched"] = (run, _) => run.Cluster.Pair = run.Cluster.Pair! with { HasWatched = false },
-        ["lost"] = (run, words) => run.Cluster.Pair = run.Cluster.Pair! with { Lost = new(Whole(words[1]), new(words[0]), new(Whole(words[2]))) },
+        ["lost"] = (run, words) =>
+            run.Cluster.Pair = run.Cluster.Pair! with
+            {
+                Lost = new(Whole(words[1]), new(words[0]), new(Whole(words[2]))),
+            },
         ["command"] = (run, words) => run.Tell(run.Cluster.Ask(Commands.Parse(run, words))),
         ["dry-run"] = (run, words) => DryRunVerb.Run(run, Commands.Parse(run, words)),
         ["forecast"] = (run, words) => DryRunVerb.WriteSteps(run, new Configure(StoryRun.Definition(words[0]))),
@@ -131,31 +147,44 @@ internal static class Verbs
 
     public static void Run(StoryRun run, string line)
     {
-        if (line.StartsWith('#')) return;
+        if (line.StartsWith('#'))
+            return;
         var words = line.Split(' ', StringSplitOptions.RemoveEmptyEntries);
-        Assert.True(Table.TryGetValue(words[0], out var verb), $"unknown verb in '{line}'; known: {string.Join(' ', Table.Keys)}");
+        Assert.True(
+            Table.TryGetValue(words[0], out var verb),
+            $"unknown verb in '{line}'; known: {string.Join(' ', Table.Keys)}"
+        );
         verb(run, words[1..]);
     }
 
     private static void Each(StoryRun run, string[] names, Action<ModelHost> action)
     {
-        foreach (var name in names) action(run.Cluster.Host(run.Node(name)));
+        foreach (var name in names)
+            action(run.Cluster.Host(run.Node(name)));
     }
 
     /// <summary><c>edit three-without-db on n1 n2</c>: these nodes now have that file, and their daemons restart.</summary>
     private static void Edit(StoryRun run, string[] words) => Each(run, words[2..], host =>
-    {
-        host.Edited = new EditedFile(StoryRun.Definition(words[0]), $"the file {words[0]}", run.Cluster.State.ConfiguredAt);
-        host.Restart();
-    });
+        {
+            host.Edited = new EditedFile(
+                StoryRun.Definition(words[0]),
+                $"the file {words[0]}",
+                run.Cluster.State.ConfiguredAt
+            );
+            host.Restart();
+        });
 
     /// <summary><c>apply three [after INDEX]</c>: as <c>config</c>, with the text of the file.</summary>
-    private static void Apply(StoryRun run, string[] words) => run.Tell(run.Cluster.Ask(
-        new Configure(StoryRun.Definition(words[0]), StoryRun.Text(words[0]))
-        {
-            Reports = run.Cluster.View().Reports,
-            After = words is [_, "after", var index] ? new LogIndex(Whole(index)) : LogIndex.None,
-        }));
+    private static void Apply(StoryRun run, string[] words) =>
+        run.Tell(
+            run.Cluster.Ask(
+                new Configure(StoryRun.Definition(words[0]), StoryRun.Text(words[0]))
+                {
+                    Reports = run.Cluster.View().Reports,
+                    After = words is [_, "after", var index] ? new LogIndex(Whole(index)) : LogIndex.None,
+                }
+            )
+        );
 
     /// <summary><c>unplug eth0 of n1 n2</c>.</summary>
     private static void Link(StoryRun run, string[] words, LinkFault? fault)
@@ -163,8 +192,10 @@ internal static class Verbs
         foreach (var name in words[2..])
         {
             var links = run.Cluster.Host(run.Node(name)).Links;
-            if (fault is { } what) links[words[0]] = what;
-            else links.Remove(words[0]);
+            if (fault is { } what)
+                links[words[0]] = what;
+            else
+                links.Remove(words[0]);
         }
     }
 
@@ -174,7 +205,8 @@ internal static class Verbs
         foreach (var name in words[2..])
         {
             var copies = run.Cluster.Host(run.Node(name)).Databases;
-            if (!copies.TryGetValue(words[0], out var copy)) copies[words[0]] = copy = new(words[0], run.Node(name));
+            if (!copies.TryGetValue(words[0], out var copy))
+                copies[words[0]] = copy = new(words[0], run.Node(name));
             action(copy);
         }
     }
@@ -201,8 +233,10 @@ internal static class Verbs
         var node = new NodeId(words[0]);
         foreach (var host in run.Cluster.Hosts.Values)
         {
-            if (words.Skip(2).Contains(host.Id.Value)) host.Originals.Add(node);
-            else host.Originals.Remove(node);
+            if (words.Skip(2).Contains(host.Id.Value))
+                host.Originals.Add(node);
+            else
+                host.Originals.Remove(node);
         }
     }
 
@@ -211,7 +245,10 @@ internal static class Verbs
     {
         var node = run.Node(words[0]);
         var inAt = Array.IndexOf(words, "in");
-        var round = inAt < 0 ? run.Cluster.State.Nodes[node].Round : new LogIndex(long.Parse(words[inAt + 1], CultureInfo.InvariantCulture));
+        var round =
+            inAt < 0
+                ? run.Cluster.State.Nodes[node].Round
+                : new LogIndex(long.Parse(words[inAt + 1], CultureInfo.InvariantCulture));
         foreach (var voter in words[2..(inAt < 0 ? words.Length : inAt)])
             run.Cluster.Host(run.Node(voter)).Expiries[node] = new Expiry(node, round, false);
     }
@@ -231,7 +268,19 @@ internal static class Verbs
     private static void Push(StoryRun run, string[] words)
     {
         var slot = run.Cluster.State.Slots[run.Slot(words[2])];
-        run.Tell(run.Cluster.Ask(new ReportPush(words[0], slot.Id, slot.Token, slot.Owner!.Value, run.Node(words[4]), words.Length == 5, "3 files")));
+        run.Tell(
+            run.Cluster.Ask(
+                new ReportPush(
+                    words[0],
+                    slot.Id,
+                    slot.Token,
+                    slot.Owner!.Value,
+                    run.Node(words[4]),
+                    words.Length == 5,
+                    "3 files"
+                )
+            )
+        );
     }
 
     /// <summary><c>fail service:web@n1 on n1 [times]</c>.</summary>

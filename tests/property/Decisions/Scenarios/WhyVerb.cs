@@ -12,10 +12,14 @@ internal static class WhyVerb
     {
         var cluster = run.Cluster;
         var facts = isPast ? WhyFacts.Past : new WhyFacts(cluster.View(), HasQuorum(run), IsLeading: true);
-        var lines = cluster.Log.SelectMany(entry => entry.Applied.Events.Select((e, ordinal) =>
-            EventLines.Of(entry.Index, ordinal, new Term(1), entry.Batch, e.Event, e.IsEffective)));
+        var lines = cluster.Log.SelectMany(entry =>
+            entry.Applied.Events.Select(
+                (e, ordinal) => EventLines.Of(entry.Index, ordinal, new Term(1), entry.Batch, e.Event, e.IsEffective)
+            )
+        );
         var answers = Why.Of(cluster.State, facts, lines, name, out var whyNot);
-        if (answers.IsEmpty) run.Write($"no answer: {whyNot}");
+        if (answers.IsEmpty)
+            run.Write($"no answer: {whyNot}");
         foreach (var line in answers.SelectMany(a => WhyText.Lines(a, _ => "", Clock, isVerbose)))
             run.Write(line);
     }
@@ -23,5 +27,6 @@ internal static class WhyVerb
     private static string Clock(DateTimeOffset at) => at.ToString("HH:mm:ss", CultureInfo.InvariantCulture);
 
     private static bool HasQuorum(StoryRun run) =>
-        run.Cluster.State.Voters.Count(v => run.Cluster.Hosts.TryGetValue(v, out var host) && host.IsHeard) >= run.Cluster.State.Majority;
+        run.Cluster.State.Voters.Count(v => run.Cluster.Hosts.TryGetValue(v, out var host) && host.IsHeard)
+        >= run.Cluster.State.Majority;
 }

@@ -89,7 +89,9 @@ public sealed class GuardCoreTests
         host.Run(K, K + TimeSpan.FromMinutes(1), Held);
         Assert.True(host.Core.IsReleasing);
         Assert.InRange(host.Looks.Count, 60, 120);
-        Assert.All(host.Looks.Zip(host.Looks.Skip(1)), pair => Assert.InRange(pair.Second - pair.First, GuardCore.PaceFirst, GuardCore.PaceMax));
+        Assert.All(host.Looks.Zip(host.Looks.Skip(1)), pair =>
+            Assert.InRange(pair.Second - pair.First, GuardCore.PaceFirst, GuardCore.PaceMax)
+        );
     }
 
     /// <summary>Entry 0 is a file system, and entry 1 its user. A program that has no file open would otherwise write into the empty mount point.</summary>
@@ -102,9 +104,14 @@ public sealed class GuardCoreTests
         core.Load(2);
         core.Wait(0, TimeSpan.FromSeconds(7.5));
 
-        for (effects.Now = K; effects.UnmountedAt is null; effects.Now = core.NextWake) core.Step(effects.Now, Held, effects);
+        for (effects.Now = K; effects.UnmountedAt is null; effects.Now = core.NextWake)
+            core.Step(effects.Now, Held, effects);
 
-        Assert.InRange(effects.UnmountedAt.Value - K, TimeSpan.FromSeconds(seconds), TimeSpan.FromSeconds(Math.Min(7.5, seconds + 2)));
+        Assert.InRange(
+            effects.UnmountedAt.Value - K,
+            TimeSpan.FromSeconds(seconds),
+            TimeSpan.FromSeconds(Math.Min(7.5, seconds + 2))
+        );
     }
 
     [Fact]
@@ -182,7 +189,8 @@ public sealed class GuardCoreTests
         Assert.Equal(before, GC.GetAllocatedBytesForCurrentThread());
     }
 
-    public static TheoryData<string> Rules() => ["daemon first", "starts", "releases", "looks after", "until gone", "waits"];
+    public static TheoryData<string> Rules() =>
+        ["daemon first", "starts", "releases", "looks after", "until gone", "waits"];
 
     /// <summary>The daemon and a start die slowly, and a release fails twice. With all rules, everything is released. If any rule is off, something is left, or it was released
     /// too early.</summary>
@@ -191,15 +199,19 @@ public sealed class GuardCoreTests
     public void Rule_Off_IsNoticed(string rule)
     {
         Assert.True(IsSafe(GuardRules.All));
-        Assert.False(IsSafe(rule switch
-        {
-            "daemon first" => GuardRules.All with { KillsDaemonFirst = false },
-            "starts" => GuardRules.All with { KillsStarts = false },
-            "releases" => GuardRules.All with { Releases = false },
-            "looks after" => GuardRules.All with { LooksAfterKilling = false },
-            "until gone" => GuardRules.All with { TriesUntilGone = false },
-            _ => GuardRules.All with { WaitsForDeadline = false },
-        }));
+        Assert.False(
+            IsSafe(
+                rule switch
+                {
+                    "daemon first" => GuardRules.All with { KillsDaemonFirst = false },
+                    "starts" => GuardRules.All with { KillsStarts = false },
+                    "releases" => GuardRules.All with { Releases = false },
+                    "looks after" => GuardRules.All with { LooksAfterKilling = false },
+                    "until gone" => GuardRules.All with { TriesUntilGone = false },
+                    _ => GuardRules.All with { WaitsForDeadline = false },
+                }
+            )
+        );
     }
 
     private static bool IsSafe(GuardRules rules)
@@ -207,8 +219,13 @@ public sealed class GuardCoreTests
         var host = Host(rules);
         (host.Acquires, host.AreStartsAlive) = (true, true);
         (host.DaemonDiesAfter, host.StartsDieAfter, host.ReleaseFails) = (1, 5, 2);
-        host.Run(TimeSpan.Zero, K - TimeSpan.FromTicks(1), rules.WaitsForDeadline ? Held : Held with { Deadline = TimeSpan.Zero });
-        if (!host.IsAnyActive || !host.IsDaemonAlive) return false;
+        host.Run(
+            TimeSpan.Zero,
+            K - TimeSpan.FromTicks(1),
+            rules.WaitsForDeadline ? Held : Held with { Deadline = TimeSpan.Zero }
+        );
+        if (!host.IsAnyActive || !host.IsDaemonAlive)
+            return false;
         host.Run(K, Long, Held);
         return !host.IsAnyActive;
     }
@@ -217,7 +234,8 @@ public sealed class GuardCoreTests
     {
         var host = Host(rules);
         host.ReleaseFails = int.MaxValue;
-        if (rules.EndsHost) host.Core.Limit(1, Limit);
+        if (rules.EndsHost)
+            host.Core.Limit(1, Limit);
         return host;
     }
 
@@ -240,7 +258,8 @@ public sealed class GuardCoreTests
 
         public bool Release(int entry)
         {
-            if (entry == 0) UnmountedAt = Now;
+            if (entry == 0)
+                UnmountedAt = Now;
             return entry == 0 || Now >= stoppedAt;
         }
 
@@ -255,8 +274,6 @@ public sealed class GuardCoreTests
 
         public bool Release(int entry) => true;
 
-        public void EndHost(int entry)
-        {
-        }
+        public void EndHost(int entry) { }
     }
 }

@@ -44,7 +44,8 @@ internal sealed class GuardedHost(int entries, GuardRules rules) : IGuardEffects
     public void Load(int count)
     {
         _core.Load(count);
-        for (var i = 0; i < count; i++) _isActive[i] = true;
+        for (var i = 0; i < count; i++)
+            _isActive[i] = true;
     }
 
     /// <summary>Runs the steps of the guard when they are due, until <paramref name="until"/>.</summary>
@@ -54,7 +55,8 @@ internal sealed class GuardedHost(int entries, GuardRules rules) : IGuardEffects
         {
             Looks.Add(now);
             _core.Step(now, order, rules.Over(this));
-            if (!_core.IsOverdue) Feeds.Add(now);
+            if (!_core.IsOverdue)
+                Feeds.Add(now);
             Acquire();
         }
     }
@@ -62,20 +64,23 @@ internal sealed class GuardedHost(int entries, GuardRules rules) : IGuardEffects
     public bool EndDaemon()
     {
         DaemonKills++;
-        if (DaemonDiesAfter-- <= 0) IsDaemonAlive = false;
+        if (DaemonDiesAfter-- <= 0)
+            IsDaemonAlive = false;
         return !IsDaemonAlive;
     }
 
     public bool EndStarts(int entry)
     {
-        if (StartsDieAfter-- <= 0) AreStartsAlive = false;
+        if (StartsDieAfter-- <= 0)
+            AreStartsAlive = false;
         return !AreStartsAlive;
     }
 
     public bool Release(int entry)
     {
         Releases++;
-        if (ReleaseFails-- > 0) return false;
+        if (ReleaseFails-- > 0)
+            return false;
         _isActive[entry] = false;
         return true;
     }
@@ -85,6 +90,7 @@ internal sealed class GuardedHost(int entries, GuardRules rules) : IGuardEffects
     /// <summary>Between two steps of the guard, every living process starts whatever it can, also just before it is killed.</summary>
     private void Acquire()
     {
-        if (Acquires && (IsDaemonAlive || AreStartsAlive)) Array.Fill(_isActive, true);
+        if (Acquires && (IsDaemonAlive || AreStartsAlive))
+            Array.Fill(_isActive, true);
     }
 }

@@ -10,7 +10,13 @@ internal sealed class Bench
 {
     private readonly Dictionary<NodeId, long> _sequences = [];
 
-    public Bench(NodeId self, ProtocolRules rules, PromiseTable? stored = null, ClusterState? state = null, long incarnation = 1)
+    public Bench(
+        NodeId self,
+        ProtocolRules rules,
+        PromiseTable? stored = null,
+        ClusterState? state = null,
+        long incarnation = 1
+    )
     {
         Self = self;
         Incarnation = new Incarnation(incarnation);
@@ -54,7 +60,7 @@ internal sealed class Bench
     public void Pass(TimeSpan span, Action? each = null)
     {
         var step = TimeSpan.FromMilliseconds(10);
-        for (var end = Now + span; Now < end;)
+        for (var end = Now + span; Now < end; )
         {
             Now += step;
             each?.Invoke();
@@ -73,18 +79,33 @@ internal sealed class Bench
         return Answers.LastOrDefault()?.Kind;
     }
 
-    public KeepAliveMessage KeepAlive(NodeId from, long? epoch = null, long? applied = null, long incarnation = 1,
-        long? sequence = null, long? echo = null, string? boot = null, params Expiry[] expiries) =>
-        new(from, new Incarnation(incarnation), Self, new Incarnation(echo ?? Incarnation.Value), sequence ?? Next(from), new NodeReport
-        {
-            Node = from,
-            Incarnation = new Incarnation(incarnation),
-            BootId = boot ?? $"boot-{from}",
-            Applied = new LogIndex(applied ?? State.Version.Value),
-            Epoch = new LogIndex(epoch ?? State.Nodes[from].Epoch.Value),
-            ConfigDigest = "digest",
-            Expiries = [.. expiries],
-        });
+    public KeepAliveMessage KeepAlive(
+        NodeId from,
+        long? epoch = null,
+        long? applied = null,
+        long incarnation = 1,
+        long? sequence = null,
+        long? echo = null,
+        string? boot = null,
+        params Expiry[] expiries
+    ) =>
+        new(
+            from,
+            new Incarnation(incarnation),
+            Self,
+            new Incarnation(echo ?? Incarnation.Value),
+            sequence ?? Next(from),
+            new NodeReport
+            {
+                Node = from,
+                Incarnation = new Incarnation(incarnation),
+                BootId = boot ?? $"boot-{from}",
+                Applied = new LogIndex(applied ?? State.Version.Value),
+                Epoch = new LogIndex(epoch ?? State.Nodes[from].Epoch.Value),
+                ConfigDigest = "digest",
+                Expiries = [.. expiries],
+            }
+        );
 
     public KeepAliveMessage KeepAliveBeforeConfiguration(NodeId from) => KeepAlive(from, epoch: 0, applied: 0);
 
@@ -97,7 +118,8 @@ internal sealed class Bench
         for (var i = 0; i < 10; i++)
         {
             Pass(TimeSpan.FromMilliseconds(10));
-            if (Sent.OfType<KeepAliveMessage>().LastOrDefault(m => m.To == to) is { } sent) return sent;
+            if (Sent.OfType<KeepAliveMessage>().LastOrDefault(m => m.To == to) is { } sent)
+                return sent;
         }
         throw new InvalidOperationException($"no keep-alive to {to}");
     }
@@ -117,11 +139,13 @@ internal sealed class Bench
     {
         var outputs = new LeaseOutputs();
         step(outputs);
-        if (!keepSent) Sent.Clear();
+        if (!keepSent)
+            Sent.Clear();
         Sent.AddRange(outputs.Messages);
         Notes.AddRange(outputs.Notes);
         Unflushed.AddRange(outputs.Writes);
-        if (FlushesAtOnce && Unflushed.Count > 0) Flush();
+        if (FlushesAtOnce && Unflushed.Count > 0)
+            Flush();
     }
 
     private long Next(NodeId from) => _sequences[from] = _sequences.GetValueOrDefault(from) + 1;

@@ -16,12 +16,17 @@ public sealed class LargeClusterTests
     private static readonly ClusterDefinition Definition = WorldCluster.Of(12);
     private static readonly NodeId[] Nodes = [.. Definition.Nodes.Select(n => n.Id)];
 
-    private readonly Bench _voter = new(Nodes[0], ProtocolRules.All, state: Cluster3.Apply(
-        Cluster3.Apply(ClusterState.Empty, new ClusterConfigured(CanonicalText.Render(Definition))),
-        [
-            .. Nodes.Select(n => new NodeStarted(n, new Incarnation(1), $"boot-{n}")),
-            .. Nodes.Select(n => new NodeUp(n, new Incarnation(1))),
-        ]));
+    private readonly Bench _voter = new(
+        Nodes[0],
+        ProtocolRules.All,
+        state: Cluster3.Apply(
+            Cluster3.Apply(ClusterState.Empty, new ClusterConfigured(CanonicalText.Render(Definition))),
+            [
+                .. Nodes.Select(n => new NodeStarted(n, new Incarnation(1), $"boot-{n}")),
+                .. Nodes.Select(n => new NodeUp(n, new Incarnation(1))),
+            ]
+        )
+    );
 
     public LargeClusterTests() => _voter.Pass(2 * Definition.Timing.DeadAfter);
 

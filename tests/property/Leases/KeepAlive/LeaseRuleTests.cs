@@ -94,7 +94,14 @@ public sealed class LeaseRuleTests
     {
         var bench = Holding(ProtocolRules.All);
         var keepAlive = bench.NextKeepAlive(Cluster3.N3);
-        bench.Hear(bench.Answer(Cluster3.N3, keepAlive, AnswerKind.RefusedExpired, new Expiry(Cluster3.N1, new LogIndex(1), true)));
+        bench.Hear(
+            bench.Answer(
+                Cluster3.N3,
+                keepAlive,
+                AnswerKind.RefusedExpired,
+                new Expiry(Cluster3.N1, new LogIndex(1), true)
+            )
+        );
         Assert.True(bench.Core.HoldsLease(bench.Now));
     }
 
@@ -103,7 +110,12 @@ public sealed class LeaseRuleTests
     {
         var bench = Holding(ProtocolRules.All);
         var old = bench.NextKeepAlive(Cluster3.N3);
-        var refusal = bench.Answer(Cluster3.N3, old, AnswerKind.RefusedExpired, new Expiry(Cluster3.N1, new LogIndex(2), true));
+        var refusal = bench.Answer(
+            Cluster3.N3,
+            old,
+            AnswerKind.RefusedExpired,
+            new Expiry(Cluster3.N1, new LogIndex(2), true)
+        );
         bench.Hear(bench.Answer(Cluster3.N3, bench.NextKeepAlive(Cluster3.N3), AnswerKind.Acknowledged));
         bench.Hear(refusal);
         Assert.True(bench.Core.HoldsLease(bench.Now));
@@ -131,7 +143,12 @@ public sealed class LeaseRuleTests
     {
         var bench = new Bench(Cluster3.N1, ProtocolRules.All, incarnation: 2);
         var keepAlive = bench.NextKeepAlive(Cluster3.N2);
-        bench.Hear(bench.Answer(Cluster3.N2, keepAlive, AnswerKind.Acknowledged) with { ToIncarnation = new Incarnation(1) });
+        bench.Hear(
+            bench.Answer(Cluster3.N2, keepAlive, AnswerKind.Acknowledged) with
+            {
+                ToIncarnation = new Incarnation(1),
+            }
+        );
         Assert.Null(bench.Core.LeaseEnd);
     }
 
@@ -139,8 +156,9 @@ public sealed class LeaseRuleTests
     public void Lease_OwnDeathApplied_IsOver()
     {
         var bench = Holding(ProtocolRules.All);
-        bench.Project(Cluster3.Apply(bench.State,
-            new NodeDown(Cluster3.N1, new LogIndex(2), [Cluster3.N2, Cluster3.N3])));
+        bench.Project(
+            Cluster3.Apply(bench.State, new NodeDown(Cluster3.N1, new LogIndex(2), [Cluster3.N2, Cluster3.N3]))
+        );
         Assert.Null(bench.Core.LeaseEnd);
     }
 
@@ -148,8 +166,7 @@ public sealed class LeaseRuleTests
     public void Lease_LaterRunOfTheSameNodeIntroduced_IsOver()
     {
         var bench = Holding(ProtocolRules.All);
-        bench.Project(Cluster3.Apply(bench.State,
-            new NodeStarted(Cluster3.N1, new Incarnation(2), "boot-n1")));
+        bench.Project(Cluster3.Apply(bench.State, new NodeStarted(Cluster3.N1, new Incarnation(2), "boot-n1")));
         Assert.Null(bench.Core.LeaseEnd);
     }
 
@@ -183,9 +200,16 @@ public sealed class LeaseRuleTests
     {
         var bench = new Bench(Cluster3.N1, ProtocolRules.All);
         var codec = new MessageCodec(new byte[32]);
-        var slots = Enumerable.Range(0, 3000).Select(i => new SlotReport(
-            new SlotId(new ResourceId(ResourceKind.Service, $"service-{i}"), Cluster3.N1), new LogIndex(i),
-            i == 2999 ? RunPhase.Stopped : RunPhase.Started, 0, "")).ToArray();
+        var slots = Enumerable
+            .Range(0, 3000)
+            .Select(i => new SlotReport(
+                new SlotId(new ResourceId(ResourceKind.Service, $"service-{i}"), Cluster3.N1),
+                new LogIndex(i),
+                i == 2999 ? RunPhase.Stopped : RunPhase.Started,
+                0,
+                ""
+            ))
+            .ToArray();
         bench.Core.Report(bench.KeepAlive(Cluster3.N1).Report with { Slots = [.. slots] });
         var told = new HashSet<SlotId>();
         for (var i = 0; i < 10; i++)

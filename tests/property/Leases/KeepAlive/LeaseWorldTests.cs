@@ -15,28 +15,33 @@ public sealed class LeaseWorldTests(ITestOutputHelper output)
     private const int CalmTicks = 200;
 
     /// <summary><c>DRCM_SEEDS</c> sets a greater number for a long search.</summary>
-    private static readonly ulong SeedsPerRun =
-        ulong.TryParse(Environment.GetEnvironmentVariable("DRCM_SEEDS"), out var seeds) ? seeds : 60;
+    private static readonly ulong SeedsPerRun = ulong.TryParse(
+        Environment.GetEnvironmentVariable("DRCM_SEEDS"),
+        out var seeds
+    )
+        ? seeds
+        : 60;
 
     private const int SeedsPerVariant = 400;
 
     /// <summary>A broken protocol and the first seed to try. If a violation is rare, this seed is known to cause it, to save time.</summary>
-    public static TheoryData<string, ulong> Variants => new()
-    {
-        { "lease longer than D", 74 },
-        { "one voter declares death", 318 },
-        { "reports of other tokens and runs count", 100 },
-        { "stopped is not final", 624 },
-        { "stopped is said while a start action is alive", 133 },
-        { "a start action outlives the lease", 1947 },
-        { "acts before its node.started", 96 },
-        { "lease by one voter", 22 },
-        { "lease from the acknowledgement's arrival", 738 },
-        { "voter acknowledges what it has expired", 169 },
-        { "returns without knowing of its death, epoch not echoed", 1202 },
-        { "lagging node expired at once", 47 },
-        { "a pause stops the host's clock", 34 },
-    };
+    public static TheoryData<string, ulong> Variants =>
+        new()
+        {
+            { "lease longer than D", 74 },
+            { "one voter declares death", 318 },
+            { "reports of other tokens and runs count", 100 },
+            { "stopped is not final", 624 },
+            { "stopped is said while a start action is alive", 133 },
+            { "a start action outlives the lease", 1947 },
+            { "acts before its node.started", 96 },
+            { "lease by one voter", 22 },
+            { "lease from the acknowledgement's arrival", 738 },
+            { "voter acknowledges what it has expired", 169 },
+            { "returns without knowing of its death, epoch not echoed", 1202 },
+            { "lagging node expired at once", 47 },
+            { "a pause stops the host's clock", 34 },
+        };
 
     [Theory]
     [InlineData(false)]
@@ -49,7 +54,8 @@ public sealed class LeaseWorldTests(ITestOutputHelper output)
             var world = Run(seed, WorldRules.All with { SecondPath = secondPath });
             Assert.True(world.Violation is null, Tell(seed, world));
             world.Heal();
-            for (var i = 0; i < CalmTicks && !world.HasCalmState; i++) world.Step();
+            for (var i = 0; i < CalmTicks && !world.HasCalmState; i++)
+                world.Step();
             Assert.True(world.Violation is null && world.HasCalmState, Tell(seed, world));
         }
     }
@@ -60,7 +66,8 @@ public sealed class LeaseWorldTests(ITestOutputHelper output)
     {
         for (var seed = first; seed < first + SeedsPerVariant; seed++)
         {
-            if (Run(seed, RulesOf(variant)).Violation is not { } violation) continue;
+            if (Run(seed, RulesOf(variant)).Violation is not { } violation)
+                continue;
             output.WriteLine($"{variant}: found with seed {seed}: {violation}");
             return;
         }
@@ -74,9 +81,22 @@ public sealed class LeaseWorldTests(ITestOutputHelper output)
     [InlineData("n2", false, true)]
     [InlineData("n3", true, false)]
     [InlineData("n3", false, true)]
-    public void TwoHostsRunIt_RestartAfterAReport_OnlyIfTheVoterForgetsItsPromise(string restarts, bool rule, bool twice)
+    public void TwoHostsRunIt_RestartAfterAReport_OnlyIfTheVoterForgetsItsPromise(
+        string restarts,
+        bool rule,
+        bool twice
+    )
     {
-        var core = restarts == "n2" ? ProtocolRules.All with { PromiseKept = rule } : ProtocolRules.All with { PromisePerNode = rule };
+        var core =
+            restarts == "n2"
+                ? ProtocolRules.All with
+                {
+                    PromiseKept = rule,
+                }
+                : ProtocolRules.All with
+                {
+                    PromisePerNode = rule,
+                };
         var world = new LeaseWorld(1, WorldRules.All with { Core = core }, isCalm: true);
         Pass(world, 60);
         world.MoveTo(Cluster3.N3);
@@ -91,7 +111,8 @@ public sealed class LeaseWorldTests(ITestOutputHelper output)
         Pass(world, 20);
         world.Cut(Cluster3.N3, Cluster3.N1);
         world.CutLog(Cluster3.N3);
-        for (var i = 0; i < 60 && world.StatusOf(Cluster3.N3) == NodeStatus.Up; i++) world.Step();
+        for (var i = 0; i < 60 && world.StatusOf(Cluster3.N3) == NodeStatus.Up; i++)
+            world.Step();
         Assert.Equal(NodeStatus.Down, world.StatusOf(Cluster3.N3));
         world.Cut(Cluster3.N2, Cluster3.N3);
         world.Mend(Cluster3.N2, Cluster3.N1);
@@ -101,13 +122,15 @@ public sealed class LeaseWorldTests(ITestOutputHelper output)
 
     private static void Pass(LeaseWorld world, int ticks)
     {
-        for (var i = 0; i < ticks; i++) world.Step();
+        for (var i = 0; i < ticks; i++)
+            world.Step();
     }
 
     private static LeaseWorld Run(ulong seed, WorldRules rules)
     {
         var world = new LeaseWorld(seed, rules);
-        while (world.Tick < FaultyTicks && world.Violation is null) world.Step();
+        while (world.Tick < FaultyTicks && world.Violation is null)
+            world.Step();
         return world;
     }
 

@@ -26,7 +26,8 @@ public sealed class LogRuleTests
         bench.Project(Cluster3.Apply(bench.State, new SuspicionClosed(Cluster3.N3)));
         bench.Pass(Cluster3.D * 1.2);
         var heard = bench.Core.HeardReports(bench.Now);
-        if (!rule) heard = heard.ToImmutableSortedDictionary(h => h.Key, h => InTheRoundOfNow(h.Value, bench.State));
+        if (!rule)
+            heard = heard.ToImmutableSortedDictionary(h => h.Key, h => InTheRoundOfNow(h.Value, bench.State));
         Assert.Equal(status, Decided(bench, heard).Nodes[Cluster3.N3].Status);
     }
 
@@ -48,7 +49,9 @@ public sealed class LogRuleTests
     public void Return_NodeThatHasNotReadOfItsDeath_Waits(bool rule, NodeStatus status)
     {
         var bench = new Bench(Cluster3.N1, ProtocolRules.All);
-        bench.Project(Cluster3.Apply(bench.State, new NodeDown(Cluster3.N2, new LogIndex(2), [Cluster3.N1, Cluster3.N3])));
+        bench.Project(
+            Cluster3.Apply(bench.State, new NodeDown(Cluster3.N2, new LogIndex(2), [Cluster3.N1, Cluster3.N3]))
+        );
         bench.Hear(bench.KeepAlive(Cluster3.N2, applied: rule ? 2 : 3));
         Assert.Equal(status, Decided(bench).Nodes[Cluster3.N2].Status);
     }
@@ -60,7 +63,9 @@ public sealed class LogRuleTests
     public void Return_NodeThatStillHoldsSomethingExclusive_Waits(bool rule, NodeStatus status)
     {
         var bench = new Bench(Cluster3.N1, ProtocolRules.All);
-        bench.Project(Cluster3.Apply(bench.State, new NodeDown(Cluster3.N2, new LogIndex(2), [Cluster3.N1, Cluster3.N3])));
+        bench.Project(
+            Cluster3.Apply(bench.State, new NodeDown(Cluster3.N2, new LogIndex(2), [Cluster3.N1, Cluster3.N3]))
+        );
         var keepAlive = bench.KeepAlive(Cluster3.N2);
         bench.Hear(keepAlive with { Report = keepAlive.Report with { HoldsExclusive = rule } });
         Assert.Equal(status, Decided(bench).Nodes[Cluster3.N2].Status);
@@ -74,22 +79,36 @@ public sealed class LogRuleTests
     public void Stopped_OfAnotherTokenOrRun_FreesNothing(long token, long incarnation, SlotPhase phase)
     {
         var state = Cluster3.Apply(Cluster3.AllUp, new SlotAssigned(Cluster3.Slot, Cluster3.N1));
-        state = Cluster3.Apply(state, new ResourceStopped(Cluster3.Slot, new LogIndex(3), new Incarnation(1)),
-            new SlotAssigned(Cluster3.Slot, Cluster3.N1), new NodeStarted(Cluster3.N1, new Incarnation(2), "boot-n1"),
-            new ResourceStarted(Cluster3.Slot, new LogIndex(4), new Incarnation(2)));
+        state = Cluster3.Apply(
+            state,
+            new ResourceStopped(Cluster3.Slot, new LogIndex(3), new Incarnation(1)),
+            new SlotAssigned(Cluster3.Slot, Cluster3.N1),
+            new NodeStarted(Cluster3.N1, new Incarnation(2), "boot-n1"),
+            new ResourceStarted(Cluster3.Slot, new LogIndex(4), new Incarnation(2))
+        );
         Assert.Equal(SlotPhase.Started, state.Slots[Cluster3.Slot].Phase);
-        state = Cluster3.Apply(state, new ResourceStopped(Cluster3.Slot, new LogIndex(token), new Incarnation(incarnation)));
+        state = Cluster3.Apply(
+            state,
+            new ResourceStopped(Cluster3.Slot, new LogIndex(token), new Incarnation(incarnation))
+        );
         Assert.Equal(phase, state.Slots[Cluster3.Slot].Phase);
     }
 
-    private static HeardReport InTheRoundOfNow(HeardReport heard, ClusterState state) => heard with
-    {
-        Report = heard.Report with { Expiries = [.. heard.Report.Expiries.Select(e => e with { Round = state.Nodes[e.Node].Round })] },
-    };
+    private static HeardReport InTheRoundOfNow(HeardReport heard, ClusterState state) =>
+        heard with
+        {
+            Report = heard.Report with
+            {
+                Expiries = [.. heard.Report.Expiries.Select(e => e with { Round = state.Nodes[e.Node].Round })],
+            },
+        };
 
     private static ClusterState Decided(Bench bench, ImmutableSortedDictionary<NodeId, HeardReport>? heard = null)
     {
-        var decision = Decider.Decide(bench.State, new Observe(Cluster3.View(heard ?? bench.Core.HeardReports(bench.Now))));
+        var decision = Decider.Decide(
+            bench.State,
+            new Observe(Cluster3.View(heard ?? bench.Core.HeardReports(bench.Now)))
+        );
         return Cluster3.Apply(bench.State, [.. decision.Events.Select(e => e.Event)]);
     }
 }

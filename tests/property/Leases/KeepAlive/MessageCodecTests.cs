@@ -32,16 +32,54 @@ public sealed class MessageCodecTests
     [Fact]
     public void Encode_AMessageWithoutLaterFields_GivesTheBytesOfEarlierReleases()
     {
-        var slot = new SlotReport(new SlotId(new ResourceId(ResourceKind.Service, "web"), new("n1")), new(9), RunPhase.Started, 1, "exit code 1");
+        var slot = new SlotReport(
+            new SlotId(new ResourceId(ResourceKind.Service, "web"), new("n1")),
+            new(9),
+            RunPhase.Started,
+            1,
+            "exit code 1"
+        );
         var report = new NodeReport
         {
-            Node = new("n1"), Incarnation = new(3), BootId = "boot", Applied = new(12), Epoch = new(8), ConfigDigest = "digest", Slots = [slot],
-            Expiries = [new Expiry(new("n3"), new(7), true)], Identity = "spool", MountsSeenFor = new(2), Mounts = [new MountReport("disk", "/srv")],
-            Crontabs = [new CrontabReport(new SlotId(new ResourceId(ResourceKind.Cron, "jobs"), new("n1")), new(6), CrontabNews.Missed, 60, 120, 2, "two runs")],
+            Node = new("n1"),
+            Incarnation = new(3),
+            BootId = "boot",
+            Applied = new(12),
+            Epoch = new(8),
+            ConfigDigest = "digest",
+            Slots = [slot],
+            Expiries = [new Expiry(new("n3"), new(7), true)],
+            Identity = "spool",
+            MountsSeenFor = new(2),
+            Mounts = [new MountReport("disk", "/srv")],
+            Crontabs =
+            [
+                new CrontabReport(
+                    new SlotId(new ResourceId(ResourceKind.Cron, "jobs"), new("n1")),
+                    new(6),
+                    CrontabNews.Missed,
+                    60,
+                    120,
+                    2,
+                    "two runs"
+                ),
+            ],
         };
-        var answer = new AnswerMessage(new("n2"), new(4), new("n1"), new(3), 6, 5, AnswerKind.RefusedDown, report.Expiries);
+        var answer = new AnswerMessage(
+            new("n2"),
+            new(4),
+            new("n1"),
+            new(3),
+            6,
+            5,
+            AnswerKind.RefusedDown,
+            report.Expiries
+        );
 
-        Assert.Equal("9701a26e3103a26e320405dc0012a26e3103a4626f6f740c08a6646967657374c2c2919702a3776562a26e31090101ab6578697420636f646520319193a26e3307c3a573706f6f6c9198a46a6f6273a26e3106003c7802a874776f2072756e73a0c2ba322e302e302d6465762b33373061316336206f72206f6c64657201029192a46469736ba42f737276", Body(new KeepAliveMessage(new("n1"), new(3), new("n2"), new(4), 5, report)));
+        Assert.Equal(
+            "9701a26e3103a26e320405dc0012a26e3103a4626f6f740c08a6646967657374c2c2919702a3776562a26e31090101ab6578697420636f646520319193a26e3307c3a573706f6f6c9198a46a6f6273a26e3106003c7802a874776f2072756e73a0c2ba322e302e302d6465762b33373061316336206f72206f6c64657201029192a46469736ba42f737276",
+            Body(new KeepAliveMessage(new("n1"), new(3), new("n2"), new(4), 5, report))
+        );
         Assert.Equal("9902a26e3204a26e31030605049193a26e3307c3", Body(answer));
         Assert.Equal("9c02a26e3204a26e31030605049193a26e3307c3c0c0c3", Body(answer with { IsDiscarded = true }));
 
@@ -100,8 +138,10 @@ public sealed class MessageCodecTests
         for (var i = 0; i < Runs * 10; i++)
         {
             var body = Codec.Encode(AnyMessage(random))[5..^32];
-            if (random.Chance(0.5)) body = body[..(1 + random.Below(body.Length))];
-            else body[random.Below(body.Length)] = (byte)random.Below(256);
+            if (random.Chance(0.5))
+                body = body[..(1 + random.Below(body.Length))];
+            else
+                body[random.Below(body.Length)] = (byte)random.Below(256);
             Codec.TryDecode(Signed(body), out _, out _);
         }
     }
@@ -112,7 +152,9 @@ public sealed class MessageCodecTests
         var body = Codec.Encode(Whole(new SplitMix64(7)))[5..^32];
         body[0]++; // One field more than this version knows: tens of thousands of arrays within each other.
         Assert.True(Codec.TryDecode(Signed([.. body, .. Enumerable.Repeat((byte)0x91, 50_000), 0x01]), out _, out _));
-        Assert.False(Codec.TryDecode(Signed([.. body, .. Enumerable.Repeat((byte)0x91, 50_000)]), out _, out var reason));
+        Assert.False(
+            Codec.TryDecode(Signed([.. body, .. Enumerable.Repeat((byte)0x91, 50_000)]), out _, out var reason)
+        );
         Assert.Equal(RejectReason.Malformed, reason);
     }
 
@@ -149,7 +191,11 @@ public sealed class MessageCodecTests
     {
         var (old, present) = (AuthKeys.Derive(new byte[65]).KeepAlive, Key);
         var question = new MessageCodec(old).Encode(AnyMessage(new SplitMix64(11)));
-        var refusal = new AnswerMessage(new("n3"), new(2), new("n1"), new(1), 1, 1, AnswerKind.RefusedDown, []) { Generation = Later, IsDiscarded = true };
+        var refusal = new AnswerMessage(new("n3"), new(2), new("n1"), new(1), 1, 1, AnswerKind.RefusedDown, [])
+        {
+            Generation = Later,
+            IsDiscarded = true,
+        };
 
         var answer = new MessageCodec(present, old).EncodeAnswer(refusal, question);
 
@@ -199,21 +245,32 @@ public sealed class MessageCodecTests
     private static Generation Later => new(2, new NodeId("n2"), new Incarnation(5));
 
     /// <summary>Text of all fields, because records with arrays are compared by reference.</summary>
-    private static string Story(Message message) => message switch
-    {
-        KeepAliveMessage k => $"{k with { Report = k.Report with { Slots = [], Expiries = [], Mounts = [], Originals = [] } }} {Story(k.Report)}",
-        AnswerMessage a => $"{a with { Expiries = [], Report = null }} {string.Join(',', a.Expiries)} {(a.Report is { } report ? Story(report) : "")}",
-        _ => "",
-    };
+    private static string Story(Message message) =>
+        message switch
+        {
+            KeepAliveMessage k =>
+                $"{k with { Report = k.Report with { Slots = [], Expiries = [], Mounts = [], Originals = [] } }} {Story(k.Report)}",
+            AnswerMessage a =>
+                $"{a with { Expiries = [], Report = null }} {string.Join(',', a.Expiries)} {(a.Report is { } report ? Story(report) : "")}",
+            _ => "",
+        };
 
-    private static string Story(NodeReport report) => $"{report with { Slots = [], Expiries = [], Mounts = [], Originals = [] }} {string.Join(',', report.Slots)}|{string.Join(',', report.Expiries)}|{string.Join(',', report.Mounts)}|{string.Join(',', report.Originals)}|"
-        + string.Join(',', report.Databases.Select(d => $"{d} {string.Join(' ', d.Flushed)}")) + string.Join(',', report.Disks);
+    private static string Story(NodeReport report) =>
+        $"{report with { Slots = [], Expiries = [], Mounts = [], Originals = [] }} {string.Join(',', report.Slots)}|{string.Join(',', report.Expiries)}|{string.Join(',', report.Mounts)}|{string.Join(',', report.Originals)}|"
+        + string.Join(',', report.Databases.Select(d => $"{d} {string.Join(' ', d.Flushed)}"))
+        + string.Join(',', report.Disks);
 
     /// <summary>A message with every field that this release knows.</summary>
     private static Message Whole(SplitMix64 random)
     {
         var message = AnyMessage(random) with { Generation = Later };
-        return message is AnswerMessage answer ? answer with { IsDiscarded = true, Report = AnyReport(random, message.From, message.FromIncarnation, message.To) } : message;
+        return message is AnswerMessage answer
+            ? answer with
+            {
+                IsDiscarded = true,
+                Report = AnyReport(random, message.From, message.FromIncarnation, message.To),
+            }
+            : message;
     }
 
     private static Message AnyMessage(SplitMix64 random)
@@ -225,97 +282,189 @@ public sealed class MessageCodecTests
         var generation = random.Chance(0.5) ? default : new Generation(1 + AnyNumber(random) / 2, from, incarnation);
         if (random.Chance(0.5))
         {
-            return new AnswerMessage(from, incarnation, to, echo, AnyNumber(random), AnyNumber(random),
-                (AnswerKind)random.Below(7), AnyExpiries(random))
+            return new AnswerMessage(
+                from,
+                incarnation,
+                to,
+                echo,
+                AnyNumber(random),
+                AnyNumber(random),
+                (AnswerKind)random.Below(7),
+                AnyExpiries(random)
+            )
             {
                 Generation = generation,
                 Report = random.Chance(0.5) ? AnyReport(random, from, incarnation, to) : null,
                 IsDiscarded = random.Chance(0.2),
             };
         }
-        return new KeepAliveMessage(from, incarnation, to, echo, AnyNumber(random), AnyReport(random, from, incarnation, to)) { Generation = generation };
+        return new KeepAliveMessage(
+            from,
+            incarnation,
+            to,
+            echo,
+            AnyNumber(random),
+            AnyReport(random, from, incarnation, to)
+        )
+        {
+            Generation = generation,
+        };
     }
 
-    private static NodeReport AnyReport(SplitMix64 random, NodeId from, Incarnation incarnation, NodeId home) => new()
-    {
-        Node = from,
-        Incarnation = incarnation,
-        BootId = AnyText(random, 40),
-        Applied = new LogIndex(AnyNumber(random)),
-        Epoch = new LogIndex(AnyNumber(random)),
-        ConfigDigest = AnyText(random, 64),
-        EditedAfter = new LogIndex(random.Below(2) * random.Below(1000)),
-        IsLeaving = random.Chance(0.5),
-        IsHostLeaving = random.Chance(0.5),
-        Trouble = AnyText(random, 60),
-        HoldsExclusive = random.Chance(0.5),
-        IsDeafToYou = random.Chance(0.2),
-        Slots = [.. Enumerable.Range(0, random.Below(6)).Select(_ => new SlotReport(
-            new SlotId(new ResourceId((ResourceKind)random.Below(5), AnyText(random, 9)), home),
-            new LogIndex(AnyNumber(random)), (RunPhase)random.Below(5), random.Below(100), AnyText(random, 240))
+    private static NodeReport AnyReport(SplitMix64 random, NodeId from, Incarnation incarnation, NodeId home) =>
+        new()
         {
-            IsConflict = random.Chance(0.2),
-            Degraded = random.Chance(0.2) ? AnyText(random, 60) : null,
-            WaitsFor = random.Chance(0.2) ? new ResourceId((ResourceKind)random.Below(5), AnyText(random, 9)) : null,
-            Halt = random.Chance(0.2) ? new Halt((HaltCause)random.Below(3), AnyText(random, 60)) : null,
-        })],
-        Expiries = AnyExpiries(random),
-        Release = AnyText(random, NodeReport.ReleaseCharsMax),
-        Level = random.Below(9),
-        MountsSeenFor = new LogIndex(AnyNumber(random)),
-        Mounts = [.. Enumerable.Range(0, random.Below(4)).Select(_ => new MountReport(AnyText(random, 9), AnyText(random, MountReport.PointCharsMax)))],
-        IsForeignOpen = random.Chance(0.5),
-        Foreign = [.. Enumerable.Range(0, random.Below(4)).Select(_ => new ResourceId((ResourceKind)random.Below(5), AnyText(random, 9)))],
-        Triggers = [.. Enumerable.Range(0, random.Below(3)).Select(_ =>
-            new TriggerReport(new ResourceId((ResourceKind)random.Below(5), AnyText(random, 9)), AnyText(random, 60)))],
-        Addresses = [.. Enumerable.Range(0, random.Below(4)).Select(_ => new AddressReport(AnyText(random, 15), (AddressTrouble)random.Below(6), AnyText(random, 200)))],
-        Links = [.. Enumerable.Range(0, random.Below(4)).Select(_ => new LinkReport(AnyText(random, 15), (LinkFault)random.Below(5)))],
-        Originals = [.. Enumerable.Range(0, random.Below(3)).Select(_ => new NodeId(AnyText(random, 9)))],
-        FormerStoodStillFor = new TimeSpan(random.Chance(0.5) ? AnyNumber(random) : 0),
-        Databases = [.. Enumerable.Range(0, random.Below(3)).Select(_ => AnyCopy(random))],
-        Disks = [.. Enumerable.Range(0, random.Below(3)).Select(_ => new DiskReport(AnyText(random, 9), AnyText(random, 9), AnyText(random, 9))
-        {
-            IsGuarded = true,
-            IsPrimary = random.Chance(0.5), Size = AnyNumber(random), OutOfSync = AnyNumber(random), ChangedAt = DateTimeOffset.UnixEpoch.AddSeconds(random.Below(1000)),
-        })],
-    };
+            Node = from,
+            Incarnation = incarnation,
+            BootId = AnyText(random, 40),
+            Applied = new LogIndex(AnyNumber(random)),
+            Epoch = new LogIndex(AnyNumber(random)),
+            ConfigDigest = AnyText(random, 64),
+            EditedAfter = new LogIndex(random.Below(2) * random.Below(1000)),
+            IsLeaving = random.Chance(0.5),
+            IsHostLeaving = random.Chance(0.5),
+            Trouble = AnyText(random, 60),
+            HoldsExclusive = random.Chance(0.5),
+            IsDeafToYou = random.Chance(0.2),
+            Slots =
+            [
+                .. Enumerable
+                    .Range(0, random.Below(6))
+                    .Select(_ => new SlotReport(
+                        new SlotId(new ResourceId((ResourceKind)random.Below(5), AnyText(random, 9)), home),
+                        new LogIndex(AnyNumber(random)),
+                        (RunPhase)random.Below(5),
+                        random.Below(100),
+                        AnyText(random, 240)
+                    )
+                    {
+                        IsConflict = random.Chance(0.2),
+                        Degraded = random.Chance(0.2) ? AnyText(random, 60) : null,
+                        WaitsFor = random.Chance(0.2)
+                            ? new ResourceId((ResourceKind)random.Below(5), AnyText(random, 9))
+                            : null,
+                        Halt = random.Chance(0.2) ? new Halt((HaltCause)random.Below(3), AnyText(random, 60)) : null,
+                    }),
+            ],
+            Expiries = AnyExpiries(random),
+            Release = AnyText(random, NodeReport.ReleaseCharsMax),
+            Level = random.Below(9),
+            MountsSeenFor = new LogIndex(AnyNumber(random)),
+            Mounts =
+            [
+                .. Enumerable
+                    .Range(0, random.Below(4))
+                    .Select(_ => new MountReport(AnyText(random, 9), AnyText(random, MountReport.PointCharsMax))),
+            ],
+            IsForeignOpen = random.Chance(0.5),
+            Foreign =
+            [
+                .. Enumerable
+                    .Range(0, random.Below(4))
+                    .Select(_ => new ResourceId((ResourceKind)random.Below(5), AnyText(random, 9))),
+            ],
+            Triggers =
+            [
+                .. Enumerable
+                    .Range(0, random.Below(3))
+                    .Select(_ => new TriggerReport(
+                        new ResourceId((ResourceKind)random.Below(5), AnyText(random, 9)),
+                        AnyText(random, 60)
+                    )),
+            ],
+            Addresses =
+            [
+                .. Enumerable
+                    .Range(0, random.Below(4))
+                    .Select(_ => new AddressReport(
+                        AnyText(random, 15),
+                        (AddressTrouble)random.Below(6),
+                        AnyText(random, 200)
+                    )),
+            ],
+            Links =
+            [
+                .. Enumerable
+                    .Range(0, random.Below(4))
+                    .Select(_ => new LinkReport(AnyText(random, 15), (LinkFault)random.Below(5))),
+            ],
+            Originals = [.. Enumerable.Range(0, random.Below(3)).Select(_ => new NodeId(AnyText(random, 9)))],
+            FormerStoodStillFor = new TimeSpan(random.Chance(0.5) ? AnyNumber(random) : 0),
+            Databases = [.. Enumerable.Range(0, random.Below(3)).Select(_ => AnyCopy(random))],
+            Disks =
+            [
+                .. Enumerable
+                    .Range(0, random.Below(3))
+                    .Select(_ => new DiskReport(AnyText(random, 9), AnyText(random, 9), AnyText(random, 9))
+                    {
+                        IsGuarded = true,
+                        IsPrimary = random.Chance(0.5),
+                        Size = AnyNumber(random),
+                        OutOfSync = AnyNumber(random),
+                        ChangedAt = DateTimeOffset.UnixEpoch.AddSeconds(random.Below(1000)),
+                    }),
+            ],
+        };
 
-    private static ReplicaReport AnyCopy(SplitMix64 random) => new(
-        AnyText(random, 9), AnyText(random, 9), (ReplicaRole)random.Below(4), new WalEnd(random.Below(99), AnyNumber(random)))
-    {
-        Entry = new LogIndex(AnyNumber(random)),
-        Used = new LogIndex(AnyNumber(random)),
-        IsSilent = random.Chance(0.5),
-        IsUnable = random.Chance(0.5),
-        Receipt = (StreamState)random.Below(3),
-        IsInForce = random.Chance(0.5),
-        InForceSince = AnyNumber(random),
-        Flushed = [.. Enumerable.Range(0, random.Below(3)).Select(_ => AnyText(random, 9))],
-        Replayed = AnyNumber(random),
-        DelayMs = random.Chance(0.5) ? AnyNumber(random) : null,
-        Copied = random.Chance(0.5) ? random.Below(101) : null,
-        UserSlots = AnyText(random, 9),
-        Settings = new ReplicaSettings(AnyText(random, 9), "", AnyText(random, 9), AnyText(random, 9), HasLowerLimit: true),
-        IgnoresSettings = random.Chance(0.5),
-        LacksTablespace = random.Chance(0.5),
-        ReachesLostPrimary = random.Chance(0.5),
-        FailsToStart = random.Chance(0.5),
-        RefusesReplicas = random.Chance(0.5),
-    };
+    private static ReplicaReport AnyCopy(SplitMix64 random) =>
+        new(
+            AnyText(random, 9),
+            AnyText(random, 9),
+            (ReplicaRole)random.Below(4),
+            new WalEnd(random.Below(99), AnyNumber(random))
+        )
+        {
+            Entry = new LogIndex(AnyNumber(random)),
+            Used = new LogIndex(AnyNumber(random)),
+            IsSilent = random.Chance(0.5),
+            IsUnable = random.Chance(0.5),
+            Receipt = (StreamState)random.Below(3),
+            IsInForce = random.Chance(0.5),
+            InForceSince = AnyNumber(random),
+            Flushed = [.. Enumerable.Range(0, random.Below(3)).Select(_ => AnyText(random, 9))],
+            Replayed = AnyNumber(random),
+            DelayMs = random.Chance(0.5) ? AnyNumber(random) : null,
+            Copied = random.Chance(0.5) ? random.Below(101) : null,
+            UserSlots = AnyText(random, 9),
+            Settings = new ReplicaSettings(
+                AnyText(random, 9),
+                "",
+                AnyText(random, 9),
+                AnyText(random, 9),
+                HasLowerLimit: true
+            ),
+            IgnoresSettings = random.Chance(0.5),
+            LacksTablespace = random.Chance(0.5),
+            ReachesLostPrimary = random.Chance(0.5),
+            FailsToStart = random.Chance(0.5),
+            RefusesReplicas = random.Chance(0.5),
+        };
 
     private static ImmutableArray<Expiry> AnyExpiries(SplitMix64 random) =>
-        [.. Enumerable.Range(0, random.Below(4)).Select(_ =>
-            new Expiry(new NodeId(AnyText(random, 9)), new LogIndex(AnyNumber(random)), random.Chance(0.5)))];
+        [
+            .. Enumerable
+                .Range(0, random.Below(4))
+                .Select(_ => new Expiry(
+                    new NodeId(AnyText(random, 9)),
+                    new LogIndex(AnyNumber(random)),
+                    random.Chance(0.5)
+                )),
+        ];
 
     private static long AnyNumber(SplitMix64 random) => (long)(random.Next() >> random.Between(1, 64));
 
     private static string AnyText(SplitMix64 random, int charsMax) =>
-        string.Concat(Enumerable.Range(0, random.Below(charsMax + 1)).Select(_ => (char)random.Between(32, random.Chance(0.1) ? 0x2000 : 127)));
+        string.Concat(
+            Enumerable
+                .Range(0, random.Below(charsMax + 1))
+                .Select(_ => (char)random.Between(32, random.Chance(0.1) ? 0x2000 : 127))
+        );
 
     private static byte[] AnyBytes(SplitMix64 random, int count)
     {
         var bytes = new byte[count];
-        for (var i = 0; i < count; i++) bytes[i] = (byte)random.Next();
+        for (var i = 0; i < count; i++)
+            bytes[i] = (byte)random.Next();
         return bytes;
     }
 }

@@ -21,7 +21,8 @@ public sealed class PromiseRuleTests
         var bench = new Bench(Cluster3.N2, rules) { FlushesAtOnce = false };
         var upAgain = Cluster3.Apply(
             Cluster3.Apply(bench.State, new NodeDown(N1, new LogIndex(2), [Cluster3.N1, Cluster3.N3])),
-            new NodeUp(N1, new Incarnation(1)));
+            new NodeUp(N1, new Incarnation(1))
+        );
         bench.Project(upAgain);
         if (bench.Hear(bench.KeepAlive(N1)) != AnswerKind.Acknowledged)
         {
@@ -67,7 +68,8 @@ public sealed class PromiseRuleTests
         bench.FlushesAtOnce = false;
         bench.Pass(Cluster3.D * 1.2);
         // Without the rule, the core relies on a write that has not reached the disk.
-        if (!rule) bench.Core.PromiseStored(bench.Now, bench.Unflushed[^1].WriteId, new LeaseOutputs());
+        if (!rule)
+            bench.Core.PromiseStored(bench.Now, bench.Unflushed[^1].WriteId, new LeaseOutputs());
         var reported = Reported(bench, N1).Count > 0;
         var restarted = new Bench(Cluster3.N2, ProtocolRules.All, bench.File, incarnation: 2);
         var acknowledges = restarted.Hear(restarted.KeepAlive(N1)) == AnswerKind.Acknowledged;
@@ -97,7 +99,15 @@ public sealed class PromiseRuleTests
     public void Voter_Restarts_KeepsItsPromise(bool rule, AnswerKind answer)
     {
         var bench = Expired(ProtocolRules.All);
-        var restarted = new Bench(Cluster3.N2, ProtocolRules.All with { PromiseKept = rule }, bench.File, incarnation: 2);
+        var restarted = new Bench(
+            Cluster3.N2,
+            ProtocolRules.All with
+            {
+                PromiseKept = rule,
+            },
+            bench.File,
+            incarnation: 2
+        );
         Assert.Equal(answer, restarted.Hear(restarted.KeepAlive(N1)));
     }
 
@@ -109,7 +119,10 @@ public sealed class PromiseRuleTests
     {
         var bench = Expired(ProtocolRules.All with { PromisePerNode = rule });
         var first = bench.Hear(bench.KeepAlive(N1, incarnation: 2, sequence: 1));
-        Assert.Equal(answer, first == AnswerKind.Withheld ? bench.Hear(bench.KeepAlive(N1, incarnation: 2, sequence: 2)) : first);
+        Assert.Equal(
+            answer,
+            first == AnswerKind.Withheld ? bench.Hear(bench.KeepAlive(N1, incarnation: 2, sequence: 2)) : first
+        );
     }
 
     private static Bench Expired(ProtocolRules rules)

@@ -113,7 +113,8 @@ public sealed class RoundTests
         bench.Core.LeaderHint = Cluster3.N3;
         bench.Tick();
         Assert.Equal([Cluster3.N1, Cluster3.N2], bench.Sent.OfType<KeepAliveMessage>().Select(m => m.To));
-        foreach (var sent in bench.Sent.OfType<KeepAliveMessage>().ToList()) bench.Hear(bench.Answer(sent.To, sent, AnswerKind.Acknowledged));
+        foreach (var sent in bench.Sent.OfType<KeepAliveMessage>().ToList())
+            bench.Hear(bench.Answer(sent.To, sent, AnswerKind.Acknowledged));
         Assert.True(bench.Core.HoldsLease(bench.Now));
         bench.Hear(bench.KeepAlive(Cluster3.N1));
         Assert.Null(bench.Answers.Single().Report);
@@ -128,7 +129,12 @@ public sealed class RoundTests
         bench.Pass(Cluster3.Definition.Timing.DeadAfter * 2, () =>
         {
             foreach (var sent in bench.Sent.OfType<KeepAliveMessage>().Where(m => m.To == Cluster3.N3).ToList())
-                bench.Hear(bench.Answer(Cluster3.N3, sent, AnswerKind.Acknowledged) with { Report = hasReport ? bench.KeepAlive(Cluster3.N3).Report : null });
+                bench.Hear(
+                    bench.Answer(Cluster3.N3, sent, AnswerKind.Acknowledged) with
+                    {
+                        Report = hasReport ? bench.KeepAlive(Cluster3.N3).Report : null,
+                    }
+                );
         });
         Assert.Equal(!hasReport, bench.Notes.Any(n => n.StartsWith("expired n3", StringComparison.Ordinal)));
     }
@@ -141,7 +147,8 @@ public sealed class RoundTests
         {
             bench.Freeze(Interval * 4.5);
             bench.Tick();
-            foreach (var sent in bench.Sent.OfType<KeepAliveMessage>().ToList()) bench.Hear(bench.Answer(sent.To, sent, AnswerKind.Acknowledged));
+            foreach (var sent in bench.Sent.OfType<KeepAliveMessage>().ToList())
+                bench.Hear(bench.Answer(sent.To, sent, AnswerKind.Acknowledged));
         }
         bench.Freeze(Interval * 2.5);
         return bench;
@@ -199,7 +206,8 @@ public sealed class RoundTests
         {
             foreach (var sent in bench.Sent.OfType<KeepAliveMessage>().ToList())
             {
-                if (sent.To == Cluster3.N1) count++;
+                if (sent.To == Cluster3.N1)
+                    count++;
                 bench.Hear(bench.Answer(sent.To, sent, AnswerKind.RefusedDown));
             }
         }
@@ -207,7 +215,12 @@ public sealed class RoundTests
 
     /// <returns>Number of keep-alives to two other nodes in twenty intervals. A few intervals before that are not counted.</returns>
     private static (int First, int Second) Sent(
-        NodeId self, NodeId first, NodeId[] answering, NodeId? second = null, ClusterDefinition? cluster = null)
+        NodeId self,
+        NodeId first,
+        NodeId[] answering,
+        NodeId? second = null,
+        ClusterDefinition? cluster = null
+    )
     {
         var bench = new Bench(self, ProtocolRules.All, state: Started(cluster ?? Witnessed));
         var counts = new Dictionary<NodeId, int>();
@@ -226,31 +239,52 @@ public sealed class RoundTests
                 foreach (var sent in bench.Sent.OfType<KeepAliveMessage>().ToList())
                 {
                     counts[sent.To] = counts.GetValueOrDefault(sent.To) + 1;
-                    if (answering.Contains(sent.To)) bench.Hear(bench.Answer(sent.To, sent, AnswerKind.Acknowledged));
+                    if (answering.Contains(sent.To))
+                        bench.Hear(bench.Answer(sent.To, sent, AnswerKind.Acknowledged));
                 }
             }
         }
     }
 
-    private static ClusterDefinition Witnessed => Cluster3.Definition with
-    {
-        Nodes = [.. Cluster3.Definition.Nodes.Select(n => n.Id == Cluster3.N3 ? n with { IsWitness = true, Backups = [] } : n)],
-    };
+    private static ClusterDefinition Witnessed =>
+        Cluster3.Definition with
+        {
+            Nodes =
+            [
+                .. Cluster3.Definition.Nodes.Select(n =>
+                    n.Id == Cluster3.N3 ? n with { IsWitness = true, Backups = [] } : n
+                ),
+            ],
+        };
 
     /// <summary>The same cluster with nine additional nodes that are no voters.</summary>
-    private static ClusterDefinition Large => Witnessed with
-    {
-        Nodes =
-        [
-            .. Witnessed.Nodes,
-            .. Enumerable.Range(1, 9).Select(i => Cluster3.Definition.Nodes[1] with { Id = new NodeId($"m{i}"), Hostname = $"m{i}", KeepAliveAddresses = [$"10.9.1.{i}"], IsVoter = false, Backups = [] }),
-        ],
-    };
+    private static ClusterDefinition Large =>
+        Witnessed with
+        {
+            Nodes =
+            [
+                .. Witnessed.Nodes,
+                .. Enumerable
+                    .Range(1, 9)
+                    .Select(i =>
+                        Cluster3.Definition.Nodes[1] with
+                        {
+                            Id = new NodeId($"m{i}"),
+                            Hostname = $"m{i}",
+                            KeepAliveAddresses = [$"10.9.1.{i}"],
+                            IsVoter = false,
+                            Backups = [],
+                        }
+                    ),
+            ],
+        };
 
-    private static ClusterState Started(ClusterDefinition definition) => Cluster3.Apply(
-        Cluster3.Apply(ClusterState.Empty, new ClusterConfigured(CanonicalText.Render(definition))),
-        [
-            .. definition.Nodes.Select(n => new NodeStarted(n.Id, new Incarnation(1), $"boot-{n.Id}")),
-            .. definition.Nodes.Select(n => new NodeUp(n.Id, new Incarnation(1))),
-        ]);
+    private static ClusterState Started(ClusterDefinition definition) =>
+        Cluster3.Apply(
+            Cluster3.Apply(ClusterState.Empty, new ClusterConfigured(CanonicalText.Render(definition))),
+            [
+                .. definition.Nodes.Select(n => new NodeStarted(n.Id, new Incarnation(1), $"boot-{n.Id}")),
+                .. definition.Nodes.Select(n => new NodeUp(n.Id, new Incarnation(1))),
+            ]
+        );
 }

@@ -40,7 +40,9 @@ public sealed class VoterRuleTests
         Assert.Empty(Reported(bench, N1));
         bench.Pass(TimeSpan.FromMilliseconds(10));
         Assert.Equal(new Expiry(N1, new LogIndex(2), false), Assert.Single(Reported(bench, N1)));
-        Assert.Contains(bench.Notes, n => n.StartsWith("expired n1 in round 2: no acknowledgement sent for 0.24 s", StringComparison.Ordinal));
+        Assert.Contains(bench.Notes, n =>
+            n.StartsWith("expired n1 in round 2: no acknowledgement sent for 0.24 s", StringComparison.Ordinal)
+        );
     }
 
     /// <summary>O23. n1 was reinstalled with an older release. It gets no lease, and other nodes may take over after D.</summary>
@@ -70,7 +72,10 @@ public sealed class VoterRuleTests
         bench.Pass(Cluster3.D - TimeSpan.FromMilliseconds(10), () =>
         {
             var deaf = bench.KeepAlive(N1);
-            Assert.Equal(AnswerKind.Withheld, bench.Hear(deaf with { Report = deaf.Report with { IsDeafToYou = true } }));
+            Assert.Equal(
+                AnswerKind.Withheld,
+                bench.Hear(deaf with { Report = deaf.Report with { IsDeafToYou = true } })
+            );
         });
         Assert.Empty(Reported(bench, N1));
         bench.Pass(TimeSpan.FromMilliseconds(10));
@@ -197,9 +202,12 @@ public sealed class VoterRuleTests
     public void Voter_NodeThatLagsYetMoves_IsAcknowledged()
     {
         var bench = new Bench(Cluster3.N2, ProtocolRules.All);
-        for (var i = 0; i < 80; i++) bench.Project(Cluster3.Apply(bench.State, new AlertSent("")));
+        for (var i = 0; i < 80; i++)
+            bench.Project(Cluster3.Apply(bench.State, new AlertSent("")));
         long applied = 2;
-        bench.Pass(A * 2, () => Assert.Equal(AnswerKind.Acknowledged, bench.Hear(bench.KeepAlive(N1, applied: applied++ / 4 * 4))));
+        bench.Pass(A * 2, () =>
+            Assert.Equal(AnswerKind.Acknowledged, bench.Hear(bench.KeepAlive(N1, applied: applied++ / 4 * 4)))
+        );
     }
 
     /// <summary>O9. A late message of an earlier incarnation of n1 arrives after the new one was announced.</summary>
@@ -232,7 +240,9 @@ public sealed class VoterRuleTests
         bench.Hear(bench.KeepAlive(N1));
         AnswerKind? answer = null;
         long sequence = 1;
-        bench.Pass(Cluster3.D * 1.5, () => answer = bench.Hear(bench.KeepAlive(N1, incarnation: 2, sequence: sequence++, boot: "second")));
+        bench.Pass(Cluster3.D * 1.5, () =>
+            answer = bench.Hear(bench.KeepAlive(N1, incarnation: 2, sequence: sequence++, boot: "second"))
+        );
         Assert.Equal(AnswerKind.Acknowledged, answer);
         Assert.Empty(Reported(bench, N1));
     }

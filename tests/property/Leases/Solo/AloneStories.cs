@@ -29,7 +29,8 @@ public sealed class AloneStories
 
         world.Network.StopGateway(Long);
         Assert.True(world.RunUntil(() => RunsNothingExclusive(world, survivor), Soon), world.Story);
-        if (isStartedAnew) survivor.KillDaemon(TimeSpan.FromMilliseconds(200));
+        if (isStartedAnew)
+            survivor.KillDaemon(TimeSpan.FromMilliseconds(200));
         world.RunFor(Soon);
         Assert.True(RunsNothingExclusive(world, survivor), world.Story);
 
@@ -76,7 +77,11 @@ public sealed class AloneStories
         world.RunFor(Soon);
 
         var other = world.Hosts[N2];
-        Assert.Contains("drcm node confirm-down n1 on n2", other.Core!.WhyNotAlone(other.Clock), StringComparison.Ordinal);
+        Assert.Contains(
+            "drcm node confirm-down n1 on n2",
+            other.Core!.WhyNotAlone(other.Clock),
+            StringComparison.Ordinal
+        );
     }
 
     /// <summary>T4. Without an arbitrator, the success of the fence agent allows the takeover, and also frees slots that need proof.</summary>
@@ -98,9 +103,18 @@ public sealed class AloneStories
         world.Network.Cut(N1, N2, Long);
         world.Network.Cut(N2, N1, Long);
         world.Network.CutService(N1, Long, isOut: true, isIn: true);
-        Assert.False(world.RunUntil(() => RunsAll(world, world.Hosts[N1]) || RunsAll(world, world.Hosts[N2]), TimeSpan.FromMinutes(2)), world.Story);
+        Assert.False(
+            world.RunUntil(
+                () => RunsAll(world, world.Hosts[N1]) || RunsAll(world, world.Hosts[N2]),
+                TimeSpan.FromMinutes(2)
+            ),
+            world.Story
+        );
         Assert.Equal("", world.Violation);
-        Assert.True(RunsNothingExclusive(world, world.Hosts[N1]) && RunsNothingExclusive(world, world.Hosts[N2]), world.Story);
+        Assert.True(
+            RunsNothingExclusive(world, world.Hosts[N1]) && RunsNothingExclusive(world, world.Hosts[N2]),
+            world.Story
+        );
     }
 
     /// <summary>The two nodes do not reach each other, but both work. Only one of them is switched off.</summary>
@@ -126,7 +140,10 @@ public sealed class AloneStories
         other.BootTime = Soon;
         other.PowerOff(Soon);
         Assert.True(world.RunUntil(() => RunsAll(world, survivor), Soon), world.Story);
-        Assert.False(world.RunUntil(() => !RunsAll(world, survivor), Soon + Soon - TimeSpan.FromSeconds(5)), world.Story);
+        Assert.False(
+            world.RunUntil(() => !RunsAll(world, survivor), Soon + Soon - TimeSpan.FromSeconds(5)),
+            world.Story
+        );
         Assert.False(world.RunUntil(() => !RunsHome(world, survivor), Soon), world.Story);
         Assert.True(world.IsSettled(), world.Story);
         Assert.Equal([N2], world.Fenced);
@@ -152,7 +169,13 @@ public sealed class AloneStories
         var world = Pair("fenced-pair");
         world.Hosts[N2].PowerOff(Soon);
         Assert.True(world.RunUntil(() => RunsAll(world, world.Hosts[N1]), Soon), world.Story);
-        Assert.True(world.RunUntil(() => world.IsSettled() && world.Truth.Pair is { IsSolo: false, ArmedAt.Value: > 0 }, Soon + Soon), world.Story);
+        Assert.True(
+            world.RunUntil(
+                () => world.IsSettled() && world.Truth.Pair is { IsSolo: false, ArmedAt.Value: > 0 },
+                Soon + Soon
+            ),
+            world.Story
+        );
         world.Network.Cut(N1, N2, Long);
         world.Network.Cut(N2, N1, Long);
         world.Network.CutService(N1, Long, isOut: true, isIn: true);
@@ -205,7 +228,8 @@ public sealed class AloneStories
         {
             var world = Returning(shape);
             world.RunFor(World.Step * steps);
-            if (world.Truth.Pair is { IsSolo: false }) break;
+            if (world.Truth.Pair is { IsSolo: false })
+                break;
             var next = world.Truth.Pair!.Generation.Number + 1;
 
             world.Hosts[N2].PowerOff(Long);
@@ -285,8 +309,10 @@ public sealed class AloneStories
     }
 
     private static bool IsAloneIn(World world, long generation) =>
-        world.Truth.Pair!.Generation.Number == generation && world.Log.Leader == N1
-        && world.Truth.Nodes[N2].Status == NodeStatus.Down && RunsAll(world, world.Hosts[N1]);
+        world.Truth.Pair!.Generation.Number == generation
+        && world.Log.Leader == N1
+        && world.Truth.Nodes[N2].Status == NodeStatus.Down
+        && RunsAll(world, world.Hosts[N1]);
 
     private static World Pair(string shape, ulong seed = 1)
     {
@@ -299,7 +325,9 @@ public sealed class AloneStories
     private static bool RunsAll(World world, WorldHost host) =>
         world.Definition.Resources.All(r => r.Id.Kind.IsDatabase() || host.Runs(r.Id));
 
-    private static bool RunsHome(World world, WorldHost host) => world.Truth.Slots.Keys.Where(s => s.Home == host.Id).All(s => host.Runs(s.Resource));
+    private static bool RunsHome(World world, WorldHost host) =>
+        world.Truth.Slots.Keys.Where(s => s.Home == host.Id).All(s => host.Runs(s.Resource));
 
-    private static bool RunsNothingExclusive(World world, WorldHost host) => !world.Definition.Resources.Any(r => r.IsExclusive && host.Runs(r.Id));
+    private static bool RunsNothingExclusive(World world, WorldHost host) =>
+        !world.Definition.Resources.Any(r => r.IsExclusive && host.Runs(r.Id));
 }

@@ -17,11 +17,16 @@ public sealed class GenerationTests
     {
         Generation[] ordered =
         [
-            default, new(1, Cluster3.N1, new(9)), new(1, Cluster3.N2, new(1)), new(1, Cluster3.N2, new(2)), new(2, Cluster3.N1, new(1)),
+            default,
+            new(1, Cluster3.N1, new(9)),
+            new(1, Cluster3.N2, new(1)),
+            new(1, Cluster3.N2, new(2)),
+            new(2, Cluster3.N1, new(1)),
         ];
         for (var a = 0; a < ordered.Length; a++)
         {
-            for (var b = 0; b < ordered.Length; b++) Assert.Equal(a.CompareTo(b), Math.Sign(ordered[a].CompareTo(ordered[b])));
+            for (var b = 0; b < ordered.Length; b++)
+                Assert.Equal(a.CompareTo(b), Math.Sign(ordered[a].CompareTo(ordered[b])));
         }
     }
 
@@ -43,7 +48,17 @@ public sealed class GenerationTests
     [InlineData(false, AnswerKind.Acknowledged)]
     public void KeepAlive_OfAnOlderGeneration_IsNotAnswered(bool rule, AnswerKind? expected)
     {
-        var bench = new Bench(Cluster3.N1, ProtocolRules.All with { GenerationFirst = rule }, PromiseTable.Empty with { Generation = Other });
+        var bench = new Bench(
+            Cluster3.N1,
+            ProtocolRules.All with
+            {
+                GenerationFirst = rule,
+            },
+            PromiseTable.Empty with
+            {
+                Generation = Other,
+            }
+        );
         Assert.Equal(expected, bench.Hear(bench.KeepAlive(Cluster3.N2)));
         Assert.Null(bench.Core.View.Histories.Newer);
     }
@@ -54,18 +69,40 @@ public sealed class GenerationTests
     [InlineData(2, false)]
     public void KeepAlive_OfAnOlderGeneration_IsAConflictIfItWasBegunApart(long ownNumber, bool isConflict)
     {
-        var bench = new Bench(Cluster3.N1, ProtocolRules.All, PromiseTable.Empty with { Generation = new(ownNumber, Cluster3.N3, new(1)) });
+        var bench = new Bench(
+            Cluster3.N1,
+            ProtocolRules.All,
+            PromiseTable.Empty with
+            {
+                Generation = new(ownNumber, Cluster3.N3, new(1)),
+            }
+        );
         bench.Hear(bench.KeepAlive(Cluster3.N2) with { Generation = Other });
         var histories = bench.Core.View.Histories;
-        Assert.Equal(isConflict, histories.Lost == Other && (PairState.None with { Generation = histories.Own }).IsNewLoser(Other));
+        Assert.Equal(
+            isConflict,
+            histories.Lost == Other && (PairState.None with { Generation = histories.Own }).IsNewLoser(Other)
+        );
     }
 
     /// <summary>The other node had no resources, so it joined at once and restarted before it sent another message.</summary>
     [Fact]
     public void Follows_FromAHistoryBegunApart_IsAConflict()
     {
-        var bench = new Bench(Cluster3.N1, ProtocolRules.All, PromiseTable.Empty with { Generation = new(1, Cluster3.N3, new(1)) });
-        bench.Hear(bench.Answer(Cluster3.N2, bench.NextKeepAlive(Cluster3.N2), AnswerKind.Follows) with { Generation = Other });
+        var bench = new Bench(
+            Cluster3.N1,
+            ProtocolRules.All,
+            PromiseTable.Empty with
+            {
+                Generation = new(1, Cluster3.N3, new(1)),
+            }
+        );
+        bench.Hear(
+            bench.Answer(Cluster3.N2, bench.NextKeepAlive(Cluster3.N2), AnswerKind.Follows) with
+            {
+                Generation = Other,
+            }
+        );
         Assert.Equal(Other, bench.Core.View.Histories.Lost);
     }
 

@@ -31,5 +31,6 @@ public sealed class GuardProofTests
         Assert.False(Counts(Word with { Kind = AnswerKind.Follows }));
     }
 
-    private static bool Counts(AnswerMessage word) => GuardProof.Counts(word, Cluster3.N1, Own, Cluster3.N2, Newest, default);
+    private static bool Counts(AnswerMessage word) =>
+        GuardProof.Counts(word, Cluster3.N1, Own, Cluster3.N2, Newest, default);
 }

@@ -59,7 +59,13 @@ public sealed class PeerWatchTests
         var world = Pair("plain-pair");
         world.Hosts[N2].PowerOff(Soon);
         Assert.True(world.RunUntil(() => IsAlone(world, N1), Soon), world.Story);
-        Assert.True(world.RunUntil(() => world.IsSettled() && world.Truth.Pair is { IsSolo: false, ArmedAt.Value: > 0 }, Soon + Soon + Soon), world.Story);
+        Assert.True(
+            world.RunUntil(
+                () => world.IsSettled() && world.Truth.Pair is { IsSolo: false, ArmedAt.Value: > 0 },
+                Soon + Soon + Soon
+            ),
+            world.Story
+        );
         world.Hosts[N1].PowerOff(Long);
         Assert.True(world.RunUntil(() => IsAlone(world, N2), Soon), world.Story);
         Assert.True(HasWatched(world, N2), world.Story);
@@ -68,11 +74,16 @@ public sealed class PeerWatchTests
     private static World Pair(string shape)
     {
         var world = new World(1, new ClusterStory(1, 2, 0, [], shape).Definition, WorldRules.All);
-        Assert.True(world.RunUntil(() => world.IsSettled() && world.Truth.Pair is { ArmedAt.Value: > 0 }, Soon), world.Story);
+        Assert.True(
+            world.RunUntil(() => world.IsSettled() && world.Truth.Pair is { ArmedAt.Value: > 0 }, Soon),
+            world.Story
+        );
         return world;
     }
 
-    private static bool IsAlone(World world, NodeId node) => world.Definition.Resources.All(r => world.Hosts[node].Runs(r.Id));
+    private static bool IsAlone(World world, NodeId node) =>
+        world.Definition.Resources.All(r => world.Hosts[node].Runs(r.Id));
 
-    private static bool HasWatched(World world, NodeId node) => world.Hosts[node].Core!.Seen(world.Hosts[node].Clock).HasWatched;
+    private static bool HasWatched(World world, NodeId node) =>
+        world.Hosts[node].Core!.Seen(world.Hosts[node].Clock).HasWatched;
 }

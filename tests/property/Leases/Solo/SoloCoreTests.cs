@@ -167,15 +167,29 @@ public sealed class SoloCoreTests
         return core;
     }
 
-    private void Pass(SoloCore core, TimeSpan span, bool arbitrator = true, bool peer = false, TimeSpan? leaseEnd = null, TimeSpan? needed = null)
+    private void Pass(
+        SoloCore core,
+        TimeSpan span,
+        bool arbitrator = true,
+        bool peer = false,
+        TimeSpan? leaseEnd = null,
+        TimeSpan? needed = null
+    )
     {
-        for (var end = _now + span; _now < end;)
+        for (var end = _now + span; _now < end; )
         {
             _now += Step;
             core.Tick(_now);
-            if (_now < core.NextSample(isAlone: true)) continue;
+            if (_now < core.NextSample(isAlone: true))
+                continue;
             var id = core.Begin(_now);
-            core.EndSample(id, _now + (Step / 2), new SampleAnswer(arbitrator, peer, IsProof: peer), leaseEnd, needed ?? TimeSpan.MaxValue);
+            core.EndSample(
+                id,
+                _now + (Step / 2),
+                new SampleAnswer(arbitrator, peer, IsProof: peer),
+                leaseEnd,
+                needed ?? TimeSpan.MaxValue
+            );
         }
     }
 }

@@ -19,12 +19,32 @@ internal static class AuditColumns
         {
             var path = Path.Combine(directory.FullName, AuditDatabase.FileName);
             var found = new List<string>();
-            using (var database = AuditDatabase.Open(path)) found.AddRange(Tables(database.Connection));
+            using (var database = AuditDatabase.Open(path))
+                found.AddRange(Tables(database.Connection));
             foreach (var report in new[] { "", "--at=2026-01-01", "--outages", "--owners" })
             {
                 using var output = new StringWriter();
-                AuditReports.Print(path, AuditArguments.Parse([.. report.Length > 0 ? [report] : Array.Empty<string>(), "--format=csv"], DateTimeOffset.UnixEpoch.AddYears(99)), output);
-                found.AddRange(output.ToString().Split('\n')[0].Split(',').Select((column, i) => $"drcm audit {report.Split('=')[0]} --format csv, column {i + 1}: {column}".Replace("  ", " ")));
+                AuditReports.Print(
+                    path,
+                    AuditArguments.Parse(
+                        [.. report.Length > 0 ? [report] : Array.Empty<string>(), "--format=csv"],
+                        DateTimeOffset.UnixEpoch.AddYears(99)
+                    ),
+                    output
+                );
+                found.AddRange(
+                    output
+                        .ToString()
+                        .Split('\n')[0]
+                        .Split(',')
+                        .Select(
+                            (column, i) =>
+                                $"drcm audit {report.Split('=')[0]} --format csv, column {i + 1}: {column}".Replace(
+                                    "  ",
+                                    " "
+                                )
+                        )
+                );
             }
             return found;
         }
@@ -39,6 +59,7 @@ internal static class AuditColumns
         using var command = connection.CreateCommand();
         command.CommandText = Columns;
         using var row = command.ExecuteReader();
-        while (row.Read()) yield return row.GetString(0);
+        while (row.Read())
+            yield return row.GetString(0);
     }
 }

@@ -14,7 +14,8 @@ internal static class EventForms
         var reader = new MessagePackReader(EventCodec.Encode(EventSamples.Batch(sample)));
         // [version, time, actor, [[name, [field, ...], reason]]]
         reader.ReadArrayHeader();
-        for (var i = 0; i < 3; i++) reader.Skip();
+        for (var i = 0; i < 3; i++)
+            reader.Skip();
         reader.ReadArrayHeader();
         reader.ReadArrayHeader();
         var name = reader.ReadString()!;

@@ -19,8 +19,14 @@ internal static class HttpQuestions
             context.Request.Method = HttpMethods.Get;
             context.Request.Path = path;
             context.Request.Query = asked;
-            await new RequestHandler(new HttpOptions(null, ""), new FakeDaemon(), _ => Task.CompletedTask, CancellationToken.None).HandleAsync(context, _ => Task.CompletedTask);
-            if (context.Response.StatusCode == StatusCodes.Status404NotFound) continue;
+            await new RequestHandler(
+                new HttpOptions(null, ""),
+                new FakeDaemon(),
+                _ => Task.CompletedTask,
+                CancellationToken.None
+            ).HandleAsync(context, _ => Task.CompletedTask);
+            if (context.Response.StatusCode == StatusCodes.Status404NotFound)
+                continue;
             found.Add($"GET {path}");
             found.AddRange(asked.Names.Select(name => $"GET {path}?{name}="));
         }
@@ -47,7 +53,8 @@ internal static class HttpQuestions
             return key == "follow";
         }
 
-        public IEnumerator<KeyValuePair<string, StringValues>> GetEnumerator() => Enumerable.Empty<KeyValuePair<string, StringValues>>().GetEnumerator();
+        public IEnumerator<KeyValuePair<string, StringValues>> GetEnumerator() =>
+            Enumerable.Empty<KeyValuePair<string, StringValues>>().GetEnumerator();
 
         System.Collections.IEnumerator System.Collections.IEnumerable.GetEnumerator() => GetEnumerator();
     }

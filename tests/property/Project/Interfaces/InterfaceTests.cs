@@ -13,8 +13,16 @@ namespace Drcm.Property.Tests.Project.Interfaces;
 public sealed class InterfaceTests
 {
     [Fact]
-    public async Task Commands_EveryOneEverOffered_IsThere() => InterfaceList.Check("commands",
-        [.. CommandLines.OfDrcm(), .. CommandLines.OfDaemon(), .. CommandLines.OfServer(), .. await CommandLines.OfServerClientAsync()]);
+    public async Task Commands_EveryOneEverOffered_IsThere() =>
+        InterfaceList.Check(
+            "commands",
+            [
+                .. CommandLines.OfDrcm(),
+                .. CommandLines.OfDaemon(),
+                .. CommandLines.OfServer(),
+                .. await CommandLines.OfServerClientAsync(),
+            ]
+        );
 
     [Fact]
     public void Json_EveryFieldEverWritten_IsThere() => InterfaceList.Check("json", JsonFields.All());
@@ -23,7 +31,10 @@ public sealed class InterfaceTests
     public void Json_EveryTextOfThePrograms_IsInTheList()
     {
         Assert.Empty(JsonFields.Unlisted());
-        var commands = CommandLines.OfDrcm().Where(c => c.EndsWith(" --json", StringComparison.Ordinal)).Select(c => c[..^" --json".Length]);
+        var commands = CommandLines
+            .OfDrcm()
+            .Where(c => c.EndsWith(" --json", StringComparison.Ordinal))
+            .Select(c => c[..^" --json".Length]);
         Assert.All(commands, command => Assert.Contains(JsonFields.Forms, f => f.Where.Split(':')[0] == command));
     }
 
@@ -34,10 +45,12 @@ public sealed class InterfaceTests
     public void Events_EveryOneEverStored_IsThere() => InterfaceList.Check("events", EventForms.All());
 
     [Fact]
-    public async Task Http_EveryRouteEverServed_IsThere() => InterfaceList.Check("http", await HttpQuestions.AllAsync());
+    public async Task Http_EveryRouteEverServed_IsThere() =>
+        InterfaceList.Check("http", await HttpQuestions.AllAsync());
 
     [Fact]
-    public async Task Metrics_EveryNameAndLabelEverShown_IsThere() => InterfaceList.Check("metrics", await MetricNames.AllAsync());
+    public async Task Metrics_EveryNameAndLabelEverShown_IsThere() =>
+        InterfaceList.Check("metrics", await MetricNames.AllAsync());
 
     [Fact]
     public void Audit_EveryColumnEverOffered_IsThere() => InterfaceList.Check("audit", AuditColumns.All());
@@ -46,34 +59,52 @@ public sealed class InterfaceTests
     public void Scripts_EveryActionEverTaken_IsThere() => InterfaceList.Check("scripts", ShellNames.All());
 
     [Fact]
-    public void Environment_EveryVariableEverRead_IsThere() => InterfaceList.Check("environment",
-    [
-        .. ProgramWords.Like("[A-Z][A-Z0-9]*(_[A-Z0-9]+)+=?|[A-Z]{4,}=")
-            .Where(w => !w.StartsWith("CM_", StringComparison.Ordinal))
-            .Where(w => !w.StartsWith("CAP_", StringComparison.Ordinal))
-            // PostgreSQL's own: a file in its data directory, and a variable of its programs.
-            .Where(w => w is not ("PG_VERSION" or "PGPASSWORD=" or "INCLUDE_DIR" or "INCLUDE_IF_EXISTS"))
-            // A key in the files of systemd-networkd, and a field of the journal.
-            .Where(w => w is not ("ADMIN_STATE=" or "INVOCATION_ID="))
-            // Those of other programs, which drcm only leaves out of a warning.
-            .Where(w => w is not ("INVOCATION_ID" or "JOURNAL_STREAM" or "LS_COLORS" or "PG_GRANDPARENT_PID" or "PG_OOM_ADJUST_FILE" or "PG_OOM_ADJUST_VALUE"))
-            .Select(w => w.TrimEnd('=')),
-        .. ShellNames.Variables(),
-    ]);
+    public void Environment_EveryVariableEverRead_IsThere() =>
+        InterfaceList.Check(
+            "environment",
+            [
+                .. ProgramWords
+                    .Like("[A-Z][A-Z0-9]*(_[A-Z0-9]+)+=?|[A-Z]{4,}=")
+                    .Where(w => !w.StartsWith("CM_", StringComparison.Ordinal))
+                    .Where(w => !w.StartsWith("CAP_", StringComparison.Ordinal))
+                    // PostgreSQL's own: a file in its data directory, and a variable of its programs.
+                    .Where(w => w is not ("PG_VERSION" or "PGPASSWORD=" or "INCLUDE_DIR" or "INCLUDE_IF_EXISTS"))
+                    // A key in the files of systemd-networkd, and a field of the journal.
+                    .Where(w => w is not ("ADMIN_STATE=" or "INVOCATION_ID="))
+                    // Those of other programs, which drcm only leaves out of a warning.
+                    .Where(w =>
+                        w
+                            is not (
+                                "INVOCATION_ID"
+                                or "JOURNAL_STREAM"
+                                or "LS_COLORS"
+                                or "PG_GRANDPARENT_PID"
+                                or "PG_OOM_ADJUST_FILE"
+                                or "PG_OOM_ADJUST_VALUE"
+                            )
+                    )
+                    .Select(w => w.TrimEnd('=')),
+                .. ShellNames.Variables(),
+            ]
+        );
 
     [Fact]
-    public void ControlProtocol_EveryCommandEverTaken_IsThere() => InterfaceList.Check("control-protocol", Constants<string>(typeof(ControlProtocol)).Select(c => $"{c.Value}"));
+    public void ControlProtocol_EveryCommandEverTaken_IsThere() =>
+        InterfaceList.Check("control-protocol", Constants<string>(typeof(ControlProtocol)).Select(c => $"{c.Value}"));
 
     [Fact]
-    public void ExitCodes_EveryOneEverGiven_IsThere() => InterfaceList.Check("exit-codes",
-    [
-        .. Codes("drcm", typeof(ExitCodes)),
-        .. Enum.GetValues<HealthLevel>().Select(level => $"drcm status --check {(int)level}: {level}"),
-        .. Codes("drcm_server", typeof(ClientCommands)),
-        .. Codes("drcm audit", typeof(AuditProgram)),
-        .. Codes("drcm log", typeof(LogProgram)),
-        .. Codes("drcmd cron-exec", typeof(CronExec)),
-    ]);
+    public void ExitCodes_EveryOneEverGiven_IsThere() =>
+        InterfaceList.Check(
+            "exit-codes",
+            [
+                .. Codes("drcm", typeof(ExitCodes)),
+                .. Enum.GetValues<HealthLevel>().Select(level => $"drcm status --check {(int)level}: {level}"),
+                .. Codes("drcm_server", typeof(ClientCommands)),
+                .. Codes("drcm audit", typeof(AuditProgram)),
+                .. Codes("drcm log", typeof(LogProgram)),
+                .. Codes("drcmd cron-exec", typeof(CronExec)),
+            ]
+        );
 
     [Theory]
     [InlineData(false)]
@@ -99,8 +130,11 @@ public sealed class InterfaceTests
     }
 
     /// <summary>Only values that fit into a byte are exit codes. The class may have other constants.</summary>
-    private static IEnumerable<string> Codes(string program, Type type) => Constants<int>(type).Where(c => c.Value <= byte.MaxValue).Select(c => $"{program} {c.Value}: {c.Name}");
+    private static IEnumerable<string> Codes(string program, Type type) =>
+        Constants<int>(type).Where(c => c.Value <= byte.MaxValue).Select(c => $"{program} {c.Value}: {c.Name}");
 
     private static IEnumerable<(string Name, T Value)> Constants<T>(Type type) =>
-        type.GetFields(BindingFlags.Static | BindingFlags.Public | BindingFlags.NonPublic).Where(f => f.IsLiteral && f.FieldType == typeof(T)).Select(f => (f.Name, (T)f.GetRawConstantValue()!));
+        type.GetFields(BindingFlags.Static | BindingFlags.Public | BindingFlags.NonPublic)
+            .Where(f => f.IsLiteral && f.FieldType == typeof(T))
+            .Select(f => (f.Name, (T)f.GetRawConstantValue()!));
 }

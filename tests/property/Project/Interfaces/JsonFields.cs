@@ -148,35 +148,57 @@ internal static class JsonFields
     public static IEnumerable<string> Unlisted()
     {
         var reached = new HashSet<Type>();
-        foreach (var (_, form) in Forms) _ = Of("", form, [], reached).Count();
-        return new[] { typeof(DrcmCommand), typeof(ProductVersion), typeof(NodeId) }.SelectMany(t => t.Assembly.GetTypes())
+        foreach (var (_, form) in Forms)
+            _ = Of("", form, [], reached).Count();
+        return new[] { typeof(DrcmCommand), typeof(ProductVersion), typeof(NodeId) }
+            .SelectMany(t => t.Assembly.GetTypes())
             .Where(t => t.IsSubclassOf(typeof(JsonSerializerContext)))
-            .SelectMany(t => t.GetCustomAttributesData().Where(a => a.AttributeType == typeof(JsonSerializableAttribute)).Select(a => (Type)a.ConstructorArguments[0].Value!))
-            .Where(t => !reached.Contains(t)).Select(t => t.Name);
+            .SelectMany(t =>
+                t.GetCustomAttributesData()
+                    .Where(a => a.AttributeType == typeof(JsonSerializableAttribute))
+                    .Select(a => (Type)a.ConstructorArguments[0].Value!)
+            )
+            .Where(t => !reached.Contains(t))
+            .Select(t => t.Name);
     }
 
     private static IEnumerable<string> Of(string path, JsonTypeInfo form, Type[] above, HashSet<Type>? reached = null)
     {
         reached?.Add(form.Type);
-        if (form.Type == typeof(ControlRequest)) return Of(path, ControlJson.Default.WireRequest, above, reached);
-        if (Nullable.GetUnderlyingType(form.Type) is { } type) return Of(path, form.Options.GetTypeInfo(type), above, reached);
-        if (above.Contains(form.Type)) return [];
+        if (form.Type == typeof(ControlRequest))
+            return Of(path, ControlJson.Default.WireRequest, above, reached);
+        if (Nullable.GetUnderlyingType(form.Type) is { } type)
+            return Of(path, form.Options.GetTypeInfo(type), above, reached);
+        if (above.Contains(form.Type))
+            return [];
         JsonTypeInfo Form(Type type) => form.Options.GetTypeInfo(type);
         return form.Kind switch
         {
-            JsonTypeInfoKind.Object => form.Properties.Where(p => p.Get is not null).SelectMany(p => Of(Below(path, p.Name), Form(p.PropertyType), [.. above, form.Type], reached)),
+            JsonTypeInfoKind.Object => form
+                .Properties.Where(p => p.Get is not null)
+                .SelectMany(p => Of(Below(path, p.Name), Form(p.PropertyType), [.. above, form.Type], reached)),
             JsonTypeInfoKind.Enumerable => Of($"{path}[]", Form(form.ElementType!), above, reached),
             JsonTypeInfoKind.Dictionary => Of($"{path}{{}}", Form(form.ElementType!), above, reached),
             _ => Values(form).Select(v => $"{path} {v}"),
         };
     }
 
-    private static string Below(string path, string name) => path.EndsWith(' ') || path.Length == 0 ? path + name : $"{path}.{name}";
+    private static string Below(string path, string name) =>
+        path.EndsWith(' ') || path.Length == 0 ? path + name : $"{path}.{name}";
 
     private static IEnumerable<string> Values(JsonTypeInfo form)
     {
         var type = form.Type;
-        if (type.IsEnum) return Enum.GetValuesAsUnderlyingType(type).Cast<object>().Select(v => JsonSerializer.Serialize(Enum.ToObject(type, v), form));
-        return [type == typeof(bool) ? "yes or no" : type.IsPrimitive || type == typeof(decimal) ? "number" : type == typeof(DateTimeOffset) ? "time" : "text"];
+        if (type.IsEnum)
+            return Enum.GetValuesAsUnderlyingType(type)
+                .Cast<object>()
+                .Select(v => JsonSerializer.Serialize(Enum.ToObject(type, v), form));
+        return
+        [
+            type == typeof(bool) ? "yes or no"
+            : type.IsPrimitive || type == typeof(decimal) ? "number"
+            : type == typeof(DateTimeOffset) ? "time"
+            : "text",
+        ];
     }
 }

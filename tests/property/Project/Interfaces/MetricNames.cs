@@ -35,24 +35,50 @@ internal static partial class MetricNames
         {
             var name = line[..line.IndexOfAny(['{', ' '])];
             found.Add(name);
-            found.AddRange(LabelPattern().Matches(line).Select(m => (Label: m.Groups["label"].Value, Value: m.Groups["value"].Value))
-                .Select(l => $"{name} {l.Label}{(OpenLabels.Contains(l.Label) ? "" : $"=\"{l.Value}\"")}"));
+            found.AddRange(
+                LabelPattern()
+                    .Matches(line)
+                    .Select(m => (Label: m.Groups["label"].Value, Value: m.Groups["value"].Value))
+                    .Select(l => $"{name} {l.Label}{(OpenLabels.Contains(l.Label) ? "" : $"=\"{l.Value}\"")}")
+            );
         }
-        var rules = Directory.GetFiles(Path.Combine(InterfaceList.Root, "ops/prometheus"), "*.yml").SelectMany(File.ReadLines);
-        return [.. found, .. rules.Select(l => RulePattern().Match(l)).Where(m => m.Success).Select(m => $"rule {m.Groups["name"].Value}")];
+        var rules = Directory
+            .GetFiles(Path.Combine(InterfaceList.Root, "ops/prometheus"), "*.yml")
+            .SelectMany(File.ReadLines);
+        return
+        [
+            .. found,
+            .. rules
+                .Select(l => RulePattern().Match(l))
+                .Where(m => m.Success)
+                .Select(m => $"rule {m.Groups["name"].Value}"),
+        ];
     }
 
     private static async Task<string> ScrapeAsync()
     {
         var figures = new Figures();
         using var gauges = new NodeGauges(
-            AlertWorld.N3, figures, AfterAFailover(), new TransportCounts(), () => 0, new TransportCounters(),
-            () => 0, () => new LogIndex(1));
+            AlertWorld.N3,
+            figures,
+            AfterAFailover(),
+            new TransportCounts(),
+            () => 0,
+            new TransportCounters(),
+            () => 0,
+            () => new LogIndex(1)
+        );
         using var provider = MetricsExport.Start("", "");
         Record();
         await using var services = new ServiceCollection().BuildServiceProvider();
         var app = new ApplicationBuilder(services);
-        app.UseOpenTelemetryPrometheusScrapingEndpoint(provider, predicate: null, RequestHandler.MetricsPath, configureBranchedPipeline: null, optionsName: null);
+        app.UseOpenTelemetryPrometheusScrapingEndpoint(
+            provider,
+            predicate: null,
+            RequestHandler.MetricsPath,
+            configureBranchedPipeline: null,
+            optionsName: null
+        );
         using var body = new MemoryStream();
         var context = new DefaultHttpContext { RequestServices = services };
         context.Request.Method = HttpMethods.Get;
@@ -92,7 +118,11 @@ internal static partial class MetricNames
         foreach (var kind in Enum.GetValues<ActionKind>())
         {
             foreach (var outcome in Enum.GetValues<ActionOutcome>())
-                NodeMeters.Acted(new ActionRequest(1, kind, world.State.Definition!.Resources[0], slot, default, ""), outcome, TimeSpan.Zero);
+                NodeMeters.Acted(
+                    new ActionRequest(1, kind, world.State.Definition!.Resources[0], slot, default, ""),
+                    outcome,
+                    TimeSpan.Zero
+                );
         }
     }
 
@@ -107,23 +137,68 @@ internal static partial class MetricNames
         {
             world.Die(new NodeId("n1"));
             var other = new NodeId("n2");
-            var report = new NodeReport { Node = other, Incarnation = new Incarnation(1), BootId = "boot", Applied = world.State.Version, Epoch = default, ConfigDigest = "abc" };
-            var heard = ImmutableSortedDictionary<NodeId, HeardNode>.Empty.Add(other, new HeardNode(report, TimeSpan.Zero));
+            var report = new NodeReport
+            {
+                Node = other,
+                Incarnation = new Incarnation(1),
+                BootId = "boot",
+                Applied = world.State.Version,
+                Epoch = default,
+                ConfigDigest = "abc",
+            };
+            var heard = ImmutableSortedDictionary<NodeId, HeardNode>.Empty.Add(
+                other,
+                new HeardNode(report, TimeSpan.Zero)
+            );
             return new NodeFigures(
                 new NodeSnapshot(world.State, TimeSpan.Zero, heard, new LeaseCounters(), "abc", null, null),
                 world.State.Definition!,
-                [new LinkFigures(other, 1, 1, TimeSpan.Zero, TimeSpan.Zero, TimeSpan.Zero)], TimeSpan.Zero, default, default, HasQuorum: true, 2, 2,
-                [.. Enum.GetValues<Protector>().Select(ProtectionLine.InForce)], TimeSpan.Zero)
+                [new LinkFigures(other, 1, 1, TimeSpan.Zero, TimeSpan.Zero, TimeSpan.Zero)],
+                TimeSpan.Zero,
+                default,
+                default,
+                HasQuorum: true,
+                2,
+                2,
+                [.. Enum.GetValues<Protector>().Select(ProtectionLine.InForce)],
+                TimeSpan.Zero
+            )
             {
                 Status = world.Status,
-                Replicas = DatabaseStatus.Readings(Shop(), LineOf(Shop()), world.State).ToLookup(reading => reading.Gauge),
+                Replicas = DatabaseStatus
+                    .Readings(Shop(), LineOf(Shop()), world.State)
+                    .ToLookup(reading => reading.Gauge),
             };
         }
     }
 
-    private static DatabaseLine LineOf(DatabaseOutlook shop) => new(
-        "postgres:shop", shop.Primary?.Value, default, 1, 1, IsListInForce: true, [], 0, null, null,
-        [.. shop.View.Copies.Select(c => new CopyLine(c.Node.Value, "", c.Report.Role, true, "", 0, 0, 0, null, ""))]);
+    private static DatabaseLine LineOf(DatabaseOutlook shop) =>
+        new(
+            "postgres:shop",
+            shop.Primary?.Value,
+            default,
+            1,
+            1,
+            IsListInForce: true,
+            [],
+            0,
+            null,
+            null,
+            [
+                .. shop.View.Copies.Select(c => new CopyLine(
+                    c.Node.Value,
+                    "",
+                    c.Report.Role,
+                    true,
+                    "",
+                    0,
+                    0,
+                    0,
+                    null,
+                    ""
+                )),
+            ]
+        );
 
     /// <summary>A database with a copy in each role.</summary>
     private static DatabaseOutlook Shop()
@@ -133,16 +208,30 @@ internal static partial class MetricNames
         var view = new DatabaseView
         {
             Up = [.. nodes.Select(n => n.Node)],
-            Copies = [.. nodes.Select(n => new ReportedReplica(n.Node, new ReplicaReport("shop", $"{n.Node}", n.Role, default) { DelayMs = 0 }))],
+            Copies =
+            [
+                .. nodes.Select(n => new ReportedReplica(
+                    n.Node,
+                    new ReplicaReport("shop", $"{n.Node}", n.Role, default) { DelayMs = 0 }
+                )),
+            ],
         };
         var state = new DatabaseState("shop") { Promotions = [new Promotion(default, primary, $"{primary}", default)] };
         var slot = new SlotId(new ResourceId(ResourceKind.Postgres, "shop"), primary);
         return new DatabaseOutlook(slot, state, view, [.. view.Up], IsDecidable: true, WhyNoPrimary: null);
     }
 
-    [GeneratedRegex("""(?<label>[a-z_]+)="(?<value>[^"]*)" """, RegexOptions.IgnorePatternWhitespace, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex(
+        """(?<label>[a-z_]+)="(?<value>[^"]*)" """,
+        RegexOptions.IgnorePatternWhitespace,
+        matchTimeoutMilliseconds: 1000
+    )]
     private static partial Regex LabelPattern();
 
-    [GeneratedRegex(@"^\s+- (alert|record): (?<name>\S+)$", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex(
+        @"^\s+- (alert|record): (?<name>\S+)$",
+        RegexOptions.ExplicitCapture,
+        matchTimeoutMilliseconds: 1000
+    )]
     private static partial Regex RulePattern();
 }

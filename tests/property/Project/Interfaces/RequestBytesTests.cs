@@ -13,13 +13,16 @@ namespace Drcm.Property.Tests.Project.Interfaces;
 public sealed class RequestBytesTests
 {
     /// <summary>The fields that every request has after its command, in their order, with their defaults.</summary>
-    private const string Defaults = "after=0 follow=false last=null since=null node=null resource=null file=null "
+    private const string Defaults =
+        "after=0 follow=false last=null since=null node=null resource=null file=null "
         + "reason=null name=null at=null until=null type=null words=null sync=null push=null disk=null";
 
-    private const string Sync = "{'name':'www','dry_run':false,'overwrite':false,'primary':'','backup':'','token':0,"
+    private const string Sync =
+        "{'name':'www','dry_run':false,'overwrite':false,'primary':'','backup':'','token':0,"
         + "'sets_aside':false,'directory':'','user':'','new_list':false,'rules':''}";
 
-    private static readonly DateTimeOffset Now = new(2027, 1, 2, 3, 4, 5, TimeSpan.Zero), Later = Now.AddHours(1);
+    private static readonly DateTimeOffset Now = new(2027, 1, 2, 3, 4, 5, TimeSpan.Zero),
+        Later = Now.AddHours(1);
     private static readonly RequestEnd End = new(Later, Now);
     private static readonly DiskOrder Order = new("run", DiskStep.Look, new("r0", "ext4", 9, 0, 7789, []));
     private static readonly JobMark Job = new("title", new("n1"), new(7));
@@ -33,16 +36,20 @@ public sealed class RequestBytesTests
         (new VersionRequest(), "version"),
         (new StateRequest(), "state"),
         (new EventsRequest(), "events"),
-        (new EventsRequest(7, true, 20, Now, Later, "n1", "group:g", "node", ["ip:a"]),
+        (
+            new EventsRequest(7, true, 20, Now, Later, "n1", "group:g", "node", ["ip:a"]),
             "events after=7 follow=true last=20 since=NOW until=LATER node='n1' resource='group:g' type='node' "
-                + "words=['ip:a']"),
+                + "words=['ip:a']"
+        ),
         (new WhyRequest("web", Now), "why name='web' at=NOW"),
         (new AuditReportRequest(["--since", "24h"]), "audit_report words=['--since','24h']"),
         (new AuditVerifyRequest(), "audit_verify"),
         (new AuditRebuildRequest(), "audit_rebuild"),
         (new ForecastRequest(new NodeActivateRequest("n1")), "forecast type='node_activate' node='n1'"),
-        (new ForecastRequest(new NodeStandbyRequest("n1") { End = End }),
-            "forecast type='node_standby_until' node='n1' at=NOW until=LATER"),
+        (
+            new ForecastRequest(new NodeStandbyRequest("n1") { End = End }),
+            "forecast type='node_standby_until' node='n1' at=NOW until=LATER"
+        ),
         (new ConfigApplyRequest("text", 7, "n1"), "config_apply file='text' after=7 node='n1'"),
         (new ConfigPreviewRequest("text"), "config_preview file='text'"),
         (new ConfigFilesRequest("text"), "config_files file='text'"),
@@ -55,8 +62,10 @@ public sealed class RequestBytesTests
         (new MaintenanceOnRequest { End = new(Later) }, "maintenance_on_until until=LATER"),
         (new MaintenanceOffRequest(), "maintenance_off"),
         (new PartMaintenanceOnRequest(["n1"]), "maintenance_part_on words=['n1']"),
-        (new PartMaintenanceOnRequest(["n1"]) { End = End },
-            "maintenance_part_on_until words=['n1'] at=NOW until=LATER"),
+        (
+            new PartMaintenanceOnRequest(["n1"]) { End = End },
+            "maintenance_part_on_until words=['n1'] at=NOW until=LATER"
+        ),
         (new PartMaintenanceOffRequest(["n1"]), "maintenance_part_off words=['n1']"),
         (new RotateKeyRequest(), "rotate_key"),
         (new KeyProgressRequest(), "key_progress"),
@@ -66,11 +75,15 @@ public sealed class RequestBytesTests
         (new ConfirmDownRequest("n1", "off"), "node_confirm_down node='n1' reason='off'"),
         (new NodeInviteRequest(Now, Later), "node_invite at=NOW until=LATER"),
         (new NodeDismissRequest("n1", "text"), "node_dismiss node='n1' file='text'"),
-        (new JoinReportRequest("n1", JoinNews.Admitted, "host", "text"),
-            "join_report node='n1' name='host' type='Admitted' words=['text']"),
+        (
+            new JoinReportRequest("n1", JoinNews.Admitted, "host", "text"),
+            "join_report node='n1' name='host' type='Admitted' words=['text']"
+        ),
         (new ResourceMoveRequest("ip:a@n1", "n2", true), "resource_move resource='ip:a@n1' node='n2' accepts_gap=true"),
-        (new ResourceMoveRequest("ip:a@n1", "n2") { End = End },
-            "resource_move_until resource='ip:a@n1' node='n2' at=NOW until=LATER"),
+        (
+            new ResourceMoveRequest("ip:a@n1", "n2") { End = End },
+            "resource_move_until resource='ip:a@n1' node='n2' at=NOW until=LATER"
+        ),
         (new ResourceClearRequest("ip:a@n1"), "resource_clear resource='ip:a@n1'"),
         (new ResourceStopRequest("ip:a@n1"), "resource_stop resource='ip:a@n1'"),
         (new ResourceStopRequest("ip:a@n1") { End = End }, "resource_stop_until resource='ip:a@n1' at=NOW until=LATER"),
@@ -80,31 +93,41 @@ public sealed class RequestBytesTests
         (new ResourceStopByNewRowRequest("ip:a", "n1"), "resource_stop_by_new_row resource='ip:a' node='n1'"),
         (new AlertsTestRequest("mail"), "alerts_test name='mail'"),
         (new AlertsSilenceRequest("all", Later, "work"), "alerts_silence name='all' until=LATER reason='work'"),
-        (new AlertsDeliveredRequest("n1", "mail", 7, "sent", "text"),
-            "alerts_delivered node='n1' name='mail' after=7 type='sent' reason='text'"),
+        (
+            new AlertsDeliveredRequest("n1", "mail", 7, "sent", "text"),
+            "alerts_delivered node='n1' name='mail' after=7 type='sent' reason='text'"
+        ),
         (new SyncStatusRequest(new("www")), "sync_status sync=SYNC"),
         (new SyncRunRequest(new("www")), "sync_run sync=SYNC"),
         (new SyncBeginRequest(new("www")), "sync_begin sync=SYNC"),
         (new SyncEndRequest(new("www")), "sync_end sync=SYNC"),
-        (new SyncReportRequest(new("www", "s", 7, "n1", "n2", true, "")),
+        (
+            new SyncReportRequest(new("www", "s", 7, "n1", "n2", true, "")),
             "sync_report "
-                + "push={'name':'www','slot':'s','token':7,'from':'n1','to':'n2','is_complete':true,'detail':''}"),
-        (new DataReportRequest("n1", new(Removed: new("/a", "rm"))),
-            "data_report node='n1' data={'set_aside':null,'removed':{'path':'/a','how':'rm'},'replaced':null}"),
+                + "push={'name':'www','slot':'s','token':7,'from':'n1','to':'n2','is_complete':true,'detail':''}"
+        ),
+        (
+            new DataReportRequest("n1", new(Removed: new("/a", "rm"))),
+            "data_report node='n1' data={'set_aside':null,'removed':{'path':'/a','how':'rm'},'replaced':null}"
+        ),
         (new AsideRemoveRequest("n1", "/a"), "aside_remove node='n1' file='/a'"),
         (new DiskFenceRequest("r0", "host"), "disk_fence name='r0' node='host'"),
         (new DiskAcceptLossRequest("r0", "n1"), "disk_accept_loss name='r0' node='n1'"),
         (new DiskInitRequest("n1", Order), "disk_init node='n1' disk=ORDER"),
-        (new DiskReportRequest(new(DiskNews.Guarded, "r0", new("n2"), Slot, new(7))),
-            "disk_report name='r0' node='n2' resource='filesystem:a@n1' after=7 type='guarded'"),
+        (
+            new DiskReportRequest(new(DiskNews.Guarded, "r0", new("n2"), Slot, new(7))),
+            "disk_report name='r0' node='n2' resource='filesystem:a@n1' after=7 type='guarded'"
+        ),
         (new PostgresPreviewRequest("shop"), "postgres_preview name='shop'"),
         (new PostgresInitRequest("shop"), "postgres_init name='shop'"),
         (new PostgresRestartRequest("shop"), "postgres_restart name='shop'"),
         (new PostgresAcceptLossRequest("shop", "n1"), "postgres_accept_loss name='shop' node='n1'"),
         (new PostgresOtherDataRequest("shop", "n1"), "postgres_other_data name='shop' node='n1'"),
         (new PostgresOtherDataRequest(ConfigText: "text"), "postgres_other_data file='text'"),
-        (new PostgresAgreeRequest("shop", "n1", "d", "reinit"),
-            "postgres_agree name='shop' node='n1' words=['d'] type='reinit'"),
+        (
+            new PostgresAgreeRequest("shop", "n1", "d", "reinit"),
+            "postgres_agree name='shop' node='n1' words=['d'] type='reinit'"
+        ),
         (new PostgresBeginRequest("shop", "n1", "c", 3), "postgres_begin name='shop' node='n1' words=['c','3']"),
         (new PostgresDeletedRequest("shop", "n1", "/a"), "postgres_deleted name='shop' node='n1' words=['/a']"),
         (new PostgresSetAsideRequest("shop", "n1", "why"), "postgres_set_aside name='shop' node='n1' words=['why']"),
@@ -112,15 +135,21 @@ public sealed class RequestBytesTests
         (new SwitchoverRequest("db", null) { IsDryRun = true }, "database_job_plan resource='db' type='switchover'"),
         (new ServerJobRequest("db", "reinit", "n2"), "database_job resource='db' type='reinit' node='n2'"),
         (new RestoreRequest("db", "restore", Now, null), "database_job resource='db' type='restore' at=NOW"),
-        (new RestoreRequest("db", "restore_use", null, "/a"),
-            "database_job resource='db' type='restore_use' file='/a'"),
+        (
+            new RestoreRequest("db", "restore_use", null, "/a"),
+            "database_job resource='db' type='restore_use' file='/a'"
+        ),
         (new UpgradeRequest("db", "upgrade_check", "18"), "database_job resource='db' type='upgrade_check' name='18'"),
         (new JobStopRequest("s", Job, End), "job_stop resource='s' name='title' node='n1' after=7 at=NOW until=LATER"),
         (new JobStartRequest("s", Job), "job_start resource='s' name='title' node='n1' after=7"),
-        (new DatabaseRestoredRequest("shop", "n1", "c", new(3, 99), "/a"),
-            "database_restored name='shop' node='n1' after=99 words=['c','3','/a']"),
-        (new DatabaseUpgradedRequest("shop", "n1", "c", 99, 7, "text"),
-            "database_upgraded name='shop' node='n1' after=7 file='text' words=['c','99']"),
+        (
+            new DatabaseRestoredRequest("shop", "n1", "c", new(3, 99), "/a"),
+            "database_restored name='shop' node='n1' after=99 words=['c','3','/a']"
+        ),
+        (
+            new DatabaseUpgradedRequest("shop", "n1", "c", 99, 7, "text"),
+            "database_upgraded name='shop' node='n1' after=7 file='text' words=['c','99']"
+        ),
         (new UnknownRequest("later"), "later"),
     ];
 
@@ -130,17 +159,21 @@ public sealed class RequestBytesTests
 
     [Fact]
     public void Read_BytesOfEarlierReleases_GiveTheSameRecord() => Assert.All(Rows, row =>
-    {
-        var read = Read(row.Fields);
+        {
+            var read = Read(row.Fields);
 
-        Assert.IsType(row.Request.GetType(), read);
-        Assert.Equal(Json(row.Fields), Write(read with { Received = null }));
-    });
+            Assert.IsType(row.Request.GetType(), read);
+            Assert.Equal(Json(row.Fields), Write(read with { Received = null }));
+        });
 
     [Fact]
-    public void Rows_EachTypeOfRequest_HasOne() => Assert.Empty(
-        typeof(ControlRequest).Assembly.GetTypes().Where(t => t.IsSealed && t.IsSubclassOf(typeof(ControlRequest)))
-            .Except(Rows.Select(row => row.Request.GetType()).Append(typeof(IncompleteRequest))));
+    public void Rows_EachTypeOfRequest_HasOne() =>
+        Assert.Empty(
+            typeof(ControlRequest)
+                .Assembly.GetTypes()
+                .Where(t => t.IsSealed && t.IsSubclassOf(typeof(ControlRequest)))
+                .Except(Rows.Select(row => row.Request.GetType()).Append(typeof(IncompleteRequest)))
+        );
 
     [Theory]
     [InlineData("node_standby node='n1' reason='new' until=LATER")]
@@ -152,15 +185,21 @@ public sealed class RequestBytesTests
 
         Assert.Equal(
             $"{{\"actor\":\"operator:ann\",\"request\":{Json(fields)}}}",
-            JsonSerializer.Serialize(forwarded, ControlJson.Default.ForwardedCommand));
+            JsonSerializer.Serialize(forwarded, ControlJson.Default.ForwardedCommand)
+        );
     }
 
     [Theory]
     [InlineData("null")]
     [InlineData("7")]
     [InlineData("{}")]
-    public void Forward_NoRequest_CannotBeRead(string request) => Assert.Throws<JsonException>(() =>
-        JsonSerializer.Deserialize($"{{\"actor\":\"a\",\"request\":{request}}}", ControlJson.Default.ForwardedCommand));
+    public void Forward_NoRequest_CannotBeRead(string request) =>
+        Assert.Throws<JsonException>(() =>
+            JsonSerializer.Deserialize(
+                $"{{\"actor\":\"a\",\"request\":{request}}}",
+                ControlJson.Default.ForwardedCommand
+            )
+        );
 
     [Theory]
     [InlineData("later", "this daemon knows no command 'later'")]
@@ -190,18 +229,22 @@ public sealed class RequestBytesTests
     private static string Json(string fields)
     {
         var words = fields.Split(' ');
-        var pairs = Defaults.Split(' ').Concat(words[1..]).Select(word => word.Split('='))
+        var pairs = Defaults
+            .Split(' ')
+            .Concat(words[1..])
+            .Select(word => word.Split('='))
             .GroupBy(pair => pair[0], pair => pair[1], StringComparer.Ordinal)
             .Select(values => $"'{values.Key}':{Value(values.Last())}");
         return $"{{'protocol':1,'command':'{words[0]}',{string.Join(',', pairs)}}}".Replace('\'', '"');
     }
 
-    private static string Value(string word) => word switch
-    {
-        "NOW" => "'2027-01-02T03:04:05+00:00'",
-        "LATER" => "'2027-01-02T04:04:05+00:00'",
-        "SYNC" => Sync,
-        "ORDER" => JsonSerializer.Serialize(Order, ControlJson.Default.DiskOrder),
-        _ => word,
-    };
+    private static string Value(string word) =>
+        word switch
+        {
+            "NOW" => "'2027-01-02T03:04:05+00:00'",
+            "LATER" => "'2027-01-02T04:04:05+00:00'",
+            "SYNC" => Sync,
+            "ORDER" => JsonSerializer.Serialize(Order, ControlJson.Default.DiskOrder),
+            _ => word,
+        };
 }

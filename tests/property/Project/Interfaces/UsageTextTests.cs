@@ -14,39 +14,53 @@ public sealed class UsageTextTests
     [InlineData("resource mov ip:web n2", "there is no command drcm resource mov; did you mean drcm resource move?")]
     [InlineData("move ip:web n2", "there is no command drcm move; did you mean drcm resource move?")]
     [InlineData("node status", "there is no command drcm node status; use drcm status")]
-    [InlineData("restart",
-        "there is no command drcm restart; did you mean drcm resource restart or drcm postgres restart?")]
+    [InlineData(
+        "restart",
+        "there is no command drcm restart; did you mean drcm resource restart or drcm postgres restart?"
+    )]
     [InlineData("node unstandby n1", "there is no command drcm node unstandby; use drcm node activate NODE")]
     [InlineData("resource cleanup web", "there is no command drcm resource cleanup; use drcm resource clear RESOURCE")]
     [InlineData("postgres list", "there is no command drcm postgres list; use drcm postgres status")]
     [InlineData("edit-config", "there is no command drcm edit-config; use drcm config edit")]
-    [InlineData("property set maintenance-mode=true", "there is no command drcm property; for maintenance-mode, "
-        + "use drcm maintenance on or off; otherwise use drcm config edit")]
-    [InlineData("cluster node remove n9",
-        "there is no command drcm cluster node; use drcm node invite to add one, or drcm node remove NODE")]
+    [InlineData(
+        "property set maintenance-mode=true",
+        "there is no command drcm property; for maintenance-mode, "
+            + "use drcm maintenance on or off; otherwise use drcm config edit"
+    )]
+    [InlineData(
+        "cluster node remove n9",
+        "there is no command drcm cluster node; use drcm node invite to add one, or drcm node remove NODE"
+    )]
     [InlineData("cluster stop --all", "there is no option --all; leave it out: drcm cluster stop acts on all nodes")]
-    [InlineData("postgres switchover shop --candidate n2", "there is no option --candidate; "
-        + "use drcm postgres switchover NICKNAME NODE, with the node that is to get the primary")]
+    [InlineData(
+        "postgres switchover shop --candidate n2",
+        "there is no option --candidate; "
+            + "use drcm postgres switchover NICKNAME NODE, with the node that is to get the primary"
+    )]
     [InlineData("frobnicate", "there is no command drcm frobnicate; see drcm --help")]
     [InlineData("status --wach", "there is no option --wach; did you mean --watch?")]
     [InlineData("--json status", "--json stands before the command; write drcm status --json")]
     [InlineData("-v", "there is no option -v; see drcm --help")]
     [InlineData("events --since 1h", "there is no option --since; did you mean drcm events tail --since?")]
-    [InlineData("events tail --since 2 hours ago", "unexpected argument 'hours'; put a value with blanks in quotes, and see drcm events tail --help")]
+    [InlineData(
+        "events tail --since 2 hours ago",
+        "unexpected argument 'hours'; put a value with blanks in quotes, and see drcm events tail --help"
+    )]
     [InlineData("events tail -n 1,000", "-n 1,000 is not a whole number; see drcm events tail --help")]
     [InlineData("events tail --since", "--since needs a value: TIME; see drcm events tail --help")]
     [InlineData("resource move", "RESOURCE is missing; see drcm resource move --help")]
     [InlineData("alerts silence", "NAME is missing; see drcm alerts silence --help")]
-    public void Of_MistypedLine_NamesTheMistakeAndTheRemedy(string line, string text) => Assert.Equal(text, UsageText.Of(DrcmCommand.Create().Parse(line)));
+    public void Of_MistypedLine_NamesTheMistakeAndTheRemedy(string line, string text) =>
+        Assert.Equal(text, UsageText.Of(DrcmCommand.Create().Parse(line)));
 
     [Fact]
     public void ForeignWords_EachRemedy_NamesCommandsThatExist()
     {
         var paths = CommandTree.Of(DrcmCommand.Create()).Where(e => !e.Subcommands.Any()).Select(e => e.Path).ToList();
 
-        Assert.All(
-            ForeignWords.Table.SelectMany(row => row.Remedy.Split("drcm ").Skip(1)),
-            rest => Assert.Contains(paths, path => $"drcm {rest}".StartsWith(path, StringComparison.Ordinal)));
+        Assert.All(ForeignWords.Table.SelectMany(row => row.Remedy.Split("drcm ").Skip(1)), rest =>
+            Assert.Contains(paths, path => $"drcm {rest}".StartsWith(path, StringComparison.Ordinal))
+        );
     }
 
     [Fact]
@@ -54,8 +68,11 @@ public sealed class UsageTextTests
     {
         var root = DrcmCommand.Create();
 
-        var parts = DrcmCommand.Help.Of(root).Split(GroupedHelp.Others)
-            .Select(part => part.Split('\n').Where(l => l is [' ', ..]).Select(l => l.Trim().Split(' ')[0])).ToList();
+        var parts = DrcmCommand
+            .Help.Of(root)
+            .Split(GroupedHelp.Others)
+            .Select(part => part.Split('\n').Where(l => l is [' ', ..]).Select(l => l.Trim().Split(' ')[0]))
+            .ToList();
 
         Assert.Equivalent(root.Subcommands.Where(c => !c.Hidden).Select(c => c.Name), parts.SelectMany(p => p), true);
         Assert.Contains("status", parts[0]);

@@ -11,7 +11,8 @@ public sealed partial class DescriptorTests
     private static readonly string Source = Path.GetFullPath(Path.Combine(Here(), "../../../../src"));
 
     [Fact]
-    public void Close_InAllSources_IsImportedOnce() => Assert.Equal(["Posix.cs"], Matches(ImportPattern()).Select(m => m.File));
+    public void Close_InAllSources_IsImportedOnce() =>
+        Assert.Equal(["Posix.cs"], Matches(ImportPattern()).Select(m => m.File));
 
     /// <summary>By the naming rules, a field begins with an underscore and a property with a capital letter. So a lower-case letter means a local variable.</summary>
     [Fact]
@@ -20,7 +21,9 @@ public sealed partial class DescriptorTests
         var closed = Matches(CallPattern()).Where(m => m.File != "Descriptor.cs").ToList();
 
         Assert.NotEmpty(closed);
-        Assert.All(closed, m => Assert.True(char.IsAsciiLetterLower(m.Text[0]), $"{m.File} closes {m.Text}: make it a Descriptor"));
+        Assert.All(closed, m =>
+            Assert.True(char.IsAsciiLetterLower(m.Text[0]), $"{m.File} closes {m.Text}: make it a Descriptor")
+        );
     }
 
     private static IEnumerable<(string File, string Text)> Matches(Regex pattern) =>

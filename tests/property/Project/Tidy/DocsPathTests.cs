@@ -10,14 +10,19 @@ public sealed partial class DocsPathTests
     private static readonly string[] TopFolders = ["src", "tests", "bench", "docs", "etc", "ops", "packaging", ".ci"];
 
     private static readonly string[] Sources =
-        [.. TopFolders.SelectMany(folder => Below(Path.Combine(InterfaceList.Root, folder)))];
+    [
+        .. TopFolders.SelectMany(folder => Below(Path.Combine(InterfaceList.Root, folder))),
+    ];
 
     [Fact]
-    public void Paths_InTheDevelopersPages_Exist() => Assert.Empty(
-        from page in Directory.GetFiles($"{InterfaceList.Root}/docs/internals", "*.md", SearchOption.AllDirectories)
-            .Append($"{InterfaceList.Root}/CONTRIBUTING.md")
-        from path in Missing(File.ReadAllText(page))
-        select $"{Path.GetFileName(page)}: {path}");
+    public void Paths_InTheDevelopersPages_Exist() =>
+        Assert.Empty(
+            from page in Directory
+                .GetFiles($"{InterfaceList.Root}/docs/internals", "*.md", SearchOption.AllDirectories)
+                .Append($"{InterfaceList.Root}/CONTRIBUTING.md")
+            from path in Missing(File.ReadAllText(page))
+            select $"{Path.GetFileName(page)}: {path}"
+        );
 
     [Theory]
     [InlineData("`src/Drcm.Node/Gone`")]

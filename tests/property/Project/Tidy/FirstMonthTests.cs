@@ -13,7 +13,8 @@ public sealed partial class FirstMonthTests
     public void Commands_OfThePage_AreTypedInTheTrial(string page)
     {
         var trial = (Read("packaging/trials/first-month.sh") + Read("packaging/trials/manual.sh"))
-            .Replace("\\\"", "\"", StringComparison.Ordinal).Replace("$net.", "192.168.10.", StringComparison.Ordinal);
+            .Replace("\\\"", "\"", StringComparison.Ordinal)
+            .Replace("$net.", "192.168.10.", StringComparison.Ordinal);
         var commands = Command().Matches(Read(page)).Select(m => m.Groups["command"].Value).ToArray();
 
         Assert.NotEmpty(commands);
@@ -24,7 +25,10 @@ public sealed partial class FirstMonthTests
         File.ReadAllText(Path.Combine(Path.GetDirectoryName(here)!, "../../../..", file));
 
     /// <summary>A line after a prompt, or one that lists a command with a comment.</summary>
-    [GeneratedRegex(@"^\$ (?<command>.+?)( +#.*)?$|^(?<command>(drcm|systemctl) .+?) +#",
-        RegexOptions.ExplicitCapture | RegexOptions.Multiline, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex(
+        @"^\$ (?<command>.+?)( +#.*)?$|^(?<command>(drcm|systemctl) .+?) +#",
+        RegexOptions.ExplicitCapture | RegexOptions.Multiline,
+        matchTimeoutMilliseconds: 1000
+    )]
     private static partial Regex Command();
 }

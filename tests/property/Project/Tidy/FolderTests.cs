@@ -8,22 +8,30 @@ namespace Drcm.Property.Tests.Project.Tidy;
 /// for its rooms. Files that are directly in a folder belong to all folders inside it.</summary>
 public sealed partial class FolderTests
 {
-    private const int RoomsMax = 10, FilesMax = 30;
+    private const int RoomsMax = 10,
+        FilesMax = 30;
 
     private static readonly string Source = Path.GetFullPath(Path.Combine(Here(), "../../../../src"));
 
     public static TheoryData<string> Projects => ["Drcm.Cli", "Drcm.Consensus", "Drcm.Node", "Drcm.StateMachine"];
 
-    public static TheoryData<string> ProjectsAndTests => new(
-        Directory.GetDirectories(Source).Concat(Directory.GetDirectories($"{Source}/../tests"))
-            .Select(folder => Path.GetRelativePath(Source, folder)).Order(StringComparer.Ordinal));
+    public static TheoryData<string> ProjectsAndTests =>
+        new(
+            Directory
+                .GetDirectories(Source)
+                .Concat(Directory.GetDirectories($"{Source}/../tests"))
+                .Select(folder => Path.GetRelativePath(Source, folder))
+                .Order(StringComparer.Ordinal)
+        );
 
     [Theory]
     [MemberData(nameof(Projects))]
     public void Rooms_OfAProject_UseOnlyThoseAboveThemInItsReadme(string project)
     {
-        var rooms = Rooms().Matches(File.ReadAllText($"{Source}/{project}/README.md"))
-            .Select(m => m.Groups["name"].Value).ToList();
+        var rooms = Rooms()
+            .Matches(File.ReadAllText($"{Source}/{project}/README.md"))
+            .Select(m => m.Groups["name"].Value)
+            .ToList();
         var files = Read(Path.Combine(Source, project));
         var levels = rooms.SelectMany(Parents).Distinct(StringComparer.Ordinal).ToArray();
         var folders = files.SelectMany(f => levels.Select(l => FolderIn(l, f.Path) is { } name ? l + name : null));
@@ -34,7 +42,8 @@ public sealed partial class FolderTests
             from level in levels
             let user = rooms.IndexOf(level + FolderIn(level, use.User))
             where user >= 0 && rooms.IndexOf(level + FolderIn(level, use.Used)) > user
-            select $"{use.User} uses {use.Used}");
+            select $"{use.User} uses {use.Used}"
+        );
     }
 
     [Theory]
@@ -62,12 +71,14 @@ public sealed partial class FolderTests
     private static IEnumerable<string> Cycles(string level, (string User, string Used, string Type)[] uses)
     {
         var between = uses.Select(u => (From: FolderIn(level, u.User), To: FolderIn(level, u.Used), u.User, u.Type))
-            .Where(u => u.From is not null && u.To is not null && u.From != u.To).ToList();
+            .Where(u => u.From is not null && u.To is not null && u.From != u.To)
+            .ToList();
         while (between.RemoveAll(u => between.All(o => o.From != u.To) || between.All(o => o.To != u.From)) > 0)
         {
             // Folders that use no other one, or that no other one uses, are in no cycle.
         }
-        return between.GroupBy(u => (u.From, u.To), u => $"{u.Type} in {Path.GetFileName(u.User)}")
+        return between
+            .GroupBy(u => (u.From, u.To), u => $"{u.Type} in {Path.GetFileName(u.User)}")
             .Select(g => $"{level}{g.Key.From} uses {g.Key.To}: {string.Join(", ", g.Distinct().Take(5))}");
     }
 
@@ -85,79 +96,108 @@ public sealed partial class FolderTests
     private static SourceFile[] Read(string project)
     {
         // Namespaces that the project file names count as used by every file.
-        var shared = SharedUsings().Matches(File.ReadAllText(Directory.GetFiles(project, "*.csproj").Single()))
-            .Select(m => m.Groups["name"].Value).ToArray();
+        var shared = SharedUsings()
+            .Matches(File.ReadAllText(Directory.GetFiles(project, "*.csproj").Single()))
+            .Select(m => m.Groups["name"].Value)
+            .ToArray();
         return
         [
             .. from file in FilesOf(project)
-               select SourceFile.Of(file, Comments().Replace(File.ReadAllText($"{project}/{file}"), ""), shared),
+            select SourceFile.Of(file, Comments().Replace(File.ReadAllText($"{project}/{file}"), ""), shared),
         ];
     }
 
     private static IEnumerable<string> FilesOf(string project) =>
-        Directory.EnumerateFiles(project, "*.cs", SearchOption.AllDirectories)
-            .Select(path => Path.GetRelativePath(project, path)).Where(f => f.Split('/')[0] is not ("bin" or "obj"));
+        Directory
+            .EnumerateFiles(project, "*.cs", SearchOption.AllDirectories)
+            .Select(path => Path.GetRelativePath(project, path))
+            .Where(f => f.Split('/')[0] is not ("bin" or "obj"));
 
     /// <summary>Each type that a file names and can see.</summary>
     private static IEnumerable<(string User, string Used, string Type)> Uses(SourceFile[] files)
     {
-        var declared = files.SelectMany(f => f.Types.Select(t => (Type: t, File: f)))
+        var declared = files
+            .SelectMany(f => f.Types.Select(t => (Type: t, File: f)))
             .ToLookup(t => t.Type, t => t.File, StringComparer.Ordinal);
         return from user in files
-               from name in user.Names
-               where !declared[name.Name].Any(f => f.Folder == user.Folder)
-               from used in declared[name.Name]
-               where user.Sees(used, name.Prefix)
-               select (user.Path, used.Path, name.Name);
+            from name in user.Names
+            where !declared[name.Name].Any(f => f.Folder == user.Folder)
+            from used in declared[name.Name]
+            where user.Sees(used, name.Prefix)
+            select (user.Path, used.Path, name.Name);
     }
 
     private static string Here([CallerFilePath] string file = "") => Path.GetDirectoryName(file)!;
 
     [GeneratedRegex(
         @"^\| `(?<name>[\w/]+)`",
-        RegexOptions.ExplicitCapture | RegexOptions.Multiline, matchTimeoutMilliseconds: 1000)]
+        RegexOptions.ExplicitCapture | RegexOptions.Multiline,
+        matchTimeoutMilliseconds: 1000
+    )]
     private static partial Regex Rooms();
 
     [GeneratedRegex("//.*", RegexOptions.None, matchTimeoutMilliseconds: 1000)]
     private static partial Regex Comments();
 
-    [GeneratedRegex(@"\b(class|record struct|record|struct|interface|enum)\s+(?<name>[A-Z]\w+)", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex(
+        @"\b(class|record struct|record|struct|interface|enum)\s+(?<name>[A-Z]\w+)",
+        RegexOptions.ExplicitCapture,
+        matchTimeoutMilliseconds: 1000
+    )]
     private static partial Regex TypeNames();
 
-    [GeneratedRegex(@"<Using Include=""(?<name>[\w.]+)""", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex(
+        @"<Using Include=""(?<name>[\w.]+)""",
+        RegexOptions.ExplicitCapture,
+        matchTimeoutMilliseconds: 1000
+    )]
     private static partial Regex SharedUsings();
 
     [GeneratedRegex(
         @"^(?<word>using( static)?|namespace) (?<name>[\w.]+);",
-        RegexOptions.ExplicitCapture | RegexOptions.Multiline, matchTimeoutMilliseconds: 1000)]
+        RegexOptions.ExplicitCapture | RegexOptions.Multiline,
+        matchTimeoutMilliseconds: 1000
+    )]
     private static partial Regex Namespaces();
 
     /// <summary>Names that follow no dot, and those that do with the word before it.</summary>
     [GeneratedRegex(
         @"(?<![.\w])(?<name>[A-Z]\w+)|\b(?<prefix>[A-Z]\w+)\.(?<name>[A-Z]\w+)",
-        RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1000)]
+        RegexOptions.ExplicitCapture,
+        matchTimeoutMilliseconds: 1000
+    )]
     private static partial Regex TypesOrMembers();
 
     /// <param name="Names">Everything that may be a type, after the word and the dot before it.</param>
     private sealed record SourceFile(
-        string Path, string Namespace, string[] Usings, string[] Types, HashSet<(string Prefix, string Name)> Names)
+        string Path,
+        string Namespace,
+        string[] Usings,
+        string[] Types,
+        HashSet<(string Prefix, string Name)> Names
+    )
     {
         public string Folder => System.IO.Path.GetDirectoryName(Path)!;
 
         public static SourceFile Of(string path, string text, string[] shared)
         {
-            var spaces = Namespaces().Matches(text)
+            var spaces = Namespaces()
+                .Matches(text)
                 .ToLookup(m => m.Groups["word"].Value == "namespace", m => m.Groups["name"].Value);
             return new SourceFile(
-                path, spaces[true].SingleOrDefault(""), [.. spaces[false], .. shared],
+                path,
+                spaces[true].SingleOrDefault(""),
+                [.. spaces[false], .. shared],
                 [.. TypeNames().Matches(text).Select(m => m.Groups["name"].Value)],
-                [.. TypesOrMembers().Matches(text).Select(m => (m.Groups["prefix"].Value, m.Groups["name"].Value))]);
+                [.. TypesOrMembers().Matches(text).Select(m => (m.Groups["prefix"].Value, m.Groups["name"].Value))]
+            );
         }
 
         /// <summary>True if this file can name a type of <paramref name="other"/>, written after <paramref name="prefix"/>.</summary>
-        public bool Sees(SourceFile other, string prefix) => prefix.Length > 0
-            ? other.Namespace.EndsWith($".{prefix}", StringComparison.Ordinal)
-            : $"{Namespace}.".StartsWith($"{other.Namespace}.", StringComparison.Ordinal)
-                || Usings.Contains(other.Namespace);
+        public bool Sees(SourceFile other, string prefix) =>
+            prefix.Length > 0
+                ? other.Namespace.EndsWith($".{prefix}", StringComparison.Ordinal)
+                : $"{Namespace}.".StartsWith($"{other.Namespace}.", StringComparison.Ordinal)
+                    || Usings.Contains(other.Namespace);
     }
 }

@@ -7,7 +7,9 @@ namespace Drcm.Property.Tests.Project.Tidy;
 /// replaces the other.</summary>
 public sealed class GrafanaFilesTests
 {
-    private static readonly string Provisioning = Path.GetFullPath(Path.Combine(Here(), "../../../../ops/grafana/provisioning"));
+    private static readonly string Provisioning = Path.GetFullPath(
+        Path.Combine(Here(), "../../../../ops/grafana/provisioning")
+    );
 
     /// <summary>A data source that most installations already have.</summary>
     private const string Existing = """
@@ -22,7 +24,11 @@ public sealed class GrafanaFilesTests
     [Fact]
     public void DataSources_BesideAnExistingOne_HaveOneDefaultAndDifferentNames()
     {
-        string[] files = [Existing, .. Directory.EnumerateFiles(Path.Combine(Provisioning, "datasources")).Select(File.ReadAllText)];
+        string[] files =
+        [
+            Existing,
+            .. Directory.EnumerateFiles(Path.Combine(Provisioning, "datasources")).Select(File.ReadAllText),
+        ];
         var lines = files.SelectMany(f => f.Split('\n')).Select(l => l.Trim()).ToArray();
 
         Assert.Single(lines, "isDefault: true");

@@ -11,11 +11,19 @@ namespace Drcm.Property.Tests.Project.Tidy;
 /// more without a word.</summary>
 public sealed class HotFunctionsTests
 {
-    private const BindingFlags Declared = BindingFlags.DeclaredOnly | BindingFlags.Public | BindingFlags.NonPublic
-        | BindingFlags.Instance | BindingFlags.Static;
+    private const BindingFlags Declared =
+        BindingFlags.DeclaredOnly
+        | BindingFlags.Public
+        | BindingFlags.NonPublic
+        | BindingFlags.Instance
+        | BindingFlags.Static;
 
     private static readonly Assembly[] Ours =
-        [typeof(NodeLoop).Assembly, typeof(ClusterState).Assembly, typeof(IPeerRequests).Assembly];
+    [
+        typeof(NodeLoop).Assembly,
+        typeof(ClusterState).Assembly,
+        typeof(IPeerRequests).Assembly,
+    ];
 
     [Fact]
     public void List_EachFunctionOfDrcm_Exists()
@@ -40,9 +48,12 @@ public sealed class HotFunctionsTests
     {
         var name = line.Split('<')[0];
         var parts = name.Split("__", 2);
-        if (types[parts[0]].FirstOrDefault() is not { } type) return false;
-        if (parts is not [_, var member] || member.Contains("__", StringComparison.Ordinal)) return true;
-        if (type.IsSubclassOf(typeof(Delegate))) return true;
+        if (types[parts[0]].FirstOrDefault() is not { } type)
+            return false;
+        if (parts is not [_, var member] || member.Contains("__", StringComparison.Ordinal))
+            return true;
+        if (type.IsSubclassOf(typeof(Delegate)))
+            return true;
         return member.StartsWith('_') || type.GetMethods(Declared).Any(m => IsNamed(m, member));
     }
 

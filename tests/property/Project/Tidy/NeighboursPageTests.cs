@@ -38,30 +38,45 @@ public sealed class NeighboursPageTests
     [Fact]
     public void Limits_OnThePage_AreThoseOfTheCode()
     {
-        var rows = Lines.SkipWhile(l => !l.StartsWith("## Limits", StringComparison.Ordinal)).Skip(1).TakeWhile(l => !l.StartsWith('#'))
-            .Where(l => l.StartsWith("| ", StringComparison.Ordinal)).Skip(2).Select(l => string.Join(" | ", l.Split(" | ").Take(3)));
+        var rows = Lines
+            .SkipWhile(l => !l.StartsWith("## Limits", StringComparison.Ordinal))
+            .Skip(1)
+            .TakeWhile(l => !l.StartsWith('#'))
+            .Where(l => l.StartsWith("| ", StringComparison.Ordinal))
+            .Skip(2)
+            .Select(l => string.Join(" | ", l.Split(" | ").Take(3)));
 
-        Assert.Equal(Limits.Select(l => $"| {l.Neighbour} | {l.Limit} | {Text(l.Value)}").Order(StringComparer.Ordinal), rows.Order(StringComparer.Ordinal));
+        Assert.Equal(
+            Limits.Select(l => $"| {l.Neighbour} | {l.Limit} | {Text(l.Value)}").Order(StringComparer.Ordinal),
+            rows.Order(StringComparer.Ordinal)
+        );
     }
 
     [Fact]
     public void Versions_OfLibraries_AreThoseOfTheBuild()
     {
-        var packages = XDocument.Load(Path.Combine(Root, "Directory.Packages.props")).Descendants("PackageVersion").ToDictionary(p => p.Attribute("Include")!.Value, p => p.Attribute("Version")!.Value);
-        var named = Lines.Select(l => l.Split(" | ")).Where(c => c.Length > 2 && packages.ContainsKey(c[0].TrimStart('|', ' '))).ToArray();
+        var packages = XDocument
+            .Load(Path.Combine(Root, "Directory.Packages.props"))
+            .Descendants("PackageVersion")
+            .ToDictionary(p => p.Attribute("Include")!.Value, p => p.Attribute("Version")!.Value);
+        var named = Lines
+            .Select(l => l.Split(" | "))
+            .Where(c => c.Length > 2 && packages.ContainsKey(c[0].TrimStart('|', ' ')))
+            .ToArray();
 
         Assert.NotEmpty(named);
         Assert.All(named, c => Assert.Equal(packages[c[0].TrimStart('|', ' ')], c[1]));
     }
 
-    private static string Text(object value) => value switch
-    {
-        TimeSpan { TotalHours: >= 1 } span => $"{span.TotalHours} h",
-        TimeSpan { TotalMinutes: >= 1 } span => $"{span.TotalMinutes} min",
-        TimeSpan { TotalSeconds: >= 1 } span => $"{span.TotalSeconds} s",
-        TimeSpan span => $"{span.TotalMilliseconds} ms",
-        _ => $"{value}",
-    };
+    private static string Text(object value) =>
+        value switch
+        {
+            TimeSpan { TotalHours: >= 1 } span => $"{span.TotalHours} h",
+            TimeSpan { TotalMinutes: >= 1 } span => $"{span.TotalMinutes} min",
+            TimeSpan { TotalSeconds: >= 1 } span => $"{span.TotalSeconds} s",
+            TimeSpan span => $"{span.TotalMilliseconds} ms",
+            _ => $"{value}",
+        };
 
     private static string Here([CallerFilePath] string file = "") => Path.GetDirectoryName(file)!;
 }

@@ -22,10 +22,10 @@ public sealed class ProductNameTests
         string[] naming =
         [
             .. from path in Directory.EnumerateFiles(Source, "*.cs", SearchOption.AllDirectories)
-               let file = Path.GetRelativePath(Source, path)
-               where !file.Split('/').Intersect(skipped, StringComparer.Ordinal).Any()
-               where File.ReadLines(path).Any(line => Names(line, product))
-               select file,
+            let file = Path.GetRelativePath(Source, path)
+            where !file.Split('/').Intersect(skipped, StringComparer.Ordinal).Any()
+            where File.ReadLines(path).Any(line => Names(line, product))
+            select file,
         ];
 
         Assert.True(naming.Length is > 0 and <= FilesMax, string.Join('\n', naming));

@@ -16,7 +16,8 @@ public sealed partial class ReplicaClockTests
         Assert.Empty(
             from path in Directory.EnumerateFiles(folder, "*.cs", SearchOption.AllDirectories)
             from use in HiddenClocks(File.ReadAllText(path))
-            select $"{Path.GetFileName(path)}: {use}");
+            select $"{Path.GetFileName(path)}: {use}"
+        );
     }
 
     [Theory]
@@ -30,24 +31,32 @@ public sealed partial class ReplicaClockTests
     public void HiddenClocks_Call_IsFoundUnlessItNamesAProvider(string code, bool isFound) =>
         Assert.Equal(isFound, HiddenClocks(code).Any());
 
-    private static IEnumerable<string> HiddenClocks(string code) => Clocks().Matches(code)
-        .Concat(Waits().Matches(code).Where(wait => !ProviderOrOnlyToken().IsMatch(wait.Groups["arguments"].Value)))
-        .Select(match => match.Value);
+    private static IEnumerable<string> HiddenClocks(string code) =>
+        Clocks()
+            .Matches(code)
+            .Concat(Waits().Matches(code).Where(wait => !ProviderOrOnlyToken().IsMatch(wait.Groups["arguments"].Value)))
+            .Select(match => match.Value);
 
     private static string Here([CallerFilePath] string file = "") => Path.GetDirectoryName(file)!;
 
     [GeneratedRegex(
         @"Stopwatch|TickCount|CancelAfter|Thread\.Sleep|DateTime(Offset)?\s*\.(Utc)?Now",
-        RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 5000)]
+        RegexOptions.ExplicitCapture,
+        matchTimeoutMilliseconds: 5000
+    )]
     private static partial Regex Clocks();
 
     [GeneratedRegex(
         @"(Task\s*\.Delay|\.WaitAsync|new CancellationTokenSource)\((?<arguments>([^()]|\([^()]*\))+)\)",
-        RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 5000)]
+        RegexOptions.ExplicitCapture,
+        matchTimeoutMilliseconds: 5000
+    )]
     private static partial Regex Waits();
 
     [GeneratedRegex(
         @",\s*([\w.]*[tT]ime|TimeProvider\.System)\b|^\s*([\w.]*[tT]oken|end|ended)\s*$",
-        RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 5000)]
+        RegexOptions.ExplicitCapture,
+        matchTimeoutMilliseconds: 5000
+    )]
     private static partial Regex ProviderOrOnlyToken();
 }

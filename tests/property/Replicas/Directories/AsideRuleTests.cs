@@ -48,7 +48,8 @@ public sealed class AsideRuleTests
     [Fact]
     public void Parse_ManyRuns_ReadsWhatWasWrittenAndFurtherLines()
     {
-        var record = Enumerable.Range(10, 2 * CopyVersion.RunsMax)
+        var record = Enumerable
+            .Range(10, 2 * CopyVersion.RunsMax)
             .Aggregate(First, (before, token) => before.Stopping(new LogIndex(token), Facts, $"run{token}"));
 
         Assert.Equal(CopyVersion.RunsMax, record.AtLeast.Length);
@@ -64,7 +65,8 @@ public sealed class AsideRuleTests
         Assert.True(Judge(CopyRecord.Parse(text), First).SetsAside());
 
     private static CopyRecord Receive(CopyRecord source) =>
-        new CopyRecord().Receiving(source.Token, source.AtLeast, Facts, CopyVerdict.Empty)
+        new CopyRecord()
+            .Receiving(source.Token, source.AtLeast, Facts, CopyVerdict.Empty)
             .Received(source.Token, Facts)!;
 
     private static CopyVerdict Judge(CopyRecord target, CopyRecord source, bool isQuiet = true) =>

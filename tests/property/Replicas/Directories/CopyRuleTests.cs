@@ -15,7 +15,8 @@ public sealed class CopyRuleTests
     private delegate string? Rule(NodeId from, CopyLineage source, NodeId to, CopyLineage target);
 
     [Fact]
-    public void WhyNot_AnyHistory_NothingThatAnOwnerWroteIsOverwrittenUnseen() => Assert.Null(FirstLoss(CopyRule.WhyNot));
+    public void WhyNot_AnyHistory_NothingThatAnOwnerWroteIsOverwrittenUnseen() =>
+        Assert.Null(FirstLoss(CopyRule.WhyNot));
 
     [Fact]
     public void Everything_Accepted_LosesWrites() => Assert.NotNull(FirstLoss((_, _, _, _) => null));
@@ -31,10 +32,18 @@ public sealed class CopyRuleTests
         var first = CopyLineage.None.Writing(new LogIndex(5));
         Assert.Null(CopyRule.WhyNot(Nodes[0], first, Nodes[1], CopyLineage.None));
         var second = first.Writing(new LogIndex(9));
-        Assert.Contains("has written as the owner since (token 9", CopyRule.WhyNot(Nodes[0], first, Nodes[1], second), StringComparison.Ordinal);
+        Assert.Contains(
+            "has written as the owner since (token 9",
+            CopyRule.WhyNot(Nodes[0], first, Nodes[1], second),
+            StringComparison.Ordinal
+        );
         Assert.Null(CopyRule.WhyNot(Nodes[1], second, Nodes[0], first));
         var returnedTooEarly = first.Writing(new LogIndex(12));
-        Assert.Contains("that n1 lacks", CopyRule.WhyNot(Nodes[0], returnedTooEarly, Nodes[1], second), StringComparison.Ordinal);
+        Assert.Contains(
+            "that n1 lacks",
+            CopyRule.WhyNot(Nodes[0], returnedTooEarly, Nodes[1], second),
+            StringComparison.Ordinal
+        );
         Assert.Null(CopyRule.WhyNot(Nodes[0], second.Writing(new LogIndex(12)), Nodes[1], second));
     }
 
@@ -42,7 +51,8 @@ public sealed class CopyRuleTests
     public void Lineage_MoreThanItsBound_ForgetsTheOldestAndIsReadAsWritten()
     {
         var lineage = CopyLineage.None;
-        for (var token = 1; token <= CopyLineage.TokensMax + 2; token++) lineage = lineage.Writing(new LogIndex(token));
+        for (var token = 1; token <= CopyLineage.TokensMax + 2; token++)
+            lineage = lineage.Writing(new LogIndex(token));
         Assert.Equal(new LogIndex(3), lineage.Tokens[0]);
         Assert.Equal(lineage.Tokens, CopyLineage.Parse(lineage.ToString())!.Tokens);
     }
@@ -74,8 +84,14 @@ public sealed class CopyRuleTests
                     continue;
                 }
                 var to = random.Below(Nodes.Length);
-                if (to == owner || rule(Nodes[owner], marks[owner], Nodes[to], marks[to]) is not null || random.Chance(0.4)) continue;
-                if (!seen[to].IsSubsetOf(seen[owner])) return $"seed {seed}, step {step}: {Nodes[owner]} over {Nodes[to]}";
+                if (
+                    to == owner
+                    || rule(Nodes[owner], marks[owner], Nodes[to], marks[to]) is not null
+                    || random.Chance(0.4)
+                )
+                    continue;
+                if (!seen[to].IsSubsetOf(seen[owner]))
+                    return $"seed {seed}, step {step}: {Nodes[owner]} over {Nodes[to]}";
                 (marks[to], seen[to]) = (marks[owner], [.. seen[owner]]);
             }
         }

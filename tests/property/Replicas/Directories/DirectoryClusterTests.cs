@@ -16,7 +16,11 @@ public sealed class DirectoryClusterTests
         var kept = 0;
         for (ulong seed = 1; seed <= Seeds; seed++)
         {
-            var story = ClusterStory.Parse(new ClusterOptions { HasDirectory = true }.StoryOf(seed).ToString());
+            var story = ClusterStory.Parse(
+                new ClusterOptions { HasDirectory = true }
+                    .StoryOf(seed)
+                    .ToString()
+            );
             var run = new ClusterRun(story, WorldRules.All).Run(mustSettle: true);
             Assert.True(run.Violation.Length == 0, $"{run.Violation}; cluster --directories --seeds {seed}..{seed}");
             kept += run.World.Directory!.Kept;
@@ -28,15 +32,18 @@ public sealed class DirectoryClusterTests
     public void Run_PlannedMovesAndRestartsOfReceivers_NothingIsSetAside()
     {
         var run = new ClusterRun(
-            ClusterStory.Parse("""
+            ClusterStory.Parse(
+                """
                 cluster seed=1 nodes=3 snapshots=0 directory
                 +2000 move n2 - 1
                 +4000 kill-daemon n3 - 1500
                 +6000 move n3 - 1
                 +4000 power-off n2 - 3000
                 +9000 unmove n1 - 1
-                """),
-            WorldRules.All);
+                """
+            ),
+            WorldRules.All
+        );
         var directory = run.World.Directory!;
         directory.WritesWhileStopping = false;
 

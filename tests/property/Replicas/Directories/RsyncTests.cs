@@ -11,7 +11,8 @@ namespace Drcm.Property.Tests.Replicas.Directories;
 
 public sealed class RsyncTests
 {
-    private const string Row = "www, ip:web, /srv/www/, mirror, every=60, timeout=90, handover=0, bandwidth=500, user=sync, key=/root/.ssh/id, port=2222, mounted=yes";
+    private const string Row =
+        "www, ip:web, /srv/www/, mirror, every=60, timeout=90, handover=0, bandwidth=500, user=sync, key=/root/.ssh/id, port=2222, mounted=yes";
 
     [Fact]
     public void Read_Row_EveryValueOfIt()
@@ -20,8 +21,21 @@ public sealed class RsyncTests
 
         Assert.Equal(
             ("www", "ip:web", "/srv/www", ReplicationMode.Mirror, 60, 90, 0, 500, "sync", "/root/.ssh/id", 2222, true),
-            (row.Name, row.Follows.ToString(), row.Directory, row.Mode, (int)row.Every.TotalSeconds, (int)row.Timeout.TotalSeconds, (int)row.Handover.TotalSeconds, row.BandwidthKib, row.User,
-                row.KeyFile, row.SshPort, row.MustBeMounted));
+            (
+                row.Name,
+                row.Follows.ToString(),
+                row.Directory,
+                row.Mode,
+                (int)row.Every.TotalSeconds,
+                (int)row.Timeout.TotalSeconds,
+                (int)row.Handover.TotalSeconds,
+                row.BandwidthKib,
+                row.User,
+                row.KeyFile,
+                row.SshPort,
+                row.MustBeMounted
+            )
+        );
         var again = CmConfigReader.Read(CanonicalText.Render(Sample.Good(Text(Row))));
         Assert.Equal(row, Assert.Single(again.Definition!.Replications));
     }
@@ -29,7 +43,10 @@ public sealed class RsyncTests
     [Theory]
     [InlineData("www, ip:web, /srv/www", "the row has 3 values, not at least 4")]
     [InlineData("www, ip:nosuch, /srv/www, copy", "\"ip:nosuch\" is not a resource of this file")]
-    [InlineData("www, service:web, /srv/www, copy", "service:web may run on several nodes at once, so it has no owner to push from")]
+    [InlineData(
+        "www, service:web, /srv/www, copy",
+        "service:web may run on several nodes at once, so it has no owner to push from"
+    )]
     [InlineData("www, ip:web, srv, copy", "\"srv\" is not a directory to replicate")]
     [InlineData("www, ip:web, /, mirror", "\"/\" is not a directory to replicate")]
     [InlineData("www, ip:web, /srv/../etc, mirror", "\"/srv/../etc\" is not a directory to replicate")]
@@ -53,8 +70,11 @@ public sealed class RsyncTests
     public void Of_MirrorWithLimits_OneArgumentVector()
     {
         var words = RsyncWords.Of(
-            Sample.Good(Text(Row)).Replications[0], new("10.0.0.2", "/run/drcm/sync/row-www.in/7/lock"),
-            FileExtras.Acls | FileExtras.Attributes, isDryRun: false);
+            Sample.Good(Text(Row)).Replications[0],
+            new("10.0.0.2", "/run/drcm/sync/row-www.in/7/lock"),
+            FileExtras.Acls | FileExtras.Attributes,
+            isDryRun: false
+        );
 
         Assert.Equal("rsync", words[0]);
         Assert.Empty(((string[])["--delay-updates", "--acls", "--xattrs", "--sparse", "--numeric-ids"]).Except(words));
@@ -62,8 +82,16 @@ public sealed class RsyncTests
         Assert.Contains("--delete-delay", words);
         Assert.Contains("--bwlimit=500", words);
         Assert.DoesNotContain("--dry-run", words);
-        Assert.EndsWith("-p 2222 -o IdentitiesOnly=yes -i /root/.ssh/id", words[words.IndexOf("--rsh") + 1], StringComparison.Ordinal);
-        Assert.EndsWith("exit $status' '/run/drcm/sync/row-www.in/7/lock'", words[words.IndexOf("--rsync-path") + 1], StringComparison.Ordinal);
+        Assert.EndsWith(
+            "-p 2222 -o IdentitiesOnly=yes -i /root/.ssh/id",
+            words[words.IndexOf("--rsh") + 1],
+            StringComparison.Ordinal
+        );
+        Assert.EndsWith(
+            "exit $status' '/run/drcm/sync/row-www.in/7/lock'",
+            words[words.IndexOf("--rsync-path") + 1],
+            StringComparison.Ordinal
+        );
         Assert.Equal(["/srv/www/", "sync@10.0.0.2:/srv/www/"], words[^2..]);
     }
 
@@ -71,8 +99,11 @@ public sealed class RsyncTests
     public void Of_CopyToIpV6_DeletesNothing()
     {
         var words = RsyncWords.Of(
-            Sample.Good(Text("www, ip:web, /srv, copy")).Replications[0], new("fd00::2", "/l"), FileExtras.None,
-            isDryRun: true);
+            Sample.Good(Text("www, ip:web, /srv, copy")).Replications[0],
+            new("fd00::2", "/l"),
+            FileExtras.None,
+            isDryRun: true
+        );
 
         Assert.DoesNotContain("--delete-delay", words);
         Assert.Contains("--dry-run", words);
@@ -90,7 +121,8 @@ public sealed class RsyncTests
         Assert.DoesNotContain("--numeric-ids", words);
         Assert.Equal(
             ["--filter=- /a/", "--filter=- *.tmp"],
-            words.Where(w => w.StartsWith("--filter", StringComparison.Ordinal)));
+            words.Where(w => w.StartsWith("--filter", StringComparison.Ordinal))
+        );
         Assert.Equal("root@[fd00::9]:/srv/", words[^1]);
         Assert.Equal(definition.Nodes[0].KeepAliveAddresses[0], row.AddressOf(definition.Nodes[0]));
         Assert.Equal(row, CmConfigReader.Read(CanonicalText.Render(definition)).Definition!.Replications[0]);
@@ -99,26 +131,49 @@ public sealed class RsyncTests
     }
 
     [Fact]
-    public void Read_Stats_NumbersOfIt() => Assert.Equal(
-        new RsyncOutput(2, 1, 4711),
-        RsyncOutput.Read("\nNumber of files: 5 (reg: 3, dir: 2)\nNumber of deleted files: 1 (reg: 1)\nNumber of regular files transferred: 2\nTotal transferred file size: 4711 bytes\n"));
+    public void Read_Stats_NumbersOfIt() =>
+        Assert.Equal(
+            new RsyncOutput(2, 1, 4711),
+            RsyncOutput.Read(
+                "\nNumber of files: 5 (reg: 3, dir: 2)\nNumber of deleted files: 1 (reg: 1)\nNumber of regular files transferred: 2\nTotal transferred file size: 4711 bytes\n"
+            )
+        );
 
     [Theory]
     [InlineData(255, "Host key verification failed.\r\n", "the host key of root@n2 is not known")]
     [InlineData(255, "root@n2: Permission denied (publickey).\r\n", "root@n2 accepts no ssh key of root")]
     [InlineData(255, "ssh: connect to host n2 port 22: Connection refused\r\n", "no sshd answers for root@n2")]
-    [InlineData(255, "root@n2: Permission denied (publickey).\nrsync: connection unexpectedly closed\n", "root@n2 accepts no ssh key of root; add the public key to authorized_keys there")]
-    [InlineData(255, "Host key verification failed.\n", "the host key of root@n2 is not known; add the output of ssh-keyscan to /root/.ssh/known_hosts")]
-    [InlineData(12, "drcm: busy\nrsync error: error in rsync protocol data stream (code 12)\n", "another push of the same directory is running there")]
+    [InlineData(
+        255,
+        "root@n2: Permission denied (publickey).\nrsync: connection unexpectedly closed\n",
+        "root@n2 accepts no ssh key of root; add the public key to authorized_keys there"
+    )]
+    [InlineData(
+        255,
+        "Host key verification failed.\n",
+        "the host key of root@n2 is not known; add the output of ssh-keyscan to /root/.ssh/known_hosts"
+    )]
+    [InlineData(
+        12,
+        "drcm: busy\nrsync error: error in rsync protocol data stream (code 12)\n",
+        "another push of the same directory is running there"
+    )]
     [InlineData(127, "bash: line 1: flock: command not found\n", "rsync or flock is missing")]
     [InlineData(11, "rsync: write failed on \"x\": No space left on device (28)\n", "the disk of root@n2 is full")]
     [InlineData(23, "rsync: [receiver] mkstemp failed: Permission denied (13)\n", "files under /srv")]
-    [InlineData(23, "rsync: [sender] change_dir: strange\nrsync error: some files (code 23)\n", "rsync ended with 23: rsync error: some files (code 23)")]
     [InlineData(
-        23, "rsync: mkstemp \"/srv/.a.x7Gq2Z\" failed: Read-only\nrsync: open \"b\"\nrsync error: some (code 23)\n",
-        "rsync ended with 23: rsync: mkstemp \"/srv/.a.XXXXXX\" failed: Read-only")]
+        23,
+        "rsync: [sender] change_dir: strange\nrsync error: some files (code 23)\n",
+        "rsync ended with 23: rsync error: some files (code 23)"
+    )]
+    [InlineData(
+        23,
+        "rsync: mkstemp \"/srv/.a.x7Gq2Z\" failed: Read-only\nrsync: open \"b\"\nrsync error: some (code 23)\n",
+        "rsync ended with 23: rsync: mkstemp \"/srv/.a.XXXXXX\" failed: Read-only"
+    )]
     public void Explain_Failure_CauseAndRemedy(int code, string output, string said) =>
         Assert.StartsWith(said, RsyncOutput.Explain(code, output, "root@n2", "/srv"), StringComparison.Ordinal);
 
-    private static string Text(string rows) => Sample.Text(node2: "node_backup_floating_ip_addrs = a:web", rest: $"[CM_REPLICATION]\n{rows}");
+    private static string Text(string rows) =>
+        Sample.Text(node2: "node_backup_floating_ip_addrs = a:web", rest: $"[CM_REPLICATION]\n{rows}");
 }

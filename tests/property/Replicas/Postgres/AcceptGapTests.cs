@@ -20,11 +20,20 @@ public sealed class AcceptGapTests
         {
             var sent = JsonSerializer.Serialize(
                 new WireRequest(
-                    ControlProtocol.Version, name, Node: "n2", Resource: "ip:shop@n1",
-                    Until: DateTimeOffset.UnixEpoch, AcceptsGap: accepts),
-                ControlJson.Default.WireRequest);
+                    ControlProtocol.Version,
+                    name,
+                    Node: "n2",
+                    Resource: "ip:shop@n1",
+                    Until: DateTimeOffset.UnixEpoch,
+                    AcceptsGap: accepts
+                ),
+                ControlJson.Default.WireRequest
+            );
 
-            var (command, _) = OperatorCommands.Read("operator:ann", JsonSerializer.Deserialize(sent, ControlJson.Default.ControlRequest)!);
+            var (command, _) = OperatorCommands.Read(
+                "operator:ann",
+                JsonSerializer.Deserialize(sent, ControlJson.Default.ControlRequest)!
+            );
 
             Assert.Equal(accepts, Assert.IsAssignableFrom<MovingCommand>(command).AcceptsGap);
         });

@@ -42,5 +42,6 @@ public sealed class CutOffPrimaryTests
     public void LeasedUntil_LeaseMovesAtTen_IsItsEndOrTheMomentOfItsLoss(long before, int? end, long expected) =>
         Assert.Equal(
             new TimeSpan(expected),
-            PrimaryDeadline.LeasedUntil(new(before), end is { } ticks ? new TimeSpan(ticks) : null, new(10)));
+            PrimaryDeadline.LeasedUntil(new(before), end is { } ticks ? new TimeSpan(ticks) : null, new(10))
+        );
 }

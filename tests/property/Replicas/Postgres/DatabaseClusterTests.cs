@@ -33,7 +33,8 @@ public sealed class DatabaseClusterTests
 
         Assert.Matches(
             "the log has announced no loss|acknowledges a row, and lacks",
-            new ClusterRun(story, ClusterBreaks.All[name].Rules).Run(mustSettle: false).Violation);
+            new ClusterRun(story, ClusterBreaks.All[name].Rules).Run(mustSettle: false).Violation
+        );
         Assert.Equal("", new ClusterRun(story, WorldRules.All).Run(mustSettle: true).Violation);
     }
 }

@@ -28,10 +28,19 @@ public sealed class DatabaseReasonsTests
     }
 
     private static string[] Sent(params UnfitReport[] logged) =>
-    [
-        .. DatabaseReasons.ToSend(
-            [Copy, Archive],
-            new NodeState { Id = new("n1"), Status = NodeStatus.Up, Unfit = Unfitness.None.AddRange(logged.Select(u => KeyValuePair.Create(u.What, new Unfitness(u.Why, default)))) })
-            .Select(u => u.Why),
-    ];
+        [
+            .. DatabaseReasons
+                .ToSend(
+                    [Copy, Archive],
+                    new NodeState
+                    {
+                        Id = new("n1"),
+                        Status = NodeStatus.Up,
+                        Unfit = Unfitness.None.AddRange(
+                            logged.Select(u => KeyValuePair.Create(u.What, new Unfitness(u.Why, default)))
+                        ),
+                    }
+                )
+                .Select(u => u.Why),
+        ];
 }

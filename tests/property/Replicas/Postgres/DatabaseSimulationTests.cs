@@ -16,7 +16,10 @@ public sealed class DatabaseSimulationTests
         for (ulong seed = 1; seed <= Seeds; seed++)
         {
             var run = new DatabaseRun(seed, DatabaseRules.All);
-            Assert.True(run.Run().Length == 0, $"seed {seed}: {run.World.Violation}\n{string.Join('\n', run.World.Story)}");
+            Assert.True(
+                run.Run().Length == 0,
+                $"seed {seed}: {run.World.Violation}\n{string.Join('\n', run.World.Story)}"
+            );
         }
     }
 

@@ -9,7 +9,8 @@ public sealed class LineageTests
     /// <summary>a began with timeline 4, and b took over from timeline 5.</summary>
     private static readonly ImmutableArray<Promotion> History =
     [
-        new(new LogIndex(10), new NodeId("a"), "a", new WalEnd(4, long.MaxValue)), new(new LogIndex(20), new NodeId("b"), "b", new WalEnd(5, 900)),
+        new(new LogIndex(10), new NodeId("a"), "a", new WalEnd(4, long.MaxValue)),
+        new(new LogIndex(20), new NodeId("b"), "b", new WalEnd(5, 900)),
     ];
 
     [Theory]
@@ -26,16 +27,23 @@ public sealed class LineageTests
     [InlineData("a", 10, 6, false)]
     [InlineData("c", 0, 6, false)]
     [InlineData("b", 20, 7, false)]
-    public void HasPromoted_CopyThatWasAPrimary_OnlyOnTheTimelineOfItsOwnPromotion(string copy, long used, int timeline, bool expected) =>
-        Assert.Equal(expected, Lineage.HasPromoted(History, copy, new LogIndex(used), timeline, timeline - 1));
+    public void HasPromoted_CopyThatWasAPrimary_OnlyOnTheTimelineOfItsOwnPromotion(
+        string copy,
+        long used,
+        int timeline,
+        bool expected
+    ) => Assert.Equal(expected, Lineage.HasPromoted(History, copy, new LogIndex(used), timeline, timeline - 1));
 
     [Theory]
     [InlineData(9000, 9000, false)]
     [InlineData(8000, 8192, false)]
     [InlineData(8000, 9000, true)]
     [InlineData(8000, long.MaxValue, false)]
-    public void IsEarly_TimelineBeginsBeforeTheReport_UnlessThatEndsWithinARecord(long fork, long reported, bool expected) =>
-        Assert.Equal(expected, Lineage.IsEarly(new WalEnd(2, fork), new WalEnd(2, reported)));
+    public void IsEarly_TimelineBeginsBeforeTheReport_UnlessThatEndsWithinARecord(
+        long fork,
+        long reported,
+        bool expected
+    ) => Assert.Equal(expected, Lineage.IsEarly(new WalEnd(2, fork), new WalEnd(2, reported)));
 
     /// <summary>a has written timeline 5. Either it has continued from position 900, or b has.</summary>
     [Theory]
@@ -45,7 +53,11 @@ public sealed class LineageTests
     [InlineData("a", 6, 901, false)]
     [InlineData("b", 5, 901, false)]
     public void SetBackTo_CopyIsAheadOfAPromotion_OnlyIfItsWriterHasContinued(
-        string next, int timeline, long position, bool expected)
+        string next,
+        int timeline,
+        long position,
+        bool expected
+    )
     {
         var history = History.SetItem(1, History[1] with { Copy = next });
 
@@ -56,5 +68,6 @@ public sealed class LineageTests
     [InlineData("zürich", "z_rich_")]
     [InlineData("a \"b\",c", "a__b__c_")]
     [InlineData("db-1.x", "db-1.x_")]
-    public void BeginOn_Node_HasOnlyWhatPostgresKeeps(string node, string expected) => Assert.Equal(expected, ReplicaName.BeginOn(new NodeId(node)));
+    public void BeginOn_Node_HasOnlyWhatPostgresKeeps(string node, string expected) =>
+        Assert.Equal(expected, ReplicaName.BeginOn(new NodeId(node)));
 }

@@ -30,11 +30,29 @@ public sealed class ReadAddressTests
     public void Of_StandbyCheckIsBad_IsAFindingExceptOnThePrimary(string primary, int findings)
     {
         var (node, definition) = (new NodeId("n1"), CmConfigReader.Read(Text).Definition!);
-        var batch = new EventBatch(default, "node:n1", [new ReasonedEvent(new ClusterConfigured(CanonicalText.Render(definition)), "first")]);
-        var state = Transition.Apply(ClusterState.Empty with { Level = FeatureLevel.Newest }, new LogIndex(1), batch).State;
-        state = state.With(state.Nodes[node] with { Status = NodeStatus.Up, Unfit = Unfitness.None.Add("check:reader", new Unfitness("no replica", default)) }) with
+        var batch = new EventBatch(
+            default,
+            "node:n1",
+            [new ReasonedEvent(new ClusterConfigured(CanonicalText.Render(definition)), "first")]
+        );
+        var state = Transition
+            .Apply(ClusterState.Empty with { Level = FeatureLevel.Newest }, new LogIndex(1), batch)
+            .State;
+        state = state.With(
+            state.Nodes[node] with
+            {
+                Status = NodeStatus.Up,
+                Unfit = Unfitness.None.Add("check:reader", new Unfitness("no replica", default)),
+            }
+        ) with
         {
-            Databases = state.Databases.Add("shop", new DatabaseState("shop") { Promotions = [new Promotion(new LogIndex(2), new NodeId(primary), "copy", default)] }),
+            Databases = state.Databases.Add(
+                "shop",
+                new DatabaseState("shop")
+                {
+                    Promotions = [new Promotion(new LogIndex(2), new NodeId(primary), "copy", default)],
+                }
+            ),
         };
 
         Assert.Equal(findings, UnfitNode.Of(state).Length);

@@ -16,14 +16,25 @@ public sealed class RecoveredDatabaseTests
 
     private static readonly DatabaseState Before = new("shop")
     {
-        Promotions = [new Promotion(new LogIndex(5), N1, "n1.1", new WalEnd(1, 1))], List = SyncList.Of(["n2.1"], 1), Successors = SyncList.Of(["n2.1"], 1),
+        Promotions = [new Promotion(new LogIndex(5), N1, "n1.1", new WalEnd(1, 1))],
+        List = SyncList.Of(["n2.1"], 1),
+        Successors = SyncList.Of(["n2.1"], 1),
     };
 
-    private static DatabaseState Recovered => DatabaseRecords.Recovered(ClusterState.Empty with { Databases = ClusterState.Empty.Databases.Add("shop", Before) })["shop"];
+    private static DatabaseState Recovered =>
+        DatabaseRecords.Recovered(
+            ClusterState.Empty with
+            {
+                Databases = ClusterState.Empty.Databases.Add("shop", Before),
+            }
+        )["shop"];
 
     [Fact]
     public void Next_LastPrimaryIsLost_AcceptsTheLoss() =>
-        Assert.Equal(new DatabaseLossAccepted("shop", new LogIndex(5), N2, "n2.1"), DatabaseDecider.Next(Recovered, ViewWith(isStray: false))?.Event);
+        Assert.Equal(
+            new DatabaseLossAccepted("shop", new LogIndex(5), N2, "n2.1"),
+            DatabaseDecider.Next(Recovered, ViewWith(isStray: false))?.Event
+        );
 
     [Fact]
     public void Next_OnlyAStrayCopyIsLeft_WaitsForAnOperator()
@@ -42,11 +53,22 @@ public sealed class RecoveredDatabaseTests
             "; n2 has left the history, and may have them, so look there first; "
                 + "to continue with its data: drcm postgres accept-loss shop n2; if n1 is lost for good, "
                 + "n3 can continue without them: drcm postgres accept-loss shop n3",
-            AcceptedLoss.Remedy(Recovered, view with { Copies = view.Copies.Add(older), Up = [N2, n3] }));
+            AcceptedLoss.Remedy(Recovered, view with { Copies = view.Copies.Add(older), Up = [N2, n3] })
+        );
     }
 
-    private static DatabaseView ViewWith(bool isStray) => new()
-    {
-        Copies = [new ReportedReplica(N2, new ReplicaReport("shop", "n2.1", ReplicaRole.Standby, new WalEnd(2, 9)) { IsStray = isStray })], Up = [N2], Lost = [N1], IsRestUp = true,
-    };
+    private static DatabaseView ViewWith(bool isStray) =>
+        new()
+        {
+            Copies =
+            [
+                new ReportedReplica(
+                    N2,
+                    new ReplicaReport("shop", "n2.1", ReplicaRole.Standby, new WalEnd(2, 9)) { IsStray = isStray }
+                ),
+            ],
+            Up = [N2],
+            Lost = [N1],
+            IsRestUp = true,
+        };
 }

@@ -12,35 +12,36 @@ public sealed class RejoinRuleTests
         History = [new Promotion(new LogIndex(9), new NodeId("n1"), "n1_a", new WalEnd(2, 100))],
     };
 
-    public static TheoryData<string, string> Table => new()
-    {
-        { "", "Detach" },
-        { "unstarted", "Keep" },
-        { "unstarted given-up", "Replace GivenUp SetAside" },
-        { "damaged position", "Replace Damaged Retired" },
-        { "damaged position foreign", "Replace Damaged Retired" },
-        { "damaged compared", "Replace Damaged SetAside" },
-        { "foreign", "Identify" },
-        { "foreign replica", "Detach" },
-        { "foreign other compared", "Replace Foreign SetAside" },
-        { "unstarted rewound for-order", "Restart" },
-        { "unstarted rewound", "Replace StaleRewind Older" },
-        { "behind", "AskPrimary" },
-        { "behind given-up", "AskPrimary" },
-        { "behind asked", "Keep" },
-        { "behind asked by-hand", "Keep" },
-        { "behind asked compared given-up", "Replace GivenUp SetAside" },
-        { "diverged asked", "Retry" },
-        { "diverged asked compared", "Rewind Retired" },
-        { "diverged asked compared by-hand", "Replace OwnCommits SetAside" },
-        { "diverged asked compared stray", "Replace OwnCommits SetAside" },
-        { "ancient asked compared", "Replace UnknownFork Retired" },
-        { "Reinit", "Replace Reinit SetAside" },
-        { "Reinit compared", "Replace Reinit Retired" },
-        { "Unusable compared", "Replace Unusable SetAside" },
-        { "WalRemoved", "Replace WalRemoved SetAside" },
-        { "WalRemoved compared", "Replace WalRemoved Older" },
-    };
+    public static TheoryData<string, string> Table =>
+        new()
+        {
+            { "", "Detach" },
+            { "unstarted", "Keep" },
+            { "unstarted given-up", "Replace GivenUp SetAside" },
+            { "damaged position", "Replace Damaged Retired" },
+            { "damaged position foreign", "Replace Damaged Retired" },
+            { "damaged compared", "Replace Damaged SetAside" },
+            { "foreign", "Identify" },
+            { "foreign replica", "Detach" },
+            { "foreign other compared", "Replace Foreign SetAside" },
+            { "unstarted rewound for-order", "Restart" },
+            { "unstarted rewound", "Replace StaleRewind Older" },
+            { "behind", "AskPrimary" },
+            { "behind given-up", "AskPrimary" },
+            { "behind asked", "Keep" },
+            { "behind asked by-hand", "Keep" },
+            { "behind asked compared given-up", "Replace GivenUp SetAside" },
+            { "diverged asked", "Retry" },
+            { "diverged asked compared", "Rewind Retired" },
+            { "diverged asked compared by-hand", "Replace OwnCommits SetAside" },
+            { "diverged asked compared stray", "Replace OwnCommits SetAside" },
+            { "ancient asked compared", "Replace UnknownFork Retired" },
+            { "Reinit", "Replace Reinit SetAside" },
+            { "Reinit compared", "Replace Reinit Retired" },
+            { "Unusable compared", "Replace Unusable SetAside" },
+            { "WalRemoved", "Replace WalRemoved SetAside" },
+            { "WalRemoved compared", "Replace WalRemoved Older" },
+        };
 
     [Theory]
     [MemberData(nameof(Table))]
@@ -69,24 +70,25 @@ public sealed class RejoinRuleTests
     private static RejoinFacts Parse(string words) =>
         words.Split(' ', StringSplitOptions.RemoveEmptyEntries).Aggregate(new RejoinFacts(), With);
 
-    private static RejoinFacts With(RejoinFacts facts, string word) => word switch
-    {
-        "damaged" => facts with { IsDamaged = true },
-        "position" => facts with { HasKnownPosition = true },
-        "unstarted" => facts with { IsUnstarted = true },
-        "foreign" => facts with { IsForeign = true },
-        "replica" => facts with { IsReplicaOfPrimary = true },
-        "other" => facts with { IsReplicaOfPrimary = false },
-        "rewound" => facts with { IsRewound = true },
-        "for-order" => facts with { IsRewoundForOrder = true },
-        "given-up" => facts with { IsGivenUp = true },
-        "stray" => facts with { IsStray = true },
-        "by-hand" => facts with { HasRunByHand = true },
-        "compared" => facts with { IsCompared = true },
-        "asked" => facts with { HasAskedPrimary = true },
-        "behind" => facts with { End = new WalEnd(2, 100) },
-        "diverged" => facts with { End = new WalEnd(2, 101) },
-        "ancient" => facts with { End = new WalEnd(1, 50) },
-        _ => facts with { Demand = Enum.Parse<ReplaceReason>(word) },
-    };
+    private static RejoinFacts With(RejoinFacts facts, string word) =>
+        word switch
+        {
+            "damaged" => facts with { IsDamaged = true },
+            "position" => facts with { HasKnownPosition = true },
+            "unstarted" => facts with { IsUnstarted = true },
+            "foreign" => facts with { IsForeign = true },
+            "replica" => facts with { IsReplicaOfPrimary = true },
+            "other" => facts with { IsReplicaOfPrimary = false },
+            "rewound" => facts with { IsRewound = true },
+            "for-order" => facts with { IsRewoundForOrder = true },
+            "given-up" => facts with { IsGivenUp = true },
+            "stray" => facts with { IsStray = true },
+            "by-hand" => facts with { HasRunByHand = true },
+            "compared" => facts with { IsCompared = true },
+            "asked" => facts with { HasAskedPrimary = true },
+            "behind" => facts with { End = new WalEnd(2, 100) },
+            "diverged" => facts with { End = new WalEnd(2, 101) },
+            "ancient" => facts with { End = new WalEnd(1, 50) },
+            _ => facts with { Demand = Enum.Parse<ReplaceReason>(word) },
+        };
 }

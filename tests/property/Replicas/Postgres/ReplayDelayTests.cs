@@ -20,7 +20,8 @@ public sealed class ReplayDelayTests
     [Fact]
     public void At_BusyPrimary_IsTheAgeOfTheOldestWalThatIsMissing()
     {
-        for (var second = 0; second < 50; second++) At(second, 100 * second, 0);
+        for (var second = 0; second < 50; second++)
+            At(second, 100 * second, 0);
 
         Assert.Equal(10, At(50, 5_000, 4_050));
         Assert.Equal(0, At(51, 5_100, 5_100));
@@ -46,7 +47,8 @@ public sealed class ReplayDelayTests
     [Fact]
     public void At_ReplayStandsStillForDays_IsStillAboutRight()
     {
-        for (var second = 0; second < 200_000; second++) At(second, 100 + second, 100);
+        for (var second = 0; second < 200_000; second++)
+            At(second, 100 + second, 100);
 
         Assert.Equal(200_000, At(200_000, 200_100, 100));
         Assert.InRange(At(200_001, 200_101, 100_100)!.Value, 100_000, 105_000);

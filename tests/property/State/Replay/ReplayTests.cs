@@ -30,7 +30,8 @@ public sealed class ReplayTests
             foreach (var entry in log.Entries.Skip(from))
             {
                 state = Transition.Apply(state, entry.Index, entry.Batch).State;
-                if (StateDigest.Of(state) != entry.Digest) Assert.Fail($"from a snapshot of {states[from]}, entry {entry.Index} gives another state");
+                if (StateDigest.Of(state) != entry.Digest)
+                    Assert.Fail($"from a snapshot of {states[from]}, entry {entry.Index} gives another state");
             }
         }
     }
@@ -47,7 +48,10 @@ public sealed class ReplayTests
         {
             var former = Replay(log, new ReplayedNode(node, own), 0, states[0]);
             for (var from = 0; from < states.Length; from++)
-                Assert.Equal(log.Entries[^1].Digest, StateDigest.Of(Replay(log, new ReplayedNode(node, own, former), from, states[from]).State));
+                Assert.Equal(
+                    log.Entries[^1].Digest,
+                    StateDigest.Of(Replay(log, new ReplayedNode(node, own, former), from, states[from]).State)
+                );
         }
     }
 
@@ -61,7 +65,8 @@ public sealed class ReplayTests
         {
             var tables = new AuditTables();
             var trail = AuditTrail.Resume(states[from], new OpenRows(), tables);
-            foreach (var entry in log.Entries.Skip(from)) trail.Apply(entry.Index, new Term(1), entry.Batch, tables);
+            foreach (var entry in log.Entries.Skip(from))
+                trail.Apply(entry.Index, new Term(1), entry.Batch, tables);
             Assert.Empty(tables.Open().Differences(states[^1]));
         }
     }
@@ -88,16 +93,23 @@ public sealed class ReplayTests
 
     private static ReplayedNode Replay(SampleLog log, ReplayedNode node, int from, ClusterState begin)
     {
-        if (begin.Version > LogIndex.None) node.Restore(begin);
-        foreach (var entry in log.Entries.Skip(from)) node.Read(entry);
+        if (begin.Version > LogIndex.None)
+            node.Restore(begin);
+        foreach (var entry in log.Entries.Skip(from))
+            node.Read(entry);
         node.TakePart();
         return node;
     }
 
     private static SampleLog Open(string sample)
     {
-        if (!SampleStories.All.TryGetValue(sample, out var story)) return SampleLog.OfStored(sample);
-        if (Environment.GetEnvironmentVariable("DRCM_REWRITE") == "1" && !File.Exists(Path.Combine(SampleLog.Folder, sample))) story().Write(sample);
+        if (!SampleStories.All.TryGetValue(sample, out var story))
+            return SampleLog.OfStored(sample);
+        if (
+            Environment.GetEnvironmentVariable("DRCM_REWRITE") == "1"
+            && !File.Exists(Path.Combine(SampleLog.Folder, sample))
+        )
+            story().Write(sample);
         return SampleLog.Read(sample);
     }
 }

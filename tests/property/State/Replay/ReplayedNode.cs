@@ -33,11 +33,19 @@ internal sealed class ReplayedNode : INodeEffects
         _core = new NodeCore(
             new NodeCoreOptions
             {
-                Self = self, Incarnation = Run, BootId = "boot", Identity = $"spool of {self}", Definition = own, ConfigDigest = ConfigDigest.Of(own),
-                Promises = Promises, Adopted = Running, MayGoSolo = true,
+                Self = self,
+                Incarnation = Run,
+                BootId = "boot",
+                Identity = $"spool of {self}",
+                Definition = own,
+                ConfigDigest = ConfigDigest.Of(own),
+                Promises = Promises,
+                Adopted = Running,
+                MayGoSolo = true,
             },
             _now,
-            this);
+            this
+        );
         Settle();
     }
 
@@ -73,7 +81,8 @@ internal sealed class ReplayedNode : INodeEffects
     {
         _now += TimeSpan.FromMilliseconds(1);
         _core.Tick(_now);
-        while (_answers.TryDequeue(out var answer)) answer();
+        while (_answers.TryDequeue(out var answer))
+            answer();
         _ = (_core.Seen(_now), _core.WhyNotAlone(_now), _core.HeldByPeer.Count(), _core.LastWord);
     }
 
@@ -87,7 +96,9 @@ internal sealed class ReplayedNode : INodeEffects
     void IReconcilerEffects.SaveRunTable(RunTable table)
     {
         Running = table;
-        Assert.All(table.Entries, e => Assert.True(SlotId.TryParse($"{e.Slot}", out var read) && read == e.Slot, $"'{e.Slot}' cannot be read back"));
+        Assert.All(table.Entries, e =>
+            Assert.True(SlotId.TryParse($"{e.Slot}", out var read) && read == e.Slot, $"'{e.Slot}' cannot be read back")
+        );
     }
 
     void IReconcilerEffects.Run(ActionRequest request)
@@ -99,66 +110,49 @@ internal sealed class ReplayedNode : INodeEffects
     void INodeEffects.Propose(LogIndex expectedVersion, ImmutableArray<ReasonedEvent> events, string actor) =>
         _answers.Enqueue(() => _core.ProposalEnded(_now, ProposalFate.WithoutEffect, LogIndex.None));
 
-    void INodeEffects.ChangeMembers(LogStep step) => _answers.Enqueue(() => _core.MembersChanged(_now, "nobody is there"));
+    void INodeEffects.ChangeMembers(LogStep step) =>
+        _answers.Enqueue(() => _core.MembersChanged(_now, "nobody is there"));
 
-    void INodeEffects.Fence(FenceStep step) => _answers.Enqueue(() => _core.FenceEnded(_now, new FenceOutcome(FenceEnd.NotReached, "nobody is there")));
+    void INodeEffects.Fence(FenceStep step) =>
+        _answers.Enqueue(() => _core.FenceEnded(_now, new FenceOutcome(FenceEnd.NotReached, "nobody is there")));
 
     void INodeEffects.Sample(long id) => _answers.Enqueue(() => _core.Sampled(_now, id, default));
 
-    void INodeEffects.BeginGeneration(PromiseTable promises, Func<ClusterState, ClusterState> first) => _answers.Enqueue(() => _core.GenerationFailed(_now, "no space left"));
+    void INodeEffects.BeginGeneration(PromiseTable promises, Func<ClusterState, ClusterState> first) =>
+        _answers.Enqueue(() => _core.GenerationFailed(_now, "no space left"));
 
     void INodeEffects.ConfigurationInForce(LogIndex index, ClusterState state, string file) =>
         _answers.Enqueue(() => _core.OwnFile(_now, ConfigDigest.OfText(State.DefinitionText)));
 
-    void INodeEffects.Send(NodeId to, Message message)
-    {
-    }
+    void INodeEffects.Send(NodeId to, Message message) { }
 
-    void INodeEffects.AskOriginal(NodeId node)
-    {
-    }
+    void INodeEffects.AskOriginal(NodeId node) { }
 
-    void INodeEffects.Refuse(AnswerMessage refusal)
-    {
-    }
+    void INodeEffects.Refuse(AnswerMessage refusal) { }
 
-    void INodeEffects.TakeOver(PromiseTable promises)
-    {
-    }
+    void INodeEffects.TakeOver(PromiseTable promises) { }
 
-    void INodeEffects.LeaseMoved(TimeSpan? leaseEnd)
-    {
-    }
+    void INodeEffects.LeaseMoved(TimeSpan? leaseEnd) { }
 
-    void INodeEffects.GiveOrder(GuardOrder order)
-    {
-    }
+    void INodeEffects.GiveOrder(GuardOrder order) { }
 
-    void INodeEffects.Applied(LogIndex index, Term term, EventBatch batch, ImmutableArray<AppliedEvent> events)
-    {
-    }
+    void INodeEffects.Applied(LogIndex index, Term term, EventBatch batch, ImmutableArray<AppliedEvent> events) { }
 
-    void INodeEffects.Restored(LogIndex from, ClusterState state)
-    {
-    }
+    void INodeEffects.Restored(LogIndex from, ClusterState state) { }
 
-    void INodeEffects.Answer(long commandId, CommandOutcome outcome, LogIndex index, string text, RefusalCode? refusal)
-    {
-    }
+    void INodeEffects.Answer(
+        long commandId,
+        CommandOutcome outcome,
+        LogIndex index,
+        string text,
+        RefusalCode? refusal
+    ) { }
 
-    void INodeEffects.Discarded(ClusterDefinition definition)
-    {
-    }
+    void INodeEffects.Discarded(ClusterDefinition definition) { }
 
-    void INodeEffects.Leave()
-    {
-    }
+    void INodeEffects.Leave() { }
 
-    void IReconcilerEffects.Kill(long actionId)
-    {
-    }
+    void IReconcilerEffects.Kill(long actionId) { }
 
-    void IReconcilerEffects.Note(string text)
-    {
-    }
+    void IReconcilerEffects.Note(string text) { }
 }

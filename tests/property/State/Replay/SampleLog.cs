@@ -19,17 +19,21 @@ internal sealed record SampleLog(ClusterState Begin, ImmutableArray<SampleEntry>
     public static string Folder { get; } = FindFolder();
 
     /// <summary>Every node that the log ever knew.</summary>
-    public ImmutableSortedSet<NodeId> Nodes =>
-        [.. States().SelectMany(s => s.Nodes.Keys)];
+    public ImmutableSortedSet<NodeId> Nodes => [.. States().SelectMany(s => s.Nodes.Keys)];
 
     public static SampleLog Of(ClusterState begin, IEnumerable<(LogIndex Index, EventBatch Batch)> entries)
     {
         var state = begin;
-        return new SampleLog(begin, [.. entries.Select(e =>
-        {
-            state = Transition.Apply(state, e.Index, e.Batch).State;
-            return new SampleEntry(e.Index, StateDigest.Of(state), e.Batch);
-        })]);
+        return new SampleLog(
+            begin,
+            [
+                .. entries.Select(e =>
+                {
+                    state = Transition.Apply(state, e.Index, e.Batch).State;
+                    return new SampleEntry(e.Index, StateDigest.Of(state), e.Batch);
+                }),
+            ]
+        );
     }
 
     public static SampleLog Read(string name)
@@ -39,9 +43,15 @@ internal sealed record SampleLog(ClusterState Begin, ImmutableArray<SampleEntry>
         return new SampleLog(
             hasBegin ? StateSnapshot.Decode(Convert.FromBase64String(lines[0][2])) : ClusterState.Empty,
             [
-                .. lines.Skip(hasBegin ? 1 : 0).Select(w => new SampleEntry(
-                    new LogIndex(long.Parse(w[0], CultureInfo.InvariantCulture)), w[1], EventCodec.Decode(Convert.FromBase64String(w[2])))),
-            ]);
+                .. lines
+                    .Skip(hasBegin ? 1 : 0)
+                    .Select(w => new SampleEntry(
+                        new LogIndex(long.Parse(w[0], CultureInfo.InvariantCulture)),
+                        w[1],
+                        EventCodec.Decode(Convert.FromBase64String(w[2]))
+                    )),
+            ]
+        );
     }
 
     /// <summary>The newest log of a node that a release has stored (<c>tests/stored</c>), with digests that the present release computes.</summary>
@@ -52,14 +62,21 @@ internal sealed record SampleLog(ClusterState Begin, ImmutableArray<SampleEntry>
         {
             var sample = StoredSample.Unpack(name, directory);
             var spool = sample.SpoolOf(sample.Nodes[0]);
-            var log = new StoredLog(spool, Path.GetFileName(Directory.GetDirectories(spool, "raft*").Max(StringComparer.Ordinal)!));
+            var log = new StoredLog(
+                spool,
+                Path.GetFileName(Directory.GetDirectories(spool, "raft*").Max(StringComparer.Ordinal)!)
+            );
             var report = log.Verify();
             var entries = new List<(LogIndex, EventBatch)>();
             log.Read(report, (report.Snapshot?.Index ?? 0) + 1, report.CommitIndex, e =>
             {
-                if (e.Kind == InspectedKind.Payload && e.IsEffective == true) entries.Add((new LogIndex(e.Index), EventCodec.Decode(e.Payload)));
+                if (e.Kind == InspectedKind.Payload && e.IsEffective == true)
+                    entries.Add((new LogIndex(e.Index), EventCodec.Decode(e.Payload)));
             });
-            return Of(report.Snapshot is null ? ClusterState.Empty : StateSnapshot.Decode(log.ReadSnapshot(report)), entries);
+            return Of(
+                report.Snapshot is null ? ClusterState.Empty : StateSnapshot.Decode(log.ReadSnapshot(report)),
+                entries
+            );
         }
         finally
         {
@@ -70,8 +87,12 @@ internal sealed record SampleLog(ClusterState Begin, ImmutableArray<SampleEntry>
     public void Write(string name)
     {
         var text = new StringBuilder();
-        if (Begin.Version > LogIndex.None) text.Append($"{SnapshotMark} {StateDigest.Of(Begin)} {Convert.ToBase64String(StateSnapshot.Encode(Begin))}\n");
-        foreach (var entry in Entries) text.Append($"{entry.Index} {entry.Digest} {Convert.ToBase64String(EventCodec.Encode(entry.Batch))}\n");
+        if (Begin.Version > LogIndex.None)
+            text.Append(
+                $"{SnapshotMark} {StateDigest.Of(Begin)} {Convert.ToBase64String(StateSnapshot.Encode(Begin))}\n"
+            );
+        foreach (var entry in Entries)
+            text.Append($"{entry.Index} {entry.Digest} {Convert.ToBase64String(EventCodec.Encode(entry.Batch))}\n");
         File.WriteAllText(Path.Combine(Folder, name), text.ToString());
     }
 
@@ -80,7 +101,8 @@ internal sealed record SampleLog(ClusterState Begin, ImmutableArray<SampleEntry>
     {
         var state = Begin;
         yield return state;
-        foreach (var entry in Entries) yield return state = Transition.Apply(state, entry.Index, entry.Batch).State;
+        foreach (var entry in Entries)
+            yield return state = Transition.Apply(state, entry.Index, entry.Batch).State;
     }
 
     private static string FindFolder([CallerFilePath] string here = "") =>

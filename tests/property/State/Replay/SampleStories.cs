@@ -20,17 +20,20 @@ internal static class SampleStories
     private static readonly NodeId N2 = new("n2");
     private static readonly NodeId N4 = new("n4");
 
-    public static SortedDictionary<string, Func<SampleLog>> All { get; } = new(StringComparer.Ordinal)
-    {
-        ["members.log"] = Members,
-        ["pair.log"] = Pair,
-    };
+    public static SortedDictionary<string, Func<SampleLog>> All { get; } =
+        new(StringComparer.Ordinal) { ["members.log"] = Members, ["pair.log"] = Pair };
 
     /// <summary>Four nodes: takeovers, failures, a node that leaves and returns, a lost spool, changed timing, a new key, and all events that only report something.</summary>
     private static SampleLog Members()
     {
-        var world = new World(7, WorldCluster.Read(
-            CanonicalText.Render(WorldCluster.Of(4)) + $"[CM_REPLICATION]\n{Replication}, ip:ip1, /srv/www, mirror\n[CM_ALERTS]\nmail, to=root\n"), WorldRules.All);
+        var world = new World(
+            7,
+            WorldCluster.Read(
+                CanonicalText.Render(WorldCluster.Of(4))
+                    + $"[CM_REPLICATION]\n{Replication}, ip:ip1, /srv/www, mirror\n[CM_ALERTS]\nmail, to=root\n"
+            ),
+            WorldRules.All
+        );
         Settle(world);
         Tell(world);
         RotateKey(world);
@@ -59,28 +62,41 @@ internal static class SampleStories
         Ask(world, new ConfirmFenced(N2, "operator ada"));
         Until(world, () => world.Truth.Nodes[N2].Status == NodeStatus.Up);
         Ask(world, new RequestMove(stuck, null));
-        foreach (var slot in world.Truth.Slots.Values.Where(s => !s.Failures.IsEmpty).ToArray()) Ask(world, new ClearFailures(slot.Id));
+        foreach (var slot in world.Truth.Slots.Values.Where(s => !s.Failures.IsEmpty).ToArray())
+            Ask(world, new ClearFailures(slot.Id));
         Settle(world);
         world.Hosts[N1].Pause(TimeSpan.FromSeconds(8));
         Until(world, () => world.Truth.Nodes[N1].Status == NodeStatus.Down);
         Until(world, () => world.Truth.Nodes[N1].Status == NodeStatus.Up && Site(world).Phase == SlotPhase.Started);
         // The home node waits for a copy of what another node has written.
-        world.Log.Force(new SyncFinished(Replication, Site(world).Id, Site(world).Token, Site(world).Owner!.Value, N1, "3 files"));
+        world.Log.Force(
+            new SyncFinished(Replication, Site(world).Id, Site(world).Token, Site(world).Owner!.Value, N1, "3 files")
+        );
         Settle(world);
 
         var without = world.Definition with
         {
-            Nodes = [.. world.Definition.Nodes.Where(n => n.Id != N4).Select(n => n with { Backups = [.. n.Backups.Where(b => b.Home != N4)] })],
+            Nodes =
+            [
+                .. world
+                    .Definition.Nodes.Where(n => n.Id != N4)
+                    .Select(n => n with { Backups = [.. n.Backups.Where(b => b.Home != N4)] }),
+            ],
         };
         Ask(world, WorldCluster.Configure(without));
         Until(world, () =>
         {
             // Under the first release, a node that had left could continue to lead.
-            if (world.Log.Leader == N4) world.Log.LoseLeader();
+            if (world.Log.Leader == N4)
+                world.Log.LoseLeader();
             return !world.Truth.Nodes.ContainsKey(N4) && !world.Log.Members.ContainsKey(N4);
         });
         Ask(world, WorldCluster.Configure(WorldCluster.Faster(world.Definition)));
-        Until(world, () => world.Truth.Voters.Count == world.Log.Members.Count && world.Truth.Voters.Contains(N4) && world.Truth.FormerTiming is null);
+        Until(world, () =>
+            world.Truth.Voters.Count == world.Log.Members.Count
+            && world.Truth.Voters.Contains(N4)
+            && world.Truth.FormerTiming is null
+        );
         Settle(world);
         world.Hosts[N4].Wipe(TimeSpan.FromMilliseconds(100));
         Until(world, () => world.Truth.Nodes[N4].IsReplaced);
@@ -110,11 +126,37 @@ internal static class SampleStories
     {
         var log = world.Log;
         var (self, wall) = (world.Truth.Nodes[N1], DateTimeOffset.UnixEpoch);
-        log.Force(new AlertRaised("node-down:n2", AlertStep.Opened, 1, AlertSeverity.Critical, wall, "n2 is down", "it is silent", [Alerts], N1, self.Incarnation));
+        log.Force(
+            new AlertRaised(
+                "node-down:n2",
+                AlertStep.Opened,
+                1,
+                AlertSeverity.Critical,
+                wall,
+                "n2 is down",
+                "it is silent",
+                [Alerts],
+                N1,
+                self.Incarnation
+            )
+        );
         log.Force(new AlertFailed(Alerts, world.Truth.Version, N1, "no route to host", IsFinal: false));
         log.Force(new AlertSent("n2 is down", Alerts, world.Truth.Version, N1));
         log.Force(new AlertSilenced("n2", wall.AddHours(1), "operator ada"));
-        log.Force(new AlertRaised("node-down:n2", AlertStep.Recovered, 2, AlertSeverity.Critical, wall, "n2 is up", "it is back", [Alerts], N1, self.Incarnation));
+        log.Force(
+            new AlertRaised(
+                "node-down:n2",
+                AlertStep.Recovered,
+                2,
+                AlertSeverity.Critical,
+                wall,
+                "n2 is up",
+                "it is back",
+                [Alerts],
+                N1,
+                self.Incarnation
+            )
+        );
         var jobs = world.Truth.Slots.Values.First(s => s.Id.Resource.Kind == ResourceKind.Cron && s.Owner == N1);
         log.Force(new CronMissed(jobs.Id, jobs.Token, self.Incarnation, wall, wall.AddMinutes(3), 3, "line 2"));
         log.Force(new CronInterrupted(jobs.Id, jobs.Token, N1, 1, "sh -c backup"));
@@ -125,7 +167,8 @@ internal static class SampleStories
     }
 
     /// <summary>The slot whose owner is the source of the replicated directory.</summary>
-    private static SlotState Site(World world) => world.Truth.Slots.Values.First(s => s.Id.Resource == new ResourceId(ResourceKind.Ip, "ip1"));
+    private static SlotState Site(World world) =>
+        world.Truth.Slots.Values.First(s => s.Id.Resource == new ResourceId(ResourceKind.Ip, "ip1"));
 
     private static void RotateKey(World world)
     {
@@ -135,12 +178,15 @@ internal static class SampleStories
 
     private static void Ask(World world, Command command) => world.Log.Ask(command);
 
-    private static void Settle(World world) => Until(world, () => world.IsSettled() && world.Truth.Nodes.Values.All(n => n.Status == NodeStatus.Up));
+    private static void Settle(World world) =>
+        Until(world, () => world.IsSettled() && world.Truth.Nodes.Values.All(n => n.Status == NodeStatus.Up));
 
     private static void Until(World world, Func<bool> condition)
     {
-        if (!world.RunUntil(condition, Soon)) throw new InvalidOperationException($"{world.Violation}\n{world.Story}");
+        if (!world.RunUntil(condition, Soon))
+            throw new InvalidOperationException($"{world.Violation}\n{world.Story}");
     }
 
-    private static SampleLog Of(WorldLog log) => SampleLog.Of(log.Base ?? ClusterState.Empty, Enumerable.Range(0, log.Count).Select(i => log[i]));
+    private static SampleLog Of(WorldLog log) =>
+        SampleLog.Of(log.Base ?? ClusterState.Empty, Enumerable.Range(0, log.Count).Select(i => log[i]));
 }

@@ -40,9 +40,15 @@ public sealed class SnapshotCodecTests
     [InlineData(0)]
     public void Decode_AnotherFormat_IsRefusedByItsNumber(int format)
     {
-        var refusal = Assert.Throws<StateSnapshotException>(() => StateSnapshot.Decode(Wrapped(StateSnapshot.Body(StateSamples.State), format)));
+        var refusal = Assert.Throws<StateSnapshotException>(() =>
+            StateSnapshot.Decode(Wrapped(StateSnapshot.Body(StateSamples.State), format))
+        );
 
-        Assert.Contains($"format {format}; this release reads 1: install the release that wrote it", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains(
+            $"format {format}; this release reads 1: install the release that wrote it",
+            refusal.Message,
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]
@@ -51,9 +57,14 @@ public sealed class SnapshotCodecTests
         var fullest = StateSamples.State with
         {
             KeyRotation = new KeyRotation("5f70bf18", KeyStep.SendNew, new LogIndex(7)),
-            Crontabs = StateSamples.Crontabs, Pair = StateSamples.Pair, Alerts = StateSamples.Alerts,
-            Level = FeatureLevel.Newest, Recovery = StateSamples.Recovery, MaintenanceNote = StateSamples.Note,
-            Maintained = StateSamples.State.Maintained.Add("n1", StateSamples.Note), StopNote = StateSamples.Note,
+            Crontabs = StateSamples.Crontabs,
+            Pair = StateSamples.Pair,
+            Alerts = StateSamples.Alerts,
+            Level = FeatureLevel.Newest,
+            Recovery = StateSamples.Recovery,
+            MaintenanceNote = StateSamples.Note,
+            Maintained = StateSamples.State.Maintained.Add("n1", StateSamples.Note),
+            StopNote = StateSamples.Note,
             Databases = StateSamples.State.Databases.Add("shop", StateSamples.Database),
             Disks = StateSamples.State.Disks.Add("r0", StateSamples.Disk),
         };
@@ -99,7 +110,8 @@ public sealed class SnapshotCodecTests
     {
         var body = StateSnapshot.Body(StateSamples.State).ToArray();
         var random = new SplitMix64((ulong)(uint)seed);
-        for (var i = random.Between(1, 4); i > 0; i--) body[random.Below(body.Length)] = (byte)random.Below(256);
+        for (var i = random.Between(1, 4); i > 0; i--)
+            body[random.Below(body.Length)] = (byte)random.Below(256);
         Try(Wrapped(body, 1));
         Try(Wrapped(body.AsMemory(0, length % body.Length), 1));
     }
@@ -113,7 +125,8 @@ public sealed class SnapshotCodecTests
     {
         var body = StateSnapshot.Body(StateSamples.State).ToArray();
         var before = GC.GetAllocatedBytesForCurrentThread();
-        for (var at = 0; at < body.Length; at++) Try(Wrapped(body[..at].Concat(head).Concat(body[at..]).ToArray(), 1));
+        for (var at = 0; at < body.Length; at++)
+            Try(Wrapped(body[..at].Concat(head).Concat(body[at..]).ToArray(), 1));
 
         Assert.InRange((GC.GetAllocatedBytesForCurrentThread() - before) / body.Length, 0, 256 * 1024);
     }
@@ -125,9 +138,7 @@ public sealed class SnapshotCodecTests
             var state = StateSnapshot.Decode(bytes);
             Assert.Equal(StateDigest.Of(state), StateDigest.Of(StateSnapshot.Decode(StateSnapshot.Encode(state))));
         }
-        catch (StateSnapshotException)
-        {
-        }
+        catch (StateSnapshotException) { }
     }
 
     private static byte[] Wrapped(ReadOnlyMemory<byte> body, int format)
@@ -143,5 +154,7 @@ public sealed class SnapshotCodecTests
     }
 
     private static string Folder([CallerFilePath] string here = "") =>
-        Path.GetFullPath(Path.Combine(Path.GetDirectoryName(here)!, "..", "..", "testdata", "statemachine", "snapshots", "2.0"));
+        Path.GetFullPath(
+            Path.Combine(Path.GetDirectoryName(here)!, "..", "..", "testdata", "statemachine", "snapshots", "2.0")
+        );
 }

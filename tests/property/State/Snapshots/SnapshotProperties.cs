@@ -21,7 +21,9 @@ public sealed class SnapshotProperties
     public void SnapshotPlusTail_OfAForgetfulSnapshot_IsCaught(string variant)
     {
         var forget = ForgetfulSnapshots.All[variant];
-        Assert.Contains(Enumerable.Range(0, SeedsMax), seed => FirstDifference(new History(seed).Play(Script(seed)), seed, forget) is not null);
+        Assert.Contains(Enumerable.Range(0, SeedsMax), seed =>
+            FirstDifference(new History(seed).Play(Script(seed)), seed, forget) is not null
+        );
     }
 
     /// <summary>Replays the history a second time. At entries that the seed selects, the replay takes a snapshot and continues from it.</summary>
@@ -39,15 +41,20 @@ public sealed class SnapshotProperties
             // The effects of the entry must be the same too, because audit rows and events contain them.
             for (var i = 0; i < expected.Events.Length; i++)
             {
-                if (expected.Events[i] != applied.Events[i]) return $"{index}: {applied.Events[i]} instead of {expected.Events[i]}";
+                if (expected.Events[i] != applied.Events[i])
+                    return $"{index}: {applied.Events[i]} instead of {expected.Events[i]}";
             }
-            if (StateDigest.Of(full) != StateDigest.Of(restored)) return $"{index}: the digests differ";
-            if (!full.Holders.SequenceEqual(restored.Holders)) return $"{index}: the holders differ";
-            if (random.Below(8) != 0) continue;
+            if (StateDigest.Of(full) != StateDigest.Of(restored))
+                return $"{index}: the digests differ";
+            if (!full.Holders.SequenceEqual(restored.Holders))
+                return $"{index}: the holders differ";
+            if (random.Below(8) != 0)
+                continue;
             restored = StateSnapshot.Decode(StateSnapshot.Encode(forget(restored)));
             // An entry that the snapshot already includes is applied again, as when a reader starts one entry too early.
             var again = Transition.Apply(restored, index, batch);
-            if (again.Events.Any(e => e.IsEffective)) return $"{index}: took effect again behind its own snapshot";
+            if (again.Events.Any(e => e.IsEffective))
+                return $"{index}: took effect again behind its own snapshot";
             restored = again.State;
         }
         return null;
@@ -57,7 +64,8 @@ public sealed class SnapshotProperties
     {
         var random = new SplitMix64((ulong)seed + 7);
         var script = new byte[3 * Steps];
-        for (var i = 0; i < script.Length; i++) script[i] = (byte)random.Below(256);
+        for (var i = 0; i < script.Length; i++)
+            script[i] = (byte)random.Below(256);
         return script;
     }
 }

@@ -54,7 +54,13 @@ public sealed class AlertScheduleTests
     [Fact]
     public void DiskMountedTwice_OneCriticalIncidentNamesBothNodes()
     {
-        var slot = new SlotState { Id = new SlotId(new ResourceId(ResourceKind.Filesystem, "disk"), N1), Phase = SlotPhase.Started, Owner = N1, HeldIdentity = "filesystem:/dev/sdb1 /srv/disk" };
+        var slot = new SlotState
+        {
+            Id = new SlotId(new ResourceId(ResourceKind.Filesystem, "disk"), N1),
+            Phase = SlotPhase.Started,
+            Owner = N1,
+            HeldIdentity = "filesystem:/dev/sdb1 /srv/disk",
+        };
         var state = _world.State with { Slots = _world.State.Slots.Add(slot.Id, slot) };
 
         var incident = Assert.Single(Mounted(state, (N1, "/srv/copy"), (AlertWorld.N3, "/mnt")));
@@ -99,7 +105,8 @@ public sealed class AlertScheduleTests
         _world.Seconds(3600);
         var began = _world.Wall + _world.Pace;
 
-        for (var i = 0; i < 30; i++) _world.Second(shown: shown);
+        for (var i = 0; i < 30; i++)
+            _world.Second(shown: shown);
         Assert.Empty(_world.Told);
         _world.Second(shown: shown);
 
@@ -117,18 +124,25 @@ public sealed class AlertScheduleTests
         _world.Seconds(3);
 
         Assert.Equal(
-            [AlertStep.Opened, AlertStep.Repeated, AlertStep.Repeated, AlertStep.Recovered], _world.Told.Where(t => t.Key == "node-down:n3").Select(t => t.Step));
+            [AlertStep.Opened, AlertStep.Repeated, AlertStep.Repeated, AlertStep.Recovered],
+            _world.Told.Where(t => t.Key == "node-down:n3").Select(t => t.Step)
+        );
         Assert.Null(_world.State.Alerts);
     }
 
     [Fact]
     public void TwoNodesBesidesTheOwner_Gone_OneMoreFailureAndWebHasNoHome()
     {
-        _world.Append(new NodeStandby(new NodeId("n2"), StandbyKind.Operator),
-            new NodeStandby(N1, StandbyKind.Trouble));
+        _world.Append(
+            new NodeStandby(new NodeId("n2"), StandbyKind.Operator),
+            new NodeStandby(N1, StandbyKind.Trouble)
+        );
         _world.Seconds(11);
 
-        Assert.Equal("if n3 fails as well, service:web has no node left", AlertState.Of(_world.State).Incidents["no-backup:n3"].What);
+        Assert.Equal(
+            "if n3 fails as well, service:web has no node left",
+            AlertState.Of(_world.State).Incidents["no-backup:n3"].What
+        );
     }
 
     [Fact]
@@ -156,15 +170,20 @@ public sealed class AlertScheduleTests
         var status = _world.Status;
         var shown = status with { Slots = [status.Slots.Single() with { IsFailing = true }] };
 
-        for (var i = 0; i < 40; i++) _world.Second(shown: shown);
+        for (var i = 0; i < 40; i++)
+            _world.Second(shown: shown);
 
         Assert.Equal(isTold, _world.Told.Any(t => t.Key == "not-running:service:web@n3"));
     }
 
     [Fact]
-    public void Silence_OfNobody_IsRefused() => Assert.Equal(
-        "n9 is neither a node nor a resource of this cluster, nor 'all'; 'drcm status' lists them",
-        Assert.Single(Decider.Decide(_world.State, new SilenceAlerts("n9", DateTimeOffset.MaxValue, "ada")).Refusals).Sentence);
+    public void Silence_OfNobody_IsRefused() =>
+        Assert.Equal(
+            "n9 is neither a node nor a resource of this cluster, nor 'all'; 'drcm status' lists them",
+            Assert
+                .Single(Decider.Decide(_world.State, new SilenceAlerts("n9", DateTimeOffset.MaxValue, "ada")).Refusals)
+                .Sentence
+        );
 
     [Fact]
     public void Maintenance_WarningsWait()
@@ -231,11 +250,19 @@ public sealed class AlertScheduleTests
     public void RowLeavesTheConfiguration_ItIsOwedNothing()
     {
         _world.Die(AlertWorld.N3);
-        for (var i = 0; i < 20; i++) _world.Second(isTellingLost: true);
+        for (var i = 0; i < 20; i++)
+            _world.Second(isTellingLost: true);
         Assert.NotNull(_world.State.Alerts);
 
-        _world.Append(new ClusterConfigured(CanonicalText.Render(
-            CmConfigReader.Read(AlertWorld.Text[..AlertWorld.Text.IndexOf("[CM_ALERTS]", StringComparison.Ordinal)]).Definition!)));
+        _world.Append(
+            new ClusterConfigured(
+                CanonicalText.Render(
+                    CmConfigReader
+                        .Read(AlertWorld.Text[..AlertWorld.Text.IndexOf("[CM_ALERTS]", StringComparison.Ordinal)])
+                        .Definition!
+                )
+            )
+        );
 
         Assert.Null(_world.State.Alerts);
     }
@@ -247,8 +274,11 @@ public sealed class AlertScheduleTests
         for (var i = 0; i < 3; i++)
         {
             var death = new ReasonedEvent(new NodeDown(N1, LogIndex.None, []), "");
-            detector.Apply(new EventBatch(_world.Wall + TimeSpan.FromMinutes(i), "node:n2", [death]),
-                [new AppliedEvent(death, WhyNot: null)], _world.State);
+            detector.Apply(
+                new EventBatch(_world.Wall + TimeSpan.FromMinutes(i), "node:n2", [death]),
+                [new AppliedEvent(death, WhyNot: null)],
+                _world.State
+            );
         }
 
         var flap = Assert.Single(detector.At(_world.Wall + TimeSpan.FromMinutes(5)));
@@ -261,12 +291,15 @@ public sealed class AlertScheduleTests
     {
         var failed = new FailedFenceLine(2, _world.Wall, "exit 1 after 30 ms: Unable to connect/login to device");
         var shown = _world.Status with { Fencing = [new FenceLine("n3", "fence_x", "", "", "") { Failed = failed }] };
-        for (var i = 0; i < 7; i++) _world.Second(shown: shown);
+        for (var i = 0; i < 7; i++)
+            _world.Second(shown: shown);
 
         Assert.Equal(["exec:/bin/page", "mail:root"], _world.Told.Select(t => t.Row).Order(StringComparer.Ordinal));
         Assert.Contains(
             "2 attempts failed, the last one: \"exit 1 after 30 ms: Unable to connect",
-            Assert.Single(Health.Of(shown).Incidents).Why, StringComparison.Ordinal);
+            Assert.Single(Health.Of(shown).Incidents).Why,
+            StringComparison.Ordinal
+        );
     }
 
     /// <summary>The alert is sent at once. The incident lasts an hour, although the two nodes are one cluster again within seconds.</summary>
@@ -276,11 +309,17 @@ public sealed class AlertScheduleTests
         var lost = new Generation(1, N1, new Incarnation(1));
         var conflict = new ReasonedEvent(new QuorumConflict(lost.Owner, lost.Number, lost.By), "");
         var detector = new FlapDetector();
-        detector.Apply(new EventBatch(_world.Wall, "node:n3", [conflict]), [new AppliedEvent(conflict, WhyNot: null)],
-            _world.State);
+        detector.Apply(
+            new EventBatch(_world.Wall, "node:n3", [conflict]),
+            [new AppliedEvent(conflict, WhyNot: null)],
+            _world.State
+        );
 
         var incident = Assert.Single(After(TimeSpan.FromMinutes(59)));
-        Assert.Equal(("conflict:n1", AlertSeverity.Critical, TimeSpan.Zero), (incident.Key, incident.Severity, Incident.HoldOf(incident.Kind)));
+        Assert.Equal(
+            ("conflict:n1", AlertSeverity.Critical, TimeSpan.Zero),
+            (incident.Key, incident.Severity, Incident.HoldOf(incident.Kind))
+        );
         Assert.Equal("n3 and n1 both continued alone", incident.What);
         Assert.Empty(After(TimeSpan.FromMinutes(61)));
 
@@ -296,17 +335,24 @@ public sealed class AlertScheduleTests
     }
 
     /// <summary>Each of the nodes reports that it has the disk mounted, not by drcm.</summary>
-    private static ImmutableArray<Incident> Mounted(
-        ClusterState state, params (NodeId Node, string Point)[] mounts)
+    private static ImmutableArray<Incident> Mounted(ClusterState state, params (NodeId Node, string Point)[] mounts)
     {
-        var reports = mounts.ToImmutableSortedDictionary(m => m.Node, m => new HeardReport(
-            new NodeReport
-            {
-                Node = m.Node, Incarnation = state.Nodes[m.Node].Incarnation, BootId = "boot",
-                Applied = state.Version, Epoch = default, ConfigDigest = "",
-                Mounts = [new MountReport("disk", m.Point)],
-            },
-            IsFresh: true));
+        var reports = mounts.ToImmutableSortedDictionary(
+            m => m.Node,
+            m => new HeardReport(
+                new NodeReport
+                {
+                    Node = m.Node,
+                    Incarnation = state.Nodes[m.Node].Incarnation,
+                    BootId = "boot",
+                    Applied = state.Version,
+                    Epoch = default,
+                    ConfigDigest = "",
+                    Mounts = [new MountReport("disk", m.Point)],
+                },
+                IsFresh: true
+            )
+        );
         var outsiders = new Outsiders(state, LeaderView.Blind with { Reports = reports });
         return LeaderSight.IncidentsOf(LeaderSight.Of(state) with { Outsiders = outsiders });
     }
@@ -314,7 +360,8 @@ public sealed class AlertScheduleTests
     private void TakeOver()
     {
         var slot = _world.State.Slots.Values.Single();
-        if (slot.Phase != SlotPhase.Free) return;
+        if (slot.Phase != SlotPhase.Free)
+            return;
         _world.Append(new SlotAssigned(slot.Id, N1));
         _world.Append(new ResourceStarted(slot.Id, _world.State.Slots[slot.Id].Token, new Incarnation(1)));
     }

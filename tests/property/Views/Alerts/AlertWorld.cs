@@ -71,7 +71,8 @@ internal sealed class AlertWorld
     {
         _mistake = mistake;
         Append(new ClusterConfigured(CanonicalText.Render(CmConfigReader.Read(text).Definition!)));
-        foreach (var node in State.Nodes.Keys) Append(new NodeStarted(node, new Incarnation(1), "boot"), new NodeUp(node, new Incarnation(1)));
+        foreach (var node in State.Nodes.Keys)
+            Append(new NodeStarted(node, new Incarnation(1), "boot"), new NodeUp(node, new Incarnation(1)));
         var slot = State.Slots.Keys.Single();
         Append(new SlotAssigned(slot, N3));
         Append(new ResourceStarted(slot, State.Slots[slot].Token, new Incarnation(1)));
@@ -93,63 +94,96 @@ internal sealed class AlertWorld
 
     public void Lead(NodeId node)
     {
-        if (node == Leader) return;
+        if (node == Leader)
+            return;
         Leader = node;
         _schedule.Forget();
-        if (_mistake == AlertMistake.ForgetsWithTheLeader) State = State with { Alerts = null };
+        if (_mistake == AlertMistake.ForgetsWithTheLeader)
+            State = State with { Alerts = null };
     }
 
     public void Die(NodeId node)
     {
-        if (State.Nodes[node].Status == NodeStatus.Up) Append(new NodeDown(node, State.Nodes[node].Round, [.. State.Voters.Remove(node)]));
+        if (State.Nodes[node].Status == NodeStatus.Up)
+            Append(new NodeDown(node, State.Nodes[node].Round, [.. State.Voters.Remove(node)]));
     }
 
     public void Return(NodeId node)
     {
-        if (State.Nodes[node].Status == NodeStatus.Down) Append(new NodeUp(node, State.Nodes[node].Incarnation));
+        if (State.Nodes[node].Status == NodeStatus.Down)
+            Append(new NodeUp(node, State.Nodes[node].Incarnation));
     }
 
     /// <summary>Restarts the node's daemon, which forgets alerts that it has sent but not yet reported.</summary>
-    public void Restart(NodeId node) => Append(new NodeStarted(node, new Incarnation(State.Nodes[node].Incarnation.Value + 1), "boot"));
+    public void Restart(NodeId node) =>
+        Append(new NodeStarted(node, new Incarnation(State.Nodes[node].Incarnation.Value + 1), "boot"));
 
-    public void Append(params ClusterEvent[] events) => Append([.. events.Select(e => new ReasonedEvent(e, "because"))]);
+    public void Append(params ClusterEvent[] events) =>
+        Append([.. events.Select(e => new ReasonedEvent(e, "because"))]);
 
-    public void Append(ImmutableArray<ReasonedEvent> events) => State = Transition.Apply(State, new LogIndex(++_index), new EventBatch(Wall, "node:n1", events)).State;
+    public void Append(ImmutableArray<ReasonedEvent> events) =>
+        State = Transition.Apply(State, new LogIndex(++_index), new EventBatch(Wall, "node:n1", events)).State;
 
     /// <summary>Passes one interval: the leader raises the alerts that are due, and the nodes send them.</summary>
     public void Second(
-        bool isProposalLost = false, bool isTellingLost = false, bool isReportLost = false, ClusterStatus? shown = null)
+        bool isProposalLost = false,
+        bool isTellingLost = false,
+        bool isReportLost = false,
+        ClusterStatus? shown = null
+    )
     {
         Now += Pace;
-        if (!ReferenceEquals(_judged.State, State)) _judged = (State, LeaderSight.IncidentsOf(State));
+        if (!ReferenceEquals(_judged.State, State))
+            _judged = (State, LeaderSight.IncidentsOf(State));
         var due = _schedule.Due(Now, Wall, State, shown is null ? _judged.Incidents : Health.Of(shown).Incidents);
         if (_mistake == AlertMistake.TellsBeforeTheLogHasIt)
         {
-            foreach (var notice in due) Told.AddRange(notice.Rows.Select(r => (r, notice.Key, notice.Step, notice.Since)));
+            foreach (var notice in due)
+                Told.AddRange(notice.Rows.Select(r => (r, notice.Key, notice.Step, notice.Since)));
         }
         var decided = Decider.Decide(State, new RaiseAlerts(Leader, State.Nodes[Leader].Incarnation, due)).Events;
-        if (!isProposalLost && !decided.IsEmpty) Append(decided);
+        if (!isProposalLost && !decided.IsEmpty)
+            Append(decided);
         foreach (var (key, record) in AlertState.Of(State).Incidents)
         {
             var isAlive = State.Nodes[record.By].Incarnation == record.Incarnation;
-            foreach (var row in record.Owed.Where(_ => isAlive || _mistake == AlertMistake.TakesRaisedForTold)) Tell(key, record, row, isAlive, isTellingLost, isReportLost);
+            foreach (var row in record.Owed.Where(_ => isAlive || _mistake == AlertMistake.TakesRaisedForTold))
+                Tell(key, record, row, isAlive, isTellingLost, isReportLost);
         }
     }
 
     public void Seconds(int count)
     {
-        for (var i = 0; i < count; i++) Second();
+        for (var i = 0; i < count; i++)
+            Second();
     }
 
-    private void Tell(string key, IncidentRecord record, string row, bool isAlive, bool isTellingLost, bool isReportLost)
+    private void Tell(
+        string key,
+        IncidentRecord record,
+        string row,
+        bool isAlive,
+        bool isTellingLost,
+        bool isReportLost
+    )
     {
         var id = (record.By, record.Incarnation, row, key, record.RaisedAt);
         if (isAlive && !_settled.Contains(id))
         {
-            if (isTellingLost) return;
-            if (_mistake != AlertMistake.TellsBeforeTheLogHasIt) Told.Add((row, key, record.Step, record.Since));
+            if (isTellingLost)
+                return;
+            if (_mistake != AlertMistake.TellsBeforeTheLogHasIt)
+                Told.Add((row, key, record.Step, record.Since));
             _settled.Add(id);
         }
-        if (!isReportLost) Append(Decider.Decide(State, new ReportDelivery(record.By, row, record.RaisedAt, DeliveryOutcome.Sent, record.What)).Events);
+        if (!isReportLost)
+            Append(
+                Decider
+                    .Decide(
+                        State,
+                        new ReportDelivery(record.By, row, record.RaisedAt, DeliveryOutcome.Sent, record.What)
+                    )
+                    .Events
+            );
     }
 }

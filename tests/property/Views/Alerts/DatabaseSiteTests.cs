@@ -29,9 +29,14 @@ public sealed class DatabaseSiteTests
     private readonly AlertSchedule _schedule = new();
     private int _now;
 
-    public DatabaseSiteTests() => Play(
-        "upgrade n1 n2 n3", "config three-postgres-site", "copy shop on n1 n2 n3", "command begin shop on n1",
-        "bad check:reader on n1 postgres:shop is the primary here");
+    public DatabaseSiteTests() =>
+        Play(
+            "upgrade n1 n2 n3",
+            "config three-postgres-site",
+            "copy shop on n1 n2 n3",
+            "command begin shop on n1",
+            "bad check:reader on n1 postgres:shop is the primary here"
+        );
 
     private ClusterStatus Status => LeaderSight.Status(_run, LeaderSight.Of(_run)) with { At = _run.Cluster.Now };
 
@@ -58,10 +63,13 @@ public sealed class DatabaseSiteTests
         BreakDatabase();
         Assert.Single(Messages(60));
 
-        Play(
-        [
-            "startable postgres:shop@n1 on n1", "startable postgres:shop@n1 on n2", "quick shop on n1 n2 n3",
-            "good promotion:shop on n2", .. Nodes.Select(node => $"good postgres:shop on {node}"), "quietly run",
+        Play([
+            "startable postgres:shop@n1 on n1",
+            "startable postgres:shop@n1 on n2",
+            "quick shop on n1 n2 n3",
+            "good promotion:shop on n2",
+            .. Nodes.Select(node => $"good postgres:shop on {node}"),
+            "quietly run",
             "command clear postgres:shop@n1",
         ]);
         Assert.Empty(Messages(4));
@@ -82,10 +90,18 @@ public sealed class DatabaseSiteTests
         BreakDatabase();
         var incidents = Health.Of(Status).Incidents.Where(i => i.Kind != IncidentKind.NotRunning || i.Key == Database);
 
-        var first = Enumerable.Range(0, 60).First(second => _schedule.Due(
-                TimeSpan.FromSeconds(second), _run.Cluster.Now, _run.Cluster.State,
-                [.. incidents.Where(i => i.Key != Database || (second >= begins && second < ends))])
-            .Any(notice => notice.Key == "checks-bad:ip:www@n2"));
+        var first = Enumerable
+            .Range(0, 60)
+            .First(second =>
+                _schedule
+                    .Due(
+                        TimeSpan.FromSeconds(second),
+                        _run.Cluster.Now,
+                        _run.Cluster.State,
+                        [.. incidents.Where(i => i.Key != Database || (second >= begins && second < ends))]
+                    )
+                    .Any(notice => notice.Key == "checks-bad:ip:www@n2")
+            );
 
         Assert.Equal(sent, first);
     }
@@ -113,8 +129,10 @@ public sealed class DatabaseSiteTests
         Assert.DoesNotContain("Exception", page, StringComparison.Ordinal);
         Assert.Matches("\nip:www .*running, check bad .*check:ready is bad: answers 503", page);
         Assert.StartsWith(
-            "postgres:shop has NO PRIMARY: it fails on n2", PostgresPage.Of(status, status.Databases),
-            StringComparison.Ordinal);
+            "postgres:shop has NO PRIMARY: it fails on n2",
+            PostgresPage.Of(status, status.Databases),
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]
@@ -136,8 +154,9 @@ public sealed class DatabaseSiteTests
 
         var steps = Nodes.SelectMany(node => FromTheLog().After(new WhatIf.NodeLost(_run.Node(node))).Steps);
 
-        Assert.DoesNotContain(
-            steps, s => s is { Kind: StepKind.Start, Fails: false, Slot.Resource.Nickname: "shop" or "worker" });
+        Assert.DoesNotContain(steps, s =>
+            s is { Kind: StepKind.Start, Fails: false, Slot.Resource.Nickname: "shop" or "worker" }
+        );
     }
 
     [Fact]
@@ -149,7 +168,8 @@ public sealed class DatabaseSiteTests
 
         Assert.Equal(
             [ReplicaRole.Primary, ReplicaRole.Standby, ReplicaRole.Standby],
-            reports.Select(heard => heard.Report.Databases.Single().Role));
+            reports.Select(heard => heard.Report.Databases.Single().Role)
+        );
     }
 
     [Fact]
@@ -237,8 +257,10 @@ public sealed class DatabaseSiteTests
         Play("later 5", "die n3", "expire n3 by n1 n2", "observe", "later 1");
 
         Assert.Contains(
-            "By now postgres:shop runs on n1", Health.Of(Status).Incidents.Single(i => i.Key == "node-down:n3").Why,
-            StringComparison.Ordinal);
+            "By now postgres:shop runs on n1",
+            Health.Of(Status).Incidents.Single(i => i.Key == "node-down:n3").Why,
+            StringComparison.Ordinal
+        );
         Assert.Contains("postgres:shop@n1 runs on n1", Briefing.Of(Status)[0].Effects[0], StringComparison.Ordinal);
     }
 
@@ -247,9 +269,9 @@ public sealed class DatabaseSiteTests
     {
         Play("later 5", "die n1", "leader n2", "expire n1 by n2 n3", "observe", "later 1");
 
-        Assert.Contains(
-            Briefing.Of(Status).SelectMany(brief => brief.Effects),
-            line => line.StartsWith("Since n1 is down, postgres:shop@n1 runs on ", StringComparison.Ordinal));
+        Assert.Contains(Briefing.Of(Status).SelectMany(brief => brief.Effects), line =>
+            line.StartsWith("Since n1 is down, postgres:shop@n1 runs on ", StringComparison.Ordinal)
+        );
     }
 
     [Fact]
@@ -265,8 +287,9 @@ public sealed class DatabaseSiteTests
     {
         Change("node_backup_floating_ip_addrs = n3:reports\n", "");
 
-        Assert.Contains(
-            Health.Of(Status).Findings, f => f.Sentence == "Only n3 can run ip:reports, because n1 has the primary");
+        Assert.Contains(Health.Of(Status).Findings, f =>
+            f.Sentence == "Only n3 can run ip:reports, because n1 has the primary"
+        );
     }
 
     [Fact]
@@ -293,7 +316,8 @@ public sealed class DatabaseSiteTests
         }
 
         var detector = new FlapDetector();
-        foreach (var (_, batch, applied) in _run.Cluster.Log) detector.Apply(batch, applied.Events, applied.State);
+        foreach (var (_, batch, applied) in _run.Cluster.Log)
+            detector.Apply(batch, applied.Events, applied.State);
 
         var events = _run.Cluster.Log.SelectMany(entry => entry.Item3.Events).Select(e => e.Event.Event);
         Assert.True(events.OfType<SlotRevoked>().Count(e => e.Slot.Resource.Nickname == "reports") >= 4);
@@ -307,18 +331,29 @@ public sealed class DatabaseSiteTests
         Assert.NotEmpty(Messages(60));
 
         Change(
-            "node_floating_ip_addrs = www\n", "", "= n2:www, n3", "= n3:www, n3",
-            "node_backup_floating_ip_addrs = n2:www\n", "", "addrs = reports", "addrs = reports, www");
+            "node_floating_ip_addrs = www\n",
+            "",
+            "= n2:www, n3",
+            "= n3:www, n3",
+            "node_backup_floating_ip_addrs = n2:www\n",
+            "",
+            "addrs = reports",
+            "addrs = reports, www"
+        );
 
-        Assert.Contains(
-            Messages(120).SelectMany(m => m.Items), item => item.What == "n2 is no longer a home node of ip:www");
+        Assert.Contains(Messages(120).SelectMany(m => m.Items), item =>
+            item.What == "n2 is no longer a home node of ip:www"
+        );
     }
 
     /// <param name="pairs">Texts of the site's file, each followed by its replacement.</param>
     private void Change(params string[] pairs)
     {
-        var text = pairs.Chunk(2).Aggregate(
-            StoryRun.Text("three-postgres-site"), (all, p) => all.Replace(p[0], p[1], StringComparison.Ordinal));
+        var text = pairs
+            .Chunk(2)
+            .Aggregate(StoryRun.Text("three-postgres-site"), (all, p) =>
+                all.Replace(p[0], p[1], StringComparison.Ordinal)
+            );
         var canonical = CanonicalText.Render(CmConfigReader.Read(text).Definition!);
         _run.Cluster.Ask(new Configure(canonical) { Reports = _run.Cluster.View().Reports });
         Play();
@@ -333,20 +368,27 @@ public sealed class DatabaseSiteTests
         Play("good check:reader on n1", "bad check:reader on n3 postgres:shop is the primary here");
     }
 
-    private void BreakChecks() => Play(
-    [
-        .. Nodes.Select(node => $"bad check:ready on {node} answers 503"),
-        .. Nodes.Select(node => $"bad check:reader on {node} postgres:shop does not run here"),
-    ]);
+    private void BreakChecks() =>
+        Play([
+            .. Nodes.Select(node => $"bad check:ready on {node} answers 503"),
+            .. Nodes.Select(node => $"bad check:reader on {node} postgres:shop does not run here"),
+        ]);
 
-    private void BreakDatabase() => Play(
-    [
-        "unstartable postgres:shop@n1 on n1", "unstartable postgres:shop@n1 on n2", "command move ip:shop@n1 n2",
-        "observe", "react", "observe", "react", "observe", "stall shop on n1 n2 n3",
-        "bad promotion:shop on n2 Exception while writing to stream",
-        "start-fails shop on n1 n2 n3",
-        .. Nodes.Select(node => $"bad postgres:shop on {node} PostgreSQL does not start"),
-    ]);
+    private void BreakDatabase() =>
+        Play([
+            "unstartable postgres:shop@n1 on n1",
+            "unstartable postgres:shop@n1 on n2",
+            "command move ip:shop@n1 n2",
+            "observe",
+            "react",
+            "observe",
+            "react",
+            "observe",
+            "stall shop on n1 n2 n3",
+            "bad promotion:shop on n2 Exception while writing to stream",
+            "start-fails shop on n1 n2 n3",
+            .. Nodes.Select(node => $"bad postgres:shop on {node} PostgreSQL does not start"),
+        ]);
 
     /// <summary>What the leader raises in that time, as a recipient gets it.</summary>
     private List<AlertMessage> Messages(int seconds)
@@ -356,7 +398,8 @@ public sealed class DatabaseSiteTests
         for (var end = _now + seconds; _now < end; _now++)
         {
             var due = _schedule.Due(TimeSpan.FromSeconds(_now), cluster.Now, cluster.State, incidents);
-            if (due.IsEmpty) continue;
+            if (due.IsEmpty)
+                continue;
             cluster.Ask(new RaiseAlerts(leader, cluster.State.Nodes[leader].Incarnation, due));
             var raised = AlertState.Of(cluster.State).Incidents;
             messages.Add(AlertMessage.Of("mail", [.. due.Select(n => (n.Key, raised[n.Key]))], _schedule.Causes));
@@ -367,6 +410,7 @@ public sealed class DatabaseSiteTests
 
     private void Play(params string[] lines)
     {
-        foreach (var line in lines.Append("quietly run")) Verbs.Run(_run, line);
+        foreach (var line in lines.Append("quietly run"))
+            Verbs.Run(_run, line);
     }
 }

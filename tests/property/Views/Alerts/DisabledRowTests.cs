@@ -23,14 +23,17 @@ public sealed class DisabledRowTests
     {
         _world.Append(new FeaturesEnabled(FeatureLevel.Second));
         _world.Die(AlertWorld.N3);
-        for (var i = 0; i < 12; i++) _world.Second(isTellingLost: true);
+        for (var i = 0; i < 12; i++)
+            _world.Second(isTellingLost: true);
         Report(DeliveryOutcome.Disabled, "it answered 410 Gone");
     }
 
     [Fact]
     public void Disabled_IsOwedNothingAndToldNothing()
     {
-        Assert.DoesNotContain(AlertState.Of(_world.State).Incidents.Values, i => i.Owed.Contains(Row) || i.Told.Contains(Row));
+        Assert.DoesNotContain(AlertState.Of(_world.State).Incidents.Values, i =>
+            i.Owed.Contains(Row) || i.Told.Contains(Row)
+        );
 
         _world.Pace = TimeSpan.FromMinutes(5);
         _world.Seconds(100);
@@ -49,7 +52,17 @@ public sealed class DisabledRowTests
         Assert.Equal((true, "it answered 410 Gone"), (line.IsDisabled, line.Failure));
         Assert.Equal(
             $"n1 could not send an alert to {Row}: it answered 410 Gone; its alerts are disabled; 'drcm alerts test {Row}' enables them",
-            Assert.Single(Decider.Decide(_world.State, new ReportDelivery(N1, Row, LogIndex.None, DeliveryOutcome.Disabled, "it answered 410 Gone")).Events).Reason);
+            Assert
+                .Single(
+                    Decider
+                        .Decide(
+                            _world.State,
+                            new ReportDelivery(N1, Row, LogIndex.None, DeliveryOutcome.Disabled, "it answered 410 Gone")
+                        )
+                        .Events
+                )
+                .Reason
+        );
     }
 
     [Fact]
@@ -75,7 +88,13 @@ public sealed class DisabledRowTests
     [InlineData("mail, to=root\n", "mail, to=root, relay=mail.example.com\n", false)]
     public void Configuration_ChangesTheRow_EnablesIt(string before, string after, bool isDisabled)
     {
-        _world.Append(new ClusterConfigured(CanonicalText.Render(CmConfigReader.Read(AlertWorld.Text.Replace(before, after, StringComparison.Ordinal)).Definition!)));
+        _world.Append(
+            new ClusterConfigured(
+                CanonicalText.Render(
+                    CmConfigReader.Read(AlertWorld.Text.Replace(before, after, StringComparison.Ordinal)).Definition!
+                )
+            )
+        );
 
         Assert.Equal(isDisabled, AlertState.Of(_world.State).IsDisabled(Row));
     }
@@ -86,10 +105,18 @@ public sealed class DisabledRowTests
     {
         var world = new AlertWorld();
 
-        var failed = (AlertFailed)Assert.Single(Decider.Decide(world.State, new ReportDelivery(N1, Row, LogIndex.None, DeliveryOutcome.Disabled, "")).Events).Event;
+        var failed = (AlertFailed)
+            Assert
+                .Single(
+                    Decider
+                        .Decide(world.State, new ReportDelivery(N1, Row, LogIndex.None, DeliveryOutcome.Disabled, ""))
+                        .Events
+                )
+                .Event;
 
         Assert.Equal((true, false), (failed.IsFinal, failed.IsDisabled));
     }
 
-    private void Report(DeliveryOutcome outcome, string text) => _world.Append(Decider.Decide(_world.State, new ReportDelivery(N1, Row, LogIndex.None, outcome, text)).Events);
+    private void Report(DeliveryOutcome outcome, string text) =>
+        _world.Append(Decider.Decide(_world.State, new ReportDelivery(N1, Row, LogIndex.None, outcome, text)).Events);
 }

@@ -24,7 +24,19 @@ public sealed class JumpingClockTests
         _world.Seconds(12);
         var record = AlertState.Of(_world.State).Incidents["node-down:n3"];
 
-        var ahead = _world.State with { Alerts = _world.State.Alerts! with { Incidents = _world.State.Alerts!.Incidents.SetItem("node-down:n3", record with { At = record.At + TenYears }) } };
+        var ahead = _world.State with
+        {
+            Alerts = _world.State.Alerts! with
+            {
+                Incidents = _world.State.Alerts!.Incidents.SetItem(
+                    "node-down:n3",
+                    record with
+                    {
+                        At = record.At + TenYears,
+                    }
+                ),
+            },
+        };
 
         Assert.Contains(Due(ahead, _world.Wall), n => n is { Key: "node-down:n3", Step: AlertStep.Repeated });
     }
@@ -32,7 +44,16 @@ public sealed class JumpingClockTests
     [Fact]
     public void Silence_ThatEndedLongAgo_IsNotBroughtBackByAClockOf1970()
     {
-        var state = _world.State with { Alerts = AlertState.Empty with { Silences = AlertState.Empty.Silences.Add(AlertState.Everything, new Silence(_world.Wall - TimeSpan.FromDays(3), "ada")) } };
+        var state = _world.State with
+        {
+            Alerts = AlertState.Empty with
+            {
+                Silences = AlertState.Empty.Silences.Add(
+                    AlertState.Everything,
+                    new Silence(_world.Wall - TimeSpan.FromDays(3), "ada")
+                ),
+            },
+        };
 
         Assert.False(AlertState.Of(state).IsSilenced(_world.Wall, ["n3"]));
         Assert.False(AlertState.Of(state).IsSilenced(DateTimeOffset.UnixEpoch + TimeSpan.FromHours(1), ["n3"]));
@@ -42,10 +63,12 @@ public sealed class JumpingClockTests
     public void Flapping_StampedByAClockAhead_IsOver()
     {
         var detector = new FlapDetector();
-        for (var i = 0; i < FlapDetector.DeathsMin; i++) Die(detector, _world.Wall + TenYears);
+        for (var i = 0; i < FlapDetector.DeathsMin; i++)
+            Die(detector, _world.Wall + TenYears);
         Assert.Empty(detector.At(_world.Wall));
 
-        for (var i = 0; i < FlapDetector.DeathsMin; i++) Die(detector, _world.Wall);
+        for (var i = 0; i < FlapDetector.DeathsMin; i++)
+            Die(detector, _world.Wall);
         Assert.Empty(detector.At(_world.Wall + TenYears - TimeSpan.FromHours(2)));
         Assert.Equal(FlapDetector.DeathsMin, Assert.Single(detector.At(_world.Wall)).Count);
     }
@@ -53,8 +76,11 @@ public sealed class JumpingClockTests
     private static void Die(FlapDetector detector, DateTimeOffset at)
     {
         var death = new ReasonedEvent(new NodeDown(N1, LogIndex.None, []), "");
-        detector.Apply(new EventBatch(at, "node:n2", [death]), [new AppliedEvent(death, WhyNot: null)],
-            ClusterState.Empty);
+        detector.Apply(
+            new EventBatch(at, "node:n2", [death]),
+            [new AppliedEvent(death, WhyNot: null)],
+            ClusterState.Empty
+        );
     }
 
     private static ImmutableArray<AlertNotice> Due(ClusterState state, DateTimeOffset wall) =>

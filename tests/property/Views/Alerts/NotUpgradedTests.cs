@@ -29,7 +29,10 @@ public sealed class NotUpgradedTests
 
         var told = Assert.Single(incidents, i => i.Kind == IncidentKind.NotUpgraded);
         Assert.Equal("n3 still runs the DataReel Cluster Manager", told.What);
-        Assert.Equal("It may run ip:web1, service:web, cron:jobs, application:db: no other node starts them, even if n3 is silent.", told.Why);
+        Assert.Equal(
+            "It may run ip:web1, service:web, cron:jobs, application:db: no other node starts them, even if n3 is silent.",
+            told.Why
+        );
         Assert.Contains("drcm node confirm-down n3", AlertHelp.Of(told.Kind, told.Subject).Type);
         Assert.DoesNotContain(incidents, i => i.Kind is IncidentKind.NotRunning or IncidentKind.NodeDown);
     }

@@ -30,8 +30,9 @@ public sealed class SetAsideAlertTests
         Assert.Equal(HealthLevel.Good, health.Level);
         Assert.Contains(
             "n2 has set aside data of www in /srv/a b (2 kB): a push replaced them. "
-            + "Copy back what you need, then run drcm aside remove n2 '/srv/a b'.",
-            health.Sentences);
+                + "Copy back what you need, then run drcm aside remove n2 '/srv/a b'.",
+            health.Sentences
+        );
     }
 
     [Fact]
@@ -45,7 +46,8 @@ public sealed class SetAsideAlertTests
         Wait(3);
         Report(Data("/srv/b"));
         Wait(3);
-        foreach (var path in (string[])["/srv/a", "/srv/b"]) Decide(new ReportRemoved(N2, path, "deleted"));
+        foreach (var path in (string[])["/srv/a", "/srv/b"])
+            Decide(new ReportRemoved(N2, path, "deleted"));
         Wait(3);
 
         Assert.Equal([AlertStep.Opened, AlertStep.Repeated, AlertStep.Recovered], _world.Told.Select(t => t.Step));
@@ -67,7 +69,8 @@ public sealed class SetAsideAlertTests
     public void Report_MorePathsThanTheLimit_TheStateStaysBoundedAndSurvivesASnapshot()
     {
         Upgrade();
-        for (var i = 0; i <= SetAsideData.PerNodeMax; i++) Report(Data($"/srv/{i}"));
+        for (var i = 0; i <= SetAsideData.PerNodeMax; i++)
+            Report(Data($"/srv/{i}"));
 
         var read = StateSnapshot.Decode(StateSnapshot.Encode(_world.State));
 
@@ -87,11 +90,13 @@ public sealed class SetAsideAlertTests
 
     private void Decide(Command command)
     {
-        if (Decider.Decide(_world.State, command).Events is [_, ..] events) _world.Append(events);
+        if (Decider.Decide(_world.State, command).Events is [_, ..] events)
+            _world.Append(events);
     }
 
     private void Wait(int rounds)
     {
-        for (var i = 0; i < rounds; i++) _world.Second(shown: Status);
+        for (var i = 0; i < rounds; i++)
+            _world.Second(shown: Status);
     }
 }

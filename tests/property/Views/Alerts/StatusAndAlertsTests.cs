@@ -20,17 +20,24 @@ public sealed class StatusAndAlertsTests
         var run = new StoryRun();
         foreach (var input in Story.Parse(File.ReadAllText(Path.Combine(Story.Folder(), story))).Inputs)
         {
-            foreach (var line in input) Verbs.Run(run, line);
-            if (run.Cluster.State.Definition is null) continue;
+            foreach (var line in input)
+                Verbs.Run(run, line);
+            if (run.Cluster.State.Definition is null)
+                continue;
             var seen = LeaderSight.Of(run);
 
             var health = Health.Of(LeaderSight.Status(run, seen));
-            var critical = LeaderSight.IncidentsOf(seen)
-                .Where(i => i.Severity == AlertSeverity.Critical).Select(i => i.What).ToArray();
+            var critical = LeaderSight
+                .IncidentsOf(seen)
+                .Where(i => i.Severity == AlertSeverity.Critical)
+                .Select(i => i.What)
+                .ToArray();
 
-            Assert.True((health.Level == HealthLevel.Critical) == critical.Length > 0,
+            Assert.True(
+                (health.Level == HealthLevel.Critical) == critical.Length > 0,
                 $"after '{input[^1]}', the status is {health.Level}:\n{string.Join('\n', health.Sentences)}\n"
-                + $"critical alerts:\n{string.Join('\n', critical)}");
+                    + $"critical alerts:\n{string.Join('\n', critical)}"
+            );
             // A failure that has healed is worth an alert, and only a note in the status.
             var lasting = health.Incidents.Where(i => i.Kind != IncidentKind.Failing);
             Assert.True(health.Level > HealthLevel.Good || !lasting.Any(), $"after '{input[^1]}'");
@@ -41,9 +48,15 @@ public sealed class StatusAndAlertsTests
     public void Of_EveryNodeFailedToStartIt_AlertSaysThatItRunsNowhere()
     {
         var run = Play(
-            "unstartable ip:web1@n1 on n1", "unstartable ip:web1@n1 on n2", "unstartable ip:web1@n1 on n3", "quietly run");
+            "unstartable ip:web1@n1 on n1",
+            "unstartable ip:web1@n1 on n2",
+            "unstartable ip:web1@n1 on n3",
+            "quietly run"
+        );
 
-        var incident = Assert.Single(LeaderSight.IncidentsOf(LeaderSight.Of(run)), i => i.Kind == IncidentKind.NotRunning);
+        var incident = Assert.Single(LeaderSight.IncidentsOf(LeaderSight.Of(run)), i =>
+            i.Kind == IncidentKind.NotRunning
+        );
 
         Assert.Equal("ip:web1 runs nowhere", incident.What);
         Assert.Equal("It failed on n3, which tries to start it again. exit status 1.", incident.Why);
@@ -57,9 +70,9 @@ public sealed class StatusAndAlertsTests
         var findings = Health.Of(LeaderSight.Status(run, LeaderSight.Of(run))).Findings;
 
         Assert.Null(findings.Single(f => f.Code == "node-down").CausedBy);
-        Assert.All(
-            (string[])["away", "no-spare-voter"],
-            code => Assert.Equal("node-down", findings.Single(f => f.Code == code).CausedBy));
+        Assert.All((string[])["away", "no-spare-voter"], code =>
+            Assert.Equal("node-down", findings.Single(f => f.Code == code).CausedBy)
+        );
     }
 
     [Fact]
@@ -94,8 +107,19 @@ public sealed class StatusAndAlertsTests
 
         Assert.DoesNotContain(LeaderSight.IncidentsOf(after), i => i.Kind == IncidentKind.NodeDown);
         var record = new IncidentRecord(
-            AlertStep.Opened, 1, AlertSeverity.Warning, order.At, "n3 is down", "", default, order.At, new("n1"), default,
-            [], []);
+            AlertStep.Opened,
+            1,
+            AlertSeverity.Warning,
+            order.At,
+            "n3 is down",
+            "",
+            default,
+            order.At,
+            new("n1"),
+            default,
+            [],
+            []
+        );
         Assert.Equal("the cluster does without n3", Recoveries.Of(after, "node-down:n3", record).What);
     }
 
@@ -103,15 +127,23 @@ public sealed class StatusAndAlertsTests
     [Fact]
     public void Help_DiskMountedByHand_IsToUnmountItAsInTheStatus()
     {
-        Assert.StartsWith("If somebody has mounted it by hand, unmount it",
-            AlertHelp.Of(IncidentKind.Unknown, "filesystem:disk@n1").Do, StringComparison.Ordinal);
-        Assert.DoesNotContain("mount", AlertHelp.Of(IncidentKind.Unknown, "service:web@n1").Do, StringComparison.Ordinal);
+        Assert.StartsWith(
+            "If somebody has mounted it by hand, unmount it",
+            AlertHelp.Of(IncidentKind.Unknown, "filesystem:disk@n1").Do,
+            StringComparison.Ordinal
+        );
+        Assert.DoesNotContain(
+            "mount",
+            AlertHelp.Of(IncidentKind.Unknown, "service:web@n1").Do,
+            StringComparison.Ordinal
+        );
     }
 
     private static StoryRun Play(params string[] lines)
     {
         var run = new StoryRun();
-        foreach (var line in (string[])["config three", "boot n1 n2 n3", "quietly run", .. lines]) Verbs.Run(run, line);
+        foreach (var line in (string[])["config three", "boot n1 n2 n3", "quietly run", .. lines])
+            Verbs.Run(run, line);
         return run;
     }
 }

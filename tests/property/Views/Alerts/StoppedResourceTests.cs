@@ -13,7 +13,18 @@ public sealed class StoppedResourceTests
     public void Of_StoppedByAnOperator_IsNoIncidentAndSurvivesASnapshot()
     {
         var run = new StoryRun();
-        foreach (var line in (string[])["upgrade n1 n2 n3", "config three-needs", "boot n1 n2 n3", "quietly run", "command stop service:db@n1", "quietly run"]) Verbs.Run(run, line);
+        foreach (
+            var line in (string[])
+                [
+                    "upgrade n1 n2 n3",
+                    "config three-needs",
+                    "boot n1 n2 n3",
+                    "quietly run",
+                    "command stop service:db@n1",
+                    "quietly run",
+                ]
+        )
+            Verbs.Run(run, line);
         var state = StateSnapshot.Decode(StateSnapshot.Encode(run.Cluster.State));
 
         Assert.Equal(3, state.Slots.Values.Count(s => s.Phase == SlotPhase.Free));

@@ -38,23 +38,50 @@ internal sealed class AuditTables : IAuditRows
     /// <summary>Broken on purpose: the ends of intervals are not stored.</summary>
     public bool ForgetsEnds { get; init; }
 
-    public OpenRows Open() => OpenRows.From(
-        Owned.Values.Where(o => o.Ended is null).Select(o => KeyValuePair.Create(o.Slot, new OpenOwnership(o.Token, o.Owner, o.IsStarted))),
-        Lost.Values.Where(o => o.Until is null).Select(o => KeyValuePair.Create(o.Slot, new OpenOutage(o.Began, o.Cause))),
-        Nodes.Values.Where(n => n.Until is null).Select(n => KeyValuePair.Create(n.Node, new OpenNode(n.Began, n.Status, n.Standby))),
-        Owned.Values.GroupBy(o => o.Slot).Select(g => KeyValuePair.Create(g.Key, g.MaxBy(o => o.Token)!.Owner)));
+    public OpenRows Open() =>
+        OpenRows.From(
+            Owned
+                .Values.Where(o => o.Ended is null)
+                .Select(o => KeyValuePair.Create(o.Slot, new OpenOwnership(o.Token, o.Owner, o.IsStarted))),
+            Lost.Values.Where(o => o.Until is null)
+                .Select(o => KeyValuePair.Create(o.Slot, new OpenOutage(o.Began, o.Cause))),
+            Nodes
+                .Values.Where(n => n.Until is null)
+                .Select(n => KeyValuePair.Create(n.Node, new OpenNode(n.Began, n.Status, n.Standby))),
+            Owned.Values.GroupBy(o => o.Slot).Select(g => KeyValuePair.Create(g.Key, g.MaxBy(o => o.Token)!.Owner))
+        );
 
-    public void Happened(in AuditedEvent happened) => Events.Add(EventLines.Of(happened.Index, happened.Ordinal, happened.Term, happened.Batch, happened.Event, happened.IsEffective));
+    public void Happened(in AuditedEvent happened) =>
+        Events.Add(
+            EventLines.Of(
+                happened.Index,
+                happened.Ordinal,
+                happened.Term,
+                happened.Batch,
+                happened.Event,
+                happened.IsEffective
+            )
+        );
 
-    public void OwnershipBegan(SlotId slot, LogIndex token, NodeId owner, DateTimeOffset at, OwnershipKind kind, AuditCause cause, string why) =>
-        Owned[(slot, token)] = new OwnedRow(slot, token, owner, kind, cause);
+    public void OwnershipBegan(
+        SlotId slot,
+        LogIndex token,
+        NodeId owner,
+        DateTimeOffset at,
+        OwnershipKind kind,
+        AuditCause cause,
+        string why
+    ) => Owned[(slot, token)] = new OwnedRow(slot, token, owner, kind, cause);
 
-    public void OwnershipStarted(SlotId slot, LogIndex token, AuditMoment at) => Owned[(slot, token)] = Owned[(slot, token)] with { IsStarted = true };
+    public void OwnershipStarted(SlotId slot, LogIndex token, AuditMoment at) =>
+        Owned[(slot, token)] = Owned[(slot, token)] with { IsStarted = true };
 
     public void OwnershipEnded(SlotId slot, LogIndex token, AuditMoment at, AuditCause cause)
     {
-        if (ForgetsEnds) return;
-        if (Owned[(slot, token)].Ended is not null) throw new InvalidOperationException($"{slot} under {token} ends twice");
+        if (ForgetsEnds)
+            return;
+        if (Owned[(slot, token)].Ended is not null)
+            throw new InvalidOperationException($"{slot} under {token} ends twice");
         Owned[(slot, token)] = Owned[(slot, token)] with { Ended = cause };
     }
 
@@ -63,12 +90,14 @@ internal sealed class AuditTables : IAuditRows
 
     public void OutageEnded(SlotId slot, LogIndex began, AuditMoment at, NodeId? owner)
     {
-        if (Lost[(slot, began)].Until is not null) throw new InvalidOperationException($"the outage of {slot} at {began} ends twice");
+        if (Lost[(slot, began)].Until is not null)
+            throw new InvalidOperationException($"the outage of {slot} at {began} ends twice");
         Lost[(slot, began)] = Lost[(slot, began)] with { Until = at.Index, Owner = owner };
     }
 
     public void NodeChanged(NodeId node, AuditMoment at, NodeStatus status, StandbyKind standby, string why) =>
         Nodes[(node, at.Index)] = new NodeRow(node, at.Index, status, standby);
 
-    public void NodeIntervalEnded(NodeId node, LogIndex began, AuditMoment at) => Nodes[(node, began)] = Nodes[(node, began)] with { Until = at.Index };
+    public void NodeIntervalEnded(NodeId node, LogIndex began, AuditMoment at) =>
+        Nodes[(node, began)] = Nodes[(node, began)] with { Until = at.Index };
 }

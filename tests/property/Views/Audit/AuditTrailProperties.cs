@@ -25,9 +25,11 @@ public sealed class AuditTrailProperties
     }
 
     [Fact]
-    public void OpenIntervals_WhenEndsAreForgotten_DifferFromTheState() => Assert.Contains(
-        Enumerable.Range(0, 50),
-        seed => FirstDifference(new History(seed).Play(Script(seed)), new AuditTables { ForgetsEnds = true }, _ => false) is not null);
+    public void OpenIntervals_WhenEndsAreForgotten_DifferFromTheState() =>
+        Assert.Contains(Enumerable.Range(0, 50), seed =>
+            FirstDifference(new History(seed).Play(Script(seed)), new AuditTables { ForgetsEnds = true }, _ => false)
+                is not null
+        );
 
     /// <param name="misses">Entries that the trail does not receive. It continues from a later snapshot.</param>
     private static string? FirstDifference(History history, AuditTables tables, Func<LogIndex, bool> misses)
@@ -35,18 +37,26 @@ public sealed class AuditTrailProperties
         var trail = new AuditTrail(ClusterState.Empty, new OpenRows());
         foreach (var (index, batch, applied) in history.Cluster.Log)
         {
-            if (misses(index)) trail = AuditTrail.Resume(applied.State, tables.Open(), tables);
+            if (misses(index))
+                trail = AuditTrail.Resume(applied.State, tables.Open(), tables);
             else
             {
                 // As after a restart of the daemon: only the tables and the state are left.
-                if (index.Value % 5 == 0) trail = new AuditTrail(trail.State, tables.Open());
+                if (index.Value % 5 == 0)
+                    trail = new AuditTrail(trail.State, tables.Open());
                 var before = tables.Events.Count;
                 trail.Apply(index, new Term(1), batch, tables);
-                if (!applied.Events.Select(e => e.IsEffective).SequenceEqual(tables.Events.Skip(before).Select(e => e.IsEffective)))
+                if (
+                    !applied
+                        .Events.Select(e => e.IsEffective)
+                        .SequenceEqual(tables.Events.Skip(before).Select(e => e.IsEffective))
+                )
                     return $"{index}: events that took effect here have none there";
             }
-            if (StateDigest.Of(trail.State) != StateDigest.Of(applied.State)) return $"{index}: the digests differ";
-            if (tables.Open().Differences(applied.State).FirstOrDefault() is { } difference) return $"{index}: {difference}";
+            if (StateDigest.Of(trail.State) != StateDigest.Of(applied.State))
+                return $"{index}: the digests differ";
+            if (tables.Open().Differences(applied.State).FirstOrDefault() is { } difference)
+                return $"{index}: {difference}";
         }
         return null;
     }
@@ -55,7 +65,8 @@ public sealed class AuditTrailProperties
     {
         var random = new SplitMix64((ulong)seed + 11);
         var script = new byte[ScriptBytes];
-        for (var i = 0; i < script.Length; i++) script[i] = (byte)random.Below(256);
+        for (var i = 0; i < script.Length; i++)
+            script[i] = (byte)random.Below(256);
         return script;
     }
 }

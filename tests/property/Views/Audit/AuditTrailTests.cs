@@ -17,7 +17,11 @@ public sealed class AuditTrailTests
     [InlineData("leave n1|run", "takeover shutdown", "ip:web1@n1")]
     [InlineData("trouble n1 disk full|run", "takeover trouble", "ip:web1@n1")]
     [InlineData("command move ip:web1@n1 n2|run", "takeover operator", "ip:web1@n1")]
-    [InlineData("config three-keep|run|leave n1|run|command move service:web@n1 n2|run", "takeover operator", "service:web@n1")]
+    [InlineData(
+        "config three-keep|run|leave n1|run|command move service:web@n1 n2|run",
+        "takeover operator",
+        "service:web@n1"
+    )]
     [InlineData("fail service:web@n2 on n2 3|run", "takeover failures", "service:web@n2")]
     [InlineData("command standby n1|run|command activate n1|run", "failback failback", "ip:web1@n1")]
     [InlineData("config three-other-address|run", "start configuration", "ip:web1@n1")]
@@ -66,22 +70,27 @@ public sealed class AuditTrailTests
             from entry in _run.Cluster.Log
             from happened in entry.Item2.Events
             let line = EventLines.Of(entry.Item1, 0, new Term(1), entry.Item2, happened, isEffective: true)
-            select EventSentence.Of(line, "12:00"));
+            select EventSentence.Of(line, "12:00")
+        );
 
         Assert.Contains("drcmd on n1 started after a reboot", text, StringComparison.Ordinal);
         Assert.DoesNotMatch(@"incarnation|round|death at|\bslots?\b[^.]", text);
     }
 
     [Fact]
-    public void Causes_AllHaveWordsThatReadBack() => Assert.All(
-        Enum.GetValues<AuditCause>(), c => Assert.True(AuditCauses.TryParse(c.Word(), out var read) && read == c));
+    public void Causes_AllHaveWordsThatReadBack() =>
+        Assert.All(Enum.GetValues<AuditCause>(), c =>
+            Assert.True(AuditCauses.TryParse(c.Word(), out var read) && read == c)
+        );
 
     private AuditTables Play(string story)
     {
-        foreach (var line in (string[])["config three", "boot n1 n2 n3", "quietly run", .. story.Split('|')]) Verbs.Run(_run, line);
+        foreach (var line in (string[])["config three", "boot n1 n2 n3", "quietly run", .. story.Split('|')])
+            Verbs.Run(_run, line);
         var tables = new AuditTables();
         var trail = new AuditTrail(ClusterState.Empty, new OpenRows());
-        foreach (var (index, batch, _) in _run.Cluster.Log) trail.Apply(index, new Term(1), batch, tables);
+        foreach (var (index, batch, _) in _run.Cluster.Log)
+            trail.Apply(index, new Term(1), batch, tables);
         Assert.Empty(tables.Open().Differences(trail.State));
         return tables;
     }

@@ -46,7 +46,8 @@ public sealed class FailoverCounterTests
     private static (FailoverCounter Counter, List<Move> Moves) Play(string story)
     {
         var run = new StoryRun();
-        foreach (var line in story.Split('|', StringSplitOptions.RemoveEmptyEntries)) Verbs.Run(run, line);
+        foreach (var line in story.Split('|', StringSplitOptions.RemoveEmptyEntries))
+            Verbs.Run(run, line);
         var (timer, counter, moves) = (new TakeoverTimer(), new FailoverCounter(), new List<Move>());
         var state = ClusterState.Empty;
         foreach (var (index, batch, _) in run.Cluster.Log)

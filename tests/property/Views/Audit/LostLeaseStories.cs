@@ -37,7 +37,8 @@ public sealed class LostLeaseStories
         var audited = tables.Lost.Values.Where(outage => outage.Slot == Address.Id).Max(outage => outage.Silence);
         Assert.InRange(audited, cut - deadAfter, cut + deadAfter);
         Assert.InRange(timer.Read(_world.Now)[$"{Address.Id}"], cut - deadAfter, cut + (2 * deadAfter));
-        if (doesOwnerReturn) return;
+        if (doesOwnerReturn)
+            return;
         Assert.InRange(_moves.Min(move => move.Duration), cut - deadAfter, cut + (2 * deadAfter));
     }
 
@@ -79,9 +80,12 @@ public sealed class LostLeaseStories
             var (applied, at) = (Transition.Apply(trail.State, index, batch), batch.At - DateTimeOffset.UnixEpoch);
             trail.Apply(index, new Term(1), batch, tables);
             var moves = _takeovers.Applied(at, applied.State, applied.Events, _ => TimeSpan.Zero);
-            if (place >= before) _moves.AddRange(moves);
-            if (place < before) timer.Skip(at, applied.State);
-            else timer.Applied(at, applied.State, applied.Events, _ => TimeSpan.Zero);
+            if (place >= before)
+                _moves.AddRange(moves);
+            if (place < before)
+                timer.Skip(at, applied.State);
+            else
+                timer.Applied(at, applied.State, applied.Events, _ => TimeSpan.Zero);
         }
         return (tables, timer);
     }

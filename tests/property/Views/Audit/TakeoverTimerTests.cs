@@ -81,6 +81,7 @@ public sealed class TakeoverTimerTests
 
     private static void Run(StoryRun run, string story)
     {
-        foreach (var line in (string[])["config three", "boot n1 n2 n3", "quietly run", .. story.Split('|')]) Verbs.Run(run, line);
+        foreach (var line in (string[])["config three", "boot n1 n2 n3", "quietly run", .. story.Split('|')])
+            Verbs.Run(run, line);
     }
 }

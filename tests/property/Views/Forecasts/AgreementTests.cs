@@ -30,10 +30,13 @@ public sealed class AgreementTests
                 bench.Cluster.Ask(command);
                 bench.Cluster.Settle();
 
-                if (!result.Steps.IsEmpty) moved++;
+                if (!result.Steps.IsEmpty)
+                    moved++;
                 Assert.True(result.IsSettled, $"seed {seed}: {command} does not come to rest");
-                Assert.True(Owners(bench.Cluster.State) == Owners(forecast.State),
-                    $"seed {seed}, {command}:\nforecast {Owners(forecast.State)}\nhappened {Owners(bench.Cluster.State)}");
+                Assert.True(
+                    Owners(bench.Cluster.State) == Owners(forecast.State),
+                    $"seed {seed}, {command}:\nforecast {Owners(forecast.State)}\nhappened {Owners(bench.Cluster.State)}"
+                );
                 var (said, happened) = (Steps(result), Steps(before, bench.Cluster.Log.Skip(known)));
                 Assert.True(said == happened, $"seed {seed}, {command}:\nforecast {said}\nhappened {happened}");
             }
@@ -58,26 +61,37 @@ public sealed class AgreementTests
     }
 
     /// <summary>Each slot with the nodes that stop and start it, in order.</summary>
-    private static string Steps(ForecastResult result) => Steps(
-        result.Steps.Select(s => (s.Slot, $"{(s.Kind == StepKind.Stop ? "stop" : "start")} {s.Node}")));
+    private static string Steps(ForecastResult result) =>
+        Steps(result.Steps.Select(s => (s.Slot, $"{(s.Kind == StepKind.Stop ? "stop" : "start")} {s.Node}")));
 
-    private static string Steps(ClusterState before, IEnumerable<(LogIndex Index, EventBatch Batch, Applied Applied)> log)
+    private static string Steps(
+        ClusterState before,
+        IEnumerable<(LogIndex Index, EventBatch Batch, Applied Applied)> log
+    )
     {
         var steps = new List<(SlotId, string)>();
         foreach (var (_, batch, applied) in log)
         {
             foreach (var e in batch.Events)
             {
-                if (e.Event is SlotRevoked revoked) steps.Add((revoked.Slot, $"stop {before.Slots[revoked.Slot].Owner}"));
-                if (e.Event is SlotAssigned assigned) steps.Add((assigned.Slot, $"start {assigned.Node}"));
+                if (e.Event is SlotRevoked revoked)
+                    steps.Add((revoked.Slot, $"stop {before.Slots[revoked.Slot].Owner}"));
+                if (e.Event is SlotAssigned assigned)
+                    steps.Add((assigned.Slot, $"start {assigned.Node}"));
             }
             before = applied.State;
         }
         return Steps(steps);
     }
 
-    private static string Steps(IEnumerable<(SlotId Slot, string What)> steps) => string.Join('\n', steps.GroupBy(s => s.Slot)
-        .OrderBy(s => s.Key).Select(s => $"{s.Key}: {string.Join(", ", s.Select(w => w.What))}"));
+    private static string Steps(IEnumerable<(SlotId Slot, string What)> steps) =>
+        string.Join(
+            '\n',
+            steps
+                .GroupBy(s => s.Slot)
+                .OrderBy(s => s.Key)
+                .Select(s => $"{s.Key}: {string.Join(", ", s.Select(w => w.What))}")
+        );
 
     private static string Owners(ClusterState state) =>
         string.Join(' ', state.Slots.Values.Select(s => $"{s.Id}={s.Owner}/{Words.Of(s.Phase)}"));

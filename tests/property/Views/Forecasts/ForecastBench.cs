@@ -12,13 +12,13 @@ namespace Drcm.Property.Tests.Views.Forecasts;
 /// <summary>A cluster at rest whose future is asked for.</summary>
 internal sealed class ForecastBench
 {
-    public ForecastBench(string file) : this(Read(file))
-    {
-    }
+    public ForecastBench(string file)
+        : this(Read(file)) { }
 
     public ForecastBench(ClusterDefinition definition)
     {
-        foreach (var node in definition.Nodes) Cluster.Host(node.Id).Install(FeatureLevel.Newest);
+        foreach (var node in definition.Nodes)
+            Cluster.Host(node.Id).Install(FeatureLevel.Newest);
         Cluster.Ask(new Configure(CanonicalText.Render(definition)) { Reports = Cluster.View().Reports });
         Cluster.Settle();
     }
@@ -38,5 +38,9 @@ internal sealed class ForecastBench
 
     /// <summary>The steps in order: <c>stop service:web n1</c>.</summary>
     public static string[] Steps(ForecastResult result) =>
-        [.. result.Steps.Select(s => $"{(s.Kind == StepKind.Stop ? "stop" : "start")} {s.Slot.Resource} {s.Node}{(s.Fails ? " fails" : "")}")];
+        [
+            .. result.Steps.Select(s =>
+                $"{(s.Kind == StepKind.Stop ? "stop" : "start")} {s.Slot.Resource} {s.Node}{(s.Fails ? " fails" : "")}"
+            ),
+        ];
 }

@@ -78,7 +78,8 @@ public sealed class ForecastDiskTests
 
         Assert.Equal(
             ["stop service:db n2", "stop filesystem:data n2", "start filesystem:data n1", "start service:db n1"],
-            ForecastBench.Steps(cluster.After(new WhatIf.NodeBack(N1))));
+            ForecastBench.Steps(cluster.After(new WhatIf.NodeBack(N1)))
+        );
     }
 
     [Fact]
@@ -90,16 +91,30 @@ public sealed class ForecastDiskTests
         var result = cluster.After(new WhatIf.NodeBack(N2));
 
         Assert.Empty(result.Steps);
-        Assert.Equal(SlotPhase.Unknown, cluster.State.Slots.Values.Single(s => s.Id.Resource.Kind == ResourceKind.Filesystem).Phase);
+        Assert.Equal(
+            SlotPhase.Unknown,
+            cluster.State.Slots.Values.Single(s => s.Id.Resource.Kind == ResourceKind.Filesystem).Phase
+        );
     }
 
     [Fact]
     public void After_StandbyOfTheOwnerWhileTheOtherCopyIsOutdated_NothingMoves()
     {
         var state = PredictedView.AfterStart(Read());
-        state = state with { Disks = state.Disks.SetItem("r0", state.Disks["r0"] with { Outdated = state.Disks["r0"].Outdated.Add(N2, state.Version) }) };
+        state = state with
+        {
+            Disks = state.Disks.SetItem(
+                "r0",
+                state.Disks["r0"] with
+                {
+                    Outdated = state.Disks["r0"].Outdated.Add(N2, state.Version),
+                }
+            ),
+        };
 
-        var result = new Forecast(state, PredictedView.Of(state, DateTimeOffset.UnixEpoch), RunTimes.None).After(new WhatIf.Commanded(new SetStandby(N1)));
+        var result = new Forecast(state, PredictedView.Of(state, DateTimeOffset.UnixEpoch), RunTimes.None).After(
+            new WhatIf.Commanded(new SetStandby(N1))
+        );
 
         Assert.Empty(result.Steps);
     }
@@ -108,7 +123,10 @@ public sealed class ForecastDiskTests
     public void After_AcceptedLossOfACopyThatDrbdHasMarked_ThatCopyTakesOver()
     {
         var state = PredictedView.AfterStart(Read());
-        var marked = state.Nodes[N2] with { Unfit = Unfitness.None.Add("drbd:r0", new Unfitness(DiskReport.Marked("r0"), default)) };
+        var marked = state.Nodes[N2] with
+        {
+            Unfit = Unfitness.None.Add("drbd:r0", new Unfitness(DiskReport.Marked("r0"), default)),
+        };
         state = state with { Nodes = state.Nodes.SetItem(N2, marked) };
         var cluster = new Forecast(state, PredictedView.Of(state, DateTimeOffset.UnixEpoch), RunTimes.None);
 
@@ -123,7 +141,9 @@ public sealed class ForecastDiskTests
         var state = PredictedView.AfterStart(Read());
         state = state with { Disks = state.Disks.Clear() };
 
-        var result = new Forecast(state, PredictedView.Of(state, DateTimeOffset.UnixEpoch), RunTimes.None).After(new WhatIf.NodeLost(N1));
+        var result = new Forecast(state, PredictedView.Of(state, DateTimeOffset.UnixEpoch), RunTimes.None).After(
+            new WhatIf.NodeLost(N1)
+        );
 
         Assert.Empty(result.Steps);
         Assert.All(result.Outages, o => Assert.Null(o.Ends));

@@ -39,12 +39,18 @@ public sealed class ForecastTests
         witness = 1
         """;
 
-    private static readonly string WithDrbd = Web
-        .Replace("[CM_SERVICES]", "[CM_FILESYSTEMS]\ndata, drbd:r0, /srv/data, /etc/drcm/resources/nfs.sh\n[CM_SERVICES]", StringComparison.Ordinal)
+    private static readonly string WithDrbd = Web.Replace(
+            "[CM_SERVICES]",
+            "[CM_FILESYSTEMS]\ndata, drbd:r0, /srv/data, /etc/drcm/resources/nfs.sh\n[CM_SERVICES]",
+            StringComparison.Ordinal
+        )
         .Replace("web, ip:web", "web, filesystem:data, ip:web", StringComparison.Ordinal);
 
-    private static readonly string WithPostgres = Web
-        .Replace("[CM_SERVICES]", "[CM_POSTGRES]\nshop, 17/main\n[CM_SERVICES]", StringComparison.Ordinal)
+    private static readonly string WithPostgres = Web.Replace(
+            "[CM_SERVICES]",
+            "[CM_POSTGRES]\nshop, 17/main\n[CM_SERVICES]",
+            StringComparison.Ordinal
+        )
         .Replace("web, ip:web", "web, postgres:shop, ip:web", StringComparison.Ordinal);
 
     private static readonly NodeId N1 = new("n1");
@@ -54,8 +60,10 @@ public sealed class ForecastTests
     {
         var result = new ForecastBench(Web).Begin().After(new WhatIf.Commanded(new SetStandby(N1)));
 
-        Assert.Equal(["stop service:web n1", "stop ip:web n1", "start ip:web n2", "start service:web n2"],
-            ForecastBench.Steps(result));
+        Assert.Equal(
+            ["stop service:web n1", "stop ip:web n1", "start ip:web n2", "start service:web n2"],
+            ForecastBench.Steps(result)
+        );
         Assert.True(result.IsSettled);
         Assert.All(result.Outages, o => Assert.NotNull(o.Ends));
     }
@@ -65,11 +73,17 @@ public sealed class ForecastTests
     {
         var forecast = new ForecastBench(Web).Begin();
         forecast.After(new WhatIf.Commanded(new SetStandby(new NodeId("n2"))));
-        var moved = Web.Replace("node_groups = web", "", StringComparison.Ordinal).Replace("node_backup_groups = n1:web", "node_groups = web", StringComparison.Ordinal);
+        var moved = Web.Replace("node_groups = web", "", StringComparison.Ordinal)
+            .Replace("node_backup_groups = n1:web", "node_groups = web", StringComparison.Ordinal);
 
-        var result = forecast.After(new WhatIf.Commanded(new Configure(CanonicalText.Render(CmConfigReader.Read(moved).Definition!))));
+        var result = forecast.After(
+            new WhatIf.Commanded(new Configure(CanonicalText.Render(CmConfigReader.Read(moved).Definition!)))
+        );
 
-        Assert.Equal(["ip:web@n2", "service:web@n2"], result.Outages.Where(o => o.Ends is null).Select(o => $"{o.Slot}"));
+        Assert.Equal(
+            ["ip:web@n2", "service:web@n2"],
+            result.Outages.Where(o => o.Ends is null).Select(o => $"{o.Slot}")
+        );
     }
 
     [Fact]
@@ -80,22 +94,30 @@ public sealed class ForecastTests
 
         var result = bench.Begin().After(new WhatIf.Commanded(new SetStandby(N1)));
 
-        Assert.Equal(["stop service:web n1", "stop ip:web n1", "start ip:web n2", "start service:web n2"],
-            ForecastBench.Steps(result));
+        Assert.Equal(
+            ["stop service:web n1", "stop ip:web n1", "start ip:web n2", "start service:web n2"],
+            ForecastBench.Steps(result)
+        );
     }
 
     [Fact]
     public void After_LossOfThePrimary_OnlyItsAddressStartsDuringThePromotion()
     {
         var state = PredictedView.AfterStart(CmConfigReader.Read(WithPostgres).Definition!);
-        var promotion = RunTimes.None.Starts.Add(new ResourceId(ResourceKind.Postgres, "shop"), TimeSpan.FromSeconds(1));
+        var promotion = RunTimes.None.Starts.Add(
+            new ResourceId(ResourceKind.Postgres, "shop"),
+            TimeSpan.FromSeconds(1)
+        );
         var times = RunTimes.None with { Starts = promotion };
 
         var steps = new Forecast(state, PredictedView.Of(state, DateTimeOffset.UnixEpoch), times)
-            .After(new WhatIf.NodeLost(N1)).Steps;
+            .After(new WhatIf.NodeLost(N1))
+            .Steps;
 
-        Assert.Equal(["ip:web after 0 s", "postgres:shop after 0 s", "service:web after 1 s"],
-            steps.Select(s => $"{s.Slot.Resource} after {(s.At - steps[0].At).Seconds} s").Order(StringComparer.Ordinal));
+        Assert.Equal(
+            ["ip:web after 0 s", "postgres:shop after 0 s", "service:web after 1 s"],
+            steps.Select(s => $"{s.Slot.Resource} after {(s.At - steps[0].At).Seconds} s").Order(StringComparer.Ordinal)
+        );
     }
 
     [Fact]
@@ -118,14 +140,26 @@ public sealed class ForecastTests
         var state = PredictedView.AfterStart(CmConfigReader.Read(WithPostgres).Definition!);
         var (database, n2) = (state.Databases["shop"], new NodeId("n2"));
         var move = new Switchover(state.Version, n2, database.Successors.Copies.First(c => ReplicaName.IsOn(n2, c)));
-        state = state with { Databases = state.Databases.SetItem("shop", database with { Move = move, TakeoverAt = state.Version }) };
+        state = state with
+        {
+            Databases = state.Databases.SetItem("shop", database with { Move = move, TakeoverAt = state.Version }),
+        };
         var view = PredictedView.Of(state, DateTimeOffset.UnixEpoch);
-        view = view with { Reports = view.Reports.SetItem(n2, new HeardReport(view.Reports[n2].Report with { Databases = [] }, IsFresh: true)) };
+        view = view with
+        {
+            Reports = view.Reports.SetItem(
+                n2,
+                new HeardReport(view.Reports[n2].Report with { Databases = [] }, IsFresh: true)
+            ),
+        };
         var forecast = new Forecast(state, view, RunTimes.None);
 
         var result = forecast.After(new WhatIf.Commanded(new Activate(N1)));
 
-        Assert.Equal((false, N1), (forecast.State.Databases["shop"].AwaitsPrimary, forecast.State.Databases["shop"].Last.Node));
+        Assert.Equal(
+            (false, N1),
+            (forecast.State.Databases["shop"].AwaitsPrimary, forecast.State.Databases["shop"].Last.Node)
+        );
         Assert.Contains(result.Steps, s => s is { Kind: StepKind.Start, At.TotalSeconds: >= 5 } && s.Node == N1);
     }
 
@@ -138,15 +172,18 @@ public sealed class ForecastTests
         var result = new ForecastBench(Web).Begin().After(new WhatIf.Commanded(standby));
 
         Assert.True(result.IsSettled);
-        Assert.Equal(["stop service:web n2", "stop ip:web n2", "start ip:web n1", "start service:web n1"],
-            ForecastBench.Steps(result)[^4..]);
+        Assert.Equal(
+            ["stop service:web n2", "stop ip:web n2", "start ip:web n1", "start service:web n1"],
+            ForecastBench.Steps(result)[^4..]
+        );
         Assert.Equal(lasts, result.Steps[^4].At);
     }
 
     [Fact]
     public void After_ResourceBroken_TriesAgainAndThenMovesItsGroup()
     {
-        var result = new ForecastBench(Web).Begin()
+        var result = new ForecastBench(Web)
+            .Begin()
             .After(new WhatIf.ResourceBroken(new ResourceId(ResourceKind.Service, "web")));
 
         Assert.Equal(["start ip:web n2", "start service:web n2"], ForecastBench.Steps(result)[^2..]);
@@ -158,20 +195,33 @@ public sealed class ForecastTests
     [Fact]
     public void After_ApplicationEnds_SaysThatNothingStartsItAgain()
     {
-        var shop = Web.Replace("[CM_GROUPS]", "[CM_APPLICATIONS]\nshop, root:root, start, stop\n[CM_GROUPS]", StringComparison.Ordinal)
+        var shop = Web.Replace(
+                "[CM_GROUPS]",
+                "[CM_APPLICATIONS]\nshop, root:root, start, stop\n[CM_GROUPS]",
+                StringComparison.Ordinal
+            )
             .Replace("node_groups = web", "node_groups = web\nnode_applications = shop", StringComparison.Ordinal);
 
-        var result = new ForecastBench(shop).Begin().After(new WhatIf.ResourceBroken(new ResourceId(ResourceKind.Application, "shop")));
+        var result = new ForecastBench(shop)
+            .Begin()
+            .After(new WhatIf.ResourceBroken(new ResourceId(ResourceKind.Application, "shop")));
 
         Assert.Empty(result.Steps);
-        Assert.Equal("nothing starts application:shop@n1 again (restart in [CM_OPTIONS])", Assert.Single(result.Outages).Why);
+        Assert.Equal(
+            "nothing starts application:shop@n1 again (restart in [CM_OPTIONS])",
+            Assert.Single(result.Outages).Why
+        );
     }
 
     /// <summary>The file no longer says how to stop it, and its node still has to.</summary>
     [Fact]
     public void After_ResourceLeavesTheFile_ShowsItsStop()
     {
-        var file = Web.Replace("[CM_GROUPS]", "shop, shop, /etc/drcm/resources/service.sh\n[CM_GROUPS]", StringComparison.Ordinal)
+        var file = Web.Replace(
+                "[CM_GROUPS]",
+                "shop, shop, /etc/drcm/resources/service.sh\n[CM_GROUPS]",
+                StringComparison.Ordinal
+            )
             .Replace("node_groups = web", "node_groups = web\nnode_services = shop", StringComparison.Ordinal);
         var bench = new ForecastBench(file);
 
@@ -183,12 +233,15 @@ public sealed class ForecastTests
     [Fact]
     public void After_AddressChanges_StopsTheOldOneAndStartsTheNewOne()
     {
-        var result = new ForecastBench(Web).Begin()
+        var result = new ForecastBench(Web)
+            .Begin()
             .After(Applied(Web.Replace("192.0.2.50", "192.0.2.51", StringComparison.Ordinal)));
 
         Assert.True(result.IsSettled);
-        Assert.Equal(["stop service:web n1", "stop ip:web n1", "start ip:web n1", "start service:web n1"],
-            ForecastBench.Steps(result));
+        Assert.Equal(
+            ["stop service:web n1", "stop ip:web n1", "start ip:web n1", "start service:web n1"],
+            ForecastBench.Steps(result)
+        );
         Assert.Equal([true, false, false, true], result.Steps.Select(s => s.IsInPlace));
         Assert.All(result.Outages, o => Assert.NotNull(o.Ends));
     }
@@ -196,12 +249,15 @@ public sealed class ForecastTests
     [Fact]
     public void After_UnitOfAServiceChanges_StopsTheOldOneAndStartsTheNewOne()
     {
-        var result = new ForecastBench(Web).Begin()
+        var result = new ForecastBench(Web)
+            .Begin()
             .After(Applied(Web.Replace("web, nginx,", "web, apache2,", StringComparison.Ordinal)));
 
         Assert.True(result.IsSettled);
         Assert.Equal(["stop service:web n1", "start service:web n1"], ForecastBench.Steps(result));
-        Assert.All(result.Steps, s => Assert.Equal((true, "its row in cm.cfg stands for another resource now"), (s.IsInPlace, s.Reason)));
+        Assert.All(result.Steps, s =>
+            Assert.Equal((true, "its row in cm.cfg stands for another resource now"), (s.IsInPlace, s.Reason))
+        );
     }
 
     [Theory]
@@ -214,15 +270,23 @@ public sealed class ForecastTests
         bench.Cluster.Settle();
         var view = bench.Cluster.View();
         var heard = view.Reports[N1];
-        var stopped = heard.Report.Slots.Select(s => s.Slot.Resource.Kind != ResourceKind.Service ? s
-            : s with { Phase = RunPhase.Starting, Halt = new Halt(HaltCause.ByHand, "") });
+        var stopped = heard.Report.Slots.Select(s =>
+            s.Slot.Resource.Kind != ResourceKind.Service
+                ? s
+                : s with
+                {
+                    Phase = RunPhase.Starting,
+                    Halt = new Halt(HaltCause.ByHand, ""),
+                }
+        );
         view = view with
         {
             Reports = view.Reports.SetItem(N1, heard with { Report = heard.Report with { Slots = [.. stopped] } }),
         };
 
-        var result = new Forecast(bench.Cluster.State, view, RunTimes.None).After(new WhatIf.Commanded(
-            isStillOn ? new SetStandby(N1) : new SwitchPartMaintenance(["group:web"], IsOn: false)));
+        var result = new Forecast(bench.Cluster.State, view, RunTimes.None).After(
+            new WhatIf.Commanded(isStillOn ? new SetStandby(N1) : new SwitchPartMaintenance(["group:web"], IsOn: false))
+        );
 
         Assert.Empty(result.Refusals);
         Assert.True(result.IsSettled);
@@ -255,7 +319,10 @@ public sealed class ForecastTests
         var stop = new SwitchSlot(new SlotId(new ResourceId(ResourceKind.Service, "web"), N1), SwitchKind.Stop);
 
         Assert.Equal(["stop service:web n2"], ForecastBench.Steps(bench.Begin().After(new WhatIf.Commanded(stop))));
-        Assert.Contains("start ip:web n1", ForecastBench.Steps(bench.Begin().After(new WhatIf.NodeLost(new NodeId("n3")))));
+        Assert.Contains(
+            "start ip:web n1",
+            ForecastBench.Steps(bench.Begin().After(new WhatIf.NodeLost(new NodeId("n3"))))
+        );
     }
 
     [Fact]
@@ -279,11 +346,24 @@ public sealed class ForecastTests
     [Theory]
     [InlineData("n2_5e0c91aa", true)]
     [InlineData("n22_5e0c91aa", false)]
-    public void After_LossOfThePrimaryOfARunningCluster_TakesOverWithACopyThatMayReplaceIt(string successor, bool takesOver)
+    public void After_LossOfThePrimaryOfARunningCluster_TakesOverWithACopyThatMayReplaceIt(
+        string successor,
+        bool takesOver
+    )
     {
         var state = PredictedView.AfterStart(CmConfigReader.Read(WithPostgres).Definition!);
         var list = SyncList.Of([successor], 1);
-        state = state with { Databases = state.Databases.SetItem("shop", state.Databases["shop"] with { List = list, Successors = list }) };
+        state = state with
+        {
+            Databases = state.Databases.SetItem(
+                "shop",
+                state.Databases["shop"] with
+                {
+                    List = list,
+                    Successors = list,
+                }
+            ),
+        };
 
         Assert.Equal(takesOver, StepsWithoutN1(state).Contains("start postgres:shop n2"));
     }
@@ -317,8 +397,9 @@ public sealed class ForecastTests
         view = view with { Reports = view.Reports.SetItem(N1, new HeardReport(alone, IsFresh: true)) };
         var slot = Topology.Of(state.Definition!).Disks[0].Id;
 
-        var result = new Forecast(state, view, RunTimes.None)
-            .After(new WhatIf.Commanded(new SwitchSlot(slot, SwitchKind.Restart)));
+        var result = new Forecast(state, view, RunTimes.None).After(
+            new WhatIf.Commanded(new SwitchSlot(slot, SwitchKind.Restart))
+        );
 
         Assert.Contains("start filesystem:data n1", ForecastBench.Steps(result));
     }
@@ -347,5 +428,9 @@ public sealed class ForecastTests
     }
 
     private static string[] StepsWithoutN1(ClusterState state) =>
-        ForecastBench.Steps(new Forecast(state, PredictedView.Of(state, DateTimeOffset.UnixEpoch), RunTimes.None).After(new WhatIf.NodeLost(N1)));
+        ForecastBench.Steps(
+            new Forecast(state, PredictedView.Of(state, DateTimeOffset.UnixEpoch), RunTimes.None).After(
+                new WhatIf.NodeLost(N1)
+            )
+        );
 }

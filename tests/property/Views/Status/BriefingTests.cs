@@ -14,8 +14,13 @@ public sealed class BriefingTests
 {
     private static readonly string[] StoreFails =
     [
-        "upgrade n1 n2 n3", "config three-needs-checks", "unstartable service:store@n1 on n1", "quietly run",
-        "bad check:ready on n1 answers 503", "bad check:ready on n2 answers 503", "quietly run",
+        "upgrade n1 n2 n3",
+        "config three-needs-checks",
+        "unstartable service:store@n1 on n1",
+        "quietly run",
+        "bad check:ready on n1 answers 503",
+        "bad check:ready on n2 answers 503",
+        "quietly run",
     ];
 
     [Fact]
@@ -25,20 +30,29 @@ public sealed class BriefingTests
 
         Assert.Equal(
             "service:store@n1 does not run, because it fails on n1: exit status 1. "
-            + "drcm why service:store@n1 says more.", first.Cause);
+                + "drcm why service:store@n1 says more.",
+            first.Cause
+        );
         Assert.Equal(
             [
                 "service:mailer@n3, service:site@n2 do not run without service:store@n1.",
                 "Perhaps because of that, check:ready is bad on n1, n2 (answers 503). That affects ip:www@n2.",
             ],
-            first.Effects[..2]);
+            first.Effects[..2]
+        );
     }
 
     [Fact]
     public void Of_CheckIsBadEverywhereAndAllRuns_ItIsTheCause()
     {
-        var run = Play("upgrade n1 n2 n3", "config three-needs-checks", "quietly run",
-            "bad check:ready on n1 answers 503", "bad check:ready on n2 answers 503", "quietly run");
+        var run = Play(
+            "upgrade n1 n2 n3",
+            "config three-needs-checks",
+            "quietly run",
+            "bad check:ready on n1 answers 503",
+            "bad check:ready on n2 answers 503",
+            "quietly run"
+        );
 
         Assert.StartsWith("check:ready is bad on n2", Briefing.Of(StatusOf(run))[0].Cause, StringComparison.Ordinal);
     }
@@ -46,8 +60,14 @@ public sealed class BriefingTests
     [Fact]
     public void Of_OnlyNodeOfTheDatabaseIsDown_TheNodeIsTheOneCause()
     {
-        var run = Play("upgrade n1 n2 n3", "config three-needs-checks", "quietly run", "die n1",
-            "expire n1 by n2 n3", "quietly run");
+        var run = Play(
+            "upgrade n1 n2 n3",
+            "config three-needs-checks",
+            "quietly run",
+            "die n1",
+            "expire n1 by n2 n3",
+            "quietly run"
+        );
 
         var brief = Assert.Single(Briefing.Of(StatusOf(run)));
 
@@ -63,8 +83,10 @@ public sealed class BriefingTests
         var run = new StoryRun();
         foreach (var input in Story.Parse(File.ReadAllText(Path.Combine(Story.Folder(), story))).Inputs)
         {
-            foreach (var line in input) Verbs.Run(run, line);
-            if (run.Cluster.State.Definition is null) continue;
+            foreach (var line in input)
+                Verbs.Run(run, line);
+            if (run.Cluster.State.Definition is null)
+                continue;
             var status = StatusOf(run);
             var (health, briefs) = (Health.Of(status), Briefing.Of(status));
             var told = briefs.SelectMany(brief => brief.Effects.Add(brief.Cause)).ToList();
@@ -72,7 +94,8 @@ public sealed class BriefingTests
             Assert.Equal(health.Level, briefs.Take(status.ClusterStop is null ? 1 : 2).Max(brief => brief.Severity));
             Assert.All(
                 health.Findings.Where(f => f.Code is "unknown" or "foreign" or "node-down" or "split-brain"),
-                finding => Assert.Contains(finding.Text, told));
+                finding => Assert.Contains(finding.Text, told)
+            );
         }
     }
 
@@ -86,19 +109,25 @@ public sealed class BriefingTests
         Assert.Empty(Critical(9));
         Assert.Equal(
             [
-                "checks-bad:ip:www@n2", "not-running:service:mailer@n3", "not-running:service:site@n2",
+                "checks-bad:ip:www@n2",
+                "not-running:service:mailer@n3",
+                "not-running:service:site@n2",
                 "not-running:service:store@n1",
             ],
-            Critical(10));
+            Critical(10)
+        );
         Assert.Equal(
             ["ip:www@n2", "n1", "service:mailer@n3", "service:site@n2", "service:store@n1"],
-            incidents.Where(i => i.Follows == "service:store@n1").Select(i => i.Subject).Order(StringComparer.Ordinal));
+            incidents.Where(i => i.Follows == "service:store@n1").Select(i => i.Subject).Order(StringComparer.Ordinal)
+        );
 
         string[] Critical(int second) =>
-        [
-            .. schedule.Due(TimeSpan.FromSeconds(second), run.Cluster.Now, run.Cluster.State, incidents)
-                .Where(notice => notice.Severity == AlertSeverity.Critical).Select(notice => notice.Key),
-        ];
+            [
+                .. schedule
+                    .Due(TimeSpan.FromSeconds(second), run.Cluster.Now, run.Cluster.State, incidents)
+                    .Where(notice => notice.Severity == AlertSeverity.Critical)
+                    .Select(notice => notice.Key),
+            ];
     }
 
     [Fact]
@@ -123,9 +152,9 @@ public sealed class BriefingTests
     {
         var page = StatusPage.Plain(StatusOf(Play("config three", "boot n1 n2 n3", "quietly run")), isVerbose);
 
-        Assert.All(
-            (string[])["term ", "lease for", "log index", "WHY", "goes to its home node"],
-            word => Assert.Equal(isVerbose, page.Contains(word, StringComparison.Ordinal)));
+        Assert.All((string[])["term ", "lease for", "log index", "WHY", "goes to its home node"], word =>
+            Assert.Equal(isVerbose, page.Contains(word, StringComparison.Ordinal))
+        );
     }
 
     [Theory]
@@ -133,15 +162,19 @@ public sealed class BriefingTests
     [InlineData("ip:shop@n1, application:shop@n1", "ip:shop, application:shop")]
     [InlineData("service:haproxy@n2", "service:haproxy@n2")]
     [InlineData("failing:ip:web@n1 ip:web@n10 ip:gone@n1", "failing:ip:web@n1 ip:web@n10 ip:gone@n1")]
-    public void ShortNames_InASentence_AreAsShortAsTheyAreUnique(string text, string shown) => Assert.Equal(
-        shown, ShortNames.Of(StatusOf(Play("upgrade n1 n2 n3", "config three-checks", "quietly run"))).In(text));
+    public void ShortNames_InASentence_AreAsShortAsTheyAreUnique(string text, string shown) =>
+        Assert.Equal(
+            shown,
+            ShortNames.Of(StatusOf(Play("upgrade n1 n2 n3", "config three-checks", "quietly run"))).In(text)
+        );
 
     private static ClusterStatus StatusOf(StoryRun run) => LeaderSight.Status(run, LeaderSight.Of(run));
 
     private static StoryRun Play(params string[] lines)
     {
         var run = new StoryRun();
-        foreach (var line in lines) Verbs.Run(run, line);
+        foreach (var line in lines)
+            Verbs.Run(run, line);
         return run;
     }
 }

@@ -23,12 +23,18 @@ public sealed class ConfigPreviewTests
     [InlineData("keep_alive_ip = 192.0.2.1\n", "keep_alive_ip = 192.0.2.1\nnode_is_active = 0\n", "")]
     public void Dropped_WhatNoNodeRunsAnyMore_IsNamedWithTheReason(string before, string after, string dropped)
     {
-        var file = File.ReadAllText(Path.Combine(Story.Folder(), "configs", "three-two-groups.cfg")).Replace(before, after, StringComparison.Ordinal);
-        if (after.StartsWith("www", StringComparison.Ordinal)) file = file.Replace("services = web", "services = www", StringComparison.Ordinal).Replace("n1:web", "n1:www", StringComparison.Ordinal);
+        var file = File.ReadAllText(Path.Combine(Story.Folder(), "configs", "three-two-groups.cfg"))
+            .Replace(before, after, StringComparison.Ordinal);
+        if (after.StartsWith("www", StringComparison.Ordinal))
+            file = file.Replace("services = web", "services = www", StringComparison.Ordinal)
+                .Replace("n1:web", "n1:www", StringComparison.Ordinal);
 
         var preview = ConfigPreview.Of(Running(FeatureLevel.Newest), CmConfigReader.Read(file).Definition!);
 
-        Assert.Equal(dropped, string.Join("; ", preview.Dropped.Select(d => $"{d.Name} on {string.Join(' ', d.RunsOn)}: {d.Why}")));
+        Assert.Equal(
+            dropped,
+            string.Join("; ", preview.Dropped.Select(d => $"{d.Name} on {string.Join(' ', d.RunsOn)}: {d.Why}"))
+        );
         Assert.Empty(preview.Uses);
     }
 
@@ -40,15 +46,20 @@ public sealed class ConfigPreviewTests
 
         var preview = ConfigPreview.Of(Running(FeatureLevel.Second), next);
 
-        Assert.Equal(["service:web filesystem:a filesystem:b", "cron:jobs filesystem:a filesystem:b"], preview.Uses.Select(u => $"{u.Resource} {string.Join(' ', u.Filesystems)}"));
+        Assert.Equal(
+            ["service:web filesystem:a filesystem:b", "cron:jobs filesystem:a filesystem:b"],
+            preview.Uses.Select(u => $"{u.Resource} {string.Join(' ', u.Filesystems)}")
+        );
     }
 
     private static ClusterState Running(int level)
     {
         var cluster = new ModelCluster();
-        foreach (var node in Nodes) cluster.Host(node).Install(level);
+        foreach (var node in Nodes)
+            cluster.Host(node).Install(level);
         cluster.Ask(new Configure(StoryRun.Definition("three-two-groups")) { Reports = cluster.View().Reports });
-        foreach (var node in Nodes) cluster.Host(node).BootAnew();
+        foreach (var node in Nodes)
+            cluster.Host(node).BootAnew();
         cluster.Settle();
         return cluster.State;
     }

@@ -32,7 +32,8 @@ public sealed class DoubtTests
         Assert.Equal("CRITICAL: 2 of 3 nodes up, 0 of 2 resources running", Health.Summary(status));
         Assert.Matches(
             @"^n1 has been silent for \d s, but is not declared down: that needs the vote of n3, whose disk",
-            Health.Of(status).Sentences[0]);
+            Health.Of(status).Sentences[0]
+        );
         Assert.Matches(@"(?s)rely on 1: no other one may fail now.* silent .* unconfirmed ", StatusPage.Plain(status));
     }
 
@@ -68,18 +69,36 @@ public sealed class DoubtTests
     {
         var world = After(DiskCluster.Of(3));
         var seen = world.Hosts[N1].Core!.SnapshotAt(world.Hosts[N1].Clock);
-        var reports = seen.View.Reports.ToImmutableSortedDictionary(r => r.Key, r => r.Value with
-        {
-            Report = r.Value.Report with
-            {
-                Disks = [.. r.Value.Report.Disks
-                    .Select(disk => disk with { IsPrimary = disk.IsPrimary || areBothPrimary, IsGuarded = isGuarded })],
-            },
-        });
+        var reports = seen.View.Reports.ToImmutableSortedDictionary(
+            r => r.Key,
+            r =>
+                r.Value with
+                {
+                    Report = r.Value.Report with
+                    {
+                        Disks =
+                        [
+                            .. r.Value.Report.Disks.Select(disk =>
+                                disk with
+                                {
+                                    IsPrimary = disk.IsPrimary || areBothPrimary,
+                                    IsGuarded = isGuarded,
+                                }
+                            ),
+                        ],
+                    },
+                }
+        );
         var state = isGuarded ? seen.State : seen.State with { Disks = seen.State.Disks.Clear() };
 
         var status = StatusBuilder.Of(
-            FactsOf(world, N1), seen with { State = state, View = seen.View with { Reports = reports } });
+            FactsOf(world, N1),
+            seen with
+            {
+                State = state,
+                View = seen.View with { Reports = reports },
+            }
+        );
 
         Assert.Equal(code, Health.Of(status).Findings[0].Code);
     }
@@ -92,15 +111,20 @@ public sealed class DoubtTests
     {
         var summary = ConfigSummary.Of(DatabaseCluster.Of(nodes, hasWitness: true, $"sync_copies={copies}"));
 
-        Assert.Equal(isExcluded, Survival.Of(summary).StopsFor
-            .Any(clause => clause.Contains("primary of postgres:shop together", StringComparison.Ordinal)));
+        Assert.Equal(
+            isExcluded,
+            Survival
+                .Of(summary)
+                .StopsFor.Any(clause => clause.Contains("primary of postgres:shop together", StringComparison.Ordinal))
+        );
     }
 
     private static World After(ClusterDefinition definition, params string[] faults)
     {
         var world = new World(1, definition, WorldRules.All with { Statements = StatementRules.All });
         world.RunFor(TimeSpan.FromSeconds(6));
-        foreach (var fault in faults) Do(world, fault);
+        foreach (var fault in faults)
+            Do(world, fault);
         return world;
     }
 

@@ -44,8 +44,12 @@ public sealed partial class HealthTests
 
     /// <summary>One node of a pair has lost the other: why does it not continue alone, and what helps?</summary>
     [Theory]
-    [InlineData(false, 0, "No quorum: n1 stops its floating addresses and other exclusive resources, "
-        + "and it does not continue alone: because; do that.")]
+    [InlineData(
+        false,
+        0,
+        "No quorum: n1 stops its floating addresses and other exclusive resources, "
+            + "and it does not continue alone: because; do that."
+    )]
     [InlineData(false, 700, "No quorum: n1 keeps its resources, and it does not continue alone: because; do that.")]
     [InlineData(true, 0, "n1 is alone and runs no exclusive resource now: because; do that.")]
     public void Of_OneOfAPairThatMayStartNothing_SaysWhy(bool isAlone, double leaseMs, string sentence)

@@ -21,10 +21,24 @@ public sealed partial class HealthTests
 {
     private static readonly ClusterStatus Good = new(
         DateTimeOffset.UnixEpoch,
-        new ClusterLine("n1", "2.0.0", HasQuorum: true, "n1", 3, 0, 57, "abc", ConfigMatches: true, InMaintenance: false, 940, 1500),
+        new ClusterLine(
+            "n1",
+            "2.0.0",
+            HasQuorum: true,
+            "n1",
+            3,
+            0,
+            57,
+            "abc",
+            ConfigMatches: true,
+            InMaintenance: false,
+            940,
+            1500
+        ),
         [Node("n1"), Node("n2")],
         [],
-        [])
+        []
+    )
     {
         Protection = [.. Enum.GetValues<Protector>().Select(ProtectionLine.InForce)],
     };
@@ -73,8 +87,15 @@ public sealed partial class HealthTests
 
         var finding = Assert.Single(Health.About(status, "n2"));
 
-        Assert.Equal((HealthLevel.Degraded, "node-down", "1 node down: n2", "start its host and drcmd there, or repair the network"),
-            (finding.Severity, finding.Code, finding.Sentence, finding.Remedy));
+        Assert.Equal(
+            (
+                HealthLevel.Degraded,
+                "node-down",
+                "1 node down: n2",
+                "start its host and drcmd there, or repair the network"
+            ),
+            (finding.Severity, finding.Code, finding.Sentence, finding.Remedy)
+        );
         Assert.Equal("1 node down: n2; start its host and drcmd there, or repair the network.", finding.Text);
         Assert.Empty(Health.About(status, "n1"));
     }
@@ -84,18 +105,42 @@ public sealed partial class HealthTests
     [InlineData(StandbyKind.Operator, "1 node down: n2; start drcmd there, and first the host if that is off.")]
     public void Of_OneNodeLeftInOrderAndOneDied_EachHasItsOwnRemedy(StandbyKind standby, string sentence)
     {
-        var status = Good with { Nodes = [Node("n1"), Node("n2") with { Status = NodeStatus.Down, Standby = standby }, Node("n3") with { Status = NodeStatus.Down }] };
+        var status = Good with
+        {
+            Nodes =
+            [
+                Node("n1"),
+                Node("n2") with
+                {
+                    Status = NodeStatus.Down,
+                    Standby = standby,
+                },
+                Node("n3") with
+                {
+                    Status = NodeStatus.Down,
+                },
+            ],
+        };
 
-        Assert.Equal([sentence, "1 node down: n3; start its host and drcmd there, or repair the network."], Health.Of(status).Findings.Where(f => f.Code == "node-down").Select(f => f.Text));
+        Assert.Equal(
+            [sentence, "1 node down: n3; start its host and drcmd there, or repair the network."],
+            Health.Of(status).Findings.Where(f => f.Code == "node-down").Select(f => f.Text)
+        );
     }
 
     [Theory]
     [InlineData(NodeStatus.Down, "1 node down: n2; start its host and drcmd there, or repair the network.")]
     [InlineData(NodeStatus.Pending, "1 node not yet up: n2; start drcmd there.")]
-    [InlineData(NodeStatus.Up, "n2 has no vote yet; a node gets its vote when it has copied the log, one node at a time.")]
+    [InlineData(
+        NodeStatus.Up,
+        "n2 has no vote yet; a node gets its vote when it has copied the log, one node at a time."
+    )]
     public void Of_NodeLacksItsVote_SaysOnlyWhatHasToHappenNext(NodeStatus state, string sentence)
     {
-        var status = Good with { Nodes = [Node("n1"), Node("n2") with { Status = state, IsVoter = false, ShallVote = true }] };
+        var status = Good with
+        {
+            Nodes = [Node("n1"), Node("n2") with { Status = state, IsVoter = false, ShallVote = true }],
+        };
 
         Assert.Equal(sentence, Assert.Single(Health.Of(status).Sentences));
     }
@@ -103,18 +148,28 @@ public sealed partial class HealthTests
     [Fact]
     public void Margin_NodeReachesNoMajority_PromisesNothingByTheLog()
     {
-        Assert.Equal("2 of 2 voters are up: neither may fail; a small third machine with witness = 1 changes that", StatusTables.Margin(Good));
+        Assert.Equal(
+            "2 of 2 voters are up: neither may fail; a small third machine with witness = 1 changes that",
+            StatusTables.Margin(Good)
+        );
         var witnessed = Good with { Nodes = [Node("n1"), Node("n2") with { IsWitness = true }] };
         Assert.Equal("2 of 2 voters are up: no other one may fail now", StatusTables.Margin(witnessed));
         Assert.Equal(
             "2 of 2 voters are up, but n1 has no quorum, so it starts nothing",
-            StatusTables.Margin(Good with { Cluster = Good.Cluster with { HasQuorum = false } }));
+            StatusTables.Margin(Good with { Cluster = Good.Cluster with { HasQuorum = false } })
+        );
     }
 
     [Theory]
     [InlineData(Protector.Guard, "n1 is not guarded: because; do that.")]
-    [InlineData(Protector.Gate, "n1 has no kernel gate, so a frozen drcmd with a frozen guard is not covered: because; do that.")]
-    [InlineData(Protector.SelfFence, "n1 cannot reset itself, so resources that rely on that are not started there: because; do that.")]
+    [InlineData(
+        Protector.Gate,
+        "n1 has no kernel gate, so a frozen drcmd with a frozen guard is not covered: because; do that."
+    )]
+    [InlineData(
+        Protector.SelfFence,
+        "n1 cannot reset itself, so resources that rely on that are not started there: because; do that."
+    )]
     public void Of_ProtectionMissing_IsDegradedAndNamesItAndTheRemedy(Protector by, string sentence)
     {
         var health = Health.Of(With(ProtectionLine.Missing(by, "because", "do that")));
@@ -124,20 +179,49 @@ public sealed partial class HealthTests
     }
 
     [Fact]
-    public void Summary_WithoutAQuorum_CountsNothing() => Assert.Equal(
-        "CRITICAL: no quorum, so n1 does not know which nodes are up and what they run",
-        Health.Summary(Good with { Cluster = Good.Cluster with { HasQuorum = false } }));
+    public void Summary_WithoutAQuorum_CountsNothing() =>
+        Assert.Equal(
+            "CRITICAL: no quorum, so n1 does not know which nodes are up and what they run",
+            Health.Summary(Good with { Cluster = Good.Cluster with { HasQuorum = false } })
+        );
 
     [Fact]
     public void Of_ResourceThatFailsWhereItRan_IsCriticalAndCountsAsNotRunning()
     {
-        var status = Good with { Slots = [new SlotLine("service:db@n1", "service", "db", "n1", "n1", SlotPhase.Started, 7, null, "", [new FailureLine("n1", 2)], "", true, false, null, ["n2"], "") { IsFailing = true }] };
+        var status = Good with
+        {
+            Slots =
+            [
+                new SlotLine(
+                    "service:db@n1",
+                    "service",
+                    "db",
+                    "n1",
+                    "n1",
+                    SlotPhase.Started,
+                    7,
+                    null,
+                    "",
+                    [new FailureLine("n1", 2)],
+                    "",
+                    true,
+                    false,
+                    null,
+                    ["n2"],
+                    ""
+                )
+                {
+                    IsFailing = true,
+                },
+            ],
+        };
 
         Assert.Equal(HealthLevel.Critical, Health.Of(status).Level);
         Assert.Equal(
             "1 resource not running, but tried again on its node: service:db@n1; "
-            + "correct what drcm why service:db@n1 shows.",
-            Health.Of(status).Sentences[0]);
+                + "correct what drcm why service:db@n1 shows.",
+            Health.Of(status).Sentences[0]
+        );
         Assert.Equal("failing", Health.Of(status).Findings[0].CausedBy);
         Assert.Equal("CRITICAL: 2 of 2 nodes up, 0 of 1 resource running", Health.Summary(status));
         Assert.Equal("not running, 2 failed", StatusTables.SlotWord(status.Slots[0]).Text);
@@ -147,8 +231,36 @@ public sealed partial class HealthTests
     [Fact]
     public void Of_MemberWaitsForAFailedOne_IsCriticalAndNamesBoth()
     {
-        var disk = new SlotLine("filesystem:d@n1", "filesystem", "d", "n1", "n1", SlotPhase.Assigned, 7, null, "", [new FailureLine("n1", 2)], "", true, false, null, [], "") { IsFailing = true };
-        var db = disk with { Slot = "service:db@n1", Kind = "service", Nickname = "db", Failures = [], IsFailing = false, WaitsFor = "filesystem:d" };
+        var disk = new SlotLine(
+            "filesystem:d@n1",
+            "filesystem",
+            "d",
+            "n1",
+            "n1",
+            SlotPhase.Assigned,
+            7,
+            null,
+            "",
+            [new FailureLine("n1", 2)],
+            "",
+            true,
+            false,
+            null,
+            [],
+            ""
+        )
+        {
+            IsFailing = true,
+        };
+        var db = disk with
+        {
+            Slot = "service:db@n1",
+            Kind = "service",
+            Nickname = "db",
+            Failures = [],
+            IsFailing = false,
+            WaitsFor = "filesystem:d",
+        };
         var health = Health.Of(Good with { Slots = [disk, db] });
 
         Assert.Equal(HealthLevel.Critical, health.Level);
@@ -157,37 +269,105 @@ public sealed partial class HealthTests
                 "1 resource not running, but tried again on its node: filesystem:d@n1; correct what drcm why filesystem:d@n1 shows.",
                 "1 resource not running, because filesystem:d has to run first: service:db@n1.",
             ],
-            health.Sentences.Take(2));
+            health.Sentences.Take(2)
+        );
         Assert.Equal("waits for filesystem:d", StatusTables.SlotWord(db).Text);
 
         var mounting = Good with { Slots = [disk with { IsFailing = false, Failures = [] }, db] };
-        Assert.Equal("2 resources starting or stopping: filesystem:d@n1, service:db@n1.", Assert.Single(Health.Of(mounting).Sentences));
+        Assert.Equal(
+            "2 resources starting or stopping: filesystem:d@n1, service:db@n1.",
+            Assert.Single(Health.Of(mounting).Sentences)
+        );
     }
 
     [Theory]
     [InlineData("", "1 resource running, but degraded as its agent reports: service:db@n1.")]
-    [InlineData("no spare disk", "1 resource running, but degraded as its agent reports: service:db@n1 (no spare disk).")]
+    [InlineData(
+        "no spare disk",
+        "1 resource running, but degraded as its agent reports: service:db@n1 (no spare disk)."
+    )]
     public void Of_AgentReportsDegraded_RunsAndIsDegraded(string why, string sentence)
     {
-        var db = new SlotLine("service:db@n1", "service", "db", "n1", "n1", SlotPhase.Started, 7, null, "", [], "", true, false, null, [], "") { Degraded = why };
+        var db = new SlotLine(
+            "service:db@n1",
+            "service",
+            "db",
+            "n1",
+            "n1",
+            SlotPhase.Started,
+            7,
+            null,
+            "",
+            [],
+            "",
+            true,
+            false,
+            null,
+            [],
+            ""
+        )
+        {
+            Degraded = why,
+        };
         var status = Good with { Slots = [db] };
 
-        Assert.Equal((HealthLevel.Degraded, sentence), (Health.Of(status).Level, Assert.Single(Health.Of(status).Sentences)));
+        Assert.Equal(
+            (HealthLevel.Degraded, sentence),
+            (Health.Of(status).Level, Assert.Single(Health.Of(status).Sentences))
+        );
         Assert.Equal("DEGRADED: 2 of 2 nodes up, 1 of 1 resource running", Health.Summary(status));
         Assert.Equal("degraded", StatusTables.SlotWord(db).Text);
     }
 
     [Theory]
-    [InlineData(HaltCause.ByHand, SlotPhase.Assigned, "DEGRADED", "stopped by hand",
-        "Stopped by hand during maintenance: application:shop@n1; drcm starts what is still stopped when the maintenance ends.")]
-    [InlineData(HaltCause.Ended, SlotPhase.Started, "HEALTHY", "ended",
-        "Ended, and not started again: application:shop@n1 (it has ended); drcm resource restart application:shop@n1 starts it again.")]
-    [InlineData(HaltCause.Failed, SlotPhase.Started, "DEGRADED", "ended, failed",
+    [InlineData(
+        HaltCause.ByHand,
+        SlotPhase.Assigned,
+        "DEGRADED",
+        "stopped by hand",
+        "Stopped by hand during maintenance: application:shop@n1; drcm starts what is still stopped when the maintenance ends."
+    )]
+    [InlineData(
+        HaltCause.Ended,
+        SlotPhase.Started,
+        "HEALTHY",
+        "ended",
+        "Ended, and not started again: application:shop@n1 (it has ended); drcm resource restart application:shop@n1 starts it again."
+    )]
+    [InlineData(
+        HaltCause.Failed,
+        SlotPhase.Started,
+        "DEGRADED",
+        "ended, failed",
         "Ended with an error, and not started again: application:shop@n1 (it has ended); "
-        + "drcm resource restart application:shop@n1 does that now, restart=on-failure in [CM_OPTIONS] always.")]
-    public void Of_ResourceThatDrcmLeavesAsItIs_DoesNotCountAsRunning(HaltCause cause, SlotPhase phase, string level, string word, string sentence)
+            + "drcm resource restart application:shop@n1 does that now, restart=on-failure in [CM_OPTIONS] always."
+    )]
+    public void Of_ResourceThatDrcmLeavesAsItIs_DoesNotCountAsRunning(
+        HaltCause cause,
+        SlotPhase phase,
+        string level,
+        string word,
+        string sentence
+    )
     {
-        var shop = new SlotLine("application:shop@n1", "application", "shop", "n1", "n1", phase, 7, null, "", [], "", false, false, null, [], "")
+        var shop = new SlotLine(
+            "application:shop@n1",
+            "application",
+            "shop",
+            "n1",
+            "n1",
+            phase,
+            7,
+            null,
+            "",
+            [],
+            "",
+            false,
+            false,
+            null,
+            [],
+            ""
+        )
         {
             Halted = new Halt(cause, "it has ended"),
         };
@@ -205,8 +385,23 @@ public sealed partial class HealthTests
     public void Of_RunsAgainAfterFailures_IsHealthyWithANoteAndAnAlert(int count)
     {
         var slot = new SlotLine(
-            "ip:web@n1", "ip", "web", "n1", "n1", SlotPhase.Started, 7, null, "", [new FailureLine("n1", count)], "",
-            true, false, null, ["n2"], "");
+            "ip:web@n1",
+            "ip",
+            "web",
+            "n1",
+            "n1",
+            SlotPhase.Started,
+            7,
+            null,
+            "",
+            [new FailureLine("n1", count)],
+            "",
+            true,
+            false,
+            null,
+            ["n2"],
+            ""
+        );
 
         var health = Health.Of(Good with { Slots = [slot] });
 
@@ -219,14 +414,35 @@ public sealed partial class HealthTests
     [Fact]
     public void Of_EveryBackupHasFailedAMember_IsDegradedAndNamesTheGroup()
     {
-        var member = new SlotLine("ip:web@n1", "ip", "web", "n1", "n1", SlotPhase.Started, 7, null, "", [], "", true, false, null, ["n2"], "") { Group = "group:pg" };
+        var member = new SlotLine(
+            "ip:web@n1",
+            "ip",
+            "web",
+            "n1",
+            "n1",
+            SlotPhase.Started,
+            7,
+            null,
+            "",
+            [],
+            "",
+            true,
+            false,
+            null,
+            ["n2"],
+            ""
+        )
+        {
+            Group = "group:pg",
+        };
         var failed = member with { Slot = "service:db@n1", Failures = [new FailureLine("n2", 3) { IsBarred = true }] };
         var health = Health.Of(Good with { Slots = [member, failed] });
         Assert.Equal(HealthLevel.Degraded, health.Level);
         Assert.Equal(
             "1 resource with failures: service:db@n1 (3 failures on n2); correct what drcm why group:pg shows, "
-            + "then run drcm resource clear group:pg.",
-            Assert.Single(health.Sentences));
+                + "then run drcm resource clear group:pg.",
+            Assert.Single(health.Sentences)
+        );
     }
 
     [Fact]
@@ -235,12 +451,21 @@ public sealed partial class HealthTests
         var lost = Good with
         {
             Nodes = [Node("n1"), Node("n2") with { Status = NodeStatus.Down, IsVoter = false, ShallVote = true }],
-            Recovery = new RecoveryLine(1, "n1", DateTimeOffset.UnixEpoch, "operator ada", IsLeftBehind: false, [new MissingNode("n2", 20)], "/var/spool/drcm"),
+            Recovery = new RecoveryLine(
+                1,
+                "n1",
+                DateTimeOffset.UnixEpoch,
+                "operator ada",
+                IsLeftBehind: false,
+                [new MissingNode("n2", 20)],
+                "/var/spool/drcm"
+            ),
         };
 
         Assert.Equal(
             "The cluster was recovered without n2: keep the old hosts off the network until their spool is erased (/var/spool/drcm); then they join as new nodes. n2 is back with the old spool, and refused.",
-            Assert.Single(Health.Of(lost).Sentences));
+            Assert.Single(Health.Of(lost).Sentences)
+        );
     }
 
     [Fact]
@@ -255,17 +480,26 @@ public sealed partial class HealthTests
         var health = Health.Of(left);
 
         Assert.Equal(HealthLevel.Critical, health.Level);
-        Assert.Contains("stop drcmd here, erase /var/spool/drcm, copy cm.cfg and .auth from n2, start drcmd", Assert.Single(health.Sentences), StringComparison.Ordinal);
+        Assert.Contains(
+            "stop drcmd here, erase /var/spool/drcm, copy cm.cfg and .auth from n2, start drcmd",
+            Assert.Single(health.Sentences),
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]
     public void Of_CronGuardOff_IsToldAndStaysGood()
     {
-        var health = Health.Of(With(new ProtectionLine(Protector.CronGuard, ProtectionState.Off, "cron_guard = 0", "remove it")));
+        var health = Health.Of(
+            With(new ProtectionLine(Protector.CronGuard, ProtectionState.Off, "cron_guard = 0", "remove it"))
+        );
 
         Assert.Equal(HealthLevel.Good, health.Level);
         Assert.Equal(2, health.Sentences.Count);
-        Assert.Equal("n1 does not guard its crontabs, so cron also starts their jobs without a lease: cron_guard = 0; remove it.", health.Sentences[1]);
+        Assert.Equal(
+            "n1 does not guard its crontabs, so cron also starts their jobs without a lease: cron_guard = 0; remove it.",
+            health.Sentences[1]
+        );
     }
 
     [Fact]
@@ -273,8 +507,18 @@ public sealed partial class HealthTests
     {
         var fence = new FenceDefinition("fence_ipmilan", ["ip=192.0.2.9"], Reboots: false, TimeSpan.Zero);
         var means = new FenceMeans(new("n2"), fence, AgentMetadata.Missing);
-        var tries = FenceTries.None with { Failed = 3, SinceFirst = TimeSpan.FromMinutes(2), Why = "the agent fence_ipmilan is missing on n1" };
-        var lines = FenceLine.Of(Sample.Good(Sample.Text()), [means], ImmutableSortedDictionary<NodeId, FenceTries>.Empty.Add(means.Node, tries), Good.At);
+        var tries = FenceTries.None with
+        {
+            Failed = 3,
+            SinceFirst = TimeSpan.FromMinutes(2),
+            Why = "the agent fence_ipmilan is missing on n1",
+        };
+        var lines = FenceLine.Of(
+            Sample.Good(Sample.Text()),
+            [means],
+            ImmutableSortedDictionary<NodeId, FenceTries>.Empty.Add(means.Node, tries),
+            Good.At
+        );
 
         var health = Health.Of(Good with { Fencing = lines });
 
@@ -285,16 +529,54 @@ public sealed partial class HealthTests
                     + "correct that, or switch n2 off by hand and confirm it: drcm node confirm-down n2.",
                 "On n1, the fence agent fence_ipmilan of n2 is missing; install it on every node, or correct its name.",
             ],
-            health.Sentences);
+            health.Sentences
+        );
     }
 
     [Theory]
-    [InlineData(null, SlotPhase.Free, HealthLevel.Critical, "n2 has filesystem:disk mounted on /mnt, not by drcm, so no other node mounts it; on n2: umount /mnt.")]
-    [InlineData("n2", SlotPhase.Unknown, HealthLevel.Critical, "n2 has filesystem:disk mounted on /mnt, not by drcm, so no other node mounts it; on n2: umount /mnt.")]
-    [InlineData("n1", SlotPhase.Started, HealthLevel.Critical, "filesystem:disk is mounted twice, which destroys it: n1 has it by drcm, n2 on /mnt without; on n2: umount /mnt at once, then check the file system.")]
-    public void Of_DiskMountedByHand_NamesNodeMountPointAndCommandOnce(string? owner, SlotPhase phase, HealthLevel level, string sentence)
+    [InlineData(
+        null,
+        SlotPhase.Free,
+        HealthLevel.Critical,
+        "n2 has filesystem:disk mounted on /mnt, not by drcm, so no other node mounts it; on n2: umount /mnt."
+    )]
+    [InlineData(
+        "n2",
+        SlotPhase.Unknown,
+        HealthLevel.Critical,
+        "n2 has filesystem:disk mounted on /mnt, not by drcm, so no other node mounts it; on n2: umount /mnt."
+    )]
+    [InlineData(
+        "n1",
+        SlotPhase.Started,
+        HealthLevel.Critical,
+        "filesystem:disk is mounted twice, which destroys it: n1 has it by drcm, n2 on /mnt without; on n2: umount /mnt at once, then check the file system."
+    )]
+    public void Of_DiskMountedByHand_NamesNodeMountPointAndCommandOnce(
+        string? owner,
+        SlotPhase phase,
+        HealthLevel level,
+        string sentence
+    )
     {
-        var slot = new SlotLine("filesystem:disk@n1", "filesystem", "disk", "n1", owner, phase, 7, null, "", [], "", true, false, null, ["n2"], "");
+        var slot = new SlotLine(
+            "filesystem:disk@n1",
+            "filesystem",
+            "disk",
+            "n1",
+            owner,
+            phase,
+            7,
+            null,
+            "",
+            [],
+            "",
+            true,
+            false,
+            null,
+            ["n2"],
+            ""
+        );
         var health = Health.Of(Good with { Slots = [slot], Mounts = [new MountLine("n2", "filesystem:disk", "/mnt")] });
 
         Assert.Equal(level, health.Level);
@@ -304,43 +586,95 @@ public sealed partial class HealthTests
     [Fact]
     public void Of_TroubleOfTheAnsweringNode_IsToldOnce()
     {
-        var health = Health.Of(Good with
-        {
-            Trouble = "its log cannot be written: No space left on device",
-            LogTrouble = "No space left on device",
-            Nodes = [Node("n1") with { Standby = StandbyKind.Trouble, Reason = "n1 has trouble of its own" }, Node("n2")],
-        });
+        var health = Health.Of(
+            Good with
+            {
+                Trouble = "its log cannot be written: No space left on device",
+                LogTrouble = "No space left on device",
+                Nodes =
+                [
+                    Node("n1") with
+                    {
+                        Standby = StandbyKind.Trouble,
+                        Reason = "n1 has trouble of its own",
+                    },
+                    Node("n2"),
+                ],
+            }
+        );
 
         Assert.Equal(HealthLevel.Degraded, health.Level);
         Assert.Equal(
             "n1 has trouble of its own: its log cannot be written: No space left on device; "
-            + "free space on that disk or repair it.",
-            Assert.Single(health.Sentences));
+                + "free space on that disk or repair it.",
+            Assert.Single(health.Sentences)
+        );
     }
 
     [Fact]
     public void Of_TroubleOfAnotherNode_IsToldByItsEventAndNotAsStandingBy()
     {
-        var health = Health.Of(Good with
-        {
-            Nodes = [Node("n1"), Node("n2") with { Standby = StandbyKind.Trouble, Reason = "n2 has trouble of its own (full): its slots are handed over" }],
-        });
+        var health = Health.Of(
+            Good with
+            {
+                Nodes =
+                [
+                    Node("n1"),
+                    Node("n2") with
+                    {
+                        Standby = StandbyKind.Trouble,
+                        Reason = "n2 has trouble of its own (full): its slots are handed over",
+                    },
+                ],
+            }
+        );
 
-        Assert.Equal("n2 has trouble of its own (full): its slots are handed over; run drcm status there to see what to do.", Assert.Single(health.Sentences));
+        Assert.Equal(
+            "n2 has trouble of its own (full): its slots are handed over; run drcm status there to see what to do.",
+            Assert.Single(health.Sentences)
+        );
     }
 
     [Theory]
-    [InlineData(true, "n2 still runs the DataReel Cluster Manager, and may run ip:web@n1: no other node starts it; upgrade n2 to drcm, or stop that program there and then run drcm node confirm-down n2.")]
-    [InlineData(false, "n2 still runs the DataReel Cluster Manager, and may run ip:web@n1: no other node starts it; upgrade n2 to drcm.")]
+    [InlineData(
+        true,
+        "n2 still runs the DataReel Cluster Manager, and may run ip:web@n1: no other node starts it; upgrade n2 to drcm, or stop that program there and then run drcm node confirm-down n2."
+    )]
+    [InlineData(
+        false,
+        "n2 still runs the DataReel Cluster Manager, and may run ip:web@n1: no other node starts it; upgrade n2 to drcm."
+    )]
     public void Of_HostWithTheOriginal_IsToldInPlaceOfADownNodeAndAStoppedResource(bool hasQuorum, string sentence)
     {
-        var slot = new SlotLine("ip:web@n1", "ip", "web", "n1", null, SlotPhase.Free, 0, null, "", [], "", IsExclusive: true, IsRetired: false, null, ["n2"], "") { LeftTo = "n2" };
-        var health = Health.Of(Good with
+        var slot = new SlotLine(
+            "ip:web@n1",
+            "ip",
+            "web",
+            "n1",
+            null,
+            SlotPhase.Free,
+            0,
+            null,
+            "",
+            [],
+            "",
+            IsExclusive: true,
+            IsRetired: false,
+            null,
+            ["n2"],
+            ""
+        )
         {
-            Cluster = Good.Cluster with { HasQuorum = hasQuorum },
-            Nodes = [Node("n1"), Node("n2") with { Status = NodeStatus.Down, RunsOriginal = true }],
-            Slots = [slot],
-        });
+            LeftTo = "n2",
+        };
+        var health = Health.Of(
+            Good with
+            {
+                Cluster = Good.Cluster with { HasQuorum = hasQuorum },
+                Nodes = [Node("n1"), Node("n2") with { Status = NodeStatus.Down, RunsOriginal = true }],
+                Slots = [slot],
+            }
+        );
 
         Assert.Equal(sentence, health.Sentences[^1]);
         Assert.Equal(hasQuorum ? 1 : 2, health.Sentences.Count);
@@ -352,7 +686,24 @@ public sealed partial class HealthTests
     [InlineData("a-rather-long-nickname-of-an-address-in-the-second-data-centre", 80)]
     public void Drawn_NarrowTerminal_ShowsTheOwner(string nickname, int width)
     {
-        var slot = new SlotLine("", "ip", nickname, "n1", "standby2", SlotPhase.Started, 7, null, "", [new FailureLine("n1", 4)], "", true, false, null, ["standby2"], "");
+        var slot = new SlotLine(
+            "",
+            "ip",
+            nickname,
+            "n1",
+            "standby2",
+            SlotPhase.Started,
+            7,
+            null,
+            "",
+            [new FailureLine("n1", 4)],
+            "",
+            true,
+            false,
+            null,
+            ["standby2"],
+            ""
+        );
         using var output = new StringWriter();
         var console = Terminal.Draw(output, isAnsi: false);
         console.Profile.Width = width;
@@ -366,17 +717,50 @@ public sealed partial class HealthTests
     [Fact]
     public void Of_HostRefusesPrivileges_SaysWhatThatMeansAndStaysHealthy()
     {
-        var health = Health.Of(Good with { Without = [new RefusalLine("a", "it is late", "CAP_A"), new RefusalLine("b", "it is late", "CAP_B"), new RefusalLine("c", "it is deaf", "CAP_C")] });
+        var health = Health.Of(
+            Good with
+            {
+                Without =
+                [
+                    new RefusalLine("a", "it is late", "CAP_A"),
+                    new RefusalLine("b", "it is late", "CAP_B"),
+                    new RefusalLine("c", "it is deaf", "CAP_C"),
+                ],
+            }
+        );
 
         Assert.Equal(HealthLevel.Good, health.Level);
-        Assert.Equal(["n1 runs without a, b: it is late. To change that, give its container CAP_A, CAP_B.", "n1 runs without c: it is deaf. To change that, give its container CAP_C."], health.Sentences.Skip(1));
+        Assert.Equal(
+            [
+                "n1 runs without a, b: it is late. To change that, give its container CAP_A, CAP_B.",
+                "n1 runs without c: it is deaf. To change that, give its container CAP_C.",
+            ],
+            health.Sentences.Skip(1)
+        );
     }
 
-    private static ClusterStatus With(ProtectionLine line) => Good with
-    {
-        Protection = [.. Good.Protection.Select(p => p.By == line.By ? line : p)],
-    };
+    private static ClusterStatus With(ProtectionLine line) =>
+        Good with
+        {
+            Protection = [.. Good.Protection.Select(p => p.By == line.By ? line : p)],
+        };
 
-    private static NodeLine Node(string name) => new(
-        name, $"{name}.example.com", "192.0.2.1", NodeStatus.Up, StandbyKind.None, IsActive: true, IsWitness: false, IsVoter: true, null, "", 1, 1, null, 57, true);
+    private static NodeLine Node(string name) =>
+        new(
+            name,
+            $"{name}.example.com",
+            "192.0.2.1",
+            NodeStatus.Up,
+            StandbyKind.None,
+            IsActive: true,
+            IsWitness: false,
+            IsVoter: true,
+            null,
+            "",
+            1,
+            1,
+            null,
+            57,
+            true
+        );
 }

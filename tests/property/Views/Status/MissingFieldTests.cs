@@ -12,15 +12,31 @@ namespace Drcm.Property.Tests.Views.Status;
 public sealed class MissingFieldTests
 {
     /// <summary>Arrays outside of constructors. The compiler cannot require them, so every answer may lack them.</summary>
-    private static IEnumerable<PropertyInfo> LaterArrays => typeof(ControlJson).Assembly.GetTypes()
-        .Where(t => t is { IsClass: true, IsAbstract: false, IsGenericType: false } && ControlJson.Default.GetTypeInfo(t) is not null)
-        .SelectMany(t => t.GetProperties().Where(p => IsArray(p.PropertyType) && p.SetMethod is not null && !t.GetConstructors().Any(c => c.GetParameters().Any(a => a.Name == p.Name))));
+    private static IEnumerable<PropertyInfo> LaterArrays =>
+        typeof(ControlJson)
+            .Assembly.GetTypes()
+            .Where(t =>
+                t is { IsClass: true, IsAbstract: false, IsGenericType: false }
+                && ControlJson.Default.GetTypeInfo(t) is not null
+            )
+            .SelectMany(t =>
+                t.GetProperties()
+                    .Where(p =>
+                        IsArray(p.PropertyType)
+                        && p.SetMethod is not null
+                        && !t.GetConstructors().Any(c => c.GetParameters().Any(a => a.Name == p.Name))
+                    )
+            );
 
     [Fact]
     public void Get_ArrayThatIsMissing_IsEmpty()
     {
         Assert.Contains(LaterArrays, p => p.Name == nameof(ClusterStatus.Links));
-        Assert.All(LaterArrays, p => Assert.Empty((System.Collections.IEnumerable)p.GetValue(RuntimeHelpers.GetUninitializedObject(p.DeclaringType!))!));
+        Assert.All(LaterArrays, p =>
+            Assert.Empty(
+                (System.Collections.IEnumerable)p.GetValue(RuntimeHelpers.GetUninitializedObject(p.DeclaringType!))!
+            )
+        );
     }
 
     [Fact]
@@ -34,8 +50,13 @@ public sealed class MissingFieldTests
         var status = JsonSerializer.Deserialize(text, ControlJson.Default.ClusterStatus)!;
 
         Assert.NotEmpty(Health.Of(status).Sentences);
-        Assert.Contains("\"links\":[]", JsonSerializer.Serialize(status, ControlJson.Default.ClusterStatus), StringComparison.Ordinal);
+        Assert.Contains(
+            "\"links\":[]",
+            JsonSerializer.Serialize(status, ControlJson.Default.ClusterStatus),
+            StringComparison.Ordinal
+        );
     }
 
-    private static bool IsArray(Type type) => type.IsGenericType && type.GetGenericTypeDefinition() == typeof(ImmutableArray<>);
+    private static bool IsArray(Type type) =>
+        type.IsGenericType && type.GetGenericTypeDefinition() == typeof(ImmutableArray<>);
 }

@@ -27,7 +27,9 @@ public sealed class ProtectionTests
 
         Assert.Equal(Enum.GetValues<Protector>(), lines.Select(l => l.By));
         Assert.Equal(
-            [ProtectionState.InForce, ProtectionState.InForce, ProtectionState.InForce, ProtectionState.NotNeeded], lines.Select(l => l.State));
+            [ProtectionState.InForce, ProtectionState.InForce, ProtectionState.InForce, ProtectionState.NotNeeded],
+            lines.Select(l => l.State)
+        );
     }
 
     [Fact]
@@ -46,7 +48,10 @@ public sealed class ProtectionTests
     {
         var definition = Sample.Good(Sample.Text());
 
-        Assert.Equal(ProtectionState.Missing, (AllThere with { GateProblem = "no libnftables" }).Lines(definition, A)[1].State);
+        Assert.Equal(
+            ProtectionState.Missing,
+            (AllThere with { GateProblem = "no libnftables" }).Lines(definition, A)[1].State
+        );
         Assert.Equal(ProtectionState.NotNeeded, (AllThere with { NeedsGate = false }).Lines(definition, A)[1].State);
     }
 
@@ -64,9 +69,14 @@ public sealed class ProtectionTests
     [Fact]
     public void Lines_SelfFenceAskedForAndImpossible_IsMissing()
     {
-        var definition = Sample.Good(Sample.Text(server: "self_fence = watchdog", options: "service:web, exclusive=yes"));
+        var definition = Sample.Good(
+            Sample.Text(server: "self_fence = watchdog", options: "service:web, exclusive=yes")
+        );
 
         Assert.Equal(ProtectionState.InForce, AllThere.Lines(definition, A)[3].State);
-        Assert.Equal("/dev/watchdog: no such file", (AllThere with { FenceProblem = "/dev/watchdog: no such file" }).Lines(definition, A)[3].Why);
+        Assert.Equal(
+            "/dev/watchdog: no such file",
+            (AllThere with { FenceProblem = "/dev/watchdog: no such file" }).Lines(definition, A)[3].Why
+        );
     }
 }

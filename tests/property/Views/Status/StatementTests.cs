@@ -20,8 +20,9 @@ public sealed class StatementTests
     {
         var (check, story, rules) = StatementBreaks.All[name];
 
-        var run = new ClusterRun(ClusterBreak.StoryOf(story), Checked with { Statements = rules })
-            .Run(mustSettle: true);
+        var run = new ClusterRun(ClusterBreak.StoryOf(story), Checked with { Statements = rules }).Run(
+            mustSettle: true
+        );
 
         Assert.Contains($"says '{check}'", run.Violation, StringComparison.Ordinal);
     }
@@ -41,15 +42,29 @@ public sealed class StatementTests
     [InlineData(93, true, true)]
     [InlineData(268, true, true)]
     [InlineData(16, false, false)]
-    public void Run_SeedThatShowedAFalseStatement_Holds(int seed, bool isLasting, bool hasData) => Holds(
-        new ClusterOptions { IsLasting = isLasting, HasDatabase = hasData, HasDisk = hasData }.StoryOf((ulong)seed));
+    public void Run_SeedThatShowedAFalseStatement_Holds(int seed, bool isLasting, bool hasData) =>
+        Holds(
+            new ClusterOptions
+            {
+                IsLasting = isLasting,
+                HasDatabase = hasData,
+                HasDisk = hasData,
+            }.StoryOf((ulong)seed)
+        );
 
     [Theory]
     [InlineData(19, false)] // The leader has rebooted, and lacks the report that dates the outage.
     [InlineData(27, true)] // The survivor keeps its own resources.
     [InlineData(105, true)] // No fence agent runs during a maintenance.
     public void Run_LastingFaultThatShowedAFalseStatement_Holds(int seed, bool isPair) =>
-        Holds(new ClusterOptions { IsLasting = true, IsPair = isPair, HasDatabase = !isPair }.StoryOf((ulong)seed));
+        Holds(
+            new ClusterOptions
+            {
+                IsLasting = true,
+                IsPair = isPair,
+                HasDatabase = !isPair,
+            }.StoryOf((ulong)seed)
+        );
 
     [Fact]
     public void Run_WithAndWithoutTheChecks_IsTheSame()

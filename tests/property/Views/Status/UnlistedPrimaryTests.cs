@@ -19,13 +19,16 @@ public sealed class UnlistedPrimaryTests
 
         Assert.StartsWith(
             "cm.cfg no longer lists n1 for postgres:shop, so list it again or use drcm config rollback; postgres",
-            WhyNoPrimary(), StringComparison.Ordinal);
+            WhyNoPrimary(),
+            StringComparison.Ordinal
+        );
     }
 
     private string? WhyNoPrimary() => LeaderSight.Status(_run, LeaderSight.Of(_run)).Databases[0].WhyNoPrimary;
 
     private void Play(params string[] lines)
     {
-        foreach (var line in lines.Append("quietly run")) Verbs.Run(_run, line);
+        foreach (var line in lines.Append("quietly run"))
+            Verbs.Run(_run, line);
     }
 }

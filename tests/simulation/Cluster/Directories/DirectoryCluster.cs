@@ -24,9 +24,11 @@ internal static class DirectoryCluster
         for (var n = 1; n <= nodes; n++)
         {
             text.Append($"[CM_NODE]\nnodename = n{n}\nhostname = h{n}\nkeep_alive_ip = 10.0.0.{n}\n");
-            text.Append(n == 1 ? "node_floating_ip_addrs = web\n"
+            text.Append(
+                n == 1 ? "node_floating_ip_addrs = web\n"
                 : n == 3 && seed % 3 == 0 ? "witness = 1\n"
-                : "node_backup_floating_ip_addrs = n1:web\n");
+                : "node_backup_floating_ip_addrs = n1:web\n"
+            );
         }
         return WorldCluster.Read(text.ToString());
     }
@@ -41,11 +43,16 @@ internal static class DirectoryCluster
         {
             Shape = isPair ? ClusterStory.DirectoryPair : ClusterStory.Directory,
             // Longer pauses let pushes complete between the faults.
-            Steps = [.. story.Steps.Select(step => step with
-            {
-                After = step.After * (1 + random.Below(3)),
-                Verb = OfOtherRows.Contains(step.Verb) ? Instead[random.Below(Instead.Length)] : step.Verb,
-            })],
+            Steps =
+            [
+                .. story.Steps.Select(step =>
+                    step with
+                    {
+                        After = step.After * (1 + random.Below(3)),
+                        Verb = OfOtherRows.Contains(step.Verb) ? Instead[random.Below(Instead.Length)] : step.Verb,
+                    }
+                ),
+            ],
         };
     }
 }

@@ -49,7 +49,8 @@ internal sealed class WorldDirectory
 
     public void EndPushesTo(WorldFolder folder)
     {
-        foreach (var (_, pusher) in _nodes.Values) pusher.EndPushTo(folder);
+        foreach (var (_, pusher) in _nodes.Values)
+            pusher.EndPushTo(folder);
     }
 
     /// <summary>Does what the daemon does before a start and at an orderly stop.</summary>
@@ -57,13 +58,15 @@ internal sealed class WorldDirectory
     public bool Holds(NodeId node, WorldScript script)
     {
         var ((folder, pusher), request) = (_nodes[node], script.Request);
-        if (request.Resource.Id != DirectoryCluster.Slot.Resource || script.HasTakenEffect) return false;
+        if (request.Resource.Id != DirectoryCluster.Slot.Resource || script.HasTakenEffect)
+            return false;
         if (request.Kind == ActionKind.Start)
         {
             EndPushesTo(folder);
             folder.Lineage = folder.Lineage.Writing(request.Token);
         }
-        return request is { Kind: ActionKind.Stop, Limit: null } && script.Life == folder.Host.Life
+        return request is { Kind: ActionKind.Stop, Limit: null }
+            && script.Life == folder.Host.Life
             && pusher.HandOver(request.Token);
     }
 
@@ -71,37 +74,48 @@ internal sealed class WorldDirectory
     public void Replace(WorldFolder folder, int name, int write, bool keeps, NodeId from)
     {
         var before = folder.Files[name];
-        if (before == write) return;
-        if (keeps) SetAside(folder, name);
+        if (before == write)
+            return;
+        if (keeps)
+            SetAside(folder, name);
         if (!_superseded.Contains(before) && !_nodes.Values.Any(n => Keeps(n.Folder)))
             _world.Fail($"a push of {from} destroys write {before} on {folder.Host.Id}, and nothing is set aside");
         folder.Put(name, write);
 
         // A write during the last pushes may reach only some nodes. The former owner still has to set it aside.
-        bool Keeps(WorldFolder other) => other.Aside.Contains(before)
-            || (other != folder && other.Files[name] == before
-                && other.Record is { Stage: >= CopyStage.Stopped } or { Stage: CopyStage.Receiving, AtMost: null });
+        bool Keeps(WorldFolder other) =>
+            other.Aside.Contains(before)
+            || (
+                other != folder
+                && other.Files[name] == before
+                && other.Record is { Stage: >= CopyStage.Stopped } or { Stage: CopyStage.Receiving, AtMost: null }
+            );
     }
 
     public void SetAside(WorldFolder folder, int name)
     {
-        if (folder.Files[name] != 0) (folder.Aside, Kept) = (folder.Aside.Add(folder.Files[name]), Kept + 1);
+        if (folder.Files[name] != 0)
+            (folder.Aside, Kept) = (folder.Aside.Add(folder.Files[name]), Kept + 1);
     }
 
     public void Advance()
     {
-        foreach (var (folder, _) in _nodes.Values) folder.Advance();
-        if (_world.Now < _stepAt) return;
+        foreach (var (folder, _) in _nodes.Values)
+            folder.Advance();
+        if (_world.Now < _stepAt)
+            return;
         _stepAt = _world.Now + Step;
         foreach (var (folder, pusher) in _nodes.Values)
         {
-            if (IsServing(folder.Host) && _world.Percent() < WriteShare) Write(folder);
+            if (IsServing(folder.Host) && _world.Percent() < WriteShare)
+                Write(folder);
             pusher.Advance();
         }
     }
 
     private bool IsServing(WorldHost host) =>
-        host is { IsOn: true, IsFrozen: false } && host.Runs(DirectoryCluster.Slot.Resource)
+        host is { IsOn: true, IsFrozen: false }
+        && host.Runs(DirectoryCluster.Slot.Resource)
         && (WritesWhileStopping || !host.Machine.IsReleasing(DirectoryCluster.Slot.Resource));
 
     /// <summary>Creates, overwrites or deletes a file. The first one is never deleted.</summary>

@@ -32,8 +32,8 @@ internal sealed class WorldFolder(World world, WorldHost host)
 
     public CopyRecord? Record { get; set; }
 
-    public DirectoryFacts Facts => new(
-        "www", $"boot {(world.Rules.Directories.KnowsBoots ? Boot : 0)}", world.Now.Ticks, Files.All(w => w == 0));
+    public DirectoryFacts Facts =>
+        new("www", $"boot {(world.Rules.Directories.KnowsBoots ? Boot : 0)}", world.Now.Ticks, Files.All(w => w == 0));
 
     public bool IsQuietSince(long ticks) => _changedAt.Ticks <= ticks;
 
@@ -43,9 +43,12 @@ internal sealed class WorldFolder(World world, WorldHost host)
 
     public void Advance()
     {
-        if (_wasOn && !host.IsOn) ((Files, Aside), Boot) = (_flushed, Boot + 1);
+        if (_wasOn && !host.IsOn)
+            ((Files, Aside), Boot) = (_flushed, Boot + 1);
         _wasOn = host.IsOn;
-        if (_spool != host.Identity) (_spool, Lineage, Record) = (host.Identity, CopyLineage.None, null);
-        if (world.Now >= _flushAt) Flush();
+        if (_spool != host.Identity)
+            (_spool, Lineage, Record) = (host.Identity, CopyLineage.None, null);
+        if (world.Now >= _flushAt)
+            Flush();
     }
 }

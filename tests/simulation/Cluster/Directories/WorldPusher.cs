@@ -27,7 +27,9 @@ internal sealed class WorldPusher(World world, WorldDirectory directory, WorldFo
     private DirectoryRules Rules => world.Rules.Directories;
 
     /// <summary>The token under which this node may push now; null: it may not.</summary>
-    private LogIndex? Token => Host.IsTakingPart && SideOf(Host) is var side
+    private LogIndex? Token =>
+        Host.IsTakingPart
+        && SideOf(Host) is var side
         && PushRule.WhyNotPush(side, Host.Id, (Host.Core!.LeaseEnd - Host.Clock) ?? TimeSpan.Zero) is null
             ? side.Token
             : null;
@@ -35,15 +37,18 @@ internal sealed class WorldPusher(World world, WorldDirectory directory, WorldFo
     /// <summary>Ends a push to a node that begins to write.</summary>
     public void EndPushTo(WorldFolder folder)
     {
-        if (_push?.To == folder) _push = null;
+        if (_push?.To == folder)
+            _push = null;
     }
 
     /// <summary>Makes the last pushes of an orderly stop.</summary>
     /// <returns>True: they are not over yet.</returns>
     public bool HandOver(LogIndex token)
     {
-        if (Token != token || Host.Projection!.Slots[DirectoryCluster.Slot].Phase != SlotPhase.Revoked) return false;
-        if (_stopped == (Host.Life, token)) return _push is not null || _targets.Count > 0;
+        if (Token != token || Host.Projection!.Slots[DirectoryCluster.Slot].Phase != SlotPhase.Revoked)
+            return false;
+        if (_stopped == (Host.Life, token))
+            return _push is not null || _targets.Count > 0;
         _stopped = (Host.Life, token);
         own.Record = (own.Record ?? new()).Stopping(token, own.Facts, directory.NewRun());
         BeginRound(token);
@@ -59,9 +64,12 @@ internal sealed class WorldPusher(World world, WorldDirectory directory, WorldFo
             (_push, _dueAt) = (null, world.Now);
             _targets.Clear();
         }
-        if (Token is not { } now) return;
-        if (_push is { } push) Continue(push.To, push.Boot, push.Keeps, push.Next, now);
-        else if (_targets.TryDequeue(out var next)) Begin(directory.Of(next), now);
+        if (Token is not { } now)
+            return;
+        if (_push is { } push)
+            Continue(push.To, push.Boot, push.Keeps, push.Next, now);
+        else if (_targets.TryDequeue(out var next))
+            Begin(directory.Of(next), now);
         else if (world.Now >= _dueAt && Host.Projection!.Slots[DirectoryCluster.Slot].Phase == SlotPhase.Started)
             BeginRound(now);
     }
@@ -73,43 +81,53 @@ internal sealed class WorldPusher(World world, WorldDirectory directory, WorldFo
     {
         (_round, _dueAt) = ((Host.Life, token), world.Now + Row.Every);
         _targets.Clear();
-        foreach (var target in PushRule.Targets(Host.Projection!, Row.Follows, Host.Id)) _targets.Enqueue(target);
+        foreach (var target in PushRule.Targets(Host.Projection!, Row.Follows, Host.Id))
+            _targets.Enqueue(target);
     }
 
     private void Begin(WorldFolder to, LogIndex token)
     {
-        if (own.Facts.IsEmpty || own.Lineage.Newest != token) return;
+        if (own.Facts.IsEmpty || own.Lineage.Newest != token)
+            return;
         own.Record = (own.Record ?? new()).Pushing(token, own.Facts, directory.NewRun());
-        if (!Accepts(to, token)) return;
+        if (!Accepts(to, token))
+            return;
         var isRefused = CopyRule.WhyNot(Host.Id, own.Lineage, to.Host.Id, to.Lineage) is not null;
-        if (isRefused && world.Percent() >= OverwriteShare) return;
+        if (isRefused && world.Percent() >= OverwriteShare)
+            return;
         var offered = Rules.CountsPushes
             ? own.Record.AtLeast
             : [.. own.Record.AtLeast.Select(v => v with { Serial = 1 })];
         var verdict = AsideRule.Judge(to.Record, to.Lineage, to.Facts, offered, to.IsQuietSince);
-        if (Rules.Ignored.Contains(verdict)) verdict = CopyVerdict.Older;
+        if (Rules.Ignored.Contains(verdict))
+            verdict = CopyVerdict.Older;
         var noted = Rules.KeepsUntilComplete ? verdict : CopyVerdict.Empty;
         to.Record = (to.Record ?? new()).Receiving(token, offered, to.Facts, noted);
         directory.EndPushesTo(to);
         _push = (to, to.Boot, verdict.SetsAside(), 0);
-        if (verdict != CopyVerdict.Continued) world.Say($"{Host.Id} pushes to {to.Host.Id}: {verdict}");
+        if (verdict != CopyVerdict.Continued)
+            world.Say($"{Host.Id} pushes to {to.Host.Id}: {verdict}");
     }
 
     private void Continue(WorldFolder to, int boot, bool keeps, int name, LogIndex token)
     {
         _push = null;
         // No rsync outlives a reboot, however short.
-        if (!Reaches(to.Host) || to.Boot != boot) return;
+        if (!Reaches(to.Host) || to.Boot != boot)
+            return;
         if (name < WorldFolder.Names)
         {
             if (own.Files[name] != 0 || Row.Mode == ReplicationMode.Mirror)
                 directory.Replace(to, name, own.Files[name], keeps, Host.Id);
-            else if (keeps && Rules.KeepsLeftovers) directory.SetAside(to, name);
+            else if (keeps && Rules.KeepsLeftovers)
+                directory.SetAside(to, name);
             _push = (to, boot, keeps, name + 1);
             return;
         }
-        if (!Accepts(to, token) || to.Record?.Received(token, to.Facts) is not { } received) return;
-        if (keeps) to.Flush();
+        if (!Accepts(to, token) || to.Record?.Received(token, to.Facts) is not { } received)
+            return;
+        if (keeps)
+            to.Flush();
         (to.Record, to.Lineage, own.Record) = (received, own.Lineage, own.Record!.Pushed());
         directory.Pushes++;
         Report(to.Host.Id, token);
@@ -119,15 +137,23 @@ internal sealed class WorldPusher(World world, WorldDirectory directory, WorldFo
     private void Report(NodeId to, LogIndex token)
     {
         var (state, slot) = (Host.Projection!, DirectoryCluster.Slot);
-        if (to != slot.Home || state.Slots[slot].HomeCopies.GetValueOrDefault(Row.Name) > state.Nodes[to].Epoch) return;
+        if (to != slot.Home || state.Slots[slot].HomeCopies.GetValueOrDefault(Row.Name) > state.Nodes[to].Epoch)
+            return;
         if (Host.Log.Leader is { } id && world.Hosts[id] is var leader && leader.Log == Host.Log && Reaches(leader))
             leader.Submit(new ReportPush(Row.Name, slot, token, Host.Id, to, IsComplete: true, ""));
     }
 
     private bool Accepts(WorldFolder to, LogIndex token) =>
-        Reaches(to.Host) && to.Host.IsTakingPart && to.Lineage.Newest <= token
+        Reaches(to.Host)
+        && to.Host.IsTakingPart
+        && to.Lineage.Newest <= token
         && PushRule.WhyNotReceive(SideOf(to.Host), to.Host.Id, Host.Id, token) is null;
 
-    private bool Reaches(WorldHost other) => other == Host || (other is { IsOn: true, IsFrozen: false }
-        && !world.Network.IsCut(Host.Id, other.Id) && !world.Network.IsCut(other.Id, Host.Id));
+    private bool Reaches(WorldHost other) =>
+        other == Host
+        || (
+            other is { IsOn: true, IsFrozen: false }
+            && !world.Network.IsCut(Host.Id, other.Id)
+            && !world.Network.IsCut(other.Id, Host.Id)
+        );
 }

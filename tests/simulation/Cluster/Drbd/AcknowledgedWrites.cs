@@ -42,7 +42,11 @@ internal sealed class AcknowledgedWrites(World world)
     {
         foreach (var entry in batch.Events)
         {
-            if (entry.Event is DiskCurrent e && entry.Reason.EndsWith(ReplicatedDisks.LossAccepted, StringComparison.Ordinal)) _accepted[e.Node] = world.Drbd!.Of(e.Node)!.Kernel.Lacks;
+            if (
+                entry.Event is DiskCurrent e
+                && entry.Reason.EndsWith(ReplicatedDisks.LossAccepted, StringComparison.Ordinal)
+            )
+                _accepted[e.Node] = world.Drbd!.Of(e.Node)!.Kernel.Lacks;
         }
     }
 
@@ -52,36 +56,49 @@ internal sealed class AcknowledgedWrites(World world)
     {
         if (writer.IsThawedByMistake)
         {
-            if (!source.Kernel.IsStray) world.Say($"!!! {writer.Host.Id} writes to its old copy again");
+            if (!source.Kernel.IsStray)
+                world.Say($"!!! {writer.Host.Id} writes to its old copy again");
             HasThawedByMistake = source.Kernel.IsStray = true;
             return;
         }
-        if (source.Kernel.Lacks > 0) Lose(writer, source);
+        if (source.Kernel.Lacks > 0)
+            Lose(writer, source);
         source.Kernel.IsStray = false;
         (Count, NewestAt) = (Count + 1, world.Now);
-        if (writer.Kernel.Write() is { Lacks: 1 } && (writer.Kernel.IsConnected || !writer.HasAsked)) _windows[source.Peer.Host.Id] = (writer, world.Now);
+        if (writer.Kernel.Write() is { Lacks: 1 } && (writer.Kernel.IsConnected || !writer.HasAsked))
+            _windows[source.Peer.Host.Id] = (writer, world.Now);
     }
 
     /// <summary>Closes the window of a copy.</summary>
     public void Watch(WorldVolume copy)
     {
         var node = copy.Host.Id;
-        if (copy.Kernel.Lacks == 0) _accepted.Remove(node);
-        if (!_windows.TryGetValue(node, out var window)) return;
+        if (copy.Kernel.Lacks == 0)
+            _accepted.Remove(node);
+        if (!_windows.TryGetValue(node, out var window))
+            return;
         var state = window.Writer.Host.Log.State;
-        var isTold = DiskCluster.RecordIn(state).Outdated.TryGetValue(node, out var at) && !_vouched.Contains((node, at));
-        var canReport = window.Writer is { Kernel.IsUp: true, Daemon.CanReport: true } && state.Slots[DiskCluster.Slot].IsPlacedOn(window.Writer.Host.Id);
-        if (copy.Kernel.Lacks == 0 || isTold || (canReport && world.Now - window.Since >= WindowMax)) _windows.Remove(node);
-        else if (!canReport) _windows[node] = window with { Since = world.Now };
+        var isTold =
+            DiskCluster.RecordIn(state).Outdated.TryGetValue(node, out var at) && !_vouched.Contains((node, at));
+        var canReport =
+            window.Writer is { Kernel.IsUp: true, Daemon.CanReport: true }
+            && state.Slots[DiskCluster.Slot].IsPlacedOn(window.Writer.Host.Id);
+        if (copy.Kernel.Lacks == 0 || isTold || (canReport && world.Now - window.Since >= WindowMax))
+            _windows.Remove(node);
+        else if (!canReport)
+            _windows[node] = window with { Since = world.Now };
     }
 
     private void Lose(WorldVolume writer, WorldVolume source)
     {
         var (node, lacks) = (source.Host.Id, source.Kernel.Lacks);
         var how = $"{writer.Host.Id} uses the copy of {node}, which lacks {lacks} acknowledged writes";
-        if (_accepted.Remove(node, out var accepted) && lacks <= accepted) Losses++;
-        else if (_windows.Remove(node)) LossesInWindow++;
-        else world.Fail($"{how}, and the log has announced no loss");
+        if (_accepted.Remove(node, out var accepted) && lacks <= accepted)
+            Losses++;
+        else if (_windows.Remove(node))
+            LossesInWindow++;
+        else
+            world.Fail($"{how}, and the log has announced no loss");
         world.Say($"!!! {how}");
         (source.Kernel.Lacks, source.Kernel.Peer.IsStray) = (0, true);
     }

@@ -21,13 +21,25 @@ internal static class DiskCluster
     /// <param name="selfFence">With <c>off</c>, only DRBD and the log keep two hosts from writing.</param>
     public static ClusterDefinition Of(int nodes, string selfFence = "off")
     {
-        var text = new StringBuilder($"[CM_SERVER]\nudpport = 53897\ntcpport = 53897\ninitdead = 3\nself_fence = {selfFence}\nkeep_alive_interval_ms = 250\ndead_node_count = 6\n");
-        text.Append($"[CM_FILESYSTEMS]\ndata, drbd:{Disk}, /srv/data, /x/nfs.sh --type ext4\n[CM_IPADDRS]\nshare, 10.0.0.101, 24, eth0, /x/ip.sh\n");
+        var text = new StringBuilder(
+            $"[CM_SERVER]\nudpport = 53897\ntcpport = 53897\ninitdead = 3\nself_fence = {selfFence}\nkeep_alive_interval_ms = 250\ndead_node_count = 6\n"
+        );
+        text.Append(
+            $"[CM_FILESYSTEMS]\ndata, drbd:{Disk}, /srv/data, /x/nfs.sh --type ext4\n[CM_IPADDRS]\nshare, 10.0.0.101, 24, eth0, /x/ip.sh\n"
+        );
         text.Append("[CM_GROUPS]\nfiles, filesystem:data, ip:share\n[CM_OPTIONS]\nfilesystem:data, stop_timeout=1\n");
         for (var n = 1; n <= nodes; n++)
         {
             text.Append($"[CM_NODE]\nnodename = n{n}\nhostname = h{n}\nkeep_alive_ip = 10.0.0.{n}\n");
-            text.Append(n switch { 1 => "node_groups = files\n", 2 => "node_backup_groups = n1:files\n", 3 => "witness = 1\n", _ => "" });
+            text.Append(
+                n switch
+                {
+                    1 => "node_groups = files\n",
+                    2 => "node_backup_groups = n1:files\n",
+                    3 => "witness = 1\n",
+                    _ => "",
+                }
+            );
         }
         return WorldCluster.Read(text.ToString());
     }
@@ -42,7 +54,16 @@ internal static class DiskCluster
         {
             Resources = other.Resources.AddRange(own.Resources),
             Groups = other.Groups.AddRange(own.Groups),
-            Nodes = [.. other.Nodes.Zip(own.Nodes, (a, b) => a with { HomeResources = a.HomeResources.AddRange(b.HomeResources), Backups = a.Backups.AddRange(b.Backups) })],
+            Nodes =
+            [
+                .. other.Nodes.Zip(own.Nodes, (a, b) =>
+                    a with
+                    {
+                        HomeResources = a.HomeResources.AddRange(b.HomeResources),
+                        Backups = a.Backups.AddRange(b.Backups),
+                    }
+                ),
+            ],
         };
     }
 }

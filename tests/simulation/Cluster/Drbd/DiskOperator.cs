@@ -23,27 +23,40 @@ internal sealed class DiskOperator(World world, WorldDrbd drbd)
     /// good, which no story of a pair has.</summary>
     public void AcceptLoss(WorldHost host)
     {
-        if (world.IsPair || drbd.Of(host.Id) is not { Peer.Host.IsOn: false } copy || host.Log.Leader is not { } leader) return;
-        if (!host.IsTakingPart || !DiskCluster.RecordIn(host.Log.State).Outdated.ContainsKey(host.Id)) return;
+        if (world.IsPair || drbd.Of(host.Id) is not { Peer.Host.IsOn: false } copy || host.Log.Leader is not { } leader)
+            return;
+        if (!host.IsTakingPart || !DiskCluster.RecordIn(host.Log.State).Outdated.ContainsKey(host.Id))
+            return;
         world.Hosts[leader].Submit(new AcceptLoss(DiskCluster.Disk, host.Id));
-        if (copy.Kernel.Mark == DrbdKernel.Outdated) copy.Kernel.Mark = "";
+        if (copy.Kernel.Mark == DrbdKernel.Outdated)
+            copy.Kernel.Mark = "";
     }
 
     /// <summary>Gives up the copy that is not in use, after a reset of its host if that is still primary. Then both connect.</summary>
     public void Reconnect()
     {
-        if (!drbd.Copies.Any(c => c.Kernel.IsStandAlone) || !drbd.Copies.All(c => c is { Kernel.IsUp: true, Host.IsFrozen: false })) return;
+        if (
+            !drbd.Copies.Any(c => c.Kernel.IsStandAlone)
+            || !drbd.Copies.All(c => c is { Kernel.IsUp: true, Host.IsFrozen: false })
+        )
+            return;
         var owner = world.Truth.Slots[DiskCluster.Slot].Owner;
-        var lost = drbd.Copies.OrderBy(c => c.Kernel is { Lacks: 0, IsStray: false }).ThenBy(c => c.Host.Id == owner).First();
+        var lost = drbd
+            .Copies.OrderBy(c => c.Kernel is { Lacks: 0, IsStray: false })
+            .ThenBy(c => c.Host.Id == owner)
+            .First();
         world.Say($"the operator keeps the copy of {lost.Peer.Host.Id}");
-        if (lost.Kernel.IsPrimary) lost.Host.PowerOff(lost.Host.RestartDelay());
-        if (lost.Kernel.IsStray) (lost.Kernel.IsStray, lost.Kernel.Mark) = (false, DrbdState.Inconsistent);
+        if (lost.Kernel.IsPrimary)
+            lost.Host.PowerOff(lost.Host.RestartDelay());
+        if (lost.Kernel.IsStray)
+            (lost.Kernel.IsStray, lost.Kernel.Mark) = (false, DrbdState.Inconsistent);
         lost.Kernel.IsStandAlone = lost.Kernel.Peer.IsStandAlone = false;
     }
 
     public bool IsSettled()
     {
-        if (world.Now < _lookAt) return Awaited is null;
+        if (world.Now < _lookAt)
+            return Awaited is null;
         _lookAt = world.Now + PollInterval;
         Awaited = Look() is { } awaited ? $"{awaited}; {string.Join("; ", drbd.Copies.Select(Describe))}" : null;
         return Awaited is null;
@@ -52,13 +65,23 @@ internal sealed class DiskOperator(World world, WorldDrbd drbd)
     private string? Look()
     {
         Reconnect();
-        if (world.Log.Leader is null) return "a leader";
-        if (!world.Truth.Maintained.IsEmpty) world.Log.Ask(new SwitchPartMaintenance([.. world.Truth.Maintained.Keys], IsOn: false));
-        if (!drbd.Copies.All(c => c.Kernel is { IsConnected: true, IsWhole: true })) return "DRBD to make the copies equal";
-        if (DiskCluster.RecordIn(world.Truth).Outdated is { IsEmpty: false } outdated) return $"disk.current for {string.Join(" and ", outdated.Keys)}";
-        if (world.Now - drbd.Writes.NewestAt > WriteIntervalMax) return "a write";
-        return world.Truth.Slots.Values.Where(s => DiskCluster.Has(s.Id)).All(s => s.Phase == SlotPhase.Started && s.Owner == s.Id.Home) ? null : "the disk's group to run at home";
+        if (world.Log.Leader is null)
+            return "a leader";
+        if (!world.Truth.Maintained.IsEmpty)
+            world.Log.Ask(new SwitchPartMaintenance([.. world.Truth.Maintained.Keys], IsOn: false));
+        if (!drbd.Copies.All(c => c.Kernel is { IsConnected: true, IsWhole: true }))
+            return "DRBD to make the copies equal";
+        if (DiskCluster.RecordIn(world.Truth).Outdated is { IsEmpty: false } outdated)
+            return $"disk.current for {string.Join(" and ", outdated.Keys)}";
+        if (world.Now - drbd.Writes.NewestAt > WriteIntervalMax)
+            return "a write";
+        return world
+            .Truth.Slots.Values.Where(s => DiskCluster.Has(s.Id))
+            .All(s => s.Phase == SlotPhase.Started && s.Owner == s.Id.Home)
+            ? null
+            : "the disk's group to run at home";
     }
 
-    private static string Describe(WorldVolume copy) => $"{copy.Host.Id} is {(copy.Seen is { } seen ? $"{seen.Role}, {seen.Disk}, {seen.Peers[0].Connection}" : "down")}";
+    private static string Describe(WorldVolume copy) =>
+        $"{copy.Host.Id} is {(copy.Seen is { } seen ? $"{seen.Role}, {seen.Disk}, {seen.Peers[0].Connection}" : "down")}";
 }

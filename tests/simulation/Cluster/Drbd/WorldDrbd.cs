@@ -39,33 +39,45 @@ internal sealed class WorldDrbd
     /// <summary>DRBD has a cable of its own, which the cuts of the cluster's network leave alone.</summary>
     public bool HasOwnCable { get; set; }
 
-    public bool HasLink => _world.Now >= CutUntil && Copies is [{ Host: { IsFrozen: false } one }, { Host: { IsFrozen: false } other }]
+    public bool HasLink =>
+        _world.Now >= CutUntil
+        && Copies is [{ Host: { IsFrozen: false } one }, { Host: { IsFrozen: false } other }]
         && (HasOwnCable || !(_world.Network.IsCut(one.Id, other.Id) || _world.Network.IsCut(other.Id, one.Id)));
 
     /// <returns>Null: the node has no copy.</returns>
-    public WorldVolume? Of(NodeId node) => Copies[0].Host.Id == node ? Copies[0] : Copies[1].Host.Id == node ? Copies[1] : null;
+    public WorldVolume? Of(NodeId node) =>
+        Copies[0].Host.Id == node ? Copies[0]
+        : Copies[1].Host.Id == node ? Copies[1]
+        : null;
 
     /// <summary>Whether a script has to wait for DRBD before it takes effect.</summary>
     public bool Holds(NodeId node, WorldScript script) =>
-        script is { HasTakenEffect: false, Request.Kind: ActionKind.Start or ActionKind.Stop } && script.Request.Resource.Id == DiskCluster.Slot.Resource
-        && script.EffectIn <= World.Step && Of(node)!.Holds(script);
+        script is { HasTakenEffect: false, Request.Kind: ActionKind.Start or ActionKind.Stop }
+        && script.Request.Resource.Id == DiskCluster.Slot.Resource
+        && script.EffectIn <= World.Step
+        && Of(node)!.Holds(script);
 
     public void Answer(long commandId, CommandOutcome outcome)
     {
-        foreach (var copy in Copies) copy.Daemon.Answer(commandId, outcome);
+        foreach (var copy in Copies)
+            copy.Daemon.Answer(commandId, outcome);
     }
 
     public void Heal()
     {
         CutUntil = TimeSpan.Zero;
-        foreach (var copy in Copies) copy.Heal();
+        foreach (var copy in Copies)
+            copy.Heal();
     }
 
     public void Advance()
     {
-        if (_world.Now < _stepAt) return;
+        if (_world.Now < _stepAt)
+            return;
         _stepAt = _world.Now + Step;
-        foreach (var copy in Copies) copy.Advance();
-        foreach (var copy in Copies) Writes.Watch(copy);
+        foreach (var copy in Copies)
+            copy.Advance();
+        foreach (var copy in Copies)
+            Writes.Watch(copy);
     }
 }

@@ -44,17 +44,33 @@ internal sealed class WorldVolume
     public bool IsThawedByMistake => _thawedAt == Kernel.Connection;
 
     /// <summary>DRBD runs its handler: for frozen writes, or before it becomes primary without its peer.</summary>
-    public bool NeedsHandler => Kernel is { IsUp: true, IsConnected: false, IsAlone: false, IsWhole: true } && (Kernel.IsPrimary || IsPromoting);
+    public bool NeedsHandler =>
+        Kernel is { IsUp: true, IsConnected: false, IsAlone: false, IsWhole: true }
+        && (Kernel.IsPrimary || IsPromoting);
 
     /// <summary>As <c>drbdsetup events2</c> shows it; null: the resource is not up.</summary>
-    public DrbdState? Seen => !Kernel.IsUp ? null : new DrbdState(Kernel.IsPrimary ? "Primary" : "Secondary", Kernel.State, Kernel.IsPrimary && NeedsHandler, Size: 1000,
-    [
-        Kernel.IsConnected
-            ? new DrbdPeer("peer", DrbdPeer.Connected, Kernel.IsMisled ? _peerState : Kernel.Peer.State, 0)
-            : new DrbdPeer("peer", Kernel.IsStandAlone ? "StandAlone" : "Connecting", Kernel.IsAlone ? DrbdKernel.Outdated : "DUnknown", 0),
-    ]);
+    public DrbdState? Seen =>
+        !Kernel.IsUp
+            ? null
+            : new DrbdState(
+                Kernel.IsPrimary ? "Primary" : "Secondary",
+                Kernel.State,
+                Kernel.IsPrimary && NeedsHandler,
+                Size: 1000,
+                [
+                    Kernel.IsConnected
+                        ? new DrbdPeer("peer", DrbdPeer.Connected, Kernel.IsMisled ? _peerState : Kernel.Peer.State, 0)
+                        : new DrbdPeer(
+                            "peer",
+                            Kernel.IsStandAlone ? "StandAlone" : "Connecting",
+                            Kernel.IsAlone ? DrbdKernel.Outdated : "DUnknown",
+                            0
+                        ),
+                ]
+            );
 
-    private bool IsPromoting => _waiting.Script?.Request.Kind == ActionKind.Start && _world.Now - _waiting.Last <= WorldDrbd.Step;
+    private bool IsPromoting =>
+        _waiting.Script?.Request.Kind == ActionKind.Start && _world.Now - _waiting.Last <= WorldDrbd.Step;
 
     public void LosePower() => Kernel.Crash();
 
@@ -69,8 +85,10 @@ internal sealed class WorldVolume
     public void Stop(TimeSpan duration)
     {
         var wasAlone = Kernel.Peer.IsAlone;
-        if (Host.IsFrozen || !Kernel.Stop()) return;
-        if (!wasAlone) Peer.HasAsked = false;
+        if (Host.IsFrozen || !Kernel.Stop())
+            return;
+        if (!wasAlone)
+            Peer.HasAsked = false;
         Say($"is down, and its copy is {Kernel.State}");
         _downUntil = _world.Now + duration;
     }
@@ -78,42 +96,50 @@ internal sealed class WorldVolume
     /// <summary>The handler has ended with success, or <c>drbdadm resume-io</c> was run.</summary>
     public void Continue()
     {
-        if (!Kernel.IsUp || Kernel.IsConnected) return;
+        if (!Kernel.IsUp || Kernel.IsConnected)
+            return;
         (Kernel.IsAlone, HasAsked) = (true, true);
         Say("continues alone");
     }
 
-    public void Heal() => (_downUntil, _detachedUntil, Daemon.BusyUntil) = (TimeSpan.Zero, TimeSpan.Zero, TimeSpan.Zero);
+    public void Heal() =>
+        (_downUntil, _detachedUntil, Daemon.BusyUntil) = (TimeSpan.Zero, TimeSpan.Zero, TimeSpan.Zero);
 
     /// <summary>A start makes the host primary first. Frozen writes keep a stop from unmounting.</summary>
     public bool Holds(WorldScript script)
     {
         var isStart = script.Request.Kind == ActionKind.Start;
         // drbdadm primary asks the peer.
-        if (isStart && !Kernel.IsPrimary) Notice();
+        if (isStart && !Kernel.IsPrimary)
+            Notice();
         if (isStart && Kernel.MayPromote)
         {
             Kernel.IsPrimary = true;
             Say("is primary");
         }
-        if (isStart ? Kernel.IsPrimary : !(Kernel.IsPrimary && Kernel.IsBlocked)) return false;
+        if (isStart ? Kernel.IsPrimary : !(Kernel.IsPrimary && Kernel.IsBlocked))
+            return false;
         _waiting = (script, _waiting.Script == script ? _waiting.Since : _world.Now, _world.Now);
-        if (_world.Now - _waiting.Since < ScriptLimit && (!isStart || Kernel is { IsUp: true, IsWhole: true })) return true;
+        if (_world.Now - _waiting.Since < ScriptLimit && (!isStart || Kernel is { IsUp: true, IsWhole: true }))
+            return true;
         (script.HasTakenEffect, script.Outcome, _waiting) = (true, ActionOutcome.Failed, default);
         return false;
     }
 
     public void Advance()
     {
-        if (!Host.IsOn || Host.IsFrozen) return;
+        if (!Host.IsOn || Host.IsFrozen)
+            return;
         Kernel.IsUp |= _world.Now >= _downUntil;
-        if (Kernel.IsUp) Work();
+        if (Kernel.IsUp)
+            Work();
         Daemon.Advance();
     }
 
     private void Work()
     {
-        if (!Kernel.HasDisk && _world.Now >= _detachedUntil && Kernel.Attach()) Say("its disk is back");
+        if (!Kernel.HasDisk && _world.Now >= _detachedUntil && Kernel.Attach())
+            Say("its disk is back");
         if (Kernel.IsPrimary && !Host.Runs(DiskCluster.Slot.Resource))
         {
             Kernel.IsPrimary = false;
@@ -122,30 +148,38 @@ internal sealed class WorldVolume
         }
         // A host that writes misses its answers soon.
         _noticeAt = Kernel.IsMisled ? _noticeAt ?? After(Kernel.IsPrimary ? 1000 : 6000) : null;
-        if (_world.Now >= _noticeAt) Notice();
+        if (_world.Now >= _noticeAt)
+            Notice();
         if (Kernel.Connect() is { } isConnected)
         {
             Say(isConnected ? "is connected" : "is StandAlone: the copies do not fit");
             Kernel.IsStandAlone = Kernel.Peer.IsStandAlone = !isConnected;
-            foreach (var copy in _drbd.Copies) copy.NoteConnection();
+            foreach (var copy in _drbd.Copies)
+                copy.NoteConnection();
         }
         _synchronisedAt = Kernel.IsSynchronising ? _synchronisedAt ?? After(1500) : null;
-        if (_world.Now >= _synchronisedAt && Kernel.Synchronise()) Say("has all writes");
-        if (Kernel is { IsConnected: true, IsMisled: false }) _peerState = Kernel.Peer.State;
-        if (Kernel.Source is { } source) _drbd.Writes.Write(this, source == Kernel ? this : Peer);
+        if (_world.Now >= _synchronisedAt && Kernel.Synchronise())
+            Say("has all writes");
+        if (Kernel is { IsConnected: true, IsMisled: false })
+            _peerState = Kernel.Peer.State;
+        if (Kernel.Source is { } source)
+            _drbd.Writes.Write(this, source == Kernel ? this : Peer);
     }
 
     private void NoteConnection()
     {
-        if (Kernel is { IsConnected: true, IsPrimary: true, IsWhole: true, Lacks: > 0, Peer.HasDisk: false }) _thawedAt = Kernel.Connection;
+        if (Kernel is { IsConnected: true, IsPrimary: true, IsWhole: true, Lacks: > 0, Peer.HasDisk: false })
+            _thawedAt = Kernel.Connection;
     }
 
     private void Notice()
     {
-        if (Kernel.Notice()) Say("has lost its peer");
+        if (Kernel.Notice())
+            Say("has lost its peer");
     }
 
-    private TimeSpan After(int millisecondsMax) => _world.Now + TimeSpan.FromMilliseconds(_world.Random.Between(100, millisecondsMax));
+    private TimeSpan After(int millisecondsMax) =>
+        _world.Now + TimeSpan.FromMilliseconds(_world.Random.Between(100, millisecondsMax));
 
     private void Say(string what) => _world.Say($"{Host.Id} DRBD: {what}");
 }

@@ -32,7 +32,8 @@ internal sealed class WorldDisk
     public bool TryFinish(TimeSpan now, out (long WriteId, PromiseTable Table) write, out bool isStored)
     {
         (write, isStored) = (default, false);
-        if (!_writes.TryPeek(out var next) || next.DoneAt > now) return false;
+        if (!_writes.TryPeek(out var next) || next.DoneAt > now)
+            return false;
         _writes.Dequeue();
         write = (next.WriteId, next.Table);
         isStored = !IsFull(now);

@@ -15,8 +15,10 @@ internal sealed partial class WorldGuard
 
     private void Speak()
     {
-        if (Word is not { } word || world.Now < _speaksAt) return;
-        if (world.Rules.GuardSpeaksForTheDeadAlone && (host.HasDaemon || _isTableNew || !_core.HoldsNothing)) return;
+        if (Word is not { } word || world.Now < _speaksAt)
+            return;
+        if (world.Rules.GuardSpeaksForTheDeadAlone && (host.HasDaemon || _isTableNew || !_core.HoldsNothing))
+            return;
         _speaksAt = world.Now + (world.InForce.Timing.Lease / BeatsPerLease);
         world.Network.Send(host.Id, word.To, word);
     }

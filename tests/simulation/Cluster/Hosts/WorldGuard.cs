@@ -28,7 +28,8 @@ internal sealed partial class WorldGuard(World world, WorldHost host) : IGuardEf
 
     public void WakeWatchdog()
     {
-        if (_fedAt is not null) _fedAt = world.Now;
+        if (_fedAt is not null)
+            _fedAt = world.Now;
     }
 
     /// <summary>Killed or frozen.</summary>
@@ -41,8 +42,10 @@ internal sealed partial class WorldGuard(World world, WorldHost host) : IGuardEf
 
     public void Freeze(TimeSpan duration)
     {
-        if (IsGone) return;
-        if (!IsFrozen) _frozenAt = world.Now;
+        if (IsGone)
+            return;
+        if (!IsFrozen)
+            _frozenAt = world.Now;
         _frozenUntil = world.Now + duration;
         world.Say($"{host.Id} guard frozen for {duration.TotalMilliseconds} ms");
     }
@@ -60,7 +63,8 @@ internal sealed partial class WorldGuard(World world, WorldHost host) : IGuardEf
     /// <summary>A working daemon replaces a guard that has been frozen for longer than a lease.</summary>
     public void ReplaceIfStuck(TimeSpan timeout)
     {
-        if (IsFrozen && world.Now - _frozenAt > timeout) Kill(TimeSpan.FromMilliseconds(60));
+        if (IsFrozen && world.Now - _frozenAt > timeout)
+            Kill(TimeSpan.FromMilliseconds(60));
     }
 
     public void LosePower()
@@ -80,37 +84,55 @@ internal sealed partial class WorldGuard(World world, WorldHost host) : IGuardEf
     /// <summary>Loads the table of everything that runs or may run here. The daemon writes the table before it starts anything.</summary>
     public void Load(RunTable table)
     {
-        _table = [.. table.Entries.Select(e => e.Definition ?? world.Definition.Resources.FirstOrDefault(r => r.Id == e.Slot.Resource)).OfType<ResourceDefinition>().Where(r => r.IsExclusive)];
+        _table =
+        [
+            .. table
+                .Entries.Select(e =>
+                    e.Definition ?? world.Definition.Resources.FirstOrDefault(r => r.Id == e.Slot.Resource)
+                )
+                .OfType<ResourceDefinition>()
+                .Where(r => r.IsExclusive),
+        ];
         _isTableNew = true;
     }
 
     public void Advance()
     {
-        if (IsOutOfAction || !world.Rules.HasGuard) return;
-        if (_isTableNew) LoadCore();
-        if (_isTableNew || host.IsOrderNew || host.Clock >= _core.NextWake) _core.Step(host.Clock, host.Order, world.Rules.Guard.Over(this));
+        if (IsOutOfAction || !world.Rules.HasGuard)
+            return;
+        if (_isTableNew)
+            LoadCore();
+        if (_isTableNew || host.IsOrderNew || host.Clock >= _core.NextWake)
+            _core.Step(host.Clock, host.Order, world.Rules.Guard.Over(this));
         _isTableNew = host.IsOrderNew = false;
-        if (SelfFence == SelfFence.Watchdog && !_core.IsOverdue) _fedAt = world.Now;
+        if (SelfFence == SelfFence.Watchdog && !_core.IsOverdue)
+            _fedAt = world.Now;
         Speak();
     }
 
     private void LoadCore()
     {
         _core.Load(_table.Length);
-        if (SelfFence == SelfFence.Off || !world.Rules.Guard.EndsHost) return;
+        if (SelfFence == SelfFence.Off || !world.Rules.Guard.EndsHost)
+            return;
         for (var i = 0; i < _table.Length; i++)
-            _core.Limit(i, ReleaseSchedule.AfterDeadline(ReleaseRules.EndsHostAfter(_table[i]), world.Definition.Timing.StopBudget));
+            _core.Limit(
+                i,
+                ReleaseSchedule.AfterDeadline(ReleaseRules.EndsHostAfter(_table[i]), world.Definition.Timing.StopBudget)
+            );
     }
 
     /// <summary>Sysrq ends the host at once. A watchdog is no longer fed, and resets the host after its timeout.</summary>
     void IGuardEffects.EndHost(int entry)
     {
-        if (SelfFence == SelfFence.Sysrq) host.PowerOff(host.RestartDelay());
+        if (SelfFence == SelfFence.Sysrq)
+            host.PowerOff(host.RestartDelay());
     }
 
     bool IGuardEffects.EndDaemon()
     {
-        if (host.HasDaemon) host.KillDaemon(host.RestartDelay());
+        if (host.HasDaemon)
+            host.KillDaemon(host.RestartDelay());
         return true;
     }
 
@@ -123,9 +145,20 @@ internal sealed partial class WorldGuard(World world, WorldHost host) : IGuardEf
     bool IGuardEffects.Release(int entry)
     {
         var resource = _table[entry];
-        if (!host.Runs(resource)) return true;
+        if (!host.Runs(resource))
+            return true;
         if (!host.Machine.IsReleasing(resource.Id))
-            host.Machine.Begin(new ActionRequest(--_lastActionId, ActionKind.Stop, resource, new SlotId(resource.Id, host.Id), LogIndex.None, "the deadline has passed"), life: 0);
+            host.Machine.Begin(
+                new ActionRequest(
+                    --_lastActionId,
+                    ActionKind.Stop,
+                    resource,
+                    new SlotId(resource.Id, host.Id),
+                    LogIndex.None,
+                    "the deadline has passed"
+                ),
+                life: 0
+            );
         return false;
     }
 }

@@ -10,7 +10,8 @@ internal sealed partial class WorldHost
     /// <summary>The check was bad at some time.</summary>
     public bool HasAiled { get; private set; }
 
-    private ImmutableArray<UnfitReport> Unfit => _wellAt is null ? [] : [new UnfitReport("check:answers", "it does not answer")];
+    private ImmutableArray<UnfitReport> Unfit =>
+        _wellAt is null ? [] : [new UnfitReport("check:answers", "it does not answer")];
 
     public void Ail(TimeSpan duration)
     {
@@ -21,7 +22,8 @@ internal sealed partial class WorldHost
 
     private void GetWell()
     {
-        if (!(_world.Now >= _wellAt)) return;
+        if (!(_world.Now >= _wellAt))
+            return;
         _wellAt = null;
         TellUnfit();
     }

@@ -25,6 +25,7 @@ internal sealed partial class WorldHost
     private RunTable _runTable = RunTable.Empty;
     private TimeSpan? _startsAfterLeaving;
     private EditedFile? _edited;
+
     /// <summary>Stops that this incarnation has reported. They are final for these tokens (O10).</summary>
     private readonly HashSet<(SlotId Slot, LogIndex Token)> _stopped = [];
 
@@ -45,7 +46,8 @@ internal sealed partial class WorldHost
     /// <summary>A fence agent that this daemon started is still running.</summary>
     public bool IsFencing => _fences.Count > 0;
 
-    private string TroubleNow => Trouble.Length > 0 ? Trouble
+    private string TroubleNow =>
+        Trouble.Length > 0 ? Trouble
         : _world.Now < TroubledUntil ? "its run directory cannot be written: no space left"
         : _disk.IsFull(_world.Now) ? "its log cannot be written: no space left"
         : "";
@@ -102,7 +104,8 @@ internal sealed partial class WorldHost
     /// <summary>An operator changes the host's cm.cfg and restarts the daemon.</summary>
     public void Edit(ClusterDefinition definition, TimeSpan startsAfter)
     {
-        if (Projection is not { Definition: not null } state) return;
+        if (Projection is not { Definition: not null } state)
+            return;
         _edited = new EditedFile(CanonicalText.Render(definition), "an edited file", state.ConfiguredAt);
         Shutdown(startsAfter);
     }
@@ -112,7 +115,8 @@ internal sealed partial class WorldHost
         // The daemon may have compacted its own log up to an entry that it had applied, and beyond the previous compaction.
         if (_world.SnapshotRandom.Below(100) < _world.Snapshots && Applied > _compactedAt)
             _compactedAt += 1 + _world.SnapshotRandom.Below(Applied - _compactedAt);
-        if ((_world.IsPair || _world.LosesMajority) && Applied > OnDisk) OnDisk = Applied;
+        if ((_world.IsPair || _world.LosesMajority) && Applied > OnDisk)
+            OnDisk = Applied;
         InterruptGeneration();
         _core = null;
         _inbox.Clear();
@@ -120,7 +124,8 @@ internal sealed partial class WorldHost
         _fences.Clear();
         Machine.EndInProcess();
         EndDatabaseWork();
-        if (Log.Leader == Id) Log.LoseLeader();
+        if (Log.Leader == Id)
+            Log.LoseLeader();
     }
 
     private void EndFences()
@@ -136,32 +141,45 @@ internal sealed partial class WorldHost
     {
         while (_core is not null && _disk.TryFinish(_world.Now, out var write, out var isStored))
         {
-            if (isStored) _promises = write.Table;
-            if (isStored) _core.PromiseStored(Clock, write.WriteId);
-            else _core.PromiseFailed(Clock, write.WriteId);
+            if (isStored)
+                _promises = write.Table;
+            if (isStored)
+                _core.PromiseStored(Clock, write.WriteId);
+            else
+                _core.PromiseFailed(Clock, write.WriteId);
         }
     }
 
     /// <summary>A node applies nothing until its log is connected. Then it applies a few entries at a time.</summary>
     private void Read()
     {
-        if (_core is null || _world.Now < _behindUntil || !ReadBase()) return;
-        if (Applied == Log.Count || _disk.IsFull(_world.Now)) return;
-        if (Applied >= OnDisk && !Log.IsConnected(this)) return;
+        if (_core is null || _world.Now < _behindUntil || !ReadBase())
+            return;
+        if (Applied == Log.Count || _disk.IsFull(_world.Now))
+            return;
+        if (Applied >= OnDisk && !Log.IsConnected(this))
+            return;
         // Which rows a recovery loses depends on the exact end of the host's own log.
-        var readable = _world is { HasData: true, LosesMajority: true } && !Log.IsConnected(this) ? Math.Min(OnDisk, Log.Count) : Log.Count;
+        var readable =
+            _world is { HasData: true, LosesMajority: true } && !Log.IsConnected(this)
+                ? Math.Min(OnDisk, Log.Count)
+                : Log.Count;
         if (readable - Applied >= LagForSnapshot && _world.SnapshotRandom.Below(100) < _world.Snapshots)
         {
             var newest = Applied;
-            while (newest < readable && Log.IsTold(Id, newest)) newest++;
-            if (newest - Applied >= LagForSnapshot) Restore(newest - _world.SnapshotRandom.Below(LagForSnapshot));
+            while (newest < readable && Log.IsTold(Id, newest))
+                newest++;
+            if (newest - Applied >= LagForSnapshot)
+                Restore(newest - _world.SnapshotRandom.Below(LagForSnapshot));
         }
         var most = 1 + _world.Random.Below(8);
         for (var i = 0; i < most && Applied < Math.Min(readable, ReadMax) && _core is not null; i++)
         {
-            if (_world.Percent() < 20 || !Log.IsTold(Id, Applied)) return;
+            if (_world.Percent() < 20 || !Log.IsTold(Id, Applied))
+                return;
             var (index, batch) = Log[Applied++];
-            if (IsTooOldFor(batch)) return;
+            if (IsTooOldFor(batch))
+                return;
             _core.Committed(Clock, index, new Term(1), batch);
         }
     }
@@ -171,17 +189,21 @@ internal sealed partial class WorldHost
         Applied = count;
         _world.Say($"{Id} restores a snapshot of index {Log[count - 1].Index}");
         var state = _world.Rules.Snapshot(_core!.State, Log.Restored(count));
-        if (IsTooOldFor(state.Level)) return;
+        if (IsTooOldFor(state.Level))
+            return;
         _core.Restored(Clock, state);
-        if (StateDigest.Of(state) != StateDigest.Of(Log.StateAt(count))) _world.Fail($"{Id} restored another state than the log had at {state.Version}");
+        if (StateDigest.Of(state) != StateDigest.Of(Log.StateAt(count)))
+            _world.Fail($"{Id} restored another state than the log had at {state.Version}");
     }
 
     /// <summary>O21: crontab files survive a reboot, but the right to run their jobs does not. So the files are removed before anything else is done.</summary>
     private void SweepCrontabs()
     {
-        if (_sweptBoot == _boot) return;
+        if (_sweptBoot == _boot)
+            return;
         _sweptBoot = _boot;
-        if (_boot == 1 || !_world.Rules.SweepsAtBoot) return;
+        if (_boot == 1 || !_world.Rules.SweepsAtBoot)
+            return;
         Machine.SweepCrontabs();
     }
 }

@@ -22,18 +22,26 @@ internal sealed partial class WorldHost
     public WorldReplica? Copy { get; private set; }
 
     /// <summary>The state after the entries that this host has. The hosts that a recovery leaves behind may have had newer ones.</summary>
-    public ClusterState StateOnDisk => Math.Max(Applied, OnDisk) is > 0 and var count ? Log.StateAt(count) : Log.Base ?? Log.State;
+    public ClusterState StateOnDisk =>
+        Math.Max(Applied, OnDisk) is > 0 and var count ? Log.StateAt(count) : Log.Base ?? Log.State;
 
     private void FollowDatabase(ClusterState state, bool isAnotherHistory = false)
     {
-        if (_world.Database is not { } database || _isDiscarded) return;
-        if (isAnotherHistory) _hasFollowed = false;
-        if (isAnotherHistory) Copy?.IsAnotherHistory = true;
+        if (_world.Database is not { } database || _isDiscarded)
+            return;
+        if (isAnotherHistory)
+            _hasFollowed = false;
+        if (isAnotherHistory)
+            Copy?.IsAnotherHistory = true;
         // Entries before the node's own introduction are history (O9).
-        if (state.Nodes.TryGetValue(Id, out var node) ? node.Incarnation != new Incarnation(Life) : !_hasFollowed) return;
+        if (state.Nodes.TryGetValue(Id, out var node) ? node.Incarnation != new Incarnation(Life) : !_hasFollowed)
+            return;
         _hasFollowed = node is not null;
         var record = DatabaseCluster.RecordIn(state);
-        if (record?.Last.Node == Id || Topology.Of(state.Definition!).Databases.Any(s => s.Lists(state.Definition!, Id)))
+        if (
+            record?.Last.Node == Id
+            || Topology.Of(state.Definition!).Databases.Any(s => s.Lists(state.Definition!, Id))
+        )
         {
             Copy ??= new WorldReplica(_world, database, database.Of(Id));
             Copy.Follow(record, Maintenance.Covers(state, DatabaseCluster.Id, Id));
@@ -48,16 +56,20 @@ internal sealed partial class WorldHost
 
     void INodeEffects.Discarded(ClusterDefinition definition)
     {
-        if (_world.Database is not { } database || !_world.Rules.StopsDiscardedCopies) return;
+        if (_world.Database is not { } database || !_world.Rules.StopsDiscardedCopies)
+            return;
         (Copy, _isDiscarded) = (null, true);
         database.Of(Id).Stop();
     }
 
     private void DriveDatabase()
     {
-        if (_world.Database?.Of(Id) is not { } data) return;
-        if (Copy?.Advance() == true) TellCopy();
-        if (_serverEnds != data.Ends && Copy is not null) Tell(core => core.Notice(Clock, (host, now) => host.ProcessEnded(now, DatabaseCluster.Id)));
+        if (_world.Database?.Of(Id) is not { } data)
+            return;
+        if (Copy?.Advance() == true)
+            TellCopy();
+        if (_serverEnds != data.Ends && Copy is not null)
+            Tell(core => core.Notice(Clock, (host, now) => host.ProcessEnded(now, DatabaseCluster.Id)));
         _serverEnds = data.Ends;
         _roleActions.RemoveAll(TryEnd);
     }
@@ -65,27 +77,49 @@ internal sealed partial class WorldHost
     private void TellCopy()
     {
         var (report, problem) = (Copy?.Report, Copy?.Problem ?? "");
-        Tell(core => core.Notice(Clock, (host, _) => host.DatabasesSeen(report is null ? [] : [report], problem.Length == 0 ? [] : [new UnfitReport(DatabaseCluster.Id.ToString(), problem)])));
+        Tell(core =>
+            core.Notice(Clock, (host, _) =>
+                host.DatabasesSeen(
+                    report is null ? [] : [report],
+                    problem.Length == 0 ? [] : [new UnfitReport(DatabaseCluster.Id.ToString(), problem)]
+                )
+            )
+        );
     }
 
     private void BeginRoleAction(ActionRequest request)
     {
-        if (request.Kind is ActionKind.Start or ActionKind.Stop) Copy?.HasRole = request.Kind == ActionKind.Start;
+        if (request.Kind is ActionKind.Start or ActionKind.Stop)
+            Copy?.HasRole = request.Kind == ActionKind.Start;
         _roleActions.Add(request);
     }
 
     private void KillRoleAction(long actionId)
     {
-        if (_roleActions.RemoveAll(a => a.Id == actionId) > 0) ActionEnded(new ActionResult(actionId, ActionOutcome.Killed, ""));
+        if (_roleActions.RemoveAll(a => a.Id == actionId) > 0)
+            ActionEnded(new ActionResult(actionId, ActionOutcome.Killed, ""));
     }
 
     /// <summary>A start waits for the promotion. A stop waits for nothing.</summary>
     private bool TryEnd(ActionRequest request)
     {
-        if (request.Kind != ActionKind.Stop && Copy is { Report: null }) return false;
-        if (request.Kind == ActionKind.Start && Copy is { HasRole: true, IsPrimary: false, IsPassedOver: false, Problem: "" }) return false;
-        var isGood = request.Kind == ActionKind.Stop || Copy is { HasRole: true } and ({ IsPrimary: true } or { IsSwitchingOver: true });
-        ActionEnded(new ActionResult(request.Id, isGood ? ActionOutcome.Succeeded : ActionOutcome.Failed, isGood ? "" : "it is not the primary here"));
+        if (request.Kind != ActionKind.Stop && Copy is { Report: null })
+            return false;
+        if (
+            request.Kind == ActionKind.Start
+            && Copy is { HasRole: true, IsPrimary: false, IsPassedOver: false, Problem: "" }
+        )
+            return false;
+        var isGood =
+            request.Kind == ActionKind.Stop
+            || Copy is { HasRole: true } and ({ IsPrimary: true } or { IsSwitchingOver: true });
+        ActionEnded(
+            new ActionResult(
+                request.Id,
+                isGood ? ActionOutcome.Succeeded : ActionOutcome.Failed,
+                isGood ? "" : "it is not the primary here"
+            )
+        );
         return true;
     }
 
@@ -99,7 +133,8 @@ internal sealed partial class WorldHost
     /// <summary>The data stay, and get another name.</summary>
     private void ForgetCopy()
     {
-        if (_world.Database is not { } database) return;
+        if (_world.Database is not { } database)
+            return;
         database.Of(Id).Memory = database.Of(Id).NewCopy();
         database.Operator.HasDestroyed = true;
     }

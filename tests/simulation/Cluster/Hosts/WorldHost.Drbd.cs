@@ -18,5 +18,6 @@ internal sealed partial class WorldHost
         return id;
     }
 
-    public void SeeDisks(ImmutableArray<DiskReport> disks, ImmutableArray<UnfitReport> unfit) => Tell(core => core.Notice(Clock, (host, _) => host.DisksSeen(disks, unfit)));
+    public void SeeDisks(ImmutableArray<DiskReport> disks, ImmutableArray<UnfitReport> unfit) =>
+        Tell(core => core.Notice(Clock, (host, _) => host.DisksSeen(disks, unfit)));
 }

@@ -27,19 +27,30 @@ internal sealed partial class WorldHost
         var silence = _world.InForce.Timing.DeadAfter;
         var isThere = peer.IsOn && !peer.IsFrozen;
         var isOnTheWay = isThere && _world.Network.ReachesByService(Id, peer.Id);
-        var answer = new SampleAnswer(_world.Network.ReachesGateway(Id), isOnTheWay || (isThere && _world.Network.ReachesByCable(Id, peer.Id)), isOnTheWay);
+        var answer = new SampleAnswer(
+            _world.Network.ReachesGateway(Id),
+            isOnTheWay || (isThere && _world.Network.ReachesByCable(Id, peer.Id)),
+            isOnTheWay
+        );
         _samples.Enqueue((Clock + (silence / 15), id, answer));
     }
 
     void INodeEffects.BeginGeneration(PromiseTable promises, Func<ClusterState, ClusterState> first) =>
-        _beginning = (_world.Now + TimeSpan.FromMilliseconds(5 + _world.Random.Below(20)) + (_world.Now < _disk.SlowUntil ? _disk.Slowness : TimeSpan.Zero), promises, first);
+        _beginning = (
+            _world.Now
+                + TimeSpan.FromMilliseconds(5 + _world.Random.Below(20))
+                + (_world.Now < _disk.SlowUntil ? _disk.Slowness : TimeSpan.Zero),
+            promises,
+            first
+        );
 
     void INodeEffects.TakeOver(PromiseTable promises) => _takingOver = promises;
 
     /// <summary>The message that an earlier run left for the guard stays until this run has another one.</summary>
     private void LeaveWord()
     {
-        if (_core?.LastWord is var word && word == _leftWord) return;
+        if (_core?.LastWord is var word && word == _leftWord)
+            return;
         _guard.Word = _leftWord = word;
     }
 
@@ -54,8 +65,10 @@ internal sealed partial class WorldHost
 
     private void StepGenerations()
     {
-        if (_takingOver is { } promises) TakeOver(promises);
-        if (_core is null || _beginning is not { } beginning || _world.Now < beginning.At) return;
+        if (_takingOver is { } promises)
+            TakeOver(promises);
+        if (_core is null || _beginning is not { } beginning || _world.Now < beginning.At)
+            return;
         _beginning = null;
         if (_disk.IsFull(_world.Now))
         {
@@ -70,7 +83,8 @@ internal sealed partial class WorldHost
 
     private void Begin(PromiseTable promises, Func<ClusterState, ClusterState> first)
     {
-        if (Log.Leader == Id) Log.LoseLeader();
+        if (Log.Leader == Id)
+            Log.LoseLeader();
         Log = _world.Begin(this, promises.Generation, first);
         _disk.Forget();
         _promises = promises;
@@ -84,9 +98,11 @@ internal sealed partial class WorldHost
         _samples.Clear();
         _takingOver = null;
         _leftWord = null;
-        if (_beginning is not { } beginning) return;
+        if (_beginning is not { } beginning)
+            return;
         _beginning = null;
-        if (!_disk.IsFull(_world.Now) && _world.Percent() < 50) Begin(beginning.Promises, beginning.First);
+        if (!_disk.IsFull(_world.Now) && _world.Percent() < 50)
+            Begin(beginning.Promises, beginning.First);
     }
 
     /// <summary>T5: the daemon restarts with an empty log and without promises. Resources on this host keep running.</summary>
@@ -103,8 +119,10 @@ internal sealed partial class WorldHost
     /// <summary>A later generation begins with a state. Nodes other than its owner get that state from its members.</summary>
     private bool ReadBase()
     {
-        if (_hasBase || Log.Base is not { } first) return true;
-        if (Log.Generation.Owner != Id && !Log.IsConnected(this)) return false;
+        if (_hasBase || Log.Base is not { } first)
+            return true;
+        if (Log.Generation.Owner != Id && !Log.IsConnected(this))
+            return false;
         _hasBase = true;
         _core!.Restored(Clock, first);
         return true;

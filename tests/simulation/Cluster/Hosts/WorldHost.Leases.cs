@@ -39,8 +39,10 @@ internal sealed partial class WorldHost
     /// <summary>Whether the resource works as seen from outside: an address answers, a job of the crontab could start, a program runs.</summary>
     public bool IsActive(ResourceDefinition row)
     {
-        if (!IsOn || IsFrozen || !Runs(row)) return false;
-        if (Original.IsRunning) return true;
+        if (!IsOn || IsFrozen || !Runs(row))
+            return false;
+        if (Original.IsRunning)
+            return true;
         return row.Id.Kind switch
         {
             ResourceKind.Ip => !_world.Rules.HasGate || Clock < Order.Deadline,
@@ -53,15 +55,20 @@ internal sealed partial class WorldHost
     /// <summary>The documented limit that explains an overlap on this host; null: none does.</summary>
     public string? WhyNotCovered(ResourceId resource)
     {
-        if (_isMisledByRouter || _world.Now < _misledUntil) return "the host's clock had stopped";
-        if (resource.Kind is ResourceKind.Ip or ResourceKind.Cron) return null;
+        if (_isMisledByRouter || _world.Now < _misledUntil)
+            return "the host's clock had stopped";
+        if (resource.Kind is ResourceKind.Ip or ResourceKind.Cron)
+            return null;
         // A watchdog works without daemon and guard. If nothing ends the host, no other node takes over without proof.
-        return _world.Now < _unguardedUntil && _world.Definition.SelfFence == SelfFence.Sysrq ? "no gate in the kernel, and neither daemon nor guard could run" : null;
+        return _world.Now < _unguardedUntil && _world.Definition.SelfFence == SelfFence.Sysrq
+            ? "no gate in the kernel, and neither daemon nor guard could run"
+            : null;
     }
 
     public void SetWallClock(TimeSpan by)
     {
-        if (!_world.Rules.IsMonotonic && IsOn && Clock + by > TimeSpan.Zero) Clock += by;
+        if (!_world.Rules.IsMonotonic && IsOn && Clock + by > TimeSpan.Zero)
+            Clock += by;
     }
 
     private void MoveLease(TimeSpan? end)
@@ -82,18 +89,29 @@ internal sealed partial class WorldHost
     /// <summary>The daemon watches its guard; without one it starts nothing exclusive.</summary>
     private void WatchGuard()
     {
-        if (_core is null) return;
+        if (_core is null)
+            return;
         _guard.ReplaceIfStuck(_world.InForce.Timing.Lease);
         var isGuarded = !_guard.IsGone && !HasNoGuard;
-        if (isGuarded == _isGuarded) return;
+        if (isGuarded == _isGuarded)
+            return;
         _isGuarded = isGuarded;
-        _core.Notice(Clock, (host, _) => host.GuardChanged(isGuarded, isGuarded ? "a guard is there" : "the guard is gone"));
+        _core.Notice(Clock, (host, _) =>
+            host.GuardChanged(isGuarded, isGuarded ? "a guard is there" : "the guard is gone")
+        );
     }
 
     /// <summary>O17: a timer in the kernel kills the daemon at the deadline. A stopped process cannot delay it.</summary>
     private void KeepDeadline()
     {
-        if (_core is null || Order.IsAcknowledged || Order.Deadline is not { } deadline || Clock < deadline || !_world.Rules.HasDeadlineTimer) return;
+        if (
+            _core is null
+            || Order.IsAcknowledged
+            || Order.Deadline is not { } deadline
+            || Clock < deadline
+            || !_world.Rules.HasDeadlineTimer
+        )
+            return;
         _world.Say($"{Id} the deadline has come");
         KillDaemon(RestartDelay());
     }
@@ -105,21 +123,25 @@ internal sealed partial class WorldHost
         _wasFrozen = true;
         _unguardedUntil = _frozenUntil + StopBudget;
         // Refusals end the lease. If they do not arrive, the lease continues for the time that was left when the clock stopped.
-        if (!clockStops) return;
+        if (!clockStops)
+            return;
         _misledUntil = _frozenUntil + (_world.InForce.Timing.Lease * ClockError) + StopBudget;
         _isMisledByRouter = _core?.Peer is not null;
     }
 
     private void NoteContact()
     {
-        if (!_isMisledByRouter || IsFrozen) return;
+        if (!_isMisledByRouter || IsFrozen)
+            return;
         _isMisledByRouter = false;
-        if (_world.Now + StopBudget > _misledUntil) _misledUntil = _world.Now + StopBudget;
+        if (_world.Now + StopBudget > _misledUntil)
+            _misledUntil = _world.Now + StopBudget;
     }
 
     private void NoticeWaking()
     {
-        if (!_wasFrozen) return;
+        if (!_wasFrozen)
+            return;
         _wasFrozen = false;
         IsTouched = true;
         _guard.WakeWatchdog();
@@ -129,6 +151,7 @@ internal sealed partial class WorldHost
     /// <summary>If the guard is out of action as well, nothing releases resources without a gate. The stop budget begins when a guard or a daemon works again.</summary>
     private void NoteUnguarded()
     {
-        if (_guard.IsOutOfAction) _unguardedUntil = _world.Now + StopBudget;
+        if (_guard.IsOutOfAction)
+            _unguardedUntil = _world.Now + StopBudget;
     }
 }

@@ -16,10 +16,19 @@ internal sealed partial class WorldHost
     /// <summary>The host reports that it should not run the resource: clients could not reach it lately, or a former copy still runs.</summary>
     public bool IsHinderedFrom(ResourceId resource) =>
         (resource.Kind == ResourceKind.Ip && (HasLostLink || HasAiled))
-        || (!Log.State.Slots.Values.Any(s => s.Id.Resource == resource && s.Owner == Id) && (Machine.IsReleasing(resource) || Machine.Present.Values.Any(r => r.Id == resource)));
+        || (
+            !Log.State.Slots.Values.Any(s => s.Id.Resource == resource && s.Owner == Id)
+            && (Machine.IsReleasing(resource) || Machine.Present.Values.Any(r => r.Id == resource))
+        );
 
     private ImmutableArray<SeenLink> Links =>
-        [.. Definition.Resources.OfType<IpAddressDefinition>().Select(ip => ip.Link).Distinct(StringComparer.Ordinal).Select(l => new SeenLink(l, _linkBackAt is null ? null : LinkFault.NoCarrier))];
+        [
+            .. Definition
+                .Resources.OfType<IpAddressDefinition>()
+                .Select(ip => ip.Link)
+                .Distinct(StringComparer.Ordinal)
+                .Select(l => new SeenLink(l, _linkBackAt is null ? null : LinkFault.NoCarrier)),
+        ];
 
     public void Unplug(TimeSpan duration)
     {
@@ -30,7 +39,8 @@ internal sealed partial class WorldHost
 
     private void PlugIn()
     {
-        if (!(_world.Now >= _linkBackAt)) return;
+        if (!(_world.Now >= _linkBackAt))
+            return;
         _linkBackAt = null;
         TellLinks();
     }

@@ -21,7 +21,8 @@ internal sealed partial class WorldHost
     /// <summary>Replaces the auth key of a host that takes part. Hosts that a recovery left behind keep the former key.</summary>
     public void TakeKey(int key)
     {
-        if (Projection?.Recovery is not null) _oldKeys.Add(Key);
+        if (Projection?.Recovery is not null)
+            _oldKeys.Add(Key);
         Key = key;
     }
 
@@ -37,7 +38,8 @@ internal sealed partial class WorldHost
     /// <summary>An operator switches the host on again.</summary>
     public void Return()
     {
-        if (IsOn) return;
+        if (IsOn)
+            return;
         _offUntil = _world.Now;
         _restartAt = _world.Now + BootTime;
         _world.Say($"{Id} returns with the spool that it had");
@@ -47,7 +49,8 @@ internal sealed partial class WorldHost
     public void Erase()
     {
         Return();
-        if (_core is not null) End();
+        if (_core is not null)
+            End();
         _promises = PromiseTable.Empty;
         (_compactedAt, Applied, OnDisk, _markedLevel) = (0, 0, 0, 0);
         _spool++;
@@ -63,7 +66,9 @@ internal sealed partial class WorldHost
     private void Hear(NodeCore core, Message message, int key)
     {
         _questionKey = key;
-        if (key == Key) core.Receive(Clock, message);
-        else core.ReceiveOfOldKey(Clock, message);
+        if (key == Key)
+            core.Receive(Clock, message);
+        else
+            core.ReceiveOfOldKey(Clock, message);
     }
 }

@@ -33,7 +33,8 @@ internal sealed partial class WorldHost
     /// <summary>The daemon finds the mark in its spool before it opens a socket.</summary>
     private bool RefusesItsLog()
     {
-        if (_markedLevel <= Level) return false;
+        if (_markedLevel <= Level)
+            return false;
         _restartAt = _world.Now + RefusalPace;
         return true;
     }
@@ -45,7 +46,8 @@ internal sealed partial class WorldHost
             Original.Stop();
             _restartAt = _world.Now + InstallTime;
         }
-        if (_core is null || _runningLevel == Level) return;
+        if (_core is null || _runningLevel == Level)
+            return;
         _world.Say($"{Id} is reinstalled with feature level {Level}");
         KillDaemon(InstallTime);
     }
@@ -55,7 +57,8 @@ internal sealed partial class WorldHost
     {
         foreach (var happened in batch.Events)
         {
-            if (happened.Event is FeaturesEnabled enabled && IsTooOldFor(enabled.Level)) return true;
+            if (happened.Event is FeaturesEnabled enabled && IsTooOldFor(enabled.Level))
+                return true;
         }
         return false;
     }
@@ -63,10 +66,14 @@ internal sealed partial class WorldHost
     private bool IsTooOldFor(int level)
     {
         _markedLevel = level;
-        if (level <= _runningLevel) return false;
+        if (level <= _runningLevel)
+            return false;
         var before = _core!.State;
         var wasIntroduced = before.Nodes.TryGetValue(Id, out var self) && self.Incarnation.Value == Life;
-        if (!_isDowngraded || wasIntroduced) _world.Fail($"{Id} knows features up to level {_runningLevel}, and was not waited for: the log has those of level {level}");
+        if (!_isDowngraded || wasIntroduced)
+            _world.Fail(
+                $"{Id} knows features up to level {_runningLevel}, and was not waited for: the log has those of level {level}"
+            );
         KillDaemon(InstallTime * 2);
         return true;
     }

@@ -32,7 +32,12 @@ internal sealed partial class WorldHost : INodeEffects
         Definition = world.Definition;
         Log = world.Log;
         Level = world.FirstLevel;
-        Rate = world.Percent() switch { < 33 => 0.999, < 66 => 1.0, _ => 1.001 };
+        Rate = world.Percent() switch
+        {
+            < 33 => 0.999,
+            < 66 => 1.0,
+            _ => 1.001,
+        };
         Machine = new WorldMachine(world, this);
         _guard = new WorldGuard(world, this);
         Original = new WorldOriginal(world, this);
@@ -80,7 +85,10 @@ internal sealed partial class WorldHost : INodeEffects
     public bool IsTakingPart => _core is not null && !IsPaused && IsOn;
 
     /// <summary>Answers of scripts, for stories.</summary>
-    public Func<ActionRequest, ActionOutcome>? Answers { set => Machine.Answers = value; }
+    public Func<ActionRequest, ActionOutcome>? Answers
+    {
+        set => Machine.Answers = value;
+    }
 
     public (CommandOutcome Outcome, LogIndex Index, string Text)? LastAnswer { get; set; }
 
@@ -99,13 +107,15 @@ internal sealed partial class WorldHost : INodeEffects
     /// <summary>Whether anything runs that was started under this nickname, even if the nickname now names another thing.</summary>
     public bool Runs(ResourceId resource) => Machine.Present.Values.Any(r => r.Id == resource);
 
-    public bool Runs(ResourceDefinition row) => Machine.Present.TryGetValue(WorldMachine.ThingOf(row), out var started) && started.Id == row.Id;
+    public bool Runs(ResourceDefinition row) =>
+        Machine.Present.TryGetValue(WorldMachine.ThingOf(row), out var started) && started.Id == row.Id;
 
     public TimeSpan StopBudget => (_core?.State.Definition ?? _world.InForce).Timing.StopBudget;
 
     public void PassTime(TimeSpan step)
     {
-        if (!(IsFrozen && _isClockStopped)) Clock += step * Rate;
+        if (!(IsFrozen && _isClockStopped))
+            Clock += step * Rate;
     }
 
     public void StartDaemon()
@@ -116,7 +126,8 @@ internal sealed partial class WorldHost : INodeEffects
             Original.Start();
             return;
         }
-        if (RefusesItsLog()) return;
+        if (RefusesItsLog())
+            return;
         Life++;
         StartedAt = _world.Now;
         IsConfirmed = false;
@@ -132,7 +143,8 @@ internal sealed partial class WorldHost : INodeEffects
 
     public void KillDaemon(TimeSpan until)
     {
-        if (_core is null || IsFrozen) return;
+        if (_core is null || IsFrozen)
+            return;
         _world.Say($"{Id} daemon killed for {until.TotalMilliseconds} ms");
         End();
         _restartAt = _world.Now + until;
@@ -140,7 +152,8 @@ internal sealed partial class WorldHost : INodeEffects
 
     public void PowerOff(TimeSpan until)
     {
-        if (!IsOn) return;
+        if (!IsOn)
+            return;
         _world.Say($"{Id} power off for {until.TotalMilliseconds} ms");
         End();
         Original.End();
@@ -161,7 +174,8 @@ internal sealed partial class WorldHost : INodeEffects
     /// <summary>The daemon ends and its spool is emptied. Resources on this host keep running.</summary>
     public void Wipe(TimeSpan until)
     {
-        if (_core is null || IsFrozen) return;
+        if (_core is null || IsFrozen)
+            return;
         KillDaemon(until);
         _promises = PromiseTable.Empty;
         _markedLevel = 0;
@@ -179,7 +193,8 @@ internal sealed partial class WorldHost : INodeEffects
 
     public void Freeze(TimeSpan duration, bool clockStops)
     {
-        if (!IsOn || IsFrozen) return;
+        if (!IsOn || IsFrozen)
+            return;
         _frozenUntil = _world.Now + duration;
         _isClockStopped = clockStops;
         NoteFrozen(clockStops);
@@ -193,7 +208,8 @@ internal sealed partial class WorldHost : INodeEffects
 
     private void Shutdown(bool isOfHost)
     {
-        if (_core is null) return;
+        if (_core is null)
+            return;
         _isLeaving = true;
         _world.Say($"{Id} shuts down{(isOfHost ? " with its host" : "")}");
         _inbox.Enqueue(core => core.Shutdown(Clock, isOfHost));
@@ -217,26 +233,37 @@ internal sealed partial class WorldHost : INodeEffects
         ReadMax = int.MaxValue;
         _behindUntil = TimeSpan.Zero;
         TroubledUntil = TimeSpan.Zero;
-        if (_linkBackAt is not null) _linkBackAt = _world.Now;
-        if (_wellAt is not null) _wellAt = _world.Now;
-        if (_restartAt > _world.Now + TimeSpan.FromSeconds(1)) _restartAt = _world.Now + TimeSpan.FromSeconds(1);
-        if (_frozenUntil > _world.Now) _frozenUntil = _world.Now;
-        if (_daemonFrozenUntil > _world.Now) _daemonFrozenUntil = _world.Now;
-        if (_offUntil > _world.Now) _offUntil = _world.Now;
-        if (HasLeft) _restartAt ??= _world.Now;
+        if (_linkBackAt is not null)
+            _linkBackAt = _world.Now;
+        if (_wellAt is not null)
+            _wellAt = _world.Now;
+        if (_restartAt > _world.Now + TimeSpan.FromSeconds(1))
+            _restartAt = _world.Now + TimeSpan.FromSeconds(1);
+        if (_frozenUntil > _world.Now)
+            _frozenUntil = _world.Now;
+        if (_daemonFrozenUntil > _world.Now)
+            _daemonFrozenUntil = _world.Now;
+        if (_offUntil > _world.Now)
+            _offUntil = _world.Now;
+        if (HasLeft)
+            _restartAt ??= _world.Now;
     }
 
     /// <param name="key">Number of the auth key with which the message is signed.</param>
     public void Receive(Message message, int key)
     {
-        if (_core is null || !IsOn || (key != Key && !_oldKeys.Contains(key))) return;
+        if (_core is null || !IsOn || (key != Key && !_oldKeys.Contains(key)))
+            return;
         NoteContact();
         // Messages that wait in the sockets are read before the next tick (O20).
-        if (IsPaused || _inbox.Count > 0) _inbox.Enqueue(core => Hear(core, message, key));
-        else Hear(_core, message, key);
+        if (IsPaused || _inbox.Count > 0)
+            _inbox.Enqueue(core => Hear(core, message, key));
+        else
+            Hear(_core, message, key);
     }
 
-    public void LogMembersChanged(System.Collections.Immutable.ImmutableSortedSet<NodeId> members) => Tell(core => core.LogMembersChanged(Clock, members));
+    public void LogMembersChanged(System.Collections.Immutable.ImmutableSortedSet<NodeId> members) =>
+        Tell(core => core.LogMembersChanged(Clock, members));
 
     /// <summary>The node has sent an answer that only the DataReel Cluster Manager gives.</summary>
     public void HearOriginal(NodeId node) => Tell(core => core.OriginalHeard(Clock, node));
@@ -244,7 +271,8 @@ internal sealed partial class WorldHost : INodeEffects
     public void MembersChanged(string? whyNot) => Tell(core => core.MembersChanged(Clock, whyNot));
 
     /// <summary>Somebody else has stopped the resource; for stories.</summary>
-    public void Disturb(ResourceId resource) => Tell(core => core.Notice(Clock, (host, now) => host.Disturbed(now, resource)));
+    public void Disturb(ResourceId resource) =>
+        Tell(core => core.Notice(Clock, (host, now) => host.Disturbed(now, resource)));
 
     public void Submit(Command command) => Tell(core => core.Submit(Clock, 1, "operator:test", command));
 
@@ -253,16 +281,19 @@ internal sealed partial class WorldHost : INodeEffects
     /// <summary>In a large cluster, a leader that does not vote gets keep-alives only from nodes that know it.</summary>
     private void HearOfLeader()
     {
-        if (_world.Hosts.Count > LeaseView.FullMeshNodesMax && Log.IsConnected(this)) _core?.LeadershipChanged(Clock, _core.IsLeading, Log.Leader);
+        if (_world.Hosts.Count > LeaseView.FullMeshNodesMax && Log.IsConnected(this))
+            _core?.LeadershipChanged(Clock, _core.IsLeading, Log.Leader);
     }
 
-    public void ProposalEnded(ProposalFate fate, LogIndex index) => Tell(core => core.ProposalEnded(Clock, fate, index));
+    public void ProposalEnded(ProposalFate fate, LogIndex index) =>
+        Tell(core => core.ProposalEnded(Clock, fate, index));
 
     public void ActionEnded(ActionResult result) => Tell(core => core.ActionDone(Clock, result));
 
     public void Advance()
     {
-        if (!IsOn || IsFrozen) return;
+        if (!IsOn || IsFrozen)
+            return;
         NoticeWaking();
         PlugIn();
         GetWell();
@@ -277,23 +308,27 @@ internal sealed partial class WorldHost : INodeEffects
         }
         KeepDeadline();
         ReplaceDaemon();
-        if (_core is null && _restartAt <= _world.Now) StartDaemon();
+        if (_core is null && _restartAt <= _world.Now)
+            StartDaemon();
         if (_core is null || IsPaused)
         {
             NoteUnguarded();
             return;
         }
-        while (_core is not null && _inbox.TryDequeue(out var next)) next(_core);
+        while (_core is not null && _inbox.TryDequeue(out var next))
+            next(_core);
         HearOfLeader();
         StorePending();
         StepGenerations();
         Read();
         WatchGuard();
         EndFences();
-        if (_core is null) return;
+        if (_core is null)
+            return;
         DriveDatabase();
         ReadSamples();
-        if (_core is null || Clock < _core.NextWake) return;
+        if (_core is null || Clock < _core.NextWake)
+            return;
         _core.Tick(Clock);
         _core?.Trouble(Clock, TroubleNow is [_, ..] trouble ? trouble : null);
         LeaveWord();
@@ -301,6 +336,7 @@ internal sealed partial class WorldHost : INodeEffects
 
     private void Tell(Action<NodeCore> input)
     {
-        if (_core is not null) _inbox.Enqueue(input);
+        if (_core is not null)
+            _inbox.Enqueue(input);
     }
 }

@@ -31,12 +31,16 @@ internal sealed class WorldMachine(World world, WorldHost host)
     /// <summary>A script is running that does not end with the daemon.</summary>
     public bool IsAtWork => _scripts.Exists(s => !s.IsInProcess);
 
-    public static string ThingOf(ResourceDefinition row) => row is ApplicationDefinition application ? $"application:{row.Id.Nickname} {application.StartProgram}" : row.Identity;
+    public static string ThingOf(ResourceDefinition row) =>
+        row is ApplicationDefinition application
+            ? $"application:{row.Id.Nickname} {application.StartProgram}"
+            : row.Identity;
 
     /// <summary>True: the resource has ended by itself, and the daemon may not know that yet.</summary>
     public bool HasVanished(ResourceId resource) => _vanished.Contains(resource);
 
-    public bool IsReleasing(ResourceId resource) => _scripts.Exists(s => s.Request.Resource.Id == resource && s.Request.Kind == ActionKind.Stop);
+    public bool IsReleasing(ResourceId resource) =>
+        _scripts.Exists(s => s.Request.Resource.Id == resource && s.Request.Kind == ActionKind.Stop);
 
     public void Trouble(ResourceId resource, ActionKind kind, TimeSpan duration) =>
         _troubles.Add(new Affliction(resource, kind, world.Now + duration, Works: world.Percent() < 30));
@@ -51,12 +55,14 @@ internal sealed class WorldMachine(World world, WorldHost host)
     public void LosePower()
     {
         _scripts.Clear();
-        foreach (var thing in _present.Where(p => p.Value is not CrontabDefinition).Select(p => p.Key).ToArray()) _present.Remove(thing);
+        foreach (var thing in _present.Where(p => p.Value is not CrontabDefinition).Select(p => p.Key).ToArray())
+            _present.Remove(thing);
     }
 
     public void SweepCrontabs()
     {
-        foreach (var thing in _present.Where(p => p.Value is CrontabDefinition).Select(p => p.Key).ToArray()) _present.Remove(thing);
+        foreach (var thing in _present.Where(p => p.Value is CrontabDefinition).Select(p => p.Key).ToArray())
+            _present.Remove(thing);
     }
 
     /// <summary>The DataReel Cluster Manager starts a resource, which takes no time here.</summary>
@@ -68,8 +74,12 @@ internal sealed class WorldMachine(World world, WorldHost host)
     /// <summary>A program that is monitored ends by itself.</summary>
     public void EndProgram(int which)
     {
-        var programs = _present.Where(p => p.Value is ServiceDefinition or ApplicationDefinition { EnsureScript.Length: > 0 }).Select(p => p.Key).ToArray();
-        if (programs.Length == 0 || !_present.Remove(programs[which % programs.Length], out var row)) return;
+        var programs = _present
+            .Where(p => p.Value is ServiceDefinition or ApplicationDefinition { EnsureScript.Length: > 0 })
+            .Select(p => p.Key)
+            .ToArray();
+        if (programs.Length == 0 || !_present.Remove(programs[which % programs.Length], out var row))
+            return;
         _vanished.Add(row.Id);
         world.Say($"{host.Id} {programs[which % programs.Length]} has ended");
     }
@@ -80,24 +90,35 @@ internal sealed class WorldMachine(World world, WorldHost host)
     public void Begin(ActionRequest request, long life)
     {
         var trouble = TroubleOf(request.Resource.Id, request.Kind);
-        var most = request.Kind == ActionKind.Stop ? 40 : world.Now < SlowUntil && request.Kind == ActionKind.Start ? 4000 : 120;
+        var most =
+            request.Kind == ActionKind.Stop ? 40
+            : world.Now < SlowUntil && request.Kind == ActionKind.Start ? 4000
+            : 120;
         var ends = 5 + world.Random.Below(most);
         var more = request.Kind == ActionKind.Stop ? StopTime : TimeSpan.Zero;
-        _scripts.Add(new WorldScript(request, life)
-        {
-            After = EndUnfinished(request),
-            EndsIn = more + TimeSpan.FromMilliseconds(ends),
-            EffectIn = more + TimeSpan.FromMilliseconds(world.Random.Below(ends + 1)),
-            Outcome = Answers?.Invoke(request) ?? (trouble is null ? ActionOutcome.Succeeded : world.Percent() < 50 ? ActionOutcome.Failed : ActionOutcome.TimedOut),
-            Works = trouble is { Works: true },
-        });
+        _scripts.Add(
+            new WorldScript(request, life)
+            {
+                After = EndUnfinished(request),
+                EndsIn = more + TimeSpan.FromMilliseconds(ends),
+                EffectIn = more + TimeSpan.FromMilliseconds(world.Random.Below(ends + 1)),
+                Outcome = Answers?.Invoke(request)
+                    ?? (
+                        trouble is null ? ActionOutcome.Succeeded
+                        : world.Percent() < 50 ? ActionOutcome.Failed
+                        : ActionOutcome.TimedOut
+                    ),
+                Works = trouble is { Works: true },
+            }
+        );
     }
 
     /// <summary>Sends SIGKILL to the process group of an action. What the action has already done stays done.</summary>
     public void Kill(long actionId, long life)
     {
         var place = _scripts.FindIndex(s => s.Request.Id == actionId && s.Life == life);
-        if (place >= 0) Kill(place);
+        if (place >= 0)
+            Kill(place);
     }
 
     public void EndAcquirers(ResourceId resource)
@@ -105,17 +126,25 @@ internal sealed class WorldMachine(World world, WorldHost host)
         for (var i = _scripts.Count - 1; i >= 0; i--)
         {
             var script = _scripts[i];
-            if (script.Request.Resource.Id == resource && !script.IsInProcess && script.Request.Kind is ActionKind.Start or ActionKind.Monitor) Kill(i);
+            if (
+                script.Request.Resource.Id == resource
+                && !script.IsInProcess
+                && script.Request.Kind is ActionKind.Start or ActionKind.Monitor
+            )
+                Kill(i);
         }
     }
 
     public void Advance()
     {
-        for (var i = 0; i < _scripts.Count;)
+        for (var i = 0; i < _scripts.Count; )
         {
             var script = _scripts[i];
-            if ((script.After is { } former && _scripts.Contains(former)) || world.Drbd?.Holds(host.Id, script) == true
-                || world.Directory?.Holds(host.Id, script) == true)
+            if (
+                (script.After is { } former && _scripts.Contains(former))
+                || world.Drbd?.Holds(host.Id, script) == true
+                || world.Directory?.Holds(host.Id, script) == true
+            )
             {
                 i++;
                 continue;
@@ -128,10 +157,13 @@ internal sealed class WorldMachine(World world, WorldHost host)
                 continue;
             }
             // A monitor checks first, and then starts a program that does not run.
-            if (script is { Request.Kind: ActionKind.Monitor, IsToStart: null }) script.IsToStart = IsProgram(script.Request.Resource) && !_present.ContainsKey(ThingOf(script.Request.Resource));
+            if (script is { Request.Kind: ActionKind.Monitor, IsToStart: null })
+                script.IsToStart =
+                    IsProgram(script.Request.Resource) && !_present.ContainsKey(ThingOf(script.Request.Resource));
             script.EffectIn -= World.Step;
             script.EndsIn -= World.Step;
-            if (script.EffectIn <= TimeSpan.Zero) TakeEffect(script);
+            if (script.EffectIn <= TimeSpan.Zero)
+                TakeEffect(script);
             if (script.EndsIn > TimeSpan.Zero)
             {
                 i++;
@@ -147,21 +179,33 @@ internal sealed class WorldMachine(World world, WorldHost host)
     /// <returns>The script that the next action waits for; null: there is none.</returns>
     private WorldScript? EndUnfinished(ActionRequest next)
     {
-        if (next.Kind == ActionKind.Look || !world.Rules.EndsUnfinished) return null;
+        if (next.Kind == ActionKind.Look || !world.Rules.EndsUnfinished)
+            return null;
         WorldScript? awaited = null;
         for (var i = _scripts.Count - 1; i >= 0; i--)
         {
             var script = _scripts[i];
-            if (script.Request.Resource.Id != next.Resource.Id || script.IsInProcess || script.Request.Kind == ActionKind.Look) continue;
-            if (script.Request.Kind == ActionKind.Stop || (script.Request.Kind == ActionKind.Monitor && next.Kind == ActionKind.Monitor)) awaited = script;
-            else Kill(i);
+            if (
+                script.Request.Resource.Id != next.Resource.Id
+                || script.IsInProcess
+                || script.Request.Kind == ActionKind.Look
+            )
+                continue;
+            if (
+                script.Request.Kind == ActionKind.Stop
+                || (script.Request.Kind == ActionKind.Monitor && next.Kind == ActionKind.Monitor)
+            )
+                awaited = script;
+            else
+                Kill(i);
         }
         return awaited;
     }
 
     private Affliction? TroubleOf(ResourceId resource, ActionKind kind)
     {
-        if (_troubles.Count == 0) return null;
+        if (_troubles.Count == 0)
+            return null;
         _troubles.RemoveAll(t => t.Until <= world.Now);
         return _troubles.Find(t => t.Resource == resource && t.Kind == kind);
     }
@@ -170,20 +214,25 @@ internal sealed class WorldMachine(World world, WorldHost host)
     {
         var script = _scripts[place];
         _scripts.RemoveAt(place);
-        if (script.Life == host.Life) host.ActionEnded(new ActionResult(script.Request.Id, ActionOutcome.Killed, ""));
+        if (script.Life == host.Life)
+            host.ActionEnded(new ActionResult(script.Request.Id, ActionOutcome.Killed, ""));
     }
 
     private void TakeEffect(WorldScript script)
     {
-        if (script.HasTakenEffect) return;
+        if (script.HasTakenEffect)
+            return;
         script.HasTakenEffect = true;
         var (row, isGood) = (script.Request.Resource, script.Outcome == ActionOutcome.Succeeded || script.Works);
         // A start that fails may have done half of its work.
-        if (script.Request.Kind == ActionKind.Start && (isGood || world.Percent() < 50)) Place(row, script);
-        if (script.IsToStart == true) Place(row, script);
+        if (script.Request.Kind == ActionKind.Start && (isGood || world.Percent() < 50))
+            Place(row, script);
+        if (script.IsToStart == true)
+            Place(row, script);
         if (script.Request.Kind == ActionKind.Stop && isGood && _present.Remove(ThingOf(row)))
         {
-            if (script.Life != host.Life) _vanished.Add(row.Id);
+            if (script.Life != host.Life)
+                _vanished.Add(row.Id);
             world.Say($"{host.Id} {ThingOf(row)} is gone{(script.Life == 0 ? ", by the guard" : "")}");
         }
         host.IsTouched = true;
@@ -194,10 +243,13 @@ internal sealed class WorldMachine(World world, WorldHost host)
         var thing = ThingOf(row);
         foreach (var (other, former) in _present)
         {
-            if (other != thing && former.Id.Nickname == row.Id.Nickname) world.Fail($"{host.Id} starts {thing} beside {other}, which {row.Id} stood for before");
+            if (other != thing && former.Id.Nickname == row.Id.Nickname)
+                world.Fail($"{host.Id} starts {thing} beside {other}, which {row.Id} stood for before");
         }
-        if (_present.ContainsKey(thing) && IsProgram(row)) world.Fail($"{host.Id} runs {thing} twice");
-        if (_present.TryAdd(thing, row)) world.Say($"{host.Id} {thing} is here, token {script.Request.Token}");
+        if (_present.ContainsKey(thing) && IsProgram(row))
+            world.Fail($"{host.Id} runs {thing} twice");
+        if (_present.TryAdd(thing, row))
+            world.Say($"{host.Id} {thing} is here, token {script.Request.Token}");
         _present[thing] = row;
         _vanished.Remove(row.Id);
     }
@@ -205,7 +257,8 @@ internal sealed class WorldMachine(World world, WorldHost host)
     private void End(WorldScript script)
     {
         TakeEffect(script);
-        if (script.Life != host.Life) return;
+        if (script.Life != host.Life)
+            return;
         var isHere = _present.ContainsKey(ThingOf(script.Request.Resource));
         var outcome = script.Request.Kind switch
         {
@@ -215,7 +268,9 @@ internal sealed class WorldMachine(World world, WorldHost host)
             ActionKind.Stop when !isHere && Answers is null => ActionOutcome.Succeeded,
             ActionKind.Start or ActionKind.Stop or ActionKind.Monitor => script.Outcome,
         };
-        host.ActionEnded(new ActionResult(script.Request.Id, outcome, outcome == ActionOutcome.Succeeded ? "" : "as told"));
+        host.ActionEnded(
+            new ActionResult(script.Request.Id, outcome, outcome == ActionOutcome.Succeeded ? "" : "as told")
+        );
     }
 
     /// <summary>Such a resource runs twice if it is started twice.</summary>

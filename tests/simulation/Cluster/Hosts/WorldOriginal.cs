@@ -23,7 +23,8 @@ internal sealed class WorldOriginal(World world, WorldHost host)
     /// <summary>Stops the program in order, together with everything that it runs.</summary>
     public void Stop()
     {
-        if (!IsRunning) return;
+        if (!IsRunning)
+            return;
         End();
         host.Machine.Clear();
         host.IsTouched = true;
@@ -33,16 +34,19 @@ internal sealed class WorldOriginal(World world, WorldHost host)
     /// <summary>The program ends together with its host.</summary>
     public void End()
     {
-        if (IsRunning) _endedAt = world.Now;
+        if (IsRunning)
+            _endedAt = world.Now;
         IsRunning = false;
     }
 
     public void Advance()
     {
-        if (!IsRunning) return;
+        if (!IsRunning)
+            return;
         foreach (var slot in Topology.Of(world.Definition).InOrder)
         {
-            if (!slot.Lists(world.Definition, host.Id) || !IsMine(slot.Id) || !host.Machine.Put(slot.Resource)) continue;
+            if (!slot.Lists(world.Definition, host.Id) || !IsMine(slot.Id) || !host.Machine.Put(slot.Resource))
+                continue;
             host.IsTouched = true;
             world.Say($"{host.Id} {slot.Id.Resource} is here, by the DataReel Cluster Manager");
         }
@@ -50,7 +54,12 @@ internal sealed class WorldOriginal(World world, WorldHost host)
 
     private bool IsMine(SlotId slot)
     {
-        if (world.Hosts.Values.Any(h => h.Original.IsRunning && h.Id != host.Id && h.Runs(slot.Resource))) return false;
-        return slot.Home == host.Id || (world.Hosts[slot.Home].Original is { IsRunning: false } home && world.Now - home._endedAt >= TakesOverAfter);
+        if (world.Hosts.Values.Any(h => h.Original.IsRunning && h.Id != host.Id && h.Runs(slot.Resource)))
+            return false;
+        return slot.Home == host.Id
+            || (
+                world.Hosts[slot.Home].Original is { IsRunning: false } home
+                && world.Now - home._endedAt >= TakesOverAfter
+            );
     }
 }

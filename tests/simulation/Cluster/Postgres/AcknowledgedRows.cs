@@ -28,20 +28,31 @@ internal sealed class AcknowledgedRows(World world)
     /// <summary>One entry of a log has led from one state to the other.</summary>
     public void Read(ClusterState before, ClusterState after)
     {
-        if (DatabaseCluster.RecordIn(before) is { IsLossAccepted: true } former && DatabaseCluster.RecordIn(after) is { } record && record.Last != former.Last) _announced.Add(record.Last);
-        if (after.Pair?.Lost.Owner == Unnamed) Unnamed = null;
+        if (
+            DatabaseCluster.RecordIn(before) is { IsLossAccepted: true } former
+            && DatabaseCluster.RecordIn(after) is { } record
+            && record.Last != former.Last
+        )
+            _announced.Add(record.Last);
+        if (after.Pair?.Lost.Owner == Unnamed)
+            Unnamed = null;
     }
 
     /// <summary>Clients can read all rows of a new primary, so none of them may be lost later.</summary>
     public void Show(NodeId primary, string wal, ImmutableArray<Promotion> history)
     {
-        if (IsGivenUp(primary)) return;
+        if (IsGivenUp(primary))
+            return;
         Promotions++;
         var isAnnounced = _announced.RemoveWhere(history.Contains) > 0;
         if (!wal.StartsWith(_rows, StringComparison.Ordinal))
         {
-            if (isAnnounced) Losses++;
-            else world.Fail($"{primary} becomes primary without {Missing(wal)} acknowledged rows, and the log has announced no loss");
+            if (isAnnounced)
+                Losses++;
+            else
+                world.Fail(
+                    $"{primary} becomes primary without {Missing(wal)} acknowledged rows, and the log has announced no loss"
+                );
         }
         _rows = wal;
     }
@@ -49,19 +60,25 @@ internal sealed class AcknowledgedRows(World world)
     /// <summary>Every commit that PostgreSQL may acknowledge counts as acknowledged.</summary>
     public void Acknowledge(NodeId primary, string rows)
     {
-        if (_rows.StartsWith(rows, StringComparison.Ordinal)) return;
+        if (_rows.StartsWith(rows, StringComparison.Ordinal))
+            return;
         if (IsGivenUp(primary))
         {
             Unnamed = primary;
             return;
         }
-        if (!rows.StartsWith(_rows, StringComparison.Ordinal)) world.Fail($"{primary} acknowledges a row, and lacks {Missing(rows)} that were acknowledged before");
+        if (!rows.StartsWith(_rows, StringComparison.Ordinal))
+            world.Fail($"{primary} acknowledges a row, and lacks {Missing(rows)} that were acknowledged before");
         (Count, NewestAt, _rows) = (Count + rows.Length - _rows.AsSpan().CommonPrefixLength(rows), world.Now, rows);
     }
 
     /// <summary>One of a pair was declared lost for good, and runs again. It continues alone until it hears of the other node.</summary>
-    private bool IsGivenUp(NodeId primary) => world.IsPair && world.Database!.Operator.Lost == primary
-        && DatabaseCluster.RecordIn(world.Truth) is { Loss: { } loss, Last: var last } && loss.Node != primary && last.Node != primary;
+    private bool IsGivenUp(NodeId primary) =>
+        world.IsPair
+        && world.Database!.Operator.Lost == primary
+        && DatabaseCluster.RecordIn(world.Truth) is { Loss: { } loss, Last: var last }
+        && loss.Node != primary
+        && last.Node != primary;
 
     private int Missing(string wal) => _rows.Length - _rows.AsSpan().CommonPrefixLength(wal);
 }

@@ -16,13 +16,21 @@ internal static class DatabaseCluster
     /// <param name="hasWitness">The last node is one.</param>
     public static ClusterDefinition Of(int nodes, bool hasWitness, string options = "sync=available")
     {
-        var text = new StringBuilder("[CM_SERVER]\nudpport = 53897\ntcpport = 53897\ninitdead = 3\nself_fence = watchdog\nkeep_alive_interval_ms = 250\ndead_node_count = 6\n");
-        text.Append("[CM_POSTGRES]\nshop, 17/main\n[CM_IPADDRS]\nfront, 10.0.0.100, 24, eth0, /x/ip.sh\n[CM_GROUPS]\nshop, postgres:shop, ip:front\n");
+        var text = new StringBuilder(
+            "[CM_SERVER]\nudpport = 53897\ntcpport = 53897\ninitdead = 3\nself_fence = watchdog\nkeep_alive_interval_ms = 250\ndead_node_count = 6\n"
+        );
+        text.Append(
+            "[CM_POSTGRES]\nshop, 17/main\n[CM_IPADDRS]\nfront, 10.0.0.100, 24, eth0, /x/ip.sh\n[CM_GROUPS]\nshop, postgres:shop, ip:front\n"
+        );
         text.Append($"[CM_OPTIONS]\npostgres:shop, {options}\n");
         for (var n = 1; n <= nodes; n++)
         {
             text.Append($"[CM_NODE]\nnodename = n{n}\nhostname = h{n}\nkeep_alive_ip = 10.0.0.{n}\n");
-            text.Append(n == 1 ? "node_groups = shop\n" : hasWitness && n == nodes ? "witness = 1\n" : "node_backup_groups = n1:shop\n");
+            text.Append(
+                n == 1 ? "node_groups = shop\n"
+                : hasWitness && n == nodes ? "witness = 1\n"
+                : "node_backup_groups = n1:shop\n"
+            );
         }
         return WorldCluster.Read(text.ToString());
     }
@@ -50,18 +58,25 @@ internal static class DatabaseCluster
     /// <summary>The node stays in the cluster without a copy. If it was the home of the group, the next node becomes that. Two copies always remain.</summary>
     public static ClusterDefinition Unlisted(ClusterDefinition definition, NodeId node)
     {
-        var rest = definition.Nodes.Where(n => n.Id != node && !(n.HomeResources.IsEmpty && n.Backups.IsEmpty)).OrderBy(n => n.HomeResources.IsEmpty).Select(n => n.Id).ToArray();
-        if (rest.Length < 2) return definition;
+        var rest = definition
+            .Nodes.Where(n => n.Id != node && !(n.HomeResources.IsEmpty && n.Backups.IsEmpty))
+            .OrderBy(n => n.HomeResources.IsEmpty)
+            .Select(n => n.Id)
+            .ToArray();
+        if (rest.Length < 2)
+            return definition;
         ImmutableArray<ResourceId> members = [.. definition.Resources.Select(r => r.Id)];
         return definition with
         {
             Nodes =
             [
-                .. definition.Nodes.Select(n => n with
-                {
-                    HomeResources = n.Id == rest[0] ? members : [],
-                    Backups = rest.Skip(1).Contains(n.Id) ? [.. members.Select(m => new SlotId(m, rest[0]))] : [],
-                }),
+                .. definition.Nodes.Select(n =>
+                    n with
+                    {
+                        HomeResources = n.Id == rest[0] ? members : [],
+                        Backups = rest.Skip(1).Contains(n.Id) ? [.. members.Select(m => new SlotId(m, rest[0]))] : [],
+                    }
+                ),
             ],
         };
     }
@@ -70,6 +85,9 @@ internal static class DatabaseCluster
     public static ClusterDefinition Without(ClusterDefinition definition, NodeId node)
     {
         var unlisted = Unlisted(definition, node);
-        return unlisted with { Nodes = unlisted.Nodes.RemoveAll(n => n.Id == node && n.HomeResources.IsEmpty && n.Backups.IsEmpty) };
+        return unlisted with
+        {
+            Nodes = unlisted.Nodes.RemoveAll(n => n.Id == node && n.HomeResources.IsEmpty && n.Backups.IsEmpty),
+        };
     }
 }

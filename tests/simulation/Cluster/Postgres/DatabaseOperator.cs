@@ -38,25 +38,30 @@ internal sealed class DatabaseOperator(World world, WorldDatabase database)
 
     public void Promote(WorldHost host)
     {
-        if (host.IsFrozen || database.Of(host.Id) is not { Server.Role: ReplicaRole.Standby } data) return;
+        if (host.IsFrozen || database.Of(host.Id) is not { Server.Role: ReplicaRole.Standby } data)
+            return;
         data.BeginPromotion(order: null);
         HasDestroyed = true;
     }
 
     public void Stop(WorldHost host)
     {
-        if (!host.IsFrozen) database.Of(host.Id).Stop();
+        if (!host.IsFrozen)
+            database.Of(host.Id).Stop();
     }
 
-    public void Restore(WorldHost host) => HasDestroyed |= host.IsOn && !host.IsFrozen && database.Of(host.Id).Restore();
+    public void Restore(WorldHost host) =>
+        HasDestroyed |= host.IsOn && !host.IsFrozen && database.Of(host.Id).Restore();
 
     /// <summary>As the manual demands, the operator has seen that the last primary is off. In a pair, that is the other host.</summary>
     public void AcceptLoss(WorldHost host)
     {
-        if (host.Log.Leader is not { } leader || DatabaseCluster.RecordIn(host.Log.State) is not { } record) return;
+        if (host.Log.Leader is not { } leader || DatabaseCluster.RecordIn(host.Log.State) is not { } record)
+            return;
         var lost = world.IsPair ? world.Hosts.Values.First(h => h != host) : world.Hosts[record.Last.Node];
         // Nobody declares both hosts of a pair lost for good.
-        if (lost.IsOn || (world.IsPair && Lost is { } earlier && earlier != lost.Id)) return;
+        if (lost.IsOn || (world.IsPair && Lost is { } earlier && earlier != lost.Id))
+            return;
         Lost = lost.Id;
         world.Hosts[leader].Submit(new AcceptRowLoss(record.Name, host.Id));
         HasDestroyed = true;
@@ -64,7 +69,8 @@ internal sealed class DatabaseOperator(World world, WorldDatabase database)
 
     public bool IsSettled()
     {
-        if (world.Now < _lookAt) return Awaited is null;
+        if (world.Now < _lookAt)
+            return Awaited is null;
         _lookAt = world.Now + PollInterval;
         Awaited = Look();
         return Awaited is null;
@@ -72,8 +78,10 @@ internal sealed class DatabaseOperator(World world, WorldDatabase database)
 
     private string? Look()
     {
-        if (world.Log.Leader is not { } id || world.Hosts[id] is not { Core: { } core } leader) return "a leader";
-        if (!world.Truth.Maintained.IsEmpty) world.Log.Ask(new SwitchPartMaintenance([.. world.Truth.Maintained.Keys], IsOn: false));
+        if (world.Log.Leader is not { } id || world.Hosts[id] is not { Core: { } core } leader)
+            return "a leader";
+        if (!world.Truth.Maintained.IsEmpty)
+            world.Log.Ask(new SwitchPartMaintenance([.. world.Truth.Maintained.Keys], IsOn: false));
         if (CanonicalText.Render(world.InForce) != CanonicalText.Render(world.Definition))
         {
             leader.Submit(WorldCluster.Configure(world.Definition));
@@ -82,16 +90,28 @@ internal sealed class DatabaseOperator(World world, WorldDatabase database)
         var seen = core.SnapshotAt(leader.Clock);
         if (ReplicatedDatabases.Outlooks(seen.State, seen.View) is not [var outlook])
             return "the database in the status";
-        if (outlook.WhyNoPrimary is { } why) return FollowAdvice(leader, outlook, why);
+        if (outlook.WhyNoPrimary is { } why)
+            return FollowAdvice(leader, outlook, why);
         _waitsSince = null;
-        return WhyNotServing(outlook) is { } awaited ? $"{awaited}; {string.Join("; ", outlook.Nodes.Select(Describe))}" : null;
+        return WhyNotServing(outlook) is { } awaited
+            ? $"{awaited}; {string.Join("; ", outlook.Nodes.Select(Describe))}"
+            : null;
     }
 
     private string? FollowAdvice(WorldHost leader, DatabaseOutlook outlook, string why)
     {
         _waitsSince ??= world.Now;
-        if (!HasDestroyed || world.Now - _waitsSince < Timeout) return $"a primary: {why}; {string.Join("; ", outlook.Nodes.Select(Describe))}";
-        if (outlook.Nodes.Where(n => why.EndsWith($"accept-loss {DatabaseCluster.Id.Nickname} {n}", StringComparison.Ordinal)).ToArray() is not [var advised]) return null;
+        if (!HasDestroyed || world.Now - _waitsSince < Timeout)
+            return $"a primary: {why}; {string.Join("; ", outlook.Nodes.Select(Describe))}";
+        if (
+            outlook
+                .Nodes.Where(n =>
+                    why.EndsWith($"accept-loss {DatabaseCluster.Id.Nickname} {n}", StringComparison.Ordinal)
+                )
+                .ToArray()
+            is not [var advised]
+        )
+            return null;
         world.Say($"the operator follows the advice: {why}");
         leader.Submit(new AcceptRowLoss(DatabaseCluster.Id.Nickname, advised));
         _waitsSince = null;
@@ -100,15 +120,25 @@ internal sealed class DatabaseOperator(World world, WorldDatabase database)
 
     private string? WhyNotServing(DatabaseOutlook outlook)
     {
-        if (outlook.Primary is not { } primary) return "a primary, and the status has no reason";
-        if (world.Now - database.Rows.NewestAt > RowIntervalMax) return $"{primary} to acknowledge rows";
-        if (database.Rows.Unnamed is { } node) return $"the log to name {node}, which has acknowledged rows after it was given up";
-        if (outlook.Nodes.Any(n => n != primary && outlook.View.Of(n) is not { Receipt: StreamState.Streaming })) return "all replicas to receive";
-        if (outlook.State!.Successors.Copies.Count != outlook.Nodes.Length - 1) return "all replicas to be successors";
-        return world.Truth.Slots.Values.Where(s => !DiskCluster.Has(s.Id)).All(s => s.Phase == SlotPhase.Started && s.Owner == primary) ? null : $"the group to run on {primary}";
+        if (outlook.Primary is not { } primary)
+            return "a primary, and the status has no reason";
+        if (world.Now - database.Rows.NewestAt > RowIntervalMax)
+            return $"{primary} to acknowledge rows";
+        if (database.Rows.Unnamed is { } node)
+            return $"the log to name {node}, which has acknowledged rows after it was given up";
+        if (outlook.Nodes.Any(n => n != primary && outlook.View.Of(n) is not { Receipt: StreamState.Streaming }))
+            return "all replicas to receive";
+        if (outlook.State!.Successors.Copies.Count != outlook.Nodes.Length - 1)
+            return "all replicas to be successors";
+        return world
+            .Truth.Slots.Values.Where(s => !DiskCluster.Has(s.Id))
+            .All(s => s.Phase == SlotPhase.Started && s.Owner == primary)
+            ? null
+            : $"the group to run on {primary}";
     }
 
-    private string Describe(NodeId node) => world.Hosts[node].Copy is { Report: { } report } copy
-        ? $"{report.Copy} is {report.Role} at {report.End}{(report.IsStray ? ", stray" : "")}{(copy.Problem.Length > 0 ? $" ({copy.Problem})" : "")}"
-        : $"{node} has no copy";
+    private string Describe(NodeId node) =>
+        world.Hosts[node].Copy is { Report: { } report } copy
+            ? $"{report.Copy} is {report.Role} at {report.End}{(report.IsStray ? ", stray" : "")}{(copy.Problem.Length > 0 ? $" ({copy.Problem})" : "")}"
+            : $"{node} has no copy";
 }

@@ -15,8 +15,20 @@ internal static class DatabaseStories
 
     private static readonly (string Verb, int Weight)[] Weights =
     [
-        ("power-off", 20), ("move", 15), ("stop-by-hand", 10), ("promote-by-hand", 8), ("restore-by-hand", 5), ("accept-loss", 12), ("slow-copy", 10), ("maintain", 4), ("end-maintain", 8),
-        ("end-maintenance", 4), ("change-database", 6), ("unlist", 4), ("remove-node", 4), ("rollback", 10),
+        ("power-off", 20),
+        ("move", 15),
+        ("stop-by-hand", 10),
+        ("promote-by-hand", 8),
+        ("restore-by-hand", 5),
+        ("accept-loss", 12),
+        ("slow-copy", 10),
+        ("maintain", 4),
+        ("end-maintain", 8),
+        ("end-maintenance", 4),
+        ("change-database", 6),
+        ("unlist", 4),
+        ("remove-node", 4),
+        ("rollback", 10),
     ];
 
     /// <summary>These verbs change rows of other kinds, or remove the database.</summary>
@@ -32,10 +44,19 @@ internal static class DatabaseStories
         var size = isPair ? 2 : options.Nodes ?? Sizes[random.Below(Sizes.Length)];
         NodeId[] names = [.. Enumerable.Range(1, size).Select(n => new NodeId($"n{n}"))];
         var steps = new List<FaultStep>();
-        for (var at = TimeSpan.Zero; at < (isRecovered ? BeforeLoss : options.Faulty); at += steps[^1].After) steps.Add(Next(random, names, isPair));
-        if (isPair && random.Chance(0.5)) steps.InsertRange(random.Below((steps.Count / 2) + 1), AloneInTurn(random, names));
-        if (isRecovered) steps.AddRange(Recovery(random, names));
-        return new ClusterStory(seed, size, random.Below(3) * 40, steps, isPair ? ClusterStory.DatabasePair : ClusterStory.Database);
+        for (var at = TimeSpan.Zero; at < (isRecovered ? BeforeLoss : options.Faulty); at += steps[^1].After)
+            steps.Add(Next(random, names, isPair));
+        if (isPair && random.Chance(0.5))
+            steps.InsertRange(random.Below((steps.Count / 2) + 1), AloneInTurn(random, names));
+        if (isRecovered)
+            steps.AddRange(Recovery(random, names));
+        return new ClusterStory(
+            seed,
+            size,
+            random.Below(3) * 40,
+            steps,
+            isPair ? ClusterStory.DatabasePair : ClusterStory.Database
+        );
     }
 
     /// <summary>Faults are rarer than in other clusters, so that the replicas catch up between some of them.</summary>
@@ -45,11 +66,22 @@ internal static class DatabaseStories
         if (random.Below(100) < (isPair ? OwnShare / 2 : OwnShare))
         {
             var at = random.Below(Weights.Sum(v => v.Weight));
-            return new FaultStep(after, Weights.First(v => (at -= v.Weight) < 0).Verb, names[random.Below(names.Length)], [], 1 + random.Below(8000));
+            return new FaultStep(
+                after,
+                Weights.First(v => (at -= v.Weight) < 0).Verb,
+                names[random.Below(names.Length)],
+                [],
+                1 + random.Below(8000)
+            );
         }
         var step = FaultVerbs.Random(random, names, isPair);
         // Rule 8 relies on the clocks of a pair, as its leases do.
-        return OfOtherRows.Contains(step.Verb) || (isPair && step.Verb == "stop-clock") ? Next(random, names, isPair) : step with { After = after };
+        return OfOtherRows.Contains(step.Verb) || (isPair && step.Verb == "stop-clock")
+            ? Next(random, names, isPair)
+            : step with
+            {
+                After = after,
+            };
     }
 
     /// <summary>One node is cut off, and the other loses power before that ends. Single faults rarely let both continue alone.</summary>
@@ -59,7 +91,13 @@ internal static class DatabaseStories
         return
         [
             new FaultStep(Calm(random), "isolate", names[first], names, cut),
-            new FaultStep(TimeSpan.FromMilliseconds(cut - random.Below(1000)), "power-off", names[1 - first], [], random.Between(4000, 8000)),
+            new FaultStep(
+                TimeSpan.FromMilliseconds(cut - random.Below(1000)),
+                "power-off",
+                names[1 - first],
+                [],
+                random.Between(4000, 8000)
+            ),
             new FaultStep(Calm(random), "wait", names[0], [], 1),
         ];
     }
@@ -73,7 +111,11 @@ internal static class DatabaseStories
         var steps = LostMajority.Steps(random, names);
         steps.RemoveAll(s => OfOtherRows.Contains(s.Verb));
         var survivor = steps.First(s => s.Verb == "recover").Node;
-        if (random.Chance(0.5)) steps.Insert(steps.FindIndex(s => s.Verb == "lose") - 1, new FaultStep(Calm(random), "power-off", survivor, [], 4000));
+        if (random.Chance(0.5))
+            steps.Insert(
+                steps.FindIndex(s => s.Verb == "lose") - 1,
+                new FaultStep(Calm(random), "power-off", survivor, [], 4000)
+            );
         return steps;
     }
 }

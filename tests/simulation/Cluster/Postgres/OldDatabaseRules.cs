@@ -12,44 +12,65 @@ internal static class OldDatabaseRules
     public static WorldRules AnyTimelineCounts { get; } = WorldRules.All with { ChecksOrigin = false };
 
     /// <summary>Without the doubt of rule 8, a node that continues alone keeps an S that the other node has given up.</summary>
-    public static WorldRules AloneWithoutDoubt { get; } = WorldRules.All with
-    {
-        FirstState = (before, first) => first.Pair is { IsSolo: true } ? first with { Databases = before.Databases } : first,
-    };
+    public static WorldRules AloneWithoutDoubt { get; } =
+        WorldRules.All with
+        {
+            FirstState = (before, first) =>
+                first.Pair is { IsSolo: true } ? first with { Databases = before.Databases } : first,
+        };
 
     /// <summary>A recovery keeps S of an old log, and the leader accepts no loss for it.</summary>
-    public static WorldRules RecoveryKeepsSuccessors { get; } = WorldRules.All with
-    {
-        FirstState = (before, first) => first.Pair is null ? first with { Databases = before.Databases } : first,
-        Decisions = DecisionRules.All with
+    public static WorldRules RecoveryKeepsSuccessors { get; } =
+        WorldRules.All with
         {
-            Decide = (state, command) => Decider.Decide(state, command) is var decided && command is Observe && decided.Events.Any(e => e.Event is DatabaseLossAccepted)
-                ? Decider.Decide(state with { Recovery = null }, command)
-                : decided,
-        },
-    };
+            FirstState = (before, first) => first.Pair is null ? first with { Databases = before.Databases } : first,
+            Decisions = DecisionRules.All with
+            {
+                Decide = (state, command) =>
+                    Decider.Decide(state, command) is var decided
+                    && command is Observe
+                    && decided.Events.Any(e => e.Event is DatabaseLossAccepted)
+                        ? Decider.Decide(state with { Recovery = null }, command)
+                        : decided,
+            },
+        };
 
     /// <summary>A lost host that returns after a recovery may still have a primary, or get one from its old log.</summary>
-    public static WorldRules DiscardedHostServes { get; } = WorldRules.All with { StopsDiscardedCopies = false, DecidesNothingAfterSteppingDown = false };
+    public static WorldRules DiscardedHostServes { get; } =
+        WorldRules.All with
+        {
+            StopsDiscardedCopies = false,
+            DecidesNothingAfterSteppingDown = false,
+        };
 
     /// <summary>A node that continues alone keeps its generation after an accepted loss, so the history of the other node may count.</summary>
     public static WorldRules LossKeepsGeneration { get; } = WorldRules.All with { RenewsGenerationAfterLoss = false };
 
     /// <summary>A node that has learned of a newer history still accepts a loss, and promotes its copy.</summary>
-    public static WorldRules OlderHistoryDecides { get; } = WorldRules.All with { DecidesNothingAfterSteppingDown = false };
+    public static WorldRules OlderHistoryDecides { get; } =
+        WorldRules.All with
+        {
+            DecidesNothingAfterSteppingDown = false,
+        };
 
     /// <summary>Without rule 10, only an entry of the log ends a primary, and one that is cut off gets none.</summary>
     public static WorldRules CutOffPrimaryServes { get; } =
-        WorldRules.All with { DaemonEndsPrimary = false, GuardEndsPrimary = false };
+        WorldRules.All with
+        {
+            DaemonEndsPrimary = false,
+            GuardEndsPrimary = false,
+        };
 
     /// <summary>A recovery accepts a loss only if its log names a lost node as the last primary.</summary>
-    public static WorldRules RecoveryTrustsLastPrimary { get; } = WorldRules.All with
-    {
-        Decisions = DecisionRules.All with
+    public static WorldRules RecoveryTrustsLastPrimary { get; } =
+        WorldRules.All with
         {
-            Decide = (state, command) => state.Recovery is { IsTold: false } && command is Observe
-                ? Decider.Decide(state with { Databases = state.Databases.Clear() }, command)
-                : Decider.Decide(state, command),
-        },
-    };
+            Decisions = DecisionRules.All with
+            {
+                Decide = (state, command) =>
+                    state.Recovery is { IsTold: false } && command is Observe
+                        ? Decider.Decide(state with { Databases = state.Databases.Clear() }, command)
+                        : Decider.Decide(state, command),
+            },
+        };
 }

@@ -54,17 +54,28 @@ internal sealed class WorldData
     public bool IsSlow => _world.Now < SlowUntil;
 
     /// <summary>PostgreSQL does not receive from a server on an older timeline.</summary>
-    public bool IsStreaming => Server.Role == ReplicaRole.Standby && _connection is var (source, _) && Reaches(source) && source.Server.End.Timeline >= Server.End.Timeline;
+    public bool IsStreaming =>
+        Server.Role == ReplicaRole.Standby
+        && _connection is var (source, _)
+        && Reaches(source)
+        && source.Server.End.Timeline >= Server.End.Timeline;
 
     public StoredReplica NewCopy() => new($"{ReplicaName.BeginOn(Host.Id)}{++_names}{ReplicaName.WithSlot}");
 
     /// <summary>The other server accepts a session from this host.</summary>
     public bool Reaches(WorldData other) =>
-        other.IsRunning && !other.Host.IsFrozen && !_world.Network.IsCut(Host.Id, other.Host.Id) && !_world.Network.IsCut(other.Host.Id, Host.Id);
+        other.IsRunning
+        && !other.Host.IsFrozen
+        && !_world.Network.IsCut(Host.Id, other.Host.Id)
+        && !_world.Network.IsCut(other.Host.Id, Host.Id);
 
     /// <summary>This replica streams from that primary, and its commits may wait for it.</summary>
-    public bool Confirms(WorldData primary, SyncList list) => IsStreaming && !Host.IsFrozen
-        && _connection is var (source, name) && source == primary && list.Copies.Contains(name);
+    public bool Confirms(WorldData primary, SyncList list) =>
+        IsStreaming
+        && !Host.IsFrozen
+        && _connection is var (source, name)
+        && source == primary
+        && list.Copies.Contains(name);
 
     public void Connect(WorldData source) => (_connection, Server.Source) = ((source, Memory.Name), source.Server);
 
@@ -83,8 +94,10 @@ internal sealed class WorldData
     /// <summary>What is not flushed may be lost.</summary>
     public void Stop()
     {
-        if (!IsRunning) return;
-        if (_world.Random.Chance(0.5)) Server.Flush();
+        if (!IsRunning)
+            return;
+        if (_world.Random.Chance(0.5))
+            Server.Flush();
         Server.Stop();
         Ends++;
     }
@@ -102,7 +115,8 @@ internal sealed class WorldData
     public bool Restore()
     {
         var records = (int)Math.Min(Memory.Known.Position - 1, Server.Wal.Length);
-        if (records < 1) return false;
+        if (records < 1)
+            return false;
         Stop();
         Server.CutTo(1 + _world.Random.Below(records));
         (HasSignal, WasStandby) = (true, true);
@@ -111,9 +125,12 @@ internal sealed class WorldData
 
     public void Advance()
     {
-        if (!IsRunning || Host.IsFrozen) return;
-        if (Server.Role == ReplicaRole.Promoting && _world.Random.Chance(0.1)) EndPromotion();
-        if (!_world.Random.Chance(IsSlow ? 0.02 : 0.5) || !IsStreaming) return;
+        if (!IsRunning || Host.IsFrozen)
+            return;
+        if (Server.Role == ReplicaRole.Promoting && _world.Random.Chance(0.1))
+            EndPromotion();
+        if (!_world.Random.Chance(IsSlow ? 0.02 : 0.5) || !IsStreaming)
+            return;
         Server.Flush();
         Server.Receive(_connection!.Value.Name);
     }
@@ -121,10 +138,12 @@ internal sealed class WorldData
     private void EndPromotion()
     {
         _world.Say($"{Host.Id} PostgreSQL is promoted at {Server.End}{(_promotion is null ? ", by hand" : "")}");
-        if (_promotion is { } order) _database.Rows.Show(Host.Id, Server.Wal, order.History);
+        if (_promotion is { } order)
+            _database.Rows.Show(Host.Id, Server.Wal, order.History);
         Server.BecomePrimary(_promotion?.List ?? SyncList.Closed);
         // All processes of a replica have read its closed list long before (rule 1).
-        if (_promotion is null) Server.Use(SyncList.Closed);
+        if (_promotion is null)
+            Server.Use(SyncList.Closed);
         (HasSignal, WasStandby) = (false, false);
     }
 }

@@ -22,7 +22,8 @@ internal sealed class WorldDatabase
         Rows = new AcknowledgedRows(world);
         Ends = new PrimaryEnds(world);
         Operator = new DatabaseOperator(world, this);
-        foreach (var host in world.Hosts.Values) _data.Add(host.Id, new WorldData(world, this, host));
+        foreach (var host in world.Hosts.Values)
+            _data.Add(host.Id, new WorldData(world, this, host));
     }
 
     public Timelines Timelines { get; } = new();
@@ -37,19 +38,23 @@ internal sealed class WorldDatabase
 
     public void Heal()
     {
-        foreach (var data in _data.Values) data.SlowUntil = TimeSpan.Zero;
+        foreach (var data in _data.Values)
+            data.SlowUntil = TimeSpan.Zero;
     }
 
     public void Advance()
     {
-        if (!_hasBegun) Begin();
+        if (!_hasBegun)
+            Begin();
         foreach (var (node, data) in _data)
         {
             data.Advance();
             data.Watch.Advance();
             Ends.Check(data);
-            if (data.Server.Role != ReplicaRole.Primary || data.Host.IsFrozen) continue;
-            if (_world.Random.Chance(WriteChance)) data.Server.Write();
+            if (data.Server.Role != ReplicaRole.Primary || data.Host.IsFrozen)
+                continue;
+            if (_world.Random.Chance(WriteChance))
+                data.Server.Write();
             Rows.Acknowledge(node, data.Server.Acknowledged!);
         }
     }
@@ -58,7 +63,8 @@ internal sealed class WorldDatabase
     private void Begin()
     {
         var first = _data.Values.First();
-        if (_world.Log.Leader is null || first.Host.Copy?.Report is not { } report) return;
+        if (_world.Log.Leader is null || first.Host.Copy?.Report is not { } report)
+            return;
         _world.Log.Ask(new BeginDatabase(report.Database, first.Host.Id, report.Copy, first.Server.End.Timeline));
         _hasBegun = DatabaseCluster.RecordIn(_world.Truth) is not null;
     }

@@ -39,39 +39,50 @@ internal sealed class WorldOrderRunner(World world, WorldDatabase database, Worl
     public void Begin(ReplicaOrder order)
     {
         (Order, IsDone, Silent, IsReturning, _hasEndedReceiver) = (order, false, null, false, false);
-        if (order is Follow) _pausedUntil = TimeSpan.Zero;
-        if (!data.IsRunning) _origin.IsCompared = false;
+        if (order is Follow)
+            _pausedUntil = TimeSpan.Zero;
+        if (!data.IsRunning)
+            _origin.IsCompared = false;
     }
 
-    public string Step() => IsDone ? "" : Order switch
-    {
-        Follow order => Follow(order),
-        DetachReplica order => DetachReplica(order),
-        Promote order => Promote(order),
-        Serve order => Serve(order),
-        SwitchOver order => SwitchOver(order),
-        StayStopped => KeepStopped(),
-        _ => "",
-    };
+    public string Step() =>
+        IsDone
+            ? ""
+            : Order switch
+            {
+                Follow order => Follow(order),
+                DetachReplica order => DetachReplica(order),
+                Promote order => Promote(order),
+                Serve order => Serve(order),
+                SwitchOver order => SwitchOver(order),
+                StayStopped => KeepStopped(),
+                _ => "",
+            };
 
     /// <summary>Is never done, because somebody may start the server. Unlike in the daemon, the replicas may stop before the primary.</summary>
     private string KeepStopped()
     {
-        if (!IsMaintained && data.IsRunning) data.Stop();
+        if (!IsMaintained && data.IsRunning)
+            data.Stop();
         return "";
     }
 
     private string Follow(Follow order)
     {
         var primary = database.Of(order.Primary);
-        if (_hasEndedReceiver && data.Server.Role != ReplicaRole.Standby) Begin(order);
-        if (RefusesStart) return Held;
-        if (!data.HasSettings && !data.Reaches(primary)) return Unreachable;
+        if (_hasEndedReceiver && data.Server.Role != ReplicaRole.Standby)
+            Begin(order);
+        if (RefusesStart)
+            return Held;
+        if (!data.HasSettings && !data.Reaches(primary))
+            return Unreachable;
         var step = RejoinRule.Decide(order, ReadFacts(order)).Step;
         if (step == RejoinStep.AskPrimary)
         {
-            if (!IsGivenUp(order) && _origin.WhyNotCompared(primary, IsMaintained) is { } why) return why;
-            if (!IsGivenUp(order)) _origin.CheckAhead(order);
+            if (!IsGivenUp(order) && _origin.WhyNotCompared(primary, IsMaintained) is { } why)
+                return why;
+            if (!IsGivenUp(order))
+                _origin.CheckAhead(order);
             step = RejoinRule.Decide(order, ReadFacts(order) with { HasAskedPrimary = true, IsCompared = true }).Step;
         }
         return step switch
@@ -86,21 +97,25 @@ internal sealed class WorldOrderRunner(World world, WorldDatabase database, Worl
 
     /// <summary>The facts of the model, whose rewinds and base backups are never interrupted. Stray data that an
     /// operator has chosen count as ordinary data here, so they may be rewound; the daemon replaces them.</summary>
-    private RejoinFacts ReadFacts(Follow order) => new()
-    {
-        IsForeign = !data.HasSettings,
-        IsReplicaOfPrimary = data.WasStandby,
-        IsGivenUp = IsGivenUp(order),
-        HasRunByHand = data.Memory.HasRunByHand,
-        End = _hasEndedReceiver ? data.Server.End : null,
-    };
+    private RejoinFacts ReadFacts(Follow order) =>
+        new()
+        {
+            IsForeign = !data.HasSettings,
+            IsReplicaOfPrimary = data.WasStandby,
+            IsGivenUp = IsGivenUp(order),
+            HasRunByHand = data.Memory.HasRunByHand,
+            End = _hasEndedReceiver ? data.Server.End : null,
+        };
 
     private string Rewind(Follow order, WorldData primary)
     {
         IsReturning = true;
-        if (IsMaintained) return Held;
-        if (!data.Reaches(primary)) return Unreachable;
-        if (primary.Server.Role != ReplicaRole.Primary || primary.Server.End.Timeline <= data.Server.End.Timeline) return "";
+        if (IsMaintained)
+            return Held;
+        if (!data.Reaches(primary))
+            return Unreachable;
+        if (primary.Server.Role != ReplicaRole.Primary || primary.Server.End.Timeline <= data.Server.End.Timeline)
+            return "";
         data.Stop();
         data.Server.Rewind(primary.Server);
         data.Memory = data.Memory with { Known = default };
@@ -111,10 +126,13 @@ internal sealed class WorldOrderRunner(World world, WorldDatabase database, Worl
     private string Replace(Follow order, WorldData primary)
     {
         IsReturning = true;
-        if (IsMaintained) return Held;
-        if (!data.Reaches(primary) || primary.Server.Role != ReplicaRole.Primary) return Unreachable;
+        if (IsMaintained)
+            return Held;
+        if (!data.Reaches(primary) || primary.Server.Role != ReplicaRole.Primary)
+            return Unreachable;
         // A base backup takes longer than the other steps.
-        if (!world.Random.Chance(0.1)) return "";
+        if (!world.Random.Chance(0.1))
+            return "";
         data.Stop();
         data.Server.Replace(primary.Server.Wal);
         data.Memory = data.NewCopy();
@@ -125,7 +143,8 @@ internal sealed class WorldOrderRunner(World world, WorldDatabase database, Worl
     private string Stream(Follow order, WorldData primary)
     {
         data.Memory = data.Memory.Following(order.Loss) with { HasRunByHand = false };
-        if (!data.IsRunning) data.Start();
+        if (!data.IsRunning)
+            data.Start();
         data.Connect(primary);
         (_mayStart, IsReturning, IsDone) = (false, false, true);
         return "";
@@ -133,11 +152,16 @@ internal sealed class WorldOrderRunner(World world, WorldDatabase database, Worl
 
     private string DetachReplica(DetachReplica order)
     {
-        if (RefusesStart) return Held;
-        if (!data.HasSettings) return "the copy is not complete yet; it needs a primary";
-        if (world.Now < _pausedUntil) return "";
-        if (ReachSilence(order) is { Length: > 0 } why) return why;
-        if (IsGivenUp(order)) return "this copy counts for nothing; it needs a primary to copy from";
+        if (RefusesStart)
+            return Held;
+        if (!data.HasSettings)
+            return "the copy is not complete yet; it needs a primary";
+        if (world.Now < _pausedUntil)
+            return "";
+        if (ReachSilence(order) is { Length: > 0 } why)
+            return why;
+        if (IsGivenUp(order))
+            return "this copy counts for nothing; it needs a primary to copy from";
         (Silent, IsDone) = (data.Server.End, true);
         return "";
     }
@@ -145,14 +169,18 @@ internal sealed class WorldOrderRunner(World world, WorldDatabase database, Worl
     /// <summary>A primary stops at once. Then the server runs as a replica that receives nothing.</summary>
     private string ReachSilence(ReplicaOrder order)
     {
-        if (data.Server.Role == ReplicaRole.Promoting) return "PostgreSQL is being promoted";
+        if (data.Server.Role == ReplicaRole.Promoting)
+            return "PostgreSQL is being promoted";
         if (_origin.HasRunByHand)
         {
-            if (IsMaintained) return Held;
+            if (IsMaintained)
+                return Held;
             data.Memory = data.Memory with { HasRunByHand = true };
         }
-        if (data.Memory.IsPromoting || _origin.LacksSignal || data.Server.Role == ReplicaRole.Primary) StopAtOnce();
-        if (RefusesStart) return Held;
+        if (data.Memory.IsPromoting || _origin.LacksSignal || data.Server.Role == ReplicaRole.Primary)
+            StopAtOnce();
+        if (RefusesStart)
+            return Held;
         if (!data.IsRunning)
         {
             _origin.CheckStopped(order);
@@ -174,13 +202,20 @@ internal sealed class WorldOrderRunner(World world, WorldDatabase database, Worl
     {
         if (IsPromoting)
         {
-            if (data.Server.Role == ReplicaRole.Promoting) return "";
-            if (data.Server.Role == ReplicaRole.Primary) (data.HasSignal, data.Memory) = (true, data.Memory with { HasRunByHand = false });
+            if (data.Server.Role == ReplicaRole.Promoting)
+                return "";
+            if (data.Server.Role == ReplicaRole.Primary)
+                (data.HasSignal, data.Memory) = (true, data.Memory with { HasRunByHand = false });
             (IsPromoting, IsDone) = (false, true);
             return "";
         }
-        if ((data.Server.Role != ReplicaRole.Standby || _origin.LacksSignal) && ReachSilence(order) is { Length: > 0 } why) return why;
-        if (order.History[^1].Copy != data.Memory.Name) return "";
+        if (
+            (data.Server.Role != ReplicaRole.Standby || _origin.LacksSignal)
+            && ReachSilence(order) is { Length: > 0 } why
+        )
+            return why;
+        if (order.History[^1].Copy != data.Memory.Name)
+            return "";
         IsPromoting = true;
         data.Memory = data.Memory.Following(order.Loss) with { Used = order.Entry, IsPromoting = true };
         data.BeginPromotion(order);
@@ -189,23 +224,27 @@ internal sealed class WorldOrderRunner(World world, WorldDatabase database, Worl
 
     private string Serve(Serve order)
     {
-        if (data.Server.Role != ReplicaRole.Primary) return "PostgreSQL is no primary";
+        if (data.Server.Role != ReplicaRole.Primary)
+            return "PostgreSQL is no primary";
         (_pausedUntil, data.HasSignal) = (TimeSpan.Zero, true);
         data.Server.Use(order.List);
         IsDone = data.Server.Enforces(order.List);
-        if (IsDone) data.Memory = data.Memory with { IsPromoting = false };
+        if (IsDone)
+            data.Memory = data.Memory with { IsPromoting = false };
         return "";
     }
 
     private string SwitchOver(SwitchOver order)
     {
-        if (data.Server.Role != ReplicaRole.Primary || data.Server.ConfirmedBy(order.To) < data.Server.Wal.Length) return "";
+        if (data.Server.Role != ReplicaRole.Primary || data.Server.ConfirmedBy(order.To) < data.Server.Wal.Length)
+            return "";
         StopAtOnce();
         (_pausedUntil, IsDone) = (world.Now + SwitchoverPause, true);
         return "";
     }
 
-    private bool IsGivenUp(ReplicaOrder order) => !data.Memory.Follows(order.Loss) && !(data.Memory.IsStray && data.Memory.Name == order.Chosen);
+    private bool IsGivenUp(ReplicaOrder order) =>
+        !data.Memory.Follows(order.Loss) && !(data.Memory.IsStray && data.Memory.Name == order.Chosen);
 
     private void StopAtOnce()
     {

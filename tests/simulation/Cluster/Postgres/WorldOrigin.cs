@@ -18,24 +18,30 @@ internal sealed class WorldOrigin(World world, WorldData data, Timelines timelin
     /// <summary>Before the server starts as a replica, which hides that it was a primary.</summary>
     public void CheckStopped(ReplicaOrder order)
     {
-        if (!data.HasSettings || (!HasRunByHand && (data.WasStandby || order.IsInDoubt))) return;
-        if (!Lineage.HasPromoted(order.History, data.Memory.Name, data.Memory.Used, data.Server.End.Timeline, Parent)) SetAside("has run as a primary without an order");
+        if (!data.HasSettings || (!HasRunByHand && (data.WasStandby || order.IsInDoubt)))
+            return;
+        if (!Lineage.HasPromoted(order.History, data.Memory.Name, data.Memory.Used, data.Server.End.Timeline, Parent))
+            SetAside("has run as a primary without an order");
     }
 
     public void CheckSilent(ReplicaOrder order)
     {
-        if (!order.IsInDoubt && !Lineage.Explains(order.History, data.Server.End.Timeline, Parent)) SetAside("is on a timeline that no promotion has begun");
+        if (!order.IsInDoubt && !Lineage.Explains(order.History, data.Server.End.Timeline, Parent))
+            SetAside("is on a timeline that no promotion has begun");
     }
 
     /// <returns>Why the copy may not follow yet; null: it may.</returns>
     public string? WhyNotCompared(WorldData primary, bool isMaintained)
     {
-        if (IsCompared || !world.Rules.ChecksOrigin) return null;
-        if (!data.Reaches(primary)) return "the primary cannot be reached";
+        if (IsCompared || !world.Rules.ChecksOrigin)
+            return null;
+        if (!data.Reaches(primary))
+            return "the primary cannot be reached";
         var (own, other) = (timelines.ForksOf(data.Server.Wal), timelines.ForksOf(primary.Server.Wal));
         if (!data.Memory.IsStray && !other.AsSpan().StartsWith(own))
         {
-            if (primary.Server.Role != ReplicaRole.Primary || isMaintained || own.AsSpan().StartsWith(other)) return "the primary does not have the history of this copy";
+            if (primary.Server.Role != ReplicaRole.Primary || isMaintained || own.AsSpan().StartsWith(other))
+                return "the primary does not have the history of this copy";
             SetAside("has another history than the primary");
         }
         IsCompared = true;
@@ -51,7 +57,8 @@ internal sealed class WorldOrigin(World world, WorldData data, Timelines timelin
 
     private void SetAside(string why)
     {
-        if (data.Memory.IsStray || !world.Rules.ChecksOrigin) return;
+        if (data.Memory.IsStray || !world.Rules.ChecksOrigin)
+            return;
         data.Memory = data.NewCopy() with { IsStray = true };
         world.Say($"{data.Host.Id} its copy {why}, and is {data.Memory.Name} now");
     }

@@ -26,38 +26,49 @@ internal sealed class WorldPrimaryWatch(World world, WorldData data)
 
     public void See(bool needsBacking)
     {
-        if (needsBacking && _listed != data.Ends) (_confirmedAt, _probe) = (Clock, null);
+        if (needsBacking && _listed != data.Ends)
+            (_confirmedAt, _probe) = (Clock, null);
         _listed = needsBacking ? data.Ends : null;
     }
 
     public void Advance()
     {
-        if (_listed != data.Ends || data.Host.IsFrozen) return;
-        if (data.Host.IsTakingPart && world.Rules.ProbesStandbys) Probe();
-        if (!data.Host.IsTakingPart) _ofDaemon.Forget();
-        else if (world.Rules.DaemonEndsPrimary && _ofDaemon.IsDue(Clock, BackedUntil)) Stop("daemon");
-        if (data.Host.Guard.IsOutOfAction) _ofGuard.Forget();
-        else if (world.Rules.GuardEndsPrimary && _ofGuard.IsDue(Clock, BackedUntil)) Stop("guard");
+        if (_listed != data.Ends || data.Host.IsFrozen)
+            return;
+        if (data.Host.IsTakingPart && world.Rules.ProbesStandbys)
+            Probe();
+        if (!data.Host.IsTakingPart)
+            _ofDaemon.Forget();
+        else if (world.Rules.DaemonEndsPrimary && _ofDaemon.IsDue(Clock, BackedUntil))
+            Stop("daemon");
+        if (data.Host.Guard.IsOutOfAction)
+            _ofGuard.Forget();
+        else if (world.Rules.GuardEndsPrimary && _ofGuard.IsDue(Clock, BackedUntil))
+            Stop("guard");
     }
 
     private void Probe()
     {
-        if (Clock < _probeAt || data.Server.Role != ReplicaRole.Primary) return;
+        if (Clock < _probeAt || data.Server.Role != ReplicaRole.Primary)
+            return;
         _probeAt = Clock + PrimaryDeadline.ProbeInterval;
         if (_probe is var (end, life) && life == data.Host.Life)
         {
-            if (data.Server.Acknowledged!.Length < end) return;
+            if (data.Server.Acknowledged!.Length < end)
+                return;
             _confirmedAt = Clock;
         }
         _probe = null;
-        if (Clock < _leasedUntil) return;
+        if (Clock < _leasedUntil)
+            return;
         data.Server.Write();
         _probe = (data.Server.Wal.Length, data.Host.Life);
     }
 
     private void Stop(string by)
     {
-        if (!data.IsRunning) return;
+        if (!data.IsRunning)
+            return;
         world.Say($"{data.Host.Id} the {by} stops the primary, which has neither a lease nor confirmations");
         world.Database!.Ends.Stopped(data);
         data.Stop();

@@ -28,18 +28,25 @@ internal sealed class WorldReplica(World world, WorldDatabase database, WorldDat
     /// <summary>The node has started the role of the primary as a resource, and has not stopped it.</summary>
     public bool HasRole { get; set; } = true;
 
-    public bool IsPrimary => _record is { AwaitsPrimary: false } record && Report is { Role: ReplicaRole.Primary } report && record.Last.Node == data.Host.Id && report.Used == record.Last.At;
+    public bool IsPrimary =>
+        _record is { AwaitsPrimary: false } record
+        && Report is { Role: ReplicaRole.Primary } report
+        && record.Last.Node == data.Host.Id
+        && report.Used == record.Last.At;
 
     public bool IsPassedOver => _record is { } record && record.PrimaryNode != data.Host.Id;
 
-    public bool IsSwitchingOver => _record is { Move: { } move } record && record.Last.Node == data.Host.Id && move.Node != data.Host.Id;
+    public bool IsSwitchingOver =>
+        _record is { Move: { } move } record && record.Last.Node == data.Host.Id && move.Node != data.Host.Id;
 
-    public void Follow(DatabaseState? record, bool isMaintained) => (_record, _work.IsMaintained) = (record, isMaintained);
+    public void Follow(DatabaseState? record, bool isMaintained) =>
+        (_record, _work.IsMaintained) = (record, isMaintained);
 
     /// <summary>cm.cfg no longer lists the node. Its data count as those of others from now on.</summary>
     public void Leave()
     {
-        if (_record is null) return;
+        if (_record is null)
+            return;
         data.Stop();
         (data.HasSettings, data.Memory) = (false, data.NewCopy());
     }
@@ -47,10 +54,13 @@ internal sealed class WorldReplica(World world, WorldDatabase database, WorldDat
     /// <returns>True: the report or the problem has changed.</returns>
     public bool Advance()
     {
-        if (!world.Random.Chance(data.IsSlow ? 0.01 : 0.3)) return false;
-        if (_record is not null && !_work.IsPromoting) Take(ReplicaOrders.Of(_record, data.Host.Id, Look()));
+        if (!world.Random.Chance(data.IsSlow ? 0.01 : 0.3))
+            return false;
+        if (_record is not null && !_work.IsPromoting)
+            Take(ReplicaOrders.Of(_record, data.Host.Id, Look()));
         var problem = _work.Step();
-        if (problem.Length == 0) _fineAt = world.Now;
+        if (problem.Length == 0)
+            _fineAt = world.Now;
         var before = (Report, Problem);
         (Report, Problem) = (Look(), world.Now - _fineAt < ProblemTimeout ? "" : problem);
         data.Watch.See(PrimaryDeadline.Applies(_record, Report, _work.IsMaintained));
@@ -61,26 +71,39 @@ internal sealed class WorldReplica(World world, WorldDatabase database, WorldDat
     private void Take(ReplicaOrder order)
     {
         var isSame = !IsAnotherHistory && _work.Order?.Entry == order.Entry && _work.Order.GetType() == order.GetType();
-        var isUndone = _work.IsDone && order is StateMachine.Events.Databases.Follow or DetachReplica && data.Server.Role != ReplicaRole.Standby;
+        var isUndone =
+            _work.IsDone
+            && order is StateMachine.Events.Databases.Follow or DetachReplica
+            && data.Server.Role != ReplicaRole.Standby;
         IsAnotherHistory = false;
-        if (!isSame || isUndone) _work.Begin(order);
+        if (!isSame || isUndone)
+            _work.Begin(order);
     }
 
     private ReplicaReport Look()
     {
         var server = data.Server;
-        if (data.IsRunning && server.End > data.Memory.Known) data.Memory = data.Memory with { Known = server.End };
-        if (data.IsStreaming) _streamedAt = world.Now;
+        if (data.IsRunning && server.End > data.Memory.Known)
+            data.Memory = data.Memory with { Known = server.End };
+        if (data.IsStreaming)
+            _streamedAt = world.Now;
         var memory = data.Memory;
         var end = _work.Silent ?? (data.IsRunning ? server.End : memory.Known);
-        var list = server.Role == ReplicaRole.Primary && _work is { IsDone: true, Order: Serve serve } ? serve.List : null;
-        return new ReplicaReport(DatabaseCluster.Id.Nickname, memory.Name, _work.IsPromoting ? ReplicaRole.Promoting : server.Role, memory.Follows(_work.Order?.Loss) || memory.IsStray ? end : default)
+        var list =
+            server.Role == ReplicaRole.Primary && _work is { IsDone: true, Order: Serve serve } ? serve.List : null;
+        return new ReplicaReport(
+            DatabaseCluster.Id.Nickname,
+            memory.Name,
+            _work.IsPromoting ? ReplicaRole.Promoting : server.Role,
+            memory.Follows(_work.Order?.Loss) || memory.IsStray ? end : default
+        )
         {
             Entry = _work.Order?.Entry ?? LogIndex.None,
             Used = memory.Used,
             IsSilent = _work.Silent is not null && server.Role != ReplicaRole.Primary,
             IsStray = memory.IsStray,
-            Receipt = data.IsStreaming ? StreamState.Streaming
+            Receipt =
+                data.IsStreaming ? StreamState.Streaming
                 : _work.IsReturning || world.Now - _streamedAt >= world.InForce.Timing.DeadAfter ? StreamState.Lost
                 : StreamState.Waiting,
             IsInForce = list is not null,

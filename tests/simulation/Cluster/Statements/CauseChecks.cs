@@ -10,7 +10,8 @@ internal static class CauseChecks
 {
     public static void Run(World world, WorldHost _, FaultStep step)
     {
-        if (world.Statements is not { } checks) return;
+        if (world.Statements is not { } checks)
+            return;
         foreach (var status in checks.All())
         {
             var health = Health.Of(status);
@@ -28,7 +29,8 @@ internal static class CauseChecks
                     if (Agrees(world, host, status.Nodes.First(n => n.Name == host.Id.Value), finding) is { } isSo)
                         checks.Expect(isSo, "cause", status, $"this is not so: {finding.Sentence}");
                 }
-                if (host.IsOn && !host.Disk.IsFull(world.Now)) continue;
+                if (host.IsOn && !host.Disk.IsFull(world.Now))
+                    continue;
                 checks.Expect(about.Any() || !status.Cluster.HasQuorum, "cause", status, $"omits {host.Id}");
             }
         }
@@ -37,8 +39,12 @@ internal static class CauseChecks
     /// <returns>Null: the finding names no cause.</returns>
     private static bool? Agrees(World world, WorldHost host, NodeLine line, Finding finding)
     {
-        var isUnreachable = !host.IsTakingPart || world.Network.DelayMax > 0 || world.Hosts.Keys.Any(
-            other => world.Network.IsCut(host.Id, other) || world.Network.IsCut(other, host.Id));
+        var isUnreachable =
+            !host.IsTakingPart
+            || world.Network.DelayMax > 0
+            || world.Hosts.Keys.Any(other =>
+                world.Network.IsCut(host.Id, other) || world.Network.IsCut(other, host.Id)
+            );
         return finding.Code switch
         {
             "node-trouble" => host.Disk.IsFull(world.Now),

@@ -25,15 +25,18 @@ internal static class LastingStories
     {
         var random = new SplitMix64(story.Seed ^ 0x1F83D9AB);
         var nodes = Shuffled();
-        if (story.Seed % 5 == OutageTurn) return story with { Steps = Outage(random, nodes) };
+        if (story.Seed % 5 == OutageTurn)
+            return story with { Steps = Outage(random, nodes) };
         var isWish = random.Chance(0.3);
         var verb = isWish ? Wishes[random.Below(Wishes.Length)] : Faults[random.Below(Faults.Length)];
         var number = isWish || verb == "delay" ? random.Between(20, 150) : Lasting;
         List<FaultStep> steps =
         [
-            new(Calm, verb, nodes[0], [nodes[1]], number), new(Noticed, "check-causes", nodes[0], [], MoveTime),
+            new(Calm, verb, nodes[0], [nodes[1]], number),
+            new(Noticed, "check-causes", nodes[0], [], MoveTime),
         ];
-        if (isWish && random.Chance(0.6)) steps.Add(new(TimeSpan.Zero, "try-remedies", nodes[1], [], 1));
+        if (isWish && random.Chance(0.6))
+            steps.Add(new(TimeSpan.Zero, "try-remedies", nodes[1], [], 1));
         var lost = Shuffled()[..(story.Nodes > 2 && random.Chance(0.35) ? 2 : 1)];
         steps.Add(new(TimeSpan.Zero, "try-loss", lost[0], lost, 1));
         steps.Add(new(TimeSpan.Zero, "check-causes", nodes[0], [], MoveTime));

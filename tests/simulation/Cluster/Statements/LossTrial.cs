@@ -17,20 +17,27 @@ internal static class LossTrial
 
     public static void Run(World world, WorldHost _, FaultStep step)
     {
-        if (world.Statements is not { } checks) return;
+        if (world.Statements is not { } checks)
+            return;
         ImmutableArray<NodeId> lost = [.. step.Others.Where(node => world.Hosts[node].IsOn)];
-        if (lost.IsEmpty) return;
+        if (lost.IsEmpty)
+            return;
         var said = checks.All();
-        var forecasts = said.Where(status => ForecastDoubts.Of(status).IsEmpty).DistinctBy(s => s.Cluster.StateDigest)
-            .Select(status => (status, ForecastOf(world, status, lost))).ToList();
-        foreach (var node in lost) world.Hosts[node].PowerOff(TimeSpan.FromHours(1));
+        var forecasts = said.Where(status => ForecastDoubts.Of(status).IsEmpty)
+            .DistinctBy(s => s.Cluster.StateDigest)
+            .Select(status => (status, ForecastOf(world, status, lost)))
+            .ToList();
+        foreach (var node in lost)
+            world.Hosts[node].PowerOff(TimeSpan.FromHours(1));
         world.RunFor(FailoverTime + forecasts.Select(f => f.Item2.Lasted).DefaultIfEmpty().Max());
         foreach (var status in said)
         {
             CompareMargin(world, checks, status, lost);
-            if (lost is [var only]) CompareSuccessors(checks, status, only.Value);
+            if (lost is [var only])
+                CompareSuccessors(checks, status, only.Value);
         }
-        foreach (var (status, forecast) in forecasts) CompareForecast(world, status, forecast);
+        foreach (var (status, forecast) in forecasts)
+            CompareForecast(world, status, forecast);
     }
 
     /// <summary>As <c>drcm simulate</c> makes it.</summary>
@@ -41,12 +48,17 @@ internal static class LossTrial
     }
 
     private static void CompareMargin(
-        World world, StatusChecks checks, ClusterStatus status, ImmutableArray<NodeId> lost)
+        World world,
+        StatusChecks checks,
+        ClusterStatus status,
+        ImmutableArray<NodeId> lost
+    )
     {
         var voters = status.Nodes.Count(node => node.IsVoter && lost.Contains(new NodeId(node.Name)));
-        if (voters == 0 || voters > checks.Rules.MayFail(status)) return;
-        var hasDecided = world.Log.Leader is not null
-            && lost.All(node => world.Truth.Nodes[node].Status == NodeStatus.Down);
+        if (voters == 0 || voters > checks.Rules.MayFail(status))
+            return;
+        var hasDecided =
+            world.Log.Leader is not null && lost.All(node => world.Truth.Nodes[node].Status == NodeStatus.Down);
         checks.Expect(hasDecided, "may fail now", status, $"the loss of {Words.List(lost)} blocks the cluster");
     }
 
@@ -64,7 +76,8 @@ internal static class LossTrial
 
         void Expect(ResourceId id, ImmutableArray<string> nodes)
         {
-            if (nodes.IsEmpty) return;
+            if (nodes.IsEmpty)
+                return;
             var isTaken = nodes.Any(node => checks.Facts.Serves(new NodeId(node), id));
             checks.Expect(isTaken, "takes over", status, $"{id} is not on {Words.List(nodes)} without {lost}");
         }
@@ -79,12 +92,15 @@ internal static class LossTrial
         {
             var id = slot.Resource;
             var isDown = after is null || forecast.Outages.Any(outage => outage.Slot == slot && outage.Ends is null);
-            if (isDown && (forecast.Owners.Count(o => o.Slot.Resource == id) > 1 || id.Kind.IsDatabase())) continue;
+            if (isDown && (forecast.Owners.Count(o => o.Slot.Resource == id) > 1 || id.Kind.IsDatabase()))
+                continue;
             // A disk whose writes are frozen cannot be unmounted, but it serves nobody.
-            if (isDown && slot == DiskCluster.Slot && world.Drbd?.Copies.Any(c => c.Kernel.IsFrozen) == true) continue;
-            var isTrue = isDown || !status.Databases.IsEmpty
-                ? checks.Facts.IsServed(id) != isDown
-                : checks.Facts.Serves(after!.Value, id);
+            if (isDown && slot == DiskCluster.Slot && world.Drbd?.Copies.Any(c => c.Kernel.IsFrozen) == true)
+                continue;
+            var isTrue =
+                isDown || !status.Databases.IsEmpty
+                    ? checks.Facts.IsServed(id) != isDown
+                    : checks.Facts.Serves(after!.Value, id);
             checks.Expect(isTrue, "forecast", status, isDown ? $"{slot} runs" : $"{slot} does not run on {after}");
         }
     }

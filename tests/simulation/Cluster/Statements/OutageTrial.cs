@@ -15,10 +15,15 @@ internal sealed class OutageTrial(StatementRules rules) : IAuditRows
     /// <summary>The step follows the fault at once, and lasts until the cluster has recovered.</summary>
     public static void Run(World world, WorldHost host, FaultStep step)
     {
-        if (world.Statements is not { } checks) return;
+        if (world.Statements is not { } checks)
+            return;
         var (log, first, state) = (world.Log, world.Log.Count, world.Truth);
-        SlotId[] slots = [.. state.Slots.Values
-            .Where(s => s is { Phase: SlotPhase.Started, Id.Resource.Kind: ResourceKind.Ip }).Select(s => s.Id)];
+        SlotId[] slots =
+        [
+            .. state
+                .Slots.Values.Where(s => s is { Phase: SlotPhase.Started, Id.Resource.Kind: ResourceKind.Ip })
+                .Select(s => s.Id),
+        ];
         var down = slots.ToDictionary(slot => slot, _ => TimeSpan.Zero);
         for (var time = TimeSpan.Zero; time < step.Duration; time += World.Step)
         {
@@ -26,10 +31,12 @@ internal sealed class OutageTrial(StatementRules rules) : IAuditRows
             foreach (var each in world.Hosts.Values)
                 each.Core?.SetClock(each.Clock, DateTimeOffset.UnixEpoch + world.Now);
             world.RunFor(World.Step);
-            foreach (var slot in slots.Where(s => !checks.Facts.IsServed(s.Resource))) down[slot] += World.Step;
+            foreach (var slot in slots.Where(s => !checks.Facts.IsServed(s.Resource)))
+                down[slot] += World.Step;
         }
         // The history of a new generation begins with a gap.
-        if (world.Log != log || log.Leader is not { } leader) return;
+        if (world.Log != log || log.Leader is not { } leader)
+            return;
         var (rows, trail) = (new OutageTrial(checks.Rules), new AuditTrail(state, OpenRows.Of(state)));
         for (var place = first; place < log.Count; place++)
             trail.Apply(log[place].Index, new Term(1), log[place].Batch, rows);
@@ -40,8 +47,12 @@ internal sealed class OutageTrial(StatementRules rules) : IAuditRows
             var outages = rows._outages.FindAll(outage => outage.Slot == slot);
             var said = TimeSpan.FromTicks(outages.Sum(o => ((o.Ended ?? status.At) - o.Began).Ticks));
             var isTrue = (said - down[slot]).Duration() <= tolerance;
-            checks.Expect(isTrue, "outage", status,
-                $"{slot} was down for {Words.Seconds(down[slot])}, not {Words.Seconds(said)}");
+            checks.Expect(
+                isTrue,
+                "outage",
+                status,
+                $"{slot} was down for {Words.Seconds(down[slot])}, not {Words.Seconds(said)}"
+            );
         }
     }
 
@@ -51,16 +62,22 @@ internal sealed class OutageTrial(StatementRules rules) : IAuditRows
     public void OutageEnded(SlotId slot, LogIndex began, AuditMoment at, NodeId? owner)
     {
         var open = _outages.FindLastIndex(outage => outage.Slot == slot);
-        if (open >= 0) _outages[open] = _outages[open] with { Ended = at.At };
+        if (open >= 0)
+            _outages[open] = _outages[open] with { Ended = at.At };
     }
 
     // The other tables do not matter here.
     public void Happened(in AuditedEvent happened) { }
 
     public void OwnershipBegan(
-        SlotId slot, LogIndex token, NodeId owner, DateTimeOffset at, OwnershipKind kind, AuditCause cause, string why)
-    {
-    }
+        SlotId slot,
+        LogIndex token,
+        NodeId owner,
+        DateTimeOffset at,
+        OwnershipKind kind,
+        AuditCause cause,
+        string why
+    ) { }
 
     public void OwnershipStarted(SlotId slot, LogIndex token, AuditMoment at) { }
 

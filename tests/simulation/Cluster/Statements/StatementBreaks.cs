@@ -11,37 +11,74 @@ internal static class StatementBreaks
         new(StringComparer.Ordinal)
         {
             ["up-by-the-log"] = ("up", "full-disk-and-loss", Nodes(node => node with { SilentMs = null })),
-            ["running-by-the-log"] = ("running", "full-disk-and-loss", Of(status =>
-                status with { Slots = [.. status.Slots.Select(slot => slot with { IsUnconfirmed = false })] })),
-            ["healthy-with-a-full-disk"] = ("healthy", "full-disk-and-loss", Of(status => status with
-            {
-                Trouble = null,
-                Databases = [],
-                Nodes = [.. status.Nodes.Select(node =>
-                    node with { Status = NodeStatus.Up, Trouble = null, Standby = default, ExpiredBy = [] })],
-            })),
+            ["running-by-the-log"] = (
+                "running",
+                "full-disk-and-loss",
+                Of(status =>
+                    status with
+                    {
+                        Slots = [.. status.Slots.Select(slot => slot with { IsUnconfirmed = false })],
+                    }
+                )
+            ),
+            ["healthy-with-a-full-disk"] = (
+                "healthy",
+                "full-disk-and-loss",
+                Of(status =>
+                    status with
+                    {
+                        Trouble = null,
+                        Databases = [],
+                        Nodes =
+                        [
+                            .. status.Nodes.Select(node =>
+                                node with
+                                {
+                                    Status = NodeStatus.Up,
+                                    Trouble = null,
+                                    Standby = default,
+                                    ExpiredBy = [],
+                                }
+                            ),
+                        ],
+                    }
+                )
+            ),
             ["old-reports-are-current"] = ("current", "link-between-sites", Databases(AsCurrent)),
-            ["metrics-of-old-reports"] = ("metric", "link-between-sites", new()
-            {
-                Metrics = (status, seen) => ReplicaStatus.AllReadings(Databases(AsCurrent).Status(status), seen),
-            }),
+            ["metrics-of-old-reports"] = (
+                "metric",
+                "link-between-sites",
+                new()
+                {
+                    Metrics = (status, seen) => ReplicaStatus.AllReadings(Databases(AsCurrent).Status(status), seen),
+                }
+            ),
             ["always-in-doubt"] = ("in doubt", "wish-and-remedy", Databases(d => d with { IsUncertain = true })),
-            ["margin-by-the-log"] = ("may fail now", "broken-link-and-loss", new()
-            {
-                MayFail = s => s.Nodes.Count(node => node.Status == NodeStatus.Up) - (s.Nodes.Length / 2) - 1,
-            }),
-            ["every-replica-takes-over"] = ("takes over", "broken-link-and-loss", Databases(line =>
-                line with { Successors = [.. line.Copies.Select(copy => copy.Node)] })),
-            ["losses-in-turn"] = ("forecast", "site-is-lost", new()
-            {
-                Loss = (forecast, nodes) => nodes.Select(n => forecast.After(new WhatIf.NodeLost(n))).ToList()[^1],
-            }),
+            ["margin-by-the-log"] = (
+                "may fail now",
+                "broken-link-and-loss",
+                new() { MayFail = s => s.Nodes.Count(node => node.Status == NodeStatus.Up) - (s.Nodes.Length / 2) - 1 }
+            ),
+            ["every-replica-takes-over"] = (
+                "takes over",
+                "broken-link-and-loss",
+                Databases(line => line with { Successors = [.. line.Copies.Select(copy => copy.Node)] })
+            ),
+            ["losses-in-turn"] = (
+                "forecast",
+                "site-is-lost",
+                new()
+                {
+                    Loss = (forecast, nodes) => nodes.Select(n => forecast.After(new WhatIf.NodeLost(n))).ToList()[^1],
+                }
+            ),
             ["outage-from-its-event"] = ("outage", "network-outage", new() { CountsTimeBeforeEvents = false }),
             ["blames-the-disk"] = ("cause", "broken-link-and-loss", Nodes(node => node with { Trouble = node.Doubt })),
-            ["remedy-for-another-node"] = ("remedy", "wish-and-remedy", new()
-            {
-                Remedy = finding => finding.Remedy.Replace("n2", "n1", StringComparison.Ordinal),
-            }),
+            ["remedy-for-another-node"] = (
+                "remedy",
+                "wish-and-remedy",
+                new() { Remedy = finding => finding.Remedy.Replace("n2", "n1", StringComparison.Ordinal) }
+            ),
         };
 
     private static StatementRules Of(Func<ClusterStatus, ClusterStatus> change) => new() { Status = change };
@@ -53,5 +90,8 @@ internal static class StatementBreaks
         Of(status => status with { Databases = [.. status.Databases.Select(change)] });
 
     private static DatabaseLine AsCurrent(DatabaseLine line) =>
-        line with { Copies = [.. line.Copies.Select(copy => copy with { Behind = copy.Behind ?? 0 })] };
+        line with
+        {
+            Copies = [.. line.Copies.Select(copy => copy with { Behind = copy.Behind ?? 0 })],
+        };
 }

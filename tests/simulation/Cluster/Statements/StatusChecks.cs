@@ -33,11 +33,14 @@ internal sealed class StatusChecks(World world, ulong seed, StatementRules rules
 
     public void Advance(WorldHost[] hosts)
     {
-        foreach (var each in hosts) Facts.Record(each);
-        if (!_random.Chance(rules.SamplesPerSecond * World.Step.TotalSeconds)) return;
+        foreach (var each in hosts)
+            Facts.Record(each);
+        if (!_random.Chance(rules.SamplesPerSecond * World.Step.TotalSeconds))
+            return;
         var host = hosts[_random.Below(hosts.Length)];
         // A daemon that has just started or resumed needs the same time to detect a fault.
-        if (Facts.AwakeFor(host.Id) > Detection) Compare(StatusOf(host));
+        if (Facts.AwakeFor(host.Id) > Detection)
+            Compare(StatusOf(host));
     }
 
     public ClusterStatus StatusOf(WorldHost host)
@@ -57,7 +60,8 @@ internal sealed class StatusChecks(World world, ulong seed, StatementRules rules
     public void Expect(bool isTrue, string kind, ClusterStatus status, string but)
     {
         Counts[kind] = Counts.GetValueOrDefault(kind) + 1;
-        if (isTrue) return;
+        if (isTrue)
+            return;
         var health = Health.Of(status);
         world.Say($"{Health.Summary(status)}. {string.Join(' ', health.Sentences)}");
         world.Fail($"{status.Cluster.Node} says '{kind}', but {but}");
@@ -70,7 +74,8 @@ internal sealed class StatusChecks(World world, ulong seed, StatementRules rules
         {
             string[] doubts =
             [
-                .. ForecastDoubts.Of(status), .. status.Slots.Where(s => s.IsUnconfirmed).Select(s => s.Slot),
+                .. ForecastDoubts.Of(status),
+                .. status.Slots.Where(s => s.IsUnconfirmed).Select(s => s.Slot),
                 .. status.Databases.Where(d => d.IsUncertain).Select(d => d.Database),
                 .. status.Disks.Where(d => d.IsUnguarded || d.Copies.Any(c => c.IsUncertain)).Select(d => d.Disk),
             ];
@@ -84,7 +89,8 @@ internal sealed class StatusChecks(World world, ulong seed, StatementRules rules
     private void Compare(ClusterStatus status)
     {
         // The status of such a host says only that.
-        if (status is { IsRemoved: true } or { Recovery.IsLeftBehind: true }) return;
+        if (status is { IsRemoved: true } or { Recovery.IsLeftBehind: true })
+            return;
         var isHealthy = Health.Of(status).Level == HealthLevel.Good;
         foreach (var node in status.Nodes)
         {
@@ -93,12 +99,14 @@ internal sealed class StatusChecks(World world, ulong seed, StatementRules rules
             if (node.IsUp || StateValues.Of(status, node) > NodeValue.Pending)
                 Expect(isThere, "up", status, $"{id} has been away for {Words.Span(Facts.AwayFor(id))}");
             var isWell = isThere && Facts.FullFor(id) <= Detection + TroubleTime;
-            if (isHealthy) Expect(isWell, "healthy", status, $"{id} is away, or its disk is full");
+            if (isHealthy)
+                Expect(isWell, "healthy", status, $"{id} is away, or its disk is full");
         }
         foreach (var slot in status.Slots.Where(s => !Health.IsLeft(status, s)))
         {
             var isRunning = slot.IsRunning || StateValues.Of(slot) is SlotValue.AtHome or SlotValue.OnBackup;
-            if (isRunning || (isHealthy && slot.IsUnconfirmed)) CompareSlot(status, slot);
+            if (isRunning || (isHealthy && slot.IsUnconfirmed))
+                CompareSlot(status, slot);
         }
         foreach (var line in status.Databases.Where(d => d.Primary is not null))
         {
@@ -129,17 +137,19 @@ internal sealed class StatusChecks(World world, ulong seed, StatementRules rules
                 ("drcm_disk_ready", 1) => Facts.AwayFor(new NodeId(labels[1].Word)),
                 _ => null,
             };
-            if (falseFor is { } time) Expect(time <= Detection + CopyLookTime, "metric", status, $"{gauge.Name} is old");
+            if (falseFor is { } time)
+                Expect(time <= Detection + CopyLookTime, "metric", status, $"{gauge.Name} is old");
         }
     }
 
     private void CompareSlot(ClusterStatus status, SlotLine slot)
     {
         var (owner, id) = (new NodeId(slot.Owner!), ResourceOf(slot));
-        var monitor = id.Kind.IsDatabase() ? CopyLookTime
+        var monitor =
+            id.Kind.IsDatabase() ? CopyLookTime
             : world.Hosts[owner].Machine.HasVanished(id)
                 ? world.Definition.Nodes.First(node => node.Id == owner).CheckIntervals[id.Kind]
-                : TimeSpan.Zero;
+            : TimeSpan.Zero;
         var time = Facts.StoppedFor(owner, id);
         Expect(time <= Detection + monitor, "running", status, $"{owner} has not run {id} for {Words.Span(time)}");
     }

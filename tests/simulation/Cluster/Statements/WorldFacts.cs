@@ -37,22 +37,29 @@ internal sealed class WorldFacts(World world)
     public void Record(WorldHost host)
     {
         (host.IsTakingPart ? _awake : _away)[host.Id] = world.Now;
-        if (!host.IsTakingPart || !host.Disk.IsFull(world.Now)) _writable[host.Id] = world.Now;
-        if (!host.IsOn || host.IsFrozen) return;
+        if (!host.IsTakingPart || !host.Disk.IsFull(world.Now))
+            _writable[host.Id] = world.Now;
+        if (!host.IsOn || host.IsFrozen)
+            return;
         foreach (var row in host.Machine.Present.Values)
         {
-            if (!row.Id.Kind.IsAlwaysExclusive() || host.IsActive(row)) _served[(host.Id, row.Id)] = world.Now;
+            if (!row.Id.Kind.IsAlwaysExclusive() || host.IsActive(row))
+                _served[(host.Id, row.Id)] = world.Now;
         }
-        if (world.Database is not { } database) return;
+        if (world.Database is not { } database)
+            return;
         var own = database.Of(host.Id).Server;
-        if (own.Role == ReplicaRole.Primary) _served[(host.Id, DatabaseCluster.Id)] = world.Now;
+        if (own.Role == ReplicaRole.Primary)
+            _served[(host.Id, DatabaseCluster.Id)] = world.Now;
         _walEnds[(host.Id, own.Wal.Length)] = world.Now;
         foreach (var other in world.Hosts.Keys)
         {
-            var asOf = own.Wal.Length >= database.Of(other).Server.Wal.Length
-                ? world.Now
-                : _walEnds.GetValueOrDefault((other, own.Wal.Length));
-            if (asOf > _caughtUp.GetValueOrDefault((host.Id, other))) _caughtUp[(host.Id, other)] = asOf;
+            var asOf =
+                own.Wal.Length >= database.Of(other).Server.Wal.Length
+                    ? world.Now
+                    : _walEnds.GetValueOrDefault((other, own.Wal.Length));
+            if (asOf > _caughtUp.GetValueOrDefault((host.Id, other)))
+                _caughtUp[(host.Id, other)] = asOf;
         }
     }
 

@@ -20,8 +20,10 @@ internal static partial class CommandCheck
             return Tcp(port.Groups["host"].Value, port.Groups["port"].Value);
         if (!ShellWords.TrySplit(plain, out var words, out _) || words.IsEmpty || Operator().IsMatch(plain))
             return Shell(command);
-        if (BuiltIn(words) is { } check && CheckTarget.Parse(check) is not null) return check;
-        if (Operator().IsMatch(command)) return Shell(command);
+        if (BuiltIn(words) is { } check && CheckTarget.Parse(check) is not null)
+            return check;
+        if (Operator().IsMatch(command))
+            return Shell(command);
         return command.StartsWith('/') ? command : $"/usr/bin/env {command}";
     }
 
@@ -33,7 +35,9 @@ internal static partial class CommandCheck
 
     /// <summary>Null: it is a pattern, or a path. A path means one program of that name, such as one of several java.</summary>
     private static string? Process(string name) =>
-        name.All(c => char.IsAsciiLetterOrDigit(c) || "._-".Contains(c, StringComparison.Ordinal)) ? $"process {name}" : null;
+        name.All(c => char.IsAsciiLetterOrDigit(c) || "._-".Contains(c, StringComparison.Ordinal))
+            ? $"process {name}"
+            : null;
 
     /// <summary>Null: only the program knows what it asks.</summary>
     private static string? BuiltIn(ImmutableArray<string> words)
@@ -51,8 +55,10 @@ internal static partial class CommandCheck
             ("service", [], [var unit, "status"]) => $"service {unit}",
             ("test", ["-e" or "-f"], [var path]) => $"file {path}",
             ("[", ["-e" or "-f"], [var path, "]"]) => $"file {path}",
-            ("nc" or "ncat", _, [.., var host, var port]) when letters.Contains('z') && !letters.Contains('u') =>
-                Tcp(host, port),
+            ("nc" or "ncat", _, [.., var host, var port]) when letters.Contains('z') && !letters.Contains('u') => Tcp(
+                host,
+                port
+            ),
             ("curl", _, _) => Url(words),
             _ => null,
         };
@@ -66,34 +72,47 @@ internal static partial class CommandCheck
         for (var i = 1; i < words.Length; i++)
         {
             var word = words[i];
-            if (OfCurl.Contains(word)) letters += word == "--insecure" ? 'k' : word[2];
-            else if (WithValue.Contains(word)) i++;
+            if (OfCurl.Contains(word))
+                letters += word == "--insecure" ? 'k' : word[2];
+            else if (WithValue.Contains(word))
+                i++;
             else if (ShortOptions().IsMatch(word))
             {
                 letters += word;
-                if (word.EndsWith('o')) i++;
+                if (word.EndsWith('o'))
+                    i++;
             }
-            else if (url.Length == 0 && !word.StartsWith('-')) url = word;
-            else return null;
+            else if (url.Length == 0 && !word.StartsWith('-'))
+                url = word;
+            else
+                return null;
         }
         var isUnchecked = letters.Contains('k') || url.StartsWith("http://", StringComparison.Ordinal);
         return isUnchecked && letters.Contains('f') ? url : null;
     }
 
     /// <summary>What follows a command without changing its answer.</summary>
-    [GeneratedRegex(@"(\s*[12&]?>+\s*(/dev/null|&1))*(\s*(&&\s*exit 0\s*)?\|\|\s*exit 1)?;?$",
-        RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex(
+        @"(\s*[12&]?>+\s*(/dev/null|&1))*(\s*(&&\s*exit 0\s*)?\|\|\s*exit 1)?;?$",
+        RegexOptions.ExplicitCapture,
+        matchTimeoutMilliseconds: 1000
+    )]
     private static partial Regex Ending();
 
     /// <summary>A shell opens a port: <c>&lt;/dev/tcp/127.0.0.1/80</c>.</summary>
     [GeneratedRegex(
         @"^((\S*/)?(ba)?sh -c )?['""(]*(echo|:|true|exec \d)?\s*<?>?\s*/dev/tcp/(?<host>[^/\s]+)/(?<port>\d+)[)'""]*$",
-        RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1000)]
+        RegexOptions.ExplicitCapture,
+        matchTimeoutMilliseconds: 1000
+    )]
     private static partial Regex Port();
 
     /// <summary>Something that only a shell understands.</summary>
-    [GeneratedRegex(@"(^|\s)(\|\|?|&&|[12&]?>|<|!|\[\[)|[;&]\s|\$\(|`",
-        RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex(
+        @"(^|\s)(\|\|?|&&|[12&]?>|<|!|\[\[)|[;&]\s|\$\(|`",
+        RegexOptions.ExplicitCapture,
+        matchTimeoutMilliseconds: 1000
+    )]
     private static partial Regex Operator();
 
     [GeneratedRegex(@"\[\[|/dev/tcp/", RegexOptions.None, matchTimeoutMilliseconds: 1000)]

@@ -9,8 +9,10 @@ internal static class HostsFile
         foreach (var line in text.Split('\n'))
         {
             var words = line.Split('#')[0].Split((char[])[' ', '\t', '\r'], StringSplitOptions.RemoveEmptyEntries);
-            if (words.Length < 2 || !IPAddress.TryParse(words[0], out var address) || IPAddress.IsLoopback(address)) continue;
-            foreach (var name in words.Skip(1)) addresses.TryAdd(name, words[0]);
+            if (words.Length < 2 || !IPAddress.TryParse(words[0], out var address) || IPAddress.IsLoopback(address))
+                continue;
+            foreach (var name in words.Skip(1))
+                addresses.TryAdd(name, words[0]);
         }
         return addresses;
     }

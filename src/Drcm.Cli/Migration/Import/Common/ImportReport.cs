@@ -8,13 +8,24 @@ namespace Drcm.Cli.Migration.Import.Common;
 /// <param name="Left">What a person still has to do.</param>
 /// <param name="Findings">Findings of the check of the new cm.cfg.</param>
 internal sealed record ImportReport(
-    string? Output, string Config, ImmutableArray<string> Carried, ImmutableArray<string> Left, ImmutableArray<string> Findings);
+    string? Output,
+    string Config,
+    ImmutableArray<string> Carried,
+    ImmutableArray<string> Left,
+    ImmutableArray<string> Findings
+);
 
 /// <summary>What <c>drcm import drcm --json</c> prints.</summary>
 /// <param name="Keeps">What has the same meaning as before.</param>
 /// <param name="Changes">What has another meaning now.</param>
 /// <param name="Findings">Errors and warnings, with line and remedy.</param>
-internal sealed record ExistingReport(string Directory, bool Ok, ImmutableArray<string> Keeps, ImmutableArray<string> Changes, ImmutableArray<string> Findings);
+internal sealed record ExistingReport(
+    string Directory,
+    bool Ok,
+    ImmutableArray<string> Keeps,
+    ImmutableArray<string> Changes,
+    ImmutableArray<string> Findings
+);
 
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower, WriteIndented = true)]
 [JsonSerializable(typeof(ImportReport))]

@@ -30,7 +30,8 @@ internal sealed class ImportedCluster
     /// <summary>Adds something that a person has to do, once, even if it is found several times.</summary>
     public void Leave(string what)
     {
-        if (!_left.Contains(what)) _left.Add(what);
+        if (!_left.Contains(what))
+            _left.Add(what);
     }
 
     public void Carry(string what) => _carried.Add(what);
@@ -42,26 +43,37 @@ internal sealed class ImportedCluster
     /// <summary>A nickname that no check has yet.</summary>
     public string FreeCheck(string wanted) => Free(wanted, "check", Checks.Select(c => c.Nickname));
 
-    public string FreeGroup(string wanted) => Enumerable.Range(2, Groups.Count + 1).Select(n => $"{wanted}_{n}").Prepend(wanted).First(n => Groups.TrueForAll(g => g.Nickname != n));
+    public string FreeGroup(string wanted) =>
+        Enumerable
+            .Range(2, Groups.Count + 1)
+            .Select(n => $"{wanted}_{n}")
+            .Prepend(wanted)
+            .First(n => Groups.TrueForAll(g => g.Nickname != n));
 
     /// <summary>Changes a resource or a group, which is named as in cm.cfg: <c>service:web</c>,
     /// <c>group:pg</c>.</summary>
     public void Change(string name, Func<ImportedListing, ImportedListing> change)
     {
         var (resource, group) = (Resources.FindIndex(r => r.Name == name), Groups.FindIndex(g => g.Name == name));
-        if (resource >= 0) Resources[resource] = (ImportedResource)change(Resources[resource]);
-        if (group >= 0) Groups[group] = (ImportedGroup)change(Groups[group]);
+        if (resource >= 0)
+            Resources[resource] = (ImportedResource)change(Resources[resource]);
+        if (group >= 0)
+            Groups[group] = (ImportedGroup)change(Groups[group]);
     }
 
     /// <param name="origin">Source of the cluster, for the first line.</param>
     public string Render(string origin)
     {
-        var text = new StringBuilder($"# Made by drcm import from {origin}. Check it with: drcm config check\n\n[CM_SERVER]\n");
-        foreach (var line in Server) text.Append(line).Append('\n');
+        var text = new StringBuilder(
+            $"# Made by drcm import from {origin}. Check it with: drcm config check\n\n[CM_SERVER]\n"
+        );
+        foreach (var line in Server)
+            text.Append(line).Append('\n');
         foreach (var kind in KindLayout.All)
         {
             var rows = Resources.Where(r => r.Kind == kind.Kind).ToList();
-            if (rows.Count == 0) continue;
+            if (rows.Count == 0)
+                continue;
             text.Append($"\n[{kind.Section}]\n# {string.Join(", ", kind.Fields)}\n");
             foreach (var row in rows)
             {
@@ -69,24 +81,34 @@ internal sealed class ImportedCluster
                 text.Append($"{row.Nickname}, {Escaped(QuotedValue.Join(values))}{NodesOf(row)}\n");
             }
         }
-        if (Groups.Count > 0) text.Append("\n[CM_GROUPS]\n# nickname, members in start order\n");
+        if (Groups.Count > 0)
+            text.Append("\n[CM_GROUPS]\n# nickname, members in start order\n");
         foreach (var group in Groups)
             text.Append($"{group.Nickname}, {string.Join(", ", group.Members)}{NodesOf(group)}\n");
-        if (Checks.Count > 0) text.Append($"\n[{CheckDefinition.Section}]\n# nickname, what has to be good\n");
+        if (Checks.Count > 0)
+            text.Append($"\n[{CheckDefinition.Section}]\n# nickname, what has to be good\n");
         foreach (var check in Checks)
             text.Append($"{check.Nickname}, {Escaped(QuotedValue.Join([check.Target, .. check.Options]))}\n");
         var options = Groups.Concat<ImportedListing>(Resources).Where(l => l.Options.Length > 0).ToArray();
-        if (options.Length > 0) text.Append("\n[CM_OPTIONS]\n");
-        foreach (var row in options) text.Append($"{row.Name}, {string.Join(", ", row.Options)}\n");
-        foreach (var node in Nodes) Node(text, node);
+        if (options.Length > 0)
+            text.Append("\n[CM_OPTIONS]\n");
+        foreach (var row in options)
+            text.Append($"{row.Name}, {string.Join(", ", row.Options)}\n");
+        foreach (var node in Nodes)
+            Node(text, node);
         return text.ToString();
     }
 
     private void Node(StringBuilder text, ImportedNode node)
     {
         text.Append($"\n[CM_NODE]\nnodename = {node.Name}\nhostname = {node.Hostname}\n");
-        text.Append(node.Address is { } address ? $"keep_alive_ip = {address}\n" : $"# The address at which the other nodes reach {node.Name}.\nkeep_alive_ip =\n");
-        if (!node.Fence.IsEmpty) text.Append($"fence = {Escaped(QuotedValue.Join(node.Fence))}\n");
+        text.Append(
+            node.Address is { } address
+                ? $"keep_alive_ip = {address}\n"
+                : $"# The address at which the other nodes reach {node.Name}.\nkeep_alive_ip =\n"
+        );
+        if (!node.Fence.IsEmpty)
+            text.Append($"fence = {Escaped(QuotedValue.Join(node.Fence))}\n");
         foreach (var kind in KindLayout.All)
         {
             // Checks that are more frequent than they were lose nothing.
@@ -114,22 +136,34 @@ internal sealed class ImportedCluster
     }
 
     private static void Lists(
-        StringBuilder text, ImportedNode node, IEnumerable<ImportedListing> all, string homeKey, string backupKey)
+        StringBuilder text,
+        ImportedNode node,
+        IEnumerable<ImportedListing> all,
+        string homeKey,
+        string backupKey
+    )
     {
         var home = all.Where(r => r.Homes.Contains(node.Name)).Select(r => r.Nickname).ToList();
         var backup = all.Where(r => !r.Homes.Contains(node.Name) && r.Backups.Contains(node.Name))
-            .SelectMany(r => r.Homes.Select(h => $"{h}:{r.Nickname}")).ToList();
-        if (home.Count > 0) text.Append($"{homeKey} = {string.Join(", ", home)}\n");
-        if (backup.Count > 0) text.Append($"{backupKey} = {string.Join(", ", backup)}\n");
+            .SelectMany(r => r.Homes.Select(h => $"{h}:{r.Nickname}"))
+            .ToList();
+        if (home.Count > 0)
+            text.Append($"{homeKey} = {string.Join(", ", home)}\n");
+        if (backup.Count > 0)
+            text.Append($"{backupKey} = {string.Join(", ", backup)}\n");
     }
 
     private static string Free(string wanted, string otherwise, IEnumerable<string> taken)
     {
         var letters = wanted.Select(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_' or '.' ? c : '_');
         var name = new string([.. letters]).Trim('_');
-        if (name.Length == 0) name = otherwise;
+        if (name.Length == 0)
+            name = otherwise;
         var known = taken.ToHashSet();
-        return Enumerable.Range(2, known.Count + 1).Select(n => $"{name}_{n}").Prepend(name)
+        return Enumerable
+            .Range(2, known.Count + 1)
+            .Select(n => $"{name}_{n}")
+            .Prepend(name)
             .First(n => !known.Contains(n));
     }
 
@@ -163,9 +197,14 @@ internal abstract record ImportedListing(string Nickname, string Home, Immutable
     public ImportedListing Relate(string key, string other)
     {
         var known = Options.FirstOrDefault(o => o.StartsWith($"{key}=", StringComparison.Ordinal));
-        if (known is null) return this with { Options = Options.Add($"{key}={other}") };
-        return known[(key.Length + 1)..].Split(' ').Contains(other) ? this
-            : this with { Options = Options.Replace(known, $"{known} {other}") };
+        if (known is null)
+            return this with { Options = Options.Add($"{key}={other}") };
+        return known[(key.Length + 1)..].Split(' ').Contains(other)
+            ? this
+            : this with
+            {
+                Options = Options.Replace(known, $"{known} {other}"),
+            };
     }
 
     public bool Has(string key) => Options.Any(o => o.StartsWith($"{key}=", StringComparison.Ordinal));
@@ -173,8 +212,12 @@ internal abstract record ImportedListing(string Nickname, string Home, Immutable
 
 /// <param name="Values">Columns of its row after the nickname.</param>
 internal sealed record ImportedResource(
-    ResourceKind Kind, string Nickname, ImmutableArray<string> Values, string Home, ImmutableArray<string> Backups)
-    : ImportedListing(Nickname, Home, Backups)
+    ResourceKind Kind,
+    string Nickname,
+    ImmutableArray<string> Values,
+    string Home,
+    ImmutableArray<string> Backups
+) : ImportedListing(Nickname, Home, Backups)
 {
     public ResourceId Id => new(Kind, Nickname);
 
@@ -183,8 +226,11 @@ internal sealed record ImportedResource(
 
 /// <param name="Members">In start order.</param>
 internal sealed record ImportedGroup(
-    string Nickname, ImmutableArray<ResourceId> Members, string Home, ImmutableArray<string> Backups)
-    : ImportedListing(Nickname, Home, Backups)
+    string Nickname,
+    ImmutableArray<ResourceId> Members,
+    string Home,
+    ImmutableArray<string> Backups
+) : ImportedListing(Nickname, Home, Backups)
 {
     public override string Name => $"group:{Nickname}";
 }

@@ -10,10 +10,12 @@ internal sealed class ImportedOrder(ImportedCluster cluster)
     /// <returns>False: the order already contradicts this, so nothing has changed.</returns>
     public bool TryAdd(string later, string earlier)
     {
-        if (IsAfter(earlier, later)) return false;
+        if (IsAfter(earlier, later))
+            return false;
         foreach (var resource in Resources(later))
         {
-            if (!_before.TryGetValue(resource, out var before)) _before[resource] = before = [];
+            if (!_before.TryGetValue(resource, out var before))
+                _before[resource] = before = [];
             before.UnionWith(Resources(earlier));
         }
         return true;
@@ -26,7 +28,8 @@ internal sealed class ImportedOrder(ImportedCluster cluster)
         var (seen, open) = (new HashSet<ResourceId>(Resources(one)), new Stack<ResourceId>(Resources(one)));
         while (open.TryPop(out var next))
         {
-            foreach (var before in _before.GetValueOrDefault(next, []).Where(seen.Add)) open.Push(before);
+            foreach (var before in _before.GetValueOrDefault(next, []).Where(seen.Add))
+                open.Push(before);
         }
         return seen.Overlaps(Resources(other));
     }
@@ -36,6 +39,7 @@ internal sealed class ImportedOrder(ImportedCluster cluster)
 
     /// <summary>In a group, each member starts after the one before it.</summary>
     private static Dictionary<ResourceId, HashSet<ResourceId>> Members(IEnumerable<ImportedGroup> groups) =>
-        groups.SelectMany(g => g.Members.Skip(1).Zip(g.Members))
+        groups
+            .SelectMany(g => g.Members.Skip(1).Zip(g.Members))
             .ToDictionary(p => p.First, p => new HashSet<ResourceId> { p.Second });
 }

@@ -14,10 +14,13 @@ internal sealed record IndentedLine(string Text, List<IndentedLine> Below)
         foreach (var (index, line) in text.Split('\n').Index())
         {
             var words = line.Trim();
-            if (words.Length == 0) continue;
+            if (words.Length == 0)
+                continue;
             var indent = line.Length - line.TrimStart().Length;
-            while (open.Peek().Indent >= indent) open.Pop();
-            if (open.Count > DepthMax) throw new FormatException($"line {index + 1}: lines are indented more than {DepthMax} times");
+            while (open.Peek().Indent >= indent)
+                open.Pop();
+            if (open.Count > DepthMax)
+                throw new FormatException($"line {index + 1}: lines are indented more than {DepthMax} times");
             var next = new IndentedLine(words, []);
             open.Peek().Line.Below.Add(next);
             open.Push((indent, next));

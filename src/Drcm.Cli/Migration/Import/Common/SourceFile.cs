@@ -16,17 +16,30 @@ internal static class SourceFile
             using var file = File.OpenRead(path);
             var bytes = new byte[BytesMax + 1];
             var count = file.ReadAtLeast(bytes, bytes.Length, throwOnEndOfStream: false);
-            if (count > BytesMax) throw new ControlException($"{path} has more than {BytesMax} bytes", "name the right file", ExitCodes.Failed);
+            if (count > BytesMax)
+                throw new ControlException(
+                    $"{path} has more than {BytesMax} bytes",
+                    "name the right file",
+                    ExitCodes.Failed
+                );
             using var text = new StreamReader(new MemoryStream(bytes, 0, count));
             return TerminalText.Plain(LineEnds.Plain(text.ReadToEnd())).Replace('\u00A0', ' ');
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException)
         {
-            throw new ControlException($"{path} cannot be read: {e.Message}", "name another one, see --help", ExitCodes.Failed);
+            throw new ControlException(
+                $"{path} cannot be read: {e.Message}",
+                "name another one, see --help",
+                ExitCodes.Failed
+            );
         }
         catch (FormatException e)
         {
-            throw new ControlException($"{path} cannot be read: {e.Message}", "delete it, or print the text again without colours", ExitCodes.Failed);
+            throw new ControlException(
+                $"{path} cannot be read: {e.Message}",
+                "delete it, or print the text again without colours",
+                ExitCodes.Failed
+            );
         }
     }
 }

@@ -15,9 +15,16 @@ internal static class SourceLimits
     /// <exception cref="FormatException">A limit is exceeded.</exception>
     public static void Check(long line, int depth, int pathChars, int settings)
     {
-        if (depth > DepthMax) throw new FormatException($"line {line}: settings are nested more than {DepthMax} deep");
-        if (pathChars > PathCharsMax) throw new FormatException($"line {line}: a key has more than {PathCharsMax} characters, with the keys above it");
-        if (settings > SettingsMax) throw new FormatException($"line {line}: there are more than {SettingsMax} settings, with those that aliases repeat");
+        if (depth > DepthMax)
+            throw new FormatException($"line {line}: settings are nested more than {DepthMax} deep");
+        if (pathChars > PathCharsMax)
+            throw new FormatException(
+                $"line {line}: a key has more than {PathCharsMax} characters, with the keys above it"
+            );
+        if (settings > SettingsMax)
+            throw new FormatException(
+                $"line {line}: there are more than {SettingsMax} settings, with those that aliases repeat"
+            );
     }
 
     /// <summary>The path of a key.</summary>

@@ -28,15 +28,29 @@ internal static class HeartbeatFiles
 
     /// <summary>The preferred node and the resources of each line. A backslash continues a line.</summary>
     public static ImmutableArray<(string Node, ImmutableArray<string> Resources)> Groups(string haresources) =>
-        [.. Lines(haresources.Replace("\\\r\n", " ", StringComparison.Ordinal).Replace("\\\n", " ", StringComparison.Ordinal)).Select(words => (words[0], words.RemoveAt(0)))];
+        [
+            .. Lines(
+                    haresources
+                        .Replace("\\\r\n", " ", StringComparison.Ordinal)
+                        .Replace("\\\n", " ", StringComparison.Ordinal)
+                )
+                .Select(words => (words[0], words.RemoveAt(0))),
+        ];
 
     /// <summary>A time such as <c>2</c> or <c>1500ms</c>, in seconds; null: the text is not a time.</summary>
     public static double? Seconds(string text)
     {
         var isMilliseconds = text.EndsWith("ms", StringComparison.OrdinalIgnoreCase);
         var digits = isMilliseconds ? text[..^2] : text.TrimEnd('s', 'S');
-        return double.TryParse(digits, System.Globalization.NumberStyles.AllowDecimalPoint, System.Globalization.CultureInfo.InvariantCulture, out var number)
-            ? isMilliseconds ? number / 1000 : number
+        return double.TryParse(
+            digits,
+            System.Globalization.NumberStyles.AllowDecimalPoint,
+            System.Globalization.CultureInfo.InvariantCulture,
+            out var number
+        )
+            ? isMilliseconds
+                ? number / 1000
+                : number
             : null;
     }
 
@@ -45,8 +59,15 @@ internal static class HeartbeatFiles
         foreach (var line in text.Split('\n'))
         {
             var comment = line.IndexOf('#', StringComparison.Ordinal);
-            ImmutableArray<string> words = [.. (comment < 0 ? line : line[..comment]).Split((char[])[' ', '\t', '\r'], StringSplitOptions.RemoveEmptyEntries)];
-            if (!words.IsEmpty) yield return words;
+            ImmutableArray<string> words =
+            [
+                .. (comment < 0 ? line : line[..comment]).Split(
+                    (char[])[' ', '\t', '\r'],
+                    StringSplitOptions.RemoveEmptyEntries
+                ),
+            ];
+            if (!words.IsEmpty)
+                yield return words;
         }
     }
 }

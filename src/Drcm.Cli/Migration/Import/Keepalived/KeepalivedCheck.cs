@@ -18,7 +18,8 @@ internal sealed class KeepalivedCheck(KeepalivedEntry definition, KeepalivedUser
     /// <returns>Null: no check asks the same.</returns>
     public ImportedCheck? Of(string nickname, int weight)
     {
-        if (definition.Block.Any(e => WithoutEqual.Contains(e.Name))) return null;
+        if (definition.Block.Any(e => WithoutEqual.Contains(e.Name)))
+            return null;
         var (target, options) = definition switch
         {
             _ when definition.Find("script") is { } script => (Program(script), Times()),
@@ -26,9 +27,11 @@ internal sealed class KeepalivedCheck(KeepalivedEntry definition, KeepalivedUser
             _ when definition.Find("file") is { } file => (Number(file.Value, weight), []),
             _ => ("", []),
         };
-        if (CheckTarget.Parse(target) is null) return null;
+        if (CheckTarget.Parse(target) is null)
+            return null;
         definition.Use();
-        foreach (var entry in definition.Block.Where(IsMeant)) entry.Use();
+        foreach (var entry in definition.Block.Where(IsMeant))
+            entry.Use();
         return new ImportedCheck(nickname, target, [.. options]);
     }
 
@@ -43,7 +46,8 @@ internal sealed class KeepalivedCheck(KeepalivedEntry definition, KeepalivedUser
         var target = CommandCheck.Of(string.Join(' ', script.Words.Skip(1)));
         var own = definition.Find("user");
         own?.Use();
-        if (CheckTarget.Parse(target) is not { Kind: CheckKind.Program }) return target;
+        if (CheckTarget.Parse(target) is not { Kind: CheckKind.Program })
+            return target;
         return user.Of(own?.Words.RemoveAt(0) ?? []).Split(':') is [not "root" and var name, var group]
             ? $"/usr/bin/setpriv --reuid={name} --regid={group} --init-groups {target}"
             : target;
@@ -55,7 +59,8 @@ internal sealed class KeepalivedCheck(KeepalivedEntry definition, KeepalivedUser
         if (definition.Find("interval") is { } interval)
         {
             interval.Use();
-            if (definition.Find("timeout") is { } timeout && timeout.Value == interval.Value) timeout.Use();
+            if (definition.Find("timeout") is { } timeout && timeout.Value == interval.Value)
+                timeout.Use();
             var seconds = Math.Clamp(Seconds(interval), IntervalMin, IntervalMax);
             yield return string.Create(CultureInfo.InvariantCulture, $"check_interval={seconds:0.###}");
         }
@@ -76,7 +81,10 @@ internal sealed class KeepalivedCheck(KeepalivedEntry definition, KeepalivedUser
     /// means 0.</summary>
     private static string Number(string path, int weight)
     {
-        var bad = weight == 0 ? "[1-9]" : weight > 0 ? "^-[1-9]" : "^[1-9]";
+        var bad =
+            weight == 0 ? "[1-9]"
+            : weight > 0 ? "^-[1-9]"
+            : "^[1-9]";
         return $"/bin/sh -c {ShellWords.Quoted($"! grep -qs \"{bad}\" {ShellWords.Quoted(path)}")}";
     }
 
@@ -90,5 +98,6 @@ internal sealed class KeepalivedCheck(KeepalivedEntry definition, KeepalivedUser
 
     private static double Seconds(KeepalivedEntry? entry) =>
         double.TryParse(entry?.Value, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var seconds)
-            ? seconds : 0;
+            ? seconds
+            : 0;
 }

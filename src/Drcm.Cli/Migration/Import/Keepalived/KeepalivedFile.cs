@@ -26,8 +26,8 @@ internal sealed class KeepalivedEntry(ImmutableArray<string> words, ImmutableArr
     public KeepalivedEntry? Find(string name) => block.FirstOrDefault(e => e.Name == name);
 
     /// <summary>The word after <paramref name="word"/>; null if there is none.</summary>
-    public string? After(string word) => words.IndexOf(word) is >= 0 and var at && at + 1 < words.Length
-        ? words[at + 1] : null;
+    public string? After(string word) =>
+        words.IndexOf(word) is >= 0 and var at && at + 1 < words.Length ? words[at + 1] : null;
 
     /// <summary>The line was converted, or is listed in words of its own. Its block may have more.</summary>
     public void Use() => _used.UnionWith(Enumerable.Range(0, words.Length));
@@ -35,14 +35,16 @@ internal sealed class KeepalivedEntry(ImmutableArray<string> words, ImmutableArr
     /// <summary>A word was converted, and with a greater <paramref name="count"/> the ones after it.</summary>
     public void Use(string word, int count = 1)
     {
-        if (words.IndexOf(word) is >= 0 and var at) _used.UnionWith(Enumerable.Range(at, count));
+        if (words.IndexOf(word) is >= 0 and var at)
+            _used.UnionWith(Enumerable.Range(at, count));
     }
 
     /// <summary>The line and all that is in its block were converted, or are listed in words of their own.</summary>
     public void Done()
     {
         Use();
-        foreach (var entry in block) entry.Done();
+        foreach (var entry in block)
+            entry.Done();
     }
 }
 
@@ -57,10 +59,15 @@ internal static class KeepalivedFile
     {
         var lines = new Queue<(ImmutableArray<string> Words, int Line)>(Lines(text));
         var entries = Block(lines, depth: 0);
-        return lines.Count == 0 ? entries : throw new FormatException($"line {lines.Peek().Line}: a closing brace without its opening one");
+        return lines.Count == 0
+            ? entries
+            : throw new FormatException($"line {lines.Peek().Line}: a closing brace without its opening one");
     }
 
-    private static ImmutableArray<KeepalivedEntry> Block(Queue<(ImmutableArray<string> Words, int Line)> lines, int depth)
+    private static ImmutableArray<KeepalivedEntry> Block(
+        Queue<(ImmutableArray<string> Words, int Line)> lines,
+        int depth
+    )
     {
         var entries = ImmutableArray.CreateBuilder<KeepalivedEntry>();
         while (lines.TryPeek(out var next) && next.Words is not ["}"])
@@ -73,10 +80,13 @@ internal static class KeepalivedFile
                 lines.Dequeue();
                 opens = true;
             }
-            if (words.IsEmpty) throw new FormatException($"line {next.Line}: an opening brace without a name before it");
-            if (opens && depth == DepthMax) throw new FormatException($"line {next.Line}: blocks are nested more than {DepthMax} deep");
+            if (words.IsEmpty)
+                throw new FormatException($"line {next.Line}: an opening brace without a name before it");
+            if (opens && depth == DepthMax)
+                throw new FormatException($"line {next.Line}: blocks are nested more than {DepthMax} deep");
             var block = opens ? Block(lines, depth + 1) : [];
-            if (opens && !lines.TryDequeue(out _)) throw new FormatException($"line {next.Line}: the block {words[0]} is not closed");
+            if (opens && !lines.TryDequeue(out _))
+                throw new FormatException($"line {next.Line}: the block {words[0]} is not closed");
             entries.Add(new KeepalivedEntry(words, block));
         }
         return entries.ToImmutable();
@@ -106,7 +116,8 @@ internal static class KeepalivedFile
                     words.Clear();
                 }
             }
-            if (words.Count > 0) yield return (words.ToImmutable(), number);
+            if (words.Count > 0)
+                yield return (words.ToImmutable(), number);
         }
     }
 
@@ -119,8 +130,10 @@ internal static class KeepalivedFile
         {
             if (quote != '\0')
             {
-                if (c == quote) quote = '\0';
-                else word.Append(c);
+                if (c == quote)
+                    quote = '\0';
+                else
+                    word.Append(c);
                 continue;
             }
             if (c is '"' or '\'')
@@ -134,12 +147,16 @@ internal static class KeepalivedFile
                 word.Append(c);
                 continue;
             }
-            if (word.Length > 0 || hasQuotes) yield return word.ToString();
+            if (word.Length > 0 || hasQuotes)
+                yield return word.ToString();
             word.Clear();
             hasQuotes = false;
-            if (c is '{' or '}') yield return c.ToString();
-            if (c is '#' or '!') yield break;
+            if (c is '{' or '}')
+                yield return c.ToString();
+            if (c is '#' or '!')
+                yield break;
         }
-        if (word.Length > 0 || hasQuotes) yield return word.ToString();
+        if (word.Length > 0 || hasQuotes)
+            yield return word.ToString();
     }
 }

@@ -13,8 +13,15 @@ internal sealed class KeepalivedImport
     /// interface.</summary>
     private static readonly string[] Converted =
     [
-        "state", "interface", "priority", "virtual_router_id", "nopreempt", "preempt_delay", "unicast_src_ip",
-        "mcast_src_ip", "advert_int",
+        "state",
+        "interface",
+        "priority",
+        "virtual_router_id",
+        "nopreempt",
+        "preempt_delay",
+        "unicast_src_ip",
+        "mcast_src_ip",
+        "advert_int",
     ];
 
     private readonly ImportedCluster _cluster = new();
@@ -27,45 +34,69 @@ internal sealed class KeepalivedImport
 
     private KeepalivedImport(
         ImmutableArray<(string Node, ImmutableArray<KeepalivedEntry> Entries)> files,
-        IReadOnlyDictionary<string, string> hosts) =>
-        (_files, _hosts, _tracks) = (files, hosts, new KeepalivedTracks(_cluster, [.. files.Select(f => f.Entries)]));
+        IReadOnlyDictionary<string, string> hosts
+    ) => (_files, _hosts, _tracks) = (files, hosts, new KeepalivedTracks(_cluster, [.. files.Select(f => f.Entries)]));
 
     /// <param name="files">Text of the keepalived.conf of each node.</param>
     /// <param name="hosts">Text of a hosts file.</param>
     /// <exception cref="FormatException">A file cannot be read. The message contains the line.</exception>
     public static ImportedCluster Of(ImmutableArray<(string Node, string Text)> files, string hosts = "")
     {
-        var import = new KeepalivedImport([.. files.Select(f => (f.Node, KeepalivedFile.Read(KeepalivedVariables.Apply(f.Text, f.Node))))], HostsFile.Read(hosts));
+        var import = new KeepalivedImport(
+            [.. files.Select(f => (f.Node, KeepalivedFile.Read(KeepalivedVariables.Apply(f.Text, f.Node))))],
+            HostsFile.Read(hosts)
+        );
         import.Nodes();
         import.Instances();
         new KeepalivedRest(import._cluster).List([.. import._files.Select(f => f.Entries)]);
         return import._cluster;
     }
 
-    private static IEnumerable<KeepalivedEntry> InstancesOf(ImmutableArray<KeepalivedEntry> entries) => entries.Where(e => e.Name == "vrrp_instance");
+    private static IEnumerable<KeepalivedEntry> InstancesOf(ImmutableArray<KeepalivedEntry> entries) =>
+        entries.Where(e => e.Name == "vrrp_instance");
 
     private void Nodes()
     {
         foreach (var (name, entries) in _files)
         {
-            var address = AddressOf(entries) ?? PeerOf(name) ?? _hosts.GetValueOrDefault(name) ?? _hosts.GetValueOrDefault(name.Split('.')[0]);
+            var address = AddressOf(entries)
+                ?? PeerOf(name)
+                ?? _hosts.GetValueOrDefault(name)
+                ?? _hosts.GetValueOrDefault(name.Split('.')[0]);
             _cluster.Nodes.Add(new ImportedNode(name.Split('.')[0], name, address));
-            if (!InstancesOf(entries).Any()) _cluster.Leave($"{name}: its file has no vrrp_instance, so that it is only a backup or has nothing; check that it is the right file");
-            if (address is null) _cluster.Leave($"keep_alive_ip of {name}: neither its unicast_src_ip nor the hosts file tells; write its address into its [CM_NODE]");
+            if (!InstancesOf(entries).Any())
+                _cluster.Leave(
+                    $"{name}: its file has no vrrp_instance, so that it is only a backup or has nothing; check that it is the right file"
+                );
+            if (address is null)
+                _cluster.Leave(
+                    $"keep_alive_ip of {name}: neither its unicast_src_ip nor the hosts file tells; write its address into its [CM_NODE]"
+                );
         }
-        if (_files.Length == 1) _cluster.Leave("one file is one node: give those of the other nodes as well, each as NODENAME=FILE");
+        if (_files.Length == 1)
+            _cluster.Leave("one file is one node: give those of the other nodes as well, each as NODENAME=FILE");
         if (_files.Length == 2)
-            _cluster.Leave("two nodes: VRRP lets both hold an address while they do not hear each other; read docs/two-nodes.md, and best add a third machine with witness = 1");
-        _cluster.Server.Add("# A node is given up after 15 x 100 ms = 1.5 s of silence; VRRP takes three times advert_int and a little.");
+            _cluster.Leave(
+                "two nodes: VRRP lets both hold an address while they do not hear each other; read docs/two-nodes.md, and best add a third machine with witness = 1"
+            );
+        _cluster.Server.Add(
+            "# A node is given up after 15 x 100 ms = 1.5 s of silence; VRRP takes three times advert_int and a little."
+        );
         _cluster.Server.Add("keep_alive_interval_ms = 100");
         _cluster.Server.Add("dead_node_count = 15");
-        foreach (var instance in _files.SelectMany(f => InstancesOf(f.Entries))) Peers(instance);
+        foreach (var instance in _files.SelectMany(f => InstancesOf(f.Entries)))
+            Peers(instance);
     }
 
     /// <summary>The node's own address in its file. Multicast addresses are ignored, because they belong to no host.</summary>
     private static string? AddressOf(ImmutableArray<KeepalivedEntry> entries) =>
-        InstancesOf(entries).Select(i => Bare((i.Find("unicast_src_ip") ?? i.Find("mcast_src_ip"))?.Value))
-        .FirstOrDefault(a => IPAddress.TryParse(a, out var address) && !address.IsIPv6Multicast && address.GetAddressBytes() is not [>= 224 and < 240, _, _, _]);
+        InstancesOf(entries)
+            .Select(i => Bare((i.Find("unicast_src_ip") ?? i.Find("mcast_src_ip"))?.Value))
+            .FirstOrDefault(a =>
+                IPAddress.TryParse(a, out var address)
+                && !address.IsIPv6Multicast
+                && address.GetAddressBytes() is not [>= 224 and < 240, _, _, _]
+            );
 
     /// <summary>The address without its prefix length.</summary>
     private static string? Bare(string? address) => address?.Split('/')[0];
@@ -75,7 +106,8 @@ internal sealed class KeepalivedImport
     private string? PeerOf(string name)
     {
         var others = _files.Where(f => f.Node != name).Select(f => PeersOf(f.Entries)).ToArray();
-        if (others.Length == 0) return null;
+        if (others.Length == 0)
+            return null;
         var own = PeersOf(_files.First(f => f.Node == name).Entries);
         return others.Aggregate((a, b) => a.Intersect(b)).Except(own).ToArray() is [var address] ? address : null;
     }
@@ -86,17 +118,23 @@ internal sealed class KeepalivedImport
     /// <summary>A peer that is none of the nodes is a node whose file was not given.</summary>
     private void Peers(KeepalivedEntry instance)
     {
-        if (instance.Find("unicast_peer") is not { } peers) return;
+        if (instance.Find("unicast_peer") is not { } peers)
+            return;
         peers.Done();
-        if (_cluster.Nodes.Exists(n => n.Address is null)) return;
+        if (_cluster.Nodes.Exists(n => n.Address is null))
+            return;
         foreach (var peer in peers.Block.Select(p => Bare(p.Name)).Except(_cluster.Nodes.Select(n => n.Address)))
-            _cluster.Leave($"unicast_peer {peer}: no node has this address; give the file of that host as well, as "
-                + "NODENAME=FILE");
+            _cluster.Leave(
+                $"unicast_peer {peer}: no node has this address; give the file of that host as well, as "
+                    + "NODENAME=FILE"
+            );
     }
 
     private void Instances()
     {
-        var routers = KeepalivedInstance.Of(_files.SelectMany(f => InstancesOf(f.Entries).Select(i => (Node: f.Node.Split('.')[0], Instance: i))));
+        var routers = KeepalivedInstance.Of(
+            _files.SelectMany(f => InstancesOf(f.Entries).Select(i => (Node: f.Node.Split('.')[0], Instance: i)))
+        );
         var groups = _files.SelectMany(f => f.Entries).Where(e => e.Name == SyncGroup).GroupBy(e => e.Value);
         foreach (var sync in groups)
         {
@@ -117,7 +155,8 @@ internal sealed class KeepalivedImport
                 entry.Find("group")?.Done();
             }
         }
-        foreach (var router in routers) Group(router.First, [router]);
+        foreach (var router in routers)
+            Group(router.First, [router]);
         _tracks.Weigh();
     }
 
@@ -126,22 +165,33 @@ internal sealed class KeepalivedImport
     private void Group(KeepalivedEntry owner, ImmutableArray<KeepalivedInstance> routers)
     {
         var (home, backups) = (routers[0].Home, routers[0].Backups);
-        if (routers.Any(r => r.Home != home)) _cluster.Leave($"vrrp_sync_group {owner.Value}: its instances have different masters; all are at home on {home} here");
+        if (routers.Any(r => r.Home != home))
+            _cluster.Leave(
+                $"vrrp_sync_group {owner.Value}: its instances have different masters; all are at home on {home} here"
+            );
         var before = _cluster.Resources.Count;
         foreach (var router in routers)
         {
-            foreach (var (address, device) in router.Addresses) Address(router, address, device, home, backups);
-            foreach (var (node, entry) in router.Members) Notify(node, entry, home, backups, isFirst: entry == router.First);
-            foreach (var (_, entry) in router.Members) Settle(entry);
+            foreach (var (address, device) in router.Addresses)
+                Address(router, address, device, home, backups);
+            foreach (var (node, entry) in router.Members)
+                Notify(node, entry, home, backups, isFirst: entry == router.First);
+            foreach (var (_, entry) in router.Members)
+                Settle(entry);
             if (!backups.SequenceEqual(_cluster.Nodes.Select(n => n.Name).Where(backups.Contains)))
-                _cluster.Leave($"vrrp_instance {router.Name}: backups take over in the order of the file, not by priority; order the [CM_NODE] sections so");
+                _cluster.Leave(
+                    $"vrrp_instance {router.Name}: backups take over in the order of the file, not by priority; order the [CM_NODE] sections so"
+                );
         }
-        if (owner.Name == SyncGroup) Notify(home, owner, home, backups, isFirst: true);
+        if (owner.Name == SyncGroup)
+            Notify(home, owner, home, backups, isFirst: true);
         var members = _cluster.Resources.Skip(before).ToArray();
-        if (members.Length == 0) return;
+        if (members.Length == 0)
+            return;
         if (members.Length > 1)
-            _cluster.Groups.Add(new ImportedGroup(_cluster.FreeGroup(owner.Value), [.. members.Select(m => m.Id)],
-                home, backups));
+            _cluster.Groups.Add(
+                new ImportedGroup(_cluster.FreeGroup(owner.Value), [.. members.Select(m => m.Id)], home, backups)
+            );
         var name = members.Length > 1 ? _cluster.Groups[^1].Name : members[0].Name;
         ImmutableArray<string> options = [.. routers[0].Failback, .. Tracked(owner, routers)];
         _cluster.Change(name, listing => listing with { Options = listing.Options.AddRange(options) });
@@ -151,7 +201,8 @@ internal sealed class KeepalivedImport
     private string[] Tracked(KeepalivedEntry owner, ImmutableArray<KeepalivedInstance> routers)
     {
         var isGroup = owner.Name == SyncGroup;
-        var groups = _files.SelectMany(f => f.Entries)
+        var groups = _files
+            .SelectMany(f => f.Entries)
             .Where(e => isGroup && e.Name == SyncGroup && e.Value == owner.Value);
         var names = routers
             .SelectMany(r => _tracks.Of(r.Name, [.. r.Members.Select(m => m.Entry)], isGroup ? null : r.Lead))
@@ -159,19 +210,42 @@ internal sealed class KeepalivedImport
         return string.Join(' ', names.Distinct()) is { Length: > 0 } checks ? [$"with={checks}"] : [];
     }
 
-    private void Address(KeepalivedInstance router, string text, string? device, string home, ImmutableArray<string> backups)
+    private void Address(
+        KeepalivedInstance router,
+        string text,
+        string? device,
+        string home,
+        ImmutableArray<string> backups
+    )
     {
         var parts = text.Split('/');
         if (!IPAddress.TryParse(parts[0], out _))
         {
-            _cluster.Leave($"address {text} of {router.Name}: it is not an IP address; write a row of [CM_IPADDRS] for it");
+            _cluster.Leave(
+                $"address {text} of {router.Name}: it is not an IP address; write a row of [CM_IPADDRS] for it"
+            );
             return;
         }
-        if (device is null) _cluster.Leave($"interface of {router.Name}: no file tells; eth0 is assumed in [CM_IPADDRS], correct it");
+        if (device is null)
+            _cluster.Leave($"interface of {router.Name}: no file tells; eth0 is assumed in [CM_IPADDRS], correct it");
         var isV6 = parts[0].Contains(':', StringComparison.Ordinal);
         var name = _cluster.FreeName(ResourceKind.Ip, router.Name);
-        _cluster.Resources.Add(new ImportedResource(
-            ResourceKind.Ip, name, [parts[0], parts.Length > 1 ? parts[1] : isV6 ? "128" : "32", device ?? "eth0", isV6 ? ScriptV6 : Script], home, backups));
+        _cluster.Resources.Add(
+            new ImportedResource(
+                ResourceKind.Ip,
+                name,
+                [
+                    parts[0],
+                    parts.Length > 1 ? parts[1]
+                    : isV6 ? "128"
+                    : "32",
+                    device ?? "eth0",
+                    isV6 ? ScriptV6 : Script,
+                ],
+                home,
+                backups
+            )
+        );
         _cluster.Carry($"{text} of {router.Name}, at home on {home}, as ip:{name}");
     }
 
@@ -180,17 +254,22 @@ internal sealed class KeepalivedImport
     {
         var entries = owner.Block.Where(e => e.Name.StartsWith("notify", StringComparison.Ordinal)).ToArray();
         var scripts = entries.Select(e => e.Text).ToArray();
-        if (scripts.Length == 0 || !_notified.Add($"{owner.Value}\n{string.Join('\n', scripts)}")) return;
+        if (scripts.Length == 0 || !_notified.Add($"{owner.Value}\n{string.Join('\n', scripts)}"))
+            return;
         if (!isFirst && _notifiedOwners.Contains(owner.Value))
         {
-            _cluster.Leave($"notify scripts of {owner.Value} on {node}: they differ from those of {home}, which "
-                + $"count on every node: {Secrets.Shown(string.Join("; ", scripts))}");
-            foreach (var entry in entries) entry.Use();
+            _cluster.Leave(
+                $"notify scripts of {owner.Value} on {node}: they differ from those of {home}, which "
+                    + $"count on every node: {Secrets.Shown(string.Join("; ", scripts))}"
+            );
+            foreach (var entry in entries)
+                entry.Use();
         }
         else
         {
             var user = new KeepalivedUser(_cluster, _files.First(f => f.Node.Split('.')[0] == node).Entries);
-            if (new KeepalivedNotify(_cluster, user).Add(owner, home, backups)) _notifiedOwners.Add(owner.Value);
+            if (new KeepalivedNotify(_cluster, user).Add(owner, home, backups))
+                _notifiedOwners.Add(owner.Value);
         }
     }
 
@@ -198,18 +277,23 @@ internal sealed class KeepalivedImport
     private void Settle(KeepalivedEntry instance)
     {
         instance.Use();
-        foreach (var entry in instance.Block.Where(e => Converted.Contains(e.Name))) entry.Use();
+        foreach (var entry in instance.Block.Where(e => Converted.Contains(e.Name)))
+            entry.Use();
         foreach (var block in instance.Block.Where(e => KeepalivedInstance.AddressBlocks.Contains(e.Name)))
         {
             block.Use();
-            foreach (var address in block.Block) SettleAddress(address);
+            foreach (var address in block.Block)
+                SettleAddress(address);
         }
         if (instance.Find("authentication") is { } authentication)
         {
             authentication.Use();
-            foreach (var line in authentication.Block.Where(l => l.Name is "auth_type" or "auth_pass")) line.Use();
-            _cluster.Leave("authentication: VRRP's password is not used; make a key with drcm auth init, and copy "
-                + "/etc/drcm/.auth to every node");
+            foreach (var line in authentication.Block.Where(l => l.Name is "auth_type" or "auth_pass"))
+                line.Use();
+            _cluster.Leave(
+                "authentication: VRRP's password is not used; make a key with drcm auth init, and copy "
+                    + "/etc/drcm/.auth to every node"
+            );
         }
     }
 
@@ -218,7 +302,8 @@ internal sealed class KeepalivedImport
         address.Use(address.Name);
         address.Use("dev", 2);
         address.Use("label", 2);
-        if (address.After("scope") == "global") address.Use("scope", 2);
+        if (address.After("scope") == "global")
+            address.Use("scope", 2);
         var parts = address.Name.Split('/');
         if (address.After("brd") is { } broadcast && Broadcast.IsUsual(broadcast, parts[0], parts[^1]))
             address.Use("brd", 2);

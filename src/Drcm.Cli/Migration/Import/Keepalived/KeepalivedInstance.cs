@@ -19,15 +19,32 @@ internal sealed record KeepalivedInstance(ImmutableArray<(string Node, Keepalive
     public int Lead => Members.Length < 2 ? 0 : Priority(Members[0].Entry) - Priority(Members[1].Entry);
 
     /// <summary>The addresses, each once. Nodes may use different interfaces for the same address.</summary>
-    public IEnumerable<(string Address, string? Device)> Addresses => Members.SelectMany(m => AddressesOf(m.Entry)).GroupBy(a => (a.Address, a.Own))
-        .Select(g => (g.Key.Address, Devices: g.Select(a => a.Device).OfType<string>().Distinct(StringComparer.Ordinal).ToArray()))
-        .Select(a => (a.Address, a.Devices.Length == 0 ? null : a.Devices.Length == 1 ? a.Devices[0] : $"'{string.Join('|', a.Devices)}'"));
+    public IEnumerable<(string Address, string? Device)> Addresses =>
+        Members
+            .SelectMany(m => AddressesOf(m.Entry))
+            .GroupBy(a => (a.Address, a.Own))
+            .Select(g =>
+                (
+                    g.Key.Address,
+                    Devices: g.Select(a => a.Device).OfType<string>().Distinct(StringComparer.Ordinal).ToArray()
+                )
+            )
+            .Select(a =>
+                (
+                    a.Address,
+                    a.Devices.Length == 0 ? null
+                    : a.Devices.Length == 1 ? a.Devices[0]
+                    : $"'{string.Join('|', a.Devices)}'"
+                )
+            );
 
     /// <summary>keepalived ignores nopreempt together with <c>state MASTER</c>. Only the node that would return
     /// decides.</summary>
-    public ImmutableArray<string> Failback => First.Find("state")?.Value == "MASTER" ? []
+    public ImmutableArray<string> Failback =>
+        First.Find("state")?.Value == "MASTER" ? []
         : First.Find("nopreempt") is not null ? ["failback=manual"]
-        : First.Find("preempt_delay") is { } delay ? [$"failback=delay={delay.Value}"] : [];
+        : First.Find("preempt_delay") is { } delay ? [$"failback=delay={delay.Value}"]
+        : [];
 
     /// <summary>Instances belong together if they have the same name, or the same router ID and a common address, because names may differ between hosts.</summary>
     public static ImmutableArray<KeepalivedInstance> Of(IEnumerable<(string Node, KeepalivedEntry Entry)> instances)
@@ -35,20 +52,41 @@ internal sealed record KeepalivedInstance(ImmutableArray<(string Node, Keepalive
         var routers = new List<List<(string Node, KeepalivedEntry Entry)>>();
         foreach (var instance in instances)
         {
-            var router = routers.FirstOrDefault(r => r.TrueForAll(m => m.Node != instance.Node) && r.Exists(m => IsSame(m.Entry, instance.Entry)));
-            if (router is null) routers.Add([instance]);
-            else router.Add(instance);
+            var router = routers.FirstOrDefault(r =>
+                r.TrueForAll(m => m.Node != instance.Node) && r.Exists(m => IsSame(m.Entry, instance.Entry))
+            );
+            if (router is null)
+                routers.Add([instance]);
+            else
+                router.Add(instance);
         }
-        return [.. routers.Select(r => new KeepalivedInstance([.. r.OrderByDescending(m => Priority(m.Entry)).ThenByDescending(m => m.Entry.Find("state")?.Value == "MASTER")]))];
+        return
+        [
+            .. routers.Select(r => new KeepalivedInstance([
+                .. r.OrderByDescending(m => Priority(m.Entry))
+                    .ThenByDescending(m => m.Entry.Find("state")?.Value == "MASTER"),
+            ])),
+        ];
     }
 
     private static bool IsSame(KeepalivedEntry a, KeepalivedEntry b) =>
-        a.Value == b.Value || (a.Find("virtual_router_id")?.Value == b.Find("virtual_router_id")?.Value && AddressesOf(a).Select(x => x.Address).Intersect(AddressesOf(b).Select(x => x.Address)).Any());
+        a.Value == b.Value
+        || (
+            a.Find("virtual_router_id")?.Value == b.Find("virtual_router_id")?.Value
+            && AddressesOf(a).Select(x => x.Address).Intersect(AddressesOf(b).Select(x => x.Address)).Any()
+        );
 
-    private static int Priority(KeepalivedEntry entry) => int.TryParse(entry.Find("priority")?.Value, NumberStyles.None, CultureInfo.InvariantCulture, out var priority) ? priority : 100;
+    private static int Priority(KeepalivedEntry entry) =>
+        int.TryParse(entry.Find("priority")?.Value, NumberStyles.None, CultureInfo.InvariantCulture, out var priority)
+            ? priority
+            : 100;
 
     /// <summary>Two equal link-local addresses differ if each has its own interface. The interface of the instance does not count, because it may differ between hosts.</summary>
-    private static IEnumerable<(string Address, string? Own, string? Device)> AddressesOf(KeepalivedEntry instance) => instance.Block
-        .Where(e => AddressBlocks.Contains(e.Name)).SelectMany(e => e.Block)
-        .Select(e => (e.Name, e.After("dev"), e.After("label") ?? e.After("dev") ?? instance.Find("interface")?.Value));
+    private static IEnumerable<(string Address, string? Own, string? Device)> AddressesOf(KeepalivedEntry instance) =>
+        instance
+            .Block.Where(e => AddressBlocks.Contains(e.Name))
+            .SelectMany(e => e.Block)
+            .Select(e =>
+                (e.Name, e.After("dev"), e.After("label") ?? e.After("dev") ?? instance.Find("interface")?.Value)
+            );
 }

@@ -14,26 +14,35 @@ internal sealed class KeepalivedNotify(ImportedCluster cluster, KeepalivedUser u
         var always = owner.Find("notify");
         var (up, down) = (owner.Find("notify_master"), owner.Find("notify_backup") ?? owner.Find("notify_stop"));
         var entries = new[] { up, down, always }.OfType<KeepalivedEntry>().ToArray();
-        if (entries.Length == 0) return false;
+        if (entries.Length == 0)
+            return false;
         var account = user.Of(entries.Select(e => e.Words.RemoveRange(0, 2)).FirstOrDefault(w => !w.IsEmpty, []));
-        string?[] start = [up?.Value, WithState("MASTER")], stop = [down?.Value, WithState("BACKUP")];
+        string?[] start = [up?.Value, WithState("MASTER")],
+            stop = [down?.Value, WithState("BACKUP")];
         var name = cluster.FreeName(ResourceKind.Application, $"{owner.Value}_notify");
-        cluster.Resources.Add(new ImportedResource(ResourceKind.Application, name,
-            [account, Joined(start), Joined(stop)], home, backups));
+        cluster.Resources.Add(
+            new ImportedResource(ResourceKind.Application, name, [account, Joined(start), Joined(stop)], home, backups)
+        );
         cluster.Carry($"the notify scripts of {owner.Value} as application:{name}");
-        foreach (var entry in entries) Settle(entry, account.Split(':')[0]);
+        foreach (var entry in entries)
+            Settle(entry, account.Split(':')[0]);
         return true;
 
-        string? WithState(string state) => always is null ? null : $"{always.Value} {kind} {owner.Value} {state} {owner.Find("priority")?.Value ?? "100"}";
+        string? WithState(string state) =>
+            always is null
+                ? null
+                : $"{always.Value} {kind} {owner.Value} {state} {owner.Find("priority")?.Value ?? "100"}";
     }
 
     /// <summary>All scripts of a row have the same account. Another one remains in the list of what is left.</summary>
     private static void Settle(KeepalivedEntry entry, string account)
     {
         entry.Use(entry.Name, 2);
-        if (entry.Words.Length < 3 || entry.Words[2] == account) entry.Use();
+        if (entry.Words.Length < 3 || entry.Words[2] == account)
+            entry.Use();
     }
 
     /// <summary>keepalived runs all of these commands, even if one fails.</summary>
-    private static string Joined(string?[] commands) => string.Join("; ", commands.Where(c => c is not null)) is { Length: > 0 } text ? text : "true";
+    private static string Joined(string?[] commands) =>
+        string.Join("; ", commands.Where(c => c is not null)) is { Length: > 0 } text ? text : "true";
 }

@@ -12,10 +12,27 @@ internal sealed class KeepalivedRest(ImportedCluster cluster)
     /// their interfaces.</summary>
     private static readonly string[] Usual =
     [
-        "accept", "advert_int", "debug", "garp_", "preempt", "priority", "router_id", "state", "version",
-        "virtual_router_id", "vrrp_garp_", "vrrp_gna_", "vrrp_iptables", "vrrp_ipsets", "vrrp_mcast_group",
-        "vrrp_skip_check_adv_addr", "vrrp_strict", "vrrp_version", "mcast_dst_ip",
-        "enable_script_security", "script_user",
+        "accept",
+        "advert_int",
+        "debug",
+        "garp_",
+        "preempt",
+        "priority",
+        "router_id",
+        "state",
+        "version",
+        "virtual_router_id",
+        "vrrp_garp_",
+        "vrrp_gna_",
+        "vrrp_iptables",
+        "vrrp_ipsets",
+        "vrrp_mcast_group",
+        "vrrp_skip_check_adv_addr",
+        "vrrp_strict",
+        "vrrp_version",
+        "mcast_dst_ip",
+        "enable_script_security",
+        "script_user",
     ];
 
     /// <summary>What to do about lines whose name begins so.</summary>
@@ -40,26 +57,32 @@ internal sealed class KeepalivedRest(ImportedCluster cluster)
     {
         var all = files.SelectMany(f => f);
         var entries = all.SelectMany(e => e.Name == "global_defs" ? e.Block : [e]).ToArray();
-        foreach (var entry in entries) Note(entry, "");
-        foreach (var entry in entries) List(entry, "");
+        foreach (var entry in entries)
+            Note(entry, "");
+        foreach (var entry in entries)
+            List(entry, "");
     }
 
     private void Note(KeepalivedEntry entry, string owner)
     {
-        if (entry.IsTouched && !entry.Unused.Any()) _used.Add((owner, entry.Text));
-        foreach (var inner in entry.Block) Note(inner, Inner(entry, owner));
+        if (entry.IsTouched && !entry.Unused.Any())
+            _used.Add((owner, entry.Text));
+        foreach (var inner in entry.Block)
+            Note(inner, Inner(entry, owner));
     }
 
     private static string Inner(KeepalivedEntry entry, string owner)
     {
-        var isNamed = entry.Name.StartsWith("vrrp_", StringComparison.Ordinal)
+        var isNamed =
+            entry.Name.StartsWith("vrrp_", StringComparison.Ordinal)
             || (owner.Length == 0 && KeepalivedTracked.Blocks.Contains(entry.Name));
         return isNamed ? entry.Value : owner;
     }
 
     private static bool IsUsual(string text) =>
-        Array.Exists(Usual, u => u.EndsWith('_') ? text.StartsWith(u, StringComparison.Ordinal)
-            : text.Split(' ')[0] == u);
+        Array.Exists(Usual, u =>
+            u.EndsWith('_') ? text.StartsWith(u, StringComparison.Ordinal) : text.Split(' ')[0] == u
+        );
 
     /// <param name="owner">Name of the block around the entry; empty: none.</param>
     private void List(KeepalivedEntry entry, string owner)
@@ -67,21 +90,26 @@ internal sealed class KeepalivedRest(ImportedCluster cluster)
         var rest = string.Join(' ', entry.Unused);
         if (!entry.IsTouched)
         {
-            if (!IsUsual(rest) && !_used.Contains((owner, entry.Text))) Leave(rest, entry, owner);
+            if (!IsUsual(rest) && !_used.Contains((owner, entry.Text)))
+                Leave(rest, entry, owner);
             return;
         }
-        if (rest.Length > 0) Leave(rest, entry, $"{entry.Name}{(owner.Length > 0 ? $" of {owner}" : "")}");
-        foreach (var inner in entry.Block) List(inner, Inner(entry, owner));
+        if (rest.Length > 0)
+            Leave(rest, entry, $"{entry.Name}{(owner.Length > 0 ? $" of {owner}" : "")}");
+        foreach (var inner in entry.Block)
+            List(inner, Inner(entry, owner));
     }
 
     private void Leave(string text, KeepalivedEntry entry, string owner)
     {
         var hint = Hints.FirstOrDefault(h => text.StartsWith(h.Name, StringComparison.Ordinal)).Hint;
         // A load balancer has a block of its own for each server.
-        var isShort = entry.IsTouched || entry.Block.IsEmpty || entry.Name.StartsWith("virtual_server",
-            StringComparison.Ordinal);
+        var isShort =
+            entry.IsTouched || entry.Block.IsEmpty || entry.Name.StartsWith("virtual_server", StringComparison.Ordinal);
         var content = isShort ? "" : $" {{ {string.Join("; ", entry.Block.SelectMany(Lines))} }}";
-        cluster.Leave($"{Secrets.Shown(text + content)}{(owner.Length > 0 ? $" of {owner}" : "")}: {hint ?? "has no counterpart"}");
+        cluster.Leave(
+            $"{Secrets.Shown(text + content)}{(owner.Length > 0 ? $" of {owner}" : "")}: {hint ?? "has no counterpart"}"
+        );
     }
 
     private static IEnumerable<string> Lines(KeepalivedEntry entry) =>

@@ -15,10 +15,10 @@ internal sealed record KeepalivedTracked(string Block, ImmutableArray<Keepalived
     public static readonly ImmutableArray<string> Blocks = ["track_script", "track_process", "track_file", Interface];
 
     /// <summary>The blocks that say what it is, each with its file. An interface needs none.</summary>
-    public required ImmutableArray<(KeepalivedEntry Entry, ImmutableArray<KeepalivedEntry> File)> Definitions
-    {
-        get; init;
-    }
+    public required ImmutableArray<(
+        KeepalivedEntry Entry,
+        ImmutableArray<KeepalivedEntry> File
+    )> Definitions { get; init; }
 
     public string Name => Lines[0].Name;
 
@@ -41,10 +41,11 @@ internal sealed record KeepalivedTracked(string Block, ImmutableArray<Keepalived
     private KeepalivedEntry? Default => Definitions.Select(d => d.Entry.Find("weight")).FirstOrDefault();
 
     /// <summary>True for a block that says what the entries of <paramref name="block"/> are.</summary>
-    public static bool IsDefinition(string name, string block) => block switch
-    {
-        "track_script" => name == "vrrp_script",
-        Interface => false,
-        _ => name == block || name == $"vrrp_{block}",
-    };
+    public static bool IsDefinition(string name, string block) =>
+        block switch
+        {
+            "track_script" => name == "vrrp_script",
+            Interface => false,
+            _ => name == block || name == $"vrrp_{block}",
+        };
 }

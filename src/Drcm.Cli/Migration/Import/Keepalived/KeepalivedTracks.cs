@@ -23,12 +23,15 @@ internal sealed class KeepalivedTracks(ImportedCluster cluster, ImmutableArray<I
         {
             var what = $"{tracked.Block} {tracked.Name} of {name}";
             var weight = lead is null ? 0 : tracked.Weight;
-            if (Find(tracked, what, weight, owner.Length) is not { } check) continue;
+            if (Find(tracked, what, weight, owner.Length) is not { } check)
+                continue;
             names.Add(check.Name);
             cluster.Carry($"{what} as {check.Name}");
             if (weight != 0 && Math.Abs(weight) <= lead)
-                cluster.Leave($"{what}: its weight {weight} alone moved nothing, but {check.Name} does; remove it from "
-                    + "with if it should not");
+                cluster.Leave(
+                    $"{what}: its weight {weight} alone moved nothing, but {check.Name} does; remove it from "
+                        + "with if it should not"
+                );
         }
         return names.ToImmutable();
     }
@@ -37,7 +40,8 @@ internal sealed class KeepalivedTracks(ImportedCluster cluster, ImmutableArray<I
     /// counts most.</summary>
     public void Weigh()
     {
-        if (_checks.Values.DistinctBy(c => c.Weight).Count() < 2) return;
+        if (_checks.Values.DistinctBy(c => c.Weight).Count() < 2)
+            return;
         foreach (var (check, weight) in _checks.Values)
         {
             var option = $"weight={(weight == 0 ? WeightMax : Math.Min(weight, WeightMax))}";
@@ -54,19 +58,23 @@ internal sealed class KeepalivedTracks(ImportedCluster cluster, ImmutableArray<I
             foreach (var list in instance.Block.Where(b => b.Name == block))
             {
                 list.Use();
-                foreach (var line in list.Block) line.Use();
+                foreach (var line in list.Block)
+                    line.Use();
                 var own = block == KeepalivedTracked.Interface ? instance.Find("interface")?.Value : null;
                 lines.AddRange(list.Block.Where(l => l.Name != own));
             }
         }
-        return lines.GroupBy(l => l.Name).Select(same => new KeepalivedTracked(block, [.. same])
-        {
-            Definitions =
-            [
-                .. files.SelectMany(f => f.Select(e => (Entry: e, File: f)))
-                    .Where(d => KeepalivedTracked.IsDefinition(d.Entry.Name, block) && d.Entry.Value == same.Key),
-            ],
-        });
+        return lines
+            .GroupBy(l => l.Name)
+            .Select(same => new KeepalivedTracked(block, [.. same])
+            {
+                Definitions =
+                [
+                    .. files
+                        .SelectMany(f => f.Select(e => (Entry: e, File: f)))
+                        .Where(d => KeepalivedTracked.IsDefinition(d.Entry.Name, block) && d.Entry.Value == same.Key),
+                ],
+            });
     }
 
     /// <param name="nodes">How many nodes have the instance.</param>
@@ -77,9 +85,12 @@ internal sealed class KeepalivedTracks(ImportedCluster cluster, ImmutableArray<I
         if (!_checks.TryGetValue(key, out var known))
         {
             var nickname = cluster.FreeCheck(tracked.Name);
-            var check = tracked.Block == KeepalivedTracked.Interface
-                ? Interface(tracked, what, nickname, nodes) : Defined(tracked, what, nickname, weight);
-            if (check is null) return null;
+            var check =
+                tracked.Block == KeepalivedTracked.Interface
+                    ? Interface(tracked, what, nickname, nodes)
+                    : Defined(tracked, what, nickname, weight);
+            if (check is null)
+                return null;
             cluster.Checks.Add(check);
             _checks[key] = known = (check, Math.Abs(weight));
         }
@@ -92,10 +103,12 @@ internal sealed class KeepalivedTracks(ImportedCluster cluster, ImmutableArray<I
     {
         if (tracked.Lines.Length >= nodes && !tracked.IsReverse)
             return new ImportedCheck(nickname, $"interface {tracked.Name}", []);
-        cluster.Leave(tracked.IsReverse
-            ? $"{what}: no check wants an interface to be down"
-            : $"{what}: not every node tracks it, and a check looks on all of them; if all have it, write "
-                + $"{tracked.Name}, interface {tracked.Name} into [CM_CHECKS]");
+        cluster.Leave(
+            tracked.IsReverse
+                ? $"{what}: no check wants an interface to be down"
+                : $"{what}: not every node tracks it, and a check looks on all of them; if all have it, write "
+                    + $"{tracked.Name}, interface {tracked.Name} into [CM_CHECKS]"
+        );
         return null;
     }
 
@@ -106,28 +119,40 @@ internal sealed class KeepalivedTracks(ImportedCluster cluster, ImmutableArray<I
             cluster.Leave($"{what}: no file says what it is");
             return null;
         }
-        ImportedCheck?[] checks = tracked.IsReverse ? [null] :
-        [
-            .. tracked.Definitions.Select(d =>
-                new KeepalivedCheck(d.Entry, new KeepalivedUser(cluster, d.File)).Of(nickname, weight)),
-        ];
+        ImportedCheck?[] checks = tracked.IsReverse
+            ? [null]
+            :
+            [
+                .. tracked.Definitions.Select(d =>
+                    new KeepalivedCheck(d.Entry, new KeepalivedUser(cluster, d.File)).Of(nickname, weight)
+                ),
+            ];
         if (checks[0] is not { } check)
         {
-            foreach (var (entry, _) in tracked.Definitions) entry.Done();
+            foreach (var (entry, _) in tracked.Definitions)
+                entry.Done();
             var lines = tracked.Definitions.SelectMany(d => d.Entry.Block).Select(e => e.Text).Distinct();
-            cluster.Leave($"{what} ({string.Join("; ", lines.Select(Secrets.Shown))}): no check asks the same; write a program that does "
-                + "into [CM_CHECKS] (docs/checks.md)");
+            cluster.Leave(
+                $"{what} ({string.Join("; ", lines.Select(Secrets.Shown))}): no check asks the same; write a program that does "
+                    + "into [CM_CHECKS] (docs/checks.md)"
+            );
             return null;
         }
         string[] ways = [.. checks.OfType<ImportedCheck>().Select(c => c.Target).Distinct()];
         if (ways.Length > 1)
-            cluster.Leave($"{what}: the files differ ({string.Join("; ", ways.Select(Secrets.Shown))}), and a check is the same on every "
-                + $"node: {Secrets.Shown(check.Target)}");
-        if (CheckTarget.Parse(check.Target) is { Kind: CheckKind.Service or CheckKind.Process }
-            && check.Options.Any(o => o.StartsWith("fall=", StringComparison.Ordinal) && o != "fall=1"))
+            cluster.Leave(
+                $"{what}: the files differ ({string.Join("; ", ways.Select(Secrets.Shown))}), and a check is the same on every "
+                    + $"node: {Secrets.Shown(check.Target)}"
+            );
+        if (
+            CheckTarget.Parse(check.Target) is { Kind: CheckKind.Service or CheckKind.Process }
+            && check.Options.Any(o => o.StartsWith("fall=", StringComparison.Ordinal) && o != "fall=1")
+        )
         {
-            cluster.Leave($"{what}: it became the check '{check.Target}', which is bad as soon as that ends, "
-                + "whatever fall says; to let a quick restart pass, write the command in its place");
+            cluster.Leave(
+                $"{what}: it became the check '{check.Target}', which is bad as soon as that ends, "
+                    + "whatever fall says; to let a quick restart pass, write the command in its place"
+            );
         }
         return check;
     }

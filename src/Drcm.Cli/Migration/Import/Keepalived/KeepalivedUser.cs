@@ -19,16 +19,21 @@ internal sealed class KeepalivedUser(ImportedCluster cluster, ImmutableArray<Kee
         var words = own.IsEmpty ? common?.Words.RemoveAt(0) ?? [] : own;
         if (words.IsEmpty && isSecure is null)
         {
-            cluster.Leave($"user of the scripts: the files name none; keepalived takes {Default} if that user "
-                + "exists, and root otherwise; root is assumed");
+            cluster.Leave(
+                $"user of the scripts: the files name none; keepalived takes {Default} if that user "
+                    + "exists, and root otherwise; root is assumed"
+            );
             return "root:root";
         }
         var user = words.IsEmpty ? Default : words[0];
         // A colon before the group only adds the other groups of the user.
-        if (words.Length > 1 && words[1].TrimStart(':') is { Length: > 0 } group) return $"{user}:{group}";
+        if (words.Length > 1 && words[1].TrimStart(':') is { Length: > 0 } group)
+            return $"{user}:{group}";
         if (user != "root")
-            cluster.Leave($"group of the user {user}: keepalived takes his main group, which id -gn {user} prints; "
-                + $"{user} is assumed");
+            cluster.Leave(
+                $"group of the user {user}: keepalived takes his main group, which id -gn {user} prints; "
+                    + $"{user} is assumed"
+            );
         return $"{user}:{user}";
     }
 }

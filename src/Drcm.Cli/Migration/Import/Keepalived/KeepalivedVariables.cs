@@ -18,8 +18,12 @@ internal static partial class KeepalivedVariables
         string Line(string line)
         {
             if (Condition().Match(line) is { Success: true } condition)
-                line = IsOn(node, condition.Groups["host"].Value) == condition.Groups["not"].Length > 0 ? "" : line[condition.Length..];
-            if (Definition().Match(line) is not { Success: true } definition) return Expand(line, definitions);
+                line =
+                    IsOn(node, condition.Groups["host"].Value) == condition.Groups["not"].Length > 0
+                        ? ""
+                        : line[condition.Length..];
+            if (Definition().Match(line) is not { Success: true } definition)
+                return Expand(line, definitions);
             definitions[definition.Groups["name"].Value] = definition.Groups["value"].Value.Trim();
             return "";
         }
@@ -29,8 +33,10 @@ internal static partial class KeepalivedVariables
     {
         for (var pass = 0; pass < PassesMax && line.Contains('$'); pass++)
         {
-            var expanded = Use().Replace(line, use => definitions.GetValueOrDefault(use.Groups["name"].Value, use.Value));
-            if (expanded == line) break;
+            var expanded = Use()
+                .Replace(line, use => definitions.GetValueOrDefault(use.Groups["name"].Value, use.Value));
+            if (expanded == line)
+                break;
             line = expanded;
         }
         return line;
@@ -41,7 +47,11 @@ internal static partial class KeepalivedVariables
     [GeneratedRegex(@"^\s*@(?<not>\^?)(?<host>\S+)\s", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1000)]
     private static partial Regex Condition();
 
-    [GeneratedRegex(@"^\s*\$(?<name>\w+)\s*=(?<value>.*)$", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex(
+        @"^\s*\$(?<name>\w+)\s*=(?<value>.*)$",
+        RegexOptions.ExplicitCapture,
+        matchTimeoutMilliseconds: 1000
+    )]
     private static partial Regex Definition();
 
     [GeneratedRegex(@"\$\{(?<name>\w+)\}|\$(?<name>\w+)", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1000)]

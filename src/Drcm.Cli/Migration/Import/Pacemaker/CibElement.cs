@@ -5,7 +5,10 @@ namespace Drcm.Cli.Migration.Import.Pacemaker;
 /// <summary>An element of Pacemaker's cluster information base, as <c>cibadmin --query</c> prints it. It remembers
 /// which of its values the import has used. <see cref="CibRest"/> lists all others.</summary>
 internal sealed class CibElement(
-    string name, ImmutableArray<(string Name, string Value)> attributes, ImmutableArray<CibElement> children)
+    string name,
+    ImmutableArray<(string Name, string Value)> attributes,
+    ImmutableArray<CibElement> children
+)
 {
     public const string Pair = "nvpair";
 
@@ -38,7 +41,10 @@ internal sealed class CibElement(
     {
         var settings = new XmlReaderSettings
         {
-            DtdProcessing = DtdProcessing.Prohibit, IgnoreComments = true, IgnoreWhitespace = true, XmlResolver = null,
+            DtdProcessing = DtdProcessing.Prohibit,
+            IgnoreComments = true,
+            IgnoreWhitespace = true,
+            XmlResolver = null,
         };
         try
         {
@@ -64,14 +70,16 @@ internal sealed class CibElement(
     public void Settle(params ReadOnlySpan<string> attributes)
     {
         _used.Add("id");
-        foreach (var attribute in attributes) _used.Add(attribute);
+        foreach (var attribute in attributes)
+            _used.Add(attribute);
     }
 
     /// <summary>Everything in this element was converted, or is listed in words of its own.</summary>
     public void Done()
     {
         _isDone = true;
-        foreach (var child in children) child.Done();
+        foreach (var child in children)
+            child.Done();
     }
 
     /// <summary>This element and all elements below it.</summary>
@@ -87,9 +95,12 @@ internal sealed class CibElement(
     /// first pair of a name, in the set with the highest score. Sets with a rule only count at times, so they are left
     /// out.</summary>
     public IEnumerable<CibElement> Pairs(string set) =>
-        children.Where(c => c.Name == set && c.Children.All(p => p.Name != "rule"))
-            .OrderByDescending(s => CibScore.Of(s["score"]) ?? 0).SelectMany(s => s.Children)
-            .Where(p => p.Name == Pair).DistinctBy(p => p["name"]);
+        children
+            .Where(c => c.Name == set && c.Children.All(p => p.Name != "rule"))
+            .OrderByDescending(s => CibScore.Of(s["score"]) ?? 0)
+            .SelectMany(s => s.Children)
+            .Where(p => p.Name == Pair)
+            .DistinctBy(p => p["name"]);
 
     /// <summary>The value of a pair; null if it is missing. This does not count as using it.</summary>
     public string? Peek(string set, string pair) => Find(set, pair)?["value"];
@@ -106,14 +117,17 @@ internal sealed class CibElement(
 
     private static CibElement Element(XmlReader reader, int depth)
     {
-        if (depth > DepthMax) throw new FormatException($"elements are nested more than {DepthMax} deep");
+        if (depth > DepthMax)
+            throw new FormatException($"elements are nested more than {DepthMax} deep");
         var (name, isEmpty) = (reader.LocalName, reader.IsEmptyElement);
         var attributes = ImmutableArray.CreateBuilder<(string, string)>();
-        while (reader.MoveToNextAttribute()) attributes.Add((reader.LocalName, reader.Value));
+        while (reader.MoveToNextAttribute())
+            attributes.Add((reader.LocalName, reader.Value));
         var children = ImmutableArray.CreateBuilder<CibElement>();
         while (!isEmpty && reader.Read() && reader.NodeType != XmlNodeType.EndElement)
         {
-            if (reader.NodeType == XmlNodeType.Element) children.Add(Element(reader, depth + 1));
+            if (reader.NodeType == XmlNodeType.Element)
+                children.Add(Element(reader, depth + 1));
         }
         return new CibElement(name, attributes.ToImmutable(), children.ToImmutable());
     }

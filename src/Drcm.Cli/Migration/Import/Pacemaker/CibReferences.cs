@@ -15,7 +15,8 @@ internal sealed class CibReferences
 
     private CibElement Resolved(CibElement element)
     {
-        if (Find(element[Reference], element.Name) is { } target) return Copy(target, target.Children);
+        if (Find(element[Reference], element.Name) is { } target)
+            return Copy(target, target.Children);
         if (element.Name == "primitive" && Find(element[Template], Template) is { } template)
             return Filled(element, template);
         return Copy(element, element.Children.Where(c => !IsUsed(c)).Select(Resolved));
@@ -24,7 +25,8 @@ internal sealed class CibReferences
     private CibElement? Find(string id, string name) =>
         id.Length == 0 ? null : _byId[id].FirstOrDefault(e => e.Name == name);
 
-    private bool IsUsed(CibElement element) => element.Name == Template
+    private bool IsUsed(CibElement element) =>
+        element.Name == Template
         && _byId.SelectMany(e => e).Any(e => e.Name == "primitive" && e[Template] == element.Id);
 
     /// <summary>The resource with what only its template has.</summary>

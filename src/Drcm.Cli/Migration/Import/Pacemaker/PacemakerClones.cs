@@ -25,8 +25,11 @@ internal sealed class PacemakerClones
 
     /// <param name="units">What runs on one node.</param>
     public PacemakerClones(
-        CibElement configuration, ImmutableArray<PacemakerUnit> units, PacemakerResources converter,
-        ImportedCluster cluster)
+        CibElement configuration,
+        ImmutableArray<PacemakerUnit> units,
+        PacemakerResources converter,
+        ImportedCluster cluster
+    )
     {
         (_cluster, _units, _order) = (cluster, units, new ImportedOrder(cluster));
         All = [.. configuration.All("clone").Where(IsPlain).Select(c => Unit(c, converter))];
@@ -43,8 +46,10 @@ internal sealed class PacemakerClones
             string[] nodes = [.. places.Allowed(clone).OrderByDescending(n => n.Score).Select(n => n.Name)];
             if (nodes.Length == 0)
             {
-                _cluster.Leave($"{clone.Id}: the location constraints allow no node; write its services into the "
-                    + "lists of a [CM_NODE]");
+                _cluster.Leave(
+                    $"{clone.Id}: the location constraints allow no node; write its services into the "
+                        + "lists of a [CM_NODE]"
+                );
                 continue;
             }
             _ = int.TryParse(clone.Element.Take(PacemakerDefaults.Meta, "clone-max"), out var max);
@@ -52,7 +57,13 @@ internal sealed class PacemakerClones
             foreach (var (_, service) in clone.Members)
             {
                 _cluster.Change(service.ToString(), l =>
-                    l with { Home = nodes[0], Copies = [.. nodes[1..copies]], Backups = [.. nodes[copies..]] });
+                    l with
+                    {
+                        Home = nodes[0],
+                        Copies = [.. nodes[1..copies]],
+                        Backups = [.. nodes[copies..]],
+                    }
+                );
             }
         }
     }
@@ -69,25 +80,33 @@ internal sealed class PacemakerClones
             if (Clone(pair.Resource) is { } later && Clone(pair.Other) is { } earlier)
                 With(later.Members[0].Resource, earlier.Members[^1].Resource);
         }
-        foreach (var pair in colocations.Where(IsMixed)) Colocate(pair);
+        foreach (var pair in colocations.Where(IsMixed))
+            Colocate(pair);
         foreach (var pair in orders.Where(IsMixed))
         {
             if (Clone(pair.Resource) is not null)
-                Leave(pair, $"{pair.Resource} does not wait for {pair.Other}; if it binds to an address that comes "
-                    + "later, set net.ipv4.ip_nonlocal_bind=1");
+                Leave(
+                    pair,
+                    $"{pair.Resource} does not wait for {pair.Other}; if it binds to an address that comes "
+                        + "later, set net.ipv4.ip_nonlocal_bind=1"
+                );
             else if (!colocations.Any(c => c.Resource == pair.Resource && c.Other == pair.Other))
-                Leave(pair, $"{pair.Resource} does not wait for {pair.Other}; write needs into [CM_OPTIONS] if it has "
-                    + "to (docs/groups.md)");
+                Leave(
+                    pair,
+                    $"{pair.Resource} does not wait for {pair.Other}; write needs into [CM_OPTIONS] if it has "
+                        + "to (docs/groups.md)"
+                );
         }
     }
 
     private ImmutableArray<PacemakerConstraint> Pairs(IEnumerable<CibElement> constraints) =>
-    [
-        .. constraints.Select(PacemakerConstraint.Of)
-            .Where(pairs => pairs.All(p => IsKnown(p.Resource) && IsKnown(p.Other)))
-            .Where(pairs => pairs.All(p => (Clone(p.Resource) ?? Clone(p.Other)) is not null))
-            .SelectMany(pairs => pairs),
-    ];
+        [
+            .. constraints
+                .Select(PacemakerConstraint.Of)
+                .Where(pairs => pairs.All(p => IsKnown(p.Resource) && IsKnown(p.Other)))
+                .Where(pairs => pairs.All(p => (Clone(p.Resource) ?? Clone(p.Other)) is not null))
+                .SelectMany(pairs => pairs),
+        ];
 
     private PacemakerUnit? Clone(string id) => All.FirstOrDefault(c => c.Has(id));
 
@@ -97,25 +116,32 @@ internal sealed class PacemakerClones
 
     /// <summary>True if the copies know nothing of each other, and need nothing that only Pacemaker starts.</summary>
     private static bool IsPlain(CibElement clone) =>
-        clone.All("primitive").Any() && clone.All("primitive").All(IsPlainPart)
+        clone.All("primitive").Any()
+        && clone.All("primitive").All(IsPlainPart)
         && !Array.Exists(["promotable", "notify", "globally-unique"], name =>
-            clone.Peek(PacemakerDefaults.Meta, name) is "true");
+            clone.Peek(PacemakerDefaults.Meta, name) is "true"
+        );
 
-    private static bool IsPlainPart(CibElement primitive) => PacemakerResources.KindOf(primitive) switch
-    {
-        ResourceKind.Service => !OfLocks.Contains(primitive["type"]),
-        ResourceKind.Filesystem => FromServers.Contains(PacemakerResources.Peek(primitive, "fstype")),
-        _ => false,
-    };
+    private static bool IsPlainPart(CibElement primitive) =>
+        PacemakerResources.KindOf(primitive) switch
+        {
+            ResourceKind.Service => !OfLocks.Contains(primitive["type"]),
+            ResourceKind.Filesystem => FromServers.Contains(PacemakerResources.Peek(primitive, "fstype")),
+            _ => false,
+        };
 
     /// <summary>In a group, each service starts after the one before it.</summary>
     private PacemakerUnit Unit(CibElement clone, PacemakerResources converter)
     {
         ImmutableArray<(string Id, ResourceId Resource)> members =
-            [.. clone.All("primitive").Select(p => (p.Id, converter.Add(p, isClone: true)!.Id))];
-        foreach (var (later, earlier) in members.Skip(1).Zip(members)) With(later.Resource, earlier.Resource);
+        [
+            .. clone.All("primitive").Select(p => (p.Id, converter.Add(p, isClone: true)!.Id)),
+        ];
+        foreach (var (later, earlier) in members.Skip(1).Zip(members))
+            With(later.Resource, earlier.Resource);
         clone.Settle();
-        foreach (var group in clone.All("group")) group.Settle();
+        foreach (var group in clone.All("group"))
+            group.Settle();
         return new PacemakerUnit(clone, clone.Id, members);
     }
 
@@ -123,7 +149,8 @@ internal sealed class PacemakerClones
     private void With(ResourceId later, ResourceId earlier)
     {
         var name = earlier.ToString();
-        if (_order.TryAdd(later.ToString(), name)) _cluster.Change(later.ToString(), l => l.Relate("with", name));
+        if (_order.TryAdd(later.ToString(), name))
+            _cluster.Change(later.ToString(), l => l.Relate("with", name));
     }
 
     /// <summary>Whichever of the two was said to follow the other: here, the copies stay and the rest moves.</summary>
@@ -142,14 +169,16 @@ internal sealed class PacemakerClones
             }
             _cluster.Change(name, l => l.Relate("with", check.Name));
         }
-        if (id == pair.Other) Leave(pair, $"{clone.Id} ran only beside {name}; here it runs on every node");
+        if (id == pair.Other)
+            Leave(pair, $"{clone.Id} ran only beside {name}; here it runs on every node");
     }
 
     private static ImportedCheck Check(string nickname, ImportedResource resource, CibElement primitive)
     {
         if (resource.Kind == ResourceKind.Filesystem)
             return new ImportedCheck(nickname, $"/usr/bin/mountpoint -q {ShellWords.Quoted(resource.Values[1])}", []);
-        if (primitive["class"] != "ocf") return new ImportedCheck(nickname, $"service {resource.Values[0]}", []);
+        if (primitive["class"] != "ocf")
+            return new ImportedCheck(nickname, $"service {resource.Values[0]}", []);
         var interval = PacemakerResources.Interval(primitive) ?? IntervalOfAgents;
         return new ImportedCheck(nickname, resource.Values[1], [$"check_interval={interval}", "fall=1"]);
     }

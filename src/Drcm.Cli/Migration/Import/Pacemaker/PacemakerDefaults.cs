@@ -21,8 +21,12 @@ internal sealed class PacemakerDefaults
         }
         // Releases before 1.1 had the stickiness among the properties of the cluster.
         Stickiness = _resources?.Take(Meta, "resource-stickiness")
-            ?? configuration.Children.Where(c => c.Name == "crm_config").SelectMany(c => c.Children)
-                .Select(set => Property(set, "default-resource-stickiness")).FirstOrDefault(v => v is not null) ?? "0";
+            ?? configuration
+                .Children.Where(c => c.Name == "crm_config")
+                .SelectMany(c => c.Children)
+                .Select(set => Property(set, "default-resource-stickiness"))
+                .FirstOrDefault(v => v is not null)
+            ?? "0";
     }
 
     /// <summary>In seconds; null: none is set.</summary>

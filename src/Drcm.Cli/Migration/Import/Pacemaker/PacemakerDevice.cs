@@ -12,9 +12,27 @@ internal sealed class PacemakerDevice
     /// them.</summary>
     private static readonly string[] OfOneMachine =
     [
-        "fence_amt", "fence_amt_ws", "fence_drac", "fence_drac5", "fence_idrac", "fence_ilo", "fence_ilo2",
-        "fence_ilo3", "fence_ilo3_ssh", "fence_ilo4", "fence_ilo4_ssh", "fence_ilo5", "fence_ilo5_ssh", "fence_ilo_mp",
-        "fence_ilo_ssh", "fence_imm", "fence_ipmilan", "fence_ipmilanplus", "fence_redfish", "fence_rsa", "fence_rsb",
+        "fence_amt",
+        "fence_amt_ws",
+        "fence_drac",
+        "fence_drac5",
+        "fence_idrac",
+        "fence_ilo",
+        "fence_ilo2",
+        "fence_ilo3",
+        "fence_ilo3_ssh",
+        "fence_ilo4",
+        "fence_ilo4_ssh",
+        "fence_ilo5",
+        "fence_ilo5_ssh",
+        "fence_ilo_mp",
+        "fence_ilo_ssh",
+        "fence_imm",
+        "fence_ipmilan",
+        "fence_ipmilanplus",
+        "fence_redfish",
+        "fence_rsa",
+        "fence_rsb",
     ];
 
     /// <summary>Names of the option that selects a machine.</summary>
@@ -30,9 +48,11 @@ internal sealed class PacemakerDevice
         _element = element;
         _hosts = ByHost(Peek("pcmk_host_map")).ToDictionary(p => p.Host, p => (string?)p.Value);
         var listed = (Peek("pcmk_host_list") ?? "").Split([';', ',', ' '], StringSplitOptions.RemoveEmptyEntries);
-        foreach (var host in listed) _hosts.TryAdd(host, null);
+        foreach (var host in listed)
+            _hosts.TryAdd(host, null);
         var named = Selectors.Select(Peek).FirstOrDefault(v => v is not null);
-        if (_hosts.Count == 0 && named is not null) _hosts[named] = null;
+        if (_hosts.Count == 0 && named is not null)
+            _hosts[named] = null;
     }
 
     public string Id => _element.Id;
@@ -40,8 +60,11 @@ internal sealed class PacemakerDevice
     public string Agent => _element["type"];
 
     /// <summary>False if its success proves nothing, or if Pacemaker does not use it either.</summary>
-    public bool IsUsable => Agent.StartsWith("fence_", StringComparison.Ordinal) && Agent != "fence_kdump"
-        && Reach != FenceReach.Nothing && _element.Peek(PacemakerDefaults.Meta, "target-role") is null or "Started";
+    public bool IsUsable =>
+        Agent.StartsWith("fence_", StringComparison.Ordinal)
+        && Agent != "fence_kdump"
+        && Reach != FenceReach.Nothing
+        && _element.Peek(PacemakerDefaults.Meta, "target-role") is null or "Started";
 
     private FenceReach Reach => AgentFacts.ReachOf(Agent, FenceReach.Power);
 
@@ -53,14 +76,17 @@ internal sealed class PacemakerDevice
         var host = HostOf(node)!;
         var line = new List<string> { Agent };
         // Agents that cut a host off its storage have no reboot.
-        if (Reach == FenceReach.Power && Reboots(reboots)) line.Add("action=reboot");
-        if (Delay(host) is { } delay) line.Add($"delay={delay}");
+        if (Reach == FenceReach.Power && Reboots(reboots))
+            line.Add("action=reboot");
+        if (Delay(host) is { } delay)
+            line.Add($"delay={delay}");
         var own = _element.Pairs(Parameters).Where(p => IsForAgent(p["name"])).ToArray();
         line.AddRange(own.Select(p => $"{p["name"]}={p["value"]}"));
         var selector = Selector(host);
         if (selector is not null && !own.Any(p => p["name"] == selector || Selectors.Contains(p["name"])))
             line.Add($"{selector}={_hosts[host] ?? host}");
-        foreach (var pair in own) pair.Done();
+        foreach (var pair in own)
+            pair.Done();
         Settle();
         return [.. line];
     }
@@ -71,7 +97,8 @@ internal sealed class PacemakerDevice
         _element.Settle("class", "type");
         foreach (var name in (string[])["pcmk_host_map", "pcmk_host_list", "pcmk_host_check", "pcmk_host_argument"])
             Use(name);
-        foreach (var operation in _element.All("op")) operation.Settle("name", "interval", "timeout");
+        foreach (var operation in _element.All("op"))
+            operation.Settle("name", "interval", "timeout");
     }
 
     /// <summary>Pacemaker ignores an action among the options. The delay has a place of its own.</summary>
@@ -81,17 +108,19 @@ internal sealed class PacemakerDevice
     /// <param name="usually">What the cluster does.</param>
     private bool Reboots(bool usually)
     {
-        if (Peek("pcmk_reboot_action") is not ("off" or "reboot")) return usually;
+        if (Peek("pcmk_reboot_action") is not ("off" or "reboot"))
+            return usually;
         return Use("pcmk_reboot_action") == "reboot";
     }
 
     /// <summary>The option by which the agent learns which machine to switch off; null: it needs none.</summary>
-    private string? Selector(string host) => Peek("pcmk_host_argument") switch
-    {
-        "none" => null,
-        { } named => named,
-        null => _hosts[host] is null && OfOneMachine.Contains(Agent) ? null : Selectors[0],
-    };
+    private string? Selector(string host) =>
+        Peek("pcmk_host_argument") switch
+        {
+            "none" => null,
+            { } named => named,
+            null => _hosts[host] is null && OfOneMachine.Contains(Agent) ? null : Selectors[0],
+        };
 
     /// <summary>In seconds. It may be given for each host: <c>n1:5;n2:10</c>.</summary>
     private int? Delay(string host)
@@ -99,15 +128,20 @@ internal sealed class PacemakerDevice
         var common = Peek("pcmk_delay_base");
         var option = common is null ? "delay" : "pcmk_delay_base";
         var text = ByHost(common).FirstOrDefault(p => p.Host == host).Value ?? Peek(option) ?? "";
-        if (Duration.Seconds(text) is not { } seconds) return null;
+        if (Duration.Seconds(text) is not { } seconds)
+            return null;
         Use(option);
         return seconds;
     }
 
     /// <summary><c>n1:1;n2:2</c>. A value may have commas: two outlets of one host.</summary>
     private static IEnumerable<(string Host, string Value)> ByHost(string? text) =>
-        (text ?? "").Split([';', ' '], StringSplitOptions.RemoveEmptyEntries).Select(w => w.Split([':', '='], 2))
-            .Where(p => p.Length == 2).DistinctBy(p => p[0]).Select(p => (p[0], p[1]));
+        (text ?? "")
+            .Split([';', ' '], StringSplitOptions.RemoveEmptyEntries)
+            .Select(w => w.Split([':', '='], 2))
+            .Where(p => p.Length == 2)
+            .DistinctBy(p => p[0])
+            .Select(p => (p[0], p[1]));
 
     private string? HostOf(ImportedNode node) =>
         _hosts.Keys.FirstOrDefault(h => h == node.Hostname || h.Split('.')[0] == node.Name);

@@ -16,8 +16,19 @@ internal sealed class PacemakerDisks
     /// <summary>Settings of the clone that say what drcm does anyway.</summary>
     private static readonly string[] Usual =
     [
-        "promotable", "notify", "interleave", "ordered", "globally-unique", "clone-max", "clone-node-max", "master-max", "master-node-max", "promoted-max",
-        "promoted-node-max", "target-role", "drbd_resource",
+        "promotable",
+        "notify",
+        "interleave",
+        "ordered",
+        "globally-unique",
+        "clone-max",
+        "clone-node-max",
+        "master-max",
+        "master-node-max",
+        "promoted-max",
+        "promoted-node-max",
+        "target-role",
+        "drbd_resource",
     ];
 
     private static readonly string[] PlainRoles = ["", "Started", "Master", "Promoted"];
@@ -35,8 +46,12 @@ internal sealed class PacemakerDisks
         _disks = [.. found.Where(d => found.Count(o => o.Filesystem == d.Filesystem) == 1)];
         foreach (var disk in _disks)
         {
-            cluster.Carry($"ocf:linbit:drbd {disk.Primitive.Id} as the source {disk.Source} of {disk.Filesystem.Id}: drcm makes its host primary");
-            cluster.Leave($"{disk.Source}: start DRBD at boot (systemctl enable drbd), and let its fence-peer handler ask drcm; drcm config check on each host has the lines (docs/drbd.md)");
+            cluster.Carry(
+                $"ocf:linbit:drbd {disk.Primitive.Id} as the source {disk.Source} of {disk.Filesystem.Id}: drcm makes its host primary"
+            );
+            cluster.Leave(
+                $"{disk.Source}: start DRBD at boot (systemctl enable drbd), and let its fence-peer handler ask drcm; drcm config check on each host has the lines (docs/drbd.md)"
+            );
         }
     }
 
@@ -49,39 +64,67 @@ internal sealed class PacemakerDisks
     /// <returns>Null: it is no DRBD resource with one primary, or not for one file system.</returns>
     private Disk? Find(CibElement clone)
     {
-        if (clone.All("primitive").ToArray() is not [{ } drbd] || drbd["type"] != "drbd"
-            || PacemakerResources.Peek(drbd, "drbd_resource") is not { Length: > 0 } name) return null;
-        if (clone.Pairs(PacemakerDefaults.Meta).Any(p => p["name"] is "master-max" or "promoted-max" && p["value"] != "1")) return null;
-        var filesystems = _configuration.All("primitive").Where(p => PacemakerResources.KindOf(p) == ResourceKind.Filesystem).ToArray();
-        var named = filesystems.Where(f => PacemakerResources.Peek(f, Device) is var device
-            && (device == ByName + name || device == $"{ByName}{name}/0")).ToArray();
+        if (
+            clone.All("primitive").ToArray() is not [{ } drbd]
+            || drbd["type"] != "drbd"
+            || PacemakerResources.Peek(drbd, "drbd_resource") is not { Length: > 0 } name
+        )
+            return null;
+        if (
+            clone
+                .Pairs(PacemakerDefaults.Meta)
+                .Any(p => p["name"] is "master-max" or "promoted-max" && p["value"] != "1")
+        )
+            return null;
+        var filesystems = _configuration
+            .All("primitive")
+            .Where(p => PacemakerResources.KindOf(p) == ResourceKind.Filesystem)
+            .ToArray();
+        var named = filesystems
+            .Where(f =>
+                PacemakerResources.Peek(f, Device) is var device
+                && (device == ByName + name || device == $"{ByName}{name}/0")
+            )
+            .ToArray();
         var numbered = filesystems.Where(f => IsNumbered(PacemakerResources.Peek(f, Device)));
-        if (named.Length == 0) named = [.. numbered.Where(f => IsWith(f, clone, drbd))];
+        if (named.Length == 0)
+            named = [.. numbered.Where(f => IsWith(f, clone, drbd))];
         return named is [{ } filesystem]
             ? new Disk(clone, drbd, filesystem, UnitOf(filesystem), DiskSource.NameOf(name))
             : null;
     }
 
-    private static bool IsNumbered(string device) => device.StartsWith(Devices, StringComparison.Ordinal) && !device.StartsWith(ByName, StringComparison.Ordinal);
+    private static bool IsNumbered(string device) =>
+        device.StartsWith(Devices, StringComparison.Ordinal) && !device.StartsWith(ByName, StringComparison.Ordinal);
 
     /// <summary>A constraint names the file system, or its group, and the clone.</summary>
     private bool IsWith(CibElement filesystem, CibElement clone, CibElement drbd)
     {
         var unit = UnitOf(filesystem);
-        return _configuration.All("rsc_colocation", "rsc_order").Select(Names).Any(names => names.Any(unit.Contains) && names.Any(n => n == clone.Id || n == drbd.Id));
+        return _configuration
+            .All("rsc_colocation", "rsc_order")
+            .Select(Names)
+            .Any(names => names.Any(unit.Contains) && names.Any(n => n == clone.Id || n == drbd.Id));
     }
 
     /// <summary>The IDs of a resource, its group, and the other members.</summary>
     private ImmutableArray<string> UnitOf(CibElement resource) =>
-        _configuration.All("group").FirstOrDefault(g => g.Children.Contains(resource)) is { } group ? [group.Id, .. group.Children.Select(c => c.Id)] : [resource.Id];
+        _configuration.All("group").FirstOrDefault(g => g.Children.Contains(resource)) is { } group
+            ? [group.Id, .. group.Children.Select(c => c.Id)]
+            : [resource.Id];
 
     private static ImmutableArray<string> Names(CibElement constraint) =>
-        [.. new[] { "rsc", "with-rsc", "first", "then" }.Select(n => constraint[n]).Where(n => n.Length > 0), .. constraint.All("resource_ref").Select(r => r.Id)];
+        [
+            .. new[] { "rsc", "with-rsc", "first", "then" }.Select(n => constraint[n]).Where(n => n.Length > 0),
+            .. constraint.All("resource_ref").Select(r => r.Id),
+        ];
 
     private CibElement Resolved(CibElement element)
     {
-        if (_disks.Any(d => d.Promoted == element)) return Settled(element);
-        if (_disks.FirstOrDefault(d => d.Filesystem == element) is { } disk) return Mounted(element, disk.Source);
+        if (_disks.Any(d => d.Promoted == element))
+            return Settled(element);
+        if (_disks.FirstOrDefault(d => d.Filesystem == element) is { } disk)
+            return Mounted(element, disk.Source);
         return Constraints.Contains(element.Name)
             ? _disks.Where(d => Names(element).Any(d.Has)).Aggregate(element, Renamed)
             : new CibElement(element.Name, element.Attributes, [.. element.Children.Select(Resolved)]);
@@ -93,46 +136,100 @@ internal sealed class PacemakerDisks
         clone.Settle();
         foreach (var part in clone.All())
         {
-            if (part.Name == "primitive") part.Settle("class", "provider", "type");
-            else if (part.Name == "op") part.Settle("name", "interval", "timeout", "role");
-            else if (part.Name == CibElement.Pair && Usual.Contains(part["name"])) part.Done();
+            if (part.Name == "primitive")
+                part.Settle("class", "provider", "type");
+            else if (part.Name == "op")
+                part.Settle("name", "interval", "timeout", "role");
+            else if (part.Name == CibElement.Pair && Usual.Contains(part["name"]))
+                part.Done();
         }
         return clone;
     }
 
-    private static CibElement Mounted(CibElement element, string source) => element.Name == CibElement.Pair && element["name"] == Device
-        ? new CibElement(element.Name, [.. element.Attributes.Select(a => a.Name == "value" ? (a.Name, source) : a)], [])
-        : new CibElement(element.Name, element.Attributes, [.. element.Children.Select(c => c.Name is Parameters or CibElement.Pair ? Mounted(c, source) : c)]);
+    private static CibElement Mounted(CibElement element, string source) =>
+        element.Name == CibElement.Pair && element["name"] == Device
+            ? new CibElement(
+                element.Name,
+                [.. element.Attributes.Select(a => a.Name == "value" ? (a.Name, source) : a)],
+                []
+            )
+            : new CibElement(
+                element.Name,
+                element.Attributes,
+                [.. element.Children.Select(c => c.Name is Parameters or CibElement.Pair ? Mounted(c, source) : c)]
+            );
 
     /// <summary>The constraint with the file system in the place of the clone.</summary>
     private static CibElement Renamed(CibElement constraint, Disk disk)
     {
-        if (!IsPlain(constraint)) return constraint;
+        if (!IsPlain(constraint))
+            return constraint;
         string[] others = [.. Names(constraint).Where(n => !disk.Has(n))];
         var isWithin = Array.Exists(others, disk.Unit.Contains);
-        if (constraint.Name == "rsc_location" || !others.All(disk.Unit.Contains)) return Rename(constraint, disk, isWithin)!;
+        if (constraint.Name == "rsc_location" || !others.All(disk.Unit.Contains))
+            return Rename(constraint, disk, isWithin)!;
         // It is between the two, and the source of the file system says the same.
         foreach (var part in constraint.All())
-            part.Settle("rsc", "with-rsc", "rsc-role", "with-rsc-role", "first", "then", "first-action", "then-action", "score", "kind", "role", "action", "sequential", "require-all", "symmetrical");
+            part.Settle(
+                "rsc",
+                "with-rsc",
+                "rsc-role",
+                "with-rsc-role",
+                "first",
+                "then",
+                "first-action",
+                "then-action",
+                "score",
+                "kind",
+                "role",
+                "action",
+                "sequential",
+                "require-all",
+                "symmetrical"
+            );
         return constraint;
     }
 
-    private static bool IsPlain(CibElement constraint) => constraint.All().SelectMany(e => e.Attributes).All(a =>
-        a.Name.EndsWith("role", StringComparison.Ordinal) ? PlainRoles.Contains(a.Value) : !a.Name.EndsWith("action", StringComparison.Ordinal) || PlainActions.Contains(a.Value));
+    private static bool IsPlain(CibElement constraint) =>
+        constraint
+            .All()
+            .SelectMany(e => e.Attributes)
+            .All(a =>
+                a.Name.EndsWith("role", StringComparison.Ordinal)
+                    ? PlainRoles.Contains(a.Value)
+                    : !a.Name.EndsWith("action", StringComparison.Ordinal) || PlainActions.Contains(a.Value)
+            );
 
     /// <param name="isThere">The constraint names the unit of the file system already, so the clone is only left out.</param>
     private static CibElement? Rename(CibElement element, Disk disk, bool isThere)
     {
         if (element.Name == "resource_ref")
-            return !disk.Has(element.Id) ? element : isThere ? null : new CibElement(element.Name, [("id", disk.Filesystem.Id)], []);
-        var attributes = element.Attributes.Where(a => !a.Name.EndsWith("role", StringComparison.Ordinal) && !a.Name.EndsWith("action", StringComparison.Ordinal))
+            return !disk.Has(element.Id) ? element
+                : isThere ? null
+                : new CibElement(element.Name, [("id", disk.Filesystem.Id)], []);
+        var attributes = element
+            .Attributes.Where(a =>
+                !a.Name.EndsWith("role", StringComparison.Ordinal)
+                && !a.Name.EndsWith("action", StringComparison.Ordinal)
+            )
             .Select(a => a.Name != "id" && disk.Has(a.Value) ? (a.Name, disk.Filesystem.Id) : a);
-        ImmutableArray<CibElement> children = [.. element.Children.Select(c => Rename(c, disk, isThere)).OfType<CibElement>()];
-        return element.Name == "resource_set" && children.IsEmpty ? null : new CibElement(element.Name, [.. attributes], children);
+        ImmutableArray<CibElement> children =
+        [
+            .. element.Children.Select(c => Rename(c, disk, isThere)).OfType<CibElement>(),
+        ];
+        return element.Name == "resource_set" && children.IsEmpty
+            ? null
+            : new CibElement(element.Name, [.. attributes], children);
     }
 
     /// <param name="Unit">IDs of the file system, its group, and the other members.</param>
-    private sealed record Disk(CibElement Promoted, CibElement Primitive, CibElement Filesystem, ImmutableArray<string> Unit, string Source)
+    private sealed record Disk(
+        CibElement Promoted,
+        CibElement Primitive,
+        CibElement Filesystem,
+        ImmutableArray<string> Unit,
+        string Source
+    )
     {
         public bool Has(string id) => id == Promoted.Id || id == Primitive.Id;
     }

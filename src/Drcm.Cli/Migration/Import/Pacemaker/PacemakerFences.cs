@@ -7,7 +7,9 @@ namespace Drcm.Cli.Migration.Import.Pacemaker;
 internal sealed class PacemakerFences(CibElement configuration, ImportedCluster cluster)
 {
     private readonly ImmutableArray<PacemakerDevice> _devices =
-        [.. configuration.All("primitive").Where(p => p["class"] == "stonith").Select(p => new PacemakerDevice(p))];
+    [
+        .. configuration.All("primitive").Where(p => p["class"] == "stonith").Select(p => new PacemakerDevice(p)),
+    ];
 
     /// <param name="reboots">True if the cluster resets nodes rather than switching them off.</param>
     public void Add(bool reboots)
@@ -15,30 +17,40 @@ internal sealed class PacemakerFences(CibElement configuration, ImportedCluster 
         foreach (var (at, node) in cluster.Nodes.ToArray().Index())
         {
             var devices = _devices.Where(d => d.IsUsable && d.Reaches(node)).ToArray();
-            if (Chosen(node, devices) is not { } device) continue;
+            if (Chosen(node, devices) is not { } device)
+                continue;
             cluster.Nodes[at] = node with { Fence = device.LineFor(node, reboots) };
             cluster.Carry($"stonith {device.Id} as fence of {node.Name}");
             foreach (var other in devices.Where(d => d != device))
-                cluster.Leave($"stonith {other.Id} of {node.Name}: a node has one fence agent, and this one has "
-                    + $"{device.Agent}; a program of your own can call both (docs/fencing.md)");
+                cluster.Leave(
+                    $"stonith {other.Id} of {node.Name}: a node has one fence agent, and this one has "
+                        + $"{device.Agent}; a program of your own can call both (docs/fencing.md)"
+                );
         }
         if (cluster.Nodes.Exists(n => !n.Fence.IsEmpty))
-            cluster.Leave("fence devices: drcm asks them only when it fences; to notice a broken one, run its agent "
-                + "with action=monitor regularly");
-        foreach (var constraint in configuration.All("rsc_location")) Settle(constraint);
+            cluster.Leave(
+                "fence devices: drcm asks them only when it fences; to notice a broken one, run its agent "
+                    + "with action=monitor regularly"
+            );
+        foreach (var constraint in configuration.All("rsc_location"))
+            Settle(constraint);
     }
 
     /// <summary>The device of the first level that needs no second one. One of two power supplies switches nothing
     /// off.</summary>
     private PacemakerDevice? Chosen(ImportedNode node, PacemakerDevice[] devices)
     {
-        var levels = configuration.All("fencing-level")
+        var levels = configuration
+            .All("fencing-level")
             .Where(l => l["target"] == node.Hostname || l["target"].Split('.')[0] == node.Name)
-            .OrderBy(l => CibScore.Of(l["index"])).ToArray();
-        if (levels.Length == 0) return devices.FirstOrDefault();
+            .OrderBy(l => CibScore.Of(l["index"]))
+            .ToArray();
+        if (levels.Length == 0)
+            return devices.FirstOrDefault();
         foreach (var level in levels)
         {
-            if (Array.Find(devices, d => d.Id == level["devices"]) is not { } device) continue;
+            if (Array.Find(devices, d => d.Id == level["devices"]) is not { } device)
+                continue;
             level.Settle("target", "index", "devices");
             return device;
         }
@@ -49,11 +61,14 @@ internal sealed class PacemakerFences(CibElement configuration, ImportedCluster 
     /// itself.</summary>
     private void Settle(CibElement constraint)
     {
-        if (_devices.FirstOrDefault(d => d.Id == constraint["rsc"]) is not { } device) return;
+        if (_devices.FirstOrDefault(d => d.Id == constraint["rsc"]) is not { } device)
+            return;
         PacemakerLocations.Settle(constraint);
         var node = cluster.Nodes.Find(n => n.Hostname == constraint["node"]);
         if (node is null || !constraint["score"].StartsWith('-') || !device.Reaches(node))
-            cluster.Leave($"{constraint.Name} {constraint.Id}: any node may have to fence; make sure that all reach "
-                + $"the device of {device.Id}");
+            cluster.Leave(
+                $"{constraint.Name} {constraint.Id}: any node may have to fence; make sure that all reach "
+                    + $"the device of {device.Id}"
+            );
     }
 }

@@ -20,14 +20,16 @@ internal sealed class PacemakerImport
     /// <exception cref="FormatException">The text is neither of them.</exception>
     public static ImportedCluster Of(string cib, string hosts)
     {
-        if (!PcsConfig.IsIn(cib) && !cib.TrimStart().StartsWith('<')) throw new FormatException("it is neither XML nor the output of pcs config");
+        if (!PcsConfig.IsIn(cib) && !cib.TrimStart().StartsWith('<'))
+            throw new FormatException("it is neither XML nor the output of pcs config");
         var root = PcsConfig.IsIn(cib) ? PcsConfig.Read(cib) : CibElement.Read(cib);
         // The rest of a CIB is the state of the cluster.
         var configuration = root.All("configuration").FirstOrDefault()
             ?? throw new FormatException("this is not a cluster information base");
         var import = new PacemakerImport(CibReferences.Resolve(CibSpelling.Plain(configuration)));
         import.Nodes(HostsFile.Read(hosts));
-        if (import._cluster.Nodes.Count == 0) throw new FormatException("it lists no nodes");
+        if (import._cluster.Nodes.Count == 0)
+            throw new FormatException("it lists no nodes");
         import.Resources();
         var reboots = import.Property("stonith-action") is null or "reboot";
         new PacemakerFences(import._configuration, import._cluster).Add(reboots);
@@ -43,9 +45,13 @@ internal sealed class PacemakerImport
             var hostname = node.Use("uname");
             var address = addresses.GetValueOrDefault(hostname) ?? addresses.GetValueOrDefault(hostname.Split('.')[0]);
             _cluster.Nodes.Add(new ImportedNode(hostname.Split('.')[0], hostname, address));
-            if (address is null) _cluster.Leave($"keep_alive_ip of {hostname}: the hosts file does not have it; it is the ring0_addr of corosync.conf");
+            if (address is null)
+                _cluster.Leave(
+                    $"keep_alive_ip of {hostname}: the hosts file does not have it; it is the ring0_addr of corosync.conf"
+                );
         }
-        if (_cluster.Nodes.Count == 2) _cluster.Leave("two nodes: read docs/two-nodes.md, and best add a third machine with witness = 1");
+        if (_cluster.Nodes.Count == 2)
+            _cluster.Leave("two nodes: read docs/two-nodes.md, and best add a third machine with witness = 1");
         _cluster.Server.Add($"# resource-stickiness {_defaults.Stickiness}");
         _cluster.Server.Add($"failback = {_defaults.Failback}");
     }
@@ -53,7 +59,9 @@ internal sealed class PacemakerImport
     /// <summary>The value of a property that is converted.</summary>
     private string? Property(string name)
     {
-        var pair = _configuration.All("cluster_property_set").SelectMany(s => s.Children)
+        var pair = _configuration
+            .All("cluster_property_set")
+            .SelectMany(s => s.Children)
             .FirstOrDefault(p => p["name"] == name);
         pair?.Done();
         return pair?["value"];
@@ -79,16 +87,22 @@ internal sealed class PacemakerImport
     /// <summary>Null: drcm cannot run it.</summary>
     private PacemakerUnit? Unit(CibElement element, PacemakerResources converter)
     {
-        if (element.Name is not ("group" or "primitive")) return null;
+        if (element.Name is not ("group" or "primitive"))
+            return null;
         var members = ImmutableArray.CreateBuilder<(string Id, ResourceId Resource)>();
         foreach (var primitive in element.All("primitive"))
         {
-            if (converter.Add(primitive) is { } resource) members.Add((primitive.Id, resource.Id));
+            if (converter.Add(primitive) is { } resource)
+                members.Add((primitive.Id, resource.Id));
         }
-        if (members.Count == 0) return null;
+        if (members.Count == 0)
+            return null;
         var ids = members.Select(m => m.Resource).ToImmutableArray();
-        var unit = new PacemakerUnit(element, element.Name == "group" ? Group(element, ids) : ids[0].ToString(),
-            members.ToImmutable());
+        var unit = new PacemakerUnit(
+            element,
+            element.Name == "group" ? Group(element, ids) : ids[0].ToString(),
+            members.ToImmutable()
+        );
         Limit(unit);
         return unit;
     }
@@ -106,7 +120,8 @@ internal sealed class PacemakerImport
     {
         var own = unit.IsGroup ? unit.Element.Take(PacemakerDefaults.Meta, "migration-threshold") : null;
         var options = PacemakerResources.Threshold(own ?? _defaults.Threshold);
-        _cluster.Change(unit.Name, l => l.Has("migration_threshold") ? l
-            : l with { Options = l.Options.AddRange(options) });
+        _cluster.Change(unit.Name, l =>
+            l.Has("migration_threshold") ? l : l with { Options = l.Options.AddRange(options) }
+        );
     }
 }

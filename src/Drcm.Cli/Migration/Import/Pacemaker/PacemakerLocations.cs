@@ -16,9 +16,12 @@ internal sealed class PacemakerLocations
     public PacemakerLocations(CibElement configuration, ImmutableArray<PacemakerUnit> units, ImportedCluster cluster)
     {
         (_units, _cluster) = (units, cluster);
-        _tags = configuration.All("tag").SelectMany(t => t.Children.Select(c => (Tag: t.Id, c.Id)))
+        _tags = configuration
+            .All("tag")
+            .SelectMany(t => t.Children.Select(c => (Tag: t.Id, c.Id)))
             .ToLookup(t => t.Tag, t => t.Id);
-        foreach (var constraint in configuration.All("rsc_location")) Read(constraint);
+        foreach (var constraint in configuration.All("rsc_location"))
+            Read(constraint);
     }
 
     /// <summary>The scores of a node for a resource. Those of a group's members count for the group.</summary>
@@ -29,19 +32,23 @@ internal sealed class PacemakerLocations
     private void Read(CibElement constraint)
     {
         var (ids, others) = Split(Named(constraint));
-        if (ids.Length == 0 || constraint["role"] is not ("" or "Started")) return;
+        if (ids.Length == 0 || constraint["role"] is not ("" or "Started"))
+            return;
         if (constraint.Id.StartsWith("cli-", StringComparison.Ordinal))
         {
             LeaveMove(constraint, ids);
             return;
         }
         (string Node, long Score)[] scores = [.. constraint["node"].Length > 0 ? Plain(constraint) : Rule(constraint)];
-        if (scores.Length == 0) return;
+        if (scores.Length == 0)
+            return;
         _scores.AddRange(ids.SelectMany(id => scores.Select(s => (id, s.Node, s.Score))));
         Settle(constraint);
         if (others.Length > 0)
-            _cluster.Leave($"{constraint.Name} {constraint.Id}: counts only for {string.Join(", ", ids)}, not for "
-                + $"{string.Join(", ", others)}");
+            _cluster.Leave(
+                $"{constraint.Name} {constraint.Id}: counts only for {string.Join(", ", ids)}, not for "
+                    + $"{string.Join(", ", others)}"
+            );
     }
 
     /// <summary>A move with a lifetime has its node and score in a rule.</summary>
@@ -49,8 +56,10 @@ internal sealed class PacemakerLocations
     {
         var node = constraint.All("expression").FirstOrDefault()?["value"] ?? constraint["node"];
         var score = constraint.All("rule").FirstOrDefault()?["score"] ?? constraint["score"];
-        _cluster.Leave($"{constraint.Id} is the rest of a move (pcs resource move or ban, crm resource move) and is left "
-            + $"out: {string.Join(", ", ids)} {(score.StartsWith('-') ? "may run" : "need not stay")} on {node}");
+        _cluster.Leave(
+            $"{constraint.Id} is the rest of a move (pcs resource move or ban, crm resource move) and is left "
+                + $"out: {string.Join(", ", ids)} {(score.StartsWith('-') ? "may run" : "need not stay")} on {node}"
+        );
         Settle(constraint);
     }
 
@@ -73,9 +82,11 @@ internal sealed class PacemakerLocations
     /// not compared with the members of groups.</summary>
     private IEnumerable<string> Named(CibElement constraint)
     {
-        if (constraint["rsc"] is { Length: > 0 } id) return _tags.Contains(id) ? _tags[id] : [id];
+        if (constraint["rsc"] is { Length: > 0 } id)
+            return _tags.Contains(id) ? _tags[id] : [id];
         var pattern = constraint["rsc-pattern"];
-        if (pattern.Length == 0) return constraint.All("resource_ref").Select(r => r.Id);
+        if (pattern.Length == 0)
+            return constraint.All("resource_ref").Select(r => r.Id);
         var isNegated = pattern.StartsWith('!');
         return _units.Select(u => u.Id).Where(u => IsMatch(u, isNegated ? pattern[1..] : pattern) != isNegated);
     }
@@ -95,7 +106,8 @@ internal sealed class PacemakerLocations
     /// <summary>A constraint with a rule only counts at times, so it is left out.</summary>
     private IEnumerable<(string Node, long Score)> Plain(CibElement constraint)
     {
-        if (constraint.All("rule").Any() || CibScore.Of(constraint["score"]) is not { } score) return [];
+        if (constraint.All("rule").Any() || CibScore.Of(constraint["score"]) is not { } score)
+            return [];
         return Node(constraint["node"]) is { } node ? [(node, score)] : [];
     }
 
@@ -105,7 +117,8 @@ internal sealed class PacemakerLocations
         if (constraint.Children is not [{ Name: "rule", Children: [{ Name: "expression" } expression] } rule])
             return [];
         var node = expression["attribute"] == "#uname" ? Node(expression["value"]) : null;
-        if (node is null || CibScore.Of(rule["score"]) is not { } score) return [];
+        if (node is null || CibScore.Of(rule["score"]) is not { } score)
+            return [];
         return expression["operation"] switch
         {
             "eq" => [(node, score)],

@@ -6,8 +6,12 @@ namespace Drcm.Cli.Migration.Import.Pacemaker;
 /// where all its nodes allow it.</summary>
 /// <param name="isOptIn">True if a resource runs only where a constraint allows it.</param>
 internal sealed class PacemakerPlaces(
-    ImportedCluster cluster, PacemakerLocations locations, PacemakerDefaults defaults,
-    ImmutableArray<PacemakerUnit> units, bool isOptIn)
+    ImportedCluster cluster,
+    PacemakerLocations locations,
+    PacemakerDefaults defaults,
+    ImmutableArray<PacemakerUnit> units,
+    bool isOptIn
+)
 {
     private readonly Dictionary<string, string> _homes = [];
     private ImmutableArray<PacemakerUnit[]> _sets = [];
@@ -15,7 +19,9 @@ internal sealed class PacemakerPlaces(
     /// <param name="together">Names of resources that run on one node.</param>
     /// <param name="apart">Names of resources that avoid each other.</param>
     public void Place(
-        ImmutableArray<(string One, string Other)> together, ImmutableArray<(string One, string Other)> apart)
+        ImmutableArray<(string One, string Other)> together,
+        ImmutableArray<(string One, string Other)> apart
+    )
     {
         _sets = [.. Sets(together)];
         foreach (var set in _sets)
@@ -23,12 +29,16 @@ internal sealed class PacemakerPlaces(
             var nodes = Allowed(set);
             if (nodes.Length == 0)
             {
-                cluster.Leave($"{Names(set)}: the location constraints allow no node; write them into the lists of "
-                    + "a [CM_NODE]");
+                cluster.Leave(
+                    $"{Names(set)}: the location constraints allow no node; write them into the lists of "
+                        + "a [CM_NODE]"
+                );
                 continue;
             }
-            var avoided = apart.Concat(apart.Select(p => (One: p.Other, Other: p.One)))
-                .Where(p => Array.Exists(set, u => u.Name == p.One)).Select(p => _homes.GetValueOrDefault(p.Other))
+            var avoided = apart
+                .Concat(apart.Select(p => (One: p.Other, Other: p.One)))
+                .Where(p => Array.Exists(set, u => u.Name == p.One))
+                .Select(p => _homes.GetValueOrDefault(p.Other))
                 .ToHashSet();
             var home = nodes.OrderBy(n => avoided.Contains(n.Name)).ThenByDescending(n => n.Score).First();
             Place(set, home, [.. nodes.Where(n => n != home).OrderByDescending(n => n.Score)]);
@@ -44,8 +54,11 @@ internal sealed class PacemakerPlaces(
         _sets.Any(s => Array.Exists(s, u => u.Name == one) && Array.Exists(s, u => u.Name == other));
 
     /// <summary>True if a floating address runs with the resource of this ID.</summary>
-    public bool HaveAddress(string id) => _sets.Where(s => Array.Exists(s, u => u.Has(id))).SelectMany(s => s)
-        .Any(u => u.Members.Any(m => m.Resource.Kind == ResourceKind.Ip));
+    public bool HaveAddress(string id) =>
+        _sets
+            .Where(s => Array.Exists(s, u => u.Has(id)))
+            .SelectMany(s => s)
+            .Any(u => u.Members.Any(m => m.Resource.Kind == ResourceKind.Ip));
 
     private static string Names(PacemakerUnit[] set) => string.Join(", ", set.Select(u => u.Name));
 
@@ -59,8 +72,10 @@ internal sealed class PacemakerPlaces(
         }
         if (!byScore.SequenceEqual(cluster.Nodes.Select(n => n.Name).Where(n => byScore.Contains(n))))
         {
-            cluster.Leave($"{Names(set)}: backups take over in the order of the file, and the scores prefer "
-                + $"{string.Join(", ", byScore)}; order the [CM_NODE] sections so");
+            cluster.Leave(
+                $"{Names(set)}: backups take over in the order of the file, and the scores prefer "
+                    + $"{string.Join(", ", byScore)}; order the [CM_NODE] sections so"
+            );
         }
         Returns(set, home.Score, backups.Length == 0 ? 0 : backups.Max(b => b.Score));
     }
@@ -70,17 +85,25 @@ internal sealed class PacemakerPlaces(
     {
         var stickiness = CibScore.Sum(set.Select(u => u.Stickiness(defaults)));
         var failback = stickiness <= 0 || home > CibScore.Sum([other, stickiness]) ? "auto" : "manual";
-        if (failback == defaults.Failback) return;
+        if (failback == defaults.Failback)
+            return;
         foreach (var unit in set)
             cluster.Change(unit.Name, listing =>
-                listing with { Options = listing.Options.Add($"failback={failback}") });
+                listing with
+                {
+                    Options = listing.Options.Add($"failback={failback}"),
+                }
+            );
     }
 
-    private long Score(PacemakerUnit[] set, string node) => CibScore.Sum(set.SelectMany(unit =>
-    {
-        long[] scores = [.. locations.Scores(unit, node)];
-        return isOptIn && scores.Length == 0 ? [-CibScore.Infinity] : scores;
-    }));
+    private long Score(PacemakerUnit[] set, string node) =>
+        CibScore.Sum(
+            set.SelectMany(unit =>
+            {
+                long[] scores = [.. locations.Scores(unit, node)];
+                return isOptIn && scores.Length == 0 ? [-CibScore.Infinity] : scores;
+            })
+        );
 
     /// <summary>The resources that run on one node, directly or because of others; one that stands alone is a set of
     /// its own.</summary>
@@ -91,7 +114,8 @@ internal sealed class PacemakerPlaces(
         {
             var all = sets[one];
             all.UnionWith(sets[other]);
-            foreach (var name in all) sets[name] = all;
+            foreach (var name in all)
+                sets[name] = all;
         }
         return sets.Values.Distinct().Select(names => units.Where(u => names.Contains(u.Name)).ToArray()).ToArray();
     }

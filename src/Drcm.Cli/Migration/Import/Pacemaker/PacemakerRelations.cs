@@ -14,8 +14,10 @@ internal sealed class PacemakerRelations
     public PacemakerRelations(CibElement configuration, ImmutableArray<PacemakerUnit> units, ImportedCluster cluster)
     {
         (_units, _cluster, _order) = (units, cluster, new ImportedOrder(cluster));
-        _colocations = [.. configuration.All("rsc_colocation").Where(c => Score(c) is not (null or 0))
-            .SelectMany(c => Known(c))];
+        _colocations =
+        [
+            .. configuration.All("rsc_colocation").Where(c => Score(c) is not (null or 0)).SelectMany(c => Known(c)),
+        ];
         _orders = [.. configuration.All("rsc_order").SelectMany(c => Known(c))];
     }
 
@@ -29,10 +31,14 @@ internal sealed class PacemakerRelations
     /// others.</param>
     public void Add(Func<string, string, bool> isTogether)
     {
-        foreach (var constraint in _orders.Where(o => IsStrict(o.Element))) Order(constraint, isTogether);
-        foreach (var constraint in _orders.Where(o => !IsStrict(o.Element))) Prefer(constraint);
-        foreach (var constraint in _colocations) Colocate(constraint, isTogether);
-        foreach (var group in _cluster.Groups.ToArray()) Complete(group);
+        foreach (var constraint in _orders.Where(o => IsStrict(o.Element)))
+            Order(constraint, isTogether);
+        foreach (var constraint in _orders.Where(o => !IsStrict(o.Element)))
+            Prefer(constraint);
+        foreach (var constraint in _colocations)
+            Colocate(constraint, isTogether);
+        foreach (var group in _cluster.Groups.ToArray())
+            Complete(group);
         KeepOffDisks();
     }
 
@@ -42,10 +48,12 @@ internal sealed class PacemakerRelations
     {
         var alone = _cluster.Resources.Where(r => !_cluster.Groups.Exists(g => g.Members.Contains(r.Id))).ToArray();
         var disks = alone.Where(r => r.Kind == ResourceKind.Filesystem).ToArray();
-        if (disks.Length < 2) return;
+        if (disks.Length < 2)
+            return;
         foreach (var service in alone.Where(r => r.Kind == ResourceKind.Service && !r.Has("with")))
         {
-            if (Array.Exists(disks, d => _order.IsAfter(d.Name, service.Name))) Relate(service.Name, "with", "none");
+            if (Array.Exists(disks, d => _order.IsAfter(d.Name, service.Name)))
+                Relate(service.Name, "with", "none");
         }
     }
 
@@ -72,11 +80,15 @@ internal sealed class PacemakerRelations
         var (later, earlier) = (NameOf(constraint.Resource), NameOf(constraint.Other));
         var isMet = UnitOf(constraint.Resource) == UnitOf(constraint.Other) && _order.IsAfter(later, earlier);
         constraint.Settle();
-        if (isMet) return;
+        if (isMet)
+            return;
         if (_order.TryAdd(later, earlier))
             Relate(later, AreTogether(constraint, isTogether) ? "with" : "needs", earlier);
-        else Leave(constraint, $"{later} cannot start after {earlier}, because other constraints or its group say "
-            + "the opposite");
+        else
+            Leave(
+                constraint,
+                $"{later} cannot start after {earlier}, because other constraints or its group say " + "the opposite"
+            );
     }
 
     private void Leave(PacemakerConstraint constraint, string why) =>
@@ -92,8 +104,10 @@ internal sealed class PacemakerRelations
         var (resource, other) = (constraint.Resource, constraint.Other);
         var together = _colocations.Where(c => Score(c.Element) > 0).Select(c => (c.Resource, c.Other)).ToArray();
         var isPair = together.Contains((resource, other)) || together.Contains((other, resource));
-        if (constraint.Element["kind"] is not ("Optional" or "") || !isPair) return;
-        if (_order.TryAdd(NameOf(resource), NameOf(other))) constraint.Settle();
+        if (constraint.Element["kind"] is not ("Optional" or "") || !isPair)
+            return;
+        if (_order.TryAdd(NameOf(resource), NameOf(other)))
+            constraint.Settle();
     }
 
     private void Colocate(PacemakerConstraint constraint, Func<string, string, bool> isTogether)
@@ -104,15 +118,24 @@ internal sealed class PacemakerRelations
             Separate(constraint, isTogether);
             return;
         }
-        if (UnitOf(constraint.Resource) == UnitOf(constraint.Other)) return;
-        var (resource, other, score) = (NameOf(constraint.Resource), NameOf(constraint.Other),
-            Score(constraint.Element));
+        if (UnitOf(constraint.Resource) == UnitOf(constraint.Other))
+            return;
+        var (resource, other, score) = (
+            NameOf(constraint.Resource),
+            NameOf(constraint.Other),
+            Score(constraint.Element)
+        );
         if (score < CibScore.Infinity)
-            Leave(constraint, $"a score of {score} is a preference, but with is strict; remove it from [CM_OPTIONS] "
-                + "if the two may run apart");
+            Leave(
+                constraint,
+                $"a score of {score} is a preference, but with is strict; remove it from [CM_OPTIONS] "
+                    + "if the two may run apart"
+            );
         // The one that starts later names the other. If parts of both start later, orders have related those parts.
-        if (_order.TryAdd(resource, other)) Relate(resource, "with", other);
-        else if (_order.TryAdd(other, resource)) Relate(other, "with", resource);
+        if (_order.TryAdd(resource, other))
+            Relate(resource, "with", other);
+        else if (_order.TryAdd(other, resource))
+            Relate(other, "with", resource);
     }
 
     private void Separate(PacemakerConstraint constraint, Func<string, string, bool> isTogether)
@@ -120,26 +143,33 @@ internal sealed class PacemakerRelations
         var (resource, other) = (NameOf(constraint.Resource), NameOf(constraint.Other));
         if (AreTogether(constraint, isTogether))
         {
-            Leave(constraint, $"{resource} and {other} cannot avoid each other, because other constraints put them "
-                + "on one node");
+            Leave(
+                constraint,
+                $"{resource} and {other} cannot avoid each other, because other constraints put them " + "on one node"
+            );
             return;
         }
         Relate(resource, "apart", other);
         if (Score(constraint.Element) == -CibScore.Infinity)
-            Leave(constraint, $"{resource} and {other} never ran on one node; here they do if no other node can run "
-                + "them (apart)");
+            Leave(
+                constraint,
+                $"{resource} and {other} never ran on one node; here they do if no other node can run " + "them (apart)"
+            );
     }
 
     /// <summary>The row of a member replaces that of its group, so it repeats what the group is related to.</summary>
     private void Complete(ImportedGroup group)
     {
-        var pairs = group.Options.Select(o => o.Split('=', 2)).Where(p => p[0] is "with" or "needs" or "apart")
+        var pairs = group
+            .Options.Select(o => o.Split('=', 2))
+            .Where(p => p[0] is "with" or "needs" or "apart")
             .ToArray();
         foreach (var member in _cluster.Resources.Where(r => group.Members.Contains(r.Id)).ToArray())
         {
             foreach (var pair in pairs.Where(p => member.Has(p[0])))
             {
-                foreach (var other in pair[1].Split(' ')) Relate(member.Name, pair[0], other);
+                foreach (var other in pair[1].Split(' '))
+                    Relate(member.Name, pair[0], other);
             }
         }
     }

@@ -18,25 +18,29 @@ internal sealed class PacemakerResources(ImportedCluster cluster, PacemakerDefau
     /// <summary>The kind of a resource; null: drcm cannot run it.</summary>
     public static ResourceKind? KindOf(CibElement primitive) =>
         (primitive["class"], primitive["provider"], primitive["type"]) switch
-    {
-        // The other agents of this provider store what they find in Pacemaker.
-        ("ocf", "pacemaker", not "Dummy") => null,
-        ("ocf", _, "IPaddr2" or "IPaddr" or "IPv6addr") => ResourceKind.Ip,
-        ("ocf", _, "Filesystem") => ResourceKind.Filesystem,
-        ("ocf" or "systemd" or "service" or "lsb", _, { Length: > 0 }) => ResourceKind.Service,
-        _ => null,
-    };
+        {
+            // The other agents of this provider store what they find in Pacemaker.
+            ("ocf", "pacemaker", not "Dummy") => null,
+            ("ocf", _, "IPaddr2" or "IPaddr" or "IPv6addr") => ResourceKind.Ip,
+            ("ocf", _, "Filesystem") => ResourceKind.Filesystem,
+            ("ocf" or "systemd" or "service" or "lsb", _, { Length: > 0 }) => ResourceKind.Service,
+            _ => null,
+        };
 
     /// <summary>Adds a resource to the cluster.</summary>
     /// <param name="isClone">True if several nodes run it at the same time.</param>
     /// <returns>Null if drcm cannot run it. All its parts then stay unused.</returns>
     public ImportedResource? Add(CibElement primitive, bool isClone = false)
     {
-        if (KindOf(primitive) is not { } kind) return null;
+        if (KindOf(primitive) is not { } kind)
+            return null;
         var resource = Of(primitive, kind, isClone);
         cluster.Resources.Add(resource);
-        var agent = $"{primitive["class"]}:{primitive["provider"]}:{primitive["type"]}".Replace("::", ":",
-            StringComparison.Ordinal);
+        var agent = $"{primitive["class"]}:{primitive["provider"]}:{primitive["type"]}".Replace(
+            "::",
+            ":",
+            StringComparison.Ordinal
+        );
         cluster.Carry($"{agent} {primitive.Id} as {resource.Id}{(isClone ? ", on several nodes at once" : "")}");
         return resource;
     }
@@ -46,7 +50,9 @@ internal sealed class PacemakerResources(ImportedCluster cluster, PacemakerDefau
 
     /// <summary>Seconds between two monitors; null: none is configured.</summary>
     public static int? Interval(CibElement primitive) =>
-        Operations(primitive).Where(o => o["name"] == "monitor").Select(o => Duration.Seconds(o["interval"]))
+        Operations(primitive)
+            .Where(o => o["name"] == "monitor")
+            .Select(o => Duration.Seconds(o["interval"]))
             .FirstOrDefault();
 
     private ImportedResource Of(CibElement primitive, ResourceKind kind, bool isClone)
@@ -68,30 +74,40 @@ internal sealed class PacemakerResources(ImportedCluster cluster, PacemakerDefau
 
     /// <summary>The migration threshold as an option. Pacemaker's 0 and INFINITY mean that failures never move a
     /// resource.</summary>
-    public static IEnumerable<string> Threshold(string? failures) => failures switch
-    {
-        null => [],
-        "0" or "INFINITY" or "+INFINITY" => [$"migration_threshold={ThresholdMax}"],
-        _ when int.TryParse(failures, NumberStyles.None, CultureInfo.InvariantCulture, out var count) =>
-            [$"migration_threshold={Math.Min(count, ThresholdMax)}"],
-        _ => [],
-    };
+    public static IEnumerable<string> Threshold(string? failures) =>
+        failures switch
+        {
+            null => [],
+            "0" or "INFINITY" or "+INFINITY" => [$"migration_threshold={ThresholdMax}"],
+            _ when int.TryParse(failures, NumberStyles.None, CultureInfo.InvariantCulture, out var count) =>
+            [
+                $"migration_threshold={Math.Min(count, ThresholdMax)}",
+            ],
+            _ => [],
+        };
 
     private string[] Address(CibElement primitive)
     {
         var address = Take(primitive, "ip") is { Length: > 0 } ip ? ip : Take(primitive, "ipv6addr");
         var isV6 = address.Contains(':', StringComparison.Ordinal);
         var given = address.Split('/') is [_, var prefix] ? prefix : Take(primitive, "cidr_netmask");
-        var netmask = given.Length > 0 ? given : isV6 ? "64" : "24";
+        var netmask =
+            given.Length > 0 ? given
+            : isV6 ? "64"
+            : "24";
         var device = Take(primitive, "nic");
         if (device.Length == 0 || given.Length == 0)
         {
-            cluster.Leave($"{primitive.Id}: its agent found netmask and interface by the routes; "
-                + $"/{netmask} on {(device.Length > 0 ? device : "eth0")} is assumed in [CM_IPADDRS], correct it");
+            cluster.Leave(
+                $"{primitive.Id}: its agent found netmask and interface by the routes; "
+                    + $"/{netmask} on {(device.Length > 0 ? device : "eth0")} is assumed in [CM_IPADDRS], correct it"
+            );
         }
-        if (device.Length == 0) device = "eth0";
+        if (device.Length == 0)
+            device = "eth0";
         var label = Take(primitive, "iflabel");
-        if (label.Length > 0 && !device.Contains(':', StringComparison.Ordinal)) device += $":{label}";
+        if (label.Length > 0 && !device.Contains(':', StringComparison.Ordinal))
+            device += $":{label}";
         return [address.Split('/')[0], netmask, device, $"{Scripts}/{(isV6 ? "ipv6addr.sh" : "ipv4addr.sh")}"];
     }
 
@@ -104,7 +120,8 @@ internal sealed class PacemakerResources(ImportedCluster cluster, PacemakerDefau
     /// <summary>The agent does not know the sources of DRBD resources.</summary>
     private static string Mounter(CibElement primitive)
     {
-        if (DiskSource.ResourceOf(Peek(primitive, "device")) is null) return Agent(primitive);
+        if (DiskSource.ResourceOf(Peek(primitive, "device")) is null)
+            return Agent(primitive);
         var (type, options) = (Take(primitive, "fstype"), Take(primitive, "options"));
         // The agent ends the users of a file system, unless it is told not to.
         var killsUsers = Take(primitive, "force_unmount").ToUpperInvariant() is not ("FALSE" or "NO" or "OFF" or "0");
@@ -115,13 +132,19 @@ internal sealed class PacemakerResources(ImportedCluster cluster, PacemakerDefau
 
     private static string Agent(CibElement primitive)
     {
-        var values = primitive.Pairs(Parameters).Where(p => !p.IsTouched)
+        var values = primitive
+            .Pairs(Parameters)
+            .Where(p => !p.IsTouched)
             .Select(p => (Name: p["name"], Value: p["value"]));
         var monitor = Operations(primitive).FirstOrDefault(o => o["name"] == "monitor");
-        if (monitor?.Take(Parameters, Level) is { } level) values = values.Append((Level, level));
-        var words = values.OrderBy(v => v.Name, StringComparer.Ordinal)
-            .Select(v => $"{v.Name}={ShellWords.Quoted(v.Value)}").ToArray();
-        foreach (var pair in primitive.Pairs(Parameters)) pair.Done();
+        if (monitor?.Take(Parameters, Level) is { } level)
+            values = values.Append((Level, level));
+        var words = values
+            .OrderBy(v => v.Name, StringComparer.Ordinal)
+            .Select(v => $"{v.Name}={ShellWords.Quoted(v.Value)}")
+            .ToArray();
+        foreach (var pair in primitive.Pairs(Parameters))
+            pair.Done();
         return string.Join(' ', words.Prepend($"ocf:{primitive["provider"]}:{primitive["type"]}"));
     }
 
@@ -133,7 +156,8 @@ internal sealed class PacemakerResources(ImportedCluster cluster, PacemakerDefau
     {
         var operations = Operations(primitive).ToArray();
         var monitor = Array.Find(operations, o => o["name"] == "monitor");
-        foreach (var operation in operations.Where(o => o == monitor || o["name"] != "monitor")) Settle(operation);
+        foreach (var operation in operations.Where(o => o == monitor || o["name"] != "monitor"))
+            Settle(operation);
         if (monitor is not null && Duration.Seconds(monitor["interval"]) is { } interval)
         {
             monitor.Use("interval");
@@ -143,11 +167,14 @@ internal sealed class PacemakerResources(ImportedCluster cluster, PacemakerDefau
         {
             var operation = action == "monitor" ? monitor : Array.Find(operations, o => o["name"] == action);
             var seconds = Duration.Seconds(operation?["timeout"] ?? "");
-            if (seconds is not null) operation!.Use("timeout");
-            if ((seconds ?? defaults.Timeout) is { } limit) yield return $"{action}_timeout={limit}";
+            if (seconds is not null)
+                operation!.Use("timeout");
+            if ((seconds ?? defaults.Timeout) is { } limit)
+                yield return $"{action}_timeout={limit}";
         }
         var threshold = primitive.Take(PacemakerDefaults.Meta, "migration-threshold");
-        foreach (var option in Threshold(threshold)) yield return option;
+        foreach (var option in Threshold(threshold))
+            yield return option;
     }
 
     /// <summary>Marks what an operation says that drcm does as well. A second monitor is not asked, because drcm has
@@ -156,8 +183,11 @@ internal sealed class PacemakerResources(ImportedCluster cluster, PacemakerDefau
     {
         operation.Use("name");
         // Clones are promoted and notified, and running guests migrate. A single resource needs no time for that.
-        if (operation["name"] is not ("start" or "stop" or "monitor")) operation.Use("timeout");
-        if (operation["name"] != "monitor") operation.Use("interval");
-        if (operation["on-fail"] == (operation["name"] == "stop" ? "fence" : "restart")) operation.Use("on-fail");
+        if (operation["name"] is not ("start" or "stop" or "monitor"))
+            operation.Use("timeout");
+        if (operation["name"] != "monitor")
+            operation.Use("interval");
+        if (operation["on-fail"] == (operation["name"] == "stop" ? "fence" : "restart"))
+            operation.Use("on-fail");
     }
 }

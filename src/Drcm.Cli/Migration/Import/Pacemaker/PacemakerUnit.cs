@@ -4,8 +4,11 @@ namespace Drcm.Cli.Migration.Import.Pacemaker;
 /// <param name="Name">Its name in cm.cfg: <c>service:web</c>, <c>group:pg</c>.</param>
 /// <param name="Members">The resources of a group in start order, each with its ID; a single resource has
 /// itself.</param>
-internal sealed record PacemakerUnit(CibElement Element, string Name,
-    ImmutableArray<(string Id, ResourceId Resource)> Members)
+internal sealed record PacemakerUnit(
+    CibElement Element,
+    string Name,
+    ImmutableArray<(string Id, ResourceId Resource)> Members
+)
 {
     public string Id => Element.Id;
 
@@ -22,7 +25,13 @@ internal sealed record PacemakerUnit(CibElement Element, string Name,
     {
         const string name = "resource-stickiness";
         var own = Element.Take(PacemakerDefaults.Meta, name);
-        return CibScore.Sum(Element.All("primitive").Select(p =>
-            CibScore.Of((IsGroup ? p.Take(PacemakerDefaults.Meta, name) : null) ?? own ?? defaults.Stickiness) ?? 0));
+        return CibScore.Sum(
+            Element
+                .All("primitive")
+                .Select(p =>
+                    CibScore.Of((IsGroup ? p.Take(PacemakerDefaults.Meta, name) : null) ?? own ?? defaults.Stickiness)
+                    ?? 0
+                )
+        );
     }
 }

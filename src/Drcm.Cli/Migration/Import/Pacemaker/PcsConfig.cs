@@ -19,7 +19,8 @@ internal static partial class PcsConfig
     private const string Id = "id";
     private const string Level = "OCF_CHECK_LEVEL";
 
-    public static bool IsIn(string text) => text.Split('\n').Any(l => l.TrimEnd() is "Corosync Nodes:" or "Pacemaker Nodes:" or "Resources:");
+    public static bool IsIn(string text) =>
+        text.Split('\n').Any(l => l.TrimEnd() is "Corosync Nodes:" or "Pacemaker Nodes:" or "Resources:");
 
     /// <exception cref="FormatException">Lines are nested too deep, or were cut.</exception>
     public static CibElement Read(string text)
@@ -27,10 +28,20 @@ internal static partial class PcsConfig
         var sections = IndentedLine.Read(PcsWrapping.Undo(text)).Below;
         // Corosync's nodes are those of the host on which pcs ran, which may have read a file of another cluster.
         var nodes = sections.Where(s => s.Text is "Pacemaker Nodes:").SelectMany(Words).ToArray();
-        if (nodes.Length == 0) nodes = [.. sections.Where(s => s.Text is "Corosync Nodes:").SelectMany(Words)];
-        return Element("cib", [], Element("configuration", [],
-            [Element("nodes", [], [.. nodes.Select(n => Element("node", [("uname", n)]))]),
-                .. sections.Select(Section).OfType<CibElement>()]));
+        if (nodes.Length == 0)
+            nodes = [.. sections.Where(s => s.Text is "Corosync Nodes:").SelectMany(Words)];
+        return Element(
+            "cib",
+            [],
+            Element(
+                "configuration",
+                [],
+                [
+                    Element("nodes", [], [.. nodes.Select(n => Element("node", [("uname", n)]))]),
+                    .. sections.Select(Section).OfType<CibElement>(),
+                ]
+            )
+        );
     }
 
     private static IEnumerable<string> Words(IndentedLine line) =>
@@ -45,14 +56,19 @@ internal static partial class PcsConfig
             "Cluster Name" or "Corosync Nodes" or "Pacemaker Nodes" => null,
             "Resources" or "Stonith Devices" => Element("resources", [], [.. lines.Select(Part)]),
             "Fencing Levels" => Element("fencing-topology", [], [.. lines.SelectMany(Levels)]),
-            var constraints when constraints.EndsWith(" Constraints", StringComparison.Ordinal) =>
-                Element("constraints", [],
-                    [.. lines.SelectMany(l => PcsConstraints.Read(constraints.Split(' ')[0], l))]),
+            var constraints when constraints.EndsWith(" Constraints", StringComparison.Ordinal) => Element(
+                "constraints",
+                [],
+                [.. lines.SelectMany(l => PcsConstraints.Read(constraints.Split(' ')[0], l))]
+            ),
             "Alerts" => Element("alerts", [], [.. lines.Select(Alert)]),
             "Resources Defaults" => Defaults("rsc_defaults", lines),
             "Operations Defaults" => Defaults("op_defaults", lines),
-            "Cluster Properties" => Element("crm_config", [],
-                Element("cluster_property_set", [], [.. lines.Select(Property)])),
+            "Cluster Properties" => Element(
+                "crm_config",
+                [],
+                Element("cluster_property_set", [], [.. lines.Select(Property)])
+            ),
             "Tags" => Element("tags", [], [.. lines.Select(Tag)]),
             "Quorum" => Quorum(lines),
             _ => Line(section),
@@ -66,32 +82,47 @@ internal static partial class PcsConfig
     private static string Heading(IndentedLine line) => line.Text.Split(':')[0].Split(" (")[0];
 
     /// <summary>A resource, or a line below one.</summary>
-    private static CibElement Part(IndentedLine line) => Heading(line) switch
-    {
-        "Resource" or "Group" or "Clone" or "Master" or "Bundle" => Resource(line),
-        "Attributes" => Set("instance_attributes", line),
-        "Meta Attrs" or "Meta Attributes" => Set(PacemakerDefaults.Meta, line),
-        "Utilization" => Set("utilization", line),
-        "Operations" => Element("operations", [], [.. Operations(line)]),
-        _ => Line(line),
-    };
+    private static CibElement Part(IndentedLine line) =>
+        Heading(line) switch
+        {
+            "Resource" or "Group" or "Clone" or "Master" or "Bundle" => Resource(line),
+            "Attributes" => Set("instance_attributes", line),
+            "Meta Attrs" or "Meta Attributes" => Set(PacemakerDefaults.Meta, line),
+            "Utilization" => Set("utilization", line),
+            "Operations" => Element("operations", [], [.. Operations(line)]),
+            _ => Line(line),
+        };
 
     /// <summary><c>Resource: vip (class=ocf provider=heartbeat type=IPaddr2)</c>, or <c>Group: web</c> with its
     /// members.</summary>
     private static CibElement Resource(IndentedLine line)
     {
-        if (ResourceLine().Match(line.Text) is not { Success: true } match) return Line(line);
+        if (ResourceLine().Match(line.Text) is not { Success: true } match)
+            return Line(line);
         var kind = match.Groups["kind"].Value;
-        return Element(kind == "Resource" ? "primitive" : kind.ToLowerInvariant(),
-            [(Id, match.Groups[Id].Value), .. Pairs(match.Groups["agent"].Value)], [.. line.Below.Select(Part)]);
+        return Element(
+            kind == "Resource" ? "primitive" : kind.ToLowerInvariant(),
+            [(Id, match.Groups[Id].Value), .. Pairs(match.Groups["agent"].Value)],
+            [.. line.Below.Select(Part)]
+        );
     }
 
     /// <summary>Values are on the line of their heading (0.9), or each on a line below it. A rule says when they
     /// count.</summary>
     private static CibElement Set(string name, IndentedLine heading) =>
-        Element(name, [], [.. heading.All().SelectMany(l => l.Text.StartsWith("Rule", StringComparison.Ordinal)
-            ? [Element("rule", [(Id, l.Text)])]
-            : Pairs(l.Text).Select(Value))]);
+        Element(
+            name,
+            [],
+            [
+                .. heading
+                    .All()
+                    .SelectMany(l =>
+                        l.Text.StartsWith("Rule", StringComparison.Ordinal)
+                            ? [Element("rule", [(Id, l.Text)])]
+                            : Pairs(l.Text).Select(Value)
+                    ),
+            ]
+        );
 
     /// <summary><c>start interval=0s timeout=20s (ID)</c> on the line of the heading and below it (0.9), or each as
     /// <c>start: ID</c> with its values below.</summary>
@@ -101,16 +132,31 @@ internal static partial class PcsConfig
         foreach (var line in heading.Below.Prepend(first).Where(l => l.Text.Length > 0))
         {
             var pairs = line.All().SelectMany(l => Pairs(l.Text)).ToArray();
-            yield return Element("op", [("name", line.Text.Split(' ', ':')[0]), .. pairs.Where(p => p.Name != Level)],
-                pairs.Where(p => p.Name == Level).Select(p => Element("instance_attributes", [], Value(p))).ToArray());
+            yield return Element(
+                "op",
+                [("name", line.Text.Split(' ', ':')[0]), .. pairs.Where(p => p.Name != Level)],
+                pairs.Where(p => p.Name == Level).Select(p => Element("instance_attributes", [], Value(p))).ToArray()
+            );
         }
     }
 
     /// <summary>The oldest releases print <c>resource-stickiness: 100</c>.</summary>
     private static CibElement Defaults(string name, IndentedLine[] lines) =>
-        Element(name, [], [.. lines.Select(l => SettingLine().Match(l.Text) is { Success: true } old
-            ? Element(PacemakerDefaults.Meta, [], Value((old.Groups["name"].Value, old.Groups["value"].Value)))
-            : Set(PacemakerDefaults.Meta, l))]);
+        Element(
+            name,
+            [],
+            [
+                .. lines.Select(l =>
+                    SettingLine().Match(l.Text) is { Success: true } old
+                        ? Element(
+                            PacemakerDefaults.Meta,
+                            [],
+                            Value((old.Groups["name"].Value, old.Groups["value"].Value))
+                        )
+                        : Set(PacemakerDefaults.Meta, l)
+                ),
+            ]
+        );
 
     /// <summary><c>no-quorum-policy: stop</c>, or <c>no-quorum-policy=stop</c> (0.12).</summary>
     private static CibElement Property(IndentedLine line) =>
@@ -121,18 +167,31 @@ internal static partial class PcsConfig
     /// <summary><c>Target: alpha</c> with lines such as <c>Level 1 - a,b</c> or <c>Level 1: a b</c> below it.</summary>
     private static IEnumerable<CibElement> Levels(IndentedLine target)
     {
-        var of = target.Text.Split(": ", 2) is ["Target" or "Target (node)", var node] ? ("target", node)
+        var of = target.Text.Split(": ", 2) is ["Target" or "Target (node)", var node]
+            ? ("target", node)
             : (Text, target.Text);
-        return target.Below.Select(l => LevelLine().Match(l.Text) is not { Success: true } match ? Line(l) : Element(
-            "fencing-level",
-            [of, ("index", match.Groups["index"].Value),
-                ("devices", match.Groups["devices"].Value.Replace(' ', ','))]));
+        return target.Below.Select(l =>
+            LevelLine().Match(l.Text) is not { Success: true } match
+                ? Line(l)
+                : Element(
+                    "fencing-level",
+                    [
+                        of,
+                        ("index", match.Groups["index"].Value),
+                        ("devices", match.Groups["devices"].Value.Replace(' ', ',')),
+                    ]
+                )
+        );
     }
 
-    private static CibElement Alert(IndentedLine line) => line.Text.Split(' ') is ["Alert:", var id, ..]
-        ? Element("alert", [(Id, id), .. Pairs(line.Text.TrimEnd(')').Replace("(", "", StringComparison.Ordinal))],
-            [.. line.Below.SelectMany(l => l.All()).Where(l => !l.Text.EndsWith(':')).Select(Line)])
-        : Line(line);
+    private static CibElement Alert(IndentedLine line) =>
+        line.Text.Split(' ') is ["Alert:", var id, ..]
+            ? Element(
+                "alert",
+                [(Id, id), .. Pairs(line.Text.TrimEnd(')').Replace("(", "", StringComparison.Ordinal))],
+                [.. line.Below.SelectMany(l => l.All()).Where(l => !l.Text.EndsWith(':')).Select(Line)]
+            )
+            : Line(line);
 
     /// <summary>Settings of corosync, which the CIB does not have; null: there are none.</summary>
     private static CibElement? Quorum(IndentedLine[] lines)
@@ -141,8 +200,8 @@ internal static partial class PcsConfig
         return settings.Length == 0 ? null : Element("quorum", [], settings);
     }
 
-    private static CibElement Line(IndentedLine line) => Element(Unread,
-        [(Text, string.Join(' ', line.All().Select(l => l.Text)))]);
+    private static CibElement Line(IndentedLine line) =>
+        Element(Unread, [(Text, string.Join(' ', line.All().Select(l => l.Text)))]);
 
     private static CibElement Value((string Name, string Value) pair) =>
         Element(CibElement.Pair, [("name", pair.Name), ("value", pair.Value)]);
@@ -153,24 +212,37 @@ internal static partial class PcsConfig
         Pair().Matches(text).Select(m => (m.Groups["name"].Value, Unquoted(m.Groups["value"].Value)));
 
     private static string Unquoted(string value) =>
-        value is ['"' or '\'', .., '"' or '\''] && value.AsSpan().ContainsAny(' ', '=') ? value[1..^1].Replace("\\\"", "\"", StringComparison.Ordinal) : value;
+        value is ['"' or '\'', .., '"' or '\''] && value.AsSpan().ContainsAny(' ', '=')
+            ? value[1..^1].Replace("\\\"", "\"", StringComparison.Ordinal)
+            : value;
 
-    internal static CibElement Element(string name, IEnumerable<(string Name, string Value)> attributes,
-        params CibElement[] children) =>
-        new(name, [.. attributes.DistinctBy(a => a.Name)], [.. children]);
+    internal static CibElement Element(
+        string name,
+        IEnumerable<(string Name, string Value)> attributes,
+        params CibElement[] children
+    ) => new(name, [.. attributes.DistinctBy(a => a.Name)], [.. children]);
 
-    [GeneratedRegex(@"^(?<kind>Resource|Group|Clone|Master|Bundle): (?<id>\S+)( \((?<agent>.*)\))?$",
-        RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex(
+        @"^(?<kind>Resource|Group|Clone|Master|Bundle): (?<id>\S+)( \((?<agent>.*)\))?$",
+        RegexOptions.ExplicitCapture,
+        matchTimeoutMilliseconds: 1000
+    )]
     private static partial Regex ResourceLine();
 
-    [GeneratedRegex(@"(?<=^|\s)(?<name>[^\s=(]+)=(?<value>""(\\""|[^""])*""(?=\s+[^\s=""]+=|\s+\(|\s*$)|"".*?""(?=\s+[^\s=""]+=|\s+\(|\s*$)|""[^""]*""(?=\s)|'[^']*'(?=\s|$)|\S*)",
-        RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex(
+        @"(?<=^|\s)(?<name>[^\s=(]+)=(?<value>""(\\""|[^""])*""(?=\s+[^\s=""]+=|\s+\(|\s*$)|"".*?""(?=\s+[^\s=""]+=|\s+\(|\s*$)|""[^""]*""(?=\s)|'[^']*'(?=\s|$)|\S*)",
+        RegexOptions.ExplicitCapture,
+        matchTimeoutMilliseconds: 1000
+    )]
     private static partial Regex Pair();
 
     [GeneratedRegex(@"^(?<name>[\w-]+): (?<value>\S+)$", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1000)]
     private static partial Regex SettingLine();
 
-    [GeneratedRegex(@"^Level (?<index>\d+)( -|:) (?<devices>.+)$", RegexOptions.ExplicitCapture,
-        matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex(
+        @"^Level (?<index>\d+)( -|:) (?<devices>.+)$",
+        RegexOptions.ExplicitCapture,
+        matchTimeoutMilliseconds: 1000
+    )]
     private static partial Regex LevelLine();
 }

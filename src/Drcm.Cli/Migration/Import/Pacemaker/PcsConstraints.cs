@@ -17,9 +17,17 @@ internal static partial class PcsConstraints
     /// <param name="kind">First word of the heading above the line.</param>
     public static IEnumerable<CibElement> Read(string kind, IndentedLine line)
     {
-        var name = kind switch { "Location" => Location, "Colocation" => Colocation, "Ticket" => Ticket, _ => Order };
-        if (line.Text is "Resource Sets:") return line.Below.Select(l => OldSets(name, l));
-        if (line.Text.StartsWith("Set Constraint:", StringComparison.Ordinal)) return [Sets(name, line)];
+        var name = kind switch
+        {
+            "Location" => Location,
+            "Colocation" => Colocation,
+            "Ticket" => Ticket,
+            _ => Order,
+        };
+        if (line.Text is "Resource Sets:")
+            return line.Below.Select(l => OldSets(name, l));
+        if (line.Text.StartsWith("Set Constraint:", StringComparison.Ordinal))
+            return [Sets(name, line)];
         return name switch
         {
             Location when line.Text.StartsWith("Resource", StringComparison.Ordinal) => OldLocations(line),
@@ -31,9 +39,14 @@ internal static partial class PcsConstraints
     }
 
     /// <summary>A constraint that keeps its words. Nothing converts it, so it is listed.</summary>
-    private static CibElement Other(IndentedLine line, string name) => Element(
-        name, [(Id, Details(line).FirstOrDefault(d => d.Name == Id).Value ?? ""),
-            (Text, string.Join(' ', line.All().Select(l => l.Text)))]);
+    private static CibElement Other(IndentedLine line, string name) =>
+        Element(
+            name,
+            [
+                (Id, Details(line).FirstOrDefault(d => d.Name == Id).Value ?? ""),
+                (Text, string.Join(' ', line.All().Select(l => l.Text))),
+            ]
+        );
 
     /// <summary><c>(score:INFINITY) (id:ID)</c> on the line, and <c>score=INFINITY</c> on the line or below
     /// it.</summary>
@@ -41,22 +54,31 @@ internal static partial class PcsConstraints
     {
         foreach (Match detail in DetailInLine().Matches(line.Text))
             yield return (detail.Groups["name"].Value, detail.Groups["value"].Value);
-        if (line.Text.Contains("(non-symmetrical)", StringComparison.Ordinal)) yield return ("symmetrical", "false");
+        if (line.Text.Contains("(non-symmetrical)", StringComparison.Ordinal))
+            yield return ("symmetrical", "false");
         var options = line.All().Where(l => !IsRule(l)).SelectMany(l => Pairs(l.Text.Replace(')', ' ')));
-        foreach (var option in options) yield return option;
+        foreach (var option in options)
+            yield return option;
     }
 
     /// <summary><c>web with pg</c>, or <c>start resource 'pg' then start resource 'web'</c>. A role or an action may
     /// come before each of the two.</summary>
     /// <param name="attributes">The names of the two.</param>
     /// <param name="how">The word that the attributes for role or action end in.</param>
-    private static CibElement Pair(IndentedLine line, string name, Regex form, (string One, string Other) attributes,
-        string how)
+    private static CibElement Pair(
+        IndentedLine line,
+        string name,
+        Regex form,
+        (string One, string Other) attributes,
+        string how
+    )
     {
-        if (form.Match(line.Text) is not { Success: true } match) return Other(line, name);
+        if (form.Match(line.Text) is not { Success: true } match)
+            return Other(line, name);
         (string Name, string Value)[] words =
         [
-            (attributes.One, match.Groups["one"].Value), (attributes.Other, match.Groups["other"].Value),
+            (attributes.One, match.Groups["one"].Value),
+            (attributes.Other, match.Groups["other"].Value),
             ($"{attributes.One}-{how}", match.Groups["how"].Value),
             ($"{attributes.Other}-{how}", match.Groups["how2"].Value),
         ];
@@ -84,8 +106,11 @@ internal static partial class PcsConstraints
     {
         var sets = line.Below.Where(l => l.Text.StartsWith("Resource Set:", StringComparison.Ordinal)).ToArray();
         var own = line.Below.Except(sets).SelectMany(l => Pairs(l.Text));
-        return Element(name, [(Id, line.Text.Split(' ')[^1]), .. own],
-            [.. sets.Select(s => Set(s, isOrder: name == Order))]);
+        return Element(
+            name,
+            [(Id, line.Text.Split(' ')[^1]), .. own],
+            [.. sets.Select(s => Set(s, isOrder: name == Order))]
+        );
     }
 
     private static CibElement Set(IndentedLine set, bool isOrder)
@@ -105,13 +130,17 @@ internal static partial class PcsConstraints
     {
         var named = resource.Text.Split(':', 2);
         var rsc = (named[0] == "Resource" ? "rsc" : "rsc-pattern", named[1].Trim());
-        return resource.Below.SelectMany(l => l switch
-        {
-            _ when l.Text.StartsWith("Constraint", StringComparison.Ordinal) =>
-                [Element(Location, [(Id, l.Text.Split(' ')[^1]), rsc], [.. Rules(l)])],
-            _ when l.Below.Count > 0 => l.Below.Select(n => Node(n, rsc)),
-            _ => [Node(l, rsc)],
-        });
+        return resource.Below.SelectMany(l =>
+            l switch
+            {
+                _ when l.Text.StartsWith("Constraint", StringComparison.Ordinal) =>
+                [
+                    Element(Location, [(Id, l.Text.Split(' ')[^1]), rsc], [.. Rules(l)]),
+                ],
+                _ when l.Below.Count > 0 => l.Below.Select(n => Node(n, rsc)),
+                _ => [Node(l, rsc)],
+            }
+        );
     }
 
     /// <summary><c>Node: beta (score:200) (id:ID)</c>, or <c>Enabled on: beta (score:200)</c>.</summary>
@@ -122,7 +151,8 @@ internal static partial class PcsConstraints
     /// below it.</summary>
     private static CibElement NewLocation(IndentedLine line)
     {
-        if (LocationLine().Match(line.Text) is not { Success: true } match) return Other(line, Location);
+        if (LocationLine().Match(line.Text) is not { Success: true } match)
+            return Other(line, Location);
         var sign = match.Groups["verb"].Value == "avoids" ? "-" : "";
         (string Name, string Value)[] words =
         [
@@ -134,12 +164,13 @@ internal static partial class PcsConstraints
         return Element(Location, [.. words.Where(w => w.Value.Length > 0), .. Details(line)], [.. Rules(line)]);
     }
 
-    private static bool IsRule(IndentedLine line) => line.Text.StartsWith("Rule", StringComparison.Ordinal)
-        && line.Text is not "Rules:";
+    private static bool IsRule(IndentedLine line) =>
+        line.Text.StartsWith("Rule", StringComparison.Ordinal) && line.Text is not "Rules:";
 
     private static IEnumerable<CibElement> Rules(IndentedLine line) =>
-        line.All().Where(IsRule).Select(
-            r => Element("rule", Pairs(r.Text), [.. r.Below.SelectMany(l => l.All()).Select(Expression)]));
+        line.All()
+            .Where(IsRule)
+            .Select(r => Element("rule", Pairs(r.Text), [.. r.Below.SelectMany(l => l.All()).Select(Expression)]));
 
     /// <summary><c>Expression: #uname eq alpha</c>, or <c>Expression: not_defined pingd</c>.</summary>
     private static CibElement Expression(IndentedLine line)
@@ -147,33 +178,51 @@ internal static partial class PcsConstraints
         var words = line.Text.Split(" (")[0].Split(' ', StringSplitOptions.RemoveEmptyEntries);
         return words switch
         {
-            ["Expression:", var attribute, ("eq" or "ne" or "lt" or "gt" or "lte" or "gte") and var operation,
-                var value] =>
-                Element("expression", [("attribute", attribute), ("operation", operation), ("value", value)]),
-            ["Expression:", ("defined" or "not_defined") and var operation, var attribute] =>
-                Element("expression", [("attribute", attribute), ("operation", operation)]),
+            [
+                "Expression:",
+                var attribute,
+                ("eq" or "ne" or "lt" or "gt" or "lte" or "gte")
+                and var operation,
+                var value,
+            ] => Element("expression", [("attribute", attribute), ("operation", operation), ("value", value)]),
+            ["Expression:", ("defined" or "not_defined") and var operation, var attribute] => Element(
+                "expression",
+                [("attribute", attribute), ("operation", operation)]
+            ),
             _ => Element("date_expression", [(Text, line.Text)]),
         };
     }
 
     /// <summary>With a role, as in <c>Promoted resource 'db'</c>.</summary>
-    [GeneratedRegex(@"^((?<how>[A-Z]\w+) )?(resource )?'?(?<one>[^\s']+)'? with "
-        + @"((?<how2>[A-Z]\w+) (?=resource '))?(resource )?'?(?<other>[^\s']+)'?", RegexOptions.ExplicitCapture,
-            matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex(
+        @"^((?<how>[A-Z]\w+) )?(resource )?'?(?<one>[^\s']+)'? with "
+            + @"((?<how2>[A-Z]\w+) (?=resource '))?(resource )?'?(?<other>[^\s']+)'?",
+        RegexOptions.ExplicitCapture,
+        matchTimeoutMilliseconds: 1000
+    )]
     private static partial Regex ColocationLine();
 
-    [GeneratedRegex(@"^((?<how>start|stop|promote|demote) )?(resource )?'?(?<one>[^\s']+)'? then "
-        + @"((?<how2>start|stop|promote|demote) )?(resource )?'?(?<other>[^\s']+)'?", RegexOptions.ExplicitCapture,
-            matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex(
+        @"^((?<how>start|stop|promote|demote) )?(resource )?'?(?<one>[^\s']+)'? then "
+            + @"((?<how2>start|stop|promote|demote) )?(resource )?'?(?<other>[^\s']+)'?",
+        RegexOptions.ExplicitCapture,
+        matchTimeoutMilliseconds: 1000
+    )]
     private static partial Regex OrderLine();
 
-    [GeneratedRegex(@"^((?<role>[A-Z]\w+) )?resource (?<pattern>pattern )?'(?<rsc>[^']+)'"
-        + @"( (?<verb>prefers|avoids) node '(?<node>[^']+)' with score (?<score>\S+))?", RegexOptions.ExplicitCapture,
-            matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex(
+        @"^((?<role>[A-Z]\w+) )?resource (?<pattern>pattern )?'(?<rsc>[^']+)'"
+            + @"( (?<verb>prefers|avoids) node '(?<node>[^']+)' with score (?<score>\S+))?",
+        RegexOptions.ExplicitCapture,
+        matchTimeoutMilliseconds: 1000
+    )]
     private static partial Regex LocationLine();
 
-    [GeneratedRegex(@"\((?<name>[a-z-]+): ?(?<value>[^)]+)\)", RegexOptions.ExplicitCapture,
-        matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex(
+        @"\((?<name>[a-z-]+): ?(?<value>[^)]+)\)",
+        RegexOptions.ExplicitCapture,
+        matchTimeoutMilliseconds: 1000
+    )]
     private static partial Regex DetailInLine();
 
     [GeneratedRegex("'(?<name>[^']+)'", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1000)]

@@ -21,8 +21,10 @@ internal static partial class PcsWrapping
         var joined = new List<string>();
         for (var i = 0; i < lines.Length; i++)
         {
-            if (!continued.Contains(i)) joined.Add(lines[i]);
-            else joined[^1] += $"{(IsCut(printed[i - 1], printed[i], width) ? "" : " ")}{lines[i].TrimStart()}";
+            if (!continued.Contains(i))
+                joined.Add(lines[i]);
+            else
+                joined[^1] += $"{(IsCut(printed[i - 1], printed[i], width) ? "" : " ")}{lines[i].TrimStart()}";
         }
         return string.Join('\n', joined);
     }
@@ -35,12 +37,19 @@ internal static partial class PcsWrapping
         var lines = printed.ToArray();
         for (var i = 1; i < lines.Length; i++)
         {
-            if (Indent(lines[i - 1]) == 0 || Indent(printed[i]) > 0 || printed[i].Length == 0
-                || Heading().IsMatch(printed[i])) continue;
+            if (
+                Indent(lines[i - 1]) == 0
+                || Indent(printed[i]) > 0
+                || printed[i].Length == 0
+                || Heading().IsMatch(printed[i])
+            )
+                continue;
             // Whatever else cuts lines leaves rests that are no longer than the line before them.
             if (printed[i].Length <= printed[i - 1].Length || !Setting().IsMatch(printed[i]))
-                throw new FormatException($"line {i + 1}: it is the rest of a line that was cut; write the output "
-                    + "into a file: pcs config >pcs.txt 2>&1");
+                throw new FormatException(
+                    $"line {i + 1}: it is the rest of a line that was cut; write the output "
+                        + "into a file: pcs config >pcs.txt 2>&1"
+                );
             var step = lines[i - 1].Contains('=') ? 0 : BelowStep;
             lines[i] = new string(' ', Indent(lines[i - 1]) + step) + printed[i];
         }
@@ -54,8 +63,10 @@ internal static partial class PcsWrapping
         for (var i = 1; i < lines.Length; i++)
         {
             var isBelow = lines[i].Length > 0 && lines[i - 1].Length > 0 && Indent(lines[first]) > 0;
-            if (isBelow && Indent(lines[i]) == Indent(lines[first]) + ContinuedStep) yield return i;
-            else first = i;
+            if (isBelow && Indent(lines[i]) == Indent(lines[first]) + ContinuedStep)
+                yield return i;
+            else
+                first = i;
         }
     }
 
@@ -63,7 +74,8 @@ internal static partial class PcsWrapping
     /// Only a full line can end in such a word.</summary>
     private static bool IsCut(string line, string next, int width)
     {
-        if (line.EndsWith('-')) return !line.EndsWith(" -", StringComparison.Ordinal);
+        if (line.EndsWith('-'))
+            return !line.EndsWith(" -", StringComparison.Ordinal);
         var (word, rest) = (line[(line.LastIndexOf(' ') + 1)..], next.TrimStart().Split(' ')[0]);
         var isWhole = word.EndsWith('\'') || word.EndsWith('"') || rest.StartsWith('(');
         return !isWhole && line.Length == width && word.Length + rest.Length > width - Indent(next);

@@ -19,7 +19,8 @@ internal sealed partial class ManagerSettings(IReadOnlyDictionary<string, string
     /// <summary>The value of the first of these paths that is set; null: none is.</summary>
     public string? Take(params string[] paths)
     {
-        if (Array.Find(paths, values.ContainsKey) is not { } path) return null;
+        if (Array.Find(paths, values.ContainsKey) is not { } path)
+            return null;
         _used.Add(path);
         return values[path];
     }
@@ -33,7 +34,8 @@ internal sealed partial class ManagerSettings(IReadOnlyDictionary<string, string
             "FALSE" or "OFF" or "NO" or "0" => false,
             _ => null,
         };
-        if (isOn is not null) _used.Add(path);
+        if (isOn is not null)
+            _used.Add(path);
         return isOn;
     }
 
@@ -51,24 +53,38 @@ internal sealed partial class ManagerSettings(IReadOnlyDictionary<string, string
     public static IReadOnlyDictionary<string, string> OfLines(string text)
     {
         var (found, section) = (new Dictionary<string, string>(StringComparer.Ordinal), "");
-        foreach (var (index, line) in text.Split('\n').Select(l => l.Trim()).Index().Where(l => l.Item is not ("" or ['#' or ';', ..])))
+        foreach (
+            var (index, line) in text.Split('\n')
+                .Select(l => l.Trim())
+                .Index()
+                .Where(l => l.Item is not ("" or ['#' or ';', ..]))
+        )
         {
             if (line[0] == '[' && line.IndexOf(']', StringComparison.Ordinal) is > 0 and var end)
             {
                 section = line[1..end];
                 continue;
             }
-            if (SettingPattern().Match(line) is not { Success: true } match) throw new FormatException($"line {index + 1}: it is no setting");
+            if (SettingPattern().Match(line) is not { Success: true } match)
+                throw new FormatException($"line {index + 1}: it is no setting");
             var path = SourceLimits.Below(section, match.Groups["key"].Value);
             SourceLimits.Check(index + 1, 0, path.Length, found.Count);
-            var value = match.Groups["single"].Success ? EscapePattern().Replace(match.Groups["single"].Value, "'") : match.Groups["value"].Value.Trim();
-            if (value.Length > 0) found[path] = value;
-            else found.Remove(path);
+            var value = match.Groups["single"].Success
+                ? EscapePattern().Replace(match.Groups["single"].Value, "'")
+                : match.Groups["value"].Value.Trim();
+            if (value.Length > 0)
+                found[path] = value;
+            else
+                found.Remove(path);
         }
         return found;
     }
 
-    [GeneratedRegex(@"^(?<key>[\w.-]+)\s*=?\s*('(?<single>(''|\\'|[^'])*)'|""(?<value>[^""]*)""|(?<value>[^#]*))", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 10_000)]
+    [GeneratedRegex(
+        @"^(?<key>[\w.-]+)\s*=?\s*('(?<single>(''|\\'|[^'])*)'|""(?<value>[^""]*)""|(?<value>[^#]*))",
+        RegexOptions.ExplicitCapture,
+        matchTimeoutMilliseconds: 10_000
+    )]
     private static partial Regex SettingPattern();
 
     [GeneratedRegex(@"''|\\'", RegexOptions.None, matchTimeoutMilliseconds: 10_000)]

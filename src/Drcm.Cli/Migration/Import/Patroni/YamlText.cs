@@ -38,10 +38,12 @@ internal sealed class YamlText
     private void Document()
     {
         _parser.Consume<StreamStart>();
-        if (!_parser.TryConsume<DocumentStart>(out _)) return;
+        if (!_parser.TryConsume<DocumentStart>(out _))
+            return;
         var root = Next(depth: 0);
         _parser.Consume<DocumentEnd>();
-        if (_parser.TryConsume<DocumentStart>(out var second)) throw new FormatException($"line {second.Start.Line}: a second document begins");
+        if (_parser.TryConsume<DocumentStart>(out var second))
+            throw new FormatException($"line {second.Start.Line}: a second document begins");
         Add("", root, depth: 0);
     }
 
@@ -52,16 +54,20 @@ internal sealed class YamlText
         var line = first.Start.Line;
         SourceLimits.Check(line, depth, 0, ++_read / 2);
         if (first is AnchorAlias alias)
-            return _anchors.GetValueOrDefault(alias.Value.Value) ?? throw new FormatException($"line {line}: *{alias.Value.Value} has no anchor before it");
+            return _anchors.GetValueOrDefault(alias.Value.Value)
+                ?? throw new FormatException($"line {line}: *{alias.Value.Value} has no anchor before it");
         var node = new Node(line, first is Scalar scalar && !IsNull(scalar) ? scalar.Value : null, []);
-        while (first is SequenceStart && !_parser.TryConsume<SequenceEnd>(out _)) node.Below[$"{node.Below.Count}"] = Next(depth + 1);
+        while (first is SequenceStart && !_parser.TryConsume<SequenceEnd>(out _))
+            node.Below[$"{node.Below.Count}"] = Next(depth + 1);
         while (first is MappingStart && !_parser.TryConsume<MappingEnd>(out _))
         {
             var key = Next(depth + 1);
             node.Below[key.Value ?? throw new FormatException($"line {key.Line}: a key is no text")] = Next(depth + 1);
         }
-        if (node.Below.Remove(Merge, out var merged)) Inherit(node, merged);
-        if (first is NodeEvent { Anchor.IsEmpty: false } named) _anchors[named.Anchor.Value] = node;
+        if (node.Below.Remove(Merge, out var merged))
+            Inherit(node, merged);
+        if (first is NodeEvent { Anchor.IsEmpty: false } named)
+            _anchors[named.Anchor.Value] = node;
         return node;
     }
 
@@ -73,18 +79,22 @@ internal sealed class YamlText
         {
             _expanded += source.Below.Count + 1;
             SourceLimits.Check(node.Line, 0, 0, _expanded);
-            foreach (var (key, value) in source.Below) node.Below.TryAdd(key, value);
+            foreach (var (key, value) in source.Below)
+                node.Below.TryAdd(key, value);
         }
     }
 
     private void Add(string path, Node node, int depth)
     {
         SourceLimits.Check(node.Line, depth, path.Length, ++_expanded);
-        if (node.Value is not null) _found[path] = node.Value;
-        foreach (var (key, below) in node.Below) Add(SourceLimits.Below(path, key), below, depth + 1);
+        if (node.Value is not null)
+            _found[path] = node.Value;
+        foreach (var (key, below) in node.Below)
+            Add(SourceLimits.Below(path, key), below, depth + 1);
     }
 
-    private static bool IsNull(Scalar scalar) => scalar is { Style: ScalarStyle.Plain, Value: "" or "~" or "null" or "Null" or "NULL" };
+    private static bool IsNull(Scalar scalar) =>
+        scalar is { Style: ScalarStyle.Plain, Value: "" or "~" or "null" or "Null" or "NULL" };
 
     private sealed record Node(long Line, string? Value, OrderedDictionary<string, Node> Below);
 }

@@ -18,7 +18,8 @@ internal sealed class ReactorVolumes(string name, DrbdFile? shown, List<string> 
     /// <param name="device">Null: it is not known.</param>
     public string SourceOf(string item, string? device)
     {
-        if (IsFound || !IsFirst(item, device)) return device ?? Assume(item, $"{_byName}/1");
+        if (IsFound || !IsFirst(item, device))
+            return device ?? Assume(item, $"{_byName}/1");
         IsFound = true;
         return DiskSource.NameOf(name);
     }
@@ -29,24 +30,40 @@ internal sealed class ReactorVolumes(string name, DrbdFile? shown, List<string> 
         var source = DiskSource.NameOf(name);
         if (!IsFound)
         {
-            left.Add($"{name}: nothing makes the host primary, because drcm does that only when it mounts the first volume as {source}. Put such a file system first into the group, "
-                + $"or a service of your own that runs drbdadm primary {name} and drbdadm secondary {name}. Such a service needs fencing (docs/fencing.md)");
+            left.Add(
+                $"{name}: nothing makes the host primary, because drcm does that only when it mounts the first volume as {source}. Put such a file system first into the group, "
+                    + $"or a service of your own that runs drbdadm primary {name} and drbdadm secondary {name}. Such a service needs fencing (docs/fencing.md)"
+            );
         }
         else if (before.Count > 0)
         {
-            left.Add($"{name}: the host is not yet primary at the start of {string.Join(", ", before)}. If that needs DRBD, write the file system of {source} first in [CM_GROUPS]");
+            left.Add(
+                $"{name}: the host is not yet primary at the start of {string.Join(", ", before)}. If that needs DRBD, write the file system of {source} first in [CM_GROUPS]"
+            );
         }
     }
 
     private bool IsFirst(string item, string? device)
     {
-        if (device == _byName || device == $"{_byName}/0") return true;
+        if (device == _byName || device == $"{_byName}/0")
+            return true;
         if (device is not null)
         {
-            if (!device.StartsWith(Numbered, StringComparison.Ordinal) || !int.TryParse(device.AsSpan(Numbered.Length), NumberStyles.None, CultureInfo.InvariantCulture, out var minor)) return false;
-            if (shown?.Minors is [var first, ..]) return minor == first;
+            if (
+                !device.StartsWith(Numbered, StringComparison.Ordinal)
+                || !int.TryParse(
+                    device.AsSpan(Numbered.Length),
+                    NumberStyles.None,
+                    CultureInfo.InvariantCulture,
+                    out var minor
+                )
+            )
+                return false;
+            if (shown?.Minors is [var first, ..])
+                return minor == first;
         }
-        if (shown?.Minors is not [_]) Assume(item, $"the first volume of {name}");
+        if (shown?.Minors is not [_])
+            Assume(item, $"the first volume of {name}");
         return true;
     }
 

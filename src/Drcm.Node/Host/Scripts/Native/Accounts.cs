@@ -7,9 +7,11 @@ internal static unsafe partial class Accounts
 {
     private const int BufferBytes = 64 * 1024;
 
-    internal static bool TryFindUser(string name, out Account account) => TryFindUser((entry, buffer, found) => GetPwNam(name, entry, buffer, BufferBytes, found), out account);
+    internal static bool TryFindUser(string name, out Account account) =>
+        TryFindUser((entry, buffer, found) => GetPwNam(name, entry, buffer, BufferBytes, found), out account);
 
-    internal static bool TryFindUser(uint id, out Account account) => TryFindUser((entry, buffer, found) => GetPwUid(id, entry, buffer, BufferBytes, found), out account);
+    internal static bool TryFindUser(uint id, out Account account) =>
+        TryFindUser((entry, buffer, found) => GetPwUid(id, entry, buffer, BufferBytes, found), out account);
 
     private delegate int UserLookup(Passwd* entry, byte* buffer, Passwd** found);
 
@@ -39,8 +41,8 @@ internal static unsafe partial class Accounts
         }
     }
 
-    private static Account Read(Passwd* entry) => new(
-        Text(entry->Name), entry->User, entry->Group, Text(entry->Home), Text(entry->Shell));
+    private static Account Read(Passwd* entry) =>
+        new(Text(entry->Name), entry->User, entry->Group, Text(entry->Home), Text(entry->Shell));
 
     private static string Text(byte* text) => Marshal.PtrToStringUTF8((nint)text) ?? "";
 

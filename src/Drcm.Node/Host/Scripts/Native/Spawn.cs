@@ -19,8 +19,15 @@ internal static unsafe class Spawn
     /// <param name="pid">The child: leader of the new session and group.</param>
     /// <param name="input">Descriptor that becomes stdin; null: /dev/null.</param>
     internal static int Start(
-        string path, IReadOnlyList<string> argv, IReadOnlyList<string> environment, string directory, Descriptor output, out int pid,
-        Descriptor? gate = null, Descriptor? input = null)
+        string path,
+        IReadOnlyList<string> argv,
+        IReadOnlyList<string> environment,
+        string directory,
+        Descriptor output,
+        out int pid,
+        Descriptor? gate = null,
+        Descriptor? input = null
+    )
     {
         var attributes = stackalloc byte[RawPosix.OpaqueBytes];
         var actions = stackalloc byte[RawPosix.OpaqueBytes];
@@ -31,13 +38,27 @@ internal static unsafe class Spawn
         _ = RawPosix.ActionsInit(actions);
         try
         {
-            var error = input is null ? RawPosix.ActionsAddOpen(actions, 0, places.Pointer[2], ReadOnly, 0) : RawPosix.ActionsAddDup2(actions, input, 0);
-            if (error == 0) error = RawPosix.ActionsAddDup2(actions, output, 1);
-            if (error == 0) error = RawPosix.ActionsAddDup2(actions, output, 2);
-            if (error == 0 && gate is not null) error = RawPosix.ActionsAddDup2(actions, gate, HeldStart.Gate);
-            if (error == 0) error = RawPosix.ActionsAddChdir(actions, places.Pointer[1]);
+            var error = input is null
+                ? RawPosix.ActionsAddOpen(actions, 0, places.Pointer[2], ReadOnly, 0)
+                : RawPosix.ActionsAddDup2(actions, input, 0);
+            if (error == 0)
+                error = RawPosix.ActionsAddDup2(actions, output, 1);
+            if (error == 0)
+                error = RawPosix.ActionsAddDup2(actions, output, 2);
+            if (error == 0 && gate is not null)
+                error = RawPosix.ActionsAddDup2(actions, gate, HeldStart.Gate);
+            if (error == 0)
+                error = RawPosix.ActionsAddChdir(actions, places.Pointer[1]);
             var child = 0;
-            if (error == 0) error = RawPosix.Spawn(&child, places.Pointer[0], actions, attributes, arguments.Pointer, variables.Pointer);
+            if (error == 0)
+                error = RawPosix.Spawn(
+                    &child,
+                    places.Pointer[0],
+                    actions,
+                    attributes,
+                    arguments.Pointer,
+                    variables.Pointer
+                );
             pid = child;
             return error;
         }
@@ -60,14 +81,16 @@ internal static unsafe class Spawn
         {
             _count = values.Count;
             Pointer = (byte**)NativeMemory.AllocZeroed((nuint)(_count + 1), (nuint)sizeof(byte*));
-            for (var i = 0; i < _count; i++) Pointer[i] = (byte*)Marshal.StringToCoTaskMemUTF8(values[i]);
+            for (var i = 0; i < _count; i++)
+                Pointer[i] = (byte*)Marshal.StringToCoTaskMemUTF8(values[i]);
         }
 
         internal byte** Pointer { get; }
 
         internal void Free()
         {
-            for (var i = 0; i < _count; i++) Marshal.FreeCoTaskMem((nint)Pointer[i]);
+            for (var i = 0; i < _count; i++)
+                Marshal.FreeCoTaskMem((nint)Pointer[i]);
             NativeMemory.Free(Pointer);
         }
     }

@@ -48,12 +48,14 @@ internal static class AccountThread
         var own = Posix.EffectiveUser();
         try
         {
-            if (own != account.User) _ = RawPosix.SetThreadUser(account.User);
+            if (own != account.User)
+                _ = RawPosix.SetThreadUser(account.User);
             return work();
         }
         finally
         {
-            if (own != account.User) _ = RawPosix.SetThreadUser(own);
+            if (own != account.User)
+                _ = RawPosix.SetThreadUser(own);
         }
     }
 }

@@ -13,10 +13,10 @@ internal sealed record ClientAddress(string Address, bool IsCertain)
         return
         [
             .. from slot in Topology.Of(definition).Slots.Values
-               where slot.Unit.Databases.Contains(database) || slot.Unit.Checks.Intersect(replicaChecks).Any()
-               let address = (slot.Resource as IpAddressDefinition)?.Address
-               where address is not null
-               select new ClientAddress(address, !slot.Unit.Members.Any(MayServeInstead)),
+            where slot.Unit.Databases.Contains(database) || slot.Unit.Checks.Intersect(replicaChecks).Any()
+            let address = (slot.Resource as IpAddressDefinition)?.Address
+            where address is not null
+            select new ClientAddress(address, !slot.Unit.Members.Any(MayServeInstead)),
         ];
     }
 

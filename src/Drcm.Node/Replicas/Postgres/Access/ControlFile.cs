@@ -34,18 +34,22 @@ internal readonly record struct ControlFile(ulong System, int State, long Checkp
     public bool IsReplica => State is StoppedInRecovery or InRecovery;
 
     /// <returns>Default: there is no such file.</returns>
-    public static ControlFile Of(DatabaseFiles files) => BestEffort.Read(
-        () =>
-        {
-            Span<byte> bytes = stackalloc byte[NextObjectPlace + sizeof(uint)];
-            using var file = files.Owner.Read(() => File.OpenRead(Path.Combine(files.Data, Name)));
-            file.ReadExactly(bytes);
-            return new ControlFile(
-                BinaryPrimitives.ReadUInt64LittleEndian(bytes), BinaryPrimitives.ReadInt32LittleEndian(bytes[StatePlace..]),
-                BinaryPrimitives.ReadInt64LittleEndian(bytes[CheckpointPlace..]))
+    public static ControlFile Of(DatabaseFiles files) =>
+        BestEffort.Read(
+            () =>
             {
-                NextObject = BinaryPrimitives.ReadUInt32LittleEndian(bytes[NextObjectPlace..]),
-            };
-        },
-        default);
+                Span<byte> bytes = stackalloc byte[NextObjectPlace + sizeof(uint)];
+                using var file = files.Owner.Read(() => File.OpenRead(Path.Combine(files.Data, Name)));
+                file.ReadExactly(bytes);
+                return new ControlFile(
+                    BinaryPrimitives.ReadUInt64LittleEndian(bytes),
+                    BinaryPrimitives.ReadInt32LittleEndian(bytes[StatePlace..]),
+                    BinaryPrimitives.ReadInt64LittleEndian(bytes[CheckpointPlace..])
+                )
+                {
+                    NextObject = BinaryPrimitives.ReadUInt32LittleEndian(bytes[NextObjectPlace..]),
+                };
+            },
+            default
+        );
 }

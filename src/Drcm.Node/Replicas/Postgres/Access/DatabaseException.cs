@@ -15,17 +15,34 @@ internal sealed class DatabaseException(string message, Exception? inner = null)
     public bool IsTimeout => InnerException is TimeoutException or { InnerException: TimeoutException };
 
     /// <summary>The host lacks the locale of the database. All other errors of that function have a code of their own.</summary>
-    public bool IsOfLocale => InnerException is Npgsql.PostgresException { Routine: "CheckMyDatabase", SqlState: Npgsql.PostgresErrorCodes.InternalError };
+    public bool IsOfLocale =>
+        InnerException
+            is Npgsql.PostgresException
+            {
+                Routine: "CheckMyDatabase",
+                SqlState: Npgsql.PostgresErrorCodes.InternalError
+            };
 
     /// <summary>A file that the server needs is gone, such as its shared memory after <c>RemoveIPC</c> of systemd. Only a start makes it again.</summary>
-    public bool IsOfLostFile => InnerException is Npgsql.PostgresException { SqlState: Npgsql.PostgresErrorCodes.UndefinedFile, InvariantSeverity: "FATAL" };
+    public bool IsOfLostFile =>
+        InnerException
+            is Npgsql.PostgresException
+            {
+                SqlState: Npgsql.PostgresErrorCodes.UndefinedFile,
+                InvariantSeverity: "FATAL"
+            };
 
     /// <summary>The role may not log in, or the database accepts no sessions. A replica cannot change that.</summary>
-    public bool IsLockedOut => InnerException is Npgsql.PostgresException
-    {
-        SqlState: Npgsql.PostgresErrorCodes.InvalidAuthorizationSpecification or Npgsql.PostgresErrorCodes.ObjectNotInPrerequisiteState, InvariantSeverity: "FATAL",
-    };
+    public bool IsLockedOut =>
+        InnerException
+            is Npgsql.PostgresException
+            {
+                SqlState: Npgsql.PostgresErrorCodes.InvalidAuthorizationSpecification
+                    or Npgsql.PostgresErrorCodes.ObjectNotInPrerequisiteState,
+                InvariantSeverity: "FATAL",
+            };
 
     /// <summary>The server has too many clients.</summary>
-    public bool IsFull => InnerException is Npgsql.PostgresException { SqlState: Npgsql.PostgresErrorCodes.TooManyConnections };
+    public bool IsFull =>
+        InnerException is Npgsql.PostgresException { SqlState: Npgsql.PostgresErrorCodes.TooManyConnections };
 }

@@ -10,7 +10,13 @@ namespace Drcm.Node.Replicas.Postgres.Access;
 /// <param name="Owner">Account that owns the data and runs the server.</param>
 /// <param name="Log">Receives the server's messages.</param>
 internal sealed record DatabaseFiles(
-    string Data, string Settings, string Programs, int Version, Account Owner, string Log)
+    string Data,
+    string Settings,
+    string Programs,
+    int Version,
+    Account Owner,
+    string Log
+)
 {
     /// <summary>Read by PostgreSQL as its <c>config_file</c>.</summary>
     public string OwnSettings => Path.Combine(Data, "drcm.conf");

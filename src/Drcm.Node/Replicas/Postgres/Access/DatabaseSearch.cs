@@ -21,10 +21,26 @@ internal sealed class DatabaseSearch(string debian = DatabaseSearch.Debian)
     public async Task<DatabaseFiles> FindAsync(string cluster, CancellationToken cancellationToken)
     {
         var files = Path.IsPathRooted(cluster)
-            ? OfDirectory(cluster.TrimEnd('/'), Path.Combine(FileFacts.RealPath(cluster), "postgresql.conf"), $"{cluster.TrimEnd('/')}.log")
+            ? OfDirectory(
+                cluster.TrimEnd('/'),
+                Path.Combine(FileFacts.RealPath(cluster), "postgresql.conf"),
+                $"{cluster.TrimEnd('/')}.log"
+            )
             : await OfDebianAsync(cluster, cancellationToken);
-        var port = await DatabasePrograms.ReadSettingAsync(files.Programs, files.Settings, "port", cancellationToken, files.Owner);
-        var access = await DatabasePrograms.ReadSettingAsync(files.Programs, files.Settings, "hba_file", cancellationToken, files.Owner);
+        var port = await DatabasePrograms.ReadSettingAsync(
+            files.Programs,
+            files.Settings,
+            "port",
+            cancellationToken,
+            files.Owner
+        );
+        var access = await DatabasePrograms.ReadSettingAsync(
+            files.Programs,
+            files.Settings,
+            "hba_file",
+            cancellationToken,
+            files.Owner
+        );
         return files with { Port = int.Parse(port, CultureInfo.InvariantCulture), Access = access };
     }
 
@@ -32,7 +48,8 @@ internal sealed class DatabaseSearch(string debian = DatabaseSearch.Debian)
     /// <exception cref="DatabaseException">Its settings cannot be read.</exception>
     public async Task<string?> DataOfAsync(string cluster, CancellationToken cancellationToken)
     {
-        if (Path.IsPathRooted(cluster)) return cluster.TrimEnd('/');
+        if (Path.IsPathRooted(cluster))
+            return cluster.TrimEnd('/');
         var settings = Path.Combine(debian, cluster, "postgresql.conf");
         return File.Exists(settings) && int.TryParse(cluster.Split('/')[0], out var major)
             ? await DatabasePrograms.ReadSettingAsync(ProgramsOf(major), settings, "data_directory", cancellationToken)
@@ -46,26 +63,36 @@ internal sealed class DatabaseSearch(string debian = DatabaseSearch.Debian)
             throw new DatabaseException($"{cluster} is no PostgreSQL cluster; write VERSION/NAME or a data directory");
         if (!File.Exists(settings))
             throw new DatabaseException(
-                $"there is no PostgreSQL cluster {cluster} here; pg_lsclusters lists those that exist");
-        var data =
-            await DatabasePrograms.ReadSettingAsync(ProgramsOf(major), settings, "data_directory", cancellationToken);
+                $"there is no PostgreSQL cluster {cluster} here; pg_lsclusters lists those that exist"
+            );
+        var data = await DatabasePrograms.ReadSettingAsync(
+            ProgramsOf(major),
+            settings,
+            "data_directory",
+            cancellationToken
+        );
         return OfDirectory(data, settings, $"/var/log/postgresql/postgresql-{version}-{name}.log");
     }
 
     private static DatabaseFiles OfDirectory(string data, string settings, string log)
     {
-        var version = FileFacts.Of(Path.Combine(data, "PG_VERSION")) is null ? "" : FileOwner.Of(data).TextOf(Path.Combine(data, "PG_VERSION")).Trim();
+        var version = FileFacts.Of(Path.Combine(data, "PG_VERSION")) is null
+            ? ""
+            : FileOwner.Of(data).TextOf(Path.Combine(data, "PG_VERSION")).Trim();
         if (!int.TryParse(version, out var major))
         {
-            throw new DatabaseException(version.Length > 0
-                ? $"{data} belongs to PostgreSQL {version}; drcm needs {OldestVersion} or newer"
-                : $"{data} has no PostgreSQL database; mount its disk, create one, or correct the row in cm.cfg");
+            throw new DatabaseException(
+                version.Length > 0
+                    ? $"{data} belongs to PostgreSQL {version}; drcm needs {OldestVersion} or newer"
+                    : $"{data} has no PostgreSQL database; mount its disk, create one, or correct the row in cm.cfg"
+            );
         }
         if (major < OldestVersion)
             throw new DatabaseException($"{data} belongs to PostgreSQL {major}; drcm needs {OldestVersion} or newer");
         if (!File.Exists(settings))
             throw new DatabaseException(
-                $"{settings} does not exist; on Debian, write VERSION/NAME instead of the directory");
+                $"{settings} does not exist; on Debian, write VERSION/NAME instead of the directory"
+            );
         // PostgreSQL's programs run as this account, with settings that others may have written.
         var owner = FileOwner.Of(data);
         if (owner.User == 0)
@@ -79,11 +106,21 @@ internal sealed class DatabaseSearch(string debian = DatabaseSearch.Debian)
     /// <exception cref="DatabaseException">PostgreSQL is not installed.</exception>
     public static async Task<int> VersionForAsync(string directory, CancellationToken cancellationToken)
     {
-        if (directory.Split('/').Select(p => int.TryParse(p, out var v) ? v : 0).FirstOrDefault(v => v >= OldestVersion) is > 0 and var named) return named;
-        var installed = Enumerable.Range(OldestVersion, VersionsMax).LastOrDefault(v => PostgresCheck.ProgramPlaces($"{v}").SkipLast(1).Any(HasPrograms));
-        if (installed > 0) return installed;
+        if (
+            directory.Split('/').Select(p => int.TryParse(p, out var v) ? v : 0).FirstOrDefault(v => v >= OldestVersion)
+            is > 0
+                and var named
+        )
+            return named;
+        var installed = Enumerable
+            .Range(OldestVersion, VersionsMax)
+            .LastOrDefault(v => PostgresCheck.ProgramPlaces($"{v}").SkipLast(1).Any(HasPrograms));
+        if (installed > 0)
+            return installed;
         // postgres (PostgreSQL) 15.18
-        var words = (await DatabasePrograms.RunHereAsync(["postgres", "-V"], TimeSpan.FromSeconds(10), cancellationToken)).Split(' ', '.');
+        var words = (
+            await DatabasePrograms.RunHereAsync(["postgres", "-V"], TimeSpan.FromSeconds(10), cancellationToken)
+        ).Split(' ', '.');
         return words.Select(w => int.TryParse(w, out var v) ? v : 0).FirstOrDefault(v => v > 0);
     }
 

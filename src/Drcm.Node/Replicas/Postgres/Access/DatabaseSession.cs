@@ -16,7 +16,8 @@ internal sealed class DatabaseSession : ISqlSession
     private const string Database = "postgres";
 
     /// <summary>What a site sets for its clients must not change drcm's statements.</summary>
-    public const string Settings = "-c role=none -c search_path=pg_catalog -c synchronous_commit=on "
+    public const string Settings =
+        "-c role=none -c search_path=pg_catalog -c synchronous_commit=on "
         + "-c default_transaction_isolation=read\\ committed -c default_transaction_read_only=off "
         + "-c statement_timeout=0 -c lock_timeout=0 -c idle_in_transaction_session_timeout=0";
 
@@ -39,20 +40,30 @@ internal sealed class DatabaseSession : ISqlSession
     /// <summary>On the server of another node, as PostgreSQL's own programs log in there.</summary>
     /// <exception cref="DatabaseException">The server does not accept the session.</exception>
     /// <exception cref="OperationCanceledException">Cancelled. The attempt ends by itself.</exception>
-    public static Task<DatabaseSession> OpenAsync(PrimaryAddress address, Account owner, CancellationToken cancellationToken) =>
-        OpenAsync(address.Login, Database, owner, address.Tls, cancellationToken);
+    public static Task<DatabaseSession> OpenAsync(
+        PrimaryAddress address,
+        Account owner,
+        CancellationToken cancellationToken
+    ) => OpenAsync(address.Login, Database, owner, address.Tls, cancellationToken);
 
     /// <summary>As the superuser of the local server.</summary>
     /// <exception cref="DatabaseException">The server does not accept the session.</exception>
     /// <exception cref="OperationCanceledException">Cancelled. The attempt ends by itself.</exception>
-    public static Task<DatabaseSession> OpenAsync(Postmaster server, Account owner, CancellationToken cancellationToken, string database = Database) =>
-        OpenAsync(() => Local(server, owner), database, owner, tls: null, cancellationToken);
+    public static Task<DatabaseSession> OpenAsync(
+        Postmaster server,
+        Account owner,
+        CancellationToken cancellationToken,
+        string database = Database
+    ) => OpenAsync(() => Local(server, owner), database, owner, tls: null, cancellationToken);
 
     /// <summary>Asks the local server for the end of its flushed WAL (<c>IDENTIFY_SYSTEM</c>). On a replica, it may
     /// leave out received WAL: see <see cref="ReplicaDetach"/>.</summary>
     /// <exception cref="DatabaseException">The server does not answer.</exception>
     public static async Task<WalEnd> ReadWalEndAsync(
-        Postmaster server, Account owner, CancellationToken cancellationToken)
+        Postmaster server,
+        Account owner,
+        CancellationToken cancellationToken
+    )
     {
         var login = Local(server, owner);
         await using var connection = new PhysicalReplicationConnection(login.ConnectionString);
@@ -68,33 +79,47 @@ internal sealed class DatabaseSession : ISqlSession
     /// <param name="values">For <c>$1</c> and so on: texts.</param>
     /// <exception cref="DatabaseException">The server refused the statement, or the session is lost.</exception>
     /// <exception cref="OperationCanceledException">The statement goes on. Cancelling it would wait for a server that may hang.</exception>
-    public async Task<List<string?[]>> AskAsync(string statement, CancellationToken cancellationToken, params string[] values)
+    public async Task<List<string?[]>> AskAsync(
+        string statement,
+        CancellationToken cancellationToken,
+        params string[] values
+    )
     {
         await _statement.WaitAsync(cancellationToken);
         cancellationToken.ThrowIfCancellationRequested();
         var rows = TryAsync(() => RowsAsync(statement, values));
-        _statement = rows.ContinueWith(r => r.Exception, CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
+        _statement = rows.ContinueWith(
+            r => r.Exception,
+            CancellationToken.None,
+            TaskContinuationOptions.ExecuteSynchronously,
+            TaskScheduler.Default
+        );
         try
         {
             return await rows.WaitAsync(cancellationToken);
         }
         finally
         {
-            if (rows.IsCompleted) _statement = Task.CompletedTask;
+            if (rows.IsCompleted)
+                _statement = Task.CompletedTask;
         }
     }
 
     /// <returns>The first column of the first row; null: it is NULL, or there is none.</returns>
     /// <exception cref="DatabaseException">The server refused the statement, or the session is lost.</exception>
-    public async Task<string?> OneAsync(string statement, CancellationToken cancellationToken, params string[] values) =>
-        await AskAsync(statement, cancellationToken, values) is [[var first, ..], ..] ? first : null;
+    public async Task<string?> OneAsync(
+        string statement,
+        CancellationToken cancellationToken,
+        params string[] values
+    ) => await AskAsync(statement, cancellationToken, values) is [[var first, ..], ..] ? first : null;
 
     /// <summary>Does not wait for a statement that was given up.</summary>
     public async ValueTask DisposeAsync()
     {
         var isIdle = _statement.IsCompleted;
         var closing = CloseAsync();
-        if (isIdle) await closing;
+        if (isIdle)
+            await closing;
     }
 
     private async Task CloseAsync()
@@ -107,7 +132,8 @@ internal sealed class DatabaseSession : ISqlSession
     private async Task<List<string?[]>> RowsAsync(string statement, string[] values)
     {
         await using var command = new NpgsqlCommand(statement, _connection) { AllResultTypesAreUnknown = true };
-        foreach (var value in values) command.Parameters.Add(new NpgsqlParameter<string> { TypedValue = value });
+        foreach (var value in values)
+            command.Parameters.Add(new NpgsqlParameter<string> { TypedValue = value });
         await using var reader = await command.ExecuteReaderAsync();
         var rows = new List<string?[]>();
         while (await reader.ReadAsync())
@@ -119,8 +145,12 @@ internal sealed class DatabaseSession : ISqlSession
     }
 
     private static async Task<DatabaseSession> OpenAsync(
-        Func<NpgsqlConnectionStringBuilder> login, string database, Account owner, TlsDemand? tls,
-        CancellationToken cancellationToken)
+        Func<NpgsqlConnectionStringBuilder> login,
+        string database,
+        Account owner,
+        TlsDemand? tls,
+        CancellationToken cancellationToken
+    )
     {
         var opening = AccountThread.RunAsync(owner, () => Open(login(), database, tls));
         try
@@ -129,7 +159,12 @@ internal sealed class DatabaseSession : ISqlSession
         }
         catch (OperationCanceledException)
         {
-            _ = opening.ContinueWith(o => o.Result.DisposeAsync().AsTask(), CancellationToken.None, TaskContinuationOptions.OnlyOnRanToCompletion, TaskScheduler.Default);
+            _ = opening.ContinueWith(
+                o => o.Result.DisposeAsync().AsTask(),
+                CancellationToken.None,
+                TaskContinuationOptions.OnlyOnRanToCompletion,
+                TaskScheduler.Default
+            );
             throw;
         }
     }
@@ -142,9 +177,11 @@ internal sealed class DatabaseSession : ISqlSession
         login.ApplicationName = Name;
         login.Pooling = false;
         login.CommandTimeout = 0;
-        if (tls is not null) (login.SslMode, login.GssEncryptionMode) = (SslMode.Require, GssEncryptionMode.Disable);
-        var builder = new NpgsqlSlimDataSourceBuilder(login.ConnectionString)
-            .ConfigureTypeLoading(types => types.EnableTypeLoading(false));
+        if (tls is not null)
+            (login.SslMode, login.GssEncryptionMode) = (SslMode.Require, GssEncryptionMode.Disable);
+        var builder = new NpgsqlSlimDataSourceBuilder(login.ConnectionString).ConfigureTypeLoading(types =>
+            types.EnableTypeLoading(false)
+        );
         string? refusal = null;
         if (tls?.Handshake(why => refusal = why) is { } handshake)
             builder.EnableTransportSecurity().UseSslClientAuthenticationOptionsCallback(handshake);
@@ -160,14 +197,18 @@ internal sealed class DatabaseSession : ISqlSession
         }
     }
 
-    private static NpgsqlConnectionStringBuilder Local(Postmaster server, Account owner) => new()
-    {
-        Host = server.Socket.Length > 0
-            ? server.Socket
-            : throw new DatabaseException("PostgreSQL has no local socket; set unix_socket_directories and restart it"),
-        Port = server.Port,
-        Username = owner.Name,
-    };
+    private static NpgsqlConnectionStringBuilder Local(Postmaster server, Account owner) =>
+        new()
+        {
+            Host =
+                server.Socket.Length > 0
+                    ? server.Socket
+                    : throw new DatabaseException(
+                        "PostgreSQL has no local socket; set unix_socket_directories and restart it"
+                    ),
+            Port = server.Port,
+            Username = owner.Name,
+        };
 
     private static async Task<T> TryAsync<T>(Func<Task<T>> ask)
     {
@@ -182,7 +223,10 @@ internal sealed class DatabaseSession : ISqlSession
     }
 
     /// <summary>One line, without the remarks of the driver.</summary>
-    private static string TextOf(Exception e) => (e is PostgresException refusal ? $"{refusal.SqlState}: {refusal.MessageText}" : e.Message).ReplaceLineEndings(" ");
+    private static string TextOf(Exception e) =>
+        (e is PostgresException refusal ? $"{refusal.SqlState}: {refusal.MessageText}" : e.Message).ReplaceLineEndings(
+            " "
+        );
 
     private static bool IsOfServer(Exception e) =>
         e is NpgsqlException or SocketException or IOException or TimeoutException or InvalidOperationException;

@@ -18,7 +18,8 @@ internal sealed partial class DebianFile
     {
         _files = files;
         var directory = Path.GetDirectoryName(files.Settings)!;
-        if (directory == files.Data) return;
+        if (directory == files.Data)
+            return;
         Place = Path.Combine(directory, name);
         Read(File.Exists(Place) ? Place : Path.Combine(Common, name), 0);
     }
@@ -33,31 +34,53 @@ internal sealed partial class DebianFile
 
     private void Read(string path, int depth)
     {
-        if (depth > DepthMax) return;
-        foreach (var (index, line) in _files.Owner.TextOf(path).Split('\n').Index().Where(l => l.Item.Trim() is [not '#', ..]))
+        if (depth > DepthMax)
+            return;
+        foreach (
+            var (index, line) in _files
+                .Owner.TextOf(path)
+                .Split('\n')
+                .Index()
+                .Where(l => l.Item.Trim() is [not '#', ..])
+        )
         {
             if (Setting().Match(line) is not { Success: true } match)
             {
                 InvalidLines.Add($"{path}:{index + 1}");
                 continue;
             }
-            var (name, value) = (match.Groups["name"].Value, Escape().Replace(match.Groups["value"].Value, "${sign}").Replace("''", "'", StringComparison.Ordinal));
-            if (Included(name, Path.Combine(Path.GetDirectoryName(path)!, value)) is not { } included) Values[name] = value;
-            else foreach (var file in included) Read(file, depth + 1);
+            var (name, value) = (
+                match.Groups["name"].Value,
+                Escape().Replace(match.Groups["value"].Value, "${sign}").Replace("''", "'", StringComparison.Ordinal)
+            );
+            if (Included(name, Path.Combine(Path.GetDirectoryName(path)!, value)) is not { } included)
+                Values[name] = value;
+            else
+                foreach (var file in included)
+                    Read(file, depth + 1);
         }
     }
 
     /// <returns>Null: the line is no include.</returns>
-    private string[]? Included(string name, string path) => name.ToUpperInvariant() switch
-    {
-        "INCLUDE" or "INCLUDE_IF_EXISTS" => [path],
-        "INCLUDE_DIR" => [.. BestEffort.Read(() => _files.Owner.Read(() => Directory.GetFiles(path, "*.conf")), []).Where(f => Path.GetFileName(f)[0] != '.').Order(StringComparer.Ordinal)],
-        _ => null,
-    };
+    private string[]? Included(string name, string path) =>
+        name.ToUpperInvariant() switch
+        {
+            "INCLUDE" or "INCLUDE_IF_EXISTS" => [path],
+            "INCLUDE_DIR" =>
+            [
+                .. BestEffort
+                    .Read(() => _files.Owner.Read(() => Directory.GetFiles(path, "*.conf")), [])
+                    .Where(f => Path.GetFileName(f)[0] != '.')
+                    .Order(StringComparer.Ordinal),
+            ],
+            _ => null,
+        };
 
     [GeneratedRegex(
         @"^\s*(?<name>[a-zA-Z0-9_.-]+)\s*(=|\s)\s*('(?<value>([^']|''|(?<=\\)')*)'|(?<value>-?[a-zA-Z0-9][a-zA-Z0-9._:/+-]*))\s*(#.*)?$",
-        RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 10_000)]
+        RegexOptions.ExplicitCapture,
+        matchTimeoutMilliseconds: 10_000
+    )]
     private static partial Regex Setting();
 
     [GeneratedRegex(@"\\(?<sign>.)", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 10_000)]

@@ -42,36 +42,45 @@ internal static partial class FileOwner
     }
 
     /// <inheritdoc cref="Read{T}"/>
-    public static void Do(this Account owner, Action work) => owner.Read(() =>
-    {
-        work();
-        return true;
-    });
+    public static void Do(this Account owner, Action work) =>
+        owner.Read(() =>
+        {
+            work();
+            return true;
+        });
 
     /// <summary>Stores a file. As with PostgreSQL's own, the group may read it if it may read the directory: backups may rely on that.</summary>
     /// <exception cref="IOException">Not stored; the former content is still in place.</exception>
-    public static void Store(this Account owner, string path, byte[] content) => owner.Do(() =>
-    {
-        var mode = UnixFileMode.UserRead | UnixFileMode.UserWrite | (File.GetUnixFileMode(Path.GetDirectoryName(path)!) & UnixFileMode.GroupRead);
-        DurableFile.Replace(path, content, made => File.SetUnixFileMode(made, mode));
-    });
+    public static void Store(this Account owner, string path, byte[] content) =>
+        owner.Do(() =>
+        {
+            var mode =
+                UnixFileMode.UserRead
+                | UnixFileMode.UserWrite
+                | (File.GetUnixFileMode(Path.GetDirectoryName(path)!) & UnixFileMode.GroupRead);
+            DurableFile.Replace(path, content, made => File.SetUnixFileMode(made, mode));
+        });
 
     /// <inheritdoc cref="Store(Account, string, byte[])"/>
-    public static void Store(this Account owner, string path, string text) => owner.Store(path, Encoding.UTF8.GetBytes(text));
+    public static void Store(this Account owner, string path, string text) =>
+        owner.Store(path, Encoding.UTF8.GetBytes(text));
 
     /// <summary>Stores a file that only the account may read. libpq ignores a file with passwords otherwise.</summary>
     /// <exception cref="IOException">Not stored; the former content is still in place.</exception>
-    public static void StoreSecret(this Account owner, string path, string text) => owner.Do(() => DurableFile.Replace(path, Encoding.UTF8.GetBytes(text)));
+    public static void StoreSecret(this Account owner, string path, string text) =>
+        owner.Do(() => DurableFile.Replace(path, Encoding.UTF8.GetBytes(text)));
 
     /// <returns>Empty: the account cannot read the file.</returns>
-    public static string TextOf(this Account owner, string path) => BestEffort.Read(() => owner.Read(() => File.ReadAllText(path)), "");
+    public static string TextOf(this Account owner, string path) =>
+        BestEffort.Read(() => owner.Read(() => File.ReadAllText(path)), "");
 
     /// <summary>Makes a folder for the account alone. What is above may belong to root.</summary>
     /// <exception cref="IOException">It cannot be made.</exception>
     public static void MakeFolder(this Account owner, string path)
     {
         const UnixFileMode mode = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
-        if (Directory.Exists(path) || BestEffort.Do(() => owner.Do(() => Directory.CreateDirectory(path, mode)))) return;
+        if (Directory.Exists(path) || BestEffort.Do(() => owner.Do(() => Directory.CreateDirectory(path, mode))))
+            return;
         RootWork.At(path, open =>
         {
             Directory.CreateDirectory(open, mode);

@@ -15,7 +15,8 @@ internal sealed class IdleReceiver
     /// <returns>True: the receiver was connected half a second earlier too, so it counts as streaming.</returns>
     public bool HasLasted(string process, TimeSpan asked, TimeSpan answered)
     {
-        if (_first is { } first && first.Process == process) return asked - first.At >= LastsMin;
+        if (_first is { } first && first.Process == process)
+            return asked - first.At >= LastsMin;
         _first = new Sighting(process, answered);
         return false;
     }

@@ -23,12 +23,14 @@ internal sealed class MaintenanceHold
     /// <exception cref="DatabaseException">It is in maintenance.</exception>
     public void RefuseStart()
     {
-        if (IsOn && !MayStart) throw new DatabaseException("PostgreSQL is stopped, and stays so until the maintenance ends");
+        if (IsOn && !MayStart)
+            throw new DatabaseException("PostgreSQL is stopped, and stays so until the maintenance ends");
     }
 
     /// <exception cref="DatabaseException">It is in maintenance.</exception>
     public void RefuseChange()
     {
-        if (IsOn) throw new DatabaseException("PostgreSQL or its data need a repair, which waits until the maintenance ends");
+        if (IsOn)
+            throw new DatabaseException("PostgreSQL or its data need a repair, which waits until the maintenance ends");
     }
 }

@@ -34,14 +34,18 @@ internal sealed record Postmaster(int Id, int Port, string Socket, bool IsPrimar
     public string SocketFile => $"{Socket}/.s.PGSQL.{Port}";
 
     /// <summary>Somebody has removed the socket, and only a start makes it again. Open sessions do not notice that.</summary>
-    public bool LacksSocket(DatabaseFiles files) => IsReady && Socket.StartsWith('/') && !files.Owner.Read(() => File.Exists(SocketFile));
+    public bool LacksSocket(DatabaseFiles files) =>
+        IsReady && Socket.StartsWith('/') && !files.Owner.Read(() => File.Exists(SocketFile));
 
     /// <returns>Null: no server runs on this data.</returns>
     public static Postmaster? Of(DatabaseFiles files)
     {
         var lines = files.Owner.TextOf(FileOf(files)).Split('\n');
         var state = lines.ElementAtOrDefault(StateLine)?.Trim();
-        return lines.Length > SocketLine && int.TryParse(lines[0], out var id) && int.TryParse(lines[PortLine], out var port)
+        return
+            lines.Length > SocketLine
+            && int.TryParse(lines[0], out var id)
+            && int.TryParse(lines[PortLine], out var port)
             && IsAtWork(id, files.Data)
             ? new Postmaster(id, port, SocketOf(files, lines[SocketLine]), ControlFile.Of(files).IsPrimary)
             {
@@ -60,7 +64,10 @@ internal sealed record Postmaster(int Id, int Port, string Socket, bool IsPrimar
     /// <summary>Whether drcm has started the server. Otherwise it does not read drcm's settings, and acknowledges commits on its
     /// own.</summary>
     public bool IsOwn(DatabaseFiles files) =>
-        BestEffort.Read(() => File.ReadAllText($"/proc/{Id}/cmdline"), "").Split('\0').Contains($"config_file={files.OwnSettings}");
+        BestEffort
+            .Read(() => File.ReadAllText($"/proc/{Id}/cmdline"), "")
+            .Split('\0')
+            .Contains($"config_file={files.OwnSettings}");
 
     /// <summary>The systemd unit of the distribution that has started the server; null: there is none.</summary>
     public string? Unit() => Units().FirstOrDefault(u => u.StartsWith("postgresql", StringComparison.Ordinal));
@@ -68,31 +75,38 @@ internal sealed record Postmaster(int Id, int Port, string Socket, bool IsPrimar
     /// <summary>The systemd unit of another program that manages the server; null: none is known.</summary>
     public string? Manager() => Units().FirstOrDefault(u => Managers.Any(m => u.Contains(m, StringComparison.Ordinal)));
 
-    private IEnumerable<string> Units() => BestEffort.Read(() => File.ReadAllLines($"/proc/{Id}/cgroup"), [])
-        .Select(line => Path.GetFileName(line)).Where(u => u.EndsWith(".service", StringComparison.Ordinal));
+    private IEnumerable<string> Units() =>
+        BestEffort
+            .Read(() => File.ReadAllLines($"/proc/{Id}/cgroup"), [])
+            .Select(line => Path.GetFileName(line))
+            .Where(u => u.EndsWith(".service", StringComparison.Ordinal));
 
     public static string FileOf(DatabaseFiles files) => Path.Combine(files.Data, "postmaster.pid");
 
     /// <summary>Whether the postmaster has ended, but still has its number.</summary>
     public static bool IsUnreaped(DatabaseFiles files) =>
-        int.TryParse(files.Owner.TextOf(FileOf(files)).Split('\n')[0], out var id) && ProcessStat.Of(id) is { IsAlive: false };
+        int.TryParse(files.Owner.TextOf(FileOf(files)).Split('\n')[0], out var id)
+        && ProcessStat.Of(id) is { IsAlive: false };
 
     /// <summary>All processes of the server, also those whose postmaster has died.</summary>
     public static IEnumerable<int> Processes(DatabaseFiles files) => Processes(files.Data);
 
     /// <summary>All processes of a server on that data directory.</summary>
-    public static IEnumerable<int> Processes(string data) => ProcessStat.All().Where(p => p.IsAlive && IsAtWork(p.Id, data)).Select(p => p.Id);
+    public static IEnumerable<int> Processes(string data) =>
+        ProcessStat.All().Where(p => p.IsAlive && IsAtWork(p.Id, data)).Select(p => p.Id);
 
     /// <summary>Ends a process that the server has named, if it is one of the server.</summary>
     public static void EndProcess(DatabaseFiles files, int id)
     {
-        if (IsAtWork(id, files.Data)) _ = Posix.Kill(id, Posix.SigTerm);
+        if (IsAtWork(id, files.Data))
+            _ = Posix.Kill(id, Posix.SigTerm);
     }
 
     /// <summary>After three failures, the archiver would sleep for a minute. PostgreSQL 13 shows it in no view.</summary>
     public static void WakeArchiver(DatabaseFiles files)
     {
-        foreach (var id in Named(files, "archiver")) _ = Posix.Kill(id, Wake);
+        foreach (var id in Named(files, "archiver"))
+            _ = Posix.Kill(id, Wake);
     }
 
     /// <summary>The processes of the server that have this task in their title.</summary>

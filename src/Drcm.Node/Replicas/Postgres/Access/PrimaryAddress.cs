@@ -25,7 +25,8 @@ internal sealed record PrimaryAddress(string Host, int Port, string User, string
         [$"PGOPTIONS={DatabaseSession.Settings}", .. Password.Length > 0 ? (string[])[$"PGPASSWORD={Password}"] : []];
 
     /// <summary>The content of a <c>passfile</c>.</summary>
-    public string PasswordLine => $"*:*:*:*:{Password.Replace("\\", "\\\\", StringComparison.Ordinal).Replace(":", "\\:", StringComparison.Ordinal)}\n";
+    public string PasswordLine =>
+        $"*:*:*:*:{Password.Replace("\\", "\\\\", StringComparison.Ordinal).Replace(":", "\\:", StringComparison.Ordinal)}\n";
 
     /// <summary>For <c>primary_conninfo</c>, which PostgreSQL logs, and shows to roles that monitor it.</summary>
     /// <param name="name">Shown by the primary as <c>application_name</c>.</param>
@@ -42,11 +43,15 @@ internal sealed record PrimaryAddress(string Host, int Port, string User, string
         + (Tls is null ? "" : $" hostaddr={Quote(Host)} sslmode={Tls.Word} gssencmode=disable")
         + (Tls is { Verifies: true } ? $" sslrootcert={Quote(Tls.Authorities)}" : "");
 
-    public NpgsqlConnectionStringBuilder Login() => new()
-    {
-        Host = Host, Port = Port, Username = User, Password = Password.Length > 0 ? Password : null,
-        Timeout = ConnectSeconds,
-    };
+    public NpgsqlConnectionStringBuilder Login() =>
+        new()
+        {
+            Host = Host,
+            Port = Port,
+            Username = User,
+            Password = Password.Length > 0 ? Password : null,
+            Timeout = ConnectSeconds,
+        };
 
     private static string Quote(string value) =>
         $"'{value.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("'", "\\'", StringComparison.Ordinal)}'";

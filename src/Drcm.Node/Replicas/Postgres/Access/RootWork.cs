@@ -20,7 +20,8 @@ internal static class RootWork
         InOpen(FileFacts.RealPath(Path.GetDirectoryName(path)!), path, open =>
         {
             var facts = FileFacts.Of(open, followsLink: false) ?? throw new IOException($"{path} is gone");
-            if (facts.User != owner.User) throw new IOException(NotOwned(path, owner));
+            if (facts.User != owner.User)
+                throw new IOException(NotOwned(path, owner));
             work(open);
         });
 
@@ -32,7 +33,8 @@ internal static class RootWork
     {
         var real = Resolved(path, LinksMax);
         var folder = Path.GetDirectoryName(real)!;
-        if (!Directory.Exists(folder)) At(folder, open => Directory.CreateDirectory(open));
+        if (!Directory.Exists(folder))
+            At(folder, open => Directory.CreateDirectory(open));
         InOpen(folder, real, work);
     }
 
@@ -46,15 +48,18 @@ internal static class RootWork
     private static string Resolved(string path, int links)
     {
         path = Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));
-        if (Path.GetDirectoryName(path) is not { } above) return path;
+        if (Path.GetDirectoryName(path) is not { } above)
+            return path;
         var folder = Resolved(above, links);
         var entry = Path.Combine(folder, Path.GetFileName(path));
-        if (new FileInfo(entry).LinkTarget is not { } target) return entry;
+        if (new FileInfo(entry).LinkTarget is not { } target)
+            return entry;
         var maker = FileFacts.Of(entry, followsLink: false)?.User;
         return links > 0 && (maker == 0 || maker == Posix.EffectiveUser())
             ? Resolved(Path.GetFullPath(target, folder), links - 1)
             : throw new IOException(
                 $"{entry} is a link that root has not made, so drcm changes nothing in {target} as root; "
-                + "give that folder to the account of PostgreSQL, or correct the link");
+                    + "give that folder to the account of PostgreSQL, or correct the link"
+            );
     }
 }

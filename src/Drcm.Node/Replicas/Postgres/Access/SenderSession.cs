@@ -9,7 +9,9 @@ internal sealed class SenderSession : ISqlSession
     /// <summary>Separates the rows from warnings, which come first.</summary>
     private const string Start = "\u0002";
 
-    private const string Null = "\u001d", RowEnd = "\u001e", FieldEnd = "\u001f";
+    private const string Null = "\u001d",
+        RowEnd = "\u001e",
+        FieldEnd = "\u001f";
 
     /// <summary>Adding up the files of a large database.</summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(10);
@@ -24,7 +26,10 @@ internal sealed class SenderSession : ISqlSession
     /// <summary>Opens an ordinary session if the primary has room for one.</summary>
     /// <exception cref="DatabaseException">The primary refuses for another reason, or does not answer.</exception>
     public static async Task<ISqlSession> OpenIfFullAsync(
-        PrimaryAddress primary, DatabaseFiles files, CancellationToken cancellationToken)
+        PrimaryAddress primary,
+        DatabaseFiles files,
+        CancellationToken cancellationToken
+    )
     {
         try
         {
@@ -38,21 +43,40 @@ internal sealed class SenderSession : ISqlSession
 
     /// <remarks>Each failure <see cref="DatabaseException.IsFull"/>.</remarks>
     public async Task<List<string?[]>> AskAsync(
-        string statement, CancellationToken cancellationToken, params string[] values)
+        string statement,
+        CancellationToken cancellationToken,
+        params string[] values
+    )
     {
         string[] words =
         [
-            "-XAtqw", "-v", "ON_ERROR_STOP=1", "-F", FieldEnd, "-R", RowEnd, "-P", $"null={Null}",
-            "-d", $"{_primary.PublicInfo(DatabaseSession.Name)} dbname=postgres replication=database",
-            "-c", $"prepare asked{Listed(values.Select(_ => "text"))} as {statement}",
-            "-c", $"\\echo -n {Start}",
-            "-c", $"execute asked{Listed(values.Select(Literal))}",
+            "-XAtqw",
+            "-v",
+            "ON_ERROR_STOP=1",
+            "-F",
+            FieldEnd,
+            "-R",
+            RowEnd,
+            "-P",
+            $"null={Null}",
+            "-d",
+            $"{_primary.PublicInfo(DatabaseSession.Name)} dbname=postgres replication=database",
+            "-c",
+            $"prepare asked{Listed(values.Select(_ => "text"))} as {statement}",
+            "-c",
+            $"\\echo -n {Start}",
+            "-c",
+            $"execute asked{Listed(values.Select(Literal))}",
         ];
         try
         {
             var output = await new DatabasePrograms(_files).RunAsync(
-                "psql", words, Timeout, cancellationToken,
-                environment: [.. _primary.Environment, "PGCLIENTENCODING=UTF8"]);
+                "psql",
+                words,
+                Timeout,
+                cancellationToken,
+                environment: [.. _primary.Environment, "PGCLIENTENCODING=UTF8"]
+            );
             return output.Split(Start, 2) is [_, var rows]
                 ? Parse(rows)
                 : throw new DatabaseException("the answer of psql is too long");
@@ -64,16 +88,23 @@ internal sealed class SenderSession : ISqlSession
     }
 
     public async Task<string?> OneAsync(
-        string statement, CancellationToken cancellationToken, params string[] values) =>
-        await AskAsync(statement, cancellationToken, values) is [[var first, ..], ..] ? first : null;
+        string statement,
+        CancellationToken cancellationToken,
+        params string[] values
+    ) => await AskAsync(statement, cancellationToken, values) is [[var first, ..], ..] ? first : null;
 
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 
     /// <summary>The last row ends with a line break.</summary>
-    private static List<string?[]> Parse(string rows) => rows.Length == 0 ? [] :
-    [
-        .. rows[..^1].Split(RowEnd).Select(row => row.Split(FieldEnd).Select(f => f == Null ? null : f).ToArray()),
-    ];
+    private static List<string?[]> Parse(string rows) =>
+        rows.Length == 0
+            ? []
+            :
+            [
+                .. rows[..^1]
+                    .Split(RowEnd)
+                    .Select(row => row.Split(FieldEnd).Select(f => f == Null ? null : f).ToArray()),
+            ];
 
     private static string Listed(IEnumerable<string> items) =>
         string.Join(", ", items) is { Length: > 0 } list ? $"({list})" : "";

@@ -15,16 +15,18 @@ internal sealed partial record TablespaceLink(string Link, string Location)
     public static readonly TimeSpan DropTime = TimeSpan.FromSeconds(2);
 
     /// <summary>Empty if the folder cannot be read.</summary>
-    public static TablespaceLink[] In(string data) => BestEffort.Read<TablespaceLink[]>(
-        () =>
-        [
-            .. from entry in new DirectoryInfo(Path.Combine(data, "pg_tblspc")).GetFileSystemInfos()
-               let target = entry.LinkTarget
-               where target is not null
-               let location = Path.GetFullPath(target, Path.GetDirectoryName(entry.FullName)!)
-               select new TablespaceLink(entry.FullName, Path.TrimEndingDirectorySeparator(location)),
-        ],
-        []);
+    public static TablespaceLink[] In(string data) =>
+        BestEffort.Read<TablespaceLink[]>(
+            () =>
+                [
+                    .. from entry in new DirectoryInfo(Path.Combine(data, "pg_tblspc")).GetFileSystemInfos()
+                    let target = entry.LinkTarget
+                    where target is not null
+                    let location = Path.GetFullPath(target, Path.GetDirectoryName(entry.FullName)!)
+                    select new TablespaceLink(entry.FullName, Path.TrimEndingDirectorySeparator(location)),
+                ],
+            []
+        );
 
     /// <summary>The folder that the administrator has chosen: the location without drcm's part.</summary>
     public static string PlaceOf(string location) =>
@@ -40,11 +42,16 @@ internal sealed partial record TablespaceLink(string Link, string Location)
 
     /// <summary>The folder with the files of this major version; null: there is none, or the owner cannot see it.
     /// </summary>
-    public string? TablesOf(DatabaseFiles files) => BestEffort.Read(
-        () => files.Owner.Read(() => Directory.GetDirectories(Location, $"PG_{files.Version}_*").FirstOrDefault()),
-        null);
+    public string? TablesOf(DatabaseFiles files) =>
+        BestEffort.Read(
+            () => files.Owner.Read(() => Directory.GetDirectories(Location, $"PG_{files.Version}_*").FirstOrDefault()),
+            null
+        );
 
     [GeneratedRegex(
-        @"^drcm\.(copy|replaced)-\d{8}-\d{6}(-\d+)?$", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1000)]
+        @"^drcm\.(copy|replaced)-\d{8}-\d{6}(-\d+)?$",
+        RegexOptions.ExplicitCapture,
+        matchTimeoutMilliseconds: 1000
+    )]
     private static partial Regex OwnName();
 }

@@ -17,16 +17,19 @@ internal sealed unsafe partial class ThreadGroups : IDisposable
 
     public ThreadGroups(Account account)
     {
-        if (Posix.EffectiveUser() != 0 || account.User == 0) return;
+        if (Posix.EffectiveUser() != 0 || account.User == 0)
+            return;
         var groups = stackalloc uint[GroupsMax];
-        if (GetGroups(GroupsMax, groups) is not (>= 0 and var count)) return;
+        if (GetGroups(GroupsMax, groups) is not (>= 0 and var count))
+            return;
         _former = new Span<uint>(groups, count).ToArray();
         Set(Known.GetOrAdd(account, GroupsOf));
     }
 
     public void Dispose()
     {
-        if (_former is not null) Set(_former);
+        if (_former is not null)
+            Set(_former);
     }
 
     private static uint[] GroupsOf(Account account)
@@ -39,7 +42,8 @@ internal sealed unsafe partial class ThreadGroups : IDisposable
 
     private static void Set(uint[] groups)
     {
-        fixed (uint* first = groups) _ = RawPosix.SetThreadGroups(groups.Length, first);
+        fixed (uint* first = groups)
+            _ = RawPosix.SetThreadGroups(groups.Length, first);
     }
 
     [LibraryImport("libc", EntryPoint = "getgroups")]

@@ -13,13 +13,14 @@ namespace Drcm.Node.Replicas.Postgres.Access;
 internal sealed record TlsDemand(ReplicationTls Mode, string Authorities, string Name)
 {
     /// <summary><c>sslmode</c> of libpq.</summary>
-    public string Word => Mode switch
-    {
-        ReplicationTls.Prefer => "prefer",
-        ReplicationTls.Require => "require",
-        ReplicationTls.VerifyCa => "verify-ca",
-        ReplicationTls.VerifyFull => "verify-full",
-    };
+    public string Word =>
+        Mode switch
+        {
+            ReplicationTls.Prefer => "prefer",
+            ReplicationTls.Require => "require",
+            ReplicationTls.VerifyCa => "verify-ca",
+            ReplicationTls.VerifyFull => "verify-full",
+        };
 
     public bool Verifies => Mode >= ReplicationTls.VerifyCa;
 
@@ -32,7 +33,8 @@ internal sealed record TlsDemand(ReplicationTls Mode, string Authorities, string
     /// <exception cref="DatabaseException">The authorities cannot be read.</exception>
     public Action<SslClientAuthenticationOptions> Handshake(Action<string> refused)
     {
-        if (!Verifies) return _ => { };
+        if (!Verifies)
+            return _ => { };
         var policy = new X509ChainPolicy
         {
             TrustMode = X509ChainTrustMode.CustomRootTrust,
@@ -45,7 +47,8 @@ internal sealed record TlsDemand(ReplicationTls Mode, string Authorities, string
             (options.TargetHost, options.CertificateChainPolicy) = (Name, policy);
             options.RemoteCertificateValidationCallback = (_, _, chain, errors) =>
             {
-                if (WhyRefused(errors, chain) is not { } why) return true;
+                if (WhyRefused(errors, chain) is not { } why)
+                    return true;
                 refused($"the certificate of PostgreSQL on {Name} {why}; replace it");
                 return false;
             };
@@ -62,16 +65,19 @@ internal sealed record TlsDemand(ReplicationTls Mode, string Authorities, string
         {
             throw new DatabaseException($"PostgreSQL's account cannot read replication_ca: {e.Message}", e);
         }
-        if (authorities.Count == 0) throw new DatabaseException($"{Authorities} (replication_ca) has no certificate");
+        if (authorities.Count == 0)
+            throw new DatabaseException($"{Authorities} (replication_ca) has no certificate");
     }
 
-    private string? WhyRefused(SslPolicyErrors errors, X509Chain? chain) => errors switch
-    {
-        SslPolicyErrors.None => null,
-        SslPolicyErrors.RemoteCertificateNameMismatch =>
-            Mode == ReplicationTls.VerifyFull ? "is for another name" : null,
-        _ when chain?.ChainStatus.Any(s => s.Status == X509ChainStatusFlags.NotTimeValid) == true =>
-            "or its authority has expired, or is not valid yet",
-        _ => $"is not signed for a server by an authority in {Authorities}",
-    };
+    private string? WhyRefused(SslPolicyErrors errors, X509Chain? chain) =>
+        errors switch
+        {
+            SslPolicyErrors.None => null,
+            SslPolicyErrors.RemoteCertificateNameMismatch => Mode == ReplicationTls.VerifyFull
+                ? "is for another name"
+                : null,
+            _ when chain?.ChainStatus.Any(s => s.Status == X509ChainStatusFlags.NotTimeValid) == true =>
+                "or its authority has expired, or is not valid yet",
+            _ => $"is not signed for a server by an authority in {Authorities}",
+        };
 }

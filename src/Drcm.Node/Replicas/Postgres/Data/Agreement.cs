@@ -28,7 +28,8 @@ internal sealed class Agreement(string memory, TimeProvider time)
     /// <returns>Null: the directory has no data of users.</returns>
     public static string? NameOf(DatabaseFiles files)
     {
-        if (!Directory.Exists(Path.Combine(files.Data, "base")) || !StoredData.HasUserData(files)) return null;
+        if (!Directory.Exists(Path.Combine(files.Data, "base")) || !StoredData.HasUserData(files))
+            return null;
         var folder = FileFacts.Of(files.Data);
         var used = BestEffort.Read(() => StoredData.UsedDatabases(files).Order(StringComparer.Ordinal).ToArray(), []);
         var facts = $"{ControlFile.Of(files).System} {folder?.Inode} {folder?.Birth} {string.Join(' ', used)}";
@@ -42,8 +43,11 @@ internal sealed class Agreement(string memory, TimeProvider time)
             : null;
 
     /// <exception cref="IOException">Not stored.</exception>
-    public void Store(Agreed agreed) => DurableFile.Replace(
-        _path, Encoding.UTF8.GetBytes($"{agreed.Data}\n{agreed.Who}\n{(agreed.IsForReinit ? Reinit : "")}\n"));
+    public void Store(Agreed agreed) =>
+        DurableFile.Replace(
+            _path,
+            Encoding.UTF8.GetBytes($"{agreed.Data}\n{agreed.Who}\n{(agreed.IsForReinit ? Reinit : "")}\n")
+        );
 
     /// <exception cref="IOException">It still counts.</exception>
     public void Forget() => File.Delete(_path);
@@ -58,7 +62,8 @@ internal sealed class Agreement(string memory, TimeProvider time)
         return isAgreed;
     }
 
-    private string FreshText(string path) => time.GetUtcNow().UtcDateTime - File.GetLastWriteTimeUtc(path) < AgeMax
-        ? BestEffort.Read(() => File.ReadAllText(path), "")
-        : "";
+    private string FreshText(string path) =>
+        time.GetUtcNow().UtcDateTime - File.GetLastWriteTimeUtc(path) < AgeMax
+            ? BestEffort.Read(() => File.ReadAllText(path), "")
+            : "";
 }

@@ -31,7 +31,11 @@ internal sealed partial class BaseBackup(ReplicaContext context)
     /// <param name="progress">Receives the copied part: 0 to 1.</param>
     /// <returns>The folders with the new data, and with its WAL if that has a disk of its own.</returns>
     /// <exception cref="DatabaseException">It failed; the old data is unchanged.</exception>
-    public async Task<(string Data, string? Wal)> CopyAsync(PrimaryAddress primary, Action<double> progress, CancellationToken cancellationToken)
+    public async Task<(string Data, string? Wal)> CopyAsync(
+        PrimaryAddress primary,
+        Action<double> progress,
+        CancellationToken cancellationToken
+    )
     {
         RemoveOld();
         var spaces = await CheckAsync(primary, cancellationToken);
@@ -40,19 +44,38 @@ internal sealed partial class BaseBackup(ReplicaContext context)
         var ending = New + SiblingFolders.Timestamp(context.Time);
         var wal = WalDisk.Of(_files) is { } disk ? context.Folders.Make(disk.Beside(ending)) : null;
         var data = context.Folders.Make(SiblingFolders.Of(_files, ending));
-        string[] folders = [.. spaces.Select(s => context.Folders.Make($"{s.Place}/{TablespaceLink.OwnPrefix}{ending}"))];
+        string[] folders =
+        [
+            .. spaces.Select(s => context.Folders.Make($"{s.Place}/{TablespaceLink.OwnPrefix}{ending}")),
+        ];
         // As parts of the new data, they lose their record in the moment in which those take the place of the former.
         context.Folders.Record(data, until: null, wal is null ? folders : [wal, .. folders]);
         string[] words =
         [
-            "-D", data, "-d", primary.PublicInfo(Label), "-l", Label, "-c", "fast", "-X", "stream", "--progress",
+            "-D",
+            data,
+            "-d",
+            primary.PublicInfo(Label),
+            "-l",
+            Label,
+            "-c",
+            "fast",
+            "-X",
+            "stream",
+            "--progress",
             .. wal is null ? (string[])[] : ["--waldir", wal],
             .. spaces.Zip(folders, (space, to) => $"--tablespace-mapping={Escaped(space.Location)}={Escaped(to)}"),
         ];
         try
         {
             _ = await new DatabasePrograms(_files).RunAsync(
-                "pg_basebackup", words, Timeout, cancellationToken, text => Hear(text, progress), primary.Environment);
+                "pg_basebackup",
+                words,
+                Timeout,
+                cancellationToken,
+                text => Hear(text, progress),
+                primary.Environment
+            );
             return (data, wal);
         }
         catch (DatabaseException e)
@@ -72,15 +95,17 @@ internal sealed partial class BaseBackup(ReplicaContext context)
         var left = _settings.Save().FirstOrDefault() ?? (disk is { IsMountPoint: false } ? disk.UserFile : null);
         if (left is not null && former.Fate != DataFate.SetAside)
             former = FormerData.Kept($"they contain {Path.GetFileName(left)}, which is not PostgreSQL's");
-        if (former.Fate == DataFate.Older) context.Safety.Verified(context.Subject, _files.Data, former.Why);
+        if (former.Fate == DataFate.Older)
+            context.Safety.Verified(context.Subject, _files.Data, former.Why);
         // The mode of the directory tells PostgreSQL whether the group may read its files.
         _files.Owner.Do(() => File.SetUnixFileMode(copied.Data, File.GetUnixFileMode(_files.Data)));
         await SiblingFolders.SwapAsync(_files.Owner, _files.Data, copied.Data);
         SiblingFolders.MoveOwned(_files.Owner, copied.Data, folder);
         var wal = copied.Wal is null || disk is null ? null : await disk.ExchangeAsync(copied.Wal, folder, ending);
         _settings.Restore();
-        var spaces = KeptTablespaces.SetAside(_files, folder, ending, why => context.Notice(
-            $"{context.Database}: a tablespace of {folder} stays until you delete it, in {why}"));
+        var spaces = KeptTablespaces.SetAside(_files, folder, ending, why =>
+            context.Notice($"{context.Database}: a tablespace of {folder} stays until you delete it, in {why}")
+        );
         KeptData.Keep(context, folder, former, wal is null ? spaces : [wal, .. spaces]);
     }
 
@@ -92,7 +117,8 @@ internal sealed partial class BaseBackup(ReplicaContext context)
     {
         await using var session = await SenderSession.OpenIfFullAsync(primary, _files, cancellationToken);
         var facts = (await session.AskAsync(Question, cancellationToken))[0];
-        if (facts[1] == "t") throw new DatabaseException("the primary is not ready yet");
+        if (facts[1] == "t")
+            throw new DatabaseException("the primary is not ready yet");
         var spaces = await Tablespace.OfAsync(session, cancellationToken);
         var bytes = long.Parse(facts[0]!, CultureInfo.InvariantCulture);
         return (WhyNotExchangeable(_files) ?? Tablespace.WhyNotCopied(spaces, _files, bytes)) is { } why
@@ -104,12 +130,15 @@ internal sealed partial class BaseBackup(ReplicaContext context)
 
     /// <summary>A mount would move with the former data, and cover the new ones at the next boot.</summary>
     /// <returns>Null: the data directory can be exchanged.</returns>
-    public static string? WhyNotExchangeable(DatabaseFiles files) => MountEntry.Within(files.Data).FirstOrDefault() switch
-    {
-        null => null,
-        var point when point == files.Data => $"{point} is a mount point, so a new copy cannot replace it; mount the disk above it",
-        var point => $"{point} is a mount point, which a new copy would lose; mount the disk outside of the data directory",
-    };
+    public static string? WhyNotExchangeable(DatabaseFiles files) =>
+        MountEntry.Within(files.Data).FirstOrDefault() switch
+        {
+            null => null,
+            var point when point == files.Data =>
+                $"{point} is a mount point, so a new copy cannot replace it; mount the disk above it",
+            var point =>
+                $"{point} is a mount point, which a new copy would lose; mount the disk outside of the data directory",
+        };
 
     /// <summary>Why the disk has no room for a copy of that size, besides the present data; null: it has.</summary>
     public static string? WhyNoRoom(DatabaseFiles files, long bytes, string what = "the data") =>

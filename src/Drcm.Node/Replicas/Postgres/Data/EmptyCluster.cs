@@ -30,14 +30,26 @@ internal sealed record EmptyCluster(string Cluster, int Version, string Data)
     /// <param name="debian">Settings of the clusters of Debian.</param>
     /// <returns>Null: the cluster has data.</returns>
     /// <exception cref="DatabaseException">PostgreSQL is not installed.</exception>
-    public static async Task<EmptyCluster?> OfAsync(string cluster, CancellationToken cancellationToken, string debian = DatabaseSearch.Debian)
+    public static async Task<EmptyCluster?> OfAsync(
+        string cluster,
+        CancellationToken cancellationToken,
+        string debian = DatabaseSearch.Debian
+    )
     {
         if (Path.IsPathRooted(cluster))
-            return IsEmpty(cluster) ? new EmptyCluster(cluster, await DatabaseSearch.VersionForAsync(cluster, cancellationToken), cluster) : null;
+            return IsEmpty(cluster)
+                ? new EmptyCluster(cluster, await DatabaseSearch.VersionForAsync(cluster, cancellationToken), cluster)
+                : null;
         var version = int.TryParse(cluster.Split('/')[0], out var major) ? major : 0;
         var settings = Path.Combine(debian, cluster, "postgresql.conf");
-        if (!File.Exists(settings)) return new EmptyCluster(cluster, version, "");
-        var data = await DatabasePrograms.ReadSettingAsync(DatabaseSearch.ProgramsOf(version), settings, "data_directory", cancellationToken);
+        if (!File.Exists(settings))
+            return new EmptyCluster(cluster, version, "");
+        var data = await DatabasePrograms.ReadSettingAsync(
+            DatabaseSearch.ProgramsOf(version),
+            settings,
+            "data_directory",
+            cancellationToken
+        );
         var isChosen = FileFacts.Of(settings)?.User != 0 && data != DebianData + cluster;
         return IsEmpty(data) ? new EmptyCluster(cluster, version, data) { IsChosenByAccount = isChosen } : null;
     }
@@ -50,14 +62,24 @@ internal sealed record EmptyCluster(string Cluster, int Version, string Data)
         if (Data.Length == 0)
         {
             await DatabasePrograms.RunHereAsync(
-                ["pg_createcluster", "--start-conf=manual", .. Cluster.Split('/')], Timeout, cancellationToken);
+                ["pg_createcluster", "--start-conf=manual", .. Cluster.Split('/')],
+                Timeout,
+                cancellationToken
+            );
             return;
         }
         if (new FileInfo(Data).LinkTarget is { } target && !Directory.Exists(Data))
-            throw new DatabaseException($"{Data} is a link to {target}, which does not exist; mount its disk, or create that directory");
+            throw new DatabaseException(
+                $"{Data} is a link to {target}, which does not exist; mount its disk, or create that directory"
+            );
         _ = BestEffort.Do(() => MakeFolder(owner), why => throw new DatabaseException(why));
         var files = new DatabaseFiles(Data, "", DatabaseSearch.ProgramsOf(Version), Version, owner, "");
-        _ = await new DatabasePrograms(files).RunAsync("initdb", ["-D", Data, "-A", "peer"], Timeout, cancellationToken);
+        _ = await new DatabasePrograms(files).RunAsync(
+            "initdb",
+            ["-D", Data, "-A", "peer"],
+            Timeout,
+            cancellationToken
+        );
         owner.Store(files.Untouched, "");
     }
 
@@ -65,7 +87,8 @@ internal sealed record EmptyCluster(string Cluster, int Version, string Data)
     {
         const UnixFileMode mode = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
         _ = BestEffort.Do(() => owner.Do(() => Directory.CreateDirectory(Data, mode)));
-        if (FileFacts.Of(Data)?.User == owner.User) return;
+        if (FileFacts.Of(Data)?.User == owner.User)
+            return;
         if (IsChosenByAccount)
             throw new IOException($"{Data} is no folder of {owner.Name}; make it, and give it to that account");
         RootWork.At(Data, open =>
@@ -75,5 +98,6 @@ internal sealed record EmptyCluster(string Cluster, int Version, string Data)
         });
     }
 
-    private static bool IsEmpty(string directory) => !Directory.Exists(directory) || !Directory.EnumerateFileSystemEntries(directory).Any();
+    private static bool IsEmpty(string directory) =>
+        !Directory.Exists(directory) || !Directory.EnumerateFileSystemEntries(directory).Any();
 }

@@ -28,9 +28,12 @@ internal static partial class KeptData
     /// <exception cref="IOException">Not recorded: nothing deletes it.</exception>
     public static void Keep(ReplicaContext context, string folder, FormerData former, string[] parts)
     {
-        if (former.Fate == DataFate.SetAside) context.Safety.SetAside(context.Subject, folder, former.Why, parts);
-        else if (former.Fate == DataFate.Retired) context.Safety.Retire(context.Subject, folder, former.Why, parts);
-        else context.Folders.Record(folder, until: null, parts);
+        if (former.Fate == DataFate.SetAside)
+            context.Safety.SetAside(context.Subject, folder, former.Why, parts);
+        else if (former.Fate == DataFate.Retired)
+            context.Safety.Retire(context.Subject, folder, former.Why, parts);
+        else
+            context.Folders.Record(folder, until: null, parts);
         var end = former.Fate switch
         {
             DataFate.SetAside => "until you remove them with drcm aside remove",
@@ -46,7 +49,8 @@ internal static partial class KeptData
     public static string FolderFor(ReplicaContext context, string ending)
     {
         var folder = SiblingFolders.Of(context.Files, ending);
-        if (context.Safety.All.Any(item => item.Path == folder)) return folder;
+        if (context.Safety.All.Any(item => item.Path == folder))
+            return folder;
         folder = SiblingFolders.Unused(folder);
         context.Files.Owner.MakeFolder(folder);
         return folder;
@@ -59,7 +63,9 @@ internal static partial class KeptData
     {
         foreach (var folder in context.Folders.All.Where(f => f.Until < now))
         {
-            context.Safety.Adopt(ItemOf(context.Subject, folder, "nobody has confirmed or discarded this restore", now));
+            context.Safety.Adopt(
+                ItemOf(context.Subject, folder, "nobody has confirmed or discarded this restore", now)
+            );
             context.Folders.Release(folder.Path);
         }
     }
@@ -74,23 +80,31 @@ internal static partial class KeptData
         var database = Uri.UnescapeDataString(Path.GetFileName(record)[..^OwnRecord.Length]);
         var subject = new ResourceId(ResourceKind.Postgres, database).ToString();
         var lines = OwnFolders.Read(record).ToLookup(f => f.Until is not null && OfFormerData().IsMatch(f.Path));
-        if (!lines[true].Any()) return;
+        if (!lines[true].Any())
+            return;
         foreach (var folder in lines[true])
             safety.Adopt(ItemOf(subject, folder, reason, folder.Until - DataSafety.RetiredAge ?? now));
         OwnFolders.Write(record, lines[false]);
     }
 
     /// <summary>Folders with the names that drcm uses, for which it has no record. They are never deleted.</summary>
-    public static string[] Unrecorded(ReplicaContext context) => BestEffort.Read<string[]>(
-        () =>
-        [
-            .. ((string[])[$"{Diverged}*", $"{Replaced}*", $"{BaseBackup.New}*", "new", "old", "settings"])
-                .SelectMany(ending => Directory.GetDirectories(Path.GetDirectoryName(context.Files.Data)!, $"{Path.GetFileName(context.Files.Data)}.{ending}"))
-                .Except(context.Folders.All.Select(f => f.Path), StringComparer.Ordinal)
-                .Except(context.Safety.All.Select(item => item.Path), StringComparer.Ordinal)
-                .Order(StringComparer.Ordinal),
-        ],
-        []);
+    public static string[] Unrecorded(ReplicaContext context) =>
+        BestEffort.Read<string[]>(
+            () =>
+                [
+                    .. ((string[])[$"{Diverged}*", $"{Replaced}*", $"{BaseBackup.New}*", "new", "old", "settings"])
+                        .SelectMany(ending =>
+                            Directory.GetDirectories(
+                                Path.GetDirectoryName(context.Files.Data)!,
+                                $"{Path.GetFileName(context.Files.Data)}.{ending}"
+                            )
+                        )
+                        .Except(context.Folders.All.Select(f => f.Path), StringComparer.Ordinal)
+                        .Except(context.Safety.All.Select(item => item.Path), StringComparer.Ordinal)
+                        .Order(StringComparer.Ordinal),
+                ],
+            []
+        );
 
     /// <summary>A power cut between an exchange and its record leaves a data directory that nothing would report.
     /// </summary>
@@ -99,8 +113,10 @@ internal static partial class KeptData
     {
         foreach (var folder in Unrecorded(context).Where(f => OfExchange().IsMatch(f)))
         {
-            if (File.Exists(Path.Combine(folder, "PG_VERSION"))
-                && FileFacts.Of(folder, followsLink: false)?.User == context.Files.Owner.User)
+            if (
+                File.Exists(Path.Combine(folder, "PG_VERSION"))
+                && FileFacts.Of(folder, followsLink: false)?.User == context.Files.Owner.User
+            )
                 context.Safety.SetAside(context.Subject, folder, "drcm has no record of why they were replaced");
         }
     }
@@ -113,36 +129,54 @@ internal static partial class KeptData
         var item = safety.All.FirstOrDefault(i => i.Path == path || i.Parts.Any(part => part.Path == path));
         if (item is null || !ResourceId.TryParse(item.Subject, out var id) || id.Kind != ResourceKind.Postgres)
             return null;
-        if (FileFacts.Of(path, followsLink: false)?.User == 0) return $"{path} belongs to root; delete it yourself";
-        if (Postmaster.Processes(path).Any()) return $"PostgreSQL runs on {path}; stop it";
+        if (FileFacts.Of(path, followsLink: false)?.User == 0)
+            return $"{path} belongs to root; delete it yourself";
+        if (Postmaster.Processes(path).Any())
+            return $"PostgreSQL runs on {path}; stop it";
         // The node may not have found its copy yet.
-        if (OfFormerData().Match(item.Path) is { Success: true } ending) live = live.Append(item.Path[..ending.Index]);
+        if (OfFormerData().Match(item.Path) is { Success: true } ending)
+            live = live.Append(item.Path[..ending.Index]);
         var real = $"{FileFacts.RealPath(path)}/";
-        return live.FirstOrDefault(data => PlacesOf(data).Any(p => $"{p}/".StartsWith(real, StringComparison.Ordinal)))
-            is { } user
+        return
+            live.FirstOrDefault(data => PlacesOf(data).Any(p => $"{p}/".StartsWith(real, StringComparison.Ordinal)))
+                is { } user
             ? $"the data in {user} use {path}"
             : null;
     }
 
     /// <summary>A data directory, its WAL and its tablespaces, without links.</summary>
-    public static IEnumerable<string> PlacesOf(string data) => TablespaceLink.In(data).Select(link => link.Location)
-        .Append(Path.Combine(data, "pg_wal")).Append(data).Select(FileFacts.RealPath);
+    public static IEnumerable<string> PlacesOf(string data) =>
+        TablespaceLink
+            .In(data)
+            .Select(link => link.Location)
+            .Append(Path.Combine(data, "pg_wal"))
+            .Append(data)
+            .Select(FileFacts.RealPath);
 
     private static KeptItem ItemOf(string subject, OwnFolder folder, string reason, DateTimeOffset since)
     {
         static KeptPath PathOf(OwnFolder f) => new(f.Path, f.Inode, f.Birth);
         return new(
-            subject, PathOf(folder), [.. folder.Parts.Select(PathOf)], reason,
-            DateTimeOffset.FromUnixTimeSeconds(since.ToUnixTimeSeconds()), Until: null);
+            subject,
+            PathOf(folder),
+            [.. folder.Parts.Select(PathOf)],
+            reason,
+            DateTimeOffset.FromUnixTimeSeconds(since.ToUnixTimeSeconds()),
+            Until: null
+        );
     }
 
     [GeneratedRegex(
-        $@"\.({Replaced}|{Diverged}|{Unarchived})[0-9A-F-]+$", RegexOptions.ExplicitCapture,
-        matchTimeoutMilliseconds: 1000)]
+        $@"\.({Replaced}|{Diverged}|{Unarchived})[0-9A-F-]+$",
+        RegexOptions.ExplicitCapture,
+        matchTimeoutMilliseconds: 1000
+    )]
     private static partial Regex OfFormerData();
 
     [GeneratedRegex(
-        @"\.(replaced|copy)-\d{8}-\d{6}(-\d+)?(\.away)?$", RegexOptions.ExplicitCapture,
-        matchTimeoutMilliseconds: 1000)]
+        @"\.(replaced|copy)-\d{8}-\d{6}(-\d+)?(\.away)?$",
+        RegexOptions.ExplicitCapture,
+        matchTimeoutMilliseconds: 1000
+    )]
     private static partial Regex OfExchange();
 }

@@ -14,10 +14,12 @@ internal static class KeptTablespaces
         var folders = new List<string>();
         foreach (var link in TablespaceLink.In(former))
         {
-            if (link.TablesOf(files) is not { } tables) continue;
+            if (link.TablesOf(files) is not { } tables)
+                continue;
             _ = BestEffort.Do(
                 () => folders.Add(files.Owner.Read(() => Move(link, tables, ending))),
-                why => left($"{link.Location}: {why}"));
+                why => left($"{link.Location}: {why}")
+            );
         }
         return [.. folders];
     }

@@ -20,8 +20,14 @@ internal sealed class LocalSettings(DatabaseFiles files, OwnFolders folders)
     private string OfFormat3 => SiblingFolders.Of(files, "settings");
 
     /// <summary>Format 3 saved them as root, in a folder of the owner. An administrator's folder of that name looks different.</summary>
-    private bool IsInterruptedAtFormat3 => FileFacts.Of(OfFormat3, followsLink: false)?.User == files.Owner.User
-        && BestEffort.Read(() => FileFacts.Of(Path.Combine(OfFormat3, "postgresql.auto.conf"))?.User == 0 && Directory.GetDirectories(OfFormat3).Length == 0, false);
+    private bool IsInterruptedAtFormat3 =>
+        FileFacts.Of(OfFormat3, followsLink: false)?.User == files.Owner.User
+        && BestEffort.Read(
+            () =>
+                FileFacts.Of(Path.Combine(OfFormat3, "postgresql.auto.conf"))?.User == 0
+                && Directory.GetDirectories(OfFormat3).Length == 0,
+            false
+        );
 
     /// <summary>Puts them into a folder beside the data. Small ones are copied, so that data which are kept can be started. Files of an interrupted
     /// replacement stay there.</summary>
@@ -31,20 +37,25 @@ internal sealed class LocalSettings(DatabaseFiles files, OwnFolders folders)
     {
         var folder = Folder;
         var saved = SavedIn(folder);
-        if (!Directory.Exists(saved)) folders.Remove(f => f.Path == folder);
-        if (!Directory.Exists(folder)) _ = folders.Make(folder);
+        if (!Directory.Exists(saved))
+            folders.Remove(f => f.Path == folder);
+        if (!Directory.Exists(folder))
+            _ = folders.Make(folder);
         // Until the copies are made, the data do not count as damaged.
         var target = Directory.Exists(saved) ? saved : NewIn(folder);
         var left = files.Owner.Read<string[]>(() =>
         {
             Directory.CreateDirectory(target);
             var entries = _entries.All.Where(e => !Exists(Path.Combine(target, e.Name))).ToLookup(_entries.IsSmall);
-            foreach (var entry in entries[true]) Copy(entry, Path.Combine(target, entry.Name), folder);
-            if (target != saved) SiblingFolders.Move(target, saved);
+            foreach (var entry in entries[true])
+                Copy(entry, Path.Combine(target, entry.Name), folder);
+            if (target != saved)
+                SiblingFolders.Move(target, saved);
             return [.. entries[false].Where(e => !TrySave(e, folder)).Select(e => e.FullName)];
         });
         var aside = $"{OfFormat3}-{SiblingFolders.Timestamp(files.Time)}";
-        if (IsInterruptedAtFormat3) SiblingFolders.MoveOwned(files.Owner, OfFormat3, SiblingFolders.Unused(aside));
+        if (IsInterruptedAtFormat3)
+            SiblingFolders.MoveOwned(files.Owner, OfFormat3, SiblingFolders.Unused(aside));
         return left;
     }
 
@@ -54,7 +65,8 @@ internal sealed class LocalSettings(DatabaseFiles files, OwnFolders folders)
     {
         var folder = Folder;
         var saved = SavedIn(folder);
-        if (!Directory.Exists(saved)) return;
+        if (!Directory.Exists(saved))
+            return;
         // The data directory may have a disk of its own, and nothing can be renamed from one disk to another.
         var work = folders.Make(Path.Combine(files.Data, UserFiles.Work));
         files.Owner.Do(() =>
@@ -62,8 +74,10 @@ internal sealed class LocalSettings(DatabaseFiles files, OwnFolders folders)
             foreach (var entry in new DirectoryInfo(saved).GetFileSystemInfos())
             {
                 var place = Path.Combine(files.Data, entry.Name);
-                if (Exists(place)) SiblingFolders.Move(place, NewIn(work));
-                if (!SiblingFolders.TryMove(entry.FullName, place)) Copy(entry, place, work);
+                if (Exists(place))
+                    SiblingFolders.Move(place, NewIn(work));
+                if (!SiblingFolders.TryMove(entry.FullName, place))
+                    Copy(entry, place, work);
             }
             SiblingFolders.Move(saved, NewIn(folder));
         });
@@ -71,7 +85,8 @@ internal sealed class LocalSettings(DatabaseFiles files, OwnFolders folders)
     }
 
     /// <summary>The folder has saved files, so it is needed although no work is under way.</summary>
-    public static bool IsNeeded(OwnFolder folder) => folder.Path.EndsWith($".{Ending}", StringComparison.Ordinal) && Directory.Exists(SavedIn(folder.Path));
+    public static bool IsNeeded(OwnFolder folder) =>
+        folder.Path.EndsWith($".{Ending}", StringComparison.Ordinal) && Directory.Exists(SavedIn(folder.Path));
 
     private static string SavedIn(string folder) => Path.Combine(folder, "saved");
 
@@ -83,7 +98,11 @@ internal sealed class LocalSettings(DatabaseFiles files, OwnFolders folders)
     {
         var to = Path.Combine(SavedIn(folder), entry.Name);
         return SiblingFolders.TryMove(entry.FullName, to)
-            || (_entries.CanCopy(entry) && UserFiles.BytesOf(entry) < new DriveInfo(folder).AvailableFreeSpace && BestEffort.Do(() => Copy(entry, to, folder)));
+            || (
+                _entries.CanCopy(entry)
+                && UserFiles.BytesOf(entry) < new DriveInfo(folder).AvailableFreeSpace
+                && BestEffort.Do(() => Copy(entry, to, folder))
+            );
     }
 
     /// <param name="work">Has the copy until it is complete.</param>

@@ -21,7 +21,8 @@ internal sealed class OwnFolders(string record, Account owner, Action<OwnFolder>
     {
         get
         {
-            lock (_lock) return [.. Read(record).Where(f => f.IsThere)];
+            lock (_lock)
+                return [.. Read(record).Where(f => f.IsThere)];
         }
     }
 
@@ -37,7 +38,8 @@ internal sealed class OwnFolders(string record, Account owner, Action<OwnFolder>
     /// <exception cref="IOException">It is still recorded.</exception>
     public void Release(string path)
     {
-        lock (_lock) Write(record, All.RemoveAll(f => f.Path == path));
+        lock (_lock)
+            Write(record, All.RemoveAll(f => f.Path == path));
     }
 
     /// <summary>Makes an empty folder for the owner of the data.</summary>
@@ -60,7 +62,8 @@ internal sealed class OwnFolders(string record, Account owner, Action<OwnFolder>
     public void Record(string path, DateTimeOffset? until, params string[] parts)
     {
         var folder = OwnFolder.At(path, until) with { Parts = [.. parts.Select(p => OwnFolder.At(p, until))] };
-        lock (_lock) Write(record, All.RemoveAll(f => f.Path == path || parts.Contains(f.Path)).Add(folder));
+        lock (_lock)
+            Write(record, All.RemoveAll(f => f.Path == path || parts.Contains(f.Path)).Add(folder));
     }
 
     /// <summary>Deletes those of the recorded folders that are chosen. What cannot be deleted stays recorded.</summary>
@@ -71,11 +74,14 @@ internal sealed class OwnFolders(string record, Account owner, Action<OwnFolder>
         {
             // The parts come first, because their record ends with the data.
             OwnFolder[] parts = [.. folder.Parts.Where(part => part.IsThere), folder];
-            if (parts.Any(IsInUse)) continue;
+            if (parts.Any(IsInUse))
+                continue;
             foreach (var part in parts)
             {
-                if (!BestEffort.Do(() => Delete(part.Path))) break;
-                if (part.HasFormerData) deleted(part);
+                if (!BestEffort.Do(() => Delete(part.Path)))
+                    break;
+                if (part.HasFormerData)
+                    deleted(part);
             }
         }
     }
@@ -84,7 +90,8 @@ internal sealed class OwnFolders(string record, Account owner, Action<OwnFolder>
     private bool IsInUse(OwnFolder folder)
     {
         var real = FileFacts.RealPath(folder.Path);
-        return MountEntry.Within(real).Any() || Postmaster.Processes(folder.Path).Any()
+        return MountEntry.Within(real).Any()
+            || Postmaster.Processes(folder.Path).Any()
             || Linked().Any(link => $"{FileFacts.RealPath(link)}/".StartsWith($"{real}/", StringComparison.Ordinal));
     }
 
@@ -95,9 +102,11 @@ internal sealed class OwnFolders(string record, Account owner, Action<OwnFolder>
             foreach (var entry in new DirectoryInfo(path).GetFileSystemInfos())
             {
 #pragma warning disable RS0030 // The folder is recorded.
-                if (entry is DirectoryInfo { LinkTarget: null } folder) folder.Delete(recursive: true);
+                if (entry is DirectoryInfo { LinkTarget: null } folder)
+                    folder.Delete(recursive: true);
 #pragma warning restore RS0030
-                else File.Delete(entry.FullName);
+                else
+                    File.Delete(entry.FullName);
             }
         });
         // What is above may belong to root.
@@ -111,19 +120,25 @@ internal sealed record OwnFolder(string Path, ulong Inode, long Birth, DateTimeO
     /// <summary>Its WAL and tablespaces, as far as they are elsewhere.</summary>
     public ImmutableArray<OwnFolder> Parts { get; init; } = [];
 
-    public bool IsThere => FileFacts.Of(Path, followsLink: false) is { } facts && (facts.Inode, facts.Birth) == (Inode, Birth);
+    public bool IsThere =>
+        FileFacts.Of(Path, followsLink: false) is { } facts && (facts.Inode, facts.Birth) == (Inode, Birth);
 
     /// <summary>False: drcm only worked in it.</summary>
-    public bool HasFormerData => Until is not null
+    public bool HasFormerData =>
+        Until is not null
         || System.IO.Path.GetFileName(Path).Contains($".{KeptData.Replaced}", StringComparison.Ordinal);
 
-    public string Line => string.Create(
-        CultureInfo.InvariantCulture, $"{Inode} {Birth} {Until?.ToUnixTimeSeconds() ?? 0} {Uri.EscapeDataString(Path)}")
-        + string.Concat(Parts.Select(part => $" {part.Line}"));
+    public string Line =>
+        string.Create(
+            CultureInfo.InvariantCulture,
+            $"{Inode} {Birth} {Until?.ToUnixTimeSeconds() ?? 0} {Uri.EscapeDataString(Path)}"
+        ) + string.Concat(Parts.Select(part => $" {part.Line}"));
 
     /// <exception cref="IOException">There is no such folder.</exception>
     public static OwnFolder At(string path, DateTimeOffset? until) =>
-        FileFacts.Of(path, followsLink: false) is { } facts ? new OwnFolder(path, facts.Inode, facts.Birth, until) : throw new IOException($"{path} is gone");
+        FileFacts.Of(path, followsLink: false) is { } facts
+            ? new OwnFolder(path, facts.Inode, facts.Birth, until)
+            : throw new IOException($"{path} is gone");
 
     /// <returns>Null: the line is damaged, or from a later release.</returns>
     public static OwnFolder? Parse(string line)
@@ -133,9 +148,11 @@ internal sealed record OwnFolder(string Path, ulong Inode, long Birth, DateTimeO
         return all.Contains(null) ? null : all[0]! with { Parts = [.. all.Skip(1).OfType<OwnFolder>()] };
     }
 
-    private static OwnFolder? One(string[] fields) => fields is [var inode, var birth, var until, var path]
-        && ulong.TryParse(inode, out var number) && long.TryParse(birth, out var born)
+    private static OwnFolder? One(string[] fields) =>
+        fields is [var inode, var birth, var until, var path]
+        && ulong.TryParse(inode, out var number)
+        && long.TryParse(birth, out var born)
         && uint.TryParse(until, out var end)
-        ? new(Uri.UnescapeDataString(path), number, born, end == 0 ? null : DateTimeOffset.FromUnixTimeSeconds(end))
-        : null;
+            ? new(Uri.UnescapeDataString(path), number, born, end == 0 ? null : DateTimeOffset.FromUnixTimeSeconds(end))
+            : null;
 }

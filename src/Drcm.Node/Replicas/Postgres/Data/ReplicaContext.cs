@@ -13,8 +13,13 @@ namespace Drcm.Node.Replicas.Postgres.Data;
 /// <param name="LostAfter">Time without WAL from the primary after which a replica counts as lost (D).</param>
 /// <param name="Notice">Receives what an administrator should know.</param>
 internal sealed record ReplicaContext(
-    string Database, DatabaseFiles Files, ReplicaStateFile Memory, Func<NodeId, PrimaryAddress> Addresses, TimeSpan LostAfter,
-    Action<string> Notice)
+    string Database,
+    DatabaseFiles Files,
+    ReplicaStateFile Memory,
+    Func<NodeId, PrimaryAddress> Addresses,
+    TimeSpan LostAfter,
+    Action<string> Notice
+)
 {
     public NodeId Self { get; init; }
 
@@ -38,15 +43,19 @@ internal sealed record ReplicaContext(
     /// <summary>The folders of the other rows of cm.cfg on this host.</summary>
     public Func<CancellationToken, Task<string[]>> OtherFolders { get; init; } = _ => Task.FromResult<string[]>([]);
 
-    public OwnFolders Folders => LazyInitializer.EnsureInitialized(
-        ref field, () => new(Memory.Path + KeptData.OwnRecord, Files.Owner, Tell)
-        {
-            Linked = () => TablespaceLink.In(Files.Data).Select(link => link.Location)
-                .Concat(new FileInfo(Files.Wal).LinkTarget is null ? [] : [Files.Wal]),
-        });
+    public OwnFolders Folders =>
+        LazyInitializer.EnsureInitialized(ref field, () =>
+            new(Memory.Path + KeptData.OwnRecord, Files.Owner, Tell)
+            {
+                Linked = () =>
+                    TablespaceLink
+                        .In(Files.Data)
+                        .Select(link => link.Location)
+                        .Concat(new FileInfo(Files.Wal).LinkTarget is null ? [] : [Files.Wal]),
+            }
+        );
 
-    public SettingsFile Settings =>
-        LazyInitializer.EnsureInitialized(ref field, () => new($"{Memory.Path}@settings"));
+    public SettingsFile Settings => LazyInitializer.EnsureInitialized(ref field, () => new($"{Memory.Path}@settings"));
 
     public UnusedCluster Unused { get; } = new();
 

@@ -49,17 +49,19 @@ internal sealed class ReplicaStateFile(string path, NodeId node)
     {
         get
         {
-            lock (_lock) return _memory ??= File.Exists(path) ? Parse(File.ReadAllText(path)) : Store(NewCopy());
+            lock (_lock)
+                return _memory ??= File.Exists(path) ? Parse(File.ReadAllText(path)) : Store(NewCopy());
         }
     }
 
     /// <summary>Why the node does not copy all data into a directory without its copy; null: it may. The disk may just not be mounted, and then a copy
     /// would fill another one.</summary>
     /// <param name="state">What the directory is like, as in "is empty".</param>
-    public string? WhyMissing(string data, string state) => File.Exists(path) && Stored.Known != default
-        ? $"{data} {state}: mount its disk, or run drcm postgres reinit (restore, if no node has the data), "
-            + $"or remove {path} for a new copy"
-        : null;
+    public string? WhyMissing(string data, string state) =>
+        File.Exists(path) && Stored.Known != default
+            ? $"{data} {state}: mount its disk, or run drcm postgres reinit (restore, if no node has the data), "
+                + $"or remove {path} for a new copy"
+            : null;
 
     /// <summary>Stores that the copy has used the promotion.</summary>
     /// <exception cref="IOException">Not stored: the former memory counts.</exception>
@@ -99,11 +101,17 @@ internal sealed class ReplicaStateFile(string path, NodeId node)
 
     /// <summary>The database begins again, with whatever data there are.</summary>
     /// <exception cref="IOException">Not stored: the former memory counts.</exception>
-    public void BeginAnew() => Change(memory => memory == new StoredReplica(memory.Name, LogIndex.None, default) && ReplicaName.IsPlain(memory.Name) ? memory : NewCopy());
+    public void BeginAnew() =>
+        Change(memory =>
+            memory == new StoredReplica(memory.Name, LogIndex.None, default) && ReplicaName.IsPlain(memory.Name)
+                ? memory
+                : NewCopy()
+        );
 
     /// <summary>PostgreSQL changes other characters in a name, and then commits wait for a replica that never connects.</summary>
     /// <exception cref="IOException">Not stored: the former memory counts.</exception>
-    public void TakePlainName() => Change(memory => ReplicaName.IsPlain(memory.Name) ? memory : memory with { Name = NewCopy().Name });
+    public void TakePlainName() =>
+        Change(memory => ReplicaName.IsPlain(memory.Name) ? memory : memory with { Name = NewCopy().Name });
 
     /// <summary>Somebody has restored a backup, from any time.</summary>
     /// <exception cref="IOException">Not stored: the former memory counts.</exception>
@@ -111,20 +119,27 @@ internal sealed class ReplicaStateFile(string path, NodeId node)
 
     /// <summary>The data belong to the history since that loss.</summary>
     /// <exception cref="IOException">Not stored: the former memory counts.</exception>
-    public void Follow(Promotion? loss) => Change(memory =>
-        loss is not null ? memory with { Loss = StoredReplica.KeyOf(loss) } : memory.IsStray ? memory with { Loss = "" } : memory);
+    public void Follow(Promotion? loss) =>
+        Change(memory =>
+            loss is not null ? memory with { Loss = StoredReplica.KeyOf(loss) }
+            : memory.IsStray ? memory with { Loss = "" }
+            : memory
+        );
 
     /// <summary>From now on, the copy receives through a slot of its own, and has another name.</summary>
     /// <exception cref="IOException">Not stored: the former memory counts.</exception>
     public void TakeSlot() =>
-        Change(memory => ReplicaName.HasSlot(memory.Name) ? memory : memory with { Name = memory.Name + ReplicaName.WithSlot });
+        Change(memory =>
+            ReplicaName.HasSlot(memory.Name) ? memory : memory with { Name = memory.Name + ReplicaName.WithSlot }
+        );
 
     private void Change(Func<StoredReplica, StoredReplica> change)
     {
         lock (_lock)
         {
             var memory = change(Stored);
-            if (memory != _memory) Store(memory);
+            if (memory != _memory)
+                Store(memory);
         }
     }
 
@@ -133,7 +148,8 @@ internal sealed class ReplicaStateFile(string path, NodeId node)
         var marks = (memory.IsPromoting ? $" {Promoting}" : "") + (memory.HasRunByHand ? $" {ByHand}" : "");
         var text = string.Create(
             CultureInfo.InvariantCulture,
-            $"{memory.Name} {memory.Used.Value} {memory.Known.Timeline} {memory.Known.Position} {memory.Loss}{marks}\n");
+            $"{memory.Name} {memory.Used.Value} {memory.Known.Timeline} {memory.Known.Position} {memory.Loss}{marks}\n"
+        );
         _stored.Replace(Encoding.UTF8.GetBytes(text));
         return _memory = memory;
     }
@@ -144,8 +160,15 @@ internal sealed class ReplicaStateFile(string path, NodeId node)
         return new StoredReplica($"{begin}{Guid.NewGuid():N}"[..(begin.Length + 8)], LogIndex.None, default);
     }
 
-    private StoredReplica Parse(string text) => text.TrimEnd('\n').Split(' ') is [var name, var used, var timeline, var position, var loss, .. var marks]
-        && long.TryParse(used, out var entry) && int.TryParse(timeline, out var number) && long.TryParse(position, out var end)
-        ? new StoredReplica(name, new LogIndex(entry), new WalEnd(number, end), loss) { IsPromoting = marks.Contains(Promoting), HasRunByHand = marks.Contains(ByHand) }
-        : throw new IOException($"{path} is damaged; remove it, and the node gets a new copy of the data");
+    private StoredReplica Parse(string text) =>
+        text.TrimEnd('\n').Split(' ') is [var name, var used, var timeline, var position, var loss, .. var marks]
+        && long.TryParse(used, out var entry)
+        && int.TryParse(timeline, out var number)
+        && long.TryParse(position, out var end)
+            ? new StoredReplica(name, new LogIndex(entry), new WalEnd(number, end), loss)
+            {
+                IsPromoting = marks.Contains(Promoting),
+                HasRunByHand = marks.Contains(ByHand),
+            }
+            : throw new IOException($"{path} is damaged; remove it, and the node gets a new copy of the data");
 }

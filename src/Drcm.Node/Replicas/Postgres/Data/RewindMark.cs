@@ -20,10 +20,12 @@ internal sealed class RewindMark(DatabaseFiles files)
     /// <exception cref="IOException">It may still be there.</exception>
     public void Remove()
     {
-        if (!IsSet) return;
+        if (!IsSet)
+            return;
         File.Delete(_path);
         DurableFile.FlushDirectory(Path.GetDirectoryName(_path)!);
     }
 
-    private static string TextOf(LogIndex promotion) => string.Create(CultureInfo.InvariantCulture, $"{promotion.Value}\n");
+    private static string TextOf(LogIndex promotion) =>
+        string.Create(CultureInfo.InvariantCulture, $"{promotion.Value}\n");
 }

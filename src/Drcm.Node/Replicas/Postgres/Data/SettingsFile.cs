@@ -15,7 +15,8 @@ internal sealed class SettingsFile(string path)
         get => _kept ??= KeptSettings.Parse(File.Exists(path) ? File.ReadAllText(path).Split('\n') : []);
         set
         {
-            if (value == Kept) return;
+            if (value == Kept)
+                return;
             DurableFile.Replace(path, Encoding.UTF8.GetBytes(value.Text));
             _kept = value;
         }
@@ -62,8 +63,10 @@ internal sealed record KeptSettings(SharedSettings Accepted, SharedSettings Load
         return new KeptSettings(Named("accepted"), Named("loaded"), Named("started"));
     }
 
-    private static string TextOf(string word, SharedSettings lines) => string.Concat(
-        lines.Settings.Select(l => $"{word} setting {l}\n").Concat(lines.Access.Select(l => $"{word} hba {l}\n")));
+    private static string TextOf(string word, SharedSettings lines) =>
+        string.Concat(
+            lines.Settings.Select(l => $"{word} setting {l}\n").Concat(lines.Access.Select(l => $"{word} hba {l}\n"))
+        );
 }
 
 /// <param name="Why">PostgreSQL's reason.</param>

@@ -20,40 +20,51 @@ internal sealed record SharedSettings(ImmutableArray<string> Settings, Immutable
     public static SharedSettings None { get; } = new([], []);
 
     /// <summary>Empty for <see cref="None"/>, as PostgreSQL shows a setting that has left its files.</summary>
-    public string Digest => Settings.IsEmpty && Access.IsEmpty
-        ? ""
-        : Convert.ToHexStringLower(
-            SHA256.HashData(Encoding.UTF8.GetBytes(string.Join('\n', [.. Settings, "", .. Access])))[..DigestBytes]);
+    public string Digest =>
+        Settings.IsEmpty && Access.IsEmpty
+            ? ""
+            : Convert.ToHexStringLower(
+                SHA256.HashData(Encoding.UTF8.GetBytes(string.Join('\n', [.. Settings, "", .. Access])))[..DigestBytes]
+            );
 
     /// <summary>The file that drcm's settings include after the administrator's.</summary>
-    public string FileText => string.Join('\n', (string[])
-    [
-        $"# Written by drcm. Changes here are lost: make yours in [{PostgresSections.Settings.Name}] of cm.cfg",
-        .. Settings.Select(PostgresSections.ForServer),
-        $"{DigestName} = '{Digest}'",
-        $"{AccessCountName} = {Access.Length}",
-        "",
-    ]);
+    public string FileText =>
+        string.Join(
+            '\n',
+            (string[])
+                [
+                    $"# Written by drcm. Changes here are lost: make yours in [{PostgresSections.Settings.Name}] of cm.cfg",
+                    .. Settings.Select(PostgresSections.ForServer),
+                    $"{DigestName} = '{Digest}'",
+                    $"{AccessCountName} = {Access.Length}",
+                    "",
+                ]
+        );
 
     /// <param name="implied">Settings that options of the database need. A row with the same name counts.</param>
-    public static SharedSettings Of(
-        ClusterDefinition definition, string database, ImmutableArray<string> implied) => new(
-        [
-            .. PostgresSections.Settings.LinesOf(definition, database)
-                .UnionBy(implied, PostgresSections.NameOf, StringComparer.Ordinal).Order(StringComparer.Ordinal),
-        ],
-        PostgresSections.Access.LinesOf(definition, database));
+    public static SharedSettings Of(ClusterDefinition definition, string database, ImmutableArray<string> implied) =>
+        new(
+            [
+                .. PostgresSections
+                    .Settings.LinesOf(definition, database)
+                    .UnionBy(implied, PostgresSections.NameOf, StringComparer.Ordinal)
+                    .Order(StringComparer.Ordinal),
+            ],
+            PostgresSections.Access.LinesOf(definition, database)
+        );
 
     /// <summary>These lines, but for some names those of <paramref name="other"/>.</summary>
-    public SharedSettings With(SharedSettings other, IReadOnlyCollection<string> names) => this with
-    {
-        Settings =
-        [
-            .. Settings.Where(line => !names.Contains(PostgresSections.NameOf(line)))
-                .Concat(other.Settings.Where(line => names.Contains(PostgresSections.NameOf(line))))
-                .Order(StringComparer.Ordinal),
-        ],
-    };
+    public SharedSettings With(SharedSettings other, IReadOnlyCollection<string> names) =>
+        this with
+        {
+            Settings =
+            [
+                .. Settings
+                    .Where(line => !names.Contains(PostgresSections.NameOf(line)))
+                    .Concat(other.Settings.Where(line => names.Contains(PostgresSections.NameOf(line))))
+                    .Order(StringComparer.Ordinal),
+            ],
+        };
 
     public bool Equals(SharedSettings? other) => Digest == other?.Digest;
 

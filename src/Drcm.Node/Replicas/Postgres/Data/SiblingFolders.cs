@@ -24,21 +24,26 @@ internal static partial class SiblingFolders
         time.GetUtcNow().ToString("yyyyMMdd-HHmmss", CultureInfo.InvariantCulture);
 
     /// <summary>The path, with a number if something has that name.</summary>
-    public static string Unused(string path) => Enumerable.Range(1, int.MaxValue).Select(n => n == 1 ? path : $"{path}-{n}")
-        .First(p => FileFacts.Of(p, followsLink: false) is null);
+    public static string Unused(string path) =>
+        Enumerable
+            .Range(1, int.MaxValue)
+            .Select(n => n == 1 ? path : $"{path}-{n}")
+            .First(p => FileFacts.Of(p, followsLink: false) is null);
 
     /// <summary>Renames a file, a link or a folder, and flushes that.</summary>
     /// <exception cref="IOException">It has its former name.</exception>
     public static void Move(string from, string to)
     {
-        if (!TryMove(from, to)) throw new IOException($"{from} cannot be moved to {to}: {Posix.Describe(Marshal.GetLastPInvokeError())}");
+        if (!TryMove(from, to))
+            throw new IOException($"{from} cannot be moved to {to}: {Posix.Describe(Marshal.GetLastPInvokeError())}");
     }
 
     /// <returns>False: it has its former name.</returns>
     /// <exception cref="IOException">The new name is not flushed.</exception>
     public static bool TryMove(string from, string to)
     {
-        if (Rename(CurrentDirectory, from, CurrentDirectory, to, 0) != 0) return false;
+        if (Rename(CurrentDirectory, from, CurrentDirectory, to, 0) != 0)
+            return false;
         DurableFile.FlushDirectory(Path.GetDirectoryName(to)!);
         return true;
     }
@@ -47,10 +52,10 @@ internal static partial class SiblingFolders
     /// <exception cref="IOException">It has its former name, or belongs to somebody else.</exception>
     public static void MoveOwned(Account owner, string from, string to) =>
         owner.WithOwned(from, source => RootWork.At(to, target =>
-        {
-            if (!TryMove(source, target))
-                throw new IOException($"{from} cannot be moved to {to}: {Marshal.GetLastPInvokeErrorMessage()}");
-        }));
+            {
+                if (!TryMove(source, target))
+                    throw new IOException($"{from} cannot be moved to {to}: {Marshal.GetLastPInvokeErrorMessage()}");
+            }));
 
     /// <summary>Exchanges two folders of the account. At each moment, one of them has the name of the first.</summary>
     /// <exception cref="IOException">Both are as before.</exception>
@@ -59,16 +64,19 @@ internal static partial class SiblingFolders
     {
         var error = 0;
         owner.WithOwned(place, first => owner.WithOwned(other, second =>
-        {
-            if (Rename(CurrentDirectory, second, CurrentDirectory, first, Exchange) != 0)
-                error = Marshal.GetLastPInvokeError();
-            else DurableFile.FlushDirectory(Path.GetDirectoryName(first)!);
-        }));
-        if (error == 0) return;
+            {
+                if (Rename(CurrentDirectory, second, CurrentDirectory, first, Exchange) != 0)
+                    error = Marshal.GetLastPInvokeError();
+                else
+                    DurableFile.FlushDirectory(Path.GetDirectoryName(first)!);
+            }));
+        if (error == 0)
+            return;
         if (!NotExchanged.Contains(error))
         {
             throw new IOException(
-                $"{other} cannot take the place of {place}: {Posix.Describe(error)}; a mount point has to be above it");
+                $"{other} cannot take the place of {place}: {Posix.Describe(error)}; a mount point has to be above it"
+            );
         }
         var away = $"{other}.away";
         await MoveAsync(owner, place, away);
@@ -79,7 +87,8 @@ internal static partial class SiblingFolders
     /// <summary>Copies the files if they cannot be renamed. <c>mv</c> works in folders that stay open.</summary>
     private static async Task MoveAsync(Account owner, string from, string to)
     {
-        Descriptor? source = null, target = null;
+        Descriptor? source = null,
+            target = null;
         static Descriptor Above(string open) => Posix.Open(Path.GetDirectoryName(open)!, Posix.CloseOnExec, 0);
         static string In(Descriptor folder, string path) =>
             $"/proc/{Environment.ProcessId}/fd/{folder.DangerousGetHandle()}/{Path.GetFileName(path)}";
@@ -88,7 +97,10 @@ internal static partial class SiblingFolders
             owner.WithOwned(from, open => source = Above(open));
             RootWork.At(to, open => target = Above(open));
             _ = await DatabasePrograms.RunHereAsync(
-                ["mv", "-T", "--", In(source!, from), In(target!, to)], MoveTimeout, CancellationToken.None);
+                ["mv", "-T", "--", In(source!, from), In(target!, to)],
+                MoveTimeout,
+                CancellationToken.None
+            );
         }
         finally
         {

@@ -9,16 +9,21 @@ internal static class StoredData
     public const long FirstUserNumber = 16384;
 
     /// <summary>Whether the directory contains more than the empty databases of a new cluster.</summary>
-    public static bool HasUserData(DatabaseFiles files) => BestEffort.Read(
-        () => Directory.EnumerateFileSystemEntries(Path.Combine(files.Data, "pg_tblspc")).Any()
-            || UsedDatabases(files).Any(),
-        true);
+    public static bool HasUserData(DatabaseFiles files) =>
+        BestEffort.Read(
+            () =>
+                Directory.EnumerateFileSystemEntries(Path.Combine(files.Data, "pg_tblspc")).Any()
+                || UsedDatabases(files).Any(),
+            true
+        );
 
     /// <summary>The numbers of the databases that users have created or filled.</summary>
     /// <exception cref="IOException">The directory cannot be read.</exception>
     public static IEnumerable<string> UsedDatabases(DatabaseFiles files) =>
-        new DirectoryInfo(Path.Combine(files.Data, "base")).EnumerateDirectories()
-            .Where(d => IsOfUser(d) || d.EnumerateFiles().Any(IsOfUser)).Select(d => d.Name);
+        new DirectoryInfo(Path.Combine(files.Data, "base"))
+            .EnumerateDirectories()
+            .Where(d => IsOfUser(d) || d.EnumerateFiles().Any(IsOfUser))
+            .Select(d => d.Name);
 
     /// <summary>Names of files may continue after the number: <c>16384_vm</c>.</summary>
     private static bool IsOfUser(FileSystemInfo entry) =>

@@ -24,21 +24,26 @@ internal sealed record Tablespace(string Number, string Location, long Bytes)
     /// <exception cref="DatabaseException">The server does not answer. Or it lacks a tablespace, which a base backup
     /// would leave out without an error.</exception>
     public static async Task<Tablespace[]> OfAsync(ISqlSession session, CancellationToken cancellationToken) =>
-    [
-        .. (await session.AskAsync(Question, cancellationToken)).Select(row => row[2] is { } bytes
-            ? new Tablespace(row[0]!, row[1]!, long.Parse(bytes, CultureInfo.InvariantCulture))
-            : throw new DatabaseException($"the primary lacks its tablespace in {row[1]}; mount the disk there")),
-    ];
+        [
+            .. (await session.AskAsync(Question, cancellationToken)).Select(row =>
+                row[2] is { } bytes
+                    ? new Tablespace(row[0]!, row[1]!, long.Parse(bytes, CultureInfo.InvariantCulture))
+                    : throw new DatabaseException($"the primary lacks its tablespace in {row[1]}; mount the disk there")
+            ),
+        ];
 
     /// <summary>Why this node cannot take a copy of all of them, with the remedy; null: it can.</summary>
     /// <param name="files">Null: the node has no PostgreSQL cluster yet.</param>
     /// <param name="bytes">Size of all databases, with their tablespaces.</param>
     public static string? WhyNotCopied(IReadOnlyCollection<Tablespace> all, DatabaseFiles? files, long bytes)
     {
-        if (all.Select(space => space.WhyNoPlace(files)).FirstOrDefault(why => why is not null) is { } why) return why;
+        if (all.Select(space => space.WhyNoPlace(files)).FirstOrDefault(why => why is not null) is { } why)
+            return why;
         List<(string Place, long Bytes)> needs = [.. all.Select(space => (space.Place, space.Bytes))];
-        if (files is not null) needs.Insert(0, (Path.GetDirectoryName(files.Data)!, bytes - all.Sum(s => s.Bytes)));
-        return needs.GroupBy(need => FileFacts.Of(need.Place)?.Device)
+        if (files is not null)
+            needs.Insert(0, (Path.GetDirectoryName(files.Data)!, bytes - all.Sum(s => s.Bytes)));
+        return needs
+            .GroupBy(need => FileFacts.Of(need.Place)?.Device)
             .Select(disk => BaseBackup.WhyNoRoom(disk.First().Place, disk.Sum(need => need.Bytes)))
             .FirstOrDefault(full => full is not null);
     }
@@ -49,10 +54,12 @@ internal sealed record Tablespace(string Number, string Location, long Bytes)
     public string? WhyNoPlace(DatabaseFiles? files, string table = MountsAtBoot)
     {
         var (what, real) = ($"the primary has a tablespace in {Place}", FileFacts.RealPath(Place));
-        if (!Path.IsPathRooted(Place)) return $"{what}; give its link in pg_tblspc an absolute path";
+        if (!Path.IsPathRooted(Place))
+            return $"{what}; give its link in pg_tblspc an absolute path";
         if (files is not null && Contains(files.Data, real))
             return $"{what}, inside the data directory; move its tables to another one, and drop it";
-        if (UnmountedAbove(real, table) is { } point) return $"{what}, and {point} of {table} is not mounted; mount it";
+        if (UnmountedAbove(real, table) is { } point)
+            return $"{what}, and {point} of {table} is not mounted; mount it";
         if (!Directory.Exists(Place))
             return $"{what}, which is missing here; mount its disk, or make that folder for {NameOf(files?.Owner)}";
         return files is not null && FileFacts.Of(Place)?.User != files.Owner.User
@@ -64,8 +71,10 @@ internal sealed record Tablespace(string Number, string Location, long Bytes)
     /// </summary>
     public bool AllowsRewind(DatabaseFiles files) =>
         Path.Exists(Path.Combine(files.Data, "pg_tblspc", Number))
-        || (WhyNoPlace(files) is null
-            && BestEffort.Read(() => !Directory.EnumerateFileSystemEntries(Location).Any(), false));
+        || (
+            WhyNoPlace(files) is null
+            && BestEffort.Read(() => !Directory.EnumerateFileSystemEntries(Location).Any(), false)
+        );
 
     private static string NameOf(Account? owner) => owner?.Name ?? "the account of PostgreSQL";
 
@@ -76,7 +85,8 @@ internal sealed record Tablespace(string Number, string Location, long Bytes)
     private static string? UnmountedAbove(string folder, string table)
     {
         var mounted = MountEntry.All().Where(m => Contains(m.Point, folder)).Max(m => (int?)m.Point.Length) ?? 1;
-        return BestEffort.Read(() => File.ReadAllLines(table), [])
+        return BestEffort
+            .Read(() => File.ReadAllLines(table), [])
             .Select(line => line.Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries))
             .Where(fields => fields is [[not '#', ..], ['/', ..], ..])
             .Select(fields => FileFacts.RealPath(fields[1].Replace("\\040", " ", StringComparison.Ordinal)))

@@ -8,21 +8,36 @@ namespace Drcm.Node.Replicas.Postgres.Data;
 internal static class UnreadableFiles
 {
     /// <summary>A look is made every few seconds, and a status has little room.</summary>
-    private const int EntriesMax = 1000, ShownMax = 1;
+    private const int EntriesMax = 1000,
+        ShownMax = 1;
 
-    private static readonly EnumerationOptions AllThatIsReadable =
-        new() { RecurseSubdirectories = true, AttributesToSkip = FileAttributes.ReparsePoint };
+    private static readonly EnumerationOptions AllThatIsReadable = new()
+    {
+        RecurseSubdirectories = true,
+        AttributesToSkip = FileAttributes.ReparsePoint,
+    };
 
     /// <returns>Clauses with the remedy.</returns>
-    public static string[] Find(DatabaseFiles files) => BestEffort.Read<string[]>(
-        () => files.Owner.Read<string[]>(() =>
-        [
-            .. new UserFiles(files).All.SelectMany(Within).Take(EntriesMax).Where(e => IsUnreadable(files, e))
-                .Select(entry => entry.FullName).Order(StringComparer.Ordinal).Take(ShownMax)
-                .Select(path => $"let {files.Owner.Name} {(IsClosed(path) ? "write to" : "read")} {path}, "
-                    + "or move it away: until then, no node gets a new copy"),
-        ]),
-        []);
+    public static string[] Find(DatabaseFiles files) =>
+        BestEffort.Read<string[]>(
+            () =>
+                files.Owner.Read<string[]>(() =>
+                    [
+                        .. new UserFiles(files)
+                            .All.SelectMany(Within)
+                            .Take(EntriesMax)
+                            .Where(e => IsUnreadable(files, e))
+                            .Select(entry => entry.FullName)
+                            .Order(StringComparer.Ordinal)
+                            .Take(ShownMax)
+                            .Select(path =>
+                                $"let {files.Owner.Name} {(IsClosed(path) ? "write to" : "read")} {path}, "
+                                + "or move it away: until then, no node gets a new copy"
+                            ),
+                    ]
+                ),
+            []
+        );
 
     private static IEnumerable<FileSystemInfo> Within(FileSystemInfo entry) =>
         entry is DirectoryInfo { LinkTarget: null } folder
@@ -30,7 +45,8 @@ internal static class UnreadableFiles
             : [entry];
 
     /// <summary>A base backup gives a folder its mode before it fills it.</summary>
-    private static bool IsClosed(string path) => Directory.Exists(path)
+    private static bool IsClosed(string path) =>
+        Directory.Exists(path)
         && (File.GetUnixFileMode(path) & (UnixFileMode.UserRead | UnixFileMode.UserWrite)) == UnixFileMode.UserRead;
 
     /// <summary>PostgreSQL skips links. A file without a size may be a pipe, so it is not opened.</summary>
@@ -38,13 +54,16 @@ internal static class UnreadableFiles
     {
         try
         {
-            if (entry.LinkTarget is not null) return false;
+            if (entry.LinkTarget is not null)
+                return false;
             if (entry is DirectoryInfo folder)
                 return folder.EnumerateFileSystemInfos().Any() && IsClosed(folder.FullName);
-            if (entry is FileInfo { Length: > 0 }) File.OpenHandle(entry.FullName).Dispose();
+            if (entry is FileInfo { Length: > 0 })
+                File.OpenHandle(entry.FullName).Dispose();
             else
             {
-                return FileFacts.Of(entry.FullName)?.User == 0 && files.Owner.User != 0
+                return FileFacts.Of(entry.FullName)?.User == 0
+                    && files.Owner.User != 0
                     && (entry.UnixFileMode & (UnixFileMode.GroupRead | UnixFileMode.OtherRead)) == UnixFileMode.None;
             }
             return false;

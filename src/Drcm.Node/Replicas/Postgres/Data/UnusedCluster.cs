@@ -7,12 +7,14 @@ namespace Drcm.Node.Replicas.Postgres.Data;
 internal sealed class UnusedCluster
 {
     /// <summary>Every object of a database but a schema or a large object depends on another one.</summary>
-    private static readonly string AnyObject = FormattableString.Invariant($"""
+    private static readonly string AnyObject = FormattableString.Invariant(
+        $"""
         select 1 from pg_authid where oid >= {StoredData.FirstUserNumber}
         union all select 1 from pg_namespace where oid >= {StoredData.FirstUserNumber}
         union all select 1 from pg_depend where objid >= {StoredData.FirstUserNumber}
         union all select 1 from pg_largeobject_metadata limit 1
-        """);
+        """
+    );
 
     /// <summary>The databases of a new cluster that accept sessions.</summary>
     private static readonly ImmutableArray<string> Databases = ["postgres", "template1"];
@@ -26,12 +28,14 @@ internal sealed class UnusedCluster
     public async Task AskAsync(DatabaseFiles files, Postmaster server, CancellationToken cancellationToken)
     {
         _seen = null;
-        if (StoredData.HasUserData(files)) return;
+        if (StoredData.HasUserData(files))
+            return;
         var control = ControlFile.Of(files);
         foreach (var database in Databases)
         {
             await using var session = await DatabaseSession.OpenAsync(server, files.Owner, cancellationToken, database);
-            if (await session.OneAsync(AnyObject, cancellationToken) is not null) return;
+            if (await session.OneAsync(AnyObject, cancellationToken) is not null)
+                return;
         }
         _seen = (control.System, control.NextObject);
     }
@@ -39,8 +43,13 @@ internal sealed class UnusedCluster
     /// <summary>Whether the directory is empty, or has such a cluster. Its server must have stopped.</summary>
     public bool IsIn(DatabaseFiles files) =>
         BestEffort.Read(() => !Directory.EnumerateFileSystemEntries(files.Data).Any(), false)
-        || (ControlFile.Of(files) is { System: not 0, IsReplica: false } control && HasNoObjects(control)
-            && !File.Exists(files.OwnSettings) && !File.Exists(files.BackupLabel) && !StoredData.HasUserData(files));
+        || (
+            ControlFile.Of(files) is { System: not 0, IsReplica: false } control
+            && HasNoObjects(control)
+            && !File.Exists(files.OwnSettings)
+            && !File.Exists(files.BackupLabel)
+            && !StoredData.HasUserData(files)
+        );
 
     private bool HasNoObjects(ControlFile control) =>
         control.NextObject <= StoredData.FirstUserNumber || _seen == (control.System, control.NextObject);

@@ -17,73 +17,134 @@ internal sealed class UserFiles(DatabaseFiles files)
     /// <summary>What PostgreSQL and drcm keep there.</summary>
     private static readonly ImmutableHashSet<string> OfPrograms =
     [
-        "PG_VERSION", "base", "global", "pg_commit_ts", "pg_dynshmem", "pg_logical", "pg_multixact", "pg_notify", "pg_replslot", "pg_serial",
-        "pg_snapshots", "pg_stat", "pg_stat_tmp", "pg_subtrans", "pg_tblspc", "pg_twophase", "pg_wal", "pg_xact", "postmaster.opts", "postmaster.pid",
-        "current_logfiles", "backup_label", "backup_label.old", "backup_manifest", "tablespace_map", "tablespace_map.old", "standby.signal",
-        "recovery.signal", "recovery.conf", "recovery.done", "promote", "logrotate", "drcm.conf", "drcm_hba.conf", "drcm.pass", "drcm.untouched",
-        "drcm.link", "drcm.conf.new", "drcm_cluster.conf", "drcm_slots.conf", Work,
+        "PG_VERSION",
+        "base",
+        "global",
+        "pg_commit_ts",
+        "pg_dynshmem",
+        "pg_logical",
+        "pg_multixact",
+        "pg_notify",
+        "pg_replslot",
+        "pg_serial",
+        "pg_snapshots",
+        "pg_stat",
+        "pg_stat_tmp",
+        "pg_subtrans",
+        "pg_tblspc",
+        "pg_twophase",
+        "pg_wal",
+        "pg_xact",
+        "postmaster.opts",
+        "postmaster.pid",
+        "current_logfiles",
+        "backup_label",
+        "backup_label.old",
+        "backup_manifest",
+        "tablespace_map",
+        "tablespace_map.old",
+        "standby.signal",
+        "recovery.signal",
+        "recovery.conf",
+        "recovery.done",
+        "promote",
+        "logrotate",
+        "drcm.conf",
+        "drcm_hba.conf",
+        "drcm.pass",
+        "drcm.untouched",
+        "drcm.link",
+        "drcm.conf.new",
+        "drcm_cluster.conf",
+        "drcm_slots.conf",
+        Work,
     ];
 
     /// <summary>A cluster that drcm has created has none.</summary>
-    public FileSystemInfo[] All => File.Exists(files.Untouched) || !Directory.Exists(files.Data)
-        ? []
-        : [.. new DirectoryInfo(files.Data).EnumerateFileSystemInfos().Where(e => !IsOfPrograms(e.Name))];
+    public FileSystemInfo[] All =>
+        File.Exists(files.Untouched) || !Directory.Exists(files.Data)
+            ? []
+            : [.. new DirectoryInfo(files.Data).EnumerateFileSystemInfos().Where(e => !IsOfPrograms(e.Name))];
 
     /// <summary>Some sites have the socket of the server there, with its lock file.</summary>
     private static bool IsOfPrograms(string name) =>
-        OfPrograms.Contains(name) || name.StartsWith(".s.PGSQL.", StringComparison.Ordinal)
+        OfPrograms.Contains(name)
+        || name.StartsWith(".s.PGSQL.", StringComparison.Ordinal)
         || name.EndsWith(PlacedFiles.Unfinished, StringComparison.Ordinal);
 
     /// <summary>Why they cannot all be put beside the data directory, with the remedy. Changes nothing.</summary>
     /// <returns>Null: they can.</returns>
     /// <exception cref="IOException">The owner cannot read the data directory.</exception>
-    public string? WhyNotSaved() => files.Owner.Read(() =>
-    {
-        var all = All;
-        if (all.SelectMany(e => MountEntry.Within(e.FullName)).FirstOrDefault() is { } point)
-            return $"{point} is a mount point, which a rewind would empty; mount the disk outside of the data directory";
-        if (all.FirstOrDefault(e => e is DirectoryInfo { LinkTarget: not null }) is { } link)
-            return $"{link.FullName} is a link to a folder, which a rewind would fill from the primary; remove it, and use the path of that folder";
-        var isCopied = MountEntry.Within(files.Data).Contains(files.Data, StringComparer.Ordinal);
-        if (all.FirstOrDefault(e => isCopied ? !CanCopy(e) : !CanMove(e)) is { } entry)
-            return $"{entry.FullName} cannot be saved before a rewind; move it out of the data directory, or give all of it to {files.Owner.Name}";
-        return isCopied ? BaseBackup.WhyNoRoom(files, all.Sum(BytesOf), "your files in the data directory") : null;
-    });
+    public string? WhyNotSaved() =>
+        files.Owner.Read(() =>
+        {
+            var all = All;
+            if (all.SelectMany(e => MountEntry.Within(e.FullName)).FirstOrDefault() is { } point)
+                return $"{point} is a mount point, which a rewind would empty; mount the disk outside of the data directory";
+            if (all.FirstOrDefault(e => e is DirectoryInfo { LinkTarget: not null }) is { } link)
+                return $"{link.FullName} is a link to a folder, which a rewind would fill from the primary; remove it, and use the path of that folder";
+            var isCopied = MountEntry.Within(files.Data).Contains(files.Data, StringComparer.Ordinal);
+            if (all.FirstOrDefault(e => isCopied ? !CanCopy(e) : !CanMove(e)) is { } entry)
+                return $"{entry.FullName} cannot be saved before a rewind; move it out of the data directory, or give all of it to {files.Owner.Name}";
+            return isCopied ? BaseBackup.WhyNoRoom(files, all.Sum(BytesOf), "your files in the data directory") : null;
+        });
 
     /// <summary>A copy of logs or dumps could fill the disk.</summary>
     public bool IsSmall(FileSystemInfo entry) =>
-        BestEffort.Read(() => !Within(entry).Skip(CopiedFilesMax).Any() && BytesOf(entry) <= CopiedBytesMax, false) && CanCopy(entry);
+        BestEffort.Read(() => !Within(entry).Skip(CopiedFilesMax).Any() && BytesOf(entry) <= CopiedBytesMax, false)
+        && CanCopy(entry);
 
     /// <summary>A copy would change the owner of other accounts' files, and is no mount point.</summary>
-    public bool CanCopy(FileSystemInfo entry) => !MountEntry.Within(entry.FullName).Any() && BestEffort.Read(
-        () => Within(entry).All(e => IsOwners(e) && (e.LinkTarget is not null || e.UnixFileMode.HasFlag(UnixFileMode.UserRead))), false);
+    public bool CanCopy(FileSystemInfo entry) =>
+        !MountEntry.Within(entry.FullName).Any()
+        && BestEffort.Read(
+            () =>
+                Within(entry)
+                    .All(e =>
+                        IsOwners(e) && (e.LinkTarget is not null || e.UnixFileMode.HasFlag(UnixFileMode.UserRead))
+                    ),
+            false
+        );
 
     /// <summary>pg_rewind overwrites what the primary has too, and fails at a key with the mode 0400. Only for entries
     /// of which a copy is saved.</summary>
     /// <exception cref="IOException">The disk refuses.</exception>
-    public void MakeWritable() => files.Owner.Do(() =>
-    {
-        foreach (var entry in All.SelectMany(Within).Where(e => e.LinkTarget is null && IsOwners(e)))
-            entry.UnixFileMode |= UnixFileMode.UserWrite;
-    });
+    public void MakeWritable() =>
+        files.Owner.Do(() =>
+        {
+            foreach (var entry in All.SelectMany(Within).Where(e => e.LinkTarget is null && IsOwners(e)))
+                entry.UnixFileMode |= UnixFileMode.UserWrite;
+        });
 
-    public static long BytesOf(FileSystemInfo entry) => Within(entry).OfType<FileInfo>().Where(f => f.LinkTarget is null).Sum(f => f.Length);
+    public static long BytesOf(FileSystemInfo entry) =>
+        Within(entry).OfType<FileInfo>().Where(f => f.LinkTarget is null).Sum(f => f.Length);
 
     /// <exception cref="IOException">Not all is copied.</exception>
     public static void Copy(FileSystemInfo entry, string to)
     {
-        if (entry.LinkTarget is { } target) File.CreateSymbolicLink(to, target);
+        if (entry.LinkTarget is { } target)
+            File.CreateSymbolicLink(to, target);
         else if (entry is DirectoryInfo folder)
         {
             Directory.CreateDirectory(to, folder.UnixFileMode | UnixFileMode.UserWrite);
-            foreach (var inner in folder.GetFileSystemInfos()) Copy(inner, Path.Combine(to, inner.Name));
+            foreach (var inner in folder.GetFileSystemInfos())
+                Copy(inner, Path.Combine(to, inner.Name));
             DurableFile.FlushDirectory(to);
         }
         else
         {
-            using var copy = new FileStream(to, new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write, UnixCreateMode = entry.UnixFileMode });
+            using var copy = new FileStream(
+                to,
+                new FileStreamOptions
+                {
+                    Mode = FileMode.CreateNew,
+                    Access = FileAccess.Write,
+                    UnixCreateMode = entry.UnixFileMode,
+                }
+            );
             // Pipes and sockets have no length either, and cannot be read.
-            if (((FileInfo)entry).Length == 0) return;
+            if (((FileInfo)entry).Length == 0)
+                return;
             using var original = File.OpenRead(entry.FullName);
             original.CopyTo(copy);
             copy.Flush(flushToDisk: true);
@@ -93,10 +154,15 @@ internal sealed class UserFiles(DatabaseFiles files)
 
     /// <summary>A folder that gets another parent is written to.</summary>
     private bool CanMove(FileSystemInfo entry) =>
-        entry is not DirectoryInfo { LinkTarget: null } || (IsOwners(entry) && entry.UnixFileMode.HasFlag(UnixFileMode.UserWrite)) || IsSmall(entry);
+        entry is not DirectoryInfo { LinkTarget: null }
+        || (IsOwners(entry) && entry.UnixFileMode.HasFlag(UnixFileMode.UserWrite))
+        || IsSmall(entry);
 
-    private bool IsOwners(FileSystemInfo entry) => FileFacts.Of(entry.FullName, followsLink: false)?.User == files.Owner.User;
+    private bool IsOwners(FileSystemInfo entry) =>
+        FileFacts.Of(entry.FullName, followsLink: false)?.User == files.Owner.User;
 
     private static IEnumerable<FileSystemInfo> Within(FileSystemInfo entry) =>
-        entry is DirectoryInfo { LinkTarget: null } folder ? folder.EnumerateFileSystemInfos().SelectMany(Within).Prepend(entry) : [entry];
+        entry is DirectoryInfo { LinkTarget: null } folder
+            ? folder.EnumerateFileSystemInfos().SelectMany(Within).Prepend(entry)
+            : [entry];
 }

@@ -27,12 +27,16 @@ internal sealed partial record WalDisk(DatabaseFiles Files, string Place)
 
     /// <returns>Null: the WAL is in the data directory.</returns>
     /// <exception cref="DatabaseException">The link leads nowhere.</exception>
-    public static WalDisk? Of(DatabaseFiles files) => new FileInfo(files.Wal).LinkTarget switch
-    {
-        null => null,
-        _ when Directory.Exists(FileFacts.RealPath(files.Wal)) && FileFacts.Of(files.Wal) is not null => new WalDisk(files, FileFacts.RealPath(files.Wal)),
-        var target => throw new DatabaseException($"{files.Wal} leads to {target}, which is missing; mount its disk, or make that folder"),
-    };
+    public static WalDisk? Of(DatabaseFiles files) =>
+        new FileInfo(files.Wal).LinkTarget switch
+        {
+            null => null,
+            _ when Directory.Exists(FileFacts.RealPath(files.Wal)) && FileFacts.Of(files.Wal) is not null =>
+                new WalDisk(files, FileFacts.RealPath(files.Wal)),
+            var target => throw new DatabaseException(
+                $"{files.Wal} leads to {target}, which is missing; mount its disk, or make that folder"
+            ),
+        };
 
     /// <summary>After the data directories are exchanged: the new WAL takes the place of the former, which the former data keep.</summary>
     /// <param name="copied">Folder with the new WAL.</param>
@@ -48,7 +52,8 @@ internal sealed partial record WalDisk(DatabaseFiles Files, string Place)
             Files.Owner.MakeFolder(aside);
             Files.Owner.Do(() =>
             {
-                foreach (var entry in Directory.GetFileSystemEntries(Place).Where(IsOfPostgres)) SiblingFolders.Move(entry, Path.Combine(aside, Path.GetFileName(entry)));
+                foreach (var entry in Directory.GetFileSystemEntries(Place).Where(IsOfPostgres))
+                    SiblingFolders.Move(entry, Path.Combine(aside, Path.GetFileName(entry)));
             });
             Link(former, aside);
             return aside;
@@ -65,18 +70,21 @@ internal sealed partial record WalDisk(DatabaseFiles Files, string Place)
 
     [GeneratedRegex(
         @"^([0-9A-F]{24}(\.partial|\.[0-9A-F]{8}\.backup)?|[0-9A-F]{8}\.history|archive_status|summaries|xlogtemp\.\d+|RECOVERYXLOG|RECOVERYHISTORY)$",
-        RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1000)]
+        RegexOptions.ExplicitCapture,
+        matchTimeoutMilliseconds: 1000
+    )]
     private static partial Regex OwnName();
 
     /// <summary>Restored data keep their WAL in the folder that drcm has made.</summary>
     [GeneratedRegex(@"\.(copy|replaced)-\d{8}-\d{6}$", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1000)]
     private static partial Regex OwnEnding();
 
-    private void Link(string data, string wal) => Files.Owner.Do(() =>
-    {
-        var link = Path.Combine(data, "drcm.link");
-        File.Delete(link);
-        File.CreateSymbolicLink(link, wal);
-        SiblingFolders.Move(link, Path.Combine(data, "pg_wal"));
-    });
+    private void Link(string data, string wal) =>
+        Files.Owner.Do(() =>
+        {
+            var link = Path.Combine(data, "drcm.link");
+            File.Delete(link);
+            File.CreateSymbolicLink(link, wal);
+            SiblingFolders.Move(link, Path.Combine(data, "pg_wal"));
+        });
 }

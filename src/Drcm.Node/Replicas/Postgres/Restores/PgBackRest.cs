@@ -26,9 +26,11 @@ internal sealed class PgBackRest(DatabaseFiles files, ImmutableArray<string> wor
 
     /// <exception cref="DatabaseException">The database does not archive with pgBackRest.</exception>
     public static async Task<PgBackRest> OfAsync(ReplicaContext context, CancellationToken cancellationToken) =>
-        await FindAsync(context, cancellationToken) ?? throw new DatabaseException(
+        await FindAsync(context, cancellationToken)
+        ?? throw new DatabaseException(
             $"{Setting} does not call {Program} archive-push; restore with your own tool into a folder beside "
-            + $"{context.Files.Data}, and name that with --from");
+                + $"{context.Files.Data}, and name that with --from"
+        );
 
     /// <returns>Null: the database does not archive with pgBackRest.</returns>
     public static async Task<PgBackRest?> FindAsync(ReplicaContext context, CancellationToken cancellationToken)
@@ -36,8 +38,14 @@ internal sealed class PgBackRest(DatabaseFiles files, ImmutableArray<string> wor
         var files = context.Files;
         // On a replica, drcm's own file empties the command.
         var shared = context.WantedSettings().Settings.FirstOrDefault(line => PostgresSections.NameOf(line) == Setting);
-        var command = shared?.Split('=', 2)[1].Trim().Trim('\'') ?? await DatabasePrograms.ReadSettingAsync(
-            files.Programs, files.Settings, Setting, cancellationToken, files.Owner);
+        var command = shared?.Split('=', 2)[1].Trim().Trim('\'')
+            ?? await DatabasePrograms.ReadSettingAsync(
+                files.Programs,
+                files.Settings,
+                Setting,
+                cancellationToken,
+                files.Owner
+            );
         return WordsOf(command) is { IsEmpty: false } words ? new PgBackRest(files, words) : null;
     }
 
@@ -49,8 +57,10 @@ internal sealed class PgBackRest(DatabaseFiles files, ImmutableArray<string> wor
     /// <returns>Empty: it is another command.</returns>
     internal static ImmutableArray<string> WordsOf(string command)
     {
-        if (!ShellWords.TrySplit(command, out var all, out _) || !all.Contains("archive-push")) return [];
-        if (Path.GetFileName(all[0]) != Program) return [];
+        if (!ShellWords.TrySplit(command, out var all, out _) || !all.Contains("archive-push"))
+            return [];
+        if (Path.GetFileName(all[0]) != Program)
+            return [];
         bool IsKept(string word) => OfRepository.Any(name => word.StartsWith(name, StringComparison.Ordinal));
         bool IsValue(int at) => IsKept(all[at - 1]) && !all[at - 1].Contains('=', StringComparison.Ordinal);
         return [.. all.Where((word, at) => at == 0 || IsKept(word) || IsValue(at))];
@@ -63,13 +73,18 @@ internal sealed class PgBackRest(DatabaseFiles files, ImmutableArray<string> wor
     {
         var (archive, all) = await InfoAsync(cancellationToken);
         var history = await HistoryAsync(archive, timeline, cancellationToken);
-        var usable = all.Where(b => b.End.Timeline == timeline || history.Any(fork => b.End.Timeline == fork.Timeline
-            && b.End.Position <= fork.Position)).ToArray();
+        var usable = all.Where(b =>
+                b.End.Timeline == timeline
+                || history.Any(fork => b.End.Timeline == fork.Timeline && b.End.Position <= fork.Position)
+            )
+            .ToArray();
         if (usable.Where(b => b.Stop < time).MaxBy(b => b.Stop) is { } chosen)
             return new ChosenBackup(chosen.Label, chosen.Bytes, time, timeline);
         throw usable.MinBy(b => b.Stop) is { } first
-            ? new DatabaseException($"{TimeText.Exact(time)} is too early: for this major version and history, "
-                + $"the first backup has ended at {TimeText.Exact(first.Stop)}; name a later time")
+            ? new DatabaseException(
+                $"{TimeText.Exact(time)} is too early: for this major version and history, "
+                    + $"the first backup has ended at {TimeText.Exact(first.Stop)}; name a later time"
+            )
             : NoBackup();
     }
 
@@ -80,8 +95,13 @@ internal sealed class PgBackRest(DatabaseFiles files, ImmutableArray<string> wor
         // Older versions have them only in their text: "name (number) => location".
         var text = await RunAsync(["info", $"--set={backup.Label}"], InfoTimeout, cancellationToken);
         var lines = text.Split('\n').SkipWhile(line => line.Trim() != "tablespaces:");
-        return [.. lines.Select(line => line.Split(") => ", 2)).Where(parts => parts.Length == 2)
-            .Select(parts => new Tablespace(parts[0].Split('(')[^1], parts[1].Trim(), Bytes: 0))];
+        return
+        [
+            .. lines
+                .Select(line => line.Split(") => ", 2))
+                .Where(parts => parts.Length == 2)
+                .Select(parts => new Tablespace(parts[0].Split('(')[^1], parts[1].Trim(), Bytes: 0)),
+        ];
     }
 
     /// <param name="options">Where the WAL and the tablespaces go.</param>
@@ -91,8 +111,15 @@ internal sealed class PgBackRest(DatabaseFiles files, ImmutableArray<string> wor
         var time = backup.Time.UtcDateTime.ToString("yyyy-MM-dd HH:mm:ss.fff", CultureInfo.InvariantCulture);
         string[] arguments =
         [
-            "restore", $"--pg1-path={folder}", $"--set={backup.Label}", "--log-level-console=warn", .. options,
-            "--type=time", $"--target={time}+00", $"--target-timeline={backup.Timeline}", "--target-action=pause",
+            "restore",
+            $"--pg1-path={folder}",
+            $"--set={backup.Label}",
+            "--log-level-console=warn",
+            .. options,
+            "--type=time",
+            $"--target={time}+00",
+            $"--target-timeline={backup.Timeline}",
+            "--target-action=pause",
         ];
         return RunAsync(arguments, RestoreTimeout, cancellationToken);
     }
@@ -105,23 +132,28 @@ internal sealed class PgBackRest(DatabaseFiles files, ImmutableArray<string> wor
     private static DatabaseException NoBackup() => new($"{Program} has no backup of this database; see {Program} info");
 
     private async Task<int[]> TimelinesAsync(string archive, CancellationToken cancellationToken) =>
-    [
-        .. from name in (await RunAsync(["repo-ls", archive], InfoTimeout, cancellationToken)).Split('\n')
-           where name.Length > TimelineChars && name[TimelineChars..] == ".history"
-           select Convert.ToInt32(name[..TimelineChars], 16),
-    ];
+        [
+            .. from name in (await RunAsync(["repo-ls", archive], InfoTimeout, cancellationToken)).Split('\n')
+            where name.Length > TimelineChars && name[TimelineChars..] == ".history"
+            select Convert.ToInt32(name[..TimelineChars], 16),
+        ];
 
     /// <summary>Where the timelines before this one were left. <c>archive-get</c> would need the present data, which
     /// may be gone.</summary>
     private async Task<ImmutableArray<WalEnd>> HistoryAsync(
-        string archive, int timeline, CancellationToken cancellationToken)
+        string archive,
+        int timeline,
+        CancellationToken cancellationToken
+    )
     {
-        if (timeline == 1) return [];
+        if (timeline == 1)
+            return [];
         if (!(await TimelinesAsync(archive, cancellationToken)).Contains(timeline))
         {
             throw new DatabaseException(
                 $"the archive lacks timeline {timeline}, which the database had then; make the archive work, or "
-                + $"restore with {Program} into a folder beside {files.Data}, and name that with --from");
+                    + $"restore with {Program} into a folder beside {files.Data}, and name that with --from"
+            );
         }
         string[] arguments = ["repo-get", $"{archive}/{timeline:X8}.history"];
         return TimelineFile.Parse(await RunAsync(arguments, InfoTimeout, cancellationToken));
@@ -134,18 +166,24 @@ internal sealed class PgBackRest(DatabaseFiles files, ImmutableArray<string> wor
         try
         {
             using var info = JsonDocument.Parse(text[Math.Max(0, text.IndexOf("[{", StringComparison.Ordinal))..]);
-            if (info.RootElement.GetArrayLength() != 1) throw new DatabaseException($"{Setting} names no stanza");
+            if (info.RootElement.GetArrayLength() != 1)
+                throw new DatabaseException($"{Setting} names no stanza");
             var (stanza, system) = (info.RootElement[0], RestoredCheck.SystemOf(files));
             // info exits with 0 also if it cannot read the repository.
             const int otherError = 99;
             if (stanza.TryGetProperty("status", out var status) && status.GetProperty("code").GetInt32() == otherError)
                 throw new DatabaseException($"{Program} cannot read its repository; {Program} info shows why");
             // After a major upgrade, the repository also has the backups of the former version.
-            var id = stanza.GetProperty("db").EnumerateArray()
+            var id = stanza
+                .GetProperty("db")
+                .EnumerateArray()
                 .Where(db => db.GetProperty("version").GetString() == $"{files.Version}")
                 .Where(db => system is null || db.GetProperty("system-id").GetUInt64() == system)
-                .Max(db => (int?)db.GetProperty("id").GetInt32()) ?? throw NoBackup();
-            var backups = stanza.GetProperty("backup").EnumerateArray()
+                .Max(db => (int?)db.GetProperty("id").GetInt32())
+                ?? throw NoBackup();
+            var backups = stanza
+                .GetProperty("backup")
+                .EnumerateArray()
                 .Where(backup => backup.GetProperty("database").GetProperty("id").GetInt32() == id);
             return ($"archive/{stanza.GetProperty("name")}/{files.Version}-{id}", [.. backups.Select(Backup.Of)]);
         }
@@ -161,7 +199,12 @@ internal sealed class PgBackRest(DatabaseFiles files, ImmutableArray<string> wor
         try
         {
             _ = await new DatabasePrograms(files).RunAsync(
-                "/usr/bin/env", [.. words, .. arguments], timeout, cancellationToken, text => said.Append(text));
+                "/usr/bin/env",
+                [.. words, .. arguments],
+                timeout,
+                cancellationToken,
+                text => said.Append(text)
+            );
             return said.ToString();
         }
         catch (DatabaseException e)
@@ -181,9 +224,11 @@ internal sealed class PgBackRest(DatabaseFiles files, ImmutableArray<string> wor
             // The stored time is rounded down.
             var stop = backup.GetProperty("timestamp").GetProperty("stop").GetInt64() + 1;
             return new Backup(
-                backup.GetProperty("label").GetString()!, DateTimeOffset.FromUnixTimeSeconds(stop),
+                backup.GetProperty("label").GetString()!,
+                DateTimeOffset.FromUnixTimeSeconds(stop),
                 new WalEnd(Convert.ToInt32(segment[..TimelineChars], 16), WalText.Position(position) ?? 0),
-                backup.GetProperty("info").GetProperty("size").GetInt64());
+                backup.GetProperty("info").GetProperty("size").GetInt64()
+            );
         }
     }
 }

@@ -17,14 +17,20 @@ internal static class RestoredCheck
         var (files, folder) = (restored.Files, restored.Files.Data);
         var version = files.Owner.TextOf(Path.Combine(folder, "PG_VERSION")).Trim();
         var (system, own) = (ControlFile.Of(files).System, SystemOf(live));
-        if (FileFacts.Of(folder) is not { } facts) return $"{folder} does not exist on this node";
-        if (IsWithin(folder, live.Data) || IsWithin(live.Data, folder)) return $"{folder} has the data that are in use";
+        if (FileFacts.Of(folder) is not { } facts)
+            return $"{folder} does not exist on this node";
+        if (IsWithin(folder, live.Data) || IsWithin(live.Data, folder))
+            return $"{folder} has the data that are in use";
         if (others.FirstOrDefault(other => Overlap(folder, other)) is { } used)
             return $"{folder} is in use, because cm.cfg has a row for {used}; restore from a copy of that folder";
-        if (facts.User != live.Owner.User) return $"{folder} has to belong to {live.Owner.Name}, with all its files";
-        if (version.Length == 0 || system == 0) return $"{folder} is no complete data directory";
-        if (version != $"{live.Version}") return $"{folder} belongs to PostgreSQL {version}, not to {live.Version}";
-        if (own is not null && system != own) return $"{folder} is another database: its system identifier differs";
+        if (facts.User != live.Owner.User)
+            return $"{folder} has to belong to {live.Owner.Name}, with all its files";
+        if (version.Length == 0 || system == 0)
+            return $"{folder} is no complete data directory";
+        if (version != $"{live.Version}")
+            return $"{folder} belongs to PostgreSQL {version}, not to {live.Version}";
+        if (own is not null && system != own)
+            return $"{folder} is another database: its system identifier differs";
         // drcm also runs the servers of other databases, and only the settings of a restore tell them apart.
         if (Postmaster.Processes(files).Any() && (restored.Note is null || Postmaster.Of(files)?.IsOwn(files) == false))
             return $"a server runs on {folder}; stop it first";
@@ -57,20 +63,27 @@ internal static class RestoredCheck
         : BaseBackup.WhyNotExchangeable(live) ?? BaseBackup.WhyNotExchangeable(live with { Data = folder });
 
     /// <summary>The WAL and the tablespaces count, too: a copy of a data directory still links to them.</summary>
-    private static bool Overlap(string folder, string other) => KeptData.PlacesOf(folder)
-        .Any(own => KeptData.PlacesOf(other).Any(used => IsWithin(own, used) || IsWithin(used, own)));
+    private static bool Overlap(string folder, string other) =>
+        KeptData
+            .PlacesOf(folder)
+            .Any(own => KeptData.PlacesOf(other).Any(used => IsWithin(own, used) || IsWithin(used, own)));
 
     private static string? WhyShared(DatabaseFiles live, RestoredServer restored)
     {
         string[] used = [.. Links(live).Append(live.Wal).Append(live.Data).Select(FileFacts.RealPath)];
-        var shared = Links(restored.Files).Append(restored.Files.Wal)
+        var shared = Links(restored.Files)
+            .Append(restored.Files.Wal)
             .FirstOrDefault(link => used.Contains(FileFacts.RealPath(link), StringComparer.Ordinal));
-        if (shared is not null) return $"{shared} leads to files that are in use; restore them into another folder";
+        if (shared is not null)
+            return $"{shared} leads to files that are in use; restore them into another folder";
         return restored.IsRecovering ? WhyNewer(live, Tablespaces(restored.Files)) : null;
     }
 
-    private static string[] Links(DatabaseFiles files) => BestEffort.Read(
-        () => files.Owner.Read(() => Directory.GetFileSystemEntries(Path.Combine(files.Data, "pg_tblspc"))), []);
+    private static string[] Links(DatabaseFiles files) =>
+        BestEffort.Read(
+            () => files.Owner.Read(() => Directory.GetFileSystemEntries(Path.Combine(files.Data, "pg_tblspc"))),
+            []
+        );
 
     private static bool IsWithin(string path, string folder) =>
         $"{path}/".StartsWith($"{folder.TrimEnd('/')}/", StringComparison.Ordinal);

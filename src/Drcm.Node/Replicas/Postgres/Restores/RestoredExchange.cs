@@ -11,8 +11,9 @@ namespace Drcm.Node.Replicas.Postgres.Restores;
 /// inode, so the exchange continues after a power cut at any point.</summary>
 internal sealed class RestoredExchange(ReplicaContext context)
 {
-    private static readonly FormerData Before =
-        FormerData.Kept("they are from before a restore, and may have commits that the restored data lack");
+    private static readonly FormerData Before = FormerData.Kept(
+        "they are from before a restore, and may have commits that the restored data lack"
+    );
 
     private readonly string _path = $"{context.Memory.Path}@restored";
     private readonly DatabaseFiles _files = context.Files;
@@ -32,23 +33,28 @@ internal sealed class RestoredExchange(ReplicaContext context)
     /// <exception cref="IOException">The disk refuses; it may be repeated.</exception>
     public async Task RunAsync(ReplicaOrder order, MaintenanceHold hold, CancellationToken cancellationToken)
     {
-        if (order.Loss?.Copy is not { } name || !File.Exists(_path) || context.Memory.Stored.Name == name) return;
-        if ((await File.ReadAllTextAsync(_path, cancellationToken)).Split('\n') is not [var offered, var line]) return;
-        if (offered != name || OwnFolder.Parse(line) is not { } restored) return;
+        if (order.Loss?.Copy is not { } name || !File.Exists(_path) || context.Memory.Stored.Name == name)
+            return;
+        if ((await File.ReadAllTextAsync(_path, cancellationToken)).Split('\n') is not [var offered, var line])
+            return;
+        if (offered != name || OwnFolder.Parse(line) is not { } restored)
+            return;
         hold.RefuseChange();
         var settings = new LocalSettings(_files, context.Folders);
         // After an interrupted exchange, it is not known whether files of the site were left in the former data.
         var isUnused = false;
         if (!(restored with { Path = _files.Data }).IsThere)
         {
-            if (!restored.IsThere) throw new DatabaseException($"{restored.Path} is gone; repeat the restore");
+            if (!restored.IsThere)
+                throw new DatabaseException($"{restored.Path} is gone; repeat the restore");
             await new DatabaseServer(_files).StopAsync(cancellationToken);
             isUnused = context.Unused.IsIn(_files) && new FileInfo(_files.Wal).LinkTarget is null;
             isUnused &= settings.Save().Length == 0;
             _files.Owner.Do(() => File.SetUnixFileMode(restored.Path, File.GetUnixFileMode(_files.Data)));
             await SiblingFolders.SwapAsync(_files.Owner, _files.Data, restored.Path);
         }
-        if (Directory.Exists(restored.Path)) Keep(restored.Path, isUnused ? FormerData.Unused : Before);
+        if (Directory.Exists(restored.Path))
+            Keep(restored.Path, isUnused ? FormerData.Unused : Before);
         settings.Restore();
         context.Memory.Take(name);
         File.Delete(_path);
@@ -64,8 +70,9 @@ internal sealed class RestoredExchange(ReplicaContext context)
             is { IsMountPoint: false, IsOwned: true, UserFile: null } disk
             ? [disk.Place]
             : [];
-        var spaces = KeptTablespaces.SetAside(_files, kept, ending, why => context.Notice(
-            $"{context.Database}: a tablespace of {kept} stays until you delete it, in {why}"));
+        var spaces = KeptTablespaces.SetAside(_files, kept, ending, why =>
+            context.Notice($"{context.Database}: a tablespace of {kept} stays until you delete it, in {why}")
+        );
         KeptData.Keep(context, kept, former, [.. wal, .. spaces]);
     }
 }

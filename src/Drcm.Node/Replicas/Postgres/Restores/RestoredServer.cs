@@ -35,8 +35,13 @@ internal sealed class RestoredServer
 
     private static readonly string[] OfRecovery =
     [
-        "restore_command", "recovery_target", "recovery_target_lsn", "recovery_target_name", "recovery_target_time",
-        "recovery_target_xid", "recovery_target_timeline",
+        "restore_command",
+        "recovery_target",
+        "recovery_target_lsn",
+        "recovery_target_name",
+        "recovery_target_time",
+        "recovery_target_xid",
+        "recovery_target_timeline",
     ];
 
     private readonly DatabaseFiles _live;
@@ -52,9 +57,10 @@ internal sealed class RestoredServer
     public DatabaseFiles Files { get; }
 
     /// <summary>The first line of its settings, without <see cref="Header"/>; null: drcm has not prepared it.</summary>
-    public string? Note => Lines is [var first, ..] && first.StartsWith(Header, StringComparison.Ordinal)
-        ? first[Header.Length..].Trim()
-        : null;
+    public string? Note =>
+        Lines is [var first, ..] && first.StartsWith(Header, StringComparison.Ordinal)
+            ? first[Header.Length..].Trim()
+            : null;
 
     /// <summary>It has WAL to fetch.</summary>
     public bool IsRecovering => Recovery().Length > 0;
@@ -65,15 +71,32 @@ internal sealed class RestoredServer
 
     /// <summary>They override all files, also <c>postgresql.auto.conf</c> of the backup.</summary>
     private string[] Fixed =>
-    [
-        $"data_directory={Files.Data}", $"hba_file={Files.OwnAccess}", $"unix_socket_directories={Files.Data}",
-        $"external_pid_file={Files.Data}/drcm.pid", $"port={Files.Port}", "listen_addresses=", "ssl=off",
-        "archive_mode=off", "primary_conninfo=", "synchronous_standby_names=", "max_logical_replication_workers=0",
-        "default_transaction_read_only=on", "hot_standby=on", "recovery_target_action=pause", "wal_log_hints=on",
-        "shared_buffers=128MB", "huge_pages=off", "logging_collector=off", "log_destination=stderr",
-        "update_process_title=on", "restart_after_crash=off", "cluster_name=restored", "wal_keep_size=0",
-        .. Files.Version < FirstWithoutStatisticsFolder ? (string[])["stats_temp_directory=pg_stat_tmp"] : [],
-    ];
+        [
+            $"data_directory={Files.Data}",
+            $"hba_file={Files.OwnAccess}",
+            $"unix_socket_directories={Files.Data}",
+            $"external_pid_file={Files.Data}/drcm.pid",
+            $"port={Files.Port}",
+            "listen_addresses=",
+            "ssl=off",
+            "archive_mode=off",
+            "primary_conninfo=",
+            "synchronous_standby_names=",
+            "max_logical_replication_workers=0",
+            "default_transaction_read_only=on",
+            "hot_standby=on",
+            "recovery_target_action=pause",
+            "wal_log_hints=on",
+            "shared_buffers=128MB",
+            "huge_pages=off",
+            "logging_collector=off",
+            "log_destination=stderr",
+            "update_process_title=on",
+            "restart_after_crash=off",
+            "cluster_name=restored",
+            "wal_keep_size=0",
+            .. Files.Version < FirstWithoutStatisticsFolder ? (string[])["stats_temp_directory=pg_stat_tmp"] : [],
+        ];
 
     /// <summary>Takes what the restoring tool has set into drcm's own file, where it counts for this server
     /// only.</summary>
@@ -94,15 +117,19 @@ internal sealed class RestoredServer
         await using var local = new LocalSession(Files);
         for (var starts = 0; ; await Task.Delay(PollInterval, _live.Time, cancellationToken))
         {
-            if (_server.Running is not { IsReady: true }) await StartAsync(starts++, cancellationToken);
+            if (_server.Running is not { IsReady: true })
+                await StartAsync(starts++, cancellationToken);
             var session = await local.GetAsync(cancellationToken);
             if (await session.AskAsync(Replay, cancellationToken) is not [[var isReplica, var waits, var newest]])
                 continue;
-            if (await new ServerLimits(Files).HoldUpAsync(session, cancellationToken)) await _server.StopAtOnceAsync();
-            else if (isReplica == "f" || waits == "RecoveryPause") return newest;
+            if (await new ServerLimits(Files).HoldUpAsync(session, cancellationToken))
+                await _server.StopAtOnceAsync();
+            else if (isReplica == "f" || waits == "RecoveryPause")
+                return newest;
             else if (waits == "RecoveryRetrieveRetryInterval")
                 return hasTarget ? throw new DatabaseException(WhyShort(newest)) : newest;
-            if (newest is null || _live.Time.GetElapsedTime(said) < SayInterval) continue;
+            if (newest is null || _live.Time.GetElapsedTime(said) < SayInterval)
+                continue;
             await say($"It has the commits up to {newest}.");
             said = _live.Time.GetTimestamp();
         }
@@ -129,7 +156,8 @@ internal sealed class RestoredServer
                 await Task.Delay(PollInterval, _live.Time, cancellationToken);
         }
         await StopAsync(cancellationToken);
-        if (!ControlFile.Of(Files).IsStoppedPrimary) throw new DatabaseException($"it has crashed; see {Files.Log}");
+        if (!ControlFile.Of(Files).IsStoppedPrimary)
+            throw new DatabaseException($"it has crashed; see {Files.Log}");
         var timeline = TimelineFile.Newest(Files);
         // A restore to the newest timeline stops at the first history file that the archive lacks.
         var left = Math.Min(highest, TimelineFile.Parents(TimelineFile.ForksOf(Files, timeline)).Min());
@@ -154,7 +182,8 @@ internal sealed class RestoredServer
     {
         foreach (var file in timelines.Select(timeline => Path.Combine(Files.Wal, $"{timeline:X8}.history")))
         {
-            if (FileFacts.Of(file) is null) Files.Owner.Store(file, Taken);
+            if (FileFacts.Of(file) is null)
+                Files.Owner.Store(file, Taken);
         }
     }
 
@@ -168,23 +197,35 @@ internal sealed class RestoredServer
             ? Has(RecoverySignal) || Has(Files.StandbySignal)
             : Has(Files.BackupLabel) || ControlFile.Of(Files).IsReplica;
         var lines = isFresh ? Files.Owner.TextOf(Path.Combine(Files.Data, "postgresql.auto.conf")).Split('\n') : Lines;
-        return [.. lines.Where(line => isDue && OfRecovery.Contains(OverridingSettings.NameOf(line)))
-            .Where(line => !line.TrimEnd().EndsWith("''", StringComparison.Ordinal))];
+        return
+        [
+            .. lines
+                .Where(line => isDue && OfRecovery.Contains(OverridingSettings.NameOf(line)))
+                .Where(line => !line.TrimEnd().EndsWith("''", StringComparison.Ordinal)),
+        ];
     }
 
     private void Write(string note, string[] recovery)
     {
         Files.Owner.Store(Files.OwnAccess, $"local all \"{Files.Owner.Name}\" peer\n");
-        Files.Owner.Store(Files.OwnSettings, string.Join('\n', (string[])
-        [
-            $"{Header} {note}",
-            $"include {PostgresSections.Quote(_live.Settings)}",
-            $"include_if_exists {PostgresSections.Quote(_live.SharedSettings)}",
-            .. Fixed.Select(setting => setting.Split('=', 2)).Select(s => $"{s[0]} = {PostgresSections.Quote(s[1])}"),
-            .. PostgresSections.OfRestores.Select(name => $"{name} = ''"),
-            .. recovery,
-            "",
-        ]));
+        Files.Owner.Store(
+            Files.OwnSettings,
+            string.Join(
+                '\n',
+                (string[])
+                    [
+                        $"{Header} {note}",
+                        $"include {PostgresSections.Quote(_live.Settings)}",
+                        $"include_if_exists {PostgresSections.Quote(_live.SharedSettings)}",
+                        .. Fixed
+                            .Select(setting => setting.Split('=', 2))
+                            .Select(s => $"{s[0]} = {PostgresSections.Quote(s[1])}"),
+                        .. PostgresSections.OfRestores.Select(name => $"{name} = ''"),
+                        .. recovery,
+                        "",
+                    ]
+            )
+        );
     }
 
     /// <summary>Returns when the server accepts sessions.</summary>
@@ -196,14 +237,20 @@ internal sealed class RestoredServer
         {
             if (_server.Running is null)
             {
-                if (starts++ == StartsMax) throw new DatabaseException(log.Reason() ?? $"it ends; see {Files.Log}");
+                if (starts++ == StartsMax)
+                    throw new DatabaseException(log.Reason() ?? $"it ends; see {Files.Log}");
                 RemoveTaken();
                 Prepare(Note ?? "");
                 await _server.StartAsync(Fixed, cancellationToken);
             }
-            var now = string.Concat(Postmaster.Titles(Files).Where(t => t.Contains("startup", StringComparison.Ordinal))
-                .Select(t => t.Split(' ')[^1]));
-            if (now != title) (title, since) = (now, _live.Time.GetTimestamp());
+            var now = string.Concat(
+                Postmaster
+                    .Titles(Files)
+                    .Where(t => t.Contains("startup", StringComparison.Ordinal))
+                    .Select(t => t.Split(' ')[^1])
+            );
+            if (now != title)
+                (title, since) = (now, _live.Time.GetTimestamp());
             if (_live.Time.GetElapsedTime(since) > FileTimeout)
                 throw new DatabaseException($"it waits for WAL, and accepts no session; see {Files.Log}");
             await Task.Delay(PollInterval, _live.Time, cancellationToken);
@@ -218,9 +265,10 @@ internal sealed class RestoredServer
         Prepare(Note ?? "");
     }
 
-    private void RemoveTaken() => Files.Owner.Do(() =>
-    {
-        foreach (var file in Directory.GetFiles(Files.Wal, "*.history").Where(f => File.ReadAllText(f) == Taken))
-            File.Delete(file);
-    });
+    private void RemoveTaken() =>
+        Files.Owner.Do(() =>
+        {
+            foreach (var file in Directory.GetFiles(Files.Wal, "*.history").Where(f => File.ReadAllText(f) == Taken))
+                File.Delete(file);
+        });
 }

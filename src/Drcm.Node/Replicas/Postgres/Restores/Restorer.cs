@@ -66,7 +66,8 @@ internal sealed class Restorer(ReplicaContext context) : IRestorer
         var repository = await PgBackRest.OfAsync(context, cancellationToken);
         await DiscardAsync(OwnFolder);
         var tablespaces = await repository.TablespacesAsync(backup, cancellationToken);
-        if (WhyNoRoom(backup, tablespaces) is { } why) throw new DatabaseException(why);
+        if (WhyNoRoom(backup, tablespaces) is { } why)
+            throw new DatabaseException(why);
         var folder = context.Folders.Make(OwnFolder, Until);
         try
         {
@@ -83,18 +84,26 @@ internal sealed class Restorer(ReplicaContext context) : IRestorer
 
     public async Task CheckAsync(string folder, CancellationToken cancellationToken)
     {
-        if (!File.Exists(_files.OwnSettings) && context.Memory.Stored.Known == default
-            && Agreement.NameOf(_files) is not null)
+        if (
+            !File.Exists(_files.OwnSettings)
+            && context.Memory.Stored.Known == default
+            && Agreement.NameOf(_files) is not null
+        )
         {
             throw new DatabaseException(
-                $"{_files.Data} has another database, which drcm leaves alone; restore on a node that has a copy");
+                $"{_files.Data} has another database, which drcm leaves alone; restore on a node that has a copy"
+            );
         }
         var others = await context.OtherFolders(cancellationToken);
-        if (RestoredCheck.WhyNot(_files, ServerOn(folder), others) is { } why) throw new DatabaseException(why);
+        if (RestoredCheck.WhyNot(_files, ServerOn(folder), others) is { } why)
+            throw new DatabaseException(why);
     }
 
     public async Task<ImmutableArray<string>> OpenAsync(
-        string folder, Func<string, Task> say, CancellationToken cancellationToken)
+        string folder,
+        Func<string, Task> say,
+        CancellationToken cancellationToken
+    )
     {
         await CheckAsync(folder, cancellationToken);
         var server = ServerOn(folder);
@@ -116,7 +125,10 @@ internal sealed class Restorer(ReplicaContext context) : IRestorer
     }
 
     public async Task<(string Copy, WalEnd End)> FinishAsync(
-        string folder, int highest, CancellationToken cancellationToken)
+        string folder,
+        int highest,
+        CancellationToken cancellationToken
+    )
     {
         var server = ServerOn(folder);
         var end = await server.FinishAsync(highest, await ArchivedAsync(cancellationToken), cancellationToken);
@@ -127,15 +139,21 @@ internal sealed class Restorer(ReplicaContext context) : IRestorer
     {
         var server = ServerOn(folder);
         // Only the settings of a restore tell its server from that of the copy.
-        if (server.Note is not null) await server.EndAsync();
-        if (folder != OwnFolder || !IsRecorded) return;
+        if (server.Note is not null)
+            await server.EndAsync();
+        if (folder != OwnFolder || !IsRecorded)
+            return;
         context.Folders.Remove(recorded => recorded.Path == folder);
-        if (IsRecorded) throw new DatabaseException($"{folder} cannot be deleted; end what uses it");
+        if (IsRecorded)
+            throw new DatabaseException($"{folder} cannot be deleted; end what uses it");
     }
 
     /// <summary>The WAL may need far more room than the backup, on the disks of the database that serves.</summary>
     private async Task<string?> WhileRoomAsync(
-        RestoredServer server, Func<CancellationToken, Task<string?>> replay, CancellationToken cancellationToken)
+        RestoredServer server,
+        Func<CancellationToken, Task<string?>> replay,
+        CancellationToken cancellationToken
+    )
     {
         var files = server.Files;
         string[] places = [files.Data, files.Wal, .. TablespaceLink.In(files.Data).Select(link => link.Location)];
@@ -143,12 +161,14 @@ internal sealed class Restorer(ReplicaContext context) : IRestorer
         var replayed = replay(end.Token);
         while (await Task.WhenAny(replayed, Task.Delay(PollInterval, context.Time, CancellationToken.None)) != replayed)
         {
-            if (places.FirstOrDefault(IsNearlyFull) is not { } full) continue;
+            if (places.FirstOrDefault(IsNearlyFull) is not { } full)
+                continue;
             await end.CancelAsync();
             await ((Task)replayed).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             await DiscardAsync(files.Data);
             throw new DatabaseException(
-                $"the replay would fill the disk of {full}; make room there, or restore on another node");
+                $"the replay would fill the disk of {full}; make room there, or restore on another node"
+            );
         }
         return await replayed;
     }
@@ -172,10 +192,13 @@ internal sealed class Restorer(ReplicaContext context) : IRestorer
     /// <summary>A backup does not tell the size of each tablespace, so the present one stands for it.</summary>
     private string? WhyNoRoom(ChosenBackup backup, Tablespace[] tablespaces)
     {
-        var present = TablespaceLink.In(_files.Data)
+        var present = TablespaceLink
+            .In(_files.Data)
             .ToLookup(link => Path.GetFileName(link.Link), link => link.TablesOf(_files));
-        long BytesOf(Tablespace space) => present[space.Number].OfType<string>()
-            .Sum(tables => BestEffort.Read(() => UserFiles.BytesOf(new DirectoryInfo(tables)), 0));
+        long BytesOf(Tablespace space) =>
+            present[space.Number]
+                .OfType<string>()
+                .Sum(tables => BestEffort.Read(() => UserFiles.BytesOf(new DirectoryInfo(tables)), 0));
         Tablespace[] sized = [.. tablespaces.Select(space => space with { Bytes = BytesOf(space) })];
         return Tablespace.WhyNotCopied(sized, _files, Math.Max(backup.Bytes, sized.Sum(space => space.Bytes)));
     }
@@ -188,9 +211,10 @@ internal sealed class Restorer(ReplicaContext context) : IRestorer
         (string Option, string Path)[] parts =
         [
             .. from space in tablespaces
-               select ($"--tablespace-map={space.Number}", $"{space.Place}/{TablespaceLink.OwnPrefix}{ending}"),
+            select ($"--tablespace-map={space.Number}", $"{space.Place}/{TablespaceLink.OwnPrefix}{ending}"),
         ];
-        if (WalDisk.Of(_files) is { } disk) parts = [.. parts, ("--link-map=pg_wal", disk.Beside(ending))];
+        if (WalDisk.Of(_files) is { } disk)
+            parts = [.. parts, ("--link-map=pg_wal", disk.Beside(ending))];
         parts = [.. parts.Select(part => part with { Path = context.Folders.Make(part.Path, Until) })];
         context.Folders.Record(folder, Until, [.. parts.Select(part => part.Path)]);
         return [.. parts.Select(part => $"{part.Option}={part.Path}")];

@@ -26,8 +26,11 @@ internal sealed class ClosedReplicaStream(ReplicaContext context, OwnServer own,
     public async Task<long?> NeededAsync(ISqlSession session, CancellationToken cancellationToken)
     {
         // The primary still shows the connection from before a power cut.
-        if (!Postmaster.Named(context.Files, "walreceiver").Any()
-            || await session.AskAsync(Question, cancellationToken, context.Memory.Stored.Name) is not [[var timeline, var flushed, var replayed, var written]])
+        if (
+            !Postmaster.Named(context.Files, "walreceiver").Any()
+            || await session.AskAsync(Question, cancellationToken, context.Memory.Stored.Name)
+                is not [[var timeline, var flushed, var replayed, var written]]
+        )
         {
             return await own.Closed.NeededAsync(cancellationToken);
         }
@@ -37,7 +40,9 @@ internal sealed class ClosedReplicaStream(ReplicaContext context, OwnServer own,
             own.Rewound.Remove();
             _received = new WalEnd(Convert.ToInt32(timeline, 16), WalText.Position(flushed) ?? 0);
         }
-        state.WaitsFor("PostgreSQL receives WAL, and accepts no session yet; a transaction with over 64 subtransactions on the primary delays that until it ends");
+        state.WaitsFor(
+            "PostgreSQL receives WAL, and accepts no session yet; a transaction with over 64 subtransactions on the primary delays that until it ends"
+        );
         return null;
     }
 
@@ -46,8 +51,15 @@ internal sealed class ClosedReplicaStream(ReplicaContext context, OwnServer own,
     {
         var progress = state.Progress;
         state.Progress = _received is { } end
-            ? progress with { Closed = ServerFacts.OfClosed(end) with { IsStreaming = true }, IsReturning = false }
-            : progress with { Closed = progress.Closed is { } former ? former with { IsStreaming = false } : null };
+            ? progress with
+            {
+                Closed = ServerFacts.OfClosed(end) with { IsStreaming = true },
+                IsReturning = false,
+            }
+            : progress with
+            {
+                Closed = progress.Closed is { } former ? former with { IsStreaming = false } : null,
+            };
         _received = null;
     }
 }

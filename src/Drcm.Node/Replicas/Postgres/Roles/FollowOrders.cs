@@ -7,7 +7,14 @@ using Drcm.StateMachine.Replicas.Databases;
 namespace Drcm.Node.Replicas.Postgres.Roles;
 
 /// <summary>Carries out the orders for a replica: to follow a primary, and to fall silent.</summary>
-internal sealed class FollowOrders(ReplicaContext context, LocalSession local, MaintenanceHold hold, OwnServer own, WorkState state, DataRemoval removal)
+internal sealed class FollowOrders(
+    ReplicaContext context,
+    LocalSession local,
+    MaintenanceHold hold,
+    OwnServer own,
+    WorkState state,
+    DataRemoval removal
+)
 {
     private static readonly TimeSpan CompareInterval = TimeSpan.FromMilliseconds(200);
 
@@ -20,7 +27,8 @@ internal sealed class FollowOrders(ReplicaContext context, LocalSession local, M
     {
         var primary = context.Addresses(order.Primary);
         var way = Return();
-        if (own.Server.Running is null) hold.RefuseStart();
+        if (own.Server.Running is null)
+            hold.RefuseStart();
         if (state.TakeReplacement() is { } asked)
         {
             await ReplaceAsAskedAsync(order, asked, cancellationToken);
@@ -33,8 +41,10 @@ internal sealed class FollowOrders(ReplicaContext context, LocalSession local, M
         context.Memory.Follow(order.Loss);
         context.Memory.SetRunByHand(false);
         own.Origin.IsCompared |= state.Progress.IsReturning;
-        if (own.Server.Running is { IsCold: true }) await own.StopAtOnceAsync();
-        if (own.Server.Running is null) await new ReplicaStream(context, own.Settings).StartAsync(primary, own.Server, cancellationToken);
+        if (own.Server.Running is { IsCold: true })
+            await own.StopAtOnceAsync();
+        if (own.Server.Running is null)
+            await new ReplicaStream(context, own.Settings).StartAsync(primary, own.Server, cancellationToken);
         hold.MayStart = false;
         await StreamAsync(order, cancellationToken);
         _former.Forget();
@@ -47,16 +57,23 @@ internal sealed class FollowOrders(ReplicaContext context, LocalSession local, M
     /// </exception>
     public async Task RefuseWithoutTablespaceAsync(CancellationToken cancellationToken)
     {
-        if (TablespaceLink.WhyLacking(context.Files) is null) return;
-        if (own.Server.Running is not null) await Task.Delay(TablespaceLink.DropTime, context.Time, cancellationToken);
-        if (TablespaceLink.WhyLacking(context.Files) is not { } why) return;
-        if (!hold.IsOn) await own.StopAtOnceAsync();
+        if (TablespaceLink.WhyLacking(context.Files) is null)
+            return;
+        if (own.Server.Running is not null)
+            await Task.Delay(TablespaceLink.DropTime, context.Time, cancellationToken);
+        if (TablespaceLink.WhyLacking(context.Files) is not { } why)
+            return;
+        if (!hold.IsOn)
+            await own.StopAtOnceAsync();
         throw new DatabaseException(why);
     }
 
     /// <summary>Is tried once: after a failure, the copy follows with the data that it has.</summary>
     private async Task ReplaceAsAskedAsync(
-        Follow order, TaskCompletionSource<string?> asked, CancellationToken cancellationToken)
+        Follow order,
+        TaskCompletionSource<string?> asked,
+        CancellationToken cancellationToken
+    )
     {
         try
         {
@@ -81,9 +98,14 @@ internal sealed class FollowOrders(ReplicaContext context, LocalSession local, M
         }
         catch (DatabaseException e) when (e.IsLockedOut && !hold.IsOn)
         {
-            if (File.Exists(context.Memory.Path)) throw new DatabaseException($"{e.Message}; allow that on the primary, then remove {context.Memory.Path} for a new copy", e);
+            if (File.Exists(context.Memory.Path))
+                throw new DatabaseException(
+                    $"{e.Message}; allow that on the primary, then remove {context.Memory.Path} for a new copy",
+                    e
+                );
         }
-        catch (Exception e) when (e is DatabaseException or IOException && !hold.IsOn && own.Server.Running is not { IsReady: true })
+        catch (Exception e)
+            when (e is DatabaseException or IOException && !hold.IsOn && own.Server.Running is not { IsReady: true })
         {
             if (e.Message.Contains("pg_hba.conf", StringComparison.Ordinal))
                 throw new DatabaseException($"{e.Message}; correct {context.Files.Access}", e);
@@ -91,8 +113,9 @@ internal sealed class FollowOrders(ReplicaContext context, LocalSession local, M
             {
                 throw new DatabaseException(
                     $"{e.Message}; correct that. Only if the data are damaged, "
-                    + $"remove {context.Memory.Path} for a new copy",
-                    e);
+                        + $"remove {context.Memory.Path} for a new copy",
+                    e
+                );
             }
         }
         return null;
@@ -101,7 +124,10 @@ internal sealed class FollowOrders(ReplicaContext context, LocalSession local, M
     /// <summary>Finds the facts that <see cref="RejoinRule"/> asks for. Each step may change the files and the stored
     /// state, so both are read again after it.</summary>
     private async Task<RejoinFacts> FindFactsAsync(
-        Follow order, PrimaryAddress primary, CancellationToken cancellationToken)
+        Follow order,
+        PrimaryAddress primary,
+        CancellationToken cancellationToken
+    )
     {
         var facts = ReadFacts(order);
         while (true)
@@ -120,8 +146,10 @@ internal sealed class FollowOrders(ReplicaContext context, LocalSession local, M
                     facts = ReadFacts(order) with { End = end };
                     break;
                 case RejoinStep.AskPrimary:
-                    if (facts.IsGivenUp) await ReachPrimaryAsync(primary, cancellationToken);
-                    else await CompareAsync(order, facts.End!.Value, cancellationToken);
+                    if (facts.IsGivenUp)
+                        await ReachPrimaryAsync(primary, cancellationToken);
+                    else
+                        await CompareAsync(order, facts.End!.Value, cancellationToken);
                     facts = ReadFacts(order) with { End = facts.End, HasAskedPrimary = true };
                     break;
                 default:
@@ -173,9 +201,11 @@ internal sealed class FollowOrders(ReplicaContext context, LocalSession local, M
                     await ReplaceAsync(order, former, cancellationToken);
                 break;
             case { Step: RejoinStep.Replace, Former: { } former, Reason: var reason }:
-                if (reason == ReplaceReason.Foreign) RefuseIfDataAreMissing();
+                if (reason == ReplaceReason.Foreign)
+                    RefuseIfDataAreMissing();
                 // These data are known to be of this database, so the report need not wait for the primary's answer.
-                if (reason is ReplaceReason.StaleRewind or ReplaceReason.UnknownFork) BeginReturn();
+                if (reason is ReplaceReason.StaleRewind or ReplaceReason.UnknownFork)
+                    BeginReturn();
                 await ReplaceAsync(order, former, cancellationToken);
                 break;
             default:
@@ -186,7 +216,8 @@ internal sealed class FollowOrders(ReplicaContext context, LocalSession local, M
     /// <summary>Refuses foreign data where the node has had a replica. Its disk may just not be mounted.</summary>
     private void RefuseIfDataAreMissing()
     {
-        if (context.Memory.WhyMissing(context.Files.Data, "has other data") is { } why) throw new DatabaseException(why);
+        if (context.Memory.WhyMissing(context.Files.Data, "has other data") is { } why)
+            throw new DatabaseException(why);
     }
 
     /// <summary>All replacements of a replica's data come here.</summary>
@@ -202,12 +233,16 @@ internal sealed class FollowOrders(ReplicaContext context, LocalSession local, M
     private async Task CompareAsync(Follow order, WalEnd end, CancellationToken cancellationToken)
     {
         var server = own.Running;
-        while (await own.Origin.WhyNotComparedAsync(order, context.Addresses(order.Primary), end, cancellationToken) is { } why)
+        while (
+            await own.Origin.WhyNotComparedAsync(order, context.Addresses(order.Primary), end, cancellationToken)
+                is { } why
+        )
         {
             var trouble = $"the primary cannot be reached: {why}";
             state.WaitsFor(trouble);
             await Task.Delay(CompareInterval, context.Time, cancellationToken);
-            if (own.Running != server) throw new DatabaseException(trouble);
+            if (own.Running != server)
+                throw new DatabaseException(trouble);
         }
     }
 
@@ -217,12 +252,16 @@ internal sealed class FollowOrders(ReplicaContext context, LocalSession local, M
         await using var session = await SenderSession.OpenIfFullAsync(primary, context.Files, cancellationToken);
     }
 
-    private void BeginReturn() => state.Progress = state.Progress with { Followed = null, Closed = null, IsReturning = true };
+    private void BeginReturn() =>
+        state.Progress = state.Progress with { Followed = null, Closed = null, IsReturning = true };
 
     private ReplicaRejoin Return() => new(context, own.Server, hold, state.Copies) { Removal = removal.Ended };
 
     /// <summary>An operator has given up rows that this copy may have, or it has left the history. It counts for nothing, and is replaced.</summary>
-    private bool IsGivenUp(ReplicaOrder order) => context.Memory.Stored is var memory && !memory.Follows(order.Loss) && !(memory.IsStray && memory.Name == order.Chosen);
+    private bool IsGivenUp(ReplicaOrder order) =>
+        context.Memory.Stored is var memory
+        && !memory.Follows(order.Loss)
+        && !(memory.IsStray && memory.Name == order.Chosen);
 
     /// <summary>Returns when the copy receives WAL from the primary. Address and password of the primary may have changed.</summary>
     public async Task StreamAsync(Follow order, CancellationToken cancellationToken)
@@ -231,16 +270,21 @@ internal sealed class FollowOrders(ReplicaContext context, LocalSession local, M
         {
             var primary = context.Addresses(order.Primary);
             var stream = new ReplicaStream(context, own.Settings);
-            if (context.LacksSlot || !File.Exists(context.Files.OwnPassword)) state.Progress = state.Progress with { Followed = null };
-            if (state.Progress.Followed != primary) await stream.ConnectAsync(primary, own.Server, cancellationToken);
+            if (context.LacksSlot || !File.Exists(context.Files.OwnPassword))
+                state.Progress = state.Progress with { Followed = null };
+            if (state.Progress.Followed != primary)
+                await stream.ConnectAsync(primary, own.Server, cancellationToken);
             if (await stream.OpenAsync(primary, own, state, cancellationToken))
             {
                 own.Rewound.Remove();
                 state.Progress = state.Progress with { Followed = primary, IsReturning = false, Closed = null };
                 await stream.KeepFromArchiveAsync(primary, await local.GetAsync(cancellationToken), cancellationToken);
-                if (await stream.ReachAsync(primary, local, own.Holds, state.WaitsFor, cancellationToken)) break;
+                if (await stream.ReachAsync(primary, local, own.Holds, state.WaitsFor, cancellationToken))
+                    break;
             }
-            context.Notice($"{context.Database}: the primary no longer has the WAL that this copy needs; copying all data instead");
+            context.Notice(
+                $"{context.Database}: the primary no longer has the WAL that this copy needs; copying all data instead"
+            );
             await CarryOutAsync(order, ReadFacts(order, ReplaceReason.WalRemoved), cancellationToken);
             own.Origin.IsCompared = true;
             await stream.StartAsync(primary, own.Server, cancellationToken);
@@ -249,22 +293,31 @@ internal sealed class FollowOrders(ReplicaContext context, LocalSession local, M
 
     public async Task FallSilentAsync(DetachReplica order, CancellationToken cancellationToken)
     {
-        if (own.Server.Running is null) hold.RefuseStart();
-        if (Return().IsForeign) RefuseIfDataAreMissing();
+        if (own.Server.Running is null)
+            hold.RefuseStart();
+        if (Return().IsForeign)
+            RefuseIfDataAreMissing();
         // drcm forgets the position before it rewinds or replaces data, so somebody has restored a backup.
-        if (Return().IsNew && context.Memory.Stored.Known != default) context.Memory.ReplaceRestored();
-        if (Return() is { IsDamaged: true } or { IsNew: true } or { IsForeign: true } || (own.Rewound.IsSet && await own.Closed.IsClosedAsync(cancellationToken)))
+        if (Return().IsNew && context.Memory.Stored.Known != default)
+            context.Memory.ReplaceRestored();
+        if (
+            Return() is { IsDamaged: true } or { IsNew: true } or { IsForeign: true }
+            || (own.Rewound.IsSet && await own.Closed.IsClosedAsync(cancellationToken))
+        )
             throw new DatabaseException(OwnServer.Incomplete);
         // A server that starts now would take processor and disk from the next primary, if both hosts are virtual ones on the same machine.
         // This copy is asked for only if that one fails.
         // The entry that begins the takeover repeats the order, and must not end the pause.
-        if (state.Pause is { } pause && pause.Time - context.Time.GetElapsedTime(pause.Since) is { Ticks: > 0 } rest) await Task.Delay(rest, context.Time, cancellationToken);
+        if (state.Pause is { } pause && pause.Time - context.Time.GetElapsedTime(pause.Since) is { Ticks: > 0 } rest)
+            await Task.Delay(rest, context.Time, cancellationToken);
         var end = await ReachSilenceOrRestartAsync(order, cancellationToken);
         if (IsGivenUp(order))
         {
-            throw new DatabaseException(context.Memory.Stored.IsStray
-                ? "this copy has left the history of the database; it needs a primary to copy from"
-                : "an operator has given up the rows of this copy; it needs a primary to copy from");
+            throw new DatabaseException(
+                context.Memory.Stored.IsStray
+                    ? "this copy has left the history of the database; it needs a primary to copy from"
+                    : "an operator has given up the rows of this copy; it needs a primary to copy from"
+            );
         }
         state.Progress = state.Progress with { Silent = end };
     }

@@ -19,7 +19,8 @@ internal sealed class HistoryCheck(ReplicaContext context, MaintenanceHold hold)
     public bool IsCompared { get; set; }
 
     /// <summary>The data have run as a primary. Only drcm puts the file back, which each promotion removes.</summary>
-    public bool LacksSignal => File.Exists(context.Files.OwnSettings) && !File.Exists(context.Files.StandbySignal) && !IsUnstarted;
+    public bool LacksSignal =>
+        File.Exists(context.Files.OwnSettings) && !File.Exists(context.Files.StandbySignal) && !IsUnstarted;
 
     /// <summary>That was not drcm's promotion.</summary>
     public bool HasRunByHand => LacksSignal && !context.Memory.Stored.IsPromoting;
@@ -30,20 +31,32 @@ internal sealed class HistoryCheck(ReplicaContext context, MaintenanceHold hold)
     /// <exception cref="IOException">The result is not stored.</exception>
     public void CheckStopped(ReplicaOrder order)
     {
-        if (order.History.IsEmpty || IsUnstarted || !File.Exists(context.Files.OwnSettings)) return;
+        if (order.History.IsEmpty || IsUnstarted || !File.Exists(context.Files.OwnSettings))
+            return;
         // In doubt, the copy may have been promoted in the history that the other node has given up (rule 8).
-        if (!HasRunByHand && (Control.IsReplica || order.IsInDoubt)) return;
+        if (!HasRunByHand && (Control.IsReplica || order.IsInDoubt))
+            return;
         var timeline = TimelineFile.Newest(context.Files);
         var memory = context.Memory.Stored;
-        if (!ParentsOf(timeline).Any(parent => Lineage.HasPromoted(order.History, memory.Name, memory.Used, timeline, parent)))
-            SetAside(HasRunByHand ? $"has run as a primary without an order of the cluster{Archived(timeline)}" : "was a primary in a history that the cluster does not continue");
+        if (
+            !ParentsOf(timeline)
+                .Any(parent => Lineage.HasPromoted(order.History, memory.Name, memory.Used, timeline, parent))
+        )
+            SetAside(
+                HasRunByHand
+                    ? $"has run as a primary without an order of the cluster{Archived(timeline)}"
+                    : "was a primary in a history that the cluster does not continue"
+            );
     }
 
     /// <param name="end">End of the WAL of the silent replica.</param>
     /// <exception cref="IOException">The result is not stored.</exception>
     public void CheckSilent(ReplicaOrder order, WalEnd end)
     {
-        if (!order.IsInDoubt && !ParentsOf(end.Timeline).Any(parent => Lineage.Explains(order.History, end.Timeline, parent)))
+        if (
+            !order.IsInDoubt
+            && !ParentsOf(end.Timeline).Any(parent => Lineage.Explains(order.History, end.Timeline, parent))
+        )
             SetAside($"is on timeline {end.Timeline}, which no promotion of the cluster has begun");
     }
 
@@ -52,25 +65,35 @@ internal sealed class HistoryCheck(ReplicaContext context, MaintenanceHold hold)
     /// <exception cref="IOException">The result is not stored.</exception>
     public void CheckLength(WalEnd end)
     {
-        if (context.Memory.Stored is not { IsStray: false, Known: var known } || end >= known) return;
+        if (context.Memory.Stored is not { IsStray: false, Known: var known } || end >= known)
+            return;
         context.Memory.ReplaceRestored();
-        context.Notice($"{context.Database}: the data of this node were set back: their WAL ends at {end}, and has reached "
-            + $"{known} before. They count as a new copy");
+        context.Notice(
+            $"{context.Database}: the data of this node were set back: their WAL ends at {end}, and has reached "
+                + $"{known} before. They count as a new copy"
+        );
     }
 
     /// <summary>Asks the primary, once after each start of the daemon or of the server, because the data may have changed meanwhile.</summary>
     /// <returns>Null: that is done.</returns>
     /// <exception cref="IOException">The result is not stored.</exception>
-    public async Task<string?> WhyNotComparedAsync(ReplicaOrder order, PrimaryAddress primary, WalEnd end, CancellationToken cancellationToken)
+    public async Task<string?> WhyNotComparedAsync(
+        ReplicaOrder order,
+        PrimaryAddress primary,
+        WalEnd end,
+        CancellationToken cancellationToken
+    )
     {
         try
         {
-            if (!IsCompared) await CompareAsync(order, primary, end, cancellationToken);
+            if (!IsCompared)
+                await CompareAsync(order, primary, end, cancellationToken);
         }
         catch (DatabaseException e)
         {
             // Clients may have taken all sessions because their commits wait for this replica. It needs none of these to receive WAL.
-            if (!e.IsFull || IsFromBefore(order, end)) return e.Message;
+            if (!e.IsFull || IsFromBefore(order, end))
+                return e.Message;
         }
         await CheckAheadAsync(order, end, cancellationToken);
         return null;
@@ -79,16 +102,26 @@ internal sealed class HistoryCheck(ReplicaContext context, MaintenanceHold hold)
     /// <summary>Rule 11: the copy has answered too late to show that the primary was set back.</summary>
     private async Task CheckAheadAsync(ReplicaOrder order, WalEnd end, CancellationToken cancellationToken)
     {
-        if (Lineage.SetBackTo(order.History, end) is null) return;
+        if (Lineage.SetBackTo(order.History, end) is null)
+            return;
         // After an ordinary crash, a replica may have the first pages of a record that the primary has dropped. If the
         // WAL cannot be read, keeping the data is the safe side.
-        var whole = Lineage.EndsRecord(end) ? end : await Task.Run(
-            () => BestEffort.Read(() => WalReader.EndOf(context.Files, cancellationToken), end), cancellationToken);
+        var whole = Lineage.EndsRecord(end)
+            ? end
+            : await Task.Run(
+                () => BestEffort.Read(() => WalReader.EndOf(context.Files, cancellationToken), end),
+                cancellationToken
+            );
         if (Lineage.SetBackTo(order.History, whole) is { } fork)
             SetAside($"may have acknowledged rows that the primary lacks, which was set back from {whole} to {fork}");
     }
 
-    private async Task CompareAsync(ReplicaOrder order, PrimaryAddress primary, WalEnd end, CancellationToken cancellationToken)
+    private async Task CompareAsync(
+        ReplicaOrder order,
+        PrimaryAddress primary,
+        WalEnd end,
+        CancellationToken cancellationToken
+    )
     {
         await using var session = await SenderSession.OpenIfFullAsync(primary, context.Files, cancellationToken);
         var facts = (await session.AskAsync(OfPrimary, cancellationToken))[0];
@@ -99,45 +132,65 @@ internal sealed class HistoryCheck(ReplicaContext context, MaintenanceHold hold)
             // Somebody may have restored a backup there. Then this copy is the one with the rows.
             if (facts[2] == "t" || hold.IsOn || (isOfSame && own.AsSpan().StartsWith(other.AsSpan())))
                 throw new DatabaseException($"the server at {primary.Host} does not have the history of this copy");
-            SetAside(isOfSame ? $"has another timeline {end.Timeline} than the primary" : "is another database than the primary");
+            SetAside(
+                isOfSame
+                    ? $"has another timeline {end.Timeline} than the primary"
+                    : "is another database than the primary"
+            );
         }
         else if (!context.Memory.Stored.IsStray && IsFromBefore(order, end))
         {
             // The log does not know where the database began on this timeline. That may have been a backup from before the end of this copy.
-            if (other.Where(f => f.Timeline == end.Timeline).ToArray() is not [var fork]) throw new DatabaseException("it is not promoted yet");
-            if (fork < end) SetAside("has newer rows than the data with which the database began");
-            else if (!await SharedWal.HasAsync(session, context.Files, end, cancellationToken)) SetAside("may have rows that the data with which the database began lack");
+            if (other.Where(f => f.Timeline == end.Timeline).ToArray() is not [var fork])
+                throw new DatabaseException("it is not promoted yet");
+            if (fork < end)
+                SetAside("has newer rows than the data with which the database began");
+            else if (!await SharedWal.HasAsync(session, context.Files, end, cancellationToken))
+                SetAside("may have rows that the data with which the database began lack");
         }
         IsCompared = true;
     }
 
     /// <summary>The copy is still on the timeline that the data had before <c>drcm postgres init</c>.</summary>
-    private static bool IsFromBefore(ReplicaOrder order, WalEnd end) => order.History.LastOrDefault(p => p.From.Timeline == end.Timeline) is { From.Position: long.MaxValue };
+    private static bool IsFromBefore(ReplicaOrder order, WalEnd end) =>
+        order.History.LastOrDefault(p => p.From.Timeline == end.Timeline) is { From.Position: long.MaxValue };
 
     /// <summary>After a promotion: whether the replay has ended before the WAL that the copy had reported.</summary>
     /// <returns>True: the copy counts for nothing from now on.</returns>
     /// <exception cref="IOException">The result is not stored.</exception>
     public bool HasBegunEarly(WalEnd reported)
     {
-        if (TimelineFile.ForksOf(context.Files, TimelineFile.Newest(context.Files)) is not [.., var fork] || !Lineage.IsEarly(fork, reported)) return false;
+        if (
+            TimelineFile.ForksOf(context.Files, TimelineFile.Newest(context.Files)) is not [.., var fork]
+            || !Lineage.IsEarly(fork, reported)
+        )
+            return false;
         SetAside($"was promoted at {fork}, although it had WAL up to {reported}");
         return true;
     }
 
-    private ControlFile Control => ControlFile.Of(context.Files) is { System: not 0 } control ? control : throw new IOException($"{context.Files.Data}/global/pg_control cannot be read");
+    private ControlFile Control =>
+        ControlFile.Of(context.Files) is { System: not 0 } control
+            ? control
+            : throw new IOException($"{context.Files.Data}/global/pg_control cannot be read");
 
     /// <summary>A server that somebody has started has the site's command for the archive.</summary>
-    private string Archived(int timeline) => timeline > context.Memory.Stored.Known.Timeline && new ArchiveQueue(context.Files).HasArchived(new WalEnd(timeline, 0))
-        ? $", and has archived its timeline {timeline} (remove these files from the WAL archive, and take a new backup)"
-        : "";
+    private string Archived(int timeline) =>
+        timeline > context.Memory.Stored.Known.Timeline
+        && new ArchiveQueue(context.Files).HasArchived(new WalEnd(timeline, 0))
+            ? $", and has archived its timeline {timeline} (remove these files from the WAL archive, and take a new backup)"
+            : "";
 
     private int[] ParentsOf(int timeline) => TimelineFile.Parents(TimelineFile.ForksOf(context.Files, timeline));
 
     private void SetAside(string why)
     {
-        if (context.Memory.Stored.IsStray) return;
+        if (context.Memory.Stored.IsStray)
+            return;
         context.Memory.MarkStray();
         context.SetAside(why);
-        context.Notice($"{context.Database}: the copy of this node {why}. It counts for nothing, and is replaced; its data will be kept");
+        context.Notice(
+            $"{context.Database}: the copy of this node {why}. It counts for nothing, and is replaced; its data will be kept"
+        );
     }
 }

@@ -19,8 +19,10 @@ internal static class LimitLowering
     {
         try
         {
-            if (!ControlFile.Of(context.Files).IsStoppedPrimary) return;
-            if (await new ServerLimits(context.Files).TooLowAsync(CancellationToken.None) is not [_, ..] former) return;
+            if (!ControlFile.Of(context.Files).IsStoppedPrimary)
+                return;
+            if (await new ServerLimits(context.Files).TooLowAsync(CancellationToken.None) is not [_, ..] former)
+                return;
             await RunAloneAsync(context.Files, context.Memory);
             context.Notice($"{context.Database}: PostgreSQL no longer needs {string.Join(", ", former)}");
         }
@@ -35,7 +37,11 @@ internal static class LimitLowering
     {
         string[] words =
         [
-            "--single", "-D", Path.GetDirectoryName(files.Settings)!, "-c", $"config_file={files.OwnSettings}",
+            "--single",
+            "-D",
+            Path.GetDirectoryName(files.Settings)!,
+            "-c",
+            $"config_file={files.OwnSettings}",
             "postgres",
         ];
         // After a power cut, the missing file must not look like a start by hand (rule 9).
@@ -44,8 +50,9 @@ internal static class LimitLowering
         try
         {
             files.Owner.Do(() => File.Delete(files.StandbySignal));
-            _ = await new DatabasePrograms(files).RunAsync(
-                "postgres", words, Timeout, CancellationToken.None, text => said.Append(text));
+            _ = await new DatabasePrograms(files).RunAsync("postgres", words, Timeout, CancellationToken.None, text =>
+                said.Append(text)
+            );
         }
         catch (DatabaseException e) when (ServerMessages.Reason(said.ToString().Split('\n')) is { } reason)
         {

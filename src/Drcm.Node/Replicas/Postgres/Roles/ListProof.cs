@@ -35,7 +35,11 @@ internal sealed class ListProof(DatabaseFiles files, DatabaseSettings settings)
     /// <returns>A position that no commit before this had reached: those after it use the list.</returns>
     /// <exception cref="DatabaseException">The server does not answer.</exception>
     public async Task<long> EnforceAsync(
-        Postmaster server, DatabaseSession session, SyncList list, CancellationToken cancellationToken)
+        Postmaster server,
+        DatabaseSession session,
+        SyncList list,
+        CancellationToken cancellationToken
+    )
     {
         if (!list.IsNobody)
         {
@@ -53,13 +57,18 @@ internal sealed class ListProof(DatabaseFiles files, DatabaseSettings settings)
     private static string Names(SyncList list) => string.Join(',', list.Copies);
 
     private async Task UntilReadAsync(
-        DatabaseSession session, SyncList list, int priority, CancellationToken cancellationToken)
+        DatabaseSession session,
+        SyncList list,
+        int priority,
+        CancellationToken cancellationToken
+    )
     {
         var reloaded = files.Time.GetTimestamp();
         while (await session.OneAsync(Stale, cancellationToken, Names(list), $"{priority}") is not null)
         {
             await Task.Delay(PollInterval, files.Time, cancellationToken);
-            if (files.Time.GetElapsedTime(reloaded) < ReloadTimeout) continue;
+            if (files.Time.GetElapsedTime(reloaded) < ReloadTimeout)
+                continue;
             // With a broken line in any file, PostgreSQL ignores a reload.
             var faults = await SettingFaults.FindAsync(session, null, 0, cancellationToken);
             if (faults.FirstOrDefault(f => f.Effects.HasFlag(ProblemEffects.IgnoresReloads)) is { } fault)
@@ -71,7 +80,11 @@ internal sealed class ListProof(DatabaseFiles files, DatabaseSettings settings)
 
     /// <summary>Commits until one of them waits, or until one does not.</summary>
     private async Task ProveAsync(
-        Postmaster server, DatabaseSession session, bool waits, CancellationToken cancellationToken)
+        Postmaster server,
+        DatabaseSession session,
+        bool waits,
+        CancellationToken cancellationToken
+    )
     {
         await using var probe = await LockedLogin.OpenAsync(server, files, cancellationToken);
         while (true)
@@ -79,9 +92,11 @@ internal sealed class ListProof(DatabaseFiles files, DatabaseSettings settings)
             var commit = probe.AskAsync(Commit, CancellationToken.None);
             try
             {
-                if (waits && await WaitsAsync(session, $"{probe.ProcessId}", commit, cancellationToken)) return;
+                if (waits && await WaitsAsync(session, $"{probe.ProcessId}", commit, cancellationToken))
+                    return;
                 _ = await commit.WaitAsync(cancellationToken);
-                if (!waits) return;
+                if (!waits)
+                    return;
             }
             finally
             {
@@ -92,11 +107,16 @@ internal sealed class ListProof(DatabaseFiles files, DatabaseSettings settings)
 
     /// <returns>False: the commit has ended without being seen to wait.</returns>
     private static async Task<bool> WaitsAsync(
-        DatabaseSession session, string process, Task commit, CancellationToken cancellationToken)
+        DatabaseSession session,
+        string process,
+        Task commit,
+        CancellationToken cancellationToken
+    )
     {
         while (!commit.IsCompleted)
         {
-            if (await session.OneAsync(IsWaiting, cancellationToken, process) is not null) return true;
+            if (await session.OneAsync(IsWaiting, cancellationToken, process) is not null)
+                return true;
         }
         return false;
     }
@@ -104,6 +124,7 @@ internal sealed class ListProof(DatabaseFiles files, DatabaseSettings settings)
     /// <summary>The commit has changed no data, so it does not matter whether a replica has it.</summary>
     private async Task EndAsync(int process, Task commit)
     {
-        if (await Task.WhenAny(commit, Task.Delay(CommitTimeout, files.Time)) != commit) Postmaster.EndProcess(files, process);
+        if (await Task.WhenAny(commit, Task.Delay(CommitTimeout, files.Time)) != commit)
+            Postmaster.EndProcess(files, process);
     }
 }

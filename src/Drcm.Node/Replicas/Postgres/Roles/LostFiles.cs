@@ -13,22 +13,30 @@ internal sealed partial class LostFiles(ReplicaContext context, MaintenanceHold 
     /// <returns>Whether the server was stopped.</returns>
     public async Task<bool> StopsServerAsync(bool mayLackSocket, CancellationToken cancellationToken)
     {
-        if (hold.IsOn || own.Server.Running is not { } server) return false;
-        if (((mayLackSocket ? null : OfSocket(server)) ?? await OfMemoryAsync(server, cancellationToken)) is not { } loss) return false;
+        if (hold.IsOn || own.Server.Running is not { } server)
+            return false;
+        if (
+            ((mayLackSocket ? null : OfSocket(server)) ?? await OfMemoryAsync(server, cancellationToken))
+            is not { } loss
+        )
+            return false;
         context.Notice($"{context.Database}: PostgreSQL restarts, because {loss}");
         await own.StopAtOnceAsync();
         return true;
     }
 
     /// <returns>Null: nothing is missing.</returns>
-    public async Task<string?> FindAsync(Postmaster server, CancellationToken cancellationToken) => OfSocket(server) ?? await OfMemoryAsync(server, cancellationToken);
+    public async Task<string?> FindAsync(Postmaster server, CancellationToken cancellationToken) =>
+        OfSocket(server) ?? await OfMemoryAsync(server, cancellationToken);
 
-    private string? OfSocket(Postmaster server) => server.LacksSocket(context.Files) ? $"{server.SocketFile} is gone" : null;
+    private string? OfSocket(Postmaster server) =>
+        server.LacksSocket(context.Files) ? $"{server.SocketFile} is gone" : null;
 
     /// <summary>Whether sessions need the memory depends on the version. So a login decides, which is not worth a line in the server's log otherwise.</summary>
     private async Task<string?> OfMemoryAsync(Postmaster server, CancellationToken cancellationToken)
     {
-        if (!server.IsReady || !HasRemovedMemory(server)) return null;
+        if (!server.IsReady || !HasRemovedMemory(server))
+            return null;
         try
         {
             await using var session = await DatabaseSession.OpenAsync(server, context.Files.Owner, cancellationToken);
@@ -44,11 +52,17 @@ internal sealed partial class LostFiles(ReplicaContext context, MaintenanceHold 
     private static bool HasRemovedMemory(Postmaster server)
     {
         var maps = BestEffort.Read(() => File.ReadAllText($"/proc/{server.Id}/maps"), "");
-        return RemovedMemory().IsMatch(maps) || BestEffort.Read(() => File.ReadAllLines("/proc/sysvipc/shm"), [])
-            .Select(line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries))
-            .Any(row => row is ["0", _, _, _, var creator, ..] && creator == $"{server.Id}");
+        return RemovedMemory().IsMatch(maps)
+            || BestEffort
+                .Read(() => File.ReadAllLines("/proc/sysvipc/shm"), [])
+                .Select(line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries))
+                .Any(row => row is ["0", _, _, _, var creator, ..] && creator == $"{server.Id}");
     }
 
-    [GeneratedRegex(@"/(PostgreSQL|mmap)\.\d+ \(deleted\)", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 10_000)]
+    [GeneratedRegex(
+        @"/(PostgreSQL|mmap)\.\d+ \(deleted\)",
+        RegexOptions.ExplicitCapture,
+        matchTimeoutMilliseconds: 10_000
+    )]
     private static partial Regex RemovedMemory();
 }

@@ -29,7 +29,8 @@ internal sealed class LostPrimary(ReplicaContext context)
             return false;
         }
 #pragma warning disable VSTHRD002 // The task is complete.
-        if (_open is { IsCompletedSuccessfully: true } done) _hasAnswered = done.Result;
+        if (_open is { IsCompletedSuccessfully: true } done)
+            _hasAnswered = done.Result;
 #pragma warning restore VSTHRD002
         if (_open is null || (_open.IsCompleted && context.Time.GetElapsedTime(_askedAt) >= AskInterval))
             (_open, _askedAt) = (AnswersAsync(primary), context.Time.GetTimestamp());
@@ -41,8 +42,11 @@ internal sealed class LostPrimary(ReplicaContext context)
     {
         try
         {
-            await using var session =
-                await DatabaseSession.OpenAsync(primary, context.Files.Owner, CancellationToken.None);
+            await using var session = await DatabaseSession.OpenAsync(
+                primary,
+                context.Files.Owner,
+                CancellationToken.None
+            );
             return true;
         }
         catch (DatabaseException e)

@@ -21,7 +21,10 @@ internal sealed class OtherDatabase(ReplicaContext context, WorkState state)
 
     /// <exception cref="DatabaseException">The primary does not answer.</exception>
     public static async Task<ulong> SystemOfAsync(
-        DatabaseFiles files, PrimaryAddress primary, CancellationToken cancellationToken)
+        DatabaseFiles files,
+        PrimaryAddress primary,
+        CancellationToken cancellationToken
+    )
     {
         await using var session = await SenderSession.OpenIfFullAsync(primary, files, cancellationToken);
         var system = await session.OneAsync("select system_identifier from pg_control_system()", cancellationToken);
@@ -33,13 +36,21 @@ internal sealed class OtherDatabase(ReplicaContext context, WorkState state)
     public async Task BeforeOrderAsync(ReplicaOrder order, CancellationToken cancellationToken)
     {
         // A takeover must not wait for a look at the files of an ordinary copy.
-        if ((IsForeign || _refused is not null) && !BeginsHere(order) && Agreement.NameOf(context.Files) is { } data
-            && (IsForeign || _refused == (data, order.Entry)) && !HasYes(data))
+        if (
+            (IsForeign || _refused is not null)
+            && !BeginsHere(order)
+            && Agreement.NameOf(context.Files) is { } data
+            && (IsForeign || _refused == (data, order.Entry))
+            && !HasYes(data)
+        )
         {
-            if (_refused == (data, order.Entry) || !ControlFile.Of(context.Files).IsReplica) throw Refuse(data, order);
+            if (_refused == (data, order.Entry) || !ControlFile.Of(context.Files).IsReplica)
+                throw Refuse(data, order);
             // Only a primary can tell whose replica this is.
-            if (order is not Follow follow) throw new DatabaseException(OwnServer.Incomplete);
-            if (await IsOtherAsync(context.Addresses(follow.Primary), cancellationToken)) throw Refuse(data, order);
+            if (order is not Follow follow)
+                throw new DatabaseException(OwnServer.Incomplete);
+            if (await IsOtherAsync(context.Addresses(follow.Primary), cancellationToken))
+                throw Refuse(data, order);
         }
         (_refused, state.HasOtherDatabase) = (null, false);
     }
@@ -48,14 +59,18 @@ internal sealed class OtherDatabase(ReplicaContext context, WorkState state)
     /// <returns>What becomes of another database; null: these data are none.</returns>
     /// <exception cref="DatabaseException">Nobody has agreed, or the primary does not answer.</exception>
     public async Task<FormerData?> BeforeReplacingAsync(
-        ReplicaOrder order, PrimaryAddress primary, CancellationToken cancellationToken) =>
+        ReplicaOrder order,
+        PrimaryAddress primary,
+        CancellationToken cancellationToken
+    ) =>
         Agreement.NameOf(context.Files) is not { } data || !await IsOtherAsync(primary, cancellationToken) ? null
         : context.Agreement.For(data) is { } yes
             ? FormerData.Kept($"they are another database, and {yes.Who} has agreed to their replacement")
         : throw Refuse(data, order);
 
     /// <summary>The log has chosen these data, and drcm has not run them yet.</summary>
-    private bool BeginsHere(ReplicaOrder order) => order is Promote or Serve or SwitchOver
+    private bool BeginsHere(ReplicaOrder order) =>
+        order is Promote or Serve or SwitchOver
         || (context.Memory.Stored is var own && own.Known == default && order.History.Any(p => p.Copy == own.Name));
 
     /// <summary>A clone has the same identifier, but was a primary without drcm.</summary>
@@ -63,14 +78,18 @@ internal sealed class OtherDatabase(ReplicaContext context, WorkState state)
     {
         var control = ControlFile.Of(context.Files);
         return (IsForeign && !control.IsReplica)
-            || (control.System != 0 && control.System != await SystemOfAsync(context.Files, primary, cancellationToken));
+            || (
+                control.System != 0 && control.System != await SystemOfAsync(context.Files, primary, cancellationToken)
+            );
     }
 
     private bool HasYes(string data)
     {
         var yes = context.Agreement.For(data);
-        if (yes is not { IsForReinit: true }) return yes is not null;
-        if (!state.IsReplacementAsked) return false;
+        if (yes is not { IsForReinit: true })
+            return yes is not null;
+        if (!state.IsReplacementAsked)
+            return false;
         context.Agreement.Store(yes with { IsForReinit = false });
         return true;
     }
@@ -79,12 +98,14 @@ internal sealed class OtherDatabase(ReplicaContext context, WorkState state)
     {
         (_refused, state.HasOtherDatabase) = ((data, order.Entry), true);
         var name = ShellWords.Quoted(context.Database);
-        var why = $"{context.Files.Data} has another database, which drcm leaves alone; "
+        var why =
+            $"{context.Files.Data} has another database, which drcm leaves alone; "
             + (context.Memory.Stored.Known == default ? "" : "if a disk is missing, mount it; ")
             + $"to set that database aside and copy {name}, run drcm postgres reinit {name} {context.Self}; "
             + $"to keep it, take {context.Self} out of the nodes of {name}";
         // A request with a yes has arrived after the look at it. The next try takes that one.
-        if (order is not Follow || context.Agreement.For(data) is null) state.TakeReplacement()?.SetResult(why);
+        if (order is not Follow || context.Agreement.For(data) is null)
+            state.TakeReplacement()?.SetResult(why);
         return new DatabaseException(why);
     }
 }

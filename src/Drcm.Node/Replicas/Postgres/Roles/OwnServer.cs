@@ -12,10 +12,11 @@ internal sealed class OwnServer(ReplicaContext context, LocalSession local, Main
 {
     public const string Incomplete = "the copy is not complete yet; it needs a primary";
 
-    public DatabaseServer Server { get; } = new(context.Files, text => context.Notice($"{context.Database}: {text}"))
-    {
-        AroundStart = new SettingsTrial(context).StartAsync,
-    };
+    public DatabaseServer Server { get; } =
+        new(context.Files, text => context.Notice($"{context.Database}: {text}"))
+        {
+            AroundStart = new SettingsTrial(context).StartAsync,
+        };
 
     public HistoryCheck Origin { get; } = new(context, hold);
 
@@ -23,10 +24,8 @@ internal sealed class OwnServer(ReplicaContext context, LocalSession local, Main
 
     public ReplayHolds Holds { get; } = new(context, hold);
 
-    public DatabaseSettings Settings { get; } = new(context.Files, context.Nodes, context.Settings, context.Tls)
-    {
-        Slots = context.Slots,
-    };
+    public DatabaseSettings Settings { get; } =
+        new(context.Files, context.Nodes, context.Settings, context.Tls) { Slots = context.Slots };
 
     public RewindMark Rewound { get; } = new(context.Files);
 
@@ -36,7 +35,8 @@ internal sealed class OwnServer(ReplicaContext context, LocalSession local, Main
 
     public async Task StopAtOnceAsync()
     {
-        if (Server.Running is not null) hold.MayStart = true;
+        if (Server.Running is not null)
+            hold.MayStart = true;
         await Server.StopAtOnceAsync();
     }
 
@@ -44,7 +44,11 @@ internal sealed class OwnServer(ReplicaContext context, LocalSession local, Main
     /// <exception cref="IOException">The disk refuses.</exception>
     public void EndOverrides()
     {
-        if (!hold.IsOn && OverridingSettings.Remove(context.Files, text => context.Notice($"{context.Database}: {text}"))) Server.Reload();
+        if (
+            !hold.IsOn
+            && OverridingSettings.Remove(context.Files, text => context.Notice($"{context.Database}: {text}"))
+        )
+            Server.Reload();
     }
 
     /// <summary>A primary stops at once. Then the server runs as a replica that receives nothing, also after a
@@ -54,11 +58,14 @@ internal sealed class OwnServer(ReplicaContext context, LocalSession local, Main
         async Task<WalEnd?> ReachAsync(CancellationToken token)
         {
             var reached = await ReachSilenceAsync(order, [], token);
-            var isLocked = order is DetachReplica && Running.IsReady
+            var isLocked =
+                order is DetachReplica
+                && Running.IsReady
                 && await LockedCatalog.IsLockedAsync(await local.GetAsync(token), token);
             return isLocked ? null : reached;
         }
-        if (await LockedCatalog.UnlessLockedAsync(context.Files, ReachAsync, cancellationToken) is { } end) return end;
+        if (await LockedCatalog.UnlessLockedAsync(context.Files, ReachAsync, cancellationToken) is { } end)
+            return end;
         context.Notice($"{context.Database}: PostgreSQL restarts, because sessions wait for a lock from the WAL");
         await StopAtOnceAsync();
         return await ReachSilenceAsync(order, [LockedCatalog.NoSessions], cancellationToken);
@@ -66,17 +73,27 @@ internal sealed class OwnServer(ReplicaContext context, LocalSession local, Main
 
     /// <param name="settings">For a start.</param>
     private async Task<WalEnd> ReachSilenceAsync(
-        ReplicaOrder order, string[] settings, CancellationToken cancellationToken)
+        ReplicaOrder order,
+        string[] settings,
+        CancellationToken cancellationToken
+    )
     {
         // Ending the administrator's stop early would make it one of drcm, which a start follows.
-        if (Server.Running is { IsStopping: true }) hold.RefuseStart();
+        if (Server.Running is { IsStopping: true })
+            hold.RefuseStart();
         if (Origin.HasRunByHand)
         {
             hold.RefuseChange();
             context.Memory.SetRunByHand(true);
         }
         // The server may have become a primary although an answer is missing.
-        if (context.Memory.Stored.IsPromoting || Origin.LacksSignal || Server.Running is { IsPrimary: true } || await NeedsRestartAsync(cancellationToken)) await StopAtOnceAsync();
+        if (
+            context.Memory.Stored.IsPromoting
+            || Origin.LacksSignal
+            || Server.Running is { IsPrimary: true }
+            || await NeedsRestartAsync(cancellationToken)
+        )
+            await StopAtOnceAsync();
         var isStartedSilent = Server.Running is null;
         if (isStartedSilent)
         {
@@ -87,16 +104,24 @@ internal sealed class OwnServer(ReplicaContext context, LocalSession local, Main
             archive.NoteStop();
         }
         Settings.WriteDetached(SyncList.Closed);
-        if (isStartedSilent) await Server.StartAsync(settings, cancellationToken);
-        else EndOverrides();
+        if (isStartedSilent)
+            await Server.StartAsync(settings, cancellationToken);
+        else
+            EndOverrides();
         context.Memory.EndPromotion();
         hold.MayStart = false;
         var isClosed = isStartedSilent && !Running.IsReady;
-        if (isClosed && Rewound.IsSet) throw new DatabaseException(Incomplete);
-        if (!isClosed) await Holds.EndAsync(await local.GetAsync(cancellationToken), cancellationToken);
+        if (isClosed && Rewound.IsSet)
+            throw new DatabaseException(Incomplete);
+        if (!isClosed)
+            await Holds.EndAsync(await local.GetAsync(cancellationToken), cancellationToken);
         var end = isClosed
             ? await Closed.EndAsync(cancellationToken)
-            : await new ReplicaDetach(context.Files).ReachAsync(Running, await local.GetAsync(cancellationToken), cancellationToken);
+            : await new ReplicaDetach(context.Files).ReachAsync(
+                Running,
+                await local.GetAsync(cancellationToken),
+                cancellationToken
+            );
         Rewound.Remove();
         Origin.CheckSilent(order, end);
         Origin.CheckLength(end);
@@ -106,10 +131,14 @@ internal sealed class OwnServer(ReplicaContext context, LocalSession local, Main
     /// <summary>A replica that would not replay all its WAL, or that cannot be asked whether it still receives some.</summary>
     private async Task<bool> NeedsRestartAsync(CancellationToken cancellationToken)
     {
-        if (await Closed.IsClosedAsync(cancellationToken)) return true;
-        if (Server.Running is not { } running) return false;
-        if (running.IsStopping || running.LacksSocket(context.Files)) return true;
+        if (await Closed.IsClosedAsync(cancellationToken))
+            return true;
+        if (Server.Running is not { } running)
+            return false;
+        if (running.IsStopping || running.LacksSocket(context.Files))
+            return true;
         var session = await local.GetAsync(cancellationToken);
-        return await session.OneAsync(OverridingSettings.IsRestoring, cancellationToken) is not null || await Limits.HoldUpAsync(session, cancellationToken);
+        return await session.OneAsync(OverridingSettings.IsRestoring, cancellationToken) is not null
+            || await Limits.HoldUpAsync(session, cancellationToken);
     }
 }

@@ -24,26 +24,37 @@ internal sealed class PgRewind(DatabaseFiles files, OwnFolders folders)
     /// <summary>pg_rewind deletes all that the primary lacks, also on other disks.</summary>
     /// <returns>Null: it would delete none of the site's files.</returns>
     /// <exception cref="DatabaseException">The WAL is missing.</exception>
-    public static string? WhyNotSafe(DatabaseFiles files) => OfTablespaces(files) ?? new UserFiles(files).WhyNotSaved()
-        ?? (WalDisk.Of(files)?.UserFile is { } entry ? $"a rewind would delete {entry}; move it, or give the WAL a folder of its own on that disk" : null);
+    public static string? WhyNotSafe(DatabaseFiles files) =>
+        OfTablespaces(files)
+        ?? new UserFiles(files).WhyNotSaved()
+        ?? (
+            WalDisk.Of(files)?.UserFile is { } entry
+                ? $"a rewind would delete {entry}; move it, or give the WAL a folder of its own on that disk"
+                : null
+        );
 
     /// <summary>Whether a rewind is safe. If it is not, a new copy is possible.</summary>
     /// <exception cref="DatabaseException">Neither is possible.</exception>
-    public static bool IsChosen(DatabaseFiles files) => WhyNotSafe(files) switch
-    {
-        null => true,
-        _ when BaseBackup.WhyNotExchangeable(files) is null => false,
-        var why => throw new DatabaseException(why),
-    };
+    public static bool IsChosen(DatabaseFiles files) =>
+        WhyNotSafe(files) switch
+        {
+            null => true,
+            _ when BaseBackup.WhyNotExchangeable(files) is null => false,
+            var why => throw new DatabaseException(why),
+        };
 
     /// <summary>Whether there is a place for each tablespace that was created while the copy was away, and
     /// <c>pg_rewind</c> will get its session. A base backup needs none.</summary>
     /// <exception cref="DatabaseException">The primary does not answer.</exception>
     public static async Task<bool> IsPossibleAsync(
-        DatabaseFiles files, PrimaryAddress primary, CancellationToken cancellationToken)
+        DatabaseFiles files,
+        PrimaryAddress primary,
+        CancellationToken cancellationToken
+    )
     {
         await using var session = await SenderSession.OpenIfFullAsync(primary, files, cancellationToken);
-        if (session is SenderSession && await session.OneAsync(Stuck, cancellationToken) is not null) return false;
+        if (session is SenderSession && await session.OneAsync(Stuck, cancellationToken) is not null)
+            return false;
         return (await Tablespace.OfAsync(session, cancellationToken)).All(space => space.AllowsRewind(files));
     }
 
@@ -63,26 +74,42 @@ internal sealed class PgRewind(DatabaseFiles files, OwnFolders folders)
         }
         new UserFiles(files).MakeWritable();
         string[] words = ["-D", files.Data, "--source-server", $"{primary.PublicInfo("drcm_rewind")} dbname=postgres"];
-        _ = await new DatabasePrograms(files).RunAsync("pg_rewind", words, Timeout, cancellationToken, environment: primary.Environment);
+        _ = await new DatabasePrograms(files).RunAsync(
+            "pg_rewind",
+            words,
+            Timeout,
+            cancellationToken,
+            environment: primary.Environment
+        );
         // Two histories may have the same timeline number. Then pg_rewind succeeds, and has done nothing.
-        if (!File.Exists(files.BackupLabel)) throw new DatabaseException("pg_rewind sees no difference to the primary");
+        if (!File.Exists(files.BackupLabel))
+            throw new DatabaseException("pg_rewind sees no difference to the primary");
         _settings.Restore();
     }
 
     /// <summary>The location of a tablespace may have other files, such as those of another major version.</summary>
-    private static string? OfTablespaces(DatabaseFiles files) => files.Owner.Read(() => Directory.GetDirectories(Path.Combine(files.Data, "pg_tblspc"))
-        .SelectMany(link => Directory.EnumerateFileSystemEntries(FileFacts.RealPath(link)))
-        .FirstOrDefault(entry => !Path.GetFileName(entry).StartsWith($"PG_{files.Version}_", StringComparison.Ordinal))) is { } other
-        ? $"a rewind would delete {other}; move it out of the directory of the tablespace"
-        : null;
+    private static string? OfTablespaces(DatabaseFiles files) =>
+        files.Owner.Read(() =>
+            Directory
+                .GetDirectories(Path.Combine(files.Data, "pg_tblspc"))
+                .SelectMany(link => Directory.EnumerateFileSystemEntries(FileFacts.RealPath(link)))
+                .FirstOrDefault(entry =>
+                    !Path.GetFileName(entry).StartsWith($"PG_{files.Version}_", StringComparison.Ordinal)
+                )
+        )
+            is { } other
+            ? $"a rewind would delete {other}; move it out of the directory of the tablespace"
+            : null;
 
     /// <summary>Before the first checkpoint after its promotion, pg_rewind reads the former timeline of the primary. It
     /// then reports that nothing has to be rewound.</summary>
     private async Task CheckpointAsync(PrimaryAddress primary, int old, CancellationToken cancellationToken)
     {
         await using var session = await DatabaseSession.OpenAsync(primary, files.Owner, cancellationToken);
-        while (await session.OneAsync("select timeline_id from pg_control_checkpoint()", cancellationToken) is { } timeline
-            && int.Parse(timeline, CultureInfo.InvariantCulture) <= old)
+        while (
+            await session.OneAsync("select timeline_id from pg_control_checkpoint()", cancellationToken) is { } timeline
+            && int.Parse(timeline, CultureInfo.InvariantCulture) <= old
+        )
         {
             await Task.Delay(PollInterval, files.Time, cancellationToken);
         }

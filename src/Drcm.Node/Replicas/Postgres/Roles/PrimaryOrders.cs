@@ -7,7 +7,13 @@ using Drcm.StateMachine.Events.Databases;
 namespace Drcm.Node.Replicas.Postgres.Roles;
 
 /// <summary>Carries out the orders for a primary: to become one, to serve, and to hand over.</summary>
-internal sealed class PrimaryOrders(ReplicaContext context, LocalSession local, ServerUpkeep upkeep, OwnServer own, WorkState state)
+internal sealed class PrimaryOrders(
+    ReplicaContext context,
+    LocalSession local,
+    ServerUpkeep upkeep,
+    OwnServer own,
+    WorkState state
+)
 {
     /// <summary>Enough for the next primary to start.</summary>
     private static readonly TimeSpan SwitchoverPause = TimeSpan.FromSeconds(1);
@@ -27,22 +33,29 @@ internal sealed class PrimaryOrders(ReplicaContext context, LocalSession local, 
     /// <summary>Is not cancelled, because PostgreSQL does not stop a promotion either.</summary>
     public async Task PromoteAsync(Promote order)
     {
-        if (context.Memory.Stored.Used == order.Entry) return;
-        if (own.Server.Running is not { IsPrimary: false } || own.Origin.LacksSignal) _ = await own.ReachSilenceAsync(order, CancellationToken.None);
-        if (order.History is [.., var promoted] && promoted.Copy != context.Memory.Stored.Name) return;
+        if (context.Memory.Stored.Used == order.Entry)
+            return;
+        if (own.Server.Running is not { IsPrimary: false } || own.Origin.LacksSignal)
+            _ = await own.ReachSilenceAsync(order, CancellationToken.None);
+        if (order.History is [.., var promoted] && promoted.Copy != context.Memory.Stored.Name)
+            return;
         state.Progress = state.Progress with { IsPromoting = true };
         var log = new ServerLog(context.Files);
         try
         {
             context.Memory.Use(order.Entry);
             context.Memory.Follow(order.Loss);
-            if (TablespaceLink.WhyLacking(context.Files) is { } why) throw new DatabaseException(why);
+            if (TablespaceLink.WhyLacking(context.Files) is { } why)
+                throw new DatabaseException(why);
             var promotion = new ReplicaPromotion(own.Server, own.Settings, own.Limits);
             var session = own.Running.IsReady ? await local.GetAsync(CancellationToken.None) : null;
-            await upkeep.Archive.PromoteAsync(order, session, () => session is null
-                ? promotion.RunClosedAsync(own.Closed, local, order.List, CancellationToken.None)
-                : promotion.RunAsync(session, order.List, CancellationToken.None));
-            if (order.History is [.., var last] && own.Origin.HasBegunEarly(last.From)) await own.StopAtOnceAsync();
+            await upkeep.Archive.PromoteAsync(order, session, () =>
+                session is null
+                    ? promotion.RunClosedAsync(own.Closed, local, order.List, CancellationToken.None)
+                    : promotion.RunAsync(session, order.List, CancellationToken.None)
+            );
+            if (order.History is [.., var last] && own.Origin.HasBegunEarly(last.From))
+                await own.StopAtOnceAsync();
             context.Memory.SetRunByHand(false);
         }
         catch (DatabaseException e)
@@ -64,7 +77,8 @@ internal sealed class PrimaryOrders(ReplicaContext context, LocalSession local, 
     {
         var session = await local.GetAsync(cancellationToken);
         // The replicas report that only at their next look.
-        if (await LockedLogin.FindAsync(session, cancellationToken) is { } why) throw new DatabaseException(why);
+        if (await LockedLogin.FindAsync(session, cancellationToken) is { } why)
+            throw new DatabaseException(why);
         var handover = new PrimarySwitchover(session, own.Running.Id, order.To)
         {
             Commands = context.Moves,
@@ -82,18 +96,31 @@ internal sealed class PrimaryOrders(ReplicaContext context, LocalSession local, 
 
     public async Task ServeAsync(Serve order, CancellationToken cancellationToken)
     {
-        if (!own.Running.IsPrimary) throw new DatabaseException(state.FailedPromotion ?? "PostgreSQL is no primary");
+        if (!own.Running.IsPrimary)
+            throw new DatabaseException(state.FailedPromotion ?? "PostgreSQL is no primary");
         (state.Pause, state.FailedPromotion, state.RecentPromotionFailure.Reason) = (null, null, null);
         state.ClearOrderProblems();
         // A daemon that was killed during the promotion has not put the file back.
-        if (own.Origin.LacksSignal) own.Server.StartsAsReplica();
+        if (own.Origin.LacksSignal)
+            own.Server.StartsAsReplica();
         var session = await SessionOrUnprovenListAsync(order, cancellationToken);
         own.EndOverrides();
         await upkeep.LetNodesInAsync(session, cancellationToken);
-        if (context.Slots().Logical) await upkeep.Slots.ServeAsync(order.List, session, cancellationToken);
-        var proof = new ListProof(context.Files, own.Settings).EnforceAsync(own.Running, session, order.List, cancellationToken);
-        await ((Task)proof.WaitAsync(ProofTimeout, context.Time, cancellationToken)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (!proof.IsCompleted) state.WaitsFor("commits may wait: PostgreSQL has not taken its new list of replicas; see whether its checkpointer hangs on the disk");
+        if (context.Slots().Logical)
+            await upkeep.Slots.ServeAsync(order.List, session, cancellationToken);
+        var proof = new ListProof(context.Files, own.Settings).EnforceAsync(
+            own.Running,
+            session,
+            order.List,
+            cancellationToken
+        );
+        await ((Task)proof.WaitAsync(ProofTimeout, context.Time, cancellationToken)).ConfigureAwait(
+            ConfigureAwaitOptions.SuppressThrowing
+        );
+        if (!proof.IsCompleted)
+            state.WaitsFor(
+                "commits may wait: PostgreSQL has not taken its new list of replicas; see whether its checkpointer hangs on the disk"
+            );
         var since = await proof;
         state.ClearOrderProblems();
         _former.Forget();
@@ -106,7 +133,8 @@ internal sealed class PrimaryOrders(ReplicaContext context, LocalSession local, 
         context.Memory.EndPromotion();
         // Before the first checkpoint of a new primary, others cannot be rewound.
         var look = await ServerFacts.TakeAsync(session, null, context.Receiver, cancellationToken);
-        if (look.CheckpointTimeline < look.End.Timeline) await session.AskAsync("checkpoint", cancellationToken);
+        if (look.CheckpointTimeline < look.End.Timeline)
+            await session.AskAsync("checkpoint", cancellationToken);
     }
 
     /// <summary>If the server refuses drcm, it still gets the list. Otherwise commits would wait for a replica that is gone.</summary>

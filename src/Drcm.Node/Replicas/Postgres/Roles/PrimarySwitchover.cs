@@ -32,7 +32,8 @@ internal sealed class PrimarySwitchover(DatabaseSession session, int server, str
           and pg_wal_lsn_diff(pg_current_wal_flush_lsn(), flush_lsn) < $2::int and pg_wal_lsn_diff(flush_lsn, replay_lsn) < $2::int
         """;
 
-    private const string IsArchiving = "select 1 from pg_ls_archive_statusdir() where name like '%.ready' and current_setting('archive_mode') <> 'off' limit 1";
+    private const string IsArchiving =
+        "select 1 from pg_ls_archive_statusdir() where name like '%.ready' and current_setting('archive_mode') <> 'off' limit 1";
 
     private const string HasAll = """
         select 1 from pg_stat_replication
@@ -46,7 +47,8 @@ internal sealed class PrimarySwitchover(DatabaseSession session, int server, str
         """;
 
     /// <summary>PostgreSQL sends only flushed WAL, and flushes the last words of ended sessions up to 0.2 s later.</summary>
-    private const string Flush = "select set_config('synchronous_commit', 'local', true), pg_logical_emit_message(true, 'drcm', '')";
+    private const string Flush =
+        "select set_config('synchronous_commit', 'local', true), pg_logical_emit_message(true, 'drcm', '')";
 
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
@@ -63,10 +65,15 @@ internal sealed class PrimarySwitchover(DatabaseSession session, int server, str
         while (true)
         {
             var begun = Time.GetTimestamp();
-            while (Time.GetElapsedTime(begun) < ArchiveTimeout && await session.OneAsync(IsArchiving, cancellationToken) is not null)
+            while (
+                Time.GetElapsedTime(begun) < ArchiveTimeout
+                && await session.OneAsync(IsArchiving, cancellationToken) is not null
+            )
                 await Task.Delay(NearInterval, Time, cancellationToken);
-            while (await session.OneAsync(IsNear, cancellationToken, to, $"{NearBytes}") is null) await Task.Delay(NearInterval, Time, cancellationToken);
-            if (await TryAsync(cancellationToken)) return;
+            while (await session.OneAsync(IsNear, cancellationToken, to, $"{NearBytes}") is null)
+                await Task.Delay(NearInterval, Time, cancellationToken);
+            if (await TryAsync(cancellationToken))
+                return;
             await Task.Delay(Pause, Time, cancellationToken);
         }
     }
@@ -77,7 +84,8 @@ internal sealed class PrimarySwitchover(DatabaseSession session, int server, str
         var isDone = false;
         try
         {
-            if (Commands is not null) await Commands.BeginAsync(cancellationToken);
+            if (Commands is not null)
+                await Commands.BeginAsync(cancellationToken);
             return isDone = await EndSessionsAsync(cancellationToken);
         }
         finally
@@ -114,7 +122,8 @@ internal sealed class PrimarySwitchover(DatabaseSession session, int server, str
         }
         finally
         {
-            if (!isDone) DatabaseServer.LetClientsIn(server);
+            if (!isDone)
+                DatabaseServer.LetClientsIn(server);
         }
     }
 }

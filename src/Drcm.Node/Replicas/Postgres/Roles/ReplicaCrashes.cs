@@ -15,8 +15,8 @@ internal sealed class ReplicaCrashes(TimeProvider time, string log)
     private long _at;
 
     /// <summary>Null: the replica does not crash again and again.</summary>
-    public string? Problem => Recent < CountMin ? null
-        : $"PostgreSQL keeps ending unexpectedly, and drcm restarts it; see {log}";
+    public string? Problem =>
+        Recent < CountMin ? null : $"PostgreSQL keeps ending unexpectedly, and drcm restarts it; see {log}";
 
     private int Recent => time.GetElapsedTime(_at) < KeptFor ? _count : 0;
 

@@ -30,7 +30,11 @@ internal sealed class ReplicaDetach(DatabaseFiles files)
     /// be repeated.</exception>
     /// <exception cref="IOException">The WAL cannot be read.</exception>
     /// <exception cref="OperationCanceledException">A receiver may still run.</exception>
-    public async Task<WalEnd> ReachAsync(Postmaster server, DatabaseSession session, CancellationToken cancellationToken)
+    public async Task<WalEnd> ReachAsync(
+        Postmaster server,
+        DatabaseSession session,
+        CancellationToken cancellationToken
+    )
     {
         await DatabaseSettings.ReloadAsync(session, cancellationToken);
         var reloaded = files.Time.GetTimestamp();
@@ -41,13 +45,15 @@ internal sealed class ReplicaDetach(DatabaseFiles files)
             if (before.Primary is not "" && files.Time.GetElapsedTime(reloaded) > ReloadTimeout)
                 throw new DatabaseException(await WhyNotReloadedAsync(session, cancellationToken));
             // The process that replays WAL ends the receiver, but not while it waits for a query.
-            foreach (var receiver in before.Receivers) Postmaster.EndProcess(files, receiver);
+            foreach (var receiver in before.Receivers)
+                Postmaster.EndProcess(files, receiver);
             if (before.IsSilent)
             {
                 var (end, isFromFiles) = await EndAsync(server, cancellationToken);
                 // A receiver that was requested before this new session was accepted has a process by now.
                 var after = await ReadReceiverAsync(session, cancellationToken);
-                if (after.IsSilent && after.Received == before.Received && (isFromFiles || before.IsComplete(end))) return end;
+                if (after.IsSilent && after.Received == before.Received && (isFromFiles || before.IsComplete(end)))
+                    return end;
             }
             await Task.Delay(PollInterval, files.Time, cancellationToken);
         }
@@ -66,7 +72,10 @@ internal sealed class ReplicaDetach(DatabaseFiles files)
         }
     }
 
-    private static async Task<string> WhyNotReloadedAsync(DatabaseSession session, CancellationToken cancellationToken) =>
+    private static async Task<string> WhyNotReloadedAsync(
+        DatabaseSession session,
+        CancellationToken cancellationToken
+    ) =>
         await SettingFaults.FindAsync(session, null, 0, cancellationToken) is [var fault, ..]
             ? fault.Text
             : "PostgreSQL does not read its settings";

@@ -9,7 +9,8 @@ namespace Drcm.Node.Replicas.Postgres.Roles;
 internal sealed class ReplicaPromotion(DatabaseServer server, DatabaseSettings settings, ServerLimits limits)
 {
     /// <summary>A condition for the row of the startup process in <c>pg_stat_activity</c>.</summary>
-    public const string WaitsForQuery = "wait_event like 'RecoveryConflict%' or wait_event_type in ('Lock', 'BufferPin')";
+    public const string WaitsForQuery =
+        "wait_event like 'RecoveryConflict%' or wait_event_type in ('Lock', 'BufferPin')";
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(10);
 
@@ -48,7 +49,12 @@ internal sealed class ReplicaPromotion(DatabaseServer server, DatabaseSettings s
 
     /// <summary>Promotes a server that accepts no session yet.</summary>
     /// <exception cref="DatabaseException">The server has ended.</exception>
-    public async Task RunClosedAsync(ClosedReplica closed, LocalSession local, SyncList list, CancellationToken cancellationToken)
+    public async Task RunClosedAsync(
+        ClosedReplica closed,
+        LocalSession local,
+        SyncList list,
+        CancellationToken cancellationToken
+    )
     {
         settings.WriteDetached(list);
         server.Reload();
@@ -60,7 +66,8 @@ internal sealed class ReplicaPromotion(DatabaseServer server, DatabaseSettings s
     {
         while (!await FreeReplayAsync(session, cancellationToken))
         {
-            if (await limits.HoldUpAsync(session, cancellationToken)) throw new DatabaseException("its WAL needs higher limits than it has");
+            if (await limits.HoldUpAsync(session, cancellationToken))
+                throw new DatabaseException("its WAL needs higher limits than it has");
             await Task.Delay(PollInterval, server.Time, cancellationToken);
         }
         server.StartsAsReplica();

@@ -9,7 +9,12 @@ namespace Drcm.Node.Replicas.Postgres.Roles;
 
 /// <summary>Makes a copy that has WAL of its own one that can follow the primary.</summary>
 /// <param name="progress">Receives the part of a base backup that has been copied: 0 to 1.</param>
-internal sealed class ReplicaRejoin(ReplicaContext context, DatabaseServer server, MaintenanceHold hold, Action<double> progress)
+internal sealed class ReplicaRejoin(
+    ReplicaContext context,
+    DatabaseServer server,
+    MaintenanceHold hold,
+    Action<double> progress
+)
 {
     private readonly BaseBackup _backup = new(context);
 
@@ -38,12 +43,18 @@ internal sealed class ReplicaRejoin(ReplicaContext context, DatabaseServer serve
     /// <returns>False: it has to be replaced instead.</returns>
     /// <exception cref="DatabaseException">The primary does not answer.</exception>
     public async Task<bool> RewindAsync(
-        PrimaryAddress primary, ImmutableArray<Promotion> history, WalEnd end, string evidence,
-        CancellationToken cancellationToken)
+        PrimaryAddress primary,
+        ImmutableArray<Promotion> history,
+        WalEnd end,
+        string evidence,
+        CancellationToken cancellationToken
+    )
     {
-        if (history.LastOrDefault(p => p.From.Timeline == end.Timeline) is not { From: var fork }
+        if (
+            history.LastOrDefault(p => p.From.Timeline == end.Timeline) is not { From: var fork }
             || !PgRewind.IsChosen(context.Files)
-            || !await PgRewind.IsPossibleAsync(context.Files, primary, cancellationToken))
+            || !await PgRewind.IsPossibleAsync(context.Files, primary, cancellationToken)
+        )
             return false;
         hold.RefuseChange();
         var rewind = new PgRewind(context.Files, context.Folders);

@@ -64,18 +64,31 @@ internal sealed class ReplicaStream(ReplicaContext context, DatabaseSettings set
     /// <summary>Waits until the replica accepts sessions, see <see cref="ClosedReplica"/>. Meanwhile, the primary tells what it receives.</summary>
     /// <returns>False: the primary has removed WAL that the copy needs.</returns>
     /// <exception cref="DatabaseException">The local server has ended, or is shutting down.</exception>
-    public async Task<bool> OpenAsync(PrimaryAddress primary, OwnServer own, WorkState state, CancellationToken cancellationToken)
+    public async Task<bool> OpenAsync(
+        PrimaryAddress primary,
+        OwnServer own,
+        WorkState state,
+        CancellationToken cancellationToken
+    )
     {
         var (asked, receipt) = (context.Time.GetTimestamp(), new ClosedReplicaStream(context, own, state));
         while (!own.Running.IsReady)
         {
             // A smart shutdown waits for drcm's session, which is closed when the order is repeated.
-            if (own.Running.IsStopping) throw new DatabaseException("PostgreSQL is shutting down");
+            if (own.Running.IsStopping)
+                throw new DatabaseException("PostgreSQL is shutting down");
             await Task.Delay(PollInterval, context.Time, cancellationToken);
-            if (context.Time.GetElapsedTime(asked) < AskInterval) continue;
-            var isGone = await IsGoneAsync(primary, session => receipt.NeededAsync(session, cancellationToken), state.WaitsFor, cancellationToken);
+            if (context.Time.GetElapsedTime(asked) < AskInterval)
+                continue;
+            var isGone = await IsGoneAsync(
+                primary,
+                session => receipt.NeededAsync(session, cancellationToken),
+                state.WaitsFor,
+                cancellationToken
+            );
             receipt.Report();
-            if (isGone) return false;
+            if (isGone)
+                return false;
             asked = context.Time.GetTimestamp();
         }
         return true;
@@ -86,8 +99,12 @@ internal sealed class ReplicaStream(ReplicaContext context, DatabaseSettings set
     /// <returns>False: the primary has removed WAL that the copy needs.</returns>
     /// <exception cref="DatabaseException">The local server does not answer.</exception>
     public async Task<bool> ReachAsync(
-        PrimaryAddress primary, LocalSession local, ReplayHolds holds, Action<string> tell,
-        CancellationToken cancellationToken)
+        PrimaryAddress primary,
+        LocalSession local,
+        ReplayHolds holds,
+        Action<string> tell,
+        CancellationToken cancellationToken
+    )
     {
         var asked = context.Time.GetTimestamp();
         while (true)
@@ -101,7 +118,11 @@ internal sealed class ReplicaStream(ReplicaContext context, DatabaseSettings set
                 await holds.EndAsync(session, cancellationToken);
                 _ = await ReplicaPromotion.FreeReplayAsync(session, cancellationToken);
                 var position = WalText.Position(await session.OneAsync(Position, cancellationToken));
-                if (position is not null && await IsGoneAsync(primary, _ => Task.FromResult(position), tell, cancellationToken)) return false;
+                if (
+                    position is not null
+                    && await IsGoneAsync(primary, _ => Task.FromResult(position), tell, cancellationToken)
+                )
+                    return false;
                 asked = context.Time.GetTimestamp();
             }
             await Task.Delay(PollInterval, context.Time, cancellationToken);
@@ -110,9 +131,14 @@ internal sealed class ReplicaStream(ReplicaContext context, DatabaseSettings set
 
     /// <summary>A replica that somebody promotes would put its timeline into the archive, and restores follow the newest one.</summary>
     /// <exception cref="DatabaseException">The local server does not answer.</exception>
-    public async Task KeepFromArchiveAsync(PrimaryAddress primary, DatabaseSession session, CancellationToken cancellationToken)
+    public async Task KeepFromArchiveAsync(
+        PrimaryAddress primary,
+        DatabaseSession session,
+        CancellationToken cancellationToken
+    )
     {
-        if (await session.OneAsync(Archiver, cancellationToken) is not { } setting) return;
+        if (await session.OneAsync(Archiver, cancellationToken) is not { } setting)
+            return;
         settings.Follow(primary, context.Memory.Stored.Name, Slot, setting);
         await DatabaseSettings.ReloadAsync(session, cancellationToken);
     }
@@ -120,15 +146,19 @@ internal sealed class ReplicaStream(ReplicaContext context, DatabaseSettings set
     private void Write(PrimaryAddress primary)
     {
         context.Memory.TakePlainName();
-        if (context.LacksSlot) context.Memory.TakeSlot();
+        if (context.LacksSlot)
+            context.Memory.TakeSlot();
         settings.Follow(primary, context.Memory.Stored.Name, Slot);
     }
 
     private async Task AskForSlotAsync(
-        PrimaryAddress primary, Func<ISqlSession, string, CancellationToken, Task> ask,
-        CancellationToken cancellationToken)
+        PrimaryAddress primary,
+        Func<ISqlSession, string, CancellationToken, Task> ask,
+        CancellationToken cancellationToken
+    )
     {
-        if (Slot.Length == 0) return;
+        if (Slot.Length == 0)
+            return;
         try
         {
             await using var session = await SenderSession.OpenIfFullAsync(primary, context.Files, cancellationToken);
@@ -143,16 +173,24 @@ internal sealed class ReplicaStream(ReplicaContext context, DatabaseSettings set
     /// <param name="needed">Gives the position at which the replica waits; null: it does not.</param>
     /// <returns>Whether the primary has removed the WAL at that position.</returns>
     private async Task<bool> IsGoneAsync(
-        PrimaryAddress primary, Func<ISqlSession, Task<long?>> needed, Action<string> tell,
-        CancellationToken cancellationToken)
+        PrimaryAddress primary,
+        Func<ISqlSession, Task<long?>> needed,
+        Action<string> tell,
+        CancellationToken cancellationToken
+    )
     {
         try
         {
             await using var session = await SenderSession.OpenIfFullAsync(primary, context.Files, cancellationToken);
-            if (await needed(session) is not { } position) return false;
-            if (Slot.Length > 0) await ReplicaSlots.PrepareAsync(session, Slot, cancellationToken);
-            if (await session.OneAsync(IsGone, cancellationToken, WalText.Of(position)) is not null) return true;
-            tell($"{primary.Host} accepts this node, but PostgreSQL receives no WAL from it; see {ServerLog.PathOf(context.Files)}");
+            if (await needed(session) is not { } position)
+                return false;
+            if (Slot.Length > 0)
+                await ReplicaSlots.PrepareAsync(session, Slot, cancellationToken);
+            if (await session.OneAsync(IsGone, cancellationToken, WalText.Of(position)) is not null)
+                return true;
+            tell(
+                $"{primary.Host} accepts this node, but PostgreSQL receives no WAL from it; see {ServerLog.PathOf(context.Files)}"
+            );
         }
         catch (DatabaseException e)
         {

@@ -14,7 +14,13 @@ namespace Drcm.Node.Replicas.Postgres.Roles;
 /// <param name="Replayed">End of the WAL that queries see.</param>
 /// <param name="PrimaryEnd">End of the WAL of the server that a replica receives from; null: it receives none.</param>
 internal sealed record ServerFacts(
-    bool IsPrimary, WalEnd End, WalEnd Known, bool IsStreaming, long Replayed, long? PrimaryEnd)
+    bool IsPrimary,
+    WalEnd End,
+    WalEnd Known,
+    bool IsStreaming,
+    long Replayed,
+    long? PrimaryEnd
+)
 {
     private const string Primary = """
         select ('x' || left(pg_walfile_name(pg_current_wal_flush_lsn()), 8))::bit(32)::int, pg_current_wal_flush_lsn(),
@@ -48,35 +54,62 @@ internal sealed record ServerFacts(
     /// <param name="followed">The server that a replica has to follow; null: none.</param>
     /// <exception cref="DatabaseException">The server does not answer.</exception>
     public static async Task<ServerFacts> TakeAsync(
-        DatabaseSession session, PrimaryAddress? followed, IdleReceiver receiver, CancellationToken cancellationToken)
+        DatabaseSession session,
+        PrimaryAddress? followed,
+        IdleReceiver receiver,
+        CancellationToken cancellationToken
+    )
     {
         var isPrimary = await session.OneAsync("select pg_is_in_recovery()", cancellationToken) == "f";
         var asked = MonotonicClock.Now;
         var rows = isPrimary
             ? await session.AskAsync(Primary, cancellationToken)
             : await session.AskAsync(Standby, cancellationToken, followed?.ShownHost ?? "", $"{followed?.Port ?? 0}");
-        var facts = rows is [[var timeline, var end, var knownTimeline, var known, var streams, var replayed,
-            var primaryEnd, var idle]]
-            ? new ServerFacts(isPrimary, EndOf(timeline, end), EndOf(knownTimeline, known),
+        var facts = rows
+            is [
+                [
+                    var timeline,
+                    var end,
+                    var knownTimeline,
+                    var known,
+                    var streams,
+                    var replayed,
+                    var primaryEnd,
+                    var idle,
+                ],
+            ]
+            ? new ServerFacts(
+                isPrimary,
+                EndOf(timeline, end),
+                EndOf(knownTimeline, known),
                 streams == "t" && (idle is null || receiver.HasLasted(idle, asked, MonotonicClock.Now)),
-                WalText.Position(replayed) ?? 0, WalText.Position(primaryEnd))
+                WalText.Position(replayed) ?? 0,
+                WalText.Position(primaryEnd)
+            )
             : throw new DatabaseException("PostgreSQL changes its role");
         // A crash takes a record that is flushed in part, and that must not look like a set-back (rule 11).
-        return !isPrimary ? facts : facts with
-        {
-            CheckpointTimeline = facts.Known.Timeline, Known = Lineage.EndsRecord(facts.End) ? facts.End : facts.Known,
-        };
+        return !isPrimary
+            ? facts
+            : facts with
+            {
+                CheckpointTimeline = facts.Known.Timeline,
+                Known = Lineage.EndsRecord(facts.End) ? facts.End : facts.Known,
+            };
     }
 
     /// <returns>For each connection of a replica: its name, the end of the WAL on its disk, and whether it has caught up.</returns>
     /// <exception cref="DatabaseException">The server does not answer.</exception>
     public static async Task<(string Copy, long Flushed, bool IsStreaming, bool IsAwaited)[]> ReplicasAsync(
-        DatabaseSession session, CancellationToken cancellationToken) =>
-    [
-        .. from row in await session.AskAsync(Senders, cancellationToken)
-           select (row[0] ?? "", WalText.Position(row[1])!.Value, row[2] == "t", row[3] == "t"),
-    ];
+        DatabaseSession session,
+        CancellationToken cancellationToken
+    ) =>
+        [
+            .. from row in await session.AskAsync(Senders, cancellationToken)
+            select (row[0] ?? "", WalText.Position(row[1])!.Value, row[2] == "t", row[3] == "t"),
+        ];
 
     private static WalEnd EndOf(string? timeline, string? position) =>
-        timeline is null ? default : new WalEnd(int.Parse(timeline, CultureInfo.InvariantCulture), WalText.Position(position) ?? 0);
+        timeline is null
+            ? default
+            : new WalEnd(int.Parse(timeline, CultureInfo.InvariantCulture), WalText.Position(position) ?? 0);
 }

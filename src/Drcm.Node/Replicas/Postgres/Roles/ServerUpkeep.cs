@@ -53,21 +53,26 @@ internal sealed class ServerUpkeep(ReplicaContext context, MaintenanceHold hold)
     {
         var (hasChanged, why) = (false, default(string));
         _ = BestEffort.Do(() => hasChanged = _settings.WriteIncluded(), reason => why = reason);
-        if (hasChanged) await DatabaseSettings.ReloadAsync(session, cancellationToken);
+        if (hasChanged)
+            await DatabaseSettings.ReloadAsync(session, cancellationToken);
         return why is null ? null : $"changes of pg_hba.conf have no effect: {why.TrimEnd('.')}";
     }
 
     /// <exception cref="DatabaseException">The primary does not answer.</exception>
     public async Task LetNodesInAsync(DatabaseSession session, CancellationToken cancellationToken)
     {
-        if (!context.Nodes().IsEmpty) await NodeRole.EnsureAsync(session, context.Addresses(context.Self).Password, cancellationToken);
+        if (!context.Nodes().IsEmpty)
+            await NodeRole.EnsureAsync(session, context.Addresses(context.Self).Password, cancellationToken);
     }
 
     /// <returns>What has to be corrected, each with its remedy.</returns>
     /// <exception cref="DatabaseException">The server does not answer.</exception>
     /// <exception cref="IOException">The disk refuses.</exception>
     public async Task<ReplicaProblem[]> RunAsync(
-        ReplicaOrder order, DatabaseSession session, CancellationToken cancellationToken)
+        ReplicaOrder order,
+        DatabaseSession session,
+        CancellationToken cancellationToken
+    )
     {
         if (order is Serve serve)
         {
@@ -76,9 +81,12 @@ internal sealed class ServerUpkeep(ReplicaContext context, MaintenanceHold hold)
             await KeepSlotsAsync(serve.List, session, cancellationToken);
             await Archive.ServeAsync(serve, session, cancellationToken);
         }
-        Primary = order is Follow
-            ? (await context.ReplicaReports().WaitAsync(cancellationToken)).FirstOrDefault(c => c.Role == ReplicaRole.Primary && c.Used == order.Entry)
-            : null;
+        Primary =
+            order is Follow
+                ? (await context.ReplicaReports().WaitAsync(cancellationToken)).FirstOrDefault(c =>
+                    c.Role == ReplicaRole.Primary && c.Used == order.Entry
+                )
+                : null;
         if (order is Follow follow)
         {
             await Archive.FollowAsync(order, cancellationToken);
@@ -99,7 +107,10 @@ internal sealed class ServerUpkeep(ReplicaContext context, MaintenanceHold hold)
     }
 
     private async Task<ReplicaProblem[]> FindProblemsAsync(
-        ReplicaOrder order, DatabaseSession session, CancellationToken cancellationToken)
+        ReplicaOrder order,
+        DatabaseSession session,
+        CancellationToken cancellationToken
+    )
     {
         var nodes = context.Nodes();
         var unwritable = order is Follow ? _settings.WhyNotWritable() : null;
@@ -127,9 +138,10 @@ internal sealed class ServerUpkeep(ReplicaContext context, MaintenanceHold hold)
         texts.SelectMany(text => ReplicaProblem.IfAny(code, ProblemEffects.None, text));
 
     /// <summary>Sets restored data aside that nobody has asked for.</summary>
-    public Task TidyAsync(CancellationToken cancellationToken) => Removal.Ended.IsCompleted && !hold.IsOn
-        ? Removal.RunAsync(() => KeptData.SetAsideOverdue(context, context.Time.GetUtcNow()), cancellationToken)
-        : Task.CompletedTask;
+    public Task TidyAsync(CancellationToken cancellationToken) =>
+        Removal.Ended.IsCompleted && !hold.IsOn
+            ? Removal.RunAsync(() => KeptData.SetAsideOverdue(context, context.Time.GetUtcNow()), cancellationToken)
+            : Task.CompletedTask;
 
     /// <summary>While the list is closed, waiting commits may take all sessions. A replica could not make its slot
     /// then, so the primary does.</summary>
@@ -138,54 +150,76 @@ internal sealed class ServerUpkeep(ReplicaContext context, MaintenanceHold hold)
         if (list == SyncList.Closed)
         {
             var heard = await context.ReplicaReports().WaitAsync(cancellationToken);
-            var replicas = heard.Where(c => c.Role != ReplicaRole.Primary).Select(c => c.Copy).Where(ReplicaName.HasSlot);
+            var replicas = heard
+                .Where(c => c.Role != ReplicaRole.Primary)
+                .Select(c => c.Copy)
+                .Where(ReplicaName.HasSlot);
             list = SyncList.Of(replicas, 1);
-            foreach (var copy in list.Copies) await ReplicaSlots.KeepAsync(session, ReplicaSlots.Of(copy), cancellationToken);
+            foreach (var copy in list.Copies)
+                await ReplicaSlots.KeepAsync(session, ReplicaSlots.Of(copy), cancellationToken);
         }
         await _slots.RemoveUnusedAsync(session, list, cancellationToken);
     }
 
     private async Task<ReplicaProblem[]> FindProblemsOfPrimaryAsync(
-        DatabaseSession session, CancellationToken cancellationToken) =>
-    [
-        .. AsProblems(ProblemCode.Files, [.. UnreadableFiles.Find(context.Files)]),
-        .. AsProblems(
-            ProblemCode.Settings,
-            [await SettingFaults.OfPortAsync(session, context.Database, context.Files.Port, cancellationToken)]),
-        .. AsProblems(ProblemCode.ReplayStalled, [await _unapplied.FindAsync(session, cancellationToken)]),
-    ];
+        DatabaseSession session,
+        CancellationToken cancellationToken
+    ) =>
+        [
+            .. AsProblems(ProblemCode.Files, [.. UnreadableFiles.Find(context.Files)]),
+            .. AsProblems(
+                ProblemCode.Settings,
+                [await SettingFaults.OfPortAsync(session, context.Database, context.Files.Port, cancellationToken)]
+            ),
+            .. AsProblems(ProblemCode.ReplayStalled, [await _unapplied.FindAsync(session, cancellationToken)]),
+        ];
 
     /// <summary>A server that was stopped when the database began has not told its unit.</summary>
     private async Task MaskAsync(CancellationToken cancellationToken)
     {
-        if (_isMasked || hold.IsOn || context.Unit is not { } unit) return;
+        if (_isMasked || hold.IsOn || context.Unit is not { } unit)
+            return;
         await DistributionUnit.MaskAsync(context, unit, cancellationToken);
         _isMasked = true;
     }
 
     private async Task CompareAsync(ReplicaOrder order, DatabaseSession session, CancellationToken cancellationToken)
     {
-        if (_compared?.IsPrimary != (order is Serve)) (_compared, Unlike, _closed) = (null, null, null);
+        if (_compared?.IsPrimary != (order is Serve))
+            (_compared, Unlike, _closed) = (null, null, null);
         // A reload may have brought another certificate, and a promotion another primary.
         var basis = (Shared.Reloads, (order as Follow)?.Entry);
-        if (_basis != basis && _compared is { } former) _compared = former with { At = 0 };
+        if (_basis != basis && _compared is { } former)
+            _compared = former with { At = 0 };
         _basis = basis;
         var (own, ofPrimary) = (Shared.Report, Primary?.Settings);
         // The two get new lines of cm.cfg one after the other.
         var other = ofPrimary ?? ReplicaSettings.None;
-        if (Primary is not null && own.Used != other.Used && (own.Refused, other.Refused) is ("", "")) return;
-        var isFresh = _compared is { } last && (last.Own, last.OfPrimary, last.Tls) == (own, ofPrimary, context.Tls())
+        if (Primary is not null && own.Used != other.Used && (own.Refused, other.Refused) is ("", ""))
+            return;
+        var isFresh =
+            _compared is { } last
+            && (last.Own, last.OfPrimary, last.Tls) == (own, ofPrimary, context.Tls())
             && context.Time.GetElapsedTime(last.At) < CompareInterval;
-        if (isFresh || Postmaster.Of(context.Files) is not { } server) return;
+        if (isFresh || Postmaster.Of(context.Files) is not { } server)
+            return;
         _compared = (context.Time.GetTimestamp(), order is Serve, own, ofPrimary, context.Tls());
         using var timeout = new CancellationTokenSource(context.LostAfter, context.Time);
         using var timeLimit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, timeout.Token);
         try
         {
-            if (order is Follow follow) Unlike = await _likeness.WhyNotAlikeAsync(server, session, context.Addresses(follow.Primary), timeLimit.Token);
-            else _closed = await _likeness.WhyClosedAsync(server, session, timeLimit.Token);
+            if (order is Follow follow)
+                Unlike = await _likeness.WhyNotAlikeAsync(
+                    server,
+                    session,
+                    context.Addresses(follow.Primary),
+                    timeLimit.Token
+                );
+            else
+                _closed = await _likeness.WhyClosedAsync(server, session, timeLimit.Token);
         }
-        catch (Exception e) when (e is DatabaseException or OperationCanceledException && !cancellationToken.IsCancellationRequested)
+        catch (Exception e)
+            when (e is DatabaseException or OperationCanceledException && !cancellationToken.IsCancellationRequested)
         {
             // The primary is busy, or runs an earlier release. The last result stays.
         }

@@ -59,23 +59,42 @@ internal sealed class ServerWatch(ReplicaContext context) : IAsyncDisposable
 
     /// <returns>Null: drcm's server does not run, or is about to start or to stop.</returns>
     public async Task<ServerAnswer?> AskServerAsync(
-        Postmaster? server, OrderProgress progress, CancellationToken cancellationToken)
+        Postmaster? server,
+        OrderProgress progress,
+        CancellationToken cancellationToken
+    )
     {
         if (server != _server)
         {
-            (_server, _last, _silence, _knock, _replicas, Stalled) = (server, null, TimeSpan.Zero, Task.CompletedTask, new(), []);
+            (_server, _last, _silence, _knock, _replicas, Stalled) = (
+                server,
+                null,
+                TimeSpan.Zero,
+                Task.CompletedTask,
+                new(),
+                []
+            );
             (_lateAt, Late, _wal) = (null, [], new(context.Time));
         }
-        if (server is null) return null;
+        if (server is null)
+            return null;
         if (_knock.IsCompleted && context.Time.GetElapsedTime(_knockedAt) >= KnockInterval)
             (_knock, _knockedAt) = (KnockAsync(server), context.Time.GetTimestamp());
         // An answer that comes late is about an earlier order.
         var isNew = _open is null or { IsCompleted: true };
-        if (isNew) _open = AskAsync(progress);
-        await ((Task)_open!.WaitAsync(Step, context.Time, cancellationToken)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (isNew)
+            _open = AskAsync(progress);
+        await ((Task)_open!.WaitAsync(Step, context.Time, cancellationToken)).ConfigureAwait(
+            ConfigureAwaitOptions.SuppressThrowing
+        );
         cancellationToken.ThrowIfCancellationRequested();
-        Count(isSilent: !_open.IsCompleted || _wal.IsStuck || (!_knock.IsCompleted && context.Time.GetElapsedTime(_knockedAt) > Step));
-        if (_silence > LateAfter) _lateAt = context.Time.GetTimestamp();
+        Count(
+            isSilent: !_open.IsCompleted
+                || _wal.IsStuck
+                || (!_knock.IsCompleted && context.Time.GetElapsedTime(_knockedAt) > Step)
+        );
+        if (_silence > LateAfter)
+            _lateAt = context.Time.GetTimestamp();
         if (_open.IsCompleted && await _open is { } answer)
         {
             _last = (answer.Facts, context.Time.GetTimestamp());
@@ -91,15 +110,18 @@ internal sealed class ServerWatch(ReplicaContext context) : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await _end.CancelAsync();
-        if (_open is { } open) _ = await open;
+        if (_open is { } open)
+            _ = await open;
         await _session.DisposeAsync();
         _end.Dispose();
     }
 
     /// <summary>A pause of the whole host is no silence of a server.</summary>
-    private TimeSpan Watched(long since) => context.Time.GetElapsedTime(since) is var passed && passed < 2 * Step ? passed : 2 * Step;
+    private TimeSpan Watched(long since) =>
+        context.Time.GetElapsedTime(since) is var passed && passed < 2 * Step ? passed : 2 * Step;
 
-    private void Count(bool isSilent) => (_silence, _lookedAt) = (isSilent ? _silence + Watched(_lookedAt) : TimeSpan.Zero, context.Time.GetTimestamp());
+    private void Count(bool isSilent) =>
+        (_silence, _lookedAt) = (isSilent ? _silence + Watched(_lookedAt) : TimeSpan.Zero, context.Time.GetTimestamp());
 
     /// <returns>Null: the answer is an error.</returns>
     private async Task<ServerAnswer?> AskAsync(OrderProgress progress)
@@ -111,8 +133,10 @@ internal sealed class ServerWatch(ReplicaContext context) : IAsyncDisposable
             var look = await ServerFacts.TakeAsync(session, progress.Followed, context.Receiver, end);
             await _wal.CheckAsync(session, look, end);
             // Commits still wait for the last list while the primary hands over.
-            if (progress.InForceSince is not null || !look.IsPrimary) _list = progress.List;
-            if (!look.IsPrimary) return new ServerAnswer(look, []);
+            if (progress.InForceSince is not null || !look.IsPrimary)
+                _list = progress.List;
+            if (!look.IsPrimary)
+                return new ServerAnswer(look, []);
             var heard = _replicas.IsNew ? await context.ReplicaReports().WaitAsync(end) : [];
             var replicas = await ServerFacts.ReplicasAsync(session, end);
             var flushed = replicas.GroupBy(s => s.Copy, s => s.Flushed).ToDictionary(s => s.Key, s => s.Max());
@@ -123,9 +147,19 @@ internal sealed class ServerWatch(ReplicaContext context) : IAsyncDisposable
                 var streaming = heard.Where(copy => copy.Receipt == StreamState.Streaming).Select(copy => copy.Copy);
                 _replicas.Doubt(streaming.Except(flushed.Keys).Select(copy => KeyValuePair.Create(copy, 0L)));
             }
-            (Stalled, _replicasAt) = (_replicas.After(Watched(_replicasAt), context.HungAfter(), _list, look.End.Position, flushed), context.Time.GetTimestamp());
+            (Stalled, _replicasAt) = (
+                _replicas.After(Watched(_replicasAt), context.HungAfter(), _list, look.End.Position, flushed),
+                context.Time.GetTimestamp()
+            );
             Late = _replicas.Late;
-            return new ServerAnswer(look, [.. progress.List.Copies.Where(copy => replicas.Any(s => s.Copy == copy && s.IsStreaming && s.Flushed >= progress.InForceSince))]);
+            return new ServerAnswer(
+                look,
+                [
+                    .. progress.List.Copies.Where(copy =>
+                        replicas.Any(s => s.Copy == copy && s.IsStreaming && s.Flushed >= progress.InForceSince)
+                    ),
+                ]
+            );
         }
         catch (Exception e) when (e is DatabaseException or OperationCanceledException)
         {
@@ -154,15 +188,20 @@ internal sealed class ServerWatch(ReplicaContext context) : IAsyncDisposable
         var end = _end.Token;
         try
         {
-            EndPoint door = server.Address.Length > 0 && server.LacksSocket(context.Files)
-                ? new IPEndPoint(IPAddress.TryParse(server.Address, out var address) ? address : IPAddress.Loopback, server.Port)
-                : new UnixDomainSocketEndPoint(server.SocketFile);
+            EndPoint door =
+                server.Address.Length > 0 && server.LacksSocket(context.Files)
+                    ? new IPEndPoint(
+                        IPAddress.TryParse(server.Address, out var address) ? address : IPAddress.Loopback,
+                        server.Port
+                    )
+                    : new UnixDomainSocketEndPoint(server.SocketFile);
             using var socket = new Socket(door.AddressFamily, SocketType.Stream, ProtocolType.Unspecified);
             await socket.ConnectAsync(door, end);
             _ = await socket.SendAsync(Knock, end);
             _ = await socket.ReceiveAsync(new byte[1], end);
         }
-        catch (Exception e) when (e is SocketException or IOException or ArgumentException or OperationCanceledException)
+        catch (Exception e)
+            when (e is SocketException or IOException or ArgumentException or OperationCanceledException)
         {
             // An error is an answer.
         }

@@ -44,8 +44,7 @@ internal sealed class SettingsRollout(ReplicaContext context, MaintenanceHold ho
     /// <summary>At the next <see cref="KeepAsync"/>, the server tries the lines of cm.cfg with its other files, even if
     /// no other server has, or if they have failed before.</summary>
     /// <returns>Why they have failed; null: the server uses them.</returns>
-    public Task<string?> ReloadAsync() =>
-        (_reload ??= new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
+    public Task<string?> ReloadAsync() => (_reload ??= new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
 
     /// <summary>How often an operator has had the server read its files.</summary>
     public int Reloads { get; private set; }
@@ -66,8 +65,10 @@ internal sealed class SettingsRollout(ReplicaContext context, MaintenanceHold ho
     public async Task KeepAsync(ReplicaOrder order, DatabaseSession session, CancellationToken cancellationToken)
     {
         var (memory, wanted, asked) = (context.Settings, context.WantedSettings(), _reload);
-        if (wanted.Digest != _wanted.Digest) _wanted = (wanted.Digest, MonotonicClock.Now);
-        if (memory.Refused?.Digest != wanted.Digest) memory.Refused = null;
+        if (wanted.Digest != _wanted.Digest)
+            _wanted = (wanted.Digest, MonotonicClock.Now);
+        if (memory.Refused?.Digest != wanted.Digest)
+            memory.Refused = null;
         var others = wanted == memory.Accepted ? [] : await OthersAsync(cancellationToken);
         RefusedSettings? refused = null;
         if (!hold.IsOn && (asked is not null || (wanted != memory.Accepted && IsDue(order, others))))
@@ -77,27 +78,37 @@ internal sealed class SettingsRollout(ReplicaContext context, MaintenanceHold ho
             memory.Refused = wanted == memory.Accepted ? null : refused;
         }
         await SeeAsync(session, cancellationToken);
-        Fault = memory.Refused is { } lasting
-            ? $"it keeps its former settings; correct cm.cfg, or the host and run drcm postgres reload: {lasting.Why}"
+        Fault =
+            memory.Refused is { } lasting
+                ? $"it keeps its former settings; correct cm.cfg, or the host and run drcm postgres reload: {lasting.Why}"
             : wanted != memory.Accepted && order is Serve && !others.Any(IsReplica) && !hold.IsOn
                 ? "no replica can try the settings of cm.cfg; drcm postgres reload tries them on the primary"
-                : null;
-        if (asked is null) return;
+            : null;
+        if (asked is null)
+            return;
         _reload = null;
         Reloads++;
         asked.SetResult(hold.IsOn ? "it is in maintenance" : refused?.Why);
     }
 
-    private static bool IsReplica(ReplicaReport copy) => copy is { Role: ReplicaRole.Standby, Receipt: StreamState.Streaming };
+    private static bool IsReplica(ReplicaReport copy) =>
+        copy is { Role: ReplicaRole.Standby, Receipt: StreamState.Streaming };
 
     private bool IsDue(ReplicaOrder order, ReplicaReport[] others)
     {
         var (digest, now) = (_wanted.Digest, MonotonicClock.Now);
-        if (context.Settings.Refused is { } refused) return now >= refused.RetryAt;
-        var known = others.Where(c => c.Role != ReplicaRole.Down).Select(c => c.Settings ?? ReplicaSettings.None).ToArray();
-        if (digest.Length > 0 && known.Any(s => s.Refused == digest)) return false;
-        if (known.Any(s => s.Used == digest)) return true;
-        if (order is Serve) return context.IsOnlyCopy();
+        if (context.Settings.Refused is { } refused)
+            return now >= refused.RetryAt;
+        var known = others
+            .Where(c => c.Role != ReplicaRole.Down)
+            .Select(c => c.Settings ?? ReplicaSettings.None)
+            .ToArray();
+        if (digest.Length > 0 && known.Any(s => s.Refused == digest))
+            return false;
+        if (known.Any(s => s.Used == digest))
+            return true;
+        if (order is Serve)
+            return context.IsOnlyCopy();
         var before = others.Count(c => IsReplica(c) && string.CompareOrdinal(c.Copy, context.Memory.Stored.Name) < 0);
         return now - _wanted.Since >= before * Turn;
     }
@@ -112,14 +123,23 @@ internal sealed class SettingsRollout(ReplicaContext context, MaintenanceHold ho
             var kept = memory.Kept;
             memory.Kept = kept with
             {
-                Loaded = kept.Accepted.With(kept.Loaded, names), Started = memory.OfStart ?? kept.Started,
+                Loaded = kept.Accepted.With(kept.Loaded, names),
+                Started = memory.OfStart ?? kept.Started,
             };
         }
         Report = new ReplicaSettings(
-            memory.Accepted.Digest, memory.Refused?.Digest ?? "", ReplicaSettings.ListOf(names), Differing: "",
-            HasLowerLimit: pending.Exists(row => row[1] == "t"));
+            memory.Accepted.Digest,
+            memory.Refused?.Digest ?? "",
+            ReplicaSettings.ListOf(names),
+            Differing: "",
+            HasLowerLimit: pending.Exists(row => row[1] == "t")
+        );
     }
 
     private async Task<ReplicaReport[]> OthersAsync(CancellationToken cancellationToken) =>
-        [.. (await context.ReplicaReports().WaitAsync(cancellationToken)).Where(c => c.Copy != context.Memory.Stored.Name)];
+        [
+            .. (await context.ReplicaReports().WaitAsync(cancellationToken)).Where(c =>
+                c.Copy != context.Memory.Stored.Name
+            ),
+        ];
 }

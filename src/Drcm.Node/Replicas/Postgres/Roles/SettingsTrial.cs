@@ -31,7 +31,10 @@ internal sealed class SettingsTrial(ReplicaContext context)
     /// <exception cref="DatabaseException">The server does not answer.</exception>
     /// <exception cref="IOException">The disk refuses.</exception>
     public async Task<RefusedSettings?> RunAsync(
-        SharedSettings lines, DatabaseSession session, CancellationToken cancellationToken)
+        SharedSettings lines,
+        DatabaseSession session,
+        CancellationToken cancellationToken
+    )
     {
         var (memory, isReloaded) = (context.Settings, false);
         memory.OnTrial = lines;
@@ -51,7 +54,8 @@ internal sealed class SettingsTrial(ReplicaContext context)
         finally
         {
             memory.OnTrial = null;
-            if (_files.WriteIncluded() && isReloaded) _server.Reload();
+            if (_files.WriteIncluded() && isReloaded)
+                _server.Reload();
         }
     }
 
@@ -73,9 +77,11 @@ internal sealed class SettingsTrial(ReplicaContext context)
             SharedSettings[] others = [wanted, kept.Loaded, kept.Started with { Access = kept.Accepted.Access }];
             foreach (var lines in others.Except([kept.Accepted]).Where(l => l.Digest != memory.Refused?.Digest))
             {
-                if (!await StartsAsync(lines, start)) continue;
+                if (!await StartsAsync(lines, start))
+                    continue;
                 (memory.Kept, memory.OfStart) = (kept with { Accepted = lines, Loaded = lines }, lines);
-                if (lines == wanted) return;
+                if (lines == wanted)
+                    return;
                 memory.Refused = new RefusedSettings(wanted.Digest, e.Message);
                 context.Notice($"{context.Database}: PostgreSQL runs with its former settings, because {e.Message}");
                 return;
@@ -123,11 +129,15 @@ internal sealed class SettingsTrial(ReplicaContext context)
     private async Task<string?> WhyNoSessionAsync(SharedSettings lines, CancellationToken cancellationToken)
     {
         var server = _server.Running ?? throw new DatabaseException("PostgreSQL does not run");
-        for (var began = context.Time.GetTimestamp(); context.Time.GetElapsedTime(began) < ReloadTimeout;)
+        for (var began = context.Time.GetTimestamp(); context.Time.GetElapsedTime(began) < ReloadTimeout; )
         {
             try
             {
-                await using var session = await DatabaseSession.OpenAsync(server, context.Files.Owner, cancellationToken);
+                await using var session = await DatabaseSession.OpenAsync(
+                    server,
+                    context.Files.Owner,
+                    cancellationToken
+                );
                 if (await session.OneAsync(DigestInUse, cancellationToken) == lines.Digest)
                 {
                     return await NeededLibraries.OfSessionsAsync(session, cancellationToken)

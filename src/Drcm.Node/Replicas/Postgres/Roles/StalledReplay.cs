@@ -22,11 +22,15 @@ internal sealed class StalledReplay(ReplicaContext context)
     /// <exception cref="DatabaseException">The server does not answer.</exception>
     public async Task CheckAsync(DatabaseSession session, CancellationToken cancellationToken)
     {
-        var (replayed, received) = await session.AskAsync(Question, cancellationToken) is [[var first, var second]] ? (first, second) : (null, null);
-        if (replayed != _first.Replayed) _first = (replayed, received, context.Time.GetTimestamp());
+        var (replayed, received) = await session.AskAsync(Question, cancellationToken) is [[var first, var second]]
+            ? (first, second)
+            : (null, null);
+        if (replayed != _first.Replayed)
+            _first = (replayed, received, context.Time.GetTimestamp());
         // Without more WAL, the replay may only wait for the rest of a record.
-        Problem = received != _first.Received && context.Time.GetElapsedTime(_first.Since) >= context.HungAfter()
-            ? $"its replay stands still, which delays a takeover; see {ServerLog.PathOf(context.Files)}"
-            : null;
+        Problem =
+            received != _first.Received && context.Time.GetElapsedTime(_first.Since) >= context.HungAfter()
+                ? $"its replay stands still, which delays a takeover; see {ServerLog.PathOf(context.Files)}"
+                : null;
     }
 }

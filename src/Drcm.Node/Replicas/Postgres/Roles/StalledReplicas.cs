@@ -37,27 +37,43 @@ internal sealed class StalledReplicas
     /// <param name="end">End of the primary's flushed WAL.</param>
     /// <param name="flushed">What each connected copy has confirmed.</param>
     /// <returns>The stalled copies. They stay so outside of the list, until they confirm something.</returns>
-    public ImmutableArray<string> After(TimeSpan passed, TimeSpan limit, SyncList list, long end, IReadOnlyDictionary<string, long> flushed)
+    public ImmutableArray<string> After(
+        TimeSpan passed,
+        TimeSpan limit,
+        SyncList list,
+        long end,
+        IReadOnlyDictionary<string, long> flushed
+    )
     {
         IsNew = false;
-        foreach (var copy in list == SyncList.Closed ? [] : list.Copies) _ = _copies.TryAdd(copy, default);
+        foreach (var copy in list == SyncList.Closed ? [] : list.Copies)
+            _ = _copies.TryAdd(copy, default);
         foreach (var (copy, (before, still)) in _copies.ToArray())
         {
             var isConnected = flushed.TryGetValue(copy, out var position);
             var hasConfirmed = isConnected && (position > before || position >= end);
-            if (hasConfirmed && _doubted.Contains(copy)) _copies.Remove(copy);
-            else if (hasConfirmed) _copies[copy] = (position, TimeSpan.Zero);
-            else if (!isConnected && !list.Copies.Contains(copy) && IsOver(copy, still)) _copies.Remove(copy);
-            else _copies[copy] = (before, still + passed);
+            if (hasConfirmed && _doubted.Contains(copy))
+                _copies.Remove(copy);
+            else if (hasConfirmed)
+                _copies[copy] = (position, TimeSpan.Zero);
+            else if (!isConnected && !list.Copies.Contains(copy) && IsOver(copy, still))
+                _copies.Remove(copy);
+            else
+                _copies[copy] = (before, still + passed);
         }
         _doubted.IntersectWith(_copies.Keys);
         foreach (var (copy, left) in _late.ToArray())
         {
-            if (left > passed) _late[copy] = left - passed;
-            else _late.Remove(copy);
+            if (left > passed)
+                _late[copy] = left - passed;
+            else
+                _late.Remove(copy);
         }
         // A replica without a connection reports that itself.
-        foreach (var (copy, _) in _copies.Where(c => c.Value.Still > ServerWatch.LateAfter && flushed.ContainsKey(c.Key))) _late[copy] = ServerWatch.LateFor;
+        foreach (
+            var (copy, _) in _copies.Where(c => c.Value.Still > ServerWatch.LateAfter && flushed.ContainsKey(c.Key))
+        )
+            _late[copy] = ServerWatch.LateFor;
         var stalled = _copies.Where(c => c.Value.Still >= limit).Select(c => c.Key).Union(_doubted);
         return [.. stalled.Order(StringComparer.Ordinal).Take(Limits.NodesMax)];
 

@@ -8,7 +8,8 @@ internal sealed class StalledWal(TimeProvider time)
     /// <summary>The WAL of an idle server stands, too, and the question reads all sessions.</summary>
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
-    private const string Waiting = "select 1 from pg_stat_activity where wait_event ~* '^wal(init)?(write|sync)(lock)?$' limit 1";
+    private const string Waiting =
+        "select 1 from pg_stat_activity where wait_event ~* '^wal(init)?(write|sync)(lock)?$' limit 1";
 
     private long _flushed;
     private long _lookedAt;
@@ -19,8 +20,10 @@ internal sealed class StalledWal(TimeProvider time)
     /// <exception cref="DatabaseException">The server does not answer.</exception>
     public async Task CheckAsync(DatabaseSession session, ServerFacts look, CancellationToken cancellationToken)
     {
-        if (!look.IsPrimary || look.End.Position != _flushed) (_flushed, _lookedAt, IsStuck) = (look.End.Position, time.GetTimestamp(), false);
-        if (time.GetElapsedTime(_lookedAt) < Interval) return;
+        if (!look.IsPrimary || look.End.Position != _flushed)
+            (_flushed, _lookedAt, IsStuck) = (look.End.Position, time.GetTimestamp(), false);
+        if (time.GetElapsedTime(_lookedAt) < Interval)
+            return;
         (IsStuck, _lookedAt) = (await session.OneAsync(Waiting, cancellationToken) is not null, time.GetTimestamp());
     }
 }

@@ -22,7 +22,8 @@ internal sealed class UnappliedCommits(ReplicaContext context)
     public async Task<string?> FindAsync(DatabaseSession session, CancellationToken cancellationToken)
     {
         var commit = await session.OneAsync(Oldest, cancellationToken);
-        if (commit != _oldest.Commit) _oldest = (commit, context.Time.GetTimestamp());
+        if (commit != _oldest.Commit)
+            _oldest = (commit, context.Time.GetTimestamp());
         return commit is not null && context.Time.GetElapsedTime(_oldest.Since) >= context.HungAfter()
             ? "commits with remote_apply wait, because no replica replays them; end the query that holds it up "
                 + "there, or lower max_standby_streaming_delay"

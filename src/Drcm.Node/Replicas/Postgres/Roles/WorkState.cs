@@ -38,7 +38,10 @@ internal sealed class WorkState(TimeProvider time, Action progressed)
                 .. ofOrder,
                 .. _ofCheck.Where(found => !ofOrder.Any(listed => listed == Hindering(found))),
                 .. ReplicaProblem.IfAny(
-                    ProblemCode.PromotionFailed, ProblemEffects.PromotionAtRisk, RecentPromotionFailure.Reason),
+                    ProblemCode.PromotionFailed,
+                    ProblemEffects.PromotionAtRisk,
+                    RecentPromotionFailure.Reason
+                ),
             ];
         }
     }
@@ -84,7 +87,8 @@ internal sealed class WorkState(TimeProvider time, Action progressed)
     public void Copies(double part)
     {
         Copied = part;
-        if (part > 0 && !IsErrorCostly) LastError = null;
+        if (part > 0 && !IsErrorCostly)
+            LastError = null;
     }
 
     /// <summary>The present try waits, so the failure of the one before is out of date.</summary>
@@ -105,14 +109,19 @@ internal sealed class WorkState(TimeProvider time, Action progressed)
     public void SetCheckResult(ReplicaProblem[] found)
     {
         _ofCheck =
-            [.. found.Select(p => p with { Effects = p.Effects | ProblemEffects.NeedsRepair, IsFromCheck = true })];
+        [
+            .. found.Select(p => p with { Effects = p.Effects | ProblemEffects.NeedsRepair, IsFromCheck = true }),
+        ];
         _ofOrder = [.. PromotionProblems().Select(p => p with { IsFromCheck = true }), .. _ofCheck.Select(Hindering)];
     }
 
     public void ClearCheckResult() => _ofCheck = [];
 
     private static ReplicaProblem Hindering(ReplicaProblem problem) =>
-        problem with { Effects = problem.Effects | ProblemEffects.HindersOrder };
+        problem with
+        {
+            Effects = problem.Effects | ProblemEffects.HindersOrder,
+        };
 
     private ReplicaProblem[] PromotionProblems() =>
         ReplicaProblem.IfAny(ProblemCode.PromotionFailed, ProblemEffects.HindersOrder, FailedPromotion);

@@ -30,17 +30,20 @@ internal sealed class ClosedReplica(DatabaseFiles files)
     }
 
     /// <summary>Waits until the server accepts sessions, has ended, or turns out to be closed.</summary>
-    public Task<bool> IsClosedAsync(CancellationToken cancellationToken) => IsClosedAsync(() => Postmaster.Of(files) is { IsReady: false }, cancellationToken);
+    public Task<bool> IsClosedAsync(CancellationToken cancellationToken) =>
+        IsClosedAsync(() => Postmaster.Of(files) is { IsReady: false }, cancellationToken);
 
     /// <summary>The end of its WAL.</summary>
     /// <exception cref="IOException">The WAL cannot be read.</exception>
-    public Task<WalEnd> EndAsync(CancellationToken cancellationToken) => Task.Run(() => WalReader.EndOf(files, cancellationToken), cancellationToken);
+    public Task<WalEnd> EndAsync(CancellationToken cancellationToken) =>
+        Task.Run(() => WalReader.EndOf(files, cancellationToken), cancellationToken);
 
     /// <summary>From where on it needs WAL. The label of a rewind stays until the server has read its first record.</summary>
     /// <exception cref="IOException">The WAL cannot be read.</exception>
     public async Task<long> NeededAsync(CancellationToken cancellationToken) =>
-        files.Owner.TextOf(files.BackupLabel) is var label && label.StartsWith(BackupStart, StringComparison.Ordinal)
-            && WalText.Position(label[BackupStart.Length..].Split(' ')[0]) is { } start
+        files.Owner.TextOf(files.BackupLabel) is var label
+        && label.StartsWith(BackupStart, StringComparison.Ordinal)
+        && WalText.Position(label[BackupStart.Length..].Split(' ')[0]) is { } start
             ? start
             : (await EndAsync(cancellationToken)).Position;
 
@@ -48,19 +51,28 @@ internal sealed class ClosedReplica(DatabaseFiles files)
     /// <exception cref="DatabaseException">It does not run.</exception>
     public async Task PromoteAsync(CancellationToken cancellationToken)
     {
-        _ = await new DatabasePrograms(files).RunAsync("pg_ctl", ["promote", "--no-wait", "-D", files.Data], Timeout, cancellationToken);
-        while (Postmaster.Of(files) is { IsReady: false }) await Task.Delay(PollInterval, files.Time, cancellationToken);
+        _ = await new DatabasePrograms(files).RunAsync(
+            "pg_ctl",
+            ["promote", "--no-wait", "-D", files.Data],
+            Timeout,
+            cancellationToken
+        );
+        while (Postmaster.Of(files) is { IsReady: false })
+            await Task.Delay(PollInterval, files.Time, cancellationToken);
     }
 
     private async Task<bool> IsClosedAsync(Func<bool> isStarting, CancellationToken cancellationToken)
     {
         int[] replay = [];
-        for (var sleeps = 0; sleeps < SleepsMin;)
+        for (var sleeps = 0; sleeps < SleepsMin; )
         {
-            if (!isStarting()) return false;
+            if (!isStarting())
+                return false;
             await Task.Delay(PollInterval, files.Time, cancellationToken);
-            if (replay is []) replay = [.. Postmaster.Named(files, "startup")];
-            if (replay.Any(id => ProcessStat.Of(id) is { State: 'S' })) sleeps++;
+            if (replay is [])
+                replay = [.. Postmaster.Named(files, "startup")];
+            if (replay.Any(id => ProcessStat.Of(id) is { State: 'S' }))
+                sleeps++;
         }
         return true;
     }

@@ -22,12 +22,14 @@ internal sealed class CommitProbe(int server) : IAsyncDisposable
         {
             var (files, local) = _found ??= Find();
             var isStopping = Postmaster.Of(files) is { IsStopping: true };
-            if (isStopping) await local.DisposeAsync();
-            else _ = await (await local.GetAsync(cancellationToken)).AskAsync(Commit, cancellationToken);
+            if (isStopping)
+                await local.DisposeAsync();
+            else
+                _ = await (await local.GetAsync(cancellationToken)).AskAsync(Commit, cancellationToken);
             return true;
         }
-        catch (Exception e) when (e is DatabaseException or IOException or UnauthorizedAccessException
-            or OperationCanceledException)
+        catch (Exception e)
+            when (e is DatabaseException or IOException or UnauthorizedAccessException or OperationCanceledException)
         {
             return false;
         }

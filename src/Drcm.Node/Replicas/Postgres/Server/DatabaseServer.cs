@@ -53,7 +53,8 @@ internal sealed class DatabaseServer(DatabaseFiles files, Action<string>? notice
     {
         if (Running is null)
         {
-            if (TablespaceLink.WhyLacking(files) is { } why) throw new DatabaseException(why);
+            if (TablespaceLink.WhyLacking(files) is { } why)
+                throw new DatabaseException(why);
             await ClearAsync(cancellationToken);
             ReplicaSlots.RemoveAll(files);
         }
@@ -72,12 +73,19 @@ internal sealed class DatabaseServer(DatabaseFiles files, Action<string>? notice
         var attempts = 0;
         while (await WhyNotStartedAsync([.. settings, .. raised], cancellationToken) is { } why)
         {
-            if (++attempts == AttemptsMax) throw new DatabaseException(why) { IsOfStart = true };
+            if (++attempts == AttemptsMax)
+                throw new DatabaseException(why) { IsOfStart = true };
             var former = raised;
             try
             {
-                raised = [.. raised.Concat(await new ServerLimits(files).TooLowAsync(cancellationToken)).Distinct(StringComparer.Ordinal)];
-                if (await folders.MakeAsync(cancellationToken) || raised.Length > former.Length) continue;
+                raised =
+                [
+                    .. raised
+                        .Concat(await new ServerLimits(files).TooLowAsync(cancellationToken))
+                        .Distinct(StringComparer.Ordinal),
+                ];
+                if (await folders.MakeAsync(cancellationToken) || raised.Length > former.Length)
+                    continue;
             }
             catch (DatabaseException e)
             {
@@ -85,14 +93,18 @@ internal sealed class DatabaseServer(DatabaseFiles files, Action<string>? notice
             }
             throw new DatabaseException(why) { IsOfStart = true };
         }
-        if (raised.Length > 0) notice?.Invoke($"PostgreSQL runs with {string.Join(", ", raised)}, because a replica needs the values that its primary had");
+        if (raised.Length > 0)
+            notice?.Invoke(
+                $"PostgreSQL runs with {string.Join(", ", raised)}, because a replica needs the values that its primary had"
+            );
     }
 
     /// <summary>Starts the server with the administrator's files alone.</summary>
     /// <exception cref="DatabaseException">It did not start.</exception>
     public async Task StartUnmanagedAsync(CancellationToken cancellationToken)
     {
-        if (await WhyNotStartedAsync([], cancellationToken, files.Settings) is { } why) throw new DatabaseException(why);
+        if (await WhyNotStartedAsync([], cancellationToken, files.Settings) is { } why)
+            throw new DatabaseException(why);
     }
 
     /// <summary>The next start is that of a replica, whoever starts the server. PostgreSQL removes the file when it
@@ -103,13 +115,15 @@ internal sealed class DatabaseServer(DatabaseFiles files, Action<string>? notice
     /// <summary>Has the server read its settings, without a session.</summary>
     public void Reload()
     {
-        if (Running is { } server) _ = Posix.Kill(server.Id, Hangup);
+        if (Running is { } server)
+            _ = Posix.Kill(server.Id, Hangup);
     }
 
     /// <summary>Has the server end all sessions, write a checkpoint and stop. Does not wait for it.</summary>
     public void End()
     {
-        if (Running is { } server) _ = Posix.Kill(server.Id, Interrupt);
+        if (Running is { } server)
+            _ = Posix.Kill(server.Id, Interrupt);
     }
 
     /// <summary>Ends all sessions and writes a checkpoint.</summary>
@@ -149,7 +163,8 @@ internal sealed class DatabaseServer(DatabaseFiles files, Action<string>? notice
             // Without its postmaster, nobody ends a process.
             if (Running is null || Time.GetElapsedTime(began) > QuitTimeout)
             {
-                foreach (var process in left) _ = Posix.Kill(process, Posix.SigKill);
+                foreach (var process in left)
+                    _ = Posix.Kill(process, Posix.SigKill);
             }
             await Task.Delay(PollInterval, Time);
         }
@@ -158,29 +173,58 @@ internal sealed class DatabaseServer(DatabaseFiles files, Action<string>? notice
     /// <param name="raised">Settings that override the files: <c>NAME=VALUE</c>. The last of a name counts.</param>
     /// <param name="settings">Null: drcm's file.</param>
     /// <returns>Null: the server runs.</returns>
-    private async Task<string?> WhyNotStartedAsync(string[] raised, CancellationToken cancellationToken, string? settings = null)
+    private async Task<string?> WhyNotStartedAsync(
+        string[] raised,
+        CancellationToken cancellationToken,
+        string? settings = null
+    )
     {
         var (log, directory) = (new ServerLog(files), Path.GetDirectoryName(files.Settings)!);
         // pg_ctl hands its arguments to a shell: the options as they are, and the log between double quotes.
-        string[] options = ["-D", directory, .. raised.Prepend($"config_file={settings ?? files.OwnSettings}").SelectMany(s => (string[])["-c", s])];
+        string[] options =
+        [
+            "-D",
+            directory,
+            .. raised.Prepend($"config_file={settings ?? files.OwnSettings}").SelectMany(s => (string[])["-c", s]),
+        ];
         string[] words =
         [
-            "start", "-l", string.Concat(files.Log.Select(c => c is '"' or '$' or '`' or '\\' ? $"\\{c}" : $"{c}")), "-w", "-t", $"{StartTimeout.TotalSeconds}",
-            "-o", string.Join(' ', options.Select(o => $"'{o.Replace("'", "'\\''", StringComparison.Ordinal)}'")),
+            "start",
+            "-l",
+            string.Concat(files.Log.Select(c => c is '"' or '$' or '`' or '\\' ? $"\\{c}" : $"{c}")),
+            "-w",
+            "-t",
+            $"{StartTimeout.TotalSeconds}",
+            "-o",
+            string.Join(' ', options.Select(o => $"'{o.Replace("'", "'\\''", StringComparison.Ordinal)}'")),
         ];
         var context = new ServerEnvironment(files);
-        if (context.Problem is { } problem) notice?.Invoke(problem);
+        if (context.Problem is { } problem)
+            notice?.Invoke(problem);
         try
         {
-            Task LaunchAsync(CancellationToken token) => _programs.RunAsync("pg_ctl", words, StartTimeout, token, environment: [OutOfMemory, $"PGDATA={directory}"], ofOwner: context.Variables);
-            await (settings is null ? new ClosedReplica(files).StartAsync(LaunchAsync, cancellationToken) : LaunchAsync(cancellationToken));
+            Task LaunchAsync(CancellationToken token) =>
+                _programs.RunAsync(
+                    "pg_ctl",
+                    words,
+                    StartTimeout,
+                    token,
+                    environment: [OutOfMemory, $"PGDATA={directory}"],
+                    ofOwner: context.Variables
+                );
+            await (
+                settings is null
+                    ? new ClosedReplica(files).StartAsync(LaunchAsync, cancellationToken)
+                    : LaunchAsync(cancellationToken)
+            );
             // pg_ctl 18 reports success if a replica that was stopped cleanly dies in its start.
             return Running is null ? throw new DatabaseException("PostgreSQL has ended in its start") : null;
         }
         catch (DatabaseException e)
         {
             var reason = log.Reason() ?? (settings is null ? await WhyNotReadAsync(cancellationToken) : null);
-            return reason is not null ? $"PostgreSQL does not start: {reason}"
+            return reason is not null
+                ? $"PostgreSQL does not start: {reason}"
                 : new ServerFolders(files).WhyNoLog() ?? e.Message;
         }
     }
@@ -205,7 +249,8 @@ internal sealed class DatabaseServer(DatabaseFiles files, Action<string>? notice
     private async Task ClearAsync(CancellationToken cancellationToken)
     {
         await StopAtOnceAsync();
-        while (Postmaster.IsUnreaped(files)) await Task.Delay(PollInterval, Time, cancellationToken);
+        while (Postmaster.IsUnreaped(files))
+            await Task.Delay(PollInterval, Time, cancellationToken);
         files.Owner.Do(() => File.Delete(Postmaster.FileOf(files)));
     }
 }

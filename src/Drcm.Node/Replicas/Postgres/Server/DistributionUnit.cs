@@ -26,7 +26,10 @@ internal static class DistributionUnit
         try
         {
             _ = await DatabasePrograms.RunHereAsync(
-                ["systemctl", "unmask", "--", unit], Timeout, CancellationToken.None);
+                ["systemctl", "unmask", "--", unit],
+                Timeout,
+                CancellationToken.None
+            );
         }
         catch (DatabaseException e)
         {
@@ -37,15 +40,20 @@ internal static class DistributionUnit
     /// <exception cref="OperationCanceledException">It may not be masked.</exception>
     public static async Task MaskAsync(ReplicaContext context, string unit, CancellationToken cancellationToken)
     {
-        if (IsMasked(unit)) return;
+        if (IsMasked(unit))
+            return;
         try
         {
             _ = await DatabasePrograms.RunHereAsync(["systemctl", "mask", "--", unit], Timeout, cancellationToken);
-            context.Notice($"{context.Database}: only drcm starts PostgreSQL from now on, so {unit} is masked; 'systemctl unmask {unit}' undoes that");
+            context.Notice(
+                $"{context.Database}: only drcm starts PostgreSQL from now on, so {unit} is masked; 'systemctl unmask {unit}' undoes that"
+            );
         }
         catch (DatabaseException e)
         {
-            context.Notice($"{context.Database}: {unit} cannot be masked, and may start PostgreSQL at boot: {e.Message}");
+            context.Notice(
+                $"{context.Database}: {unit} cannot be masked, and may start PostgreSQL at boot: {e.Message}"
+            );
         }
     }
 }

@@ -11,14 +11,20 @@ internal sealed class ForeignServer(ReplicaContext context, DatabaseServer serve
     /// <exception cref="OperationCanceledException">It may still run.</exception>
     public async Task EndAsync(ReplicaOrder order, CancellationToken cancellationToken)
     {
-        if (server.Running is not { } running || running.IsOwn(context.Files)) return;
+        if (server.Running is not { } running || running.IsOwn(context.Files))
+            return;
         hold.RefuseChange();
         new FormerServer(context).Note(running);
-        if (running.Unit() is { } unit) await DistributionUnit.MaskAsync(context, unit, cancellationToken);
+        if (running.Unit() is { } unit)
+            await DistributionUnit.MaskAsync(context, unit, cancellationToken);
         await PrepareStopAsync(running, cancellationToken);
         // An orderly stop would archive a segment of this empty cluster, under a name that the database has, too.
-        if (running.IsPrimary && order.History is [.., var last] && last.Node != context.Self
-            && !StoredData.HasUserData(context.Files))
+        if (
+            running.IsPrimary
+            && order.History is [.., var last]
+            && last.Node != context.Self
+            && !StoredData.HasUserData(context.Files)
+        )
             await server.StopAtOnceAsync();
         await server.StopAsync(cancellationToken);
     }
@@ -27,7 +33,8 @@ internal sealed class ForeignServer(ReplicaContext context, DatabaseServer serve
     /// has used the cluster.</summary>
     private async Task PrepareStopAsync(Postmaster running, CancellationToken cancellationToken)
     {
-        if (!running.IsPrimary) return;
+        if (!running.IsPrimary)
+            return;
         try
         {
             await using var session = await DatabaseSession.OpenAsync(running, context.Files.Owner, cancellationToken);

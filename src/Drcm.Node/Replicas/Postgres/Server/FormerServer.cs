@@ -23,15 +23,22 @@ internal sealed class FormerServer(ReplicaContext context)
     /// <exception cref="IOException">Not stored.</exception>
     public void Note(Postmaster server)
     {
-        if (IsNoted || File.Exists(_files.OwnSettings)) return;
-        string[] lines = [server.Unit() ?? "", File.Exists(_files.StandbySignal) ? Standby : "", .. OverridingSettings.In(_files)];
+        if (IsNoted || File.Exists(_files.OwnSettings))
+            return;
+        string[] lines =
+        [
+            server.Unit() ?? "",
+            File.Exists(_files.StandbySignal) ? Standby : "",
+            .. OverridingSettings.In(_files),
+        ];
         DurableFile.Replace(_path, Encoding.UTF8.GetBytes(string.Join('\n', lines)));
     }
 
     /// <exception cref="IOException">It is still noted.</exception>
     public void Forget()
     {
-        if (!IsNoted) return;
+        if (!IsNoted)
+            return;
         File.Delete(_path);
         DurableFile.FlushDirectory(Path.GetDirectoryName(_path)!);
     }
@@ -40,28 +47,50 @@ internal sealed class FormerServer(ReplicaContext context)
     /// <exception cref="IOException">The disk refuses; it may be repeated.</exception>
     public async Task PutBackAsync(CancellationToken cancellationToken)
     {
-        if (!IsNoted || (await File.ReadAllTextAsync(_path, cancellationToken)).Split('\n') is not [var unit, var role, .. var settings]) return;
+        if (
+            !IsNoted
+            || (await File.ReadAllTextAsync(_path, cancellationToken)).Split('\n')
+                is not [var unit, var role, .. var settings]
+        )
+            return;
         var server = new DatabaseServer(_files);
-        if (server.Running?.IsOwn(_files) != false) await server.StopAsync(cancellationToken);
+        if (server.Running?.IsOwn(_files) != false)
+            await server.StopAsync(cancellationToken);
         DatabaseSettings.Remove(_files);
         OverridingSettings.Restore(_files, settings);
-        if (role != Standby) _files.Owner.Do(() => File.Delete(_files.StandbySignal));
-        if (unit.Length > 0) _ = await DatabasePrograms.RunHereAsync(["systemctl", "unmask", "--", unit], StartTimeout, cancellationToken);
+        if (role != Standby)
+            _files.Owner.Do(() => File.Delete(_files.StandbySignal));
+        if (unit.Length > 0)
+            _ = await DatabasePrograms.RunHereAsync(
+                ["systemctl", "unmask", "--", unit],
+                StartTimeout,
+                cancellationToken
+            );
         // One attempt, because the server is the administrator's again.
         Forget();
         try
         {
             if (server.Running is null)
             {
-                await (unit.Length > 0
-                    ? DatabasePrograms.RunHereAsync(["systemctl", "restart", "--", unit], StartTimeout, cancellationToken)
-                    : server.StartUnmanagedAsync(cancellationToken));
+                await (
+                    unit.Length > 0
+                        ? DatabasePrograms.RunHereAsync(
+                            ["systemctl", "restart", "--", unit],
+                            StartTimeout,
+                            cancellationToken
+                        )
+                        : server.StartUnmanagedAsync(cancellationToken)
+                );
             }
-            context.Notice($"{context.Database}: the database has not begun, and PostgreSQL runs as before, without drcm");
+            context.Notice(
+                $"{context.Database}: the database has not begun, and PostgreSQL runs as before, without drcm"
+            );
         }
         catch (DatabaseException e)
         {
-            context.Notice($"{context.Database}: the database has not begun, and its files are as before, but PostgreSQL does not start without drcm either: {e.Message}");
+            context.Notice(
+                $"{context.Database}: the database has not begun, and its files are as before, but PostgreSQL does not start without drcm either: {e.Message}"
+            );
         }
     }
 }

@@ -36,9 +36,9 @@ internal sealed class HangWatch(ReplicaContext context, MaintenanceHold hold)
             // A promotion cannot be cancelled, but fails without its server. The site's own server may still serve.
             do
             {
-                if (_server.Running is not { IsReady: true } running || running.IsOwn(context.Files)) await _server.StopAtOnceAsync();
-            }
-            while (!await HasEndedAsync(work));
+                if (_server.Running is not { IsReady: true } running || running.IsOwn(context.Files))
+                    await _server.StopAtOnceAsync();
+            } while (!await HasEndedAsync(work));
             context.Notice($"{context.Database}: {Problem}");
             return Problem;
         }
@@ -62,17 +62,23 @@ internal sealed class HangWatch(ReplicaContext context, MaintenanceHold hold)
         while (!await HasEndedAsync(work))
         {
             var isBeginning = MayGiveUp;
-            var (timeout, when) = isBeginning ? (context.IdleTimeout, "on its way to the primary") : (context.HungAfter(), "in a takeover");
-            var isIdle = (isBeginning || MayRestart(first)) && !effort.HasWorked(ServerActivity.WorkersOf(context.Files));
+            var (timeout, when) = isBeginning
+                ? (context.IdleTimeout, "on its way to the primary")
+                : (context.HungAfter(), "in a takeover");
+            var isIdle =
+                (isBeginning || MayRestart(first)) && !effort.HasWorked(ServerActivity.WorkersOf(context.Files));
             idle = isIdle ? idle + PollInterval : TimeSpan.Zero;
-            Problem = idle >= timeout / 2
-                ? $"PostgreSQL hangs {when}, without an error; see {ServerLog.PathOf(context.Files)}"
-                : null;
-            if (idle >= timeout) return true;
+            Problem =
+                idle >= timeout / 2
+                    ? $"PostgreSQL hangs {when}, without an error; see {ServerLog.PathOf(context.Files)}"
+                    : null;
+            if (idle >= timeout)
+                return true;
         }
         return false;
     }
 
     /// <summary>A start that the work has made is left alone: the next one would be no faster.</summary>
-    private bool MayRestart(int? first) => _server.Running is { } running && running.IsOwn(context.Files) && (running.IsReady || running.Id == first);
+    private bool MayRestart(int? first) =>
+        _server.Running is { } running && running.IsOwn(context.Files) && (running.IsReady || running.Id == first);
 }

@@ -19,10 +19,12 @@ internal sealed class LocalSession(DatabaseFiles files) : IAsyncDisposable
     public async Task<DatabaseSession> GetAsync(CancellationToken cancellationToken)
     {
         var server = Postmaster.Of(files) ?? throw new DatabaseException("PostgreSQL does not run");
-        if (_session is { IsOpen: true } open && _server == server.Id && !server.IsStopping) return open;
+        if (_session is { IsOpen: true } open && _server == server.Id && !server.IsStopping)
+            return open;
         await DisposeAsync();
         // A smart shutdown lets no client in, and waits until all sessions have ended.
-        if (server.IsStopping) throw new DatabaseException("PostgreSQL is shutting down");
+        if (server.IsStopping)
+            throw new DatabaseException("PostgreSQL is shutting down");
         _session = await LockedLogin.OpenAsync(server, files, cancellationToken);
         _server = server.Id;
         _ = await _session.AskAsync(NoLimits, cancellationToken);
@@ -31,7 +33,8 @@ internal sealed class LocalSession(DatabaseFiles files) : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        if (_session is { } session) await session.DisposeAsync();
+        if (_session is { } session)
+            await session.DisposeAsync();
         _session = null;
     }
 }

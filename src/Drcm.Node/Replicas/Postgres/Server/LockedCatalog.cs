@@ -27,17 +27,21 @@ internal static class LockedCatalog
     /// <summary>Runs the work, and passes on what it throws.</summary>
     /// <returns>Null: the work has found a lock, or was cancelled because a local session waits for one.</returns>
     public static async Task<WalEnd?> UnlessLockedAsync(
-        DatabaseFiles files, Func<CancellationToken, Task<WalEnd?>> start, CancellationToken cancellationToken)
+        DatabaseFiles files,
+        Func<CancellationToken, Task<WalEnd?>> start,
+        CancellationToken cancellationToken
+    )
     {
         using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var work = start(end.Token);
         do
         {
-            await ((Task)work.WaitAsync(PollInterval, files.Time, CancellationToken.None))
-                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            if (work.IsCompleted) return await work;
-        }
-        while (!Postmaster.Titles(files).Any(IsOfWaitingSession));
+            await ((Task)work.WaitAsync(PollInterval, files.Time, CancellationToken.None)).ConfigureAwait(
+                ConfigureAwaitOptions.SuppressThrowing
+            );
+            if (work.IsCompleted)
+                return await work;
+        } while (!Postmaster.Titles(files).Any(IsOfWaitingSession));
         await end.CancelAsync();
         await ((Task)work).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         cancellationToken.ThrowIfCancellationRequested();

@@ -29,7 +29,8 @@ internal sealed class ServerActivity
     {
         var ticks = workers.Sum(w => w.Ticks);
         // The sum falls when one of them has finished.
-        if (Math.Abs(ticks - _ticks) < TicksMin && workers.All(w => w.State != 'D')) return false;
+        if (Math.Abs(ticks - _ticks) < TicksMin && workers.All(w => w.State != 'D'))
+            return false;
         _ticks = ticks;
         return true;
     }

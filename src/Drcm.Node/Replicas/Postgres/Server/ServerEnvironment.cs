@@ -8,37 +8,85 @@ internal sealed class ServerEnvironment(DatabaseFiles files)
     /// <summary>What drcm or pg_ctl set, and what shells and systemd set for each program.</summary>
     private static readonly string[] Usual =
     [
-        "PATH", "HOME", "USER", "LOGNAME", "SHELL", "LANG", "PGDATA", "PG_GRANDPARENT_PID", "PGSYSCONFDIR", "PGLOCALEDIR", "PG_OOM_ADJUST_FILE", "PG_OOM_ADJUST_VALUE", "PWD", "OLDPWD",
-        "SHLVL", "_", "TERM", "MAIL", "LS_COLORS", "INVOCATION_ID", "JOURNAL_STREAM", "NOTIFY_SOCKET",
+        "PATH",
+        "HOME",
+        "USER",
+        "LOGNAME",
+        "SHELL",
+        "LANG",
+        "PGDATA",
+        "PG_GRANDPARENT_PID",
+        "PGSYSCONFDIR",
+        "PGLOCALEDIR",
+        "PG_OOM_ADJUST_FILE",
+        "PG_OOM_ADJUST_VALUE",
+        "PWD",
+        "OLDPWD",
+        "SHLVL",
+        "_",
+        "TERM",
+        "MAIL",
+        "LS_COLORS",
+        "INVOCATION_ID",
+        "JOURNAL_STREAM",
+        "NOTIFY_SOCKET",
     ];
 
-    private static readonly string[] UsualBeginnings = ["DRCM_", "SYSTEMD_", "MEMORY_PRESSURE_", "XDG_", "SSH_", "SUDO_"];
+    private static readonly string[] UsualBeginnings =
+    [
+        "DRCM_",
+        "SYSTEMD_",
+        "MEMORY_PRESSURE_",
+        "XDG_",
+        "SSH_",
+        "SUDO_",
+    ];
 
     private readonly DebianFile _file = new(files, "environment");
 
     /// <summary>Each as <c>NAME=VALUE</c>.</summary>
-    public ImmutableArray<string> Variables => [.. _file.Values.Where(v => IsPassed(v.Key)).Select(v => $"{v.Key}={v.Value}")];
+    public ImmutableArray<string> Variables =>
+        [.. _file.Values.Where(v => IsPassed(v.Key)).Select(v => $"{v.Key}={v.Value}")];
 
     /// <summary>Null: the file has no mistake.</summary>
-    public string? Problem => _file.InvalidLines.Count == 0 ? null : $"PostgreSQL starts without {string.Join(", ", _file.InvalidLines)}; write NAME = 'value' there";
+    public string? Problem =>
+        _file.InvalidLines.Count == 0
+            ? null
+            : $"PostgreSQL starts without {string.Join(", ", _file.InvalidLines)}; write NAME = 'value' there";
 
     /// <summary>What the running server has and the next one will lack, each as a sentence. Values may be secret, and are left out.</summary>
     public IEnumerable<string> Ending(Postmaster server)
     {
-        var names = BestEffort.Read(() => File.ReadAllText($"/proc/{server.Id}/environ"), "").Split('\0').Where(v => v.Contains('=', StringComparison.Ordinal))
-            .Select(v => v.Split('=')[0]).Except(Usual.Concat(_file.Values.Keys.Where(IsPassed)), StringComparer.Ordinal)
-            .Where(name => !UsualBeginnings.Any(b => name.StartsWith(b, StringComparison.Ordinal))).Order(StringComparer.Ordinal).ToArray();
+        var names = BestEffort
+            .Read(() => File.ReadAllText($"/proc/{server.Id}/environ"), "")
+            .Split('\0')
+            .Where(v => v.Contains('=', StringComparison.Ordinal))
+            .Select(v => v.Split('=')[0])
+            .Except(Usual.Concat(_file.Values.Keys.Where(IsPassed)), StringComparer.Ordinal)
+            .Where(name => !UsualBeginnings.Any(b => name.StartsWith(b, StringComparison.Ordinal)))
+            .Order(StringComparer.Ordinal)
+            .ToArray();
         if (names.Length > 0)
         {
             yield return $"PostgreSQL loses the environment variables {string.Join(", ", names)}. "
-                + (_file.Place is null ? "If archive_command needs one, set it in that command" : $"To keep one, put it into {_file.Place} on each node");
+                + (
+                    _file.Place is null
+                        ? "If archive_command needs one, set it in that command"
+                        : $"To keep one, put it into {_file.Place} on each node"
+                );
         }
         var control = new DebianFile(files, "pg_ctl.conf");
-        var options = control.Values.GetValueOrDefault("pg_ctl_options", "").Split(' ').Where(w => w.StartsWith('-'))
-            .Select(w => w.StartsWith("--", StringComparison.Ordinal) ? w.Split('=')[0] : string.Concat(w.Take(2))).ToArray();
-        if (options.Length > 0) yield return $"pg_ctl_options ({string.Join(", ", options)}) in {control.Place} has no effect from then on, because drcm starts PostgreSQL";
+        var options = control
+            .Values.GetValueOrDefault("pg_ctl_options", "")
+            .Split(' ')
+            .Where(w => w.StartsWith('-'))
+            .Select(w => w.StartsWith("--", StringComparison.Ordinal) ? w.Split('=')[0] : string.Concat(w.Take(2)))
+            .ToArray();
+        if (options.Length > 0)
+            yield return $"pg_ctl_options ({string.Join(", ", options)}) in {control.Place} has no effect from then on, because drcm starts PostgreSQL";
     }
 
     /// <summary>drcm names the data itself, and the shell that pg_ctl uses takes only such names.</summary>
-    private static bool IsPassed(string name) => name != "PGDATA" && !char.IsAsciiDigit(name[0]) && name.All(c => c == '_' || char.IsAsciiLetterOrDigit(c));
+    private static bool IsPassed(string name) =>
+        name != "PGDATA" && !char.IsAsciiDigit(name[0]) && name.All(c => c == '_' || char.IsAsciiLetterOrDigit(c));
 }

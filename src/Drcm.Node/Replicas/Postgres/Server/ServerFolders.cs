@@ -17,9 +17,16 @@ internal sealed class ServerFolders(DatabaseFiles files)
     /// <exception cref="IOException">It cannot be made.</exception>
     public void MakeLog()
     {
-        if (FileFacts.Of(files.Log, followsLink: false) is not null) return;
-        var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write, UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite };
-        if (BestEffort.Do(() => files.Owner.Do(() => new FileStream(files.Log, options).Dispose()))) return;
+        if (FileFacts.Of(files.Log, followsLink: false) is not null)
+            return;
+        var options = new FileStreamOptions
+        {
+            Mode = FileMode.CreateNew,
+            Access = FileAccess.Write,
+            UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite,
+        };
+        if (BestEffort.Do(() => files.Owner.Do(() => new FileStream(files.Log, options).Dispose())))
+            return;
         RootWork.At(files.Log, open =>
         {
             new FileStream(open, options).Dispose();
@@ -29,9 +36,10 @@ internal sealed class ServerFolders(DatabaseFiles files)
 
     /// <summary>A server writes on to the log that it has opened, also if a rotation has left it to root.</summary>
     /// <returns>A clause with the remedy; null: a start can write its log, or make it.</returns>
-    public string? WhyNoLog() => files.Owner.Read(IsLogClosed)
-        ? $"let {files.Owner.Name} write to {files.Log}: until then, PostgreSQL does not start again"
-        : null;
+    public string? WhyNoLog() =>
+        files.Owner.Read(IsLogClosed)
+            ? $"let {files.Owner.Name} write to {files.Log}: until then, PostgreSQL does not start again"
+            : null;
 
     /// <summary>Makes the missing folders of sockets and statistics. The owner chooses their paths, so root makes them only directly in
     /// <c>/run</c>.</summary>
@@ -39,11 +47,24 @@ internal sealed class ServerFolders(DatabaseFiles files)
     public async Task<bool> MakeAsync(CancellationToken cancellationToken)
     {
         var made = false;
-        string[] names = files.Version < FirstWithoutStatisticsFolder ? ["unix_socket_directories", "stats_temp_directory"] : ["unix_socket_directories"];
+        string[] names =
+            files.Version < FirstWithoutStatisticsFolder
+                ? ["unix_socket_directories", "stats_temp_directory"]
+                : ["unix_socket_directories"];
         foreach (var name in names)
         {
-            var value = await DatabasePrograms.ReadSettingAsync(files.Programs, files.Settings, name, cancellationToken, files.Owner);
-            foreach (var path in value.Split(',', StringSplitOptions.TrimEntries).Where(p => Path.IsPathRooted(p) && !Directory.Exists(p)))
+            var value = await DatabasePrograms.ReadSettingAsync(
+                files.Programs,
+                files.Settings,
+                name,
+                cancellationToken,
+                files.Owner
+            );
+            foreach (
+                var path in value
+                    .Split(',', StringSplitOptions.TrimEntries)
+                    .Where(p => Path.IsPathRooted(p) && !Directory.Exists(p))
+            )
                 made |= BestEffort.Do(() => Make(Path.GetFullPath(path).TrimEnd('/')));
         }
         return made;
@@ -64,6 +85,7 @@ internal sealed class ServerFolders(DatabaseFiles files)
             Directory.CreateDirectory(path, ForAll);
             FileOwner.Give(path, files.Owner);
         }
-        else files.Owner.Do(() => Directory.CreateDirectory(path, ForAll));
+        else
+            files.Owner.Do(() => Directory.CreateDirectory(path, ForAll));
     }
 }

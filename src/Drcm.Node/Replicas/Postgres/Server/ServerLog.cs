@@ -38,12 +38,14 @@ internal sealed class ServerLog
 
     private IEnumerable<string> Paths() => new[] { PathOf(_files), _files.Log }.Distinct();
 
-    private string? FindIn(string path, Func<string[], string?> read) => BestEffort.Read(
-        () =>
-        {
-            using var log = _files.Owner.Read(() => new StreamReader(path));
-            log.BaseStream.Position = Math.Min(_ends.GetValueOrDefault(path), log.BaseStream.Length);
-            return read(log.ReadToEnd().Split('\n'));
-        },
-        null);
+    private string? FindIn(string path, Func<string[], string?> read) =>
+        BestEffort.Read(
+            () =>
+            {
+                using var log = _files.Owner.Read(() => new StreamReader(path));
+                log.BaseStream.Position = Math.Min(_ends.GetValueOrDefault(path), log.BaseStream.Length);
+                return read(log.ReadToEnd().Split('\n'));
+            },
+            null
+        );
 }

@@ -7,7 +7,8 @@ internal static partial class ServerMessages
 {
     private const string Program = "postgres: ";
 
-    private const string Ends = "FATAL[ET]?|PANI[CK]O?|ВАЖНО|ПАНИКА|ФАТАЛЬНО|ПАНІКА|치명적오류|손상|致命错误|比致命错误还过分的错误|ფატალური|პანიკა";
+    private const string Ends =
+        "FATAL[ET]?|PANI[CK]O?|ВАЖНО|ПАНИКА|ФАТАЛЬНО|ПАНІКА|치명적오류|손상|致命错误|比致命错误还过分的错误|ფატალური|პანიკა";
 
     /// <returns>The newest message that has ended a process, with its details and its hint; null: there is none.</returns>
     public static string? Reason(string[] lines)
@@ -23,13 +24,15 @@ internal static partial class ServerMessages
     /// <summary>Only in English. In another language, the next start finds it.</summary>
     public static string? WhyNoTls(string[] lines) =>
         Array.FindIndex(lines, l => l.EndsWith("SSL configuration was not reloaded", StringComparison.Ordinal))
-            is > 0 and var next
+            is > 0
+                and var next
             ? $"TLS: {After(OfServer(), lines[(next - 1)..])}"
             : null;
 
     /// <summary>What the server says about itself. The errors of clients quote their data, and logged statements quote it from their first text on.</summary>
     public static IEnumerable<string> WithoutData(string[] lines) =>
-        lines.Where(l => !l.StartsWith('\t') && OfServer().IsMatch(l))
+        lines
+            .Where(l => !l.StartsWith('\t') && OfServer().IsMatch(l))
             .Select(l => SecretValue().Replace(SqlText().Replace(WithoutArguments(l), "***"), " ***"));
 
     /// <returns>The text after the word, in the first line that has it.</returns>
@@ -44,29 +47,51 @@ internal static partial class ServerMessages
     [GeneratedRegex($"({Ends}):", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 10_000)]
     private static partial Regex Fatal();
 
-    [GeneratedRegex($"({Ends}|LOGG?|СООБЩЕНИЕ|ЗАПИСУВАННЯ|로그|日志|ჟურნალი):  ", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 10_000)]
+    [GeneratedRegex(
+        $"({Ends}|LOGG?|СООБЩЕНИЕ|ЗАПИСУВАННЯ|로그|日志|ჟურნალი):  ",
+        RegexOptions.ExplicitCapture,
+        matchTimeoutMilliseconds: 10_000
+    )]
     private static partial Regex OfServer();
 
-    [GeneratedRegex("(D[EÉ]TAIL|DETALLE|DETTAGLI|DETALJ|ПОДРОБНОСТИ|ВІДОМОСТІ|詳細|상세정보|详细信息|დეტალები):", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 10_000)]
+    [GeneratedRegex(
+        "(D[EÉ]TAIL|DETALLE|DETTAGLI|DETALJ|ПОДРОБНОСТИ|ВІДОМОСТІ|詳細|상세정보|详细信息|დეტალები):",
+        RegexOptions.ExplicitCapture,
+        matchTimeoutMilliseconds: 10_000
+    )]
     private static partial Regex Detail();
 
-    [GeneratedRegex(@"(HINT|TIP[PS]|ASTUCE\s|SUGGERIMENTO|ПОДСКАЗКА|УКАЗІВКА|ヒント|힌트|提示|მინიშნება):", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 10_000)]
+    [GeneratedRegex(
+        @"(HINT|TIP[PS]|ASTUCE\s|SUGGERIMENTO|ПОДСКАЗКА|УКАЗІВКА|ヒント|힌트|提示|მინიშნება):",
+        RegexOptions.ExplicitCapture,
+        matchTimeoutMilliseconds: 10_000
+    )]
     private static partial Regex Hint();
 
     /// <summary>The answer to clients that connect during the start.</summary>
-    [GeneratedRegex("the database system is|das Datenbanksystem |el sistema de base|le système de base|il (sistema di )?database (è|si|non)|databassystemet "
-        + "|система (БД|баз)|データベースシステムは|데이터베이스 시스템[이은]|数据库系统(在|停止|启动)|მონაცემთა ბაზის სისტემ(ა|ის გაშვება)", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 10_000)]
+    [GeneratedRegex(
+        "the database system is|das Datenbanksystem |el sistema de base|le système de base|il (sistema di )?database (è|si|non)|databassystemet "
+            + "|система (БД|баз)|データベースシステムは|데이터베이스 시스템[이은]|数据库系统(在|停止|启动)|მონაცემთა ბაზის სისტემ(ა|ის გაშვება)",
+        RegexOptions.ExplicitCapture,
+        matchTimeoutMilliseconds: 10_000
+    )]
     private static partial Regex Early();
 
     /// <summary>What follows the quoted name of a setting that may have a secret. A reload logs each new value.</summary>
-    [GeneratedRegex(@"(?<=[""«»“]\s?[\w.]*(pass|secret|token|key|conninfo|\w\.\w)[\w.]*\s?[""«»”])\s.*[""«»“”].*", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 10_000)]
+    [GeneratedRegex(
+        @"(?<=[""«»“]\s?[\w.]*(pass|secret|token|key|conninfo|\w\.\w)[\w.]*\s?[""«»”])\s.*[""«»“”].*",
+        RegexOptions.ExplicitCapture,
+        matchTimeoutMilliseconds: 10_000
+    )]
     private static partial Regex SecretValue();
 
     /// <summary>What follows the program in a quoted command. Korean has the word for it after the quote.</summary>
     [GeneratedRegex(
         """(?<=(\b(commande?|Befehl|orden|kommandot?|comando|команд\w|ბრძანებ\w+)|コマンド|命令)\s?\(?["«»]\s?\S+\s+)"""
-        + """[^\s»].*?(?=\s?["«»][^"«»]*$)|(?<="\S+\s+)\S.*(?=" 명령)""",
-        RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 10_000)]
+            + """[^\s»].*?(?=\s?["«»][^"«»]*$)|(?<="\S+\s+)\S.*(?=" 명령)""",
+        RegexOptions.ExplicitCapture,
+        matchTimeoutMilliseconds: 10_000
+    )]
     private static partial Regex Arguments();
 
     /// <summary>From a quote of SQL on. In French and Italian, an apostrophe follows one of these letters.</summary>

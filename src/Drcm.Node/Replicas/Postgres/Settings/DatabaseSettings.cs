@@ -12,8 +12,11 @@ namespace Drcm.Node.Replicas.Postgres.Settings;
 /// <param name="shared">Has the lines of cm.cfg; null: there are none.</param>
 /// <param name="tls">See <see cref="ReplicaContext.Tls"/>; null: nothing is demanded.</param>
 internal sealed class DatabaseSettings(
-    DatabaseFiles files, Func<ImmutableArray<string>>? nodes = null, SettingsFile? shared = null,
-    Func<TlsDemand?>? tls = null)
+    DatabaseFiles files,
+    Func<ImmutableArray<string>>? nodes = null,
+    SettingsFile? shared = null,
+    Func<TlsDemand?>? tls = null
+)
 {
     /// <summary>Not on any server: a member of <see cref="MarkedList"/>.</summary>
     private const string Mark = "drcm_mark";
@@ -29,7 +32,8 @@ internal sealed class DatabaseSettings(
     /// acknowledges nothing (rule 1).</param>
     /// <param name="slot">Slot to receive through; empty: none.</param>
     /// <exception cref="IOException">Not stored, or not flushed.</exception>
-    public void Write(string primary, SyncList list, string slot = "") => Write(TextOf(list, NamesFor(list), primary, slot));
+    public void Write(string primary, SyncList list, string slot = "") =>
+        Write(TextOf(list, NamesFor(list), primary, slot));
 
     /// <summary>Stores the settings of a replica that follows no primary. It cannot synchronize logical slots, and
     /// would log that at each new connection.</summary>
@@ -42,8 +46,12 @@ internal sealed class DatabaseSettings(
     /// <exception cref="IOException">Not stored.</exception>
     public void Follow(PrimaryAddress primary, string copy, string slot = "", string? emptied = null)
     {
-        if (files.Owner.TextOf(files.OwnPassword) != primary.PasswordLine) files.Owner.StoreSecret(files.OwnPassword, primary.PasswordLine);
-        Write(TextOf(SyncList.Closed, NamesFor(SyncList.Closed), primary.ConnInfo(copy, files.OwnPassword), slot) + (emptied is null ? "" : $"{emptied} = ''\n"));
+        if (files.Owner.TextOf(files.OwnPassword) != primary.PasswordLine)
+            files.Owner.StoreSecret(files.OwnPassword, primary.PasswordLine);
+        Write(
+            TextOf(SyncList.Closed, NamesFor(SyncList.Closed), primary.ConnInfo(copy, files.OwnPassword), slot)
+                + (emptied is null ? "" : $"{emptied} = ''\n")
+        );
     }
 
     /// <summary>Stores a list that counts like <paramref name="list"/>, but shows priorities above 1. So a change of
@@ -53,12 +61,15 @@ internal sealed class DatabaseSettings(
 
     /// <summary>Without drcm's files, the data count as those of others.</summary>
     /// <exception cref="IOException">Not all are removed.</exception>
-    public static void Remove(DatabaseFiles files) => files.Owner.Do(() =>
-    {
-        File.Delete(files.SlotSettings);
-        foreach (var path in (string[])[files.OwnSettings, files.OwnPassword, files.OwnAccess, files.SharedSettings])
-            File.Delete(path);
-    });
+    public static void Remove(DatabaseFiles files) =>
+        files.Owner.Do(() =>
+        {
+            File.Delete(files.SlotSettings);
+            foreach (
+                var path in (string[])[files.OwnSettings, files.OwnPassword, files.OwnAccess, files.SharedSettings]
+            )
+                File.Delete(path);
+        });
 
     /// <summary>Makes the server read its settings. Its processes do that one after the other.</summary>
     /// <exception cref="DatabaseException">The server does not answer.</exception>
@@ -73,9 +84,11 @@ internal sealed class DatabaseSettings(
     {
         var lines = shared?.Present ?? SharedSettings.None;
         // PostgreSQL logs each file that is missing.
-        if (!File.Exists(files.SlotSettings)) files.Owner.Store(files.SlotSettings, "");
+        if (!File.Exists(files.SlotSettings))
+            files.Owner.Store(files.SlotSettings, "");
         var isOther = files.Owner.TextOf(files.SharedSettings) != lines.FileText;
-        if (isOther) files.Owner.Store(files.SharedSettings, lines.FileText);
+        if (isOther)
+            files.Owner.Store(files.SharedSettings, lines.FileText);
         var access = new HostAccess(files) { RequiresTls = tls?.Invoke() is not null };
         return access.Write(nodes?.Invoke() ?? [], lines.Access) || isOther;
     }
@@ -87,7 +100,10 @@ internal sealed class DatabaseSettings(
         string? why = null;
         var options = new FileStreamOptions
         {
-            Mode = FileMode.Create, Access = FileAccess.Write, Options = FileOptions.DeleteOnClose, BufferSize = 0,
+            Mode = FileMode.Create,
+            Access = FileAccess.Write,
+            Options = FileOptions.DeleteOnClose,
+            BufferSize = 0,
         };
         void Try()
         {
@@ -111,7 +127,8 @@ internal sealed class DatabaseSettings(
         catch (IOException)
         {
             // A takeover, and commits that wait for a lost replica, must not wait for room on this disk.
-            if (!BestEffort.Do(() => files.Owner.Do(() => Overwrite(text)))) throw;
+            if (!BestEffort.Do(() => files.Owner.Do(() => Overwrite(text))))
+                throw;
         }
     }
 
@@ -122,33 +139,37 @@ internal sealed class DatabaseSettings(
         using var file = File.OpenHandle(files.OwnSettings, FileMode.Open, FileAccess.Write);
         var (bytes, length) = (Encoding.UTF8.GetBytes(text), (int)RandomAccess.GetLength(file));
         var lineEnds = Encoding.UTF8.GetBytes(new string('\n', Math.Abs(bytes.Length - length)));
-        if (bytes.Length > length) RandomAccess.Write(file, lineEnds, length);
+        if (bytes.Length > length)
+            RandomAccess.Write(file, lineEnds, length);
         RandomAccess.Write(file, bytes.Length < length ? [.. bytes, .. lineEnds] : bytes, 0);
         RandomAccess.FlushToDisk(file);
     }
 
     /// <summary>What comes before the administrator's file is only a default. Slots keep no more WAL than is kept without them.</summary>
-    private string TextOf(SyncList list, string names, string primary = "", string slot = "") => $"""
-        # Written by drcm. Changes here are lost: make yours in {files.Settings}
-        listen_addresses = '*'
-        wal_keep_size = '1GB'{(LimitsSlots(list) ? "\nmax_slot_wal_keep_size = '1GB'" : "")}
-        include {Quote(files.Settings)}
-        include_if_exists {Quote(files.SharedSettings)}
-        include_if_exists {Quote(files.SlotSettings)}
-        hba_file = {Quote(files.OwnAccess)}
-        hot_standby = on
-        update_process_title = on
-        wal_log_hints = on
-        restart_after_crash = off
-        wal_retrieve_retry_interval = '100ms'
-        recovery_target_timeline = 'latest'{(files.Version < FirstWithoutTrigger ? "\npromote_trigger_file = ''" : "")}
-        {ReplayHolds.Delay} = 0
-        {string.Join('\n', PostgresSections.OfRestores.Select(name => $"{name} = ''"))}
-        primary_conninfo = {Quote(primary)}
-        primary_slot_name = {Quote(slot)}
-        synchronous_standby_names = {Quote(names)}
+    private string TextOf(SyncList list, string names, string primary = "", string slot = "") =>
+        $"""
+            # Written by drcm. Changes here are lost: make yours in {files.Settings}
+            listen_addresses = '*'
+            wal_keep_size = '1GB'{(LimitsSlots(list) ? "\nmax_slot_wal_keep_size = '1GB'" : "")}
+            include {Quote(files.Settings)}
+            include_if_exists {Quote(files.SharedSettings)}
+            include_if_exists {Quote(files.SlotSettings)}
+            hba_file = {Quote(files.OwnAccess)}
+            hot_standby = on
+            update_process_title = on
+            wal_log_hints = on
+            restart_after_crash = off
+            wal_retrieve_retry_interval = '100ms'
+            recovery_target_timeline = 'latest'{(
+                files.Version < FirstWithoutTrigger ? "\npromote_trigger_file = ''" : ""
+            )}
+            {ReplayHolds.Delay} = 0
+            {string.Join('\n', PostgresSections.OfRestores.Select(name => $"{name} = ''"))}
+            primary_conninfo = {Quote(primary)}
+            primary_slot_name = {Quote(slot)}
+            synchronous_standby_names = {Quote(names)}
 
-        """;
+            """;
 
     /// <summary>The limit would also end a slot of the site, whose consumer only pauses.</summary>
     private bool LimitsSlots(SyncList list) => list.Copies.Any(ReplicaName.HasSlot) && !Slots().IsAny;

@@ -8,9 +8,18 @@ internal static class DifferingSettings
     /// <summary>They differ by their nature, or because drcm sets them by the role of the server.</summary>
     private static readonly ImmutableArray<string> OfOneServer =
     [
-        "cluster_name", "listen_addresses", "transaction_read_only", "transaction_isolation",
-        "transaction_deferrable", "ident_file", "external_pid_file", "archive_command", "archive_library",
-        "synchronized_standby_slots", "sync_replication_slots", .. OverridingSettings.Names,
+        "cluster_name",
+        "listen_addresses",
+        "transaction_read_only",
+        "transaction_isolation",
+        "transaction_deferrable",
+        "ident_file",
+        "external_pid_file",
+        "archive_command",
+        "archive_library",
+        "synchronized_standby_slots",
+        "sync_replication_slots",
+        .. OverridingSettings.Names,
     ];
 
     /// <summary>A text may have a password, and the status can be read without a login. A local session
@@ -25,11 +34,14 @@ internal static class DifferingSettings
     /// <returns>Each as <c>work_mem (8MB, not 4MB)</c>, or as its name alone.</returns>
     /// <exception cref="DatabaseException">A server does not answer.</exception>
     public static async Task<string[]> FindAsync(
-        DatabaseSession own, DatabaseSession primary, CancellationToken cancellationToken) =>
-    [
-        .. from here in await own.AskAsync(Values, cancellationToken)
-           join there in await primary.AskAsync(Values, cancellationToken) on here[0] equals there[0]
-           where here[1] != there[1] && !OfOneServer.Contains(here[0]!)
-           select here[2] == "t" ? here[0]! : $"{here[0]} ({here[1]}, not {there[1]})",
-    ];
+        DatabaseSession own,
+        DatabaseSession primary,
+        CancellationToken cancellationToken
+    ) =>
+        [
+            .. from here in await own.AskAsync(Values, cancellationToken)
+            join there in await primary.AskAsync(Values, cancellationToken) on here[0] equals there[0]
+            where here[1] != there[1] && !OfOneServer.Contains(here[0]!)
+            select here[2] == "t" ? here[0]! : $"{here[0]} ({here[1]}, not {there[1]})",
+        ];
 }

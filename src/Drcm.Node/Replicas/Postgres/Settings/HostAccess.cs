@@ -33,7 +33,8 @@ internal sealed partial class HostAccess(DatabaseFiles files)
     /// <exception cref="IOException">Not stored, or the administrator's file cannot be read.</exception>
     public bool Write(ImmutableArray<string> nodes, IEnumerable<string> shared)
     {
-        var ofNodes = nodes.Select(n => $"host postgres,replication {PrimaryAddress.Role} {RangeOf(n)} scram-sha-256\n")
+        var ofNodes = nodes
+            .Select(n => $"host postgres,replication {PrimaryAddress.Role} {RangeOf(n)} scram-sha-256\n")
             .Prepend(RequiresTls ? WithoutTls : "");
         var text = $"""
             # Written by drcm. Changes here are lost: make yours in {files.Access}
@@ -42,7 +43,8 @@ internal sealed partial class HostAccess(DatabaseFiles files)
             {string.Concat(shared.Select(line => $"{line}\n"))}{Others()}
 
             """;
-        if (files.Owner.TextOf(files.OwnAccess) == text) return false;
+        if (files.Owner.TextOf(files.OwnAccess) == text)
+            return false;
         files.Owner.Store(files.OwnAccess, text);
         return true;
     }
@@ -50,9 +52,14 @@ internal sealed partial class HostAccess(DatabaseFiles files)
     private static string RangeOf(string address) =>
         $"{address}/{(IPAddress.Parse(address).AddressFamily == AddressFamily.InterNetwork ? 32 : 128)}";
 
-    private string Others() => files.Version >= FirstWithInclude
-        ? $"include \"{files.Access.Replace("\"", "\"\"", StringComparison.Ordinal)}\""
-        : Reference().Replace(files.Owner.Read(() => File.ReadAllText(files.Access)), $"@{Path.GetDirectoryName(files.Access)}/");
+    private string Others() =>
+        files.Version >= FirstWithInclude
+            ? $"include \"{files.Access.Replace("\"", "\"\"", StringComparison.Ordinal)}\""
+            : Reference()
+                .Replace(
+                    files.Owner.Read(() => File.ReadAllText(files.Access)),
+                    $"@{Path.GetDirectoryName(files.Access)}/"
+                );
 
     /// <summary><c>@FILE</c> with names. PostgreSQL looks for it beside the file that refers to it.</summary>
     [GeneratedRegex(@"(?<=[\s,])@(?=[^/\s])", RegexOptions.None, matchTimeoutMilliseconds: 1000)]

@@ -40,9 +40,11 @@ internal sealed record ListenAddresses(ImmutableArray<string> Names, string Plac
 
     private static bool IsVersion6(string address) => address.Contains(':', StringComparison.Ordinal);
 
-    private static bool MayBindForeign(string address) => BestEffort.Read(
-        () => File.ReadAllText($"/proc/sys/net/ipv{(IsVersion6(address) ? 6 : 4)}/ip_nonlocal_bind").Trim() == "1",
-        false);
+    private static bool MayBindForeign(string address) =>
+        BestEffort.Read(
+            () => File.ReadAllText($"/proc/sys/net/ipv{(IsVersion6(address) ? 6 : 4)}/ip_nonlocal_bind").Trim() == "1",
+            false
+        );
 
     private bool HasAll(string address) => Names.Contains("*") || Has(IsVersion6(address) ? "::" : "0.0.0.0");
 

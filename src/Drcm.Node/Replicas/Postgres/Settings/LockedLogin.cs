@@ -27,7 +27,10 @@ internal static class LockedLogin
 
     /// <exception cref="DatabaseException">With the remedy, if a primary refuses the session in this way.</exception>
     public static async Task<DatabaseSession> OpenAsync(
-        Postmaster server, DatabaseFiles files, CancellationToken cancellationToken)
+        Postmaster server,
+        DatabaseFiles files,
+        CancellationToken cancellationToken
+    )
     {
         try
         {

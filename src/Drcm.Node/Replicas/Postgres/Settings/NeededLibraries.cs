@@ -28,21 +28,25 @@ internal static class NeededLibraries
     /// <summary>Of the database of that session.</summary>
     /// <inheritdoc cref="OfSessionsAsync"/>
     public static async Task<string?> OfFunctionsAsync(
-        DatabaseSession session, string database, CancellationToken cancellationToken) =>
+        DatabaseSession session,
+        string database,
+        CancellationToken cancellationToken
+    ) =>
         await session.OneAsync(FirstMissing(OfFunctions), cancellationToken) is { } library
             ? $"it lacks the library {library}, which functions in the database {database} need; install its package"
             : null;
 
     /// <summary>Looks wherever one of the versions 13 to 18 would.</summary>
-    private static string FirstMissing(string names) => $"""
-        with needed(name) as ({names}),
-        folders(folder) as (
-          select replace(entry, '$libdir', setting) || '/' from pg_config,
-            unnest(string_to_array(current_setting('dynamic_library_path') || ':$libdir', ':')) entry
-          where name = 'PKGLIBDIR'
-          union select '')
-        select min(name) from needed where name <> '' and not exists (
-          select from folders, unnest(array['', '.so']) ending
-          where (pg_stat_file(folder || replace(name, '$libdir/', '') || ending, true)).isdir is false)
-        """;
+    private static string FirstMissing(string names) =>
+        $"""
+            with needed(name) as ({names}),
+            folders(folder) as (
+              select replace(entry, '$libdir', setting) || '/' from pg_config,
+                unnest(string_to_array(current_setting('dynamic_library_path') || ':$libdir', ':')) entry
+              where name = 'PKGLIBDIR'
+              union select '')
+            select min(name) from needed where name <> '' and not exists (
+              select from folders, unnest(array['', '.so']) ending
+              where (pg_stat_file(folder || replace(name, '$libdir/', '') || ending, true)).isdir is false)
+            """;
 }

@@ -51,7 +51,10 @@ internal static class NodeRole
     {
         var verifier = VerifierOf(password);
         if (await session.OneAsync(IsRight, cancellationToken, verifier) is null)
-            _ = await session.AskAsync(Correct.Replace("VERIFIER", verifier, StringComparison.Ordinal), cancellationToken);
+            _ = await session.AskAsync(
+                Correct.Replace("VERIFIER", verifier, StringComparison.Ordinal),
+                cancellationToken
+            );
     }
 
     /// <summary>What PostgreSQL stores in place of the password (RFC 5802). So the password is in no log, and can be compared. The salt

@@ -22,14 +22,16 @@ internal static class OverridingSettings
         $"name in ({string.Join(", ", Names.Select(n => $"'{n}'"))}) and sourcefile like '%/{FileName}'";
 
     /// <summary>The names of those that are in the file.</summary>
-    public static ImmutableArray<string> In(DatabaseFiles files) => [.. Lines(files).Select(NameOf).Intersect(Names, StringComparer.Ordinal)];
+    public static ImmutableArray<string> In(DatabaseFiles files) =>
+        [.. Lines(files).Select(NameOf).Intersect(Names, StringComparer.Ordinal)];
 
     /// <summary>Turns their lines into comments, before the server starts or reads its settings again.</summary>
     /// <returns>Whether there were any.</returns>
     /// <exception cref="IOException">The file cannot be replaced; it is as before.</exception>
     public static bool Remove(DatabaseFiles files, Action<string>? notice)
     {
-        if (In(files) is not { IsEmpty: false } found) return false;
+        if (In(files) is not { IsEmpty: false } found)
+            return false;
         Change(files, line => Names.Contains(NameOf(line)) ? Comment + line : line);
         notice?.Invoke($"removed from {FileName}, because drcm decides it: {string.Join(", ", found)}");
         return true;
@@ -39,14 +41,26 @@ internal static class OverridingSettings
     /// <exception cref="IOException">The file cannot be replaced; it is as before.</exception>
     public static void Restore(DatabaseFiles files, string[] names)
     {
-        if (names.Length > 0) Change(files, line => line.StartsWith(Comment, StringComparison.Ordinal) && names.Contains(NameOf(line[Comment.Length..])) ? line[Comment.Length..] : line);
+        if (names.Length > 0)
+            Change(files, line =>
+                line.StartsWith(Comment, StringComparison.Ordinal) && names.Contains(NameOf(line[Comment.Length..]))
+                    ? line[Comment.Length..]
+                    : line
+            );
     }
 
     public static string NameOf(string line) => line.TrimStart().Split('=', ' ', '\t')[0].ToLowerInvariant();
 
     /// <summary>Each byte stays as it is, whatever the encoding of the values.</summary>
     private static string[] Lines(DatabaseFiles files) =>
-        files.Owner.Read(() => BestEffort.Read(() => Encoding.Latin1.GetString(File.ReadAllBytes(Path.Combine(files.Data, FileName))), "")).Split('\n');
+        files
+            .Owner.Read(() =>
+                BestEffort.Read(
+                    () => Encoding.Latin1.GetString(File.ReadAllBytes(Path.Combine(files.Data, FileName))),
+                    ""
+                )
+            )
+            .Split('\n');
 
     private static void Change(DatabaseFiles files, Func<string, string> change)
     {

@@ -12,10 +12,15 @@ internal static class OwnTls
     /// <returns>A clause with the remedy; null: they would, as far as is known.</returns>
     /// <exception cref="DatabaseException">The server does not answer.</exception>
     public static async Task<string?> WhyRefusedAsync(
-        ReplicaContext context, DatabaseSession own, CancellationToken cancellationToken)
+        ReplicaContext context,
+        DatabaseSession own,
+        CancellationToken cancellationToken
+    )
     {
-        if (context.Tls() is null) return null;
-        if (await own.OneAsync("show ssl", cancellationToken) == "off") return Off;
+        if (context.Tls() is null)
+            return null;
+        if (await own.OneAsync("show ssl", cancellationToken) == "off")
+            return Off;
         try
         {
             var self = context.Addresses(context.Self);

@@ -29,11 +29,14 @@ internal sealed class ReplayHolds(ReplicaContext context, MaintenanceHold hold)
             : (false, false);
         var isLeft = hold.IsOn && (isPaused || isDelayed);
         Left = isLeft ? $"its replay is {(isPaused ? "paused" : "delayed")} until the maintenance ends" : null;
-        if (isLeft) return;
+        if (isLeft)
+            return;
         if (isPaused)
         {
             _ = await session.AskAsync("select pg_wal_replay_resume()", cancellationToken);
-            context.Notice($"{context.Database}: the replay was paused, and continues; drcm allows a pause in maintenance");
+            context.Notice(
+                $"{context.Database}: the replay was paused, and continues; drcm allows a pause in maintenance"
+            );
         }
         if (isDelayed)
         {

@@ -15,7 +15,8 @@ internal sealed class ReplicaComparison(ReplicaContext context)
         from pg_hba_file_rules where error is null and database <> array['replication'] and user_name <> array['{PrimaryAddress.Role}']
         """;
 
-    private const string Altered = "select encode(pg_read_binary_file('postgresql.auto.conf', 0, 1000000, true), 'escape')";
+    private const string Altered =
+        "select encode(pg_read_binary_file('postgresql.auto.conf', 0, 1000000, true), 'escape')";
 
     private const string Archives = "select current_setting('archive_mode')";
 
@@ -40,22 +41,36 @@ internal sealed class ReplicaComparison(ReplicaContext context)
     /// <summary>A clause with the remedy; null: nothing is known.</summary>
     /// <exception cref="DatabaseException">A server does not answer.</exception>
     public async Task<string?> WhyNotAlikeAsync(
-        Postmaster server, DatabaseSession own, PrimaryAddress primary, CancellationToken cancellationToken)
+        Postmaster server,
+        DatabaseSession own,
+        PrimaryAddress primary,
+        CancellationToken cancellationToken
+    )
     {
-        if (await WhyClosedAsync(server, own, cancellationToken) is { } why) return why;
+        if (await WhyClosedAsync(server, own, cancellationToken) is { } why)
+            return why;
         if (await SettingFaults.OfPortAsync(own, context.Database, context.Files.Port, cancellationToken) is { } port)
             return port;
-        if (await WhyNoFunctionsAsync(server, own, cancellationToken) is { } lack) return lack;
+        if (await WhyNoFunctionsAsync(server, own, cancellationToken) is { } lack)
+            return lack;
         await using var other = await DatabaseSession.OpenAsync(primary, context.Files.Owner, cancellationToken);
         Differing = await DifferingSettings.FindAsync(own, other, cancellationToken);
-        if (await own.OneAsync(Archives, cancellationToken) is var mode && await other.OneAsync(Archives, cancellationToken) is var wanted && mode != wanted)
+        if (
+            await own.OneAsync(Archives, cancellationToken) is var mode
+            && await other.OneAsync(Archives, cancellationToken) is var wanted
+            && mode != wanted
+        )
             return $"archive_mode is {mode} there, and {wanted} on the primary; give all nodes the same settings for the archive";
         var (there, here) = (await LinesAsync(other, cancellationToken), await LinesAsync(own, cancellationToken));
         string[] lacking = [.. there.Except(here, StringComparer.Ordinal)];
         // The status can be read without a login.
-        if (lacking.Length > 0 && !lacking.SequenceEqual(_lacking)) context.Notice($"{context.Database}: {context.Files.Access} lacks these lines of the primary: {string.Join("; ", lacking)}");
+        if (lacking.Length > 0 && !lacking.SequenceEqual(_lacking))
+            context.Notice(
+                $"{context.Database}: {context.Files.Access} lacks these lines of the primary: {string.Join("; ", lacking)}"
+            );
         _lacking = lacking;
-        if (lacking.Length > 0) return "its pg_hba.conf lacks lines of the primary, which its log names; copy that file from there";
+        if (lacking.Length > 0)
+            return "its pg_hba.conf lacks lines of the primary, which its log names; copy that file from there";
         // The first line that fits a client decides.
         if (!here.Intersect(there, StringComparer.Ordinal).SequenceEqual(there.Distinct(StringComparer.Ordinal)))
             return "its pg_hba.conf has the lines of the primary in another order; copy that file from there";
@@ -67,24 +82,37 @@ internal sealed class ReplicaComparison(ReplicaContext context)
             ? null
             : "run the same ALTER SYSTEM on both, for "
                 + string.Join(
-                    ", ", settings.Select(OverridingSettings.NameOf).Distinct().Order(StringComparer.Ordinal));
+                    ", ",
+                    settings.Select(OverridingSettings.NameOf).Distinct().Order(StringComparer.Ordinal)
+                );
     }
 
     /// <summary>A clause with the remedy; null: the host has what sessions need in all databases.</summary>
     /// <exception cref="DatabaseException">The server does not answer.</exception>
-    public async Task<string?> WhyClosedAsync(Postmaster server, DatabaseSession own, CancellationToken cancellationToken)
+    public async Task<string?> WhyClosedAsync(
+        Postmaster server,
+        DatabaseSession own,
+        CancellationToken cancellationToken
+    )
     {
         var distrusted = await OwnTls.WhyRefusedAsync(context, own, cancellationToken);
         IsTlsRefused = distrusted is not null;
-        if (IsTlsRefused) return distrusted;
+        if (IsTlsRefused)
+            return distrusted;
         if ((await ListenAddresses.OfAsync(own, cancellationToken))?.WhyNoClients(context.Clients()) is { } deaf)
             return deaf;
-        if (await NeededLibraries.OfSessionsAsync(own, cancellationToken) is { } refused) return refused;
+        if (await NeededLibraries.OfSessionsAsync(own, cancellationToken) is { } refused)
+            return refused;
         foreach (var row in await own.AskAsync(Locales, cancellationToken))
         {
             try
             {
-                await using var session = await DatabaseSession.OpenAsync(server, context.Files.Owner, cancellationToken, row[0]!);
+                await using var session = await DatabaseSession.OpenAsync(
+                    server,
+                    context.Files.Owner,
+                    cancellationToken,
+                    row[0]!
+                );
             }
             catch (DatabaseException e)
             {
@@ -97,7 +125,10 @@ internal sealed class ReplicaComparison(ReplicaContext context)
     }
 
     private async Task<string?> WhyNoFunctionsAsync(
-        Postmaster server, DatabaseSession own, CancellationToken cancellationToken)
+        Postmaster server,
+        DatabaseSession own,
+        CancellationToken cancellationToken
+    )
     {
         foreach (var database in (await own.AskAsync(Databases, cancellationToken)).Select(row => row[0]!))
         {
@@ -105,7 +136,8 @@ internal sealed class ReplicaComparison(ReplicaContext context)
             {
                 var owner = context.Files.Owner;
                 await using var session = await DatabaseSession.OpenAsync(server, owner, cancellationToken, database);
-                if (await NeededLibraries.OfFunctionsAsync(session, database, cancellationToken) is { } why) return why;
+                if (await NeededLibraries.OfFunctionsAsync(session, database, cancellationToken) is { } why)
+                    return why;
             }
             catch (DatabaseException e) when (!e.IsTimeout)
             {
@@ -115,12 +147,22 @@ internal sealed class ReplicaComparison(ReplicaContext context)
         return null;
     }
 
-    private static async Task<IEnumerable<string>> LinesAsync(DatabaseSession session, CancellationToken cancellationToken) =>
-        (await session.AskAsync(Access, cancellationToken)).Select(row => row[0]!);
+    private static async Task<IEnumerable<string>> LinesAsync(
+        DatabaseSession session,
+        CancellationToken cancellationToken
+    ) => (await session.AskAsync(Access, cancellationToken)).Select(row => row[0]!);
 
-    private static async Task<HashSet<string>> SettingsAsync(DatabaseSession session, CancellationToken cancellationToken) =>
-    [
-        .. (await session.OneAsync(Altered, cancellationToken) ?? "").Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
-            .Where(line => !line.StartsWith('#') && !line.StartsWith("recovery_target", StringComparison.Ordinal) && !OverridingSettings.Names.Contains(OverridingSettings.NameOf(line))),
-    ];
+    private static async Task<HashSet<string>> SettingsAsync(
+        DatabaseSession session,
+        CancellationToken cancellationToken
+    ) =>
+        [
+            .. (await session.OneAsync(Altered, cancellationToken) ?? "")
+                .Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
+                .Where(line =>
+                    !line.StartsWith('#')
+                    && !line.StartsWith("recovery_target", StringComparison.Ordinal)
+                    && !OverridingSettings.Names.Contains(OverridingSettings.NameOf(line))
+                ),
+        ];
 }

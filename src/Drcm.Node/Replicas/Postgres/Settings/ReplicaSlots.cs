@@ -13,9 +13,11 @@ internal sealed class ReplicaSlots
     private const int IdChars = 8;
 
     /// <summary>PostgreSQL notices the end of a host after a minute, and until then refuses the next connection.</summary>
-    private const string Free = "select pg_terminate_backend(active_pid) from pg_replication_slots where slot_name = $1 and active";
+    private const string Free =
+        "select pg_terminate_backend(active_pid) from pg_replication_slots where slot_name = $1 and active";
 
-    private const string RemoveLost = "select pg_drop_replication_slot(slot_name) from pg_replication_slots where slot_name = $1 and wal_status = 'lost'";
+    private const string RemoveLost =
+        "select pg_drop_replication_slot(slot_name) from pg_replication_slots where slot_name = $1 and wal_status = 'lost'";
 
     private const string Create = """
         select pg_create_physical_replication_slot($1) where not exists (select from pg_replication_slots where slot_name = $1)
@@ -26,7 +28,8 @@ internal sealed class ReplicaSlots
         where slot_name ~ '^{{Prefix}}[0-9a-f]{8}$' and not active and slot_name <> all(string_to_array($1, ','))
         """;
 
-    private const string Remove = "select pg_drop_replication_slot(slot_name) from pg_replication_slots where slot_name = $1 and not active";
+    private const string Remove =
+        "select pg_drop_replication_slot(slot_name) from pg_replication_slots where slot_name = $1 and not active";
 
     private string[] _unused = [];
 
@@ -47,7 +50,8 @@ internal sealed class ReplicaSlots
     /// <exception cref="DatabaseException">The primary refuses; it may be repeated.</exception>
     public static async Task KeepAsync(ISqlSession session, string slot, CancellationToken cancellationToken)
     {
-        foreach (var statement in (string[])[RemoveLost, Create]) _ = await session.AskAsync(statement, cancellationToken, slot);
+        foreach (var statement in (string[])[RemoveLost, Create])
+            _ = await session.AskAsync(statement, cancellationToken, slot);
     }
 
     /// <summary>Removes the slots of copies that have left the list. A replica makes its slot just before it connects, so only one that
@@ -58,7 +62,8 @@ internal sealed class ReplicaSlots
     {
         var rows = await session.AskAsync(Unused, cancellationToken, string.Join(',', list.Copies.Select(Of)));
         string[] unused = [.. rows.Select(row => row[0]!)];
-        foreach (var slot in unused.Intersect(_unused)) _ = await session.AskAsync(Remove, cancellationToken, slot);
+        foreach (var slot in unused.Intersect(_unused))
+            _ = await session.AskAsync(Remove, cancellationToken, slot);
         _unused = unused;
     }
 
@@ -67,12 +72,19 @@ internal sealed class ReplicaSlots
     public static void RemoveAll(DatabaseFiles files)
     {
         var all = new DirectoryInfo(Path.Combine(files.Data, "pg_replslot"));
-        if (!all.Exists) return;
+        if (!all.Exists)
+            return;
         files.Owner.Do(() =>
         {
-            foreach (var slot in all.GetDirectories($"{Prefix}*").Where(s => s.Name.Length == Prefix.Length + IdChars && s.Name[Prefix.Length..].All(char.IsAsciiHexDigit)))
+            foreach (
+                var slot in all.GetDirectories($"{Prefix}*")
+                    .Where(s =>
+                        s.Name.Length == Prefix.Length + IdChars && s.Name[Prefix.Length..].All(char.IsAsciiHexDigit)
+                    )
+            )
             {
-                foreach (var state in slot.GetFiles("state*")) state.Delete();
+                foreach (var state in slot.GetFiles("state*"))
+                    state.Delete();
                 slot.Delete();
             }
         });

@@ -99,20 +99,35 @@ internal static class SettingFaults
     /// <param name="nodes">How many nodes have a copy.</param>
     /// <exception cref="DatabaseException">The server does not answer.</exception>
     public static async Task<ImmutableArray<ReplicaProblem>> FindAsync(
-        DatabaseSession session, string? address, int nodes, CancellationToken cancellationToken)
+        DatabaseSession session,
+        string? address,
+        int nodes,
+        CancellationToken cancellationToken
+    )
     {
         // A base backup uses two senders.
-        var found = (await session.AskAsync(Unfit, cancellationToken, $"{nodes + 1}")).ConvertAll(row =>
-            new ReplicaProblem(
-                ProblemCode.Settings, row[1] == "t" ? ProblemEffects.AsynchronousCommits : ProblemEffects.None,
-                row[0]!));
+        var found = (await session.AskAsync(Unfit, cancellationToken, $"{nodes + 1}")).ConvertAll(
+            row => new ReplicaProblem(
+                ProblemCode.Settings,
+                row[1] == "t" ? ProblemEffects.AsynchronousCommits : ProblemEffects.None,
+                row[0]!
+            )
+        );
         if (await LockedLogin.FindAsync(session, cancellationToken) is { } locked)
             found.Add(new(ProblemCode.Logins, ProblemEffects.RefusesLogins, locked));
         found.AddRange(await AskAsync(session, [BrokenSettings], ProblemEffects.IgnoresReloads, cancellationToken));
-        found.AddRange(await AskAsync(
-            session, [BrokenAccess, Lowered, Overridden, Tablespaces], ProblemEffects.None, cancellationToken));
-        if (address is not null
-            && (await ListenAddresses.OfAsync(session, cancellationToken))?.WhyNoReplicas(address) is { } deaf)
+        found.AddRange(
+            await AskAsync(
+                session,
+                [BrokenAccess, Lowered, Overridden, Tablespaces],
+                ProblemEffects.None,
+                cancellationToken
+            )
+        );
+        if (
+            address is not null
+            && (await ListenAddresses.OfAsync(session, cancellationToken))?.WhyNoReplicas(address) is { } deaf
+        )
             found.Add(new(ProblemCode.Settings, ProblemEffects.RefusesReplicas, deaf));
         return [.. found];
     }
@@ -121,7 +136,11 @@ internal static class SettingFaults
     /// <returns>A clause with the remedy; null: the files still have that port.</returns>
     /// <exception cref="DatabaseException">The server does not answer.</exception>
     public static async Task<string?> OfPortAsync(
-        DatabaseSession session, string database, int port, CancellationToken cancellationToken) =>
+        DatabaseSession session,
+        string database,
+        int port,
+        CancellationToken cancellationToken
+    ) =>
         await session.AskAsync(Port, cancellationToken) is [[var wanted, var place]] && wanted != $"{port}"
             ? $"{place} changes the port, which a move would leave without replicas; run drcm resource stop "
                 + $"postgres:{database}, restart drcm on each node, then drcm resource start"
@@ -131,12 +150,22 @@ internal static class SettingFaults
     /// that, so <c>init</c> does not refuse them.</summary>
     /// <exception cref="DatabaseException">The server does not answer.</exception>
     public static Task<List<ReplicaProblem>> OfCommitsAsync(
-        DatabaseSession session, CancellationToken cancellationToken) =>
+        DatabaseSession session,
+        CancellationToken cancellationToken
+    ) =>
         AskAsync(
-            session, [AsyncCommits, AsyncRoles, AsyncSubscriptions], ProblemEffects.AsynchronousCommits, cancellationToken);
+            session,
+            [AsyncCommits, AsyncRoles, AsyncSubscriptions],
+            ProblemEffects.AsynchronousCommits,
+            cancellationToken
+        );
 
     private static async Task<List<ReplicaProblem>> AskAsync(
-        DatabaseSession session, string[] queries, ProblemEffects effect, CancellationToken cancellationToken)
+        DatabaseSession session,
+        string[] queries,
+        ProblemEffects effect,
+        CancellationToken cancellationToken
+    )
     {
         List<ReplicaProblem> found = [];
         foreach (var query in queries)

@@ -18,8 +18,12 @@ internal static class TlsFiles
           and setting <> '' and current_setting('ssl')::boolean order by name
         """;
 
-    private const UnixFileMode OthersThanRoot = UnixFileMode.GroupWrite | UnixFileMode.GroupExecute
-        | UnixFileMode.OtherRead | UnixFileMode.OtherWrite | UnixFileMode.OtherExecute;
+    private const UnixFileMode OthersThanRoot =
+        UnixFileMode.GroupWrite
+        | UnixFileMode.GroupExecute
+        | UnixFileMode.OtherRead
+        | UnixFileMode.OtherWrite
+        | UnixFileMode.OtherExecute;
 
     /// <returns>A clause with the remedy; null: a start would get all of them.</returns>
     /// <exception cref="DatabaseException">The server does not answer.</exception>
@@ -30,7 +34,8 @@ internal static class TlsFiles
             var path = row[1]!;
             var remedy = await RemedyForReadingAsync(session, path, cancellationToken)
                 ?? (row[0] == Key ? BestEffort.Read(() => RemedyForMode(path), null) : null);
-            if (remedy is not null) return $"{remedy} ({row[0]}): until then, PostgreSQL does not start again";
+            if (remedy is not null)
+                return $"{remedy} ({row[0]}): until then, PostgreSQL does not start again";
         }
 
         return null;
@@ -38,12 +43,18 @@ internal static class TlsFiles
 
     /// <summary>The server itself tries, because it has the groups of its user, such as <c>ssl-cert</c>.</summary>
     private static async Task<string?> RemedyForReadingAsync(
-        DatabaseSession session, string path, CancellationToken cancellationToken)
+        DatabaseSession session,
+        string path,
+        CancellationToken cancellationToken
+    )
     {
         try
         {
             var length = await session.OneAsync(
-                "select length(pg_read_binary_file($1, 0, 1, true))", cancellationToken, path);
+                "select length(pg_read_binary_file($1, 0, 1, true))",
+                cancellationToken,
+                path
+            );
             return length == "1" ? null : $"restore {path}";
         }
         catch (DatabaseException e) when (e.InnerException is PostgresException { InvariantSeverity: "ERROR" })

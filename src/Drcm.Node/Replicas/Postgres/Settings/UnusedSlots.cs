@@ -18,6 +18,8 @@ internal static class UnusedSlots
 
     /// <returns>A sentence with the remedy for each.</returns>
     /// <exception cref="DatabaseException">The server does not answer.</exception>
-    public static async Task<IEnumerable<string>> FindAsync(DatabaseSession session, CancellationToken cancellationToken) =>
-        (await session.AskAsync(Question, cancellationToken)).Select(row => row[0]!);
+    public static async Task<IEnumerable<string>> FindAsync(
+        DatabaseSession session,
+        CancellationToken cancellationToken
+    ) => (await session.AskAsync(Question, cancellationToken)).Select(row => row[0]!);
 }

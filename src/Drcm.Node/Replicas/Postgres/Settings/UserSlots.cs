@@ -48,50 +48,78 @@ internal sealed class UserSlots(ReplicaContext context)
     /// others. Comes before the proof of that list.</summary>
     /// <exception cref="OperationCanceledException">Cancelled.</exception>
     public Task ServeAsync(SyncList list, DatabaseSession session, CancellationToken cancellationToken) =>
-        KeepAsync(session, async wanted =>
-        {
-            (Lacking, _followedAt) = (null, null);
-            string[] held = wanted.Logical ? [.. list.Copies.Where(ReplicaName.HasSlot).Select(ReplicaSlots.Of)] : [];
-            // Some versions refuse the name of a slot that does not exist.
-            foreach (var slot in held) await ReplicaSlots.KeepAsync(session, slot, cancellationToken);
-            if (Hold(held)) await DatabaseSettings.ReloadAsync(session, cancellationToken);
-            var all = await AllAsync(session, cancellationToken);
-            string[] left = [.. all.Where(slot => !slot.IsIn(wanted)).Select(slot => slot.Name)];
-            Left = string.Join(", ", left.Take(NamedMax))
-                + (left.Length > NamedMax ? $" and {left.Length - NamedMax} more" : "");
-        }, cancellationToken);
+        KeepAsync(
+            session,
+            async wanted =>
+            {
+                (Lacking, _followedAt) = (null, null);
+                string[] held = wanted.Logical
+                    ? [.. list.Copies.Where(ReplicaName.HasSlot).Select(ReplicaSlots.Of)]
+                    : [];
+                // Some versions refuse the name of a slot that does not exist.
+                foreach (var slot in held)
+                    await ReplicaSlots.KeepAsync(session, slot, cancellationToken);
+                if (Hold(held))
+                    await DatabaseSettings.ReloadAsync(session, cancellationToken);
+                var all = await AllAsync(session, cancellationToken);
+                string[] left = [.. all.Where(slot => !slot.IsIn(wanted)).Select(slot => slot.Name)];
+                Left =
+                    string.Join(", ", left.Take(NamedMax))
+                    + (left.Length > NamedMax ? $" and {left.Length - NamedMax} more" : "");
+            },
+            cancellationToken
+        );
 
     /// <exception cref="OperationCanceledException">Cancelled.</exception>
     public Task FollowAsync(PrimaryAddress primary, DatabaseSession session, CancellationToken cancellationToken) =>
-        KeepAsync(session, async wanted =>
-        {
-            _ = Hold([]);
-            if (!wanted.IsAny) Lacking = null;
-            if (!wanted.IsAny || (_followedAt is { } at && context.Time.GetElapsedTime(at) < FollowInterval)) return;
-            _followedAt = context.Time.GetTimestamp();
-            if (await OfPrimaryAsync(primary, cancellationToken) is not { } all) return;
-            var own = (await AllAsync(session, cancellationToken)).ToDictionary(s => s.Name, StringComparer.Ordinal);
-            Slot[] kept = [.. all.Where(slot => slot.IsIn(wanted) && slot.IsUsable)];
-            Slot? OwnOf(Slot slot) => own.GetValueOrDefault(slot.Name);
-            foreach (var slot in kept) await FollowAsync(slot, OwnOf(slot), session, cancellationToken);
-            string[] lacking = [.. kept.Where(slot => !slot.IsCopiedBy(OwnOf(slot))).Select(slot => slot.Name)];
-            Lacking = lacking.Length == 0
-                ? null
-                : $"it has no usable copy of the replication slot {ReplicaSettings.ListOf(lacking)}; a logical one is "
-                    + "copied when its consumer reads on";
-        }, cancellationToken);
+        KeepAsync(
+            session,
+            async wanted =>
+            {
+                _ = Hold([]);
+                if (!wanted.IsAny)
+                    Lacking = null;
+                if (!wanted.IsAny || (_followedAt is { } at && context.Time.GetElapsedTime(at) < FollowInterval))
+                    return;
+                _followedAt = context.Time.GetTimestamp();
+                if (await OfPrimaryAsync(primary, cancellationToken) is not { } all)
+                    return;
+                var own = (await AllAsync(session, cancellationToken)).ToDictionary(
+                    s => s.Name,
+                    StringComparer.Ordinal
+                );
+                Slot[] kept = [.. all.Where(slot => slot.IsIn(wanted) && slot.IsUsable)];
+                Slot? OwnOf(Slot slot) => own.GetValueOrDefault(slot.Name);
+                foreach (var slot in kept)
+                    await FollowAsync(slot, OwnOf(slot), session, cancellationToken);
+                string[] lacking = [.. kept.Where(slot => !slot.IsCopiedBy(OwnOf(slot))).Select(slot => slot.Name)];
+                Lacking =
+                    lacking.Length == 0
+                        ? null
+                        : $"it has no usable copy of the replication slot {ReplicaSettings.ListOf(lacking)}; a logical one is "
+                            + "copied when its consumer reads on";
+            },
+            cancellationToken
+        );
 
     private static async Task<Slot[]> AllAsync(DatabaseSession session, CancellationToken cancellationToken) =>
-    [
-        .. (await session.AskAsync(All, cancellationToken))
-            .Select(r => new Slot(r[0]!, r[1] == "t", r[2]!, r[3] == "true", r[4] == "true", r[5] == "t")),
-    ];
+        [
+            .. (await session.AskAsync(All, cancellationToken)).Select(r => new Slot(
+                r[0]!,
+                r[1] == "t",
+                r[2]!,
+                r[3] == "true",
+                r[4] == "true",
+                r[5] == "t"
+            )),
+        ];
 
     private async Task FollowAsync(Slot slot, Slot? own, DatabaseSession session, CancellationToken cancellationToken)
     {
         if (slot is { IsPhysical: true, Restart.Length: > 0 })
             _ = await session.AskAsync(Advance, cancellationToken, slot.Name, slot.Restart);
-        if (slot.IsPhysical || own is not { FailsOver: true, IsSynced: false }) return;
+        if (slot.IsPhysical || own is not { FailsOver: true, IsSynced: false })
+            return;
         // This node was the primary. PostgreSQL copies no slot at all while the former one has that name.
         _ = await session.AskAsync("select pg_drop_replication_slot($1)", cancellationToken, slot.Name);
         context.Notice($"{context.Database}: the replication slot {slot.Name} is replaced by a copy of the primary's");
@@ -118,24 +146,30 @@ internal sealed class UserSlots(ReplicaContext context)
     private bool Hold(string[] slots)
     {
         var text = slots.Length == 0 ? "" : $"synchronized_standby_slots = '{string.Join(", ", slots)}'\n";
-        if (context.Files.Owner.TextOf(context.Files.SlotSettings) == text) return false;
+        if (context.Files.Owner.TextOf(context.Files.SlotSettings) == text)
+            return false;
         context.Files.Owner.Store(context.Files.SlotSettings, text);
         return true;
     }
 
     private async Task KeepAsync(
-        DatabaseSession session, Func<WantedSlots, Task> work, CancellationToken cancellationToken)
+        DatabaseSession session,
+        Func<WantedSlots, Task> work,
+        CancellationToken cancellationToken
+    )
     {
         var wanted = context.Slots();
         try
         {
             await work(wanted);
-            foreach (var name in wanted.Physical) _ = await session.AskAsync(Create, cancellationToken, name);
-            Problem = wanted.IsTooOld
-                ? $"remove logical_slots from cm.cfg: it needs PostgreSQL {WantedSlots.FirstWithLogical}"
+            foreach (var name in wanted.Physical)
+                _ = await session.AskAsync(Create, cancellationToken, name);
+            Problem =
+                wanted.IsTooOld
+                    ? $"remove logical_slots from cm.cfg: it needs PostgreSQL {WantedSlots.FirstWithLogical}"
                 : wanted.Logical && await session.OneAsync("show wal_level", cancellationToken) != "logical"
                     ? "logical_slots needs wal_level = logical, and a restart"
-                    : null;
+                : null;
         }
         catch (Exception e) when (e is DatabaseException or IOException)
         {
@@ -145,7 +179,13 @@ internal sealed class UserSlots(ReplicaContext context)
 
     /// <param name="Restart">The oldest WAL that it keeps; empty: none.</param>
     private sealed record Slot(
-        string Name, bool IsPhysical, string Restart, bool FailsOver, bool IsSynced, bool IsUsable)
+        string Name,
+        bool IsPhysical,
+        string Restart,
+        bool FailsOver,
+        bool IsSynced,
+        bool IsUsable
+    )
     {
         public bool IsIn(WantedSlots wanted) =>
             IsPhysical ? wanted.Physical.Contains(Name) : wanted.Logical && FailsOver;

@@ -35,14 +35,27 @@ internal sealed class NewCluster(ReplicaContext context, UpgradePlaces places, O
         _ = folders.Make(places.Work);
         string[] words =
         [
-            "-D", places.Data, "-A", "peer", "-U", facts[0]!, "-E", facts[1]!, "--locale=C",
-            $"--lc-collate={facts[2]}", $"--lc-ctype={facts[3]}", $"--wal-segsize={facts[4]}",
-            .. facts[5] == "on" ? ["-k"] : places.Version < FirstWithChecksums ? [] : (string[])["--no-data-checksums"],
+            "-D",
+            places.Data,
+            "-A",
+            "peer",
+            "-U",
+            facts[0]!,
+            "-E",
+            facts[1]!,
+            "--locale=C",
+            $"--lc-collate={facts[2]}",
+            $"--lc-ctype={facts[3]}",
+            $"--wal-segsize={facts[4]}",
+            .. facts[5] == "on" ? ["-k"]
+            : places.Version < FirstWithChecksums ? []
+            : (string[])["--no-data-checksums"],
             .. File.GetUnixFileMode(_former.Data).HasFlag(UnixFileMode.GroupRead) ? ["-g"] : (string[])[],
         ];
         var programs = new DatabasePrograms(_former with { Programs = DatabaseSearch.ProgramsOf(places.Version) });
         _ = await programs.RunAsync("initdb", words, Timeout, cancellationToken);
-        if (places.IsOfDebian) Make(places.Settings, places.FormerSettings);
+        if (places.IsOfDebian)
+            Make(places.Settings, places.FormerSettings);
         _former.Owner.Do(ReplicaSettings);
         return (await CheckedAsync(cancellationToken), facts[0]!);
     }
@@ -68,9 +81,10 @@ internal sealed class NewCluster(ReplicaContext context, UpgradePlaces places, O
     /// <summary>Everybody may enter it, as with Debian's own.</summary>
     private void MakeAbove(string folder)
     {
-        const UnixFileMode enter = UnixFileMode.GroupRead | UnixFileMode.GroupExecute
-            | UnixFileMode.OtherRead | UnixFileMode.OtherExecute;
-        if (Directory.Exists(folder)) return;
+        const UnixFileMode enter =
+            UnixFileMode.GroupRead | UnixFileMode.GroupExecute | UnixFileMode.OtherRead | UnixFileMode.OtherExecute;
+        if (Directory.Exists(folder))
+            return;
         MakeAbove(Path.GetDirectoryName(folder)!);
         _former.Owner.MakeFolder(folder);
         _former.Owner.Do(() => File.SetUnixFileMode(folder, File.GetUnixFileMode(folder) | enter));
@@ -83,7 +97,8 @@ internal sealed class NewCluster(ReplicaContext context, UpgradePlaces places, O
         foreach (var name in (string[])["postgresql.conf", "pg_hba.conf", "pg_ident.conf"])
             File.Delete(Path.Combine(places.Data, name));
         Copy(entries.All.Where(entries.IsSmall), places.Data);
-        if (!places.IsOfDebian) return;
+        if (!places.IsOfDebian)
+            return;
         Copy(new DirectoryInfo(places.FormerSettings).GetFileSystemInfos(), places.Settings);
         Rewrite(Path.Combine(places.Settings, "start.conf"), "manual\n");
     }
@@ -100,7 +115,8 @@ internal sealed class NewCluster(ReplicaContext context, UpgradePlaces places, O
         // What a link leads to is the administrator's.
         var own = new EnumerationOptions
         {
-            RecurseSubdirectories = true, AttributesToSkip = FileAttributes.ReparsePoint,
+            RecurseSubdirectories = true,
+            AttributesToSkip = FileAttributes.ReparsePoint,
         };
         foreach (var path in Directory.GetFiles(folder, "*.conf", own))
             Rewrite(path, places.Adapted(File.ReadAllText(path, Encoding.Latin1)));
@@ -110,19 +126,24 @@ internal sealed class NewCluster(ReplicaContext context, UpgradePlaces places, O
     private void CloseKeys(FileSystemInfo original, string copy)
     {
         const UnixFileMode ofGroup = UnixFileMode.GroupRead | UnixFileMode.GroupWrite | UnixFileMode.GroupExecute;
-        if (original.LinkTarget is not null) return;
+        if (original.LinkTarget is not null)
+            return;
         if (original is DirectoryInfo folder)
         {
-            foreach (var inner in folder.GetFileSystemInfos()) CloseKeys(inner, Path.Combine(copy, inner.Name));
+            foreach (var inner in folder.GetFileSystemInfos())
+                CloseKeys(inner, Path.Combine(copy, inner.Name));
         }
-        else if (FileFacts.Of(original.FullName)?.User != _former.Owner.User
-            && !original.UnixFileMode.HasFlag(UnixFileMode.OtherRead))
+        else if (
+            FileFacts.Of(original.FullName)?.User != _former.Owner.User
+            && !original.UnixFileMode.HasFlag(UnixFileMode.OtherRead)
+        )
             File.SetUnixFileMode(copy, original.UnixFileMode & ~ofGroup);
     }
 
     private static void Rewrite(string path, string text)
     {
-        var mode = File.GetUnixFileMode(File.Exists(path) ? path : Path.GetDirectoryName(path)!)
+        var mode =
+            File.GetUnixFileMode(File.Exists(path) ? path : Path.GetDirectoryName(path)!)
             & ~(UnixFileMode.UserExecute | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute);
         DurableFile.Replace(path, Encoding.Latin1.GetBytes(text), made => File.SetUnixFileMode(made, mode));
     }
@@ -143,11 +164,15 @@ internal sealed class NewCluster(ReplicaContext context, UpgradePlaces places, O
             {
                 throw new DatabaseException(
                     $"PostgreSQL {places.Version} refuses the settings: {e.Message}; correct that in "
-                    + $"{places.FormerSettings} or in cm.cfg, from where they are copied",
-                    e);
+                        + $"{places.FormerSettings} or in cm.cfg, from where they are copied",
+                    e
+                );
             }
         }
-        return FileFacts.RealPath(data) == FileFacts.RealPath(places.Data) ? files : throw new DatabaseException(
-            $"the settings would lead the new version to {data}; set data_directory only in {_former.Settings}");
+        return FileFacts.RealPath(data) == FileFacts.RealPath(places.Data)
+            ? files
+            : throw new DatabaseException(
+                $"the settings would lead the new version to {data}; set data_directory only in {_former.Settings}"
+            );
     }
 }

@@ -21,7 +21,8 @@ internal sealed class PgUpgrade(DatabaseFiles former, DatabaseFiles next, string
 
     /// <summary>Nobody confirms commits, the archive must not get the new WAL, and errors belong into the logs of
     /// <c>pg_upgrade</c>.</summary>
-    private const string Alone = "-c synchronous_standby_names= -c max_slot_wal_keep_size=-1 -c logging_collector=off "
+    private const string Alone =
+        "-c synchronous_standby_names= -c max_slot_wal_keep_size=-1 -c logging_collector=off "
         + "-c log_destination=stderr";
 
     /// <summary>The former server would wait for an archive that hangs. Unlike <c>archive_mode</c>, this keeps the WAL
@@ -49,7 +50,8 @@ internal sealed class PgUpgrade(DatabaseFiles former, DatabaseFiles next, string
         // All that it calls works in its folder, except for the servers.
         while (ProcessStat.All().Where(p => p.IsAlive && IsAtWork(p.Id, work)).ToArray() is [_, ..] left)
         {
-            foreach (var process in left) _ = Posix.Kill(process.Id, Posix.SigKill);
+            foreach (var process in left)
+                _ = Posix.Kill(process.Id, Posix.SigKill);
             await Task.Delay(PollInterval, next.Time);
         }
         await new DatabaseServer(next).StopAtOnceAsync();
@@ -58,7 +60,11 @@ internal sealed class PgUpgrade(DatabaseFiles former, DatabaseFiles next, string
     /// <summary>The name comes first, because the folder of another program may be on a server that hangs.</summary>
     private static bool IsAtWork(int id, string work) =>
         BestEffort.Read(() => File.ReadAllText($"/proc/{id}/comm").Trim(), "")
-            is Program or "sh" or "pg_ctl" or "pg_resetwal" or "postgres"
+            is Program
+                or "sh"
+                or "pg_ctl"
+                or "pg_resetwal"
+                or "postgres"
         && FileFacts.Of($"/proc/{id}/cwd")?.IsSameAs(FileFacts.Of(work)) == true;
 
     private static string[] LinesOf(string text) =>
@@ -69,16 +75,42 @@ internal sealed class PgUpgrade(DatabaseFiles former, DatabaseFiles next, string
         var (said, port) = (new StringBuilder(), former.Port == Port ? Port + 1 : Port);
         string[] words =
         [
-            "-C", work, Path.Combine(next.Programs, Program), "--link", "-U", role, "-s", work, "-P", $"{port}",
-            "-b", former.Programs, "-d", former.Data, "-o", $"{OptionsOf(former, "former")} {KeepsWal}",
-            "-B", next.Programs, "-D", next.Data, "-O", $"{OptionsOf(next, "next")} -c archive_mode=off {ofNext}",
-            "-j", $"{Math.Min(Environment.ProcessorCount, 4)}", .. options,
+            "-C",
+            work,
+            Path.Combine(next.Programs, Program),
+            "--link",
+            "-U",
+            role,
+            "-s",
+            work,
+            "-P",
+            $"{port}",
+            "-b",
+            former.Programs,
+            "-d",
+            former.Data,
+            "-o",
+            $"{OptionsOf(former, "former")} {KeepsWal}",
+            "-B",
+            next.Programs,
+            "-D",
+            next.Data,
+            "-O",
+            $"{OptionsOf(next, "next")} -c archive_mode=off {ofNext}",
+            "-j",
+            $"{Math.Min(Environment.ProcessorCount, 4)}",
+            .. options,
         ];
         try
         {
             _ = await new DatabasePrograms(next).RunAsync(
-                "/usr/bin/env", words, Timeout, cancellationToken, text => said.Append(text),
-                ofOwner: new ServerEnvironment(next).Variables);
+                "/usr/bin/env",
+                words,
+                Timeout,
+                cancellationToken,
+                text => said.Append(text),
+                ofOwner: new ServerEnvironment(next).Variables
+            );
         }
         catch (DatabaseException e)
         {
@@ -100,17 +132,24 @@ internal sealed class PgUpgrade(DatabaseFiles former, DatabaseFiles next, string
     /// deleted with the new cluster.</summary>
     private string? Reason(string said)
     {
-        var lines = LinesOf(said).Reverse().TakeWhile(line => !line.EndsWith(" ok", StringComparison.Ordinal))
-            .Reverse().Where(line => line != "Failure, exiting" && !line.StartsWith("---", StringComparison.Ordinal));
+        var lines = LinesOf(said)
+            .Reverse()
+            .TakeWhile(line => !line.EndsWith(" ok", StringComparison.Ordinal))
+            .Reverse()
+            .Where(line => line != "Failure, exiting" && !line.StartsWith("---", StringComparison.Ordinal));
         var told = string.Join(' ', string.Join(' ', lines).Split(' ', StringSplitOptions.RemoveEmptyEntries));
         var named = told.Split(' ', '"').Where(word => Path.GetExtension(word) is ".txt" or ".log").Distinct();
-        var details = named.SelectMany(file => LinesOf(next.Owner.TextOf(Path.Combine(work, file)))
-            .Where(line => Path.GetExtension(file) == ".txt" || IsError(line)).TakeLast(LinesMax));
+        var details = named.SelectMany(file =>
+            LinesOf(next.Owner.TextOf(Path.Combine(work, file)))
+                .Where(line => Path.GetExtension(file) == ".txt" || IsError(line))
+                .TakeLast(LinesMax)
+        );
         string[] all = [Words.Clip(told, LinesMax * 80), .. details.Take(LinesMax).Select(d => $"  {Words.Clip(d)}")];
         return told.Length == 0 ? null : string.Join('\n', all);
     }
 
     private static bool IsError(string line) =>
         ((string[])["FATAL:", "ERROR:", "PANIC:", "error:", "_hba.conf\""]).Any(word =>
-            line.Contains(word, StringComparison.Ordinal) && !line.StartsWith("command:", StringComparison.Ordinal));
+            line.Contains(word, StringComparison.Ordinal) && !line.StartsWith("command:", StringComparison.Ordinal)
+        );
 }

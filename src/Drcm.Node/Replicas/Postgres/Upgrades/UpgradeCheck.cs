@@ -49,7 +49,11 @@ internal sealed class UpgradeCheck(ReplicaContext context, UpgradePlaces places,
     /// <summary>The first pgBackRest that knows each version of PostgreSQL.</summary>
     private static readonly ImmutableDictionary<int, Version> Backups = new Dictionary<int, Version>
     {
-        [14] = new(2, 35), [15] = new(2, 41), [16] = new(2, 47), [17] = new(2, 53, 1), [18] = new(2, 55),
+        [14] = new(2, 35),
+        [15] = new(2, 41),
+        [16] = new(2, 47),
+        [17] = new(2, 53, 1),
+        [18] = new(2, 55),
     }.ToImmutableDictionary();
 
     private readonly DatabaseFiles _files = context.Files;
@@ -59,7 +63,8 @@ internal sealed class UpgradeCheck(ReplicaContext context, UpgradePlaces places,
     {
         if (places.Version <= _files.Version)
             throw new DatabaseException($"{context.Cluster} has PostgreSQL {_files.Version}; name a higher version");
-        if (WhyNotPlaced() is { } why) throw new DatabaseException(why);
+        if (WhyNotPlaced() is { } why)
+            throw new DatabaseException(why);
         await using var local = new LocalSession(_files);
         var facts = (await (await local.GetAsync(cancellationToken)).AskAsync(Question, cancellationToken))[0];
         var (isReplica, archives) = (facts[1] == "t", facts[2] == "t");
@@ -70,20 +75,26 @@ internal sealed class UpgradeCheck(ReplicaContext context, UpgradePlaces places,
             ?? (isReplica ? null : await WhyChangesMissedAsync(local, cancellationToken))
             ?? (isReplica ? null : await WhyRowsLostAsync(local, cancellationToken))
             ?? BaseBackup.WhyNoRoom(Above, bytes, isReplica ? "the data" : "the catalogs");
-        if (problem is not null) throw new DatabaseException(problem);
-        var archive = !archives ? null
+        if (problem is not null)
+            throw new DatabaseException(problem);
+        var archive =
+            !archives ? null
             : backups is null ? "the WAL of the new version begins with timeline 1 again, and needs an empty archive."
             : $"the archive refuses WAL until pg1-path is {places.Data}, and you have run pgbackrest stanza-upgrade.";
         string?[] warnings =
         [
-            archive, isReplica || facts[3] is null ? null : $"these replication slots may be lost: {facts[3]}.",
+            archive,
+            isReplica || facts[3] is null ? null : $"these replication slots may be lost: {facts[3]}.",
             .. RowsWithFormerPlaces,
         ];
         var stages = places.Version < FirstWithStatistics ? "" : " --missing-stats-only";
         string?[] tasks =
         [
-            archive is null ? null : $"Do this now: {archive}", "Take a full backup.",
-            context.Slots().Physical.IsEmpty ? null : "Let each consumer of a physical slot, such as Barman, begin anew.",
+            archive is null ? null : $"Do this now: {archive}",
+            "Take a full backup.",
+            context.Slots().Physical.IsEmpty
+                ? null
+                : "Let each consumer of a physical slot, such as Barman, begin anew.",
             $"Make the statistics on the primary: vacuumdb --all --analyze-in-stages{stages}",
         ];
         return new UpgradeFacts(places.Cluster, [.. warnings.OfType<string>()], [.. tasks.OfType<string>()]);
@@ -106,7 +117,8 @@ internal sealed class UpgradeCheck(ReplicaContext context, UpgradePlaces places,
         get
         {
             var folder = Path.GetDirectoryName(places.Data)!;
-            while (!Directory.Exists(folder)) folder = Path.GetDirectoryName(folder)!;
+            while (!Directory.Exists(folder))
+                folder = Path.GetDirectoryName(folder)!;
             return folder;
         }
     }
@@ -115,17 +127,21 @@ internal sealed class UpgradeCheck(ReplicaContext context, UpgradePlaces places,
     {
         if (TablespaceLink.In(_files.Data).Length > 0)
             return $"drcm cannot upgrade a database with tablespaces; {ByHand}";
-        if (WalDisk.Of(_files) is not null) return $"drcm cannot upgrade while {_files.Wal} is a link; {ByHand}";
+        if (WalDisk.Of(_files) is not null)
+            return $"drcm cannot upgrade while {_files.Wal} is a link; {ByHand}";
         // pg_upgrade hands its options to two shells.
         if (!(_files.Data + places.Data).All(c => char.IsAsciiLetterOrDigit(c) || c is '/' or '.' or '_' or '-'))
             return $"the path {_files.Data} may have only letters, digits and / . _ - for that; {ByHand}";
-        if (places.Work.Length > FolderBytesMax) return $"the path {places.Work} is too long for a socket; {ByHand}";
+        if (places.Work.Length > FolderBytesMax)
+            return $"the path {places.Work} is too long for a socket; {ByHand}";
         if (FileFacts.Of(Above)?.Device != FileFacts.Of(_files.Data)?.Device)
             return $"{places.Data} would be on another file system than {_files.Data}; mount that disk above both";
-        var taken = ((string[])[places.Settings, places.Data, places.Work]).Except(own.All.Select(f => f.Path))
+        var taken = ((string[])[places.Settings, places.Data, places.Work])
+            .Except(own.All.Select(f => f.Path))
             .FirstOrDefault(path => FileFacts.Of(path, followsLink: false) is not null);
         var drop = $", or run pg_dropcluster {places.Cluster.Replace('/', ' ')} if it is unused";
-        return taken is null ? null
+        return taken is null
+            ? null
             : $"{taken} exists, and drcm needs that name; move it away{(places.IsOfDebian ? drop : "")}";
     }
 
@@ -147,13 +163,20 @@ internal sealed class UpgradeCheck(ReplicaContext context, UpgradePlaces places,
     private async Task<string?> WhyRowsLostAsync(LocalSession local, CancellationToken cancellationToken)
     {
         var server = Postmaster.Of(_files) ?? throw new DatabaseException("PostgreSQL does not run");
-        var all = await (await local.GetAsync(cancellationToken))
-            .AskAsync("select datname::text from pg_database where datallowconn", cancellationToken);
+        var all = await (await local.GetAsync(cancellationToken)).AskAsync(
+            "select datname::text from pg_database where datallowconn",
+            cancellationToken
+        );
         foreach (var database in all.Select(row => row[0]!))
         {
-            await using var session =
-                await DatabaseSession.OpenAsync(server, _files.Owner, cancellationToken, database);
-            if (await session.AskAsync(EarlyTable, cancellationToken) is not [[var name]]) continue;
+            await using var session = await DatabaseSession.OpenAsync(
+                server,
+                _files.Owner,
+                cancellationToken,
+                database
+            );
+            if (await session.AskAsync(EarlyTable, cancellationToken) is not [[var name]])
+                continue;
             return $"pg_upgrade would empty {name} in the database {database}, which was created in single-user mode; "
                 + "create it again in a normal session, and copy its rows";
         }

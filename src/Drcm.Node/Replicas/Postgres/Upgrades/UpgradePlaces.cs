@@ -33,12 +33,17 @@ internal sealed record UpgradePlaces(DatabaseFiles Former, string FormerCluster,
     {
         var names = new Dictionary<string, string>(StringComparer.Ordinal)
         {
-            [FormerSettings] = Settings, [Former.Data] = Data, [FormerCluster.TrimEnd('/')] = Cluster,
+            [FormerSettings] = Settings,
+            [Former.Data] = Data,
+            [FormerCluster.TrimEnd('/')] = Cluster,
         };
         // As in the name of the file with the process number.
-        if (IsOfDebian) names[$"/{FormerCluster.Replace('/', '-')}.pid"] = $"/{Cluster.Replace('/', '-')}.pid";
-        string Pattern(string name) => (name.EndsWith(".pid", StringComparison.Ordinal) ? "" : @"(?<![\w./-])")
-            + Regex.Escape(name) + @"(?![\w.-])";
+        if (IsOfDebian)
+            names[$"/{FormerCluster.Replace('/', '-')}.pid"] = $"/{Cluster.Replace('/', '-')}.pid";
+        string Pattern(string name) =>
+            (name.EndsWith(".pid", StringComparison.Ordinal) ? "" : @"(?<![\w./-])")
+            + Regex.Escape(name)
+            + @"(?![\w.-])";
         var any = string.Join('|', names.Keys.OrderByDescending(name => name.Length).Select(Pattern));
         return Regex.Replace(text, any, match => names[match.Value], RegexOptions.None, MatchTimeout);
     }
@@ -49,10 +54,12 @@ internal sealed record UpgradePlaces(DatabaseFiles Former, string FormerCluster,
     {
         var parts = path.TrimEnd('/').Split('/');
         var (at, ending) = (Array.LastIndexOf(parts, $"{Former.Version}"), $"-{Former.Version}");
-        if (at >= 0) parts[at] = $"{Version}";
+        if (at >= 0)
+            parts[at] = $"{Version}";
         else if (parts[^1].EndsWith(ending, StringComparison.Ordinal))
             parts[^1] = $"{parts[^1][..^ending.Length]}-{Version}";
-        else parts[^1] += $"-{Version}";
+        else
+            parts[^1] += $"-{Version}";
         return string.Join('/', parts);
     }
 }

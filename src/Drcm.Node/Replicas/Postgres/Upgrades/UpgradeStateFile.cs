@@ -14,7 +14,13 @@ namespace Drcm.Node.Replicas.Postgres.Upgrades;
 /// <param name="Copy">Name of the upgraded data; empty: <c>pg_upgrade</c> has not touched the former ones.</param>
 /// <param name="Unit">The unit of the new cluster, if drcm masks it for this upgrade; otherwise empty.</param>
 internal sealed record UpgradeNote(
-    string Cluster, string Data, string FormerData, long After, string Copy = "", string Unit = "");
+    string Cluster,
+    string Data,
+    string FormerData,
+    long After,
+    string Copy = "",
+    string Unit = ""
+);
 
 /// <summary>What the spool has about an upgrade, so that the node goes on or back after a power cut.</summary>
 internal sealed class UpgradeStateFile(ReplicaStateFile memory)
@@ -23,11 +29,12 @@ internal sealed class UpgradeStateFile(ReplicaStateFile memory)
 
     /// <summary>Null: there is no upgrade.</summary>
     /// <exception cref="IOException">It cannot be read.</exception>
-    public UpgradeNote? Note => !File.Exists(_path) ? null
+    public UpgradeNote? Note =>
+        !File.Exists(_path) ? null
         : File.ReadAllText(_path).Split('\n') is [var cluster, var data, var former, var after, var copy, var unit, ..]
         && long.TryParse(after, CultureInfo.InvariantCulture, out var index)
             ? new UpgradeNote(cluster, data, former, index, copy, unit)
-            : throw new IOException($"{_path} is damaged; remove it");
+        : throw new IOException($"{_path} is damaged; remove it");
 
     /// <summary>A record of their own, because nothing else may delete them: they may become the data in use.</summary>
     private string Record => $"{_path}-folders";
@@ -35,9 +42,16 @@ internal sealed class UpgradeStateFile(ReplicaStateFile memory)
     public OwnFolders FoldersOf(Account owner) => new(Record, owner, _ => { });
 
     /// <exception cref="IOException">Not stored: the former note counts.</exception>
-    public void Store(UpgradeNote note) => DurableFile.Replace(_path, Encoding.UTF8.GetBytes(string.Create(
-        CultureInfo.InvariantCulture,
-        $"{note.Cluster}\n{note.Data}\n{note.FormerData}\n{note.After}\n{note.Copy}\n{note.Unit}\n")));
+    public void Store(UpgradeNote note) =>
+        DurableFile.Replace(
+            _path,
+            Encoding.UTF8.GetBytes(
+                string.Create(
+                    CultureInfo.InvariantCulture,
+                    $"{note.Cluster}\n{note.Data}\n{note.FormerData}\n{note.After}\n{note.Copy}\n{note.Unit}\n"
+                )
+            )
+        );
 
     /// <summary>Nothing deletes the folders that are left.</summary>
     /// <exception cref="IOException">It may still be noted.</exception>
@@ -56,19 +70,23 @@ internal sealed class UpgradeStateFile(ReplicaStateFile memory)
     public async Task TakeOverAsync(PostgresDefinition row, DataSafety safety, Action<string> notice)
     {
         var cluster = row.Cluster;
-        if (Note is not { } note || note.Cluster != cluster) return;
+        if (Note is not { } note || note.Cluster != cluster)
+            return;
         if (Directory.Exists(note.FormerData))
         {
             var former = new DatabaseFiles(note.FormerData, "", "", 0, FileOwner.Of(note.FormerData), "");
             // This node may have missed the stop.
-            if (Postmaster.Of(former)?.IsOwn(former) == true) await new DatabaseServer(former).StopAtOnceAsync();
+            if (Postmaster.Of(former)?.IsOwn(former) == true)
+                await new DatabaseServer(former).StopAtOnceAsync();
             DatabaseSettings.Remove(former);
             FoldersOf(former.Owner).Remove(folder => folder.Path == UpgradePlaces.WorkOf(note.Data));
             safety.SetAside(row.Id.ToString(), note.FormerData, $"they are from before the upgrade to {cluster}");
         }
         memory.Take(note.Copy.Length > 0 ? note.Copy : memory.NewName());
         Forget();
-        notice($"{cluster} is in use, and {note.FormerData} stays until you delete it"
-            + (note.Copy.Length > 0 ? ". Never start it: both have the same files" : ""));
+        notice(
+            $"{cluster} is in use, and {note.FormerData} stays until you delete it"
+                + (note.Copy.Length > 0 ? ". Never start it: both have the same files" : "")
+        );
     }
 }

@@ -14,7 +14,8 @@ namespace Drcm.Node.Replicas.Postgres.Upgrades;
 /// <param name="dataLock">The lock on the data directory, which the orders of the log take too.</param>
 /// <param name="stoppedAfter">The last promotion, if the order to stop is the newest one and is done.</param>
 internal sealed class Upgrader(ReplicaContext context, SemaphoreSlim dataLock, Func<LogIndex?> stoppedAfter)
-    : IUpgrader, IAsyncDisposable
+    : IUpgrader,
+        IAsyncDisposable
 {
     /// <summary>The node of the job may have read of the stop before this one.</summary>
     private static readonly TimeSpan StopTimeout = TimeSpan.FromMinutes(1);
@@ -37,52 +38,56 @@ internal sealed class Upgrader(ReplicaContext context, SemaphoreSlim dataLock, F
     public Task<UpgradeFacts> InspectAsync(UpgradeGoal goal) =>
         MakingAsync(() => new UpgradeCheck(context, PlacesOf(goal), Folders).RunAsync(_end.Token));
 
-    public Task<UpgradeFacts> PrepareAsync(UpgradeGoal goal) => MakingAsync(async () =>
-    {
-        var places = PlacesOf(goal);
-        var facts = await new UpgradeCheck(context, places, Folders).RunAsync(_end.Token);
-        await RemoveAsync();
-        var unit = context.Unit is null ? null : DistributionUnit.Of(places.Cluster);
-        var masked = unit is null || DistributionUnit.IsMasked(unit) ? "" : unit;
-        _memory.Store(new UpgradeNote(places.Cluster, places.Data, _files.Data, goal.After, Unit: masked));
-        if (masked.Length > 0) await DistributionUnit.MaskAsync(context, masked, _end.Token);
-        var cluster = new NewCluster(context, places, Folders);
-        var (files, role) = await cluster.MakeAsync(_end.Token);
-        var program = new PgUpgrade(_files, files, places.Work, role);
-        await program.CheckAsync(_end.Token);
-        // Without them, the empty cluster counts as no copy.
-        DatabaseSettings.Remove(files);
-        _prepared = new Prepared(goal, files, program);
-        var left = cluster.LeftOut().Select(name => $"{name} in {_files.Data} is not copied to the new version.");
-        return facts with { Warnings = [.. facts.Warnings, .. left] };
-    });
+    public Task<UpgradeFacts> PrepareAsync(UpgradeGoal goal) =>
+        MakingAsync(async () =>
+        {
+            var places = PlacesOf(goal);
+            var facts = await new UpgradeCheck(context, places, Folders).RunAsync(_end.Token);
+            await RemoveAsync();
+            var unit = context.Unit is null ? null : DistributionUnit.Of(places.Cluster);
+            var masked = unit is null || DistributionUnit.IsMasked(unit) ? "" : unit;
+            _memory.Store(new UpgradeNote(places.Cluster, places.Data, _files.Data, goal.After, Unit: masked));
+            if (masked.Length > 0)
+                await DistributionUnit.MaskAsync(context, masked, _end.Token);
+            var cluster = new NewCluster(context, places, Folders);
+            var (files, role) = await cluster.MakeAsync(_end.Token);
+            var program = new PgUpgrade(_files, files, places.Work, role);
+            await program.CheckAsync(_end.Token);
+            // Without them, the empty cluster counts as no copy.
+            DatabaseSettings.Remove(files);
+            _prepared = new Prepared(goal, files, program);
+            var left = cluster.LeftOut().Select(name => $"{name} in {_files.Data} is not copied to the new version.");
+            return facts with { Warnings = [.. facts.Warnings, .. left] };
+        });
 
-    public Task<UpgradeFacts> RunAsync(UpgradeGoal goal) => MakingAsync(async () =>
-    {
-        if (_prepared is not { } prepared || prepared.Goal != goal || _memory.Note is not { Copy: "" } note)
-            throw new DatabaseException("its daemon has restarted since the checks");
-        _prepared = null;
-        var running = _running = CancellationTokenSource.CreateLinkedTokenSource(_end.Token);
-        var began = context.Time.GetTimestamp();
-        while (stoppedAfter() is null && context.Time.GetElapsedTime(began) < StopTimeout)
-            await Task.Delay(PollInterval, context.Time, running.Token);
-        await dataLock.WaitAsync(running.Token);
-        try
+    public Task<UpgradeFacts> RunAsync(UpgradeGoal goal) =>
+        MakingAsync(async () =>
         {
-            if (stoppedAfter()?.Value != goal.After || context.Memory.Stored.Used.Value != goal.After)
-                throw new DatabaseException("the database is not stopped, or has had another primary");
-            if (!ControlFile.Of(_files).IsStoppedPrimary) throw new DatabaseException("it has not stopped in order");
-            // Rule 7: somebody has put older data in their place since the stop.
-            if (ControlFile.Of(_files).Checkpoint < context.Memory.Stored.Known.Position)
-                throw new DatabaseException("its data are older than those with which it has served");
-            return await UpgradeAsync(prepared, note with { Copy = context.Memory.NewName() }, running.Token);
-        }
-        finally
-        {
-            _running = null;
-            dataLock.Release();
-        }
-    });
+            if (_prepared is not { } prepared || prepared.Goal != goal || _memory.Note is not { Copy: "" } note)
+                throw new DatabaseException("its daemon has restarted since the checks");
+            _prepared = null;
+            var running = _running = CancellationTokenSource.CreateLinkedTokenSource(_end.Token);
+            var began = context.Time.GetTimestamp();
+            while (stoppedAfter() is null && context.Time.GetElapsedTime(began) < StopTimeout)
+                await Task.Delay(PollInterval, context.Time, running.Token);
+            await dataLock.WaitAsync(running.Token);
+            try
+            {
+                if (stoppedAfter()?.Value != goal.After || context.Memory.Stored.Used.Value != goal.After)
+                    throw new DatabaseException("the database is not stopped, or has had another primary");
+                if (!ControlFile.Of(_files).IsStoppedPrimary)
+                    throw new DatabaseException("it has not stopped in order");
+                // Rule 7: somebody has put older data in their place since the stop.
+                if (ControlFile.Of(_files).Checkpoint < context.Memory.Stored.Known.Position)
+                    throw new DatabaseException("its data are older than those with which it has served");
+                return await UpgradeAsync(prepared, note with { Copy = context.Memory.NewName() }, running.Token);
+            }
+            finally
+            {
+                _running = null;
+                dataLock.Release();
+            }
+        });
 
     public Task DiscardAsync() => MakingAsync(RemoveAsync);
 
@@ -93,7 +98,8 @@ internal sealed class Upgrader(ReplicaContext context, SemaphoreSlim dataLock, F
     public async Task RemoveObsoleteAsync(ReplicaOrder order)
     {
         // A takeover must not wait for the deletion.
-        if (order is StopReplica) await TidyAsync(long.MaxValue);
+        if (order is StopReplica)
+            await TidyAsync(long.MaxValue);
         else if (order is (Serve or Follow) and { History: [.., var last] } && _memory.Note?.After < last.At.Value)
             _ = Task.Run(() => TidyAsync(last.At.Value), CancellationToken.None);
     }
@@ -142,14 +148,19 @@ internal sealed class Upgrader(ReplicaContext context, SemaphoreSlim dataLock, F
         }
         finally
         {
-            if (!isDone) await UndoAsync();
+            if (!isDone)
+                await UndoAsync();
         }
         var updates = prepared.Program.ExtensionUpdates.Take(UpdatesMax).Select(line => $"  {line}").ToArray();
         string[] tasks = updates.Length == 0 ? [] : ["To update the extensions, run in psql:", .. updates];
         if (BestEffort.Read(() => new ArchiveQueue(_files).Waiting().Length, 0) is > 0 and var left)
         {
-            tasks = [.. tasks, $"warning: {left} WAL files in {_files.Wal} were not archived, so the former backups "
-                + "do not reach up to the upgrade."];
+            tasks =
+            [
+                .. tasks,
+                $"warning: {left} WAL files in {_files.Wal} were not archived, so the former backups "
+                    + "do not reach up to the upgrade.",
+            ];
         }
         return new UpgradeFacts(note.Cluster, [], tasks, note.Copy, ControlFile.Of(files).Checkpoint);
     }
@@ -159,14 +170,17 @@ internal sealed class Upgrader(ReplicaContext context, SemaphoreSlim dataLock, F
     /// <exception cref="IOException">The former data are not back; it may be repeated.</exception>
     public async Task UndoAsync()
     {
-        if (_memory.Note is not { Copy.Length: > 0 } note || note.FormerData != _files.Data) return;
+        if (_memory.Note is not { Copy.Length: > 0 } note || note.FormerData != _files.Data)
+            return;
         await PgUpgrade.EndAsync(_files with { Data = note.Data }, UpgradePlaces.WorkOf(note.Data));
         await new DatabaseServer(_files).StopAtOnceAsync();
         var (control, other) = (Path.Combine(_files.Data, ControlFile.Name), Path.Combine(note.Data, ControlFile.Name));
         _files.Owner.Do(() =>
         {
-            if (File.Exists(other)) SiblingFolders.Move(other, $"{other}.old");
-            if (!File.Exists(control)) SiblingFolders.Move($"{control}.old", control);
+            if (File.Exists(other))
+                SiblingFolders.Move(other, $"{other}.old");
+            if (!File.Exists(control))
+                SiblingFolders.Move($"{control}.old", control);
         });
         new DatabaseServer(_files).StartsAsReplica();
         context.Memory.EndPromotion();
@@ -177,7 +191,8 @@ internal sealed class Upgrader(ReplicaContext context, SemaphoreSlim dataLock, F
     /// <param name="promotion">The newest one of the former version.</param>
     private async Task TidyAsync(long promotion)
     {
-        if (_making.CurrentCount == 0) return;
+        if (_making.CurrentCount == 0)
+            return;
         try
         {
             _ = await MakingAsync(async () => _memory.Note?.After < promotion && await RemoveAsync());
@@ -192,8 +207,10 @@ internal sealed class Upgrader(ReplicaContext context, SemaphoreSlim dataLock, F
     private async Task<bool> RemoveAsync()
     {
         _prepared = null;
-        if (_memory.Note is not { } note) return false;
-        if (note.Copy.Length > 0) throw new DatabaseException("an upgrade is not undone yet; repeat the command");
+        if (_memory.Note is not { } note)
+            return false;
+        if (note.Copy.Length > 0)
+            throw new DatabaseException("an upgrade is not undone yet; repeat the command");
         // Somebody may have put them into use under another name.
         if (FileFacts.RealPath(note.Data) != _files.Data)
         {
@@ -201,9 +218,15 @@ internal sealed class Upgrader(ReplicaContext context, SemaphoreSlim dataLock, F
                 await PgUpgrade.EndAsync(_files with { Data = note.Data }, UpgradePlaces.WorkOf(note.Data));
             // After an undone pg_upgrade, its tables are those of the former version.
             if (note.After != 0 && Agreement.NameOf(_files with { Data = note.Data }) is not null)
-                context.Safety.SetAside(context.Subject, note.Data, "somebody has used the new cluster of a failed upgrade");
-            else Folders.Remove(_ => true);
-            if (note.Unit.Length > 0) await DistributionUnit.UnmaskAsync(context, note.Unit);
+                context.Safety.SetAside(
+                    context.Subject,
+                    note.Data,
+                    "somebody has used the new cluster of a failed upgrade"
+                );
+            else
+                Folders.Remove(_ => true);
+            if (note.Unit.Length > 0)
+                await DistributionUnit.UnmaskAsync(context, note.Unit);
         }
         _memory.Forget();
         return true;

@@ -18,12 +18,18 @@ internal sealed class ArchiveQueue(DatabaseFiles files)
     public WalEnd[] Waiting() => With(Ready);
 
     /// <summary>The first file that the primary on this timeline has not archived.</summary>
-    public WalEnd Next(int timeline) => Waiting() is [_, ..] waiting
-        ? waiting.Min()
-        : With(Done).Where(f => f.Timeline == timeline && f.Position > 0).Select(f => f with { Position = f.Position + Segments.Bytes }).Append(new WalEnd(timeline, 1)).Max();
+    public WalEnd Next(int timeline) =>
+        Waiting() is [_, ..] waiting
+            ? waiting.Min()
+            : With(Done)
+                .Where(f => f.Timeline == timeline && f.Position > 0)
+                .Select(f => f with { Position = f.Position + Segments.Bytes })
+                .Append(new WalEnd(timeline, 1))
+                .Max();
 
     /// <summary>The newest timeline up to which no history file waits on the primary of this timeline.</summary>
-    public int LastHistory(int timeline) => Waiting().Where(f => f.Position == 0).Select(f => f.Timeline - 1).Append(timeline).Min();
+    public int LastHistory(int timeline) =>
+        Waiting().Where(f => f.Position == 0).Select(f => f.Timeline - 1).Append(timeline).Min();
 
     /// <summary>The complete files from one on, in order. The segment in which a timeline was left belongs to the next one.</summary>
     /// <param name="forks">Where each timeline was left.</param>
@@ -32,9 +38,14 @@ internal sealed class ArchiveQueue(DatabaseFiles files)
         var (size, begin) = (Segments.Bytes, 0L);
         foreach (var (timeline, end) in forks)
         {
-            if (timeline > 1 && new WalEnd(timeline, 0) >= first) yield return new WalEnd(timeline, 0);
-            var position = Math.Max(size, Math.Max(begin, timeline == first.Timeline ? first.Position : 0) / size * size);
-            for (; timeline >= first.Timeline && position + size <= end; position += size) yield return new WalEnd(timeline, position);
+            if (timeline > 1 && new WalEnd(timeline, 0) >= first)
+                yield return new WalEnd(timeline, 0);
+            var position = Math.Max(
+                size,
+                Math.Max(begin, timeline == first.Timeline ? first.Position : 0) / size * size
+            );
+            for (; timeline >= first.Timeline && position + size <= end; position += size)
+                yield return new WalEnd(timeline, position);
             begin = end;
         }
     }
@@ -44,16 +55,24 @@ internal sealed class ArchiveQueue(DatabaseFiles files)
     {
         foreach (var name in wanted.Where(Present().Contains).Select(Segments.NameOf))
         {
-            if (!Rename(name, Done, Ready)) files.Owner.Do(() => File.WriteAllBytes(Path.Combine(Folder, name + Ready), []));
+            if (!Rename(name, Done, Ready))
+                files.Owner.Do(() => File.WriteAllBytes(Path.Combine(Folder, name + Ready), []));
         }
     }
 
     /// <summary>The files that the copy has.</summary>
-    public HashSet<WalEnd> Present() => [.. files.Owner.Read(() => Directory.GetFiles(files.Wal)).Select(path => Segments.FileOf(Path.GetFileName(path))).OfType<WalEnd>()];
+    public HashSet<WalEnd> Present() =>
+        [
+            .. files
+                .Owner.Read(() => Directory.GetFiles(files.Wal))
+                .Select(path => Segments.FileOf(Path.GetFileName(path)))
+                .OfType<WalEnd>(),
+        ];
 
     public bool Waits(string name) => files.Owner.Read(() => File.Exists(Path.Combine(Folder, name + Ready)));
 
-    public bool HasArchived(WalEnd file) => files.Owner.Read(() => File.Exists(Path.Combine(Folder, Segments.NameOf(file) + Done)));
+    public bool HasArchived(WalEnd file) =>
+        files.Owner.Read(() => File.Exists(Path.Combine(Folder, Segments.NameOf(file) + Done)));
 
     public void Remove(string name) => _ = Rename(name, Ready, Done);
 
@@ -61,17 +80,29 @@ internal sealed class ArchiveQueue(DatabaseFiles files)
     /// <returns>False: none has waited.</returns>
     public bool RemoveArchived(ArchiveMark mark)
     {
-        string[] names = [.. Names(Ready).Where(n => (Segments.FileOf(n) ?? Segments.FileOf(n.Split('.')[0])) is { } file && mark.Covers(file))];
-        foreach (var name in names) Remove(name);
+        string[] names =
+        [
+            .. Names(Ready)
+                .Where(n => (Segments.FileOf(n) ?? Segments.FileOf(n.Split('.')[0])) is { } file && mark.Covers(file)),
+        ];
+        foreach (var name in names)
+            Remove(name);
         return names.Length > 0;
     }
 
     /// <summary>Whether a backup that began on this timeline or later has ended, and is archived. Copies for other nodes are none.</summary>
-    public bool HasBackupSince(int timeline) => Names($".backup{Done}").Any(
-        name => Segments.FileOf(name.Split('.')[0])?.Timeline >= timeline
-            && files.Owner.TextOf(Path.Combine(files.Wal, name)) is { Length: > 0 } text && !text.Contains($"LABEL: {BaseBackup.Label}\n", StringComparison.Ordinal));
+    public bool HasBackupSince(int timeline) =>
+        Names($".backup{Done}")
+            .Any(name =>
+                Segments.FileOf(name.Split('.')[0])?.Timeline >= timeline
+                && files.Owner.TextOf(Path.Combine(files.Wal, name)) is { Length: > 0 } text
+                && !text.Contains($"LABEL: {BaseBackup.Label}\n", StringComparison.Ordinal)
+            );
 
-    private IEnumerable<string> Names(string ending) => files.Owner.Read(() => Directory.GetFiles(Folder, $"*{ending}")).Select(path => Path.GetFileNameWithoutExtension(path));
+    private IEnumerable<string> Names(string ending) =>
+        files
+            .Owner.Read(() => Directory.GetFiles(Folder, $"*{ending}"))
+            .Select(path => Path.GetFileNameWithoutExtension(path));
 
     private WalEnd[] With(string ending) => [.. Names(ending).Select(Segments.FileOf).OfType<WalEnd>()];
 
@@ -79,7 +110,9 @@ internal sealed class ArchiveQueue(DatabaseFiles files)
     {
         try
         {
-            files.Owner.Do(() => File.Move(Path.Combine(Folder, name + from), Path.Combine(Folder, name + to), overwrite: true));
+            files.Owner.Do(() =>
+                File.Move(Path.Combine(Folder, name + from), Path.Combine(Folder, name + to), overwrite: true)
+            );
             return true;
         }
         catch (FileNotFoundException)

@@ -20,19 +20,23 @@ internal sealed class DivergedWal(ReplicaContext context)
     public void Save(WalEnd fork, WalEnd end, string evidence)
     {
         var files = context.Files;
-        var segments = new DirectoryInfo(files.Wal).GetFiles()
+        var segments = new DirectoryInfo(files.Wal)
+            .GetFiles()
             .Where(f => f.Name.Length == NameChars && f.Name.All(char.IsAsciiHexDigit) && IsBetween(f, fork, end))
             .ToArray();
-        if (segments.Length == 0) return;
+        if (segments.Length == 0)
+            return;
         var folder = KeptData.FolderFor(context, $"{KeptData.Diverged}{fork.Timeline}-{fork.Position:X}");
         var why = $"it is WAL that the primary lacks, and {evidence}";
         context.Safety.Retire(context.Subject, folder, why);
         // An earlier attempt has left some.
         var bytes = segments.Where(s => !File.Exists(Path.Combine(folder, s.Name))).Sum(s => s.Length);
-        if (DataSafety.WhyNoRoom(Path.GetDirectoryName(folder)!, bytes) is { } full) throw new IOException(full);
+        if (DataSafety.WhyNoRoom(Path.GetDirectoryName(folder)!, bytes) is { } full)
+            throw new IOException(full);
         files.Owner.Do(() =>
         {
-            foreach (var segment in segments) CopyDurably(segment.FullName, folder);
+            foreach (var segment in segments)
+                CopyDurably(segment.FullName, folder);
         });
         context.Safety.Retire(context.Subject, folder, why);
     }
@@ -43,7 +47,8 @@ internal sealed class DivergedWal(ReplicaContext context)
     {
         var copy = Path.Combine(folder, Path.GetFileName(file));
         File.Copy(file, copy, overwrite: true);
-        using (var written = File.OpenHandle(copy)) RandomAccess.FlushToDisk(written);
+        using (var written = File.OpenHandle(copy))
+            RandomAccess.FlushToDisk(written);
         DurableFile.FlushDirectory(folder);
     }
 

@@ -21,19 +21,25 @@ internal static class SharedWal
     /// <exception cref="DatabaseException">The primary does not answer.</exception>
     /// <exception cref="IOException">The own WAL cannot be read.</exception>
     public static async Task<bool> HasAsync(
-        ISqlSession primary, DatabaseFiles files, WalEnd end, CancellationToken cancellationToken)
+        ISqlSession primary,
+        DatabaseFiles files,
+        WalEnd end,
+        CancellationToken cancellationToken
+    )
     {
         var segments = new WalSegments(files);
         var last = end with { Position = end.Position - 1 };
         var (name, bytes) = (segments.NameOf(last), (last.Position % segments.Bytes) + 1);
         return DigestOf(files, Path.Combine(files.Wal, name), bytes) is { } digest
-            && await primary.OneAsync(Question, cancellationToken, name[TimelineDigits..], $"{bytes}", digest) is not null;
+            && await primary.OneAsync(Question, cancellationToken, name[TimelineDigits..], $"{bytes}", digest)
+                is not null;
     }
 
     private static string? DigestOf(DatabaseFiles files, string path, long bytes)
     {
         using var file = files.Owner.Read(() => File.Exists(path) ? File.OpenRead(path) : null);
-        if (file is null) return null;
+        if (file is null)
+            return null;
         using var digest = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         var piece = new byte[64 * 1024];
         for (var left = bytes; left > 0; left -= piece.Length)

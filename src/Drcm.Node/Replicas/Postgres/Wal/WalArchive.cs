@@ -46,14 +46,21 @@ internal sealed class WalArchive(ReplicaContext context)
     /// <summary>A primary finds out <see cref="IsBehind"/>, and changes nothing.</summary>
     /// <exception cref="DatabaseException">The server does not answer.</exception>
     public async Task CheckBacklogAsync(DatabaseSession session, CancellationToken cancellationToken) =>
-        IsBehind = await session.AskAsync(Question, cancellationToken) is [[_, { } kept]] && BestEffort.Read(() => IsTooLong(kept), false);
+        IsBehind =
+            await session.AskAsync(Question, cancellationToken) is [[_, { } kept]]
+            && BestEffort.Read(() => IsTooLong(kept), false);
 
     /// <summary>A replica remembers how far the archive is.</summary>
     /// <exception cref="IOException">Not stored.</exception>
     public async Task FollowAsync(ReplicaOrder order, CancellationToken cancellationToken)
     {
         (Problem, IsBehind) = (null, false);
-        if (IsWithin(_stoppedAt, LastMarkTime) || await NewestAsync(order, cancellationToken) is not { } mark || mark == Mark) return;
+        if (
+            IsWithin(_stoppedAt, LastMarkTime)
+            || await NewestAsync(order, cancellationToken) is not { } mark
+            || mark == Mark
+        )
+            return;
         _file.Store(mark);
         _ = _queue.RemoveArchived(mark);
     }
@@ -64,11 +71,16 @@ internal sealed class WalArchive(ReplicaContext context)
     public async Task PromoteAsync(Promote order, DatabaseSession? session, Func<Task> promote)
     {
         var mark = await NewestAsync(order, CancellationToken.None);
-        var isQueued = mark is not null && mark.At != order.Entry && session is not null
-            && await session.AskAsync(Question, CancellationToken.None) is [_] && BestEffort.Do(() => Queue(order, mark));
+        var isQueued =
+            mark is not null
+            && mark.At != order.Entry
+            && session is not null
+            && await session.AskAsync(Question, CancellationToken.None) is [_]
+            && BestEffort.Do(() => Queue(order, mark));
         await promote();
         _promotedAt = context.Time.GetTimestamp();
-        if (isQueued) _ = BestEffort.Do(() => Inherit(order, mark));
+        if (isQueued)
+            _ = BestEffort.Do(() => Inherit(order, mark));
     }
 
     /// <summary>A primary says how far the archive is.</summary>
@@ -76,7 +88,10 @@ internal sealed class WalArchive(ReplicaContext context)
     /// <exception cref="IOException">The disk refuses.</exception>
     public async Task ServeAsync(Serve order, DatabaseSession session, CancellationToken cancellationToken)
     {
-        if (order.History is not [.., var own] || await session.AskAsync(Question, cancellationToken) is not [[var refused, { } kept]])
+        if (
+            order.History is not [.., var own]
+            || await session.AskAsync(Question, cancellationToken) is not [[var refused, { } kept]]
+        )
         {
             (Problem, IsBehind) = (null, false);
             return;
@@ -85,23 +100,36 @@ internal sealed class WalArchive(ReplicaContext context)
         if (Mark?.At != own.At)
         {
             var former = ArchiveMark.Newest(order, [Mark, .. heard]);
-            if (former is not null && former.At != own.At) Queue(order, former);
+            if (former is not null && former.At != own.At)
+                Queue(order, former);
             Inherit(order, former);
         }
         var (mark, timeline) = (Mark!, TimelineFile.Newest(context.Files));
         // The last mark of the former primary may have come after the promotion.
-        if (order.History is [.., var before, _] && heard.Where(m => m?.At == before.At).MaxBy(m => m!.Number) is { } last)
+        if (
+            order.History is [.., var before, _]
+            && heard.Where(m => m?.At == before.At).MaxBy(m => m!.Number) is { } last
+        )
         {
-            if (_queue.RemoveArchived(last)) Postmaster.WakeArchiver(context.Files);
+            if (_queue.RemoveArchived(last))
+                Postmaster.WakeArchiver(context.Files);
             mark = mark with { Doubtful = Left(order, last).Take(last.Unsure).LastOrDefault() };
         }
-        if (refused is not null && _queue.Waits(refused) && _queue.Segments.FileOf(refused) is { } file && mark.Doubts(file, timeline) && !IsWithin(_promotedAt, MarkTimeout))
+        if (
+            refused is not null
+            && _queue.Waits(refused)
+            && _queue.Segments.FileOf(refused) is { } file
+            && mark.Doubts(file, timeline)
+            && !IsWithin(_promotedAt, MarkTimeout)
+        )
         {
             Store(mark = mark with { GapBefore = timeline }, timeline);
             PassOver(refused, timeline);
         }
-        if (refused is not null && !_queue.Waits(refused)) refused = null;
-        if (mark.GapBefore > 0 && _queue.HasBackupSince(mark.GapBefore)) mark = mark with { GapBefore = 0 };
+        if (refused is not null && !_queue.Waits(refused))
+            refused = null;
+        if (mark.GapBefore > 0 && _queue.HasBackupSince(mark.GapBefore))
+            mark = mark with { GapBefore = 0 };
         Store(mark with { Unsure = refused is null ? UnsureMax : 0 }, timeline);
         IsBehind = IsTooLong(kept);
         Problem = ProblemOf(Mark!, refused);
@@ -110,9 +138,16 @@ internal sealed class WalArchive(ReplicaContext context)
     /// <summary>After a primary has stopped, and before it starts as a replica: its last mark. Only the file in its hands then is unsure.</summary>
     public void NoteStop()
     {
-        if (Mark is not { } mark || mark.At != context.Memory.Stored.Used || ControlFile.Of(context.Files) is not { System: not 0, IsReplica: false }) return;
+        if (
+            Mark is not { } mark
+            || mark.At != context.Memory.Stored.Used
+            || ControlFile.Of(context.Files) is not { System: not 0, IsReplica: false }
+        )
+            return;
         _stoppedAt = context.Time.GetTimestamp();
-        _ = BestEffort.Do(() => Store(mark with { Unsure = Math.Min(mark.Unsure, 1) }, TimelineFile.Newest(context.Files)));
+        _ = BestEffort.Do(() =>
+            Store(mark with { Unsure = Math.Min(mark.Unsure, 1) }, TimelineFile.Newest(context.Files))
+        );
     }
 
     private bool IsWithin(long? since, TimeSpan time) => since is { } at && context.Time.GetElapsedTime(at) < time;
@@ -134,17 +169,39 @@ internal sealed class WalArchive(ReplicaContext context)
     {
         var (own, timeline) = (order.History[^1], TimelineFile.Newest(context.Files));
         var first = new ArchiveMark(own.At, 0, default) { Unsure = UnsureMax };
-        if (former is null) Store(order.Loss is null && order.History.All(p => p.Node == own.Node) ? first : first with { GapBefore = timeline }, timeline);
-        else if (former.At == own.At) _file.Store(former);
+        if (former is null)
+            Store(
+                order.Loss is null && order.History.All(p => p.Node == own.Node)
+                    ? first
+                    : first with
+                    {
+                        GapBefore = timeline,
+                    },
+                timeline
+            );
+        else if (former.At == own.At)
+            _file.Store(former);
         else
         {
             var present = _queue.Present();
             var lacking = Left(order, former).Where(f => !present.Contains(f)).DefaultIfEmpty().Max();
             if (lacking != default)
-                context.Notice($"{context.Database}: the former primary had not archived all WAL up to {_queue.Segments.NameOf(lacking)}, and this node no longer has it; take a new backup");
+                context.Notice(
+                    $"{context.Database}: the former primary had not archived all WAL up to {_queue.Segments.NameOf(lacking)}, and this node no longer has it; take a new backup"
+                );
             // A primary in between may have left no mark.
-            var doubtful = Left(order, former).Take(former.At == order.History[^2].At ? former.Unsure : UnsureMax).LastOrDefault();
-            Store(first with { Waiting = former.Waiting, Doubtful = doubtful, GapBefore = lacking == default ? former.GapBefore : timeline }, timeline);
+            var doubtful = Left(order, former)
+                .Take(former.At == order.History[^2].At ? former.Unsure : UnsureMax)
+                .LastOrDefault();
+            Store(
+                first with
+                {
+                    Waiting = former.Waiting,
+                    Doubtful = doubtful,
+                    GapBefore = lacking == default ? former.GapBefore : timeline,
+                },
+                timeline
+            );
         }
     }
 
@@ -152,7 +209,10 @@ internal sealed class WalArchive(ReplicaContext context)
     private IEnumerable<WalEnd> Left(ReplicaOrder order, ArchiveMark mark)
     {
         var from = order.History[^1].From;
-        return _queue.From(mark.Waiting, TimelineFile.ForksOf(context.Files, from.Timeline).Add(from)).Where(f => !mark.Covers(f)).OrderBy(f => f.Position > 0);
+        return _queue
+            .From(mark.Waiting, TimelineFile.ForksOf(context.Files, from.Timeline).Add(from))
+            .Where(f => !mark.Covers(f))
+            .OrderBy(f => f.Position > 0);
     }
 
     /// <summary>Many commands refuse a file that the archive has. PostgreSQL would never stop trying it, and archive nothing after it. Nobody knows whether
@@ -166,8 +226,10 @@ internal sealed class WalArchive(ReplicaContext context)
         context.Safety.SetAside(context.Subject, folder, reason);
         _queue.Remove(refused);
         Postmaster.WakeArchiver(context.Files);
-        context.Notice($"{context.Database}: the archive refuses {refused}, which the former primary may have archived. "
-            + $"It is left out, and stays in {folder}");
+        context.Notice(
+            $"{context.Database}: the archive refuses {refused}, which the former primary may have archived. "
+                + $"It is left out, and stays in {folder}"
+        );
     }
 
     /// <summary>A backup does not end while the archive refuses a file, so that comes first.</summary>
@@ -178,13 +240,17 @@ internal sealed class WalArchive(ReplicaContext context)
         : null;
 
     private bool IsTooLong(string keptBytes) =>
-        _queue.Waiting().Length > Math.Max(UsualFiles, long.Parse(keptBytes, CultureInfo.InvariantCulture) / 2 / _queue.Segments.Bytes);
+        _queue.Waiting().Length
+        > Math.Max(UsualFiles, long.Parse(keptBytes, CultureInfo.InvariantCulture) / 2 / _queue.Segments.Bytes);
 
     private void Store(ArchiveMark mark, int timeline)
     {
-        if (_queue.Next(timeline) is var next && next > mark.Waiting) mark = mark with { Waiting = next };
+        if (_queue.Next(timeline) is var next && next > mark.Waiting)
+            mark = mark with { Waiting = next };
         mark = mark with { LastHistory = _queue.LastHistory(timeline) };
-        if (Mark is { } last && last.At == mark.At) mark = mark with { Number = last.Number };
-        if (mark != Mark) _file.Store(mark with { Number = mark.Number + 1 });
+        if (Mark is { } last && last.At == mark.At)
+            mark = mark with { Number = last.Number };
+        if (mark != Mark)
+            _file.Store(mark with { Number = mark.Number + 1 });
     }
 }

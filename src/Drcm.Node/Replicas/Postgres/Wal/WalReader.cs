@@ -42,7 +42,14 @@ internal sealed class WalReader : IDisposable
         (_files, _segments) = (files, new WalSegments(files));
         var newest = TimelineFile.Newest(files);
         var forks = TimelineFile.ForksOf(files, newest);
-        _timelines = [.. forks.Select(f => f.Timeline).Append(newest).Zip(forks.Select(f => f.Position).Prepend(0), (t, p) => new WalEnd(t, p)).OrderDescending()];
+        _timelines =
+        [
+            .. forks
+                .Select(f => f.Timeline)
+                .Append(newest)
+                .Zip(forks.Select(f => f.Position).Prepend(0), (t, p) => new WalEnd(t, p))
+                .OrderDescending(),
+        ];
     }
 
     private int Flags => BinaryPrimitives.ReadUInt16LittleEndian(_page.AsSpan(2));
@@ -56,8 +63,11 @@ internal sealed class WalReader : IDisposable
             using var reader = new WalReader(files);
             var end = reader.EndAfter(checkpoint, cancellationToken);
             // After a newer checkpoint, the server may have removed what was still to be read.
-            if (ControlFile.Of(files).Checkpoint != checkpoint) continue;
-            return end != default ? end : throw new IOException($"{files.Wal} lacks the checkpoint at {WalText.Of(checkpoint)}");
+            if (ControlFile.Of(files).Checkpoint != checkpoint)
+                continue;
+            return end != default
+                ? end
+                : throw new IOException($"{files.Wal} lacks the checkpoint at {WalText.Of(checkpoint)}");
         }
     }
 
@@ -66,14 +76,21 @@ internal sealed class WalReader : IDisposable
     private WalEnd EndAfter(long checkpoint, CancellationToken cancellationToken)
     {
         (WalEnd End, long Start) last = default;
-        for (_at = checkpoint; _at % PageBytes != 0 ? Load() : Enter(isInRecord: false);)
+        for (_at = checkpoint; _at % PageBytes != 0 ? Load() : Enter(isInRecord: false); )
         {
             cancellationToken.ThrowIfCancellationRequested();
             var start = _at;
             if (ReadRecord(last.Start))
-                last = (new WalEnd(Math.Min(_timelines.First(t => t.Position <= start).Timeline, _open!.Value.Segment.Timeline), _at), start);
+                last = (
+                    new WalEnd(
+                        Math.Min(_timelines.First(t => t.Position <= start).Timeline, _open!.Value.Segment.Timeline),
+                        _at
+                    ),
+                    start
+                );
             // After a crash in the middle of a record, the primary has continued on a page with this flag.
-            else if (_at != _pageAt || (Flags & DropsRecord) == 0) break;
+            else if (_at != _pageAt || (Flags & DropsRecord) == 0)
+                break;
         }
         return last.End;
     }
@@ -82,38 +99,47 @@ internal sealed class WalReader : IDisposable
     private bool ReadRecord(long before)
     {
         Span<byte> header = stackalloc byte[RecordHeader];
-        for (var rest = header; !rest.IsEmpty;)
+        for (var rest = header; !rest.IsEmpty; )
         {
             var part = Take(rest.Length);
-            if (part.IsEmpty) return false;
+            if (part.IsEmpty)
+                return false;
             part.CopyTo(rest);
             rest = rest[part.Length..];
         }
         var left = BinaryPrimitives.ReadInt32LittleEndian(header) - (long)RecordHeader;
-        if (left < 0 || (before != 0 && BinaryPrimitives.ReadInt64LittleEndian(header[8..]) != before)) return false;
+        if (left < 0 || (before != 0 && BinaryPrimitives.ReadInt64LittleEndian(header[8..]) != before))
+            return false;
         var sum = uint.MaxValue;
         while (left > 0)
         {
             var part = Take(left);
-            if (part.IsEmpty) return false;
+            if (part.IsEmpty)
+                return false;
             (sum, left) = (Sum(sum, part), left - part.Length);
         }
-        if (~Sum(sum, header[..ChecksumPlace]) != BinaryPrimitives.ReadUInt32LittleEndian(header[ChecksumPlace..])) return false;
-        var unit = (BinaryPrimitives.ReadUInt16LittleEndian(header[16..]) & KindMask) == EndsSegment ? _segments.Bytes : Alignment;
+        if (~Sum(sum, header[..ChecksumPlace]) != BinaryPrimitives.ReadUInt32LittleEndian(header[ChecksumPlace..]))
+            return false;
+        var unit =
+            (BinaryPrimitives.ReadUInt16LittleEndian(header[16..]) & KindMask) == EndsSegment
+                ? _segments.Bytes
+                : Alignment;
         _at = (_at + unit - 1) / unit * unit;
         return true;
     }
 
     private static uint Sum(uint sum, ReadOnlySpan<byte> bytes)
     {
-        foreach (var value in bytes) sum = BitOperations.Crc32C(sum, value);
+        foreach (var value in bytes)
+            sum = BitOperations.Crc32C(sum, value);
         return sum;
     }
 
     /// <returns>The next bytes of a record, as far as they are on one page; empty: it does not go on.</returns>
     private ReadOnlySpan<byte> Take(long wanted)
     {
-        if (_at % PageBytes == 0 && !Enter(isInRecord: true)) return [];
+        if (_at % PageBytes == 0 && !Enter(isInRecord: true))
+            return [];
         var part = _page.AsSpan((int)(_at - _pageAt), (int)Math.Min(wanted, _pageAt + PageBytes - _at));
         _at += part.Length;
         return part;
@@ -122,9 +148,11 @@ internal sealed class WalReader : IDisposable
     /// <summary>Passes the header of the next page.</summary>
     private bool Enter(bool isInRecord)
     {
-        if (!Load() || (Flags & ContinuesRecord) != 0 != isInRecord) return false;
+        if (!Load() || (Flags & ContinuesRecord) != 0 != isInRecord)
+            return false;
         var isFirst = _at % _segments.Bytes == 0;
-        if (isFirst && BinaryPrimitives.ReadInt32LittleEndian(_page.AsSpan(36)) != PageBytes) throw new IOException($"the pages in {_files.Wal} have an unusual size");
+        if (isFirst && BinaryPrimitives.ReadInt32LittleEndian(_page.AsSpan(36)) != PageBytes)
+            throw new IOException($"the pages in {_files.Wal} have an unusual size");
         _at += isFirst ? LongHeader : ShortHeader;
         return true;
     }
@@ -133,9 +161,14 @@ internal sealed class WalReader : IDisposable
     private bool Load()
     {
         var (page, segment) = (_at / PageBytes * PageBytes, _at / _segments.Bytes * _segments.Bytes);
-        if (page == _pageAt) return true;
-        if (_open?.Segment.Position != segment) Open(segment);
-        var isThere = _open is var (file, _) && RandomAccess.Read(file, _page, page - segment) == PageBytes && BinaryPrimitives.ReadInt64LittleEndian(_page.AsSpan(8)) == page;
+        if (page == _pageAt)
+            return true;
+        if (_open?.Segment.Position != segment)
+            Open(segment);
+        var isThere =
+            _open is var (file, _)
+            && RandomAccess.Read(file, _page, page - segment) == PageBytes
+            && BinaryPrimitives.ReadInt64LittleEndian(_page.AsSpan(8)) == page;
         _pageAt = isThere ? page : -1;
         return isThere;
     }
@@ -145,10 +178,15 @@ internal sealed class WalReader : IDisposable
     {
         Dispose();
         _open = null;
-        foreach (var segment in _timelines.Where(t => t.Position < position + _segments.Bytes).Select(t => t with { Position = position }))
+        foreach (
+            var segment in _timelines
+                .Where(t => t.Position < position + _segments.Bytes)
+                .Select(t => t with { Position = position })
+        )
         {
             var path = Path.Combine(_files.Wal, _segments.NameOf(segment));
-            if (!_files.Owner.Read(() => File.Exists(path))) continue;
+            if (!_files.Owner.Read(() => File.Exists(path)))
+                continue;
             _open = (_files.Owner.Read(() => File.OpenHandle(path, share: FileShare.ReadWrite)), segment);
             return;
         }

@@ -27,23 +27,28 @@ internal static partial class WalRoom
     public static string? WhyFull(DatabaseFiles files) => WhyFull(files, Free);
 
     internal static string? WhyFull(DatabaseFiles files, Func<string, long> free) =>
-        Tables(files).Prepend(files.Wal).Concat(Tablespaces(files)).Select(folder => WhyFull(folder, free(folder)))
+        Tables(files)
+            .Prepend(files.Wal)
+            .Concat(Tablespaces(files))
+            .Select(folder => WhyFull(folder, free(folder)))
             .FirstOrDefault(why => why is not null);
 
     /// <summary>A full tablespace ends a replica. On a primary, only the writes to it fail.</summary>
     public static bool IsTooSmall(DatabaseFiles files, bool isPrimary) =>
         IsTooSmall(Free(files.Wal), Tables(files).Concat(isPrimary ? [] : Tablespaces(files)).Min(Free), isPrimary);
 
-    internal static bool IsTooSmall(long forWal, long forTables, bool isPrimary) => isPrimary
-        ? forWal < BytesMin - PromotionBytes || forTables < TableBytesMin / 4
-        : forWal < BytesMin || forTables < TableBytesMin;
+    internal static bool IsTooSmall(long forWal, long forTables, bool isPrimary) =>
+        isPrimary
+            ? forWal < BytesMin - PromotionBytes || forTables < TableBytesMin / 4
+            : forWal < BytesMin || forTables < TableBytesMin;
 
-    internal static string? WhyFull(string place, long free) => free switch
-    {
-        >= BytesMin => null,
-        NoInodes => $"the disk of {place} has no inodes left (df -i); remove files there",
-        _ => $"the disk of {place} is full ({DatabaseFindings.Size(free)} free); make room there",
-    };
+    internal static string? WhyFull(string place, long free) =>
+        free switch
+        {
+            >= BytesMin => null,
+            NoInodes => $"the disk of {place} has no inodes left (df -i); remove files there",
+            _ => $"the disk of {place} is full ({DatabaseFindings.Size(free)} free); make room there",
+        };
 
     /// <summary>Some sites mount a disk at <c>base</c>.</summary>
     private static string[] Tables(DatabaseFiles files) => [files.Data, Path.Combine(files.Data, "base")];
@@ -54,9 +59,14 @@ internal static partial class WalRoom
     internal static long Free(string folder)
     {
         // The words of statvfs(3) on a 64-bit host. A file system without a limit has no inodes at all.
-        const int words = 32, blockBytes = 1, freeBlocks = 4, inodes = 5, freeInodes = 7;
+        const int words = 32,
+            blockBytes = 1,
+            freeBlocks = 4,
+            inodes = 5,
+            freeInodes = 7;
         Span<long> disk = stackalloc long[words];
-        if (ReadDisk(folder, disk) != 0) return long.MaxValue;
+        if (ReadDisk(folder, disk) != 0)
+            return long.MaxValue;
         return disk[inodes] > 0 && disk[freeInodes] is >= 0 and < InodesMin
             ? NoInodes
             : long.CreateSaturating((Int128)disk[blockBytes] * disk[freeBlocks]);

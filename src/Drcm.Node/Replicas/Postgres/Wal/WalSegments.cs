@@ -14,18 +14,29 @@ internal sealed class WalSegments(DatabaseFiles files)
     private long _bytes;
 
     /// <exception cref="IOException">The WAL is not there.</exception>
-    public long Bytes => _bytes > 0 ? _bytes : _bytes = files.Owner.Read(
-        () => new DirectoryInfo(files.Wal).EnumerateFiles().FirstOrDefault(f => IsSegment(f.Name) && f.Length > 0)?.Length
-            ?? throw new IOException($"{files.Wal} is empty; mount its disk"));
+    public long Bytes =>
+        _bytes > 0
+            ? _bytes
+            : _bytes = files.Owner.Read(() =>
+                new DirectoryInfo(files.Wal)
+                    .EnumerateFiles()
+                    .FirstOrDefault(f => IsSegment(f.Name) && f.Length > 0)
+                    ?.Length
+                ?? throw new IOException($"{files.Wal} is empty; mount its disk")
+            );
 
-    public string NameOf(WalEnd file) => file.Position == 0
-        ? $"{file.Timeline:X8}{History}"
-        : $"{file.Timeline:X8}{file.Position >> 32:X8}{(uint)file.Position / Bytes:X8}";
+    public string NameOf(WalEnd file) =>
+        file.Position == 0
+            ? $"{file.Timeline:X8}{History}"
+            : $"{file.Timeline:X8}{file.Position >> 32:X8}{(uint)file.Position / Bytes:X8}";
 
     /// <returns>Null: no restore needs it, as with a partial segment.</returns>
     public WalEnd? FileOf(string name) =>
         IsSegment(name) ? new WalEnd((int)Number(name, 0), (Number(name, 1) << 32) + (Number(name, 2) * Bytes))
-        : name.Length == Digits + History.Length && name.EndsWith(History, StringComparison.Ordinal) && name[..Digits].All(char.IsAsciiHexDigit) ? new WalEnd((int)Number(name, 0), 0)
+        : name.Length == Digits + History.Length
+        && name.EndsWith(History, StringComparison.Ordinal)
+        && name[..Digits].All(char.IsAsciiHexDigit)
+            ? new WalEnd((int)Number(name, 0), 0)
         : null;
 
     private static bool IsSegment(string name) => name.Length == 3 * Digits && name.All(char.IsAsciiHexDigit);

@@ -22,10 +22,15 @@ internal static unsafe partial class JobProcess
         _ = SetVariable("DRCM_TOKEN", token.ToString(), 1);
         _ = SetSignal(SigPipe, 0);
         RestoreOpenFiles();
-        fixed (byte* otherwise = "/bin/sh\0"u8, option = "-c\0"u8, command = LastArgument())
+        fixed (
+            byte* otherwise = "/bin/sh\0"u8,
+                option = "-c\0"u8,
+                command = LastArgument()
+        )
         {
             var shell = GetVariable("SHELL");
-            if (shell is null || *shell == 0) shell = otherwise;
+            if (shell is null || *shell == 0)
+                shell = otherwise;
             byte** arguments = stackalloc byte*[] { shell, option, command, null };
             _ = Execute(shell, arguments);
             return $"{Marshal.PtrToStringUTF8((nint)shell)} cannot be started: {Marshal.GetPInvokeErrorMessage(Marshal.GetLastPInvokeError())}; correct SHELL in the crontab";
@@ -46,12 +51,18 @@ internal static unsafe partial class JobProcess
     {
         const int softColumn = 3;
         var parent = $"/proc/{GetParent()}/limits";
-        if (!File.Exists(parent)) return;
+        if (!File.Exists(parent))
+            return;
         var row = File.ReadLines(parent).FirstOrDefault(l => l.StartsWith("Max open files", StringComparison.Ordinal));
         var words = row?.Split(' ', StringSplitOptions.RemoveEmptyEntries) ?? [];
-        if (words.Length <= softColumn || !ulong.TryParse(words[softColumn], NumberStyles.None, CultureInfo.InvariantCulture, out var soft)) return;
+        if (
+            words.Length <= softColumn
+            || !ulong.TryParse(words[softColumn], NumberStyles.None, CultureInfo.InvariantCulture, out var soft)
+        )
+            return;
         Limit limit;
-        if (GetLimit(OpenFiles, &limit) != 0 || soft >= limit.Soft) return;
+        if (GetLimit(OpenFiles, &limit) != 0 || soft >= limit.Soft)
+            return;
         limit.Soft = soft;
         _ = SetLimit(OpenFiles, &limit);
     }

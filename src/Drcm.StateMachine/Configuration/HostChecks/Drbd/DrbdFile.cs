@@ -15,9 +15,16 @@ public sealed record DrbdFile(string Name, string File, ImmutableArray<string> H
 
     private const int CharsMax = 1024 * 1024;
 
-    private static readonly XmlReaderSettings Settings = new() { DtdProcessing = DtdProcessing.Ignore, XmlResolver = null, MaxCharactersInDocument = CharsMax };
+    private static readonly XmlReaderSettings Settings = new()
+    {
+        DtdProcessing = DtdProcessing.Ignore,
+        XmlResolver = null,
+        MaxCharactersInDocument = CharsMax,
+    };
 
-    private ImmutableSortedDictionary<string, string> _options = ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal);
+    private ImmutableSortedDictionary<string, string> _options = ImmutableSortedDictionary.Create<string, string>(
+        StringComparer.Ordinal
+    );
 
     /// <summary>Numbers of its devices.</summary>
     public ImmutableArray<int> Minors { get; private init; } = [];
@@ -32,11 +39,18 @@ public sealed record DrbdFile(string Name, string File, ImmutableArray<string> H
     public ImmutableArray<string> Diskless { get; private init; } = [];
 
     /// <summary>DRBD freezes the writes of a primary that has lost its peer, until drcm has the loss in its log.</summary>
-    public bool AsksDrcm => (Option("disk fencing") ?? Option("net fencing")) == "resource-and-stonith" && FencePeer.Contains(Handler, StringComparison.Ordinal);
+    public bool AsksDrcm =>
+        (Option("disk fencing") ?? Option("net fencing")) == "resource-and-stonith"
+        && FencePeer.Contains(Handler, StringComparison.Ordinal);
 
     /// <summary>Only a majority of at least three hosts writes (DRBD 9). This proves as much as the handler.</summary>
-    public bool HasQuorum => Hosts.Length >= 3 && Option("options quorum") is { } quorum
-        && (quorum is "majority" or "all" || (int.TryParse(quorum, CultureInfo.InvariantCulture, out var votes) && 2 * votes > Hosts.Length));
+    public bool HasQuorum =>
+        Hosts.Length >= 3
+        && Option("options quorum") is { } quorum
+        && (
+            quorum is "majority" or "all"
+            || (int.TryParse(quorum, CultureInfo.InvariantCulture, out var votes) && 2 * votes > Hosts.Length)
+        );
 
     /// <summary>The protocol as a capital. Only with C, the default, has the peer stored a write when it is acknowledged.</summary>
     public string Protocol => (Option("net protocol") ?? "C").ToUpperInvariant();
@@ -61,8 +75,12 @@ public sealed record DrbdFile(string Name, string File, ImmutableArray<string> H
     public static DrbdFile? Read(string output)
     {
         ArgumentNullException.ThrowIfNull(output);
-        var (from, to) = (output.IndexOf("<resource ", StringComparison.Ordinal), output.IndexOf(End, StringComparison.Ordinal));
-        if (from < 0 || to < from) return null;
+        var (from, to) = (
+            output.IndexOf("<resource ", StringComparison.Ordinal),
+            output.IndexOf(End, StringComparison.Ordinal)
+        );
+        if (from < 0 || to < from)
+            return null;
         try
         {
             using var reader = XmlReader.Create(new StringReader(output[from..(to + End.Length)]), Settings);
@@ -79,29 +97,65 @@ public sealed record DrbdFile(string Name, string File, ImmutableArray<string> H
     {
         ArgumentNullException.ThrowIfNull(output);
         var lines = output.Replace("\n\t", " ", StringComparison.Ordinal).Split('\n');
-        return Array.Find(lines, line => line.Split(':') is [_, var number, _, ..] && number.Length > 0 && number.All(char.IsAsciiDigit))?.Trim();
+        return Array
+            .Find(lines, line =>
+                line.Split(':') is [_, var number, _, ..] && number.Length > 0 && number.All(char.IsAsciiDigit)
+            )
+            ?.Trim();
     }
 
     /// <summary>Reads the resources of the host, from <c>drbdadm dump-xml</c> without a name.</summary>
-    public static IEnumerable<DrbdFile> ReadAll(string output) => (output ?? "").Split(End).Select(part => Read(part + End)).OfType<DrbdFile>();
+    public static IEnumerable<DrbdFile> ReadAll(string output) =>
+        (output ?? "").Split(End).Select(part => Read(part + End)).OfType<DrbdFile>();
 
     /// <summary>Whether two names are those of one host. DRBD wants what <c>uname -n</c> prints, with or without its domain.</summary>
-    public static bool AreSameHost(string one, string other) => ShortName(one).Equals(ShortName(other), StringComparison.OrdinalIgnoreCase);
+    public static bool AreSameHost(string one, string other) =>
+        ShortName(one).Equals(ShortName(other), StringComparison.OrdinalIgnoreCase);
 
     private static string ShortName(string host) => host.Split('.')[0];
 
-    private static DrbdFile Read(XElement resource) => new(Text(resource, "name"), Text(resource, "conf-file-line"), [.. resource.Elements("host").Select(h => Text(h, "name"))])
-    {
-        Minors = Numbers(resource, "device", "minor"),
-        Ports = Numbers(resource, "address", "port"),
-        Addresses = [.. resource.Elements("host").SelectMany(h => h.Elements("address").Take(1).Select(a => (Text(h, "name"), a.Value.Trim())))],
-        Diskless = [.. resource.Elements("host").Where(h => h.Descendants("disk").Any() && h.Descendants("disk").All(d => d.Value.Trim() == "none")).Select(h => Text(h, "name"))],
-        _options = resource.Elements("section").SelectMany(s => s.Elements("option").Select(o => (Name: $"{Text(s, "name")} {Text(o, "name")}", Value: o.Attribute("value")?.Value ?? "yes")))
-            .DistinctBy(o => o.Name).ToImmutableSortedDictionary(o => o.Name, o => o.Value, StringComparer.Ordinal),
-    };
+    private static DrbdFile Read(XElement resource) =>
+        new(
+            Text(resource, "name"),
+            Text(resource, "conf-file-line"),
+            [.. resource.Elements("host").Select(h => Text(h, "name"))]
+        )
+        {
+            Minors = Numbers(resource, "device", "minor"),
+            Ports = Numbers(resource, "address", "port"),
+            Addresses =
+            [
+                .. resource
+                    .Elements("host")
+                    .SelectMany(h => h.Elements("address").Take(1).Select(a => (Text(h, "name"), a.Value.Trim()))),
+            ],
+            Diskless =
+            [
+                .. resource
+                    .Elements("host")
+                    .Where(h => h.Descendants("disk").Any() && h.Descendants("disk").All(d => d.Value.Trim() == "none"))
+                    .Select(h => Text(h, "name")),
+            ],
+            _options = resource
+                .Elements("section")
+                .SelectMany(s =>
+                    s.Elements("option")
+                        .Select(o =>
+                            (Name: $"{Text(s, "name")} {Text(o, "name")}", Value: o.Attribute("value")?.Value ?? "yes")
+                        )
+                )
+                .DistinctBy(o => o.Name)
+                .ToImmutableSortedDictionary(o => o.Name, o => o.Value, StringComparer.Ordinal),
+        };
 
     private static ImmutableArray<int> Numbers(XElement resource, string element, string name) =>
-        [.. resource.Descendants(element).Select(e => int.TryParse(Text(e, name), CultureInfo.InvariantCulture, out var number) ? number : -1).Where(n => n >= 0).Distinct()];
+        [
+            .. resource
+                .Descendants(element)
+                .Select(e => int.TryParse(Text(e, name), CultureInfo.InvariantCulture, out var number) ? number : -1)
+                .Where(n => n >= 0)
+                .Distinct(),
+        ];
 
     private static string Text(XElement element, string name) => element.Attribute(name)?.Value ?? "";
 }

@@ -10,11 +10,18 @@ public static class DrbdKernelOptions
     public static bool? Guard(DrbdFile? file, string shown)
     {
         ArgumentNullException.ThrowIfNull(shown);
-        var options = shown.Split('\n').Select(l => l.Split([' ', '\t', ';'], StringSplitOptions.RemoveEmptyEntries)).Where(w => w.Length > 1).ToLookup(w => w[0], w => w[1], StringComparer.Ordinal);
-        if (!options.Contains("meta-disk")) return null;
+        var options = shown
+            .Split('\n')
+            .Select(l => l.Split([' ', '\t', ';'], StringSplitOptions.RemoveEmptyEntries))
+            .Where(w => w.Length > 1)
+            .ToLookup(w => w[0], w => w[1], StringComparer.Ordinal);
+        if (!options.Contains("meta-disk"))
+            return null;
         var fences = file?.AsksDrcm != false && options["fencing"].Any(f => f == "resource-and-stonith");
         var hasQuorum = file?.HasQuorum != false && options["quorum"].Any(q => q != "off");
-        var isGuarded = options["protocol"].All(p => p == "C") && options["allow-two-primaries"].All(a => a == "no")
+        var isGuarded =
+            options["protocol"].All(p => p == "C")
+            && options["allow-two-primaries"].All(a => a == "no")
             && (fences || hasQuorum);
         return isGuarded && file is null ? null : isGuarded;
     }

@@ -9,7 +9,14 @@ namespace Drcm.StateMachine.Configuration.HostChecks.Drbd;
 /// <param name="Minor">Number of its device, <c>/dev/drbd0</c>.</param>
 /// <param name="Port">TCP port between the hosts.</param>
 /// <param name="Hosts">The first one makes the file system.</param>
-public sealed record DrbdSetup(string Name, string Type, int Version, int Minor, int Port, ImmutableArray<DrbdSetupHost> Hosts)
+public sealed record DrbdSetup(
+    string Name,
+    string Type,
+    int Version,
+    int Minor,
+    int Port,
+    ImmutableArray<DrbdSetupHost> Hosts
+)
 {
     /// <summary>DRBD's own limit is 127.</summary>
     private const int NameCharsMax = 64;
@@ -30,33 +37,46 @@ public sealed record DrbdSetup(string Name, string Type, int Version, int Minor,
     public string Device => string.Create(CultureInfo.InvariantCulture, $"/dev/drbd{Minor}");
 
     [JsonIgnore]
-    public string Text => string.Create(CultureInfo.InvariantCulture, $$"""
-        resource {{Name}} {
-            device {{Device}};
-            meta-disk internal;
-            net { protocol C;{{(Version < Nine ? " }\n    disk {" : "")}} fencing resource-and-stonith; }
-            handlers { fence-peer "/usr/bin/{{DrbdFile.Handler}}"; }
-            startup { wfc-timeout {{BootSeconds}}; }
-        {{string.Join('\n', Hosts.Select(Section))}}
-        }
+    public string Text =>
+        string.Create(
+            CultureInfo.InvariantCulture,
+            $$"""
+            resource {{Name}} {
+                device {{Device}};
+                meta-disk internal;
+                net { protocol C;{{(Version < Nine ? " }\n    disk {" : "")}} fencing resource-and-stonith; }
+                handlers { fence-peer "/usr/bin/{{DrbdFile.Handler}}"; }
+                startup { wfc-timeout {{BootSeconds}}; }
+            {{string.Join('\n', Hosts.Select(Section))}}
+            }
 
-        """);
+            """
+        );
 
     /// <summary>Why a name cannot be that of a resource, and of its file; null: it can.</summary>
-    public static string? WhyNot(string name) => name is { Length: > 0 and <= NameCharsMax } && char.IsAsciiLetter(name[0]) && name.All(c => char.IsAsciiLetterOrDigit(c) || c is '_' or '-')
-        ? null
-        : $"'{name}' cannot be the name of a resource: use letters, digits, - and _, with a letter first";
+    public static string? WhyNot(string name) =>
+        name is { Length: > 0 and <= NameCharsMax }
+        && char.IsAsciiLetter(name[0])
+        && name.All(c => char.IsAsciiLetterOrDigit(c) || c is '_' or '-')
+            ? null
+            : $"'{name}' cannot be the name of a resource: use letters, digits, - and _, with a letter first";
 
     public static bool IsType(string type) => type is { Length: > 0 } && type.All(char.IsAsciiLetterOrDigit);
 
     /// <summary>The first numbers that are free on both hosts.</summary>
     public static (int Minor, int Port) Free(IEnumerable<int> minors, IEnumerable<int> ports) =>
-        (Enumerable.Range(0, int.MaxValue).Except(minors).First(), Enumerable.Range(FirstPort, ushort.MaxValue - FirstPort).Except(ports).First());
+        (
+            Enumerable.Range(0, int.MaxValue).Except(minors).First(),
+            Enumerable.Range(FirstPort, ushort.MaxValue - FirstPort).Except(ports).First()
+        );
 
     private string Section(DrbdSetupHost host, int number)
     {
         var address = host.Address.Contains(':', StringComparison.Ordinal) ? $"ipv6 [{host.Address}]" : host.Address;
-        return string.Create(CultureInfo.InvariantCulture, $"    on {host.Hostname} {{ disk {host.Disk}; address {address}:{Port};{(Version < Nine ? "" : $" node-id {number};")} }}");
+        return string.Create(
+            CultureInfo.InvariantCulture,
+            $"    on {host.Hostname} {{ disk {host.Disk}; address {address}:{Port};{(Version < Nine ? "" : $" node-id {number};")} }}"
+        );
     }
 }
 

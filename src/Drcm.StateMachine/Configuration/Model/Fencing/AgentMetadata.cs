@@ -8,7 +8,8 @@ namespace Drcm.StateMachine.Configuration.Model.Fencing;
 /// <param name="Remedy">An instruction; empty without a problem.</param>
 public sealed record AgentMetadata(AgentFacts? Facts, string? Problem, string Remedy)
 {
-    public static AgentMetadata Missing { get; } = new(null, "is missing", "install it on every node, or correct its name");
+    public static AgentMetadata Missing { get; } =
+        new(null, "is missing", "install it on every node, or correct its name");
 
     public static AgentMetadata NotExecutable(string agent) =>
         new(null, "is not executable", $"chmod 755 {ShellWords.Quoted(agent)}");
@@ -26,9 +27,15 @@ public sealed record AgentMetadata(AgentFacts? Facts, string? Problem, string Re
     /// <summary>ClusterLabs' largest agent prints 19 KB.</summary>
     private const int CharsMax = 1024 * 1024;
 
-    private static readonly XmlReaderSettings Settings = new() { DtdProcessing = DtdProcessing.Prohibit, XmlResolver = null, MaxCharactersInDocument = CharsMax };
+    private static readonly XmlReaderSettings Settings = new()
+    {
+        DtdProcessing = DtdProcessing.Prohibit,
+        XmlResolver = null,
+        MaxCharactersInDocument = CharsMax,
+    };
 
-    public static AgentMetadata NotStarted(string agent, string why) => new(null, $"cannot be started: {why}", RemedyOf(agent));
+    public static AgentMetadata NotStarted(string agent, string why) =>
+        new(null, $"cannot be started: {why}", RemedyOf(agent));
 
     /// <param name="agent">Name or path.</param>
     /// <param name="exitCode">Null if the agent did not end within <see cref="Timeout"/>.</param>
@@ -36,20 +43,32 @@ public sealed record AgentMetadata(AgentFacts? Facts, string? Problem, string Re
     public static AgentMetadata Read(string agent, int? exitCode, string output)
     {
         var remedy = RemedyOf(agent);
-        if (exitCode is null) return new(null, $"did not print its metadata within {Timeout.TotalSeconds:0} s", remedy);
+        if (exitCode is null)
+            return new(null, $"did not print its metadata within {Timeout.TotalSeconds:0} s", remedy);
         var begin = output.IndexOf($"<{Root}", StringComparison.Ordinal);
         if (begin < 0)
         {
             // A program of the site that follows the convention, but has no metadata.
-            if (exitCode == 0) return new(AgentFacts.Undeclared(agent), null, "");
-            var last = output.Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries).LastOrDefault();
-            return new(AgentFacts.Undeclared(agent), $"prints no metadata (exit {exitCode}{(last is null ? "" : $": {last}")})", remedy);
+            if (exitCode == 0)
+                return new(AgentFacts.Undeclared(agent), null, "");
+            var last = output
+                .Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
+                .LastOrDefault();
+            return new(
+                AgentFacts.Undeclared(agent),
+                $"prints no metadata (exit {exitCode}{(last is null ? "" : $": {last}")})",
+                remedy
+            );
         }
         try
         {
             var end = output.LastIndexOf($"</{Root}>", StringComparison.Ordinal);
-            using var reader = XmlReader.Create(new StringReader(end < begin ? output[begin..] : output[begin..(end + Root.Length + 3)]), Settings);
-            return Read(agent, reader) is { } facts ? new(facts, null, "")
+            using var reader = XmlReader.Create(
+                new StringReader(end < begin ? output[begin..] : output[begin..(end + Root.Length + 3)]),
+                Settings
+            );
+            return Read(agent, reader) is { } facts
+                ? new(facts, null, "")
                 : new(null, "has neither off nor reboot among its actions", "choose an agent that fences");
         }
         catch (XmlException e)
@@ -68,7 +87,8 @@ public sealed record AgentMetadata(AgentFacts? Facts, string? Problem, string Re
         var (parameter, isUnfenced) = ("", false);
         while (reader.Read())
         {
-            if (reader.NodeType != XmlNodeType.Element) continue;
+            if (reader.NodeType != XmlNodeType.Element)
+                continue;
             switch (reader.Name)
             {
                 case "parameter":
@@ -83,10 +103,15 @@ public sealed record AgentMetadata(AgentFacts? Facts, string? Problem, string Re
                     break;
             }
         }
-        if (!actions.Contains("off") && !actions.Contains("reboot")) return null;
+        if (!actions.Contains("off") && !actions.Contains("reboot"))
+            return null;
         // By the convention, an agent that cuts a node off its storage must not have a reboot.
         var isFabric = isUnfenced || (actions.Contains("on") && !actions.Contains("reboot"));
-        return new AgentFacts(AgentFacts.ReachOf(agent, isFabric ? FenceReach.Storage : FenceReach.Power), actions.ToImmutable(), defaults.ToImmutable());
+        return new AgentFacts(
+            AgentFacts.ReachOf(agent, isFabric ? FenceReach.Storage : FenceReach.Power),
+            actions.ToImmutable(),
+            defaults.ToImmutable()
+        );
     }
 
     private static string Name(XmlReader reader) => (reader.GetAttribute("name") ?? "").Replace('-', '_');

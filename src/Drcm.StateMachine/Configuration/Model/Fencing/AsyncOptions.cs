@@ -27,7 +27,8 @@ public static class AsyncOptions
         var agent = fence.Agent[(fence.Agent.LastIndexOf('/') + 1)..];
         foreach (var (name, option, why) in Known)
         {
-            if ((name == EveryAgent || name == agent) && fence.Option(option) is not null) yield return (option, why);
+            if ((name == EveryAgent || name == agent) && fence.Option(option) is not null)
+                yield return (option, why);
         }
         // Agents that can only cycle have that as their default.
         if (fence.Option(Method) == Cycle && facts.Defaults.GetValueOrDefault(Method, Cycle) != Cycle)

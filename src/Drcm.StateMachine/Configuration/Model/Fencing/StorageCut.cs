@@ -10,20 +10,32 @@ public static class StorageCut
     /// answers for them.</summary>
     public static ImmutableSortedSet<ResourceId> Releases(ClusterDefinition definition, FenceDefinition fence)
     {
-        var mounts = definition.Resources.OfType<FilesystemDefinition>().Where(f => f.IsExclusive && IsOn(fence, f.Source)).Select(f => f.Id).ToArray();
+        var mounts = definition
+            .Resources.OfType<FilesystemDefinition>()
+            .Where(f => f.IsExclusive && IsOn(fence, f.Source))
+            .Select(f => f.Id)
+            .ToArray();
         return [.. mounts, .. UsersOf(definition, mounts)];
     }
 
     /// <summary>The resources that name one of the file systems in <c>with</c>, without addresses.</summary>
-    public static IEnumerable<ResourceId> UsersOf(ClusterDefinition definition, IReadOnlyCollection<ResourceId> mounts) =>
-        definition.Resources.Where(r => r.Id.Kind != ResourceKind.Ip && FilesystemUses.Named(r).Any(mounts.Contains)).Select(r => r.Id);
+    public static IEnumerable<ResourceId> UsersOf(
+        ClusterDefinition definition,
+        IReadOnlyCollection<ResourceId> mounts
+    ) =>
+        definition
+            .Resources.Where(r => r.Id.Kind != ResourceKind.Ip && FilesystemUses.Named(r).Any(mounts.Contains))
+            .Select(r => r.Id);
 
     /// <summary>Exclusive file systems on DRBD resources, and the resources that name one of them in <c>with</c>: a takeover of these needs no
     /// fencing.</summary>
     public static ImmutableSortedSet<ResourceId> Replicated(ClusterDefinition definition)
     {
-        var mounts = definition.Resources.OfType<FilesystemDefinition>()
-            .Where(f => f is { IsExclusive: true, ReplicatedDisk: not null }).Select(f => f.Id).ToArray();
+        var mounts = definition
+            .Resources.OfType<FilesystemDefinition>()
+            .Where(f => f is { IsExclusive: true, ReplicatedDisk: not null })
+            .Select(f => f.Id)
+            .ToArray();
         return [.. mounts, .. UsersOf(definition, mounts)];
     }
 
@@ -32,20 +44,26 @@ public static class StorageCut
     private static bool IsOn(FenceDefinition fence, string source)
     {
         source = DiskTag.Of(source)?.Path ?? source;
-        if (!source.StartsWith("/dev/", StringComparison.Ordinal)) return false;
+        if (!source.StartsWith("/dev/", StringComparison.Ordinal))
+            return false;
         var directory = source[..(source.LastIndexOf('/') + 1)];
-        if (directory != "/dev/" && !directory.StartsWith("/dev/disk/", StringComparison.Ordinal)) return true;
+        if (directory != "/dev/" && !directory.StartsWith("/dev/disk/", StringComparison.Ordinal))
+            return true;
         var listed = fence.Option("devices")?.Split([' ', ','], StringSplitOptions.RemoveEmptyEntries) ?? [];
-        return Array.TrueForAll(listed, d => d[..(d.LastIndexOf('/') + 1)] != directory) || Array.Exists(listed, d => IsPartOf(d, source));
+        return Array.TrueForAll(listed, d => d[..(d.LastIndexOf('/') + 1)] != directory)
+            || Array.Exists(listed, d => IsPartOf(d, source));
     }
 
     /// <summary>True if the source is the disk or a partition of it, such as <c>/dev/sdb1</c>, <c>/dev/nvme0n1p1</c> or <c>...-part1</c>.</summary>
     private static bool IsPartOf(string disk, string source)
     {
-        if (!source.StartsWith(disk, StringComparison.Ordinal)) return false;
+        if (!source.StartsWith(disk, StringComparison.Ordinal))
+            return false;
         var number = source[disk.Length..];
-        if (number.StartsWith("-part", StringComparison.Ordinal)) number = number[5..];
-        else if (number.StartsWith('p')) number = number[1..];
+        if (number.StartsWith("-part", StringComparison.Ordinal))
+            number = number[5..];
+        else if (number.StartsWith('p'))
+            number = number[1..];
         return number.All(char.IsAsciiDigit);
     }
 }

@@ -12,37 +12,77 @@ internal static class CheckKeys
 
     public static ImmutableArray<ConfigKey<CheckDefinition>> All { get; } =
     [
-        Key("check_interval", Between, TimeSpan.FromSeconds(1), c => c.Interval, (c, value) => c with { Interval = value },
+        Key(
+            "check_interval",
+            Between,
+            TimeSpan.FromSeconds(1),
+            c => c.Interval,
+            (c, value) => c with { Interval = value },
             "Time from one run of the check (a look) to the next. It is also the time limit of a look, but the "
-            + "limit is never less than a second. A look that exceeds the limit is bad."),
-        Key("fall", KeyTypes.Number("looks", 1, CountMax), 2, c => c.Fall, (c, value) => c with { Fall = value },
+                + "limit is never less than a second. A look that exceeds the limit is bad."
+        ),
+        Key(
+            "fall",
+            KeyTypes.Number("looks", 1, CountMax),
+            2,
+            c => c.Fall,
+            (c, value) => c with { Fall = value },
             "Consecutive bad looks after which the check is bad. If the checked unit or process ends, the check is bad "
-            + "at once."),
-        Key("rise", KeyTypes.Number("looks", 1, CountMax), 2, c => c.Rise, (c, value) => c with { Rise = value },
-            "Consecutive good looks after which the check is good again."),
-        Key("weight", KeyTypes.Number("checks", 1, CountMax), 1, c => c.Weight, (c, value) => c with { Weight = value },
+                + "at once."
+        ),
+        Key(
+            "rise",
+            KeyTypes.Number("looks", 1, CountMax),
+            2,
+            c => c.Rise,
+            (c, value) => c with { Rise = value },
+            "Consecutive good looks after which the check is good again."
+        ),
+        Key(
+            "weight",
+            KeyTypes.Number("checks", 1, CountMax),
+            1,
+            c => c.Weight,
+            (c, value) => c with { Weight = value },
             "Weight of this check in the choice of a node. A resource prefers the node where the weights of its "
-            + "good checks have the greatest sum."),
+                + "good checks have the greatest sum."
+        ),
     ];
 
-    private static KeyType<TimeSpan> Between => KeyTypes.Seconds with
-    {
-        Limits = $"{DurationText.Seconds(IntervalMin)} to {DurationText.Seconds(IntervalMax)}",
-        Read = (values, key, otherwise, isFatal) =>
+    private static KeyType<TimeSpan> Between =>
+        KeyTypes.Seconds with
         {
-            var interval = KeyTypes.Seconds.Read(values, key, otherwise, isFatal);
-            if (interval >= IntervalMin && interval <= IntervalMax) return interval;
-            values.Bag.Error(values.PositionOf(key), $"{key} is {DurationText.Seconds(interval)}, out of range",
-                $"write a number of seconds from {DurationText.Seconds(IntervalMin)} to {DurationText.Seconds(IntervalMax)}");
-            return otherwise;
-        },
-    };
+            Limits = $"{DurationText.Seconds(IntervalMin)} to {DurationText.Seconds(IntervalMax)}",
+            Read = (values, key, otherwise, isFatal) =>
+            {
+                var interval = KeyTypes.Seconds.Read(values, key, otherwise, isFatal);
+                if (interval >= IntervalMin && interval <= IntervalMax)
+                    return interval;
+                values.Bag.Error(
+                    values.PositionOf(key),
+                    $"{key} is {DurationText.Seconds(interval)}, out of range",
+                    $"write a number of seconds from {DurationText.Seconds(IntervalMin)} to {DurationText.Seconds(IntervalMax)}"
+                );
+                return otherwise;
+            },
+        };
 
     private static ConfigKey<CheckDefinition, T> Key<T>(
-        string name, KeyType<T> type, T otherwise, Func<CheckDefinition, T> get, Func<CheckDefinition, T, CheckDefinition> set, string meaning) =>
+        string name,
+        KeyType<T> type,
+        T otherwise,
+        Func<CheckDefinition, T> get,
+        Func<CheckDefinition, T, CheckDefinition> set,
+        string meaning
+    ) =>
         new(name, FeatureLevel.First)
         {
-            Type = type, Default = otherwise, Get = get, Set = set, Meaning = meaning, Example = $"{name}={type.Write(otherwise)}",
+            Type = type,
+            Default = otherwise,
+            Get = get,
+            Set = set,
+            Meaning = meaning,
+            Example = $"{name}={type.Write(otherwise)}",
             Change = KeyChange.AtOnce,
         };
 }

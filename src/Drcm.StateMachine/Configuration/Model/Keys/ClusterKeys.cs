@@ -13,86 +13,204 @@ internal static class ClusterKeys
 
     public static ImmutableArray<ConfigKey<ClusterDefinition>> All { get; } =
     [
-        Key("udpport", KeyTypes.Port, ConfigDefaults.Port, d => d.UdpPort, (d, value) => d with { UdpPort = value },
+        Key(
+            "udpport",
+            KeyTypes.Port,
+            ConfigDefaults.Port,
+            d => d.UdpPort,
+            (d, value) => d with { UdpPort = value },
             "UDP port of the keep-alives, the same on all nodes. To change it, edit the file on every node.",
-            "udpport = 53897", change: KeyChange.NotWhileRunning, isOriginal: true),
-        Key("tcpport", KeyTypes.Port, ConfigDefaults.Port, d => d.TcpPort, (d, value) => d with { TcpPort = value },
+            "udpport = 53897",
+            change: KeyChange.NotWhileRunning,
+            isOriginal: true
+        ),
+        Key(
+            "tcpport",
+            KeyTypes.Port,
+            ConfigDefaults.Port,
+            d => d.TcpPort,
+            (d, value) => d with { TcpPort = value },
             "TCP port of the cluster log, the same on all nodes. To change it, edit the file on every node.",
-            "tcpport = 53897", change: KeyChange.NotWhileRunning, isOriginal: true),
-        Key("keep_alive_interval_ms", KeyTypes.Milliseconds, ConfigDefaults.KeepAliveInterval,
-            d => d.Timing.KeepAliveInterval, (d, value) => d with { Timing = d.Timing with { KeepAliveInterval = value } },
-            "Delay before the next keep-alive if one is unanswered.", "keep_alive_interval_ms = 100"),
-        Key("dead_node_count", KeyTypes.Number("keep-alives", 1, CountMax), ConfigDefaults.DeadNodeCount,
-            d => TimingRules.DeadNodeCount(d.Timing), (d, value) => d with { Timing = d.Timing with { DeadAfter = DeadAfter(d, value) } },
+            "tcpport = 53897",
+            change: KeyChange.NotWhileRunning,
+            isOriginal: true
+        ),
+        Key(
+            "keep_alive_interval_ms",
+            KeyTypes.Milliseconds,
+            ConfigDefaults.KeepAliveInterval,
+            d => d.Timing.KeepAliveInterval,
+            (d, value) => d with { Timing = d.Timing with { KeepAliveInterval = value } },
+            "Delay before the next keep-alive if one is unanswered.",
+            "keep_alive_interval_ms = 100"
+        ),
+        Key(
+            "dead_node_count",
+            KeyTypes.Number("keep-alives", 1, CountMax),
+            ConfigDefaults.DeadNodeCount,
+            d => TimingRules.DeadNodeCount(d.Timing),
+            (d, value) => d with { Timing = d.Timing with { DeadAfter = DeadAfter(d, value) } },
             "A node is dead after this many intervals of silence: by default after 1.5 seconds. Use 3 or more.",
-            "dead_node_count = 15", readFor: DeadNodeCount, isFatal: false, isOriginal: true),
-        Key("lease_ms", KeyTypes.Milliseconds, new(d => TimingRules.DefaultLease(d.Timing.DeadAfter), "two thirds of the time after which a node is dead"),
-            d => d.Timing.Lease, (d, value) => d with { Timing = d.Timing with { Lease = value } },
+            "dead_node_count = 15",
+            readFor: DeadNodeCount,
+            isFatal: false,
+            isOriginal: true
+        ),
+        Key(
+            "lease_ms",
+            KeyTypes.Milliseconds,
+            new(d => TimingRules.DefaultLease(d.Timing.DeadAfter), "two thirds of the time after which a node is dead"),
+            d => d.Timing.Lease,
+            (d, value) => d with { Timing = d.Timing with { Lease = value } },
             "How long an owner may act without a new acknowledgement from a majority (docs/timing.md). drcm config check prints the whole time budget.",
-            "lease_ms = 1000"),
-        Key("stop_budget_ms", KeyTypes.Milliseconds,
-            new(d => TimingRules.DefaultStopBudget(d.Timing.DeadAfter, d.Timing.Lease),
-                "the time until a node is dead, minus lease_ms and a reserve"),
-            d => d.Timing.StopBudget, (d, value) => d with { Timing = d.Timing with { StopBudget = value } },
-            "Time that an owner has to release exclusive resources after its lease ends.", "stop_budget_ms = 477"),
-        Key("election_timeout_ms", KeyTypes.Milliseconds, new(d => TimingRules.DefaultElectionTimeout(d.Timing.DeadAfter), "half of the time after which a node is dead"),
-            d => d.Timing.ElectionTimeout, (d, value) => d with { Timing = d.Timing with { ElectionTimeout = value } },
+            "lease_ms = 1000"
+        ),
+        Key(
+            "stop_budget_ms",
+            KeyTypes.Milliseconds,
+            new(
+                d => TimingRules.DefaultStopBudget(d.Timing.DeadAfter, d.Timing.Lease),
+                "the time until a node is dead, minus lease_ms and a reserve"
+            ),
+            d => d.Timing.StopBudget,
+            (d, value) => d with { Timing = d.Timing with { StopBudget = value } },
+            "Time that an owner has to release exclusive resources after its lease ends.",
+            "stop_budget_ms = 477"
+        ),
+        Key(
+            "election_timeout_ms",
+            KeyTypes.Milliseconds,
+            new(
+                d => TimingRules.DefaultElectionTimeout(d.Timing.DeadAfter),
+                "half of the time after which a node is dead"
+            ),
+            d => d.Timing.ElectionTimeout,
+            (d, value) => d with { Timing = d.Timing with { ElectionTimeout = value } },
             "If the leader fails, a new leader is elected after 0.8 to 1.6 times this value. If you change "
-            + "keep_alive_interval_ms or dead_node_count, the default is recalculated at the next "
-            + "restart of drcmd.",
-            "election_timeout_ms = 750", change: KeyChange.Restart),
-        Key("initdead", KeyTypes.SecondsOrZero, new(_ => TimeSpan.FromSeconds(10), "10; 30 for two nodes without a witness"),
-            d => d.Timing.InitDead, (d, value) => d with { Timing = d.Timing with { InitDead = value } },
+                + "keep_alive_interval_ms or dead_node_count, the default is recalculated at the next "
+                + "restart of drcmd.",
+            "election_timeout_ms = 750",
+            change: KeyChange.Restart
+        ),
+        Key(
+            "initdead",
+            KeyTypes.SecondsOrZero,
+            new(_ => TimeSpan.FromSeconds(10), "10; 30 for two nodes without a witness"),
+            d => d.Timing.InitDead,
+            (d, value) => d with { Timing = d.Timing with { InitDead = value } },
             "How long a starting cluster waits for missing nodes before their resources start on backup nodes. With "
-            + "two nodes and no witness, a node that boots while its partner is down keeps waiting beyond this "
-            + "time, unless it was already running the cluster without its partner before the boot.",
-            "initdead = 30"),
-        Key("failback", KeyTypes.Failback, FailbackPolicy.Auto, d => d.Failback, (d, value) => d with { Failback = value },
+                + "two nodes and no witness, a node that boots while its partner is down keeps waiting beyond this "
+                + "time, unless it was already running the cluster without its partner before the boot.",
+            "initdead = 30"
+        ),
+        Key(
+            "failback",
+            KeyTypes.Failback,
+            FailbackPolicy.Auto,
+            d => d.Failback,
+            (d, value) => d with { Failback = value },
             "When resources return to their home node. auto: as soon as the node is healthy. manual: only when "
-            + "you move them. delay: after the node has been up for SECONDS.",
-            "failback = auto"),
-        Key("self_fence", KeyTypes.Word(("off", SelfFence.Off), ("watchdog", SelfFence.Watchdog), ("sysrq", SelfFence.Sysrq)), SelfFence.Off,
-            d => d.SelfFence, (d, value) => d with { SelfFence = value },
+                + "you move them. delay: after the node has been up for SECONDS.",
+            "failback = auto"
+        ),
+        Key(
+            "self_fence",
+            KeyTypes.Word(("off", SelfFence.Off), ("watchdog", SelfFence.Watchdog), ("sysrq", SelfFence.Sysrq)),
+            SelfFence.Off,
+            d => d.SelfFence,
+            (d, value) => d with { SelfFence = value },
             "How a host resets itself if it cannot stop an exclusive resource in time. With off, the host is not "
-            + "reset, so the takeover waits until the host has been fenced or rebooted. Addresses and crontabs do "
-            + "not need self_fence. If you switch to watchdog or sysrq, the guard uses the new method at once, but "
-            + "takeovers become faster only after the next start of each resource (docs/fencing.md).",
-            "self_fence = watchdog", change: KeyChange.NextStart),
+                + "reset, so the takeover waits until the host has been fenced or rebooted. Addresses and crontabs do "
+                + "not need self_fence. If you switch to watchdog or sysrq, the guard uses the new method at once, but "
+                + "takeovers become faster only after the next start of each resource (docs/fencing.md).",
+            "self_fence = watchdog",
+            change: KeyChange.NextStart
+        ),
         new DescribedKey<ClusterDefinition>("arbitration_ip", FeatureLevel.First)
         {
-            Type = "up to 4 IP addresses, or none", Default = "the default gateway", Written = d => d.GoesAlone ? d.ArbitrationAddresses : ["none"],
-            Stored = (stored, key, d) => stored.List(key) is var addresses && addresses is ["none"]
-                ? d with { GoesAlone = false }
-                : d with { ArbitrationAddresses = [.. addresses] },
-            Meaning = "Two nodes without a witness: addresses outside of the cluster, such as the router. When the nodes lose contact, a node may continue alone only if one of these addresses answers. none: it may continue alone only after it has fenced the other node.",
-            Example = "arbitration_ip = 192.168.10.1", Change = KeyChange.AtOnce, IsList = true,
+            Type = "up to 4 IP addresses, or none",
+            Default = "the default gateway",
+            Written = d => d.GoesAlone ? d.ArbitrationAddresses : ["none"],
+            Stored = (stored, key, d) =>
+                stored.List(key) is var addresses && addresses is ["none"]
+                    ? d with
+                    {
+                        GoesAlone = false,
+                    }
+                    : d with
+                    {
+                        ArbitrationAddresses = [.. addresses],
+                    },
+            Meaning =
+                "Two nodes without a witness: addresses outside of the cluster, such as the router. When the nodes lose contact, a node may continue alone only if one of these addresses answers. none: it may continue alone only after it has fenced the other node.",
+            Example = "arbitration_ip = 192.168.10.1",
+            Change = KeyChange.AtOnce,
+            IsList = true,
         },
         new DescribedKey<ClusterDefinition>(LinkCheck, FeatureLevel.Second)
         {
-            Type = $"up to {LinkCheckMax} IP addresses", Default = "only the carrier is checked",
+            Type = $"up to {LinkCheckMax} IP addresses",
+            Default = "only the carrier is checked",
             Written = d => d.LinkCheckAddresses,
             Stored = (stored, key, d) => d with { LinkCheckAddresses = [.. stored.List(key)] },
-            Meaning = "Machines outside of the cluster, such as routers, in the networks of the floating addresses. If "
+            Meaning =
+                "Machines outside of the cluster, such as routers, in the networks of the floating addresses. If "
                 + "none of the listed machines in the network of an interface answers, drcm treats the interface as "
-            + "if it had lost its carrier (docs/addresses.md).",
-            Example = "link_check = 192.168.10.1", Change = KeyChange.AtOnce, IsList = true,
+                + "if it had lost its carrier (docs/addresses.md).",
+            Example = "link_check = 192.168.10.1",
+            Change = KeyChange.AtOnce,
+            IsList = true,
         },
     ];
 
     /// <summary>A definition without values. Each key then sets its part.</summary>
-    public static ClusterDefinition Blank { get; } = new()
-    {
-        Timing = new TimingDefinition { KeepAliveInterval = default, DeadAfter = default, Lease = default, StopBudget = default, ElectionTimeout = default, InitDead = default },
-        Failback = default, UdpPort = 0, TcpPort = 0, Nodes = [], Resources = [],
-    };
+    public static ClusterDefinition Blank { get; } =
+        new()
+        {
+            Timing = new TimingDefinition
+            {
+                KeepAliveInterval = default,
+                DeadAfter = default,
+                Lease = default,
+                StopBudget = default,
+                ElectionTimeout = default,
+                InitDead = default,
+            },
+            Failback = default,
+            UdpPort = 0,
+            TcpPort = 0,
+            Nodes = [],
+            Resources = [],
+        };
 
     private static ConfigKey<ClusterDefinition, T> Key<T>(
-        string name, KeyType<T> type, KeyDefault<ClusterDefinition, T> otherwise, Func<ClusterDefinition, T> get, Func<ClusterDefinition, T, ClusterDefinition> set,
-        string meaning, string example, KeyChange change = KeyChange.AtOnce, Func<KeyValues, ClusterDefinition, T>? readFor = null, bool isFatal = true,
-        bool isOriginal = false, int level = FeatureLevel.First, string? leftOut = null) => new(name, level)
+        string name,
+        KeyType<T> type,
+        KeyDefault<ClusterDefinition, T> otherwise,
+        Func<ClusterDefinition, T> get,
+        Func<ClusterDefinition, T, ClusterDefinition> set,
+        string meaning,
+        string example,
+        KeyChange change = KeyChange.AtOnce,
+        Func<KeyValues, ClusterDefinition, T>? readFor = null,
+        bool isFatal = true,
+        bool isOriginal = false,
+        int level = FeatureLevel.First,
+        string? leftOut = null
+    ) =>
+        new(name, level)
         {
-            Type = type, Default = otherwise, Get = get, Set = set, Meaning = meaning, Example = example, Change = change, ReadFor = readFor, IsFatal = isFatal,
-            LeftOut = leftOut, IsOriginal = isOriginal,
+            Type = type,
+            Default = otherwise,
+            Get = get,
+            Set = set,
+            Meaning = meaning,
+            Example = example,
+            Change = change,
+            ReadFor = readFor,
+            IsFatal = isFatal,
+            LeftOut = leftOut,
+            IsOriginal = isOriginal,
         };
 
     private static int DeadNodeCount(KeyValues server, ClusterDefinition cluster)
@@ -100,7 +218,11 @@ internal static class ClusterKeys
         const string key = "dead_node_count";
         var count = server.Number(key, ConfigDefaults.DeadNodeCount, 1, CountMax, fatal: true);
         if ((decimal)cluster.Timing.KeepAliveInterval.Ticks * count > TimeSpan.TicksPerDay)
-            server.Bag.Fatal(server.PositionOf(key), "dead_node_count x keep_alive_interval_ms is more than a day", "lower one of them");
+            server.Bag.Fatal(
+                server.PositionOf(key),
+                "dead_node_count x keep_alive_interval_ms is more than a day",
+                "lower one of them"
+            );
         return count;
     }
 

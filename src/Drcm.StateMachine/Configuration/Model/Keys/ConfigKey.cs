@@ -43,15 +43,16 @@ public abstract class ConfigKey(string name)
 
     public required KeyChange Change { get; init; }
 
-    public string ChangeText => Change switch
-    {
-        KeyChange.AtOnce => "at once",
-        KeyChange.NextStart => "with the next start of the resource",
-        KeyChange.Restart => "when drcmd is restarted",
-        KeyChange.Reload => "when drcmd is reloaded or restarted",
-        KeyChange.NotWhileRunning => "not with drcm config apply",
-        KeyChange.WithoutEffect => "never: the key has no effect",
-    };
+    public string ChangeText =>
+        Change switch
+        {
+            KeyChange.AtOnce => "at once",
+            KeyChange.NextStart => "with the next start of the resource",
+            KeyChange.Restart => "when drcmd is restarted",
+            KeyChange.Reload => "when drcmd is reloaded or restarted",
+            KeyChange.NotWhileRunning => "not with drcm config apply",
+            KeyChange.WithoutEffect => "never: the key has no effect",
+        };
 
     /// <summary>True if the DataReel Cluster Manager has the key as well.</summary>
     public bool IsOriginal { get; init; }

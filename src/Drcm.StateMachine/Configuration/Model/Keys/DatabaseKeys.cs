@@ -11,126 +11,266 @@ internal static class DatabaseKeys
 
     public static ImmutableArray<ConfigKey<ResourceDefinition>> All { get; } =
     [
-        Of("sync", SyncWords, SyncMode.Available, "available", d => d.Sync, (d, value) => d with { Sync = value },
+        Of(
+            "sync",
+            SyncWords,
+            SyncMode.Available,
+            "available",
+            d => d.Sync,
+            (d, value) => d with { Sync = value },
             "What PostgreSQL commits do if too few replicas are left. available: they continue with the remaining "
-            + "replicas, or on the primary alone. always: they wait.",
-            "always", level: FeatureLevel.Third),
-        Of("sync_copies", KeyTypes.Number("replicas", 1, SyncCopiesMax), 1, "1",
-            d => d.SyncCopies, (d, value) => d with { SyncCopies = value },
+                + "replicas, or on the primary alone. always: they wait.",
+            "always",
+            level: FeatureLevel.Third
+        ),
+        Of(
+            "sync_copies",
+            KeyTypes.Number("replicas", 1, SyncCopiesMax),
+            1,
+            "1",
+            d => d.SyncCopies,
+            (d, value) => d with { SyncCopies = value },
             "How many PostgreSQL replicas have to store a commit before it is acknowledged.",
-            "1", level: FeatureLevel.Third),
-        Of("hang_timeout", KeyTypes.Seconds, DatabaseDefinition.HangDefault, "7",
-            d => d.HangTimeout, (d, value) => d with { HangTimeout = value },
+            "1",
+            level: FeatureLevel.Third
+        ),
+        Of(
+            "hang_timeout",
+            KeyTypes.Seconds,
+            DatabaseDefinition.HangDefault,
+            "7",
+            d => d.HangTimeout,
+            (d, value) => d with { HangTimeout = value },
             "A PostgreSQL primary that gives no answer for this long is replaced. If a replica confirms nothing for "
-            + "this long, commits stop waiting for it.",
-            "7"),
-        Text("before_move", d => d.BeforeMove, (d, value) => d with { BeforeMove = value },
+                + "this long, commits stop waiting for it.",
+            "7"
+        ),
+        Text(
+            "before_move",
+            d => d.BeforeMove,
+            (d, value) => d with { BeforeMove = value },
             "Command that runs in a planned move of a PostgreSQL primary, before the sessions are ended, for "
-            + "example to pause a pooler (docs/postgresql-daily.md). You must also set after_move. If the command "
-            + "fails, the move continues.",
-            "/usr/local/bin/pause", HasBeforeMove),
-        Text("after_move", d => d.AfterMove, (d, value) => d with { AfterMove = value },
+                + "example to pause a pooler (docs/postgresql-daily.md). You must also set after_move. If the command "
+                + "fails, the move continues.",
+            "/usr/local/bin/pause",
+            HasBeforeMove
+        ),
+        Text(
+            "after_move",
+            d => d.AfterMove,
+            (d, value) => d with { AfterMove = value },
             "Command that undoes before_move. It runs after each move, cancelled move and takeover, and must do no "
-            + "harm if it runs again.",
-            "/usr/local/bin/resume", (options, r) => IsMoveCommand(options, "after_move", r)),
-        Of("before_move_timeout", KeyTypes.Seconds, DatabaseDefinition.BeforeMoveDefault, "2",
-            d => d.BeforeMoveTimeout, (d, value) => d with { BeforeMoveTimeout = value },
+                + "harm if it runs again.",
+            "/usr/local/bin/resume",
+            (options, r) => IsMoveCommand(options, "after_move", r)
+        ),
+        Of(
+            "before_move_timeout",
+            KeyTypes.Seconds,
+            DatabaseDefinition.BeforeMoveDefault,
+            "2",
+            d => d.BeforeMoveTimeout,
+            (d, value) => d with { BeforeMoveTimeout = value },
             "If before_move takes longer than this, drcm kills it and continues with the move.",
-            "2"),
-        Text("remote", d => d.Remote, (d, value) => d with { Remote = value },
+            "2"
+        ),
+        Text(
+            "remote",
+            d => d.Remote,
+            (d, value) => d with { Remote = value },
             "PostgreSQL nodes at another site, separated by blanks; or none. They receive all commits, but no "
-            + "commit waits for them, and they take over only by hand.",
-            "none"),
-        Of("remote_delay", KeyTypes.Seconds, DatabaseDefinition.RemoteDelayDefault, "60",
-            d => d.RemoteDelay, (d, value) => d with { RemoteDelay = value },
+                + "commit waits for them, and they take over only by hand.",
+            "none"
+        ),
+        Of(
+            "remote_delay",
+            KeyTypes.Seconds,
+            DatabaseDefinition.RemoteDelayDefault,
+            "60",
+            d => d.RemoteDelay,
+            (d, value) => d with { RemoteDelay = value },
             "The alert remote-behind is sent when the data of a remote node are older than this.",
-            "60"),
-        Of("replication_tls", TlsWords, ReplicationTls.Prefer, "prefer",
-            d => d.Tls, (d, value) => d with { Tls = value },
+            "60"
+        ),
+        Of(
+            "replication_tls",
+            TlsWords,
+            ReplicationTls.Prefer,
+            "prefer",
+            d => d.Tls,
+            (d, value) => d with { Tls = value },
             "How replicas secure their connection to the PostgreSQL primary (docs/postgresql-daily.md). prefer: TLS "
-            + "is optional. require: TLS is required. verify-ca: the certificate must also be signed by "
-            + "replication_ca. verify-full: the certificate must also match the hostname of the primary.",
-            "verify-full", HasTls),
-        Text("replication_ca", d => d.TlsAuthorities, (d, value) => d with { TlsAuthorities = value },
+                + "is optional. require: TLS is required. verify-ca: the certificate must also be signed by "
+                + "replication_ca. verify-full: the certificate must also match the hostname of the primary.",
+            "verify-full",
+            HasTls
+        ),
+        Text(
+            "replication_ca",
+            d => d.TlsAuthorities,
+            (d, value) => d with { TlsAuthorities = value },
             "PEM file on each node with the authorities for verify-ca and verify-full.",
-            "/etc/postgresql/ca.crt", HasAuthorities),
-        Of("logical_slots", KeyTypes.YesNo, false, "no",
-            d => d.KeepsLogicalSlots, (d, value) => d with { KeepsLogicalSlots = value },
+            "/etc/postgresql/ca.crt",
+            HasAuthorities
+        ),
+        Of(
+            "logical_slots",
+            KeyTypes.YesNo,
+            false,
+            "no",
+            d => d.KeepsLogicalSlots,
+            (d, value) => d with { KeepsLogicalSlots = value },
             "Logical replication slots with the option failover move with the primary. Needs PostgreSQL 17.",
-            "yes"),
-        Text("physical_slots", d => d.PhysicalSlots, (d, value) => d with { PhysicalSlots = value },
+            "yes"
+        ),
+        Text(
+            "physical_slots",
+            d => d.PhysicalSlots,
+            (d, value) => d with { PhysicalSlots = value },
             "Physical replication slots, separated by blanks, that drcm makes on each node of a PostgreSQL.",
-            "barman", HasSlots),
+            "barman",
+            HasSlots
+        ),
     ];
 
     private static KeyType<SyncMode> SyncWords =>
         KeyTypes.Word(("available", SyncMode.Available), ("always", SyncMode.Always));
 
-    private static KeyType<ReplicationTls> TlsWords => KeyTypes.Word(
-        ("prefer", ReplicationTls.Prefer), ("require", ReplicationTls.Require), ("verify-ca", ReplicationTls.VerifyCa),
-        ("verify-full", ReplicationTls.VerifyFull));
+    private static KeyType<ReplicationTls> TlsWords =>
+        KeyTypes.Word(
+            ("prefer", ReplicationTls.Prefer),
+            ("require", ReplicationTls.Require),
+            ("verify-ca", ReplicationTls.VerifyCa),
+            ("verify-full", ReplicationTls.VerifyFull)
+        );
 
     /// <param name="leftOut">The default as text. It is not stored, so it never changes.</param>
     /// <param name="example">A value.</param>
     private static ConfigKey<ResourceDefinition, T> Of<T>(
-        string name, KeyType<T> type, T otherwise, string leftOut, Func<DatabaseDefinition, T> get,
-        Func<DatabaseDefinition, T, DatabaseDefinition> set, string meaning, string example,
-        Func<KeyValues, ResourceDefinition, bool>? hasKey = null, int level = FeatureLevel.Fourth) => Key(
-        name, type, otherwise, r => r is DatabaseDefinition database ? get(database) : otherwise,
-        (r, value) => r is DatabaseDefinition database ? set(database, value) : r,
-        meaning, $"postgres:shop, {name}={example}", level: level, leftOut: leftOut,
-        hasKey: hasKey ?? ((options, r) => IsOfDatabase(options, name, r)));
+        string name,
+        KeyType<T> type,
+        T otherwise,
+        string leftOut,
+        Func<DatabaseDefinition, T> get,
+        Func<DatabaseDefinition, T, DatabaseDefinition> set,
+        string meaning,
+        string example,
+        Func<KeyValues, ResourceDefinition, bool>? hasKey = null,
+        int level = FeatureLevel.Fourth
+    ) =>
+        Key(
+            name,
+            type,
+            otherwise,
+            r => r is DatabaseDefinition database ? get(database) : otherwise,
+            (r, value) => r is DatabaseDefinition database ? set(database, value) : r,
+            meaning,
+            $"postgres:shop, {name}={example}",
+            level: level,
+            leftOut: leftOut,
+            hasKey: hasKey ?? ((options, r) => IsOfDatabase(options, name, r))
+        );
 
     private static ConfigKey<ResourceDefinition, string> Text(
-        string name, Func<DatabaseDefinition, string> get, Func<DatabaseDefinition, string, DatabaseDefinition> set,
-        string meaning, string example, Func<KeyValues, ResourceDefinition, bool>? hasKey = null) => Key(
-        name, KeyTypes.Text, new(_ => "", "nothing"), r => r is DatabaseDefinition database ? get(database) : "",
-        (r, value) => r is DatabaseDefinition database ? set(database, value) : r,
-        meaning, $"postgres:shop, {name}={example}", level: FeatureLevel.Fourth,
-        hasKey: hasKey ?? ((options, r) => IsOfDatabase(options, name, r)));
+        string name,
+        Func<DatabaseDefinition, string> get,
+        Func<DatabaseDefinition, string, DatabaseDefinition> set,
+        string meaning,
+        string example,
+        Func<KeyValues, ResourceDefinition, bool>? hasKey = null
+    ) =>
+        Key(
+            name,
+            KeyTypes.Text,
+            new(_ => "", "nothing"),
+            r => r is DatabaseDefinition database ? get(database) : "",
+            (r, value) => r is DatabaseDefinition database ? set(database, value) : r,
+            meaning,
+            $"postgres:shop, {name}={example}",
+            level: FeatureLevel.Fourth,
+            hasKey: hasKey ?? ((options, r) => IsOfDatabase(options, name, r))
+        );
 
     private static bool HasSlots(KeyValues options, ResourceDefinition resource) =>
         IsOfDatabase(options, "physical_slots", resource)
-        && (DatabaseDefinition.Names(options.Find("physical_slots")?.Text).FirstOrDefault(IsNoSlot) is not { } name
-            || WithoutEffect(options, "physical_slots", $"{Diagnostic.Shown(name)} cannot be the name of a slot",
-                $"use up to {SlotCharsMax} of a-z, 0-9 and _, and do not begin with drcm_"));
+        && (
+            DatabaseDefinition.Names(options.Find("physical_slots")?.Text).FirstOrDefault(IsNoSlot) is not { } name
+            || WithoutEffect(
+                options,
+                "physical_slots",
+                $"{Diagnostic.Shown(name)} cannot be the name of a slot",
+                $"use up to {SlotCharsMax} of a-z, 0-9 and _, and do not begin with drcm_"
+            )
+        );
 
     private static bool IsNoSlot(string name) =>
-        name.Length > SlotCharsMax || name.StartsWith("drcm_", StringComparison.Ordinal)
+        name.Length > SlotCharsMax
+        || name.StartsWith("drcm_", StringComparison.Ordinal)
         || !name.All(c => char.IsAsciiLetterLower(c) || char.IsAsciiDigit(c) || c == '_');
 
     private static bool HasBeforeMove(KeyValues options, ResourceDefinition resource) =>
         IsMoveCommand(options, "before_move", resource)
-        && (options.Find("before_move") is not { Text.Length: > 0 }
+        && (
+            options.Find("before_move") is not { Text.Length: > 0 }
             || options.Find("after_move") is { Text.Length: > 0 }
-            || WithoutEffect(options, "before_move", $"{resource.Id} has before_move, but no after_move to undo it",
-                "add after_move; if nothing has to be undone, write after_move=true"));
+            || WithoutEffect(
+                options,
+                "before_move",
+                $"{resource.Id} has before_move, but no after_move to undo it",
+                "add after_move; if nothing has to be undone, write after_move=true"
+            )
+        );
 
     private static bool IsMoveCommand(KeyValues options, string key, ResourceDefinition resource) =>
         IsOfDatabase(options, key, resource)
-        && (options.Find(key) is not { Text: { Length: > 0 } command }
+        && (
+            options.Find(key) is not { Text: { Length: > 0 } command }
             || ShellWords.TrySplit(command, out _, out var problem)
-            || WithoutEffect(options, key, $"{key} of {resource.Id} is no command: {problem}",
-                "write a program and its arguments; put anything else into a script"));
+            || WithoutEffect(
+                options,
+                key,
+                $"{key} of {resource.Id} is no command: {problem}",
+                "write a program and its arguments; put anything else into a script"
+            )
+        );
 
     private static bool HasTls(KeyValues options, ResourceDefinition resource) =>
         IsOfDatabase(options, "replication_tls", resource)
-        && (options.Has("replication_ca")
+        && (
+            options.Has("replication_ca")
             || options.Find("replication_tls")?.Text.StartsWith("verify-", StringComparison.OrdinalIgnoreCase) != true
-            || WithoutEffect(options, "replication_tls", $"{resource.Id} has no authority to verify certificates with",
-                "add replication_ca with the path of its file"));
+            || WithoutEffect(
+                options,
+                "replication_tls",
+                $"{resource.Id} has no authority to verify certificates with",
+                "add replication_ca with the path of its file"
+            )
+        );
 
-    private static bool HasAuthorities(KeyValues options, ResourceDefinition resource) => resource switch
-    {
-        DatabaseDefinition { Tls: < ReplicationTls.VerifyCa } => WithoutEffect(options, "replication_ca",
-            $"replication_ca has no effect, because {resource.Id} verifies no certificate",
-            "add replication_tls=verify-full, or remove replication_ca"),
-        DatabaseDefinition when options.Find("replication_ca") is not { Text: ['/', ..] } => WithoutEffect(
-            options, "replication_ca", $"replication_ca of {resource.Id} is no absolute path", "begin it with /"),
-        _ => IsOfDatabase(options, "replication_ca", resource),
-    };
+    private static bool HasAuthorities(KeyValues options, ResourceDefinition resource) =>
+        resource switch
+        {
+            DatabaseDefinition { Tls: < ReplicationTls.VerifyCa } => WithoutEffect(
+                options,
+                "replication_ca",
+                $"replication_ca has no effect, because {resource.Id} verifies no certificate",
+                "add replication_tls=verify-full, or remove replication_ca"
+            ),
+            DatabaseDefinition when options.Find("replication_ca") is not { Text: ['/', ..] } => WithoutEffect(
+                options,
+                "replication_ca",
+                $"replication_ca of {resource.Id} is no absolute path",
+                "begin it with /"
+            ),
+            _ => IsOfDatabase(options, "replication_ca", resource),
+        };
 
     private static bool IsOfDatabase(KeyValues options, string key, ResourceDefinition resource) =>
-        resource is DatabaseDefinition || WithoutEffect(
-            options, key, $"{key} is for [CM_POSTGRES], and {resource.Id} is not there", "remove it; it has no effect");
+        resource is DatabaseDefinition
+        || WithoutEffect(
+            options,
+            key,
+            $"{key} is for [CM_POSTGRES], and {resource.Id} is not there",
+            "remove it; it has no effect"
+        );
 }

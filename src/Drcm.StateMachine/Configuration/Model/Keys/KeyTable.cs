@@ -12,35 +12,55 @@ public sealed class KeyTable
         Rows = [.. rows];
         Keys = Rows.Select(r => r.Name).ToImmutableSortedSet(StringComparer.Ordinal);
         Reserved = reserved.ToImmutableSortedSet(StringComparer.Ordinal);
-        Spellings = Rows.SelectMany(r => r.Spellings.Select(s => KeyValuePair.Create(s, r.Name))).ToImmutableSortedDictionary(StringComparer.Ordinal);
-        _keys = Rows.SelectMany(r => r.Spellings.Append(r.Name).Select(s => KeyValuePair.Create(s, r))).ToImmutableSortedDictionary(StringComparer.OrdinalIgnoreCase);
+        Spellings = Rows.SelectMany(r => r.Spellings.Select(s => KeyValuePair.Create(s, r.Name)))
+            .ToImmutableSortedDictionary(StringComparer.Ordinal);
+        _keys = Rows.SelectMany(r => r.Spellings.Append(r.Name).Select(s => KeyValuePair.Create(s, r)))
+            .ToImmutableSortedDictionary(StringComparer.OrdinalIgnoreCase);
     }
 
-    public static KeyTable Server { get; } = new("CM_SERVER", "key = value", [.. ClusterKeys.All, .. LocalKeys.All], "engine", "etcd");
+    public static KeyTable Server { get; } =
+        new("CM_SERVER", "key = value", [.. ClusterKeys.All, .. LocalKeys.All], "engine", "etcd");
 
     public static KeyTable Node { get; } = new("CM_NODE", "key = value", NodeKeys.All);
 
-    public static KeyTable Options { get; } = new("CM_OPTIONS", "kind:nickname, key=value, ...", OptionKeys.All, "prefer")
-    {
-        RemedyForReserved = "remove it: the order of backups does this, and of the nodes that list a resource as a backup the first one in this file comes first",
-    };
+    public static KeyTable Options { get; } =
+        new("CM_OPTIONS", "kind:nickname, key=value, ...", OptionKeys.All, "prefer")
+        {
+            RemedyForReserved =
+                "remove it: the order of backups does this, and of the nodes that list a resource as a backup the first one in this file comes first",
+        };
 
     /// <summary>The rows of this section have no keys.</summary>
-    public static KeyTable Groups { get; } = new(GroupDefinition.Section, GroupDefinition.Form, [])
-    {
-        Remark = "One node runs all members and moves them together. They start in this order, each when the one before it runs, and stop in reverse.",
-    };
+    public static KeyTable Groups { get; } =
+        new(GroupDefinition.Section, GroupDefinition.Form, [])
+        {
+            Remark =
+                "One node runs all members and moves them together. They start in this order, each when the one before it runs, and stop in reverse.",
+        };
 
-    public static KeyTable Replication { get; } = new(ReplicationDefinition.Section, $"{string.Join(", ", ReplicationDefinition.Fields)}, key=value, ...", ReplicationKeys.All);
+    public static KeyTable Replication { get; } =
+        new(
+            ReplicationDefinition.Section,
+            $"{string.Join(", ", ReplicationDefinition.Fields)}, key=value, ...",
+            ReplicationKeys.All
+        );
 
-    public static KeyTable Checks { get; } = new(CheckDefinition.Section, $"{string.Join(", ", CheckDefinition.Fields)}, key=value, ...", CheckKeys.All);
+    public static KeyTable Checks { get; } =
+        new(CheckDefinition.Section, $"{string.Join(", ", CheckDefinition.Fields)}, key=value, ...", CheckKeys.All);
 
-    public static KeyTable Alerts { get; } = new("CM_ALERTS", "mail, text, webhook or exec, then key=value, ...", AlertKeys.All);
+    public static KeyTable Alerts { get; } =
+        new("CM_ALERTS", "mail, text, webhook or exec, then key=value, ...", AlertKeys.All);
 
     /// <summary>The tables of all sections except those for resources.</summary>
     public static ImmutableArray<KeyTable> All { get; } =
     [
-        Server, Node, Groups, Options, Checks, Replication, Alerts,
+        Server,
+        Node,
+        Groups,
+        Options,
+        Checks,
+        Replication,
+        Alerts,
         .. ServerSection.All.Select(s => new KeyTable(s.Name, s.Form, []) { Remark = s.Remark }),
     ];
 
@@ -69,7 +89,8 @@ public sealed class KeyTable
 
     public string RemedyForUnknown(string key)
     {
-        if (key == "nodes") return "write nodes= at the end of the row of a resource or a group";
+        if (key == "nodes")
+            return "write nodes= at the end of the row of a resource or a group";
         var near = Nearest.To(key, Keys.Concat(Reserved));
         return near is null ? "remove it; it has no effect" : $"did you mean {near}?";
     }

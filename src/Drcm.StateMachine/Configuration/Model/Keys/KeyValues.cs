@@ -27,8 +27,14 @@ internal sealed class KeyValues(KeyTable table, CmToken owner, DiagnosticBag bag
     public void AddPiece(CmToken token, string example)
     {
         var piece = new CmLine(token.Text, token.At);
-        if (piece.KeyAndText() is { } pair) Add(pair.Key, pair.Value, piece);
-        else bag.Error(token.At, $"{Diagnostic.Shown(token.Text)} is not key=value", $"write key=value, {example}; if it has a comma, in double quotes, and a double quote in it twice: \"key=a,b\"");
+        if (piece.KeyAndText() is { } pair)
+            Add(pair.Key, pair.Value, piece);
+        else
+            bag.Error(
+                token.At,
+                $"{Diagnostic.Shown(token.Text)} is not key=value",
+                $"write key=value, {example}; if it has a comma, in double quotes, and a double quote in it twice: \"key=a,b\""
+            );
     }
 
     private void Add(CmToken key, CmToken value, CmLine line)
@@ -51,7 +57,11 @@ internal sealed class KeyValues(KeyTable table, CmToken owner, DiagnosticBag bag
         }
         else if (name != key.Text)
         {
-            bag.Warn(key.At, $"{key.Text} is another spelling of {name}", $"write {name}; it counts as that{known.SpellingRemark}");
+            bag.Warn(
+                key.At,
+                $"{key.Text} is another spelling of {name}",
+                $"write {name}; it counts as that{known.SpellingRemark}"
+            );
         }
         _pairs[name] = (value, line);
     }
@@ -59,7 +69,8 @@ internal sealed class KeyValues(KeyTable table, CmToken owner, DiagnosticBag bag
     /// <summary>Adds the keys that only <paramref name="others"/> has.</summary>
     public void AddMissing(KeyValues others)
     {
-        foreach (var (key, pair) in others._pairs) _pairs.TryAdd(key, pair);
+        foreach (var (key, pair) in others._pairs)
+            _pairs.TryAdd(key, pair);
     }
 
     /// <summary>See <see cref="RefuseRow"/>.</summary>
@@ -83,9 +94,11 @@ internal sealed class KeyValues(KeyTable table, CmToken owner, DiagnosticBag bag
     /// <summary>The values of a list; empty if the key is absent.</summary>
     public ImmutableArray<CmToken> List(string key)
     {
-        if (!_pairs.TryGetValue(key, out var pair)) return [];
+        if (!_pairs.TryGetValue(key, out var pair))
+            return [];
         var values = pair.Line.ListValues();
-        if (values.Length <= CmLimits.ListMax) return values;
+        if (values.Length <= CmLimits.ListMax)
+            return values;
         bag.Error(pair.Value.At, $"{key} has more than {CmLimits.ListMax} values", "shorten it; the rest is left out");
         return values[..CmLimits.ListMax];
     }

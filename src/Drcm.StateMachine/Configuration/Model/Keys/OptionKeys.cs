@@ -7,69 +7,167 @@ internal static class OptionKeys
 
     public static ImmutableArray<ConfigKey<ResourceDefinition>> All { get; } =
     [
-        Key("exclusive", KeyTypes.YesNo, new(r => r.Id.Kind.IsAlwaysExclusive(), "no; yes for addresses, crontabs, and disks that several nodes may mount"),
-            r => r.IsExclusive, (r, value) => r with { IsExclusive = value },
+        Key(
+            "exclusive",
+            KeyTypes.YesNo,
+            new(
+                r => r.Id.Kind.IsAlwaysExclusive(),
+                "no; yes for addresses, crontabs, and disks that several nodes may mount"
+            ),
+            r => r.IsExclusive,
+            (r, value) => r with { IsExclusive = value },
             "The resource never runs on two nodes at once. Addresses, crontabs and the primary of a replicated "
-            + "database are always exclusive. A change to no waits for the next start of the resource. A change to "
-            + "yes does not wait, because drcm config apply restarts the resource for it.",
-            "application:ldm, exclusive=yes", change: KeyChange.NextStart, readFor: Exclusive),
-        Limit("start_timeout", 60, open: 60, r => r.StartTimeout, (r, value) => r with { StartTimeout = value },
+                + "database are always exclusive. A change to no waits for the next start of the resource. A change to "
+                + "yes does not wait, because drcm config apply restarts the resource for it.",
+            "application:ldm, exclusive=yes",
+            change: KeyChange.NextStart,
+            readFor: Exclusive
+        ),
+        Limit(
+            "start_timeout",
+            60,
+            open: 60,
+            r => r.StartTimeout,
+            (r, value) => r with { StartTimeout = value },
             "If a start takes longer than this, drcm kills the script and treats the start as failed.",
-            "service:web, start_timeout=60"),
-        Limit("stop_timeout", 30, open: 30, r => r.StopTimeout, (r, value) => r with { StopTimeout = value },
+            "service:web, start_timeout=60"
+        ),
+        Limit(
+            "stop_timeout",
+            30,
+            open: 30,
+            r => r.StopTimeout,
+            (r, value) => r with { StopTimeout = value },
             "If an orderly stop takes longer than this, drcm kills the script and treats the stop as failed. "
-            + "Only a lower limit waits for the next start; a higher one takes effect at once.",
-            "service:web, stop_timeout=30", change: KeyChange.NextStart),
-        Limit("monitor_timeout", 20, open: 20, r => r.MonitorTimeout, (r, value) => r with { MonitorTimeout = value },
+                + "Only a lower limit waits for the next start; a higher one takes effect at once.",
+            "service:web, stop_timeout=30",
+            change: KeyChange.NextStart
+        ),
+        Limit(
+            "monitor_timeout",
+            20,
+            open: 20,
+            r => r.MonitorTimeout,
+            (r, value) => r with { MonitorTimeout = value },
             "If a monitor run takes longer than this, drcm kills the script and treats the run as failed.",
-            "service:web, monitor_timeout=20"),
-        Key("migration_threshold", KeyTypes.Number("failures", 1, ThresholdMax), 3, r => r.MigrationThreshold, (r, value) => r with { MigrationThreshold = value },
-            "Failures on one node after which the resource moves to another node.", "service:web, migration_threshold=3"),
-        Key("failback", KeyTypes.Failback, new(r => r.Failback, "failback of [CM_SERVER]; in [CM_POSTGRES]: manual"), r => r.Failback, (r, value) => r with { Failback = value },
+            "service:web, monitor_timeout=20"
+        ),
+        Key(
+            "migration_threshold",
+            KeyTypes.Number("failures", 1, ThresholdMax),
+            3,
+            r => r.MigrationThreshold,
+            (r, value) => r with { MigrationThreshold = value },
+            "Failures on one node after which the resource moves to another node.",
+            "service:web, migration_threshold=3"
+        ),
+        Key(
+            "failback",
+            KeyTypes.Failback,
+            new(r => r.Failback, "failback of [CM_SERVER]; in [CM_POSTGRES]: manual"),
+            r => r.Failback,
+            (r, value) => r with { Failback = value },
             "When the resource returns to its home node. auto: as soon as the node is healthy. manual: only when "
-            + "you move the resource. delay: after the node has been up for SECONDS.",
-            "ip:web, failback=manual"),
-        Key("probe", KeyTypes.Word(("built-in", ProbeKind.BuiltIn), ("script", ProbeKind.Script)), ProbeKind.BuiltIn,
-            r => r.Probe, (r, value) => r with { Probe = value },
+                + "you move the resource. delay: after the node has been up for SECONDS.",
+            "ip:web, failback=manual"
+        ),
+        Key(
+            "probe",
+            KeyTypes.Word(("built-in", ProbeKind.BuiltIn), ("script", ProbeKind.Script)),
+            ProbeKind.BuiltIn,
+            r => r.Probe,
+            (r, value) => r with { Probe = value },
             "How an address or a crontab is monitored: by drcmd itself, or by its script with the argument status. "
-            + "Other resources are always monitored by their scripts.",
-            "ip:web, probe=built-in", change: KeyChange.NextStart, hasKey: HasProbe),
-        Key("catch_up", CatchUpWords, CatchUp.None,
-            r => r is CrontabDefinition crontab ? crontab.CatchUp : CatchUp.None, (r, value) => r is CrontabDefinition crontab ? crontab with { CatchUp = value } : r,
+                + "Other resources are always monitored by their scripts.",
+            "ip:web, probe=built-in",
+            change: KeyChange.NextStart,
+            hasKey: HasProbe
+        ),
+        Key(
+            "catch_up",
+            CatchUpWords,
+            CatchUp.None,
+            r => r is CrontabDefinition crontab ? crontab.CatchUp : CatchUp.None,
+            (r, value) => r is CrontabDefinition crontab ? crontab with { CatchUp = value } : r,
             "What happens to cron jobs that were due during a takeover. none: drcm only reports them. once: the "
-            + "new owner runs each missed job one time.",
-            "cron:apps, catch_up=once", leftOut: "none", hasKey: HasCatchUp),
-        Key("with", KeyTypes.Text, new(_ => "",
-            "the file systems that the resource appears to use; drcm config check lists them"),
-            r => r.Company, (r, value) => r.InCompany(value),
+                + "new owner runs each missed job one time.",
+            "cron:apps, catch_up=once",
+            leftOut: "none",
+            hasKey: HasCatchUp
+        ),
+        Key(
+            "with",
+            KeyTypes.Text,
+            new(_ => "", "the file systems that the resource appears to use; drcm config check lists them"),
+            r => r.Company,
+            (r, value) => r.InCompany(value),
             "Resources and checks that this resource needs on its node, separated by blanks; or none. This resource "
-            + "starts after the listed resources, stops before them, and moves with them (docs/filesystems.md). It "
-            + "prefers a node where the listed checks are good (docs/checks.md).",
-            "application:ldm, with=filesystem:data", level: FeatureLevel.Second),
-        Key("needs", KeyTypes.Text, new(_ => "", "nothing"), r => r.Needs, (r, value) => r with { Needs = value },
+                + "starts after the listed resources, stops before them, and moves with them (docs/filesystems.md). It "
+                + "prefers a node where the listed checks are good (docs/checks.md).",
+            "application:ldm, with=filesystem:data",
+            level: FeatureLevel.Second
+        ),
+        Key(
+            "needs",
+            KeyTypes.Text,
+            new(_ => "", "nothing"),
+            r => r.Needs,
+            (r, value) => r with { Needs = value },
             "Resources or groups, separated by blanks, that have to run on some node before this one starts. drcm "
-            + "stops this resource before it stops or moves a listed one. If the node of a listed resource "
-            + "dies, this resource keeps running.",
-            "service:web, needs=ip:web", level: FeatureLevel.Second),
-        Key("apart", KeyTypes.Text, new(_ => "", "nothing"), r => r.Apart, (r, value) => r with { Apart = value },
+                + "stops this resource before it stops or moves a listed one. If the node of a listed resource "
+                + "dies, this resource keeps running.",
+            "service:web, needs=ip:web",
+            level: FeatureLevel.Second
+        ),
+        Key(
+            "apart",
+            KeyTypes.Text,
+            new(_ => "", "nothing"),
+            r => r.Apart,
+            (r, value) => r with { Apart = value },
             "Resources or groups, separated by blanks, whose node this one avoids. If no other node is available, this "
-            + "resource shares a node with them.",
-            "application:ldm, apart=ip:web", level: FeatureLevel.Second),
-        Key("foreign", ForeignWords, ForeignPolicy.Report, r => r.Foreign, (r, value) => r with { Foreign = value },
+                + "resource shares a node with them.",
+            "application:ldm, apart=ip:web",
+            level: FeatureLevel.Second
+        ),
+        Key(
+            "foreign",
+            ForeignWords,
+            ForeignPolicy.Report,
+            r => r.Foreign,
+            (r, value) => r with { Foreign = value },
             "What drcm does when somebody starts a second copy of an exclusive service or application on another node. report: reports it. stop: also stops the copy. ignore: does not look, because the copy is meant to run there.",
-            "service:web, foreign=stop", level: FeatureLevel.Second, leftOut: "report", hasKey: HasForeign),
-        Key("status_program", KeyTypes.Text, new(_ => "", "nothing"),
-            r => r is ApplicationDefinition application ? application.StatusProgram : "", (r, value) => r is ApplicationDefinition application ? application with { StatusProgram = value } : r,
+            "service:web, foreign=stop",
+            level: FeatureLevel.Second,
+            leftOut: "report",
+            hasKey: HasForeign
+        ),
+        Key(
+            "status_program",
+            KeyTypes.Text,
+            new(_ => "", "nothing"),
+            r => r is ApplicationDefinition application ? application.StatusProgram : "",
+            (r, value) => r is ApplicationDefinition application ? application with { StatusProgram = value } : r,
             "Command that says whether an application runs, and starts nothing. Exit code 0: it runs; 3: it does not. "
-            + "drcm uses the command to find copies that were started by hand, and to verify after a failed stop "
-            + "that the application no longer runs.",
-            "application:ldm, status_program=/usr/local/bin/ldm-status", level: FeatureLevel.Second, hasKey: HasStatusProgram),
-        Key("restart", RestartWords, RestartPolicy.No,
+                + "drcm uses the command to find copies that were started by hand, and to verify after a failed stop "
+                + "that the application no longer runs.",
+            "application:ldm, status_program=/usr/local/bin/ldm-status",
+            level: FeatureLevel.Second,
+            hasKey: HasStatusProgram
+        ),
+        Key(
+            "restart",
+            RestartWords,
+            RestartPolicy.No,
             r => r is ApplicationDefinition application ? application.Restart : RestartPolicy.No,
             (r, value) => r is ApplicationDefinition application ? application with { Restart = value } : r,
             "What drcm does when an application without ensure_script ends by itself (docs/scripts.md). no: shows it in the status. "
-            + "on-failure: starts it again after an error. always: starts it again.",
-            "application:shop, restart=on-failure", level: FeatureLevel.Third, leftOut: "no", hasKey: HasRestart),
+                + "on-failure: starts it again after an error. always: starts it again.",
+            "application:shop, restart=on-failure",
+            level: FeatureLevel.Third,
+            leftOut: "no",
+            hasKey: HasRestart
+        ),
         .. DatabaseKeys.All,
     ];
 
@@ -81,11 +179,29 @@ internal static class OptionKeys
     ];
 
     public static ConfigKey<ResourceDefinition, T> Key<T>(
-        string name, KeyType<T> type, KeyDefault<ResourceDefinition, T> otherwise, Func<ResourceDefinition, T> get, Func<ResourceDefinition, T, ResourceDefinition> set,
-        string meaning, string example, KeyChange change = KeyChange.AtOnce, int level = FeatureLevel.First, Func<KeyValues, ResourceDefinition, T>? readFor = null,
-        string? leftOut = null, Func<KeyValues, ResourceDefinition, bool>? hasKey = null) => new(name, level)
+        string name,
+        KeyType<T> type,
+        KeyDefault<ResourceDefinition, T> otherwise,
+        Func<ResourceDefinition, T> get,
+        Func<ResourceDefinition, T, ResourceDefinition> set,
+        string meaning,
+        string example,
+        KeyChange change = KeyChange.AtOnce,
+        int level = FeatureLevel.First,
+        Func<KeyValues, ResourceDefinition, T>? readFor = null,
+        string? leftOut = null,
+        Func<KeyValues, ResourceDefinition, bool>? hasKey = null
+    ) =>
+        new(name, level)
         {
-            Type = type, Default = otherwise, Get = get, Meaning = meaning, Example = example, Change = change, ReadFor = readFor, LeftOut = leftOut,
+            Type = type,
+            Default = otherwise,
+            Get = get,
+            Meaning = meaning,
+            Example = example,
+            Change = change,
+            ReadFor = readFor,
+            LeftOut = leftOut,
             HasKey = hasKey,
             // Most options of a row have their default, and need no copy of the row.
             Set = (r, value) => EqualityComparer<T>.Default.Equals(get(r), value) ? r : set(r, value),
@@ -95,21 +211,33 @@ internal static class OptionKeys
     /// <param name="open">What nodes assume if an OCF agent advises no limit. Stored texts do not contain this number,
     /// so it never changes.</param>
     private static ConfigKey<ResourceDefinition, TimeLimit> Limit(
-        string name, int seconds, int open, Func<ResourceDefinition, TimeLimit> get,
-        Func<ResourceDefinition, TimeLimit, ResourceDefinition> set, string meaning, string example,
-        KeyChange change = KeyChange.AtOnce)
+        string name,
+        int seconds,
+        int open,
+        Func<ResourceDefinition, TimeLimit> get,
+        Func<ResourceDefinition, TimeLimit, ResourceDefinition> set,
+        string meaning,
+        string example,
+        KeyChange change = KeyChange.AtOnce
+    )
     {
         var ofAgents = new TimeLimit(TimeSpan.FromSeconds(open), IsOpen: true);
         var otherwise = new KeyDefault<ResourceDefinition, TimeLimit>(
             r => r is ScriptedDefinition { Agent: not null } ? ofAgents : TimeSpan.FromSeconds(seconds),
-            $"{seconds}; what an OCF agent advises");
+            $"{seconds}; what an OCF agent advises"
+        );
         return Key(name, KeyTypes.Limit(ofAgents), otherwise, get, set, meaning, example, change);
     }
 
-    private static KeyType<ForeignPolicy> ForeignWords => KeyTypes.Word(("report", ForeignPolicy.Report), ("stop", ForeignPolicy.Stop), ("ignore", ForeignPolicy.Ignore));
+    private static KeyType<ForeignPolicy> ForeignWords =>
+        KeyTypes.Word(("report", ForeignPolicy.Report), ("stop", ForeignPolicy.Stop), ("ignore", ForeignPolicy.Ignore));
 
     private static KeyType<RestartPolicy> RestartWords =>
-        KeyTypes.Word(("no", RestartPolicy.No), ("on-failure", RestartPolicy.OnFailure), ("always", RestartPolicy.Always));
+        KeyTypes.Word(
+            ("no", RestartPolicy.No),
+            ("on-failure", RestartPolicy.OnFailure),
+            ("always", RestartPolicy.Always)
+        );
 
     private static KeyType<CatchUp> CatchUpWords => KeyTypes.Word(("none", CatchUp.None), ("once", CatchUp.Once));
 
@@ -118,7 +246,11 @@ internal static class OptionKeys
         var isAlways = resource.Id.Kind.IsAlwaysExclusive();
         var value = options.Bool("exclusive", isAlways);
         if (isAlways && !value)
-            options.Bag.Error(options.PositionOf("exclusive"), $"a resource of kind {resource.Id.Kind.Word()} is always exclusive", "remove exclusive; it stays exclusive");
+            options.Bag.Error(
+                options.PositionOf("exclusive"),
+                $"a resource of kind {resource.Id.Kind.Word()} is always exclusive",
+                "remove exclusive; it stays exclusive"
+            );
         return isAlways || value;
     }
 
@@ -126,37 +258,66 @@ internal static class OptionKeys
         resource is not IpAddressDefinition { IsAuto: true }
         || !TypedValues.IsOneOf(options.Find("probe")?.Text ?? "", "script")
         || WithoutEffect(
-            options, "probe", $"the script of {resource.Id} needs netmask and interface", "add them to its row");
+            options,
+            "probe",
+            $"the script of {resource.Id} needs netmask and interface",
+            "add them to its row"
+        );
 
-    private static bool HasCatchUp(KeyValues options, ResourceDefinition resource) => resource is CrontabDefinition
+    private static bool HasCatchUp(KeyValues options, ResourceDefinition resource) =>
+        resource is CrontabDefinition
         || WithoutEffect(
-            options, "catch_up", $"catch_up is for crontabs, and {resource.Id} is none", "remove it; it has no effect");
+            options,
+            "catch_up",
+            $"catch_up is for crontabs, and {resource.Id} is none",
+            "remove it; it has no effect"
+        );
 
-    private static bool HasForeign(KeyValues options, ResourceDefinition resource) => resource switch
-    {
-        ServiceDefinition => true,
-        ApplicationDefinition => options.Has("status_program") || WithoutEffect(options, "foreign",
-            $"foreign has no effect on {resource.Id} without status_program, the command that says whether it runs",
-            "add status_program, or remove foreign"),
-        _ => WithoutEffect(options, "foreign",
-            $"foreign is for services and applications, and {resource.Id} is neither", "remove it; it has no effect"),
-    };
+    private static bool HasForeign(KeyValues options, ResourceDefinition resource) =>
+        resource switch
+        {
+            ServiceDefinition => true,
+            ApplicationDefinition => options.Has("status_program")
+                || WithoutEffect(
+                    options,
+                    "foreign",
+                    $"foreign has no effect on {resource.Id} without status_program, the command that says whether it runs",
+                    "add status_program, or remove foreign"
+                ),
+            _ => WithoutEffect(
+                options,
+                "foreign",
+                $"foreign is for services and applications, and {resource.Id} is neither",
+                "remove it; it has no effect"
+            ),
+        };
 
     private static bool HasStatusProgram(KeyValues options, ResourceDefinition resource) =>
         resource is ApplicationDefinition
-        || WithoutEffect(options, "status_program", $"status_program is for applications, and {resource.Id} is none",
-            "remove it; its script is asked with the argument status");
+        || WithoutEffect(
+            options,
+            "status_program",
+            $"status_program is for applications, and {resource.Id} is none",
+            "remove it; its script is asked with the argument status"
+        );
 
     private static bool HasRestart(KeyValues options, ResourceDefinition resource)
     {
         if (resource is ApplicationDefinition { EnsureScript.Length: > 0 })
         {
-            options.Bag.Warn(options.PositionOf("restart"),
-                $"restart has no effect on {resource.Id}, whose ensure_script decides", "remove one of them");
+            options.Bag.Warn(
+                options.PositionOf("restart"),
+                $"restart has no effect on {resource.Id}, whose ensure_script decides",
+                "remove one of them"
+            );
         }
         return resource is ApplicationDefinition
-            || WithoutEffect(options, "restart", $"restart is for applications, and {resource.Id} is none",
-                "remove it; its script is called with watch, and a failed check starts it again");
+            || WithoutEffect(
+                options,
+                "restart",
+                $"restart is for applications, and {resource.Id} is none",
+                "remove it; its script is called with watch, and a failed check starts it again"
+            );
     }
 
     public static bool WithoutEffect(KeyValues options, string key, string what, string remedy)

@@ -62,7 +62,10 @@ internal static class OwnedKeys
     /// <exception cref="StoredTextException">The text is damaged, or has a key that only a later release
     /// knows.</exception>
     public static TOwner ReadStored<TOwner>(
-        this ImmutableArray<ConfigKey<TOwner>> keys, StoredPairs stored, TOwner owner)
+        this ImmutableArray<ConfigKey<TOwner>> keys,
+        StoredPairs stored,
+        TOwner owner
+    )
     {
         var read = keys.Aggregate(owner, (read, key) => key.ReadStored(stored, read));
         stored.End();
@@ -74,7 +77,8 @@ internal static class OwnedKeys
     {
         foreach (var key in keys)
         {
-            foreach (var value in key.Write(owner)) yield return $"{key.Name}={value}";
+            foreach (var value in key.Write(owner))
+                yield return $"{key.Name}={value}";
         }
     }
 }

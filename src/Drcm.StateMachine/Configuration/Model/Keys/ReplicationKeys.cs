@@ -7,36 +7,126 @@ internal static class ReplicationKeys
 
     public static ImmutableArray<ConfigKey<ReplicationDefinition>> All { get; } =
     [
-        Key("every", KeyTypes.Seconds, TimeSpan.FromMinutes(5), r => r.Every, (r, value) => r with { Every = value }, "Time from the start of one push to the start of the next."),
-        Key("timeout", KeyTypes.Seconds, TimeSpan.FromHours(1), r => r.Timeout, (r, value) => r with { Timeout = value }, "Time limit of a push."),
-        Key("handover", KeyTypes.SecondsOrZero, TimeSpan.FromMinutes(1), r => r.Handover, (r, value) => r with { Handover = value },
+        Key(
+            "every",
+            KeyTypes.Seconds,
+            TimeSpan.FromMinutes(5),
+            r => r.Every,
+            (r, value) => r with { Every = value },
+            "Time from the start of one push to the start of the next."
+        ),
+        Key(
+            "timeout",
+            KeyTypes.Seconds,
+            TimeSpan.FromHours(1),
+            r => r.Timeout,
+            (r, value) => r with { Timeout = value },
+            "Time limit of a push."
+        ),
+        Key(
+            "handover",
+            KeyTypes.SecondsOrZero,
+            TimeSpan.FromMinutes(1),
+            r => r.Handover,
+            (r, value) => r with { Handover = value },
             "How long an orderly move of the resource may wait for a last push. 0: the resource moves without a last "
-            + "push."),
-        Key("bandwidth", KeyTypes.Number("KiB/s", 0, BandwidthMax), 0, r => r.BandwidthKib, (r, value) => r with { BandwidthKib = value }, "Limit for a push. 0: none.", "bandwidth=20000"),
-        Key("user", KeyTypes.Text, "root", r => r.User, (r, value) => r with { User = value }, "Account on the other node."),
-        Key("key", KeyTypes.Text, new(_ => "", "what ssh finds itself"), r => r.KeyFile, (r, value) => r with { KeyFile = value }, "Absolute path of root's private key for ssh.", "key=/root/.ssh/id_drcm"),
-        Key("port", KeyTypes.Port, 22, r => r.SshPort, (r, value) => r with { SshPort = value }, "Port of sshd on the other node."),
-        Key("mounted", KeyTypes.YesNo, false, r => r.MustBeMounted, (r, value) => r with { MustBeMounted = value },
-            "yes: a node pushes or receives only while a file system is mounted on the directory."),
-        Key("owners", KeyTypes.Word(("number", false), ("name", true)), false, r => r.HasOwnersByName,
+                + "push."
+        ),
+        Key(
+            "bandwidth",
+            KeyTypes.Number("KiB/s", 0, BandwidthMax),
+            0,
+            r => r.BandwidthKib,
+            (r, value) => r with { BandwidthKib = value },
+            "Limit for a push. 0: none.",
+            "bandwidth=20000"
+        ),
+        Key(
+            "user",
+            KeyTypes.Text,
+            "root",
+            r => r.User,
+            (r, value) => r with { User = value },
+            "Account on the other node."
+        ),
+        Key(
+            "key",
+            KeyTypes.Text,
+            new(_ => "", "what ssh finds itself"),
+            r => r.KeyFile,
+            (r, value) => r with { KeyFile = value },
+            "Absolute path of root's private key for ssh.",
+            "key=/root/.ssh/id_drcm"
+        ),
+        Key(
+            "port",
+            KeyTypes.Port,
+            22,
+            r => r.SshPort,
+            (r, value) => r with { SshPort = value },
+            "Port of sshd on the other node."
+        ),
+        Key(
+            "mounted",
+            KeyTypes.YesNo,
+            false,
+            r => r.MustBeMounted,
+            (r, value) => r with { MustBeMounted = value },
+            "yes: a node pushes or receives only while a file system is mounted on the directory."
+        ),
+        Key(
+            "owners",
+            KeyTypes.Word(("number", false), ("name", true)),
+            false,
+            r => r.HasOwnersByName,
             (r, value) => r with { HasOwnersByName = value },
             "Whether files and ACLs keep the numbers or the names of their users and groups.",
-            "owners=name", FeatureLevel.Fifth, leftOut: "number"),
-        Key("exclude", KeyTypes.Text, new(_ => "", "none"), r => r.Exclude, (r, value) => r with { Exclude = value },
+            "owners=name",
+            FeatureLevel.Fifth,
+            leftOut: "number"
+        ),
+        Key(
+            "exclude",
+            KeyTypes.Text,
+            new(_ => "", "none"),
+            r => r.Exclude,
+            (r, value) => r with { Exclude = value },
             "Patterns of rsync, separated by blanks. Matching files are neither copied nor deleted.",
-            "exclude=/cache/ *.tmp", FeatureLevel.Fifth),
-        Key("via", KeyTypes.Text, new(_ => "", "the first keep_alive_ip"), r => r.Via,
+            "exclude=/cache/ *.tmp",
+            FeatureLevel.Fifth
+        ),
+        Key(
+            "via",
+            KeyTypes.Text,
+            new(_ => "", "the first keep_alive_ip"),
+            r => r.Via,
             (r, value) => r with { Via = value },
             "NODE:ADDRESS, separated by blanks: the addresses at which these nodes receive pushes.",
-            "via=cmnode2:10.9.0.2", FeatureLevel.Fifth),
+            "via=cmnode2:10.9.0.2",
+            FeatureLevel.Fifth
+        ),
     ];
 
     private static ConfigKey<ReplicationDefinition, T> Key<T>(
-        string name, KeyType<T> type, KeyDefault<ReplicationDefinition, T> otherwise, Func<ReplicationDefinition, T> get, Func<ReplicationDefinition, T, ReplicationDefinition> set,
-        string meaning, string? example = null, int level = FeatureLevel.First,
-        string? leftOut = null) => new(name, level)
+        string name,
+        KeyType<T> type,
+        KeyDefault<ReplicationDefinition, T> otherwise,
+        Func<ReplicationDefinition, T> get,
+        Func<ReplicationDefinition, T, ReplicationDefinition> set,
+        string meaning,
+        string? example = null,
+        int level = FeatureLevel.First,
+        string? leftOut = null
+    ) =>
+        new(name, level)
         {
-            Type = type, Default = otherwise, Get = get, Set = set, Meaning = meaning, Example = example ?? $"{name}={type.Write(otherwise.Of(null!))}",
-            Change = KeyChange.AtOnce, LeftOut = leftOut,
+            Type = type,
+            Default = otherwise,
+            Get = get,
+            Set = set,
+            Meaning = meaning,
+            Example = example ?? $"{name}={type.Write(otherwise.Of(null!))}",
+            Change = KeyChange.AtOnce,
+            LeftOut = leftOut,
         };
 }

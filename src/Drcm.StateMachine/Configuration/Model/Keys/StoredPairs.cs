@@ -11,7 +11,8 @@ internal sealed class StoredPairs(StoredLine at)
     public static StoredPairs Of(StoredSection section)
     {
         var pairs = new StoredPairs(section.Header);
-        foreach (var line in section.Lines) pairs.Add(line, line.Text, " = ");
+        foreach (var line in section.Lines)
+            pairs.Add(line, line.Text, " = ");
         return pairs;
     }
 
@@ -19,15 +20,18 @@ internal sealed class StoredPairs(StoredLine at)
     public static StoredPairs Of(StoredLine row, IEnumerable<string> values)
     {
         var pairs = new StoredPairs(row);
-        foreach (var value in values) pairs.Add(row, value, "=");
+        foreach (var value in values)
+            pairs.Add(row, value, "=");
         return pairs;
     }
 
     private void Add(StoredLine line, string text, string separator)
     {
         var end = text.IndexOf(separator, StringComparison.Ordinal);
-        if (end <= 0) throw line.Damaged("a line without key and value");
-        if (!_pairs.TryAdd(text[..end], (text[(end + separator.Length)..], line))) throw line.Damaged($"{text[..end]} is given twice");
+        if (end <= 0)
+            throw line.Damaged("a line without key and value");
+        if (!_pairs.TryAdd(text[..end], (text[(end + separator.Length)..], line)))
+            throw line.Damaged($"{text[..end]} is given twice");
     }
 
     public void AddMissing(string key, string text) => _pairs.TryAdd(key, (text, at));
@@ -46,7 +50,8 @@ internal sealed class StoredPairs(StoredLine at)
         var text = Text(key);
         foreach (var (word, meaning) in words)
         {
-            if (word == text) return meaning;
+            if (word == text)
+                return meaning;
         }
         throw at.Unknown($"{key} is \"{text}\"");
     }
@@ -60,7 +65,8 @@ internal sealed class StoredPairs(StoredLine at)
     public TimeSpan Seconds(string key) => StoredSpan.Seconds(Text(key)) ?? throw NoDuration(key);
 
     /// <summary>Reads a duration above zero.</summary>
-    public TimeSpan Milliseconds(string key) => StoredSpan.Milliseconds(Text(key)) is { Ticks: > 0 } span ? span : throw NoDuration(key);
+    public TimeSpan Milliseconds(string key) =>
+        StoredSpan.Milliseconds(Text(key)) is { Ticks: > 0 } span ? span : throw NoDuration(key);
 
     public FailbackPolicy Failback(string key)
     {
@@ -70,14 +76,18 @@ internal sealed class StoredPairs(StoredLine at)
         {
             "auto" => FailbackPolicy.Auto,
             "manual" => new FailbackPolicy(FailbackKind.Manual, TimeSpan.Zero),
-            _ when text.StartsWith(delay, StringComparison.Ordinal) => new FailbackPolicy(FailbackKind.Delayed, StoredSpan.Seconds(text[delay.Length..]) ?? throw NoDuration(key)),
+            _ when text.StartsWith(delay, StringComparison.Ordinal) => new FailbackPolicy(
+                FailbackKind.Delayed,
+                StoredSpan.Seconds(text[delay.Length..]) ?? throw NoDuration(key)
+            ),
             _ => throw at.Unknown($"{key} is \"{text}\""),
         };
     }
 
     public void End()
     {
-        if (_pairs.Keys.Min(StringComparer.Ordinal) is { } key) throw _pairs[key].Line.Unknown($"unknown key {key}");
+        if (_pairs.Keys.Min(StringComparer.Ordinal) is { } key)
+            throw _pairs[key].Line.Unknown($"unknown key {key}");
     }
 
     public StoredTextException Damaged(string what) => at.Damaged(what);
@@ -95,7 +105,8 @@ internal static class StoredSpan
     public static TimeSpan? Milliseconds(string text) => Read(text, TimeSpan.TicksPerMillisecond);
 
     private static TimeSpan? Read(string text, long unit) =>
-        decimal.TryParse(text, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var value) && value <= TimeSpan.MaxValue.Ticks / unit
+        decimal.TryParse(text, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var value)
+        && value <= TimeSpan.MaxValue.Ticks / unit
             ? new TimeSpan((long)(value * unit))
             : null;
 }

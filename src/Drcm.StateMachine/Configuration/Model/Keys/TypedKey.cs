@@ -35,7 +35,8 @@ internal sealed class ConfigKey<TOwner, T>(string name, int level) : ConfigKey<T
 
     public override TOwner Read(KeyValues values, TOwner owner)
     {
-        if (ReadFor is not null) return Set(owner, ReadFor(values, owner));
+        if (ReadFor is not null)
+            return Set(owner, ReadFor(values, owner));
         var otherwise = Default.Of(owner);
         var isMeaningless = values.Has(Name) && HasKey?.Invoke(values, owner) == false;
         return Set(owner, isMeaningless ? otherwise : Type.Read(values, Name, otherwise, IsFatal));
@@ -49,7 +50,8 @@ internal sealed class ConfigKey<TOwner, T>(string name, int level) : ConfigKey<T
 
     public override TOwner ReadStored(StoredPairs stored, TOwner owner)
     {
-        if (LeftOut is not null) stored.AddMissing(Name, LeftOut);
+        if (LeftOut is not null)
+            stored.AddMissing(Name, LeftOut);
         var value = Type.ReadStored(stored, Name);
         var read = Set(owner, value);
         // In this release, the key may have no meaning for this owner.
@@ -59,7 +61,8 @@ internal sealed class ConfigKey<TOwner, T>(string name, int level) : ConfigKey<T
             : throw stored.Unknown(Name);
     }
 
-    public override TOwner Copy(TOwner from, TOwner to) => EqualityComparer<T>.Default.Equals(Get(from), Get(to)) ? to : Set(to, Get(from));
+    public override TOwner Copy(TOwner from, TOwner to) =>
+        EqualityComparer<T>.Default.Equals(Get(from), Get(to)) ? to : Set(to, Get(from));
 }
 
 /// <summary>The value of an absent key.</summary>

@@ -8,9 +8,16 @@ internal static class TypedValues
 
     public static long Number(this KeyValues values, string key, long otherwise, long min, long max, bool fatal = false)
     {
-        if (Given(values, key, fatal) is not { } token) return otherwise;
+        if (Given(values, key, fatal) is not { } token)
+            return otherwise;
         if (!long.TryParse(WithoutSemicolon(values, key, token), Integer, CultureInfo.InvariantCulture, out var number))
-            return values.Bad(key, fatal, $"is {Diagnostic.Shown(token.Text)}, not a whole number", Range(min, max), otherwise);
+            return values.Bad(
+                key,
+                fatal,
+                $"is {Diagnostic.Shown(token.Text)}, not a whole number",
+                Range(min, max),
+                otherwise
+            );
         return number >= min && number <= max
             ? number
             : values.Bad(key, fatal, $"is {number}, out of range", Range(min, max), otherwise);
@@ -24,13 +31,22 @@ internal static class TypedValues
 
     public static bool? BoolOrNull(this KeyValues values, string key)
     {
-        if (Given(values, key, fatal: false) is not { } token) return null;
+        if (Given(values, key, fatal: false) is not { } token)
+            return null;
         var word = WithoutSemicolon(values, key, token);
-        if (long.TryParse(word, Integer, CultureInfo.InvariantCulture, out var number) && number >= 0) return number > 0;
-        if (IsOneOf(word, "true", "yes", "on", "t", "y")) return true;
-        if (IsOneOf(word, "false", "no", "off", "f", "n")) return false;
-        return values.Bad(key, fatal: false, $"is {Diagnostic.Shown(token.Text)}, neither yes nor no", "write 1 or 0",
-            default(bool?));
+        if (long.TryParse(word, Integer, CultureInfo.InvariantCulture, out var number) && number >= 0)
+            return number > 0;
+        if (IsOneOf(word, "true", "yes", "on", "t", "y"))
+            return true;
+        if (IsOneOf(word, "false", "no", "off", "f", "n"))
+            return false;
+        return values.Bad(
+            key,
+            fatal: false,
+            $"is {Diagnostic.Shown(token.Text)}, neither yes nor no",
+            "write 1 or 0",
+            default(bool?)
+        );
     }
 
     public static TimeSpan Seconds(this KeyValues values, string key, TimeSpan otherwise, bool fatal = false) =>
@@ -46,24 +62,40 @@ internal static class TypedValues
     public static FailbackPolicy Failback(this KeyValues values, FailbackPolicy otherwise, bool fatal)
     {
         const string key = "failback";
-        if (Given(values, key, fatal) is not { } token) return otherwise;
+        if (Given(values, key, fatal) is not { } token)
+            return otherwise;
         var text = WithoutSemicolon(values, key, token);
-        if (IsOneOf(text, "auto")) return FailbackPolicy.Auto;
-        if (IsOneOf(text, "manual")) return new FailbackPolicy(FailbackKind.Manual, TimeSpan.Zero);
-        if (text.StartsWith("delay", StringComparison.OrdinalIgnoreCase) &&
-            text["delay".Length..].TrimStart().StartsWith('=') &&
-            DurationText.TrySeconds(text[(text.IndexOf('=') + 1)..].Trim(), out var delay) && delay >= TimeSpan.Zero)
+        if (IsOneOf(text, "auto"))
+            return FailbackPolicy.Auto;
+        if (IsOneOf(text, "manual"))
+            return new FailbackPolicy(FailbackKind.Manual, TimeSpan.Zero);
+        if (
+            text.StartsWith("delay", StringComparison.OrdinalIgnoreCase)
+            && text["delay".Length..].TrimStart().StartsWith('=')
+            && DurationText.TrySeconds(text[(text.IndexOf('=') + 1)..].Trim(), out var delay)
+            && delay >= TimeSpan.Zero
+        )
             return new FailbackPolicy(FailbackKind.Delayed, delay);
         return values.Bad(key, fatal, $"is {Diagnostic.Shown(text)}", "write auto, manual or delay=SECONDS", otherwise);
     }
 
     /// <param name="all">The words, for the remedy.</param>
-    public static T Word<T>(this KeyValues values, string key, T otherwise, (string Word, T Value)[] words, string all, bool fatal = false)
+    public static T Word<T>(
+        this KeyValues values,
+        string key,
+        T otherwise,
+        (string Word, T Value)[] words,
+        string all,
+        bool fatal = false
+    )
     {
-        if (Given(values, key, fatal: false) is not { } token) return otherwise;
+        if (Given(values, key, fatal: false) is not { } token)
+            return otherwise;
         var text = WithoutSemicolon(values, key, token);
         var known = Array.FindIndex(words, w => IsOneOf(text, w.Word));
-        return known >= 0 ? words[known].Value : values.Bad(key, fatal, $"is {Diagnostic.Shown(token.Text)}", $"write {all}", otherwise);
+        return known >= 0
+            ? words[known].Value
+            : values.Bad(key, fatal, $"is {Diagnostic.Shown(token.Text)}", $"write {all}", otherwise);
     }
 
     /// <summary>Free text; an empty value counts as absent.</summary>
@@ -75,31 +107,52 @@ internal static class TypedValues
         var text = values.Text(key, otherwise);
         return text.StartsWith('/')
             ? text
-            : values.Bad(key, fatal: false, $"is {Diagnostic.Shown(text)}, not an absolute path", "begin it with /", otherwise);
+            : values.Bad(
+                key,
+                fatal: false,
+                $"is {Diagnostic.Shown(text)}, not an absolute path",
+                "begin it with /",
+                otherwise
+            );
     }
 
     private delegate bool TryParseDuration(string text, out TimeSpan span);
 
     private static TimeSpan Duration(
-        this KeyValues values, string key, TimeSpan otherwise, bool fatal, TryParseDuration parse, string unit)
+        this KeyValues values,
+        string key,
+        TimeSpan otherwise,
+        bool fatal,
+        TryParseDuration parse,
+        string unit
+    )
     {
-        if (Given(values, key, fatal) is not { } token) return otherwise;
+        if (Given(values, key, fatal) is not { } token)
+            return otherwise;
         return parse(WithoutSemicolon(values, key, token), out var span) && span > TimeSpan.Zero
             ? span
-            : values.Bad(key, fatal, $"is {Diagnostic.Shown(token.Text)}", $"write a number of {unit} above 0", otherwise);
+            : values.Bad(
+                key,
+                fatal,
+                $"is {Diagnostic.Shown(token.Text)}",
+                $"write a number of {unit} above 0",
+                otherwise
+            );
     }
 
     private static CmToken? Given(KeyValues values, string key, bool fatal)
     {
         var token = values.Find(key);
-        if (token is not null || !values.Has(key)) return token;
+        if (token is not null || !values.Has(key))
+            return token;
         Report(values, key, fatal, "has no value", "give one, or remove the line for the default");
         return null;
     }
 
     private static string WithoutSemicolon(KeyValues values, string key, CmToken token)
     {
-        if (!token.Text.EndsWith(';')) return token.Text;
+        if (!token.Text.EndsWith(';'))
+            return token.Text;
         var bare = token.Text.TrimEnd(';').TrimEnd();
         values.Bag.Warn(token.At, $"{key} ends in a semicolon", $"write {key} = {bare}");
         return bare;
@@ -113,8 +166,10 @@ internal static class TypedValues
 
     private static void Report(KeyValues values, string key, bool fatal, string what, string remedy)
     {
-        if (fatal) values.Bag.Fatal(values.PositionOf(key), $"{key} {what}", remedy);
-        else values.Bag.Error(values.PositionOf(key), $"{key} {what}", remedy);
+        if (fatal)
+            values.Bag.Fatal(values.PositionOf(key), $"{key} {what}", remedy);
+        else
+            values.Bag.Error(values.PositionOf(key), $"{key} {what}", remedy);
     }
 
     private static string Range(long min, long max) => $"write a whole number from {min} to {max}";
@@ -123,7 +178,8 @@ internal static class TypedValues
     public static bool IsOneOf(string word, params ReadOnlySpan<string> words)
     {
         foreach (var candidate in words)
-            if (word.Equals(candidate, StringComparison.OrdinalIgnoreCase)) return true;
+            if (word.Equals(candidate, StringComparison.OrdinalIgnoreCase))
+                return true;
         return false;
     }
 }

@@ -4,9 +4,7 @@ namespace Drcm.StateMachine.Configuration.Model;
 /// goes to the node that the log has promoted.</summary>
 public abstract record DatabaseDefinition : ResourceDefinition
 {
-    private protected DatabaseDefinition()
-    {
-    }
+    private protected DatabaseDefinition() { }
 
     /// <summary>Where the data are on each node, in the words of the kind.</summary>
     public required string Cluster { get; init; }

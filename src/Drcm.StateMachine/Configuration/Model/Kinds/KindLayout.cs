@@ -7,7 +7,8 @@ namespace Drcm.StateMachine.Configuration.Model;
 public sealed class KindLayout
 {
     /// <summary>In the order of the canonical text.</summary>
-    public static ImmutableArray<KindLayout> All { get; } = [.. Enum.GetValues<ResourceKind>().Select(ResourceKinds.Describe)];
+    public static ImmutableArray<KindLayout> All { get; } =
+    [.. Enum.GetValues<ResourceKind>().Select(ResourceKinds.Describe)];
 
     public required ResourceKind Kind { get; init; }
 
@@ -90,5 +91,7 @@ public sealed class KindLayout
 
     /// <summary>Reads a row, in which the last value may be missing; null if it is no row of this kind.</summary>
     internal ResourceDefinition? OfRow(ResourceId id, ImmutableArray<string> values) =>
-        values.Length < FieldsMin || values.Length > Fields.Length ? null : Read(id, values.Length == Fields.Length ? values : values.Add(""));
+        values.Length < FieldsMin || values.Length > Fields.Length
+            ? null
+            : Read(id, values.Length == Fields.Length ? values : values.Add(""));
 }

@@ -6,9 +6,7 @@ namespace Drcm.StateMachine.Configuration.Model;
 /// implements.</summary>
 public abstract record ResourceDefinition
 {
-    private protected ResourceDefinition()
-    {
-    }
+    private protected ResourceDefinition() { }
 
     public required ResourceId Id { get; init; }
 
@@ -82,7 +80,8 @@ public abstract record ResourceDefinition
     public bool IsCoveredBy(string held) => held.Length == 0 ? !IsExclusive : held == Identity || WasBefore(held);
 
     /// <summary>True if this is the resource's identity at an earlier feature level.</summary>
-    internal bool WasBefore(string identity) => identity == IdentityAt(FeatureLevel.First) || identity == IdentityAt(FeatureLevel.Second);
+    internal bool WasBefore(string identity) =>
+        identity == IdentityAt(FeatureLevel.First) || identity == IdentityAt(FeatureLevel.Second);
 
     /// <summary>This resource with that value of <c>with</c>.</summary>
     internal ResourceDefinition InCompany(string with)
@@ -139,7 +138,8 @@ public abstract record ScriptedDefinition : ResourceDefinition
 
     internal override ImmutableArray<string> Paths => [Script];
 
-    public sealed override ScriptLine? ScriptFor(ScriptAction action) => Agent is { } agent ? OcfCall.Of(agent, this, action) : OwnScriptFor(action);
+    public sealed override ScriptLine? ScriptFor(ScriptAction action) =>
+        Agent is { } agent ? OcfCall.Of(agent, this, action) : OwnScriptFor(action);
 
     private protected abstract ScriptLine? OwnScriptFor(ScriptAction action);
 

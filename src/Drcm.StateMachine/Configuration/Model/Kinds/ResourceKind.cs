@@ -16,15 +16,16 @@ public static class ResourceKinds
 {
     private static readonly int FirstOrder = KindLayout.All.Min(l => l.StartOrder);
 
-    internal static KindLayout Describe(ResourceKind kind) => kind switch
-    {
-        ResourceKind.Ip => IpAddressDefinition.Layout,
-        ResourceKind.Filesystem => FilesystemDefinition.Layout,
-        ResourceKind.Service => ServiceDefinition.Layout,
-        ResourceKind.Cron => CrontabDefinition.Layout,
-        ResourceKind.Application => ApplicationDefinition.Layout,
-        ResourceKind.Postgres => PostgresDefinition.Layout,
-    };
+    internal static KindLayout Describe(ResourceKind kind) =>
+        kind switch
+        {
+            ResourceKind.Ip => IpAddressDefinition.Layout,
+            ResourceKind.Filesystem => FilesystemDefinition.Layout,
+            ResourceKind.Service => ServiceDefinition.Layout,
+            ResourceKind.Cron => CrontabDefinition.Layout,
+            ResourceKind.Application => ApplicationDefinition.Layout,
+            ResourceKind.Postgres => PostgresDefinition.Layout,
+        };
 
     /// <summary>The word for the kind in identifiers, logs and metrics.</summary>
     public static string Word(this ResourceKind kind) => KindLayout.Of(kind).Word;
@@ -37,14 +38,16 @@ public static class ResourceKinds
         foreach (var layout in KindLayout.All)
         {
             kind = layout.Kind;
-            if (layout.Word == word) return true;
+            if (layout.Word == word)
+                return true;
         }
         kind = default;
         return false;
     }
 
     /// <summary>True if resources of this kind start before those of <paramref name="other"/> on the same node, and stop after them.</summary>
-    public static bool StartsBefore(this ResourceKind kind, ResourceKind other) => KindLayout.Of(kind).StartOrder < KindLayout.Of(other).StartOrder;
+    public static bool StartsBefore(this ResourceKind kind, ResourceKind other) =>
+        KindLayout.Of(kind).StartOrder < KindLayout.Of(other).StartOrder;
 
     /// <summary>True if no other kind starts before this one.</summary>
     public static bool IsFirst(this ResourceKind kind) => KindLayout.Of(kind).StartOrder == FirstOrder;

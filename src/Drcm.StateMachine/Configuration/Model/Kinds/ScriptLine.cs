@@ -46,5 +46,6 @@ public sealed record RunAs(string User, string Group);
 public static class ScriptActions
 {
     /// <summary>The word that scripts receive: the name of the member in lower case, with a dash between its words.</summary>
-    public static string Word(this ScriptAction action) => JsonNamingPolicy.KebabCaseLower.ConvertName(action.ToString());
+    public static string Word(this ScriptAction action) =>
+        JsonNamingPolicy.KebabCaseLower.ConvertName(action.ToString());
 }

@@ -16,13 +16,20 @@ public static class ShortRow
     public static ImmutableArray<string>? Completed(KindLayout kind, ImmutableArray<string> values)
     {
         // A row that ends with its script has lost another value.
-        if (values is [_, .., var last] && IsScript(last)) return null;
+        if (values is [_, .., var last] && IsScript(last))
+            return null;
         return (kind.Kind, values) switch
         {
             (ResourceKind.Ip, [_, var address]) =>
-                [.. values, IpAddressDefinition.Auto, IpAddressDefinition.Auto, ScriptOf(address)],
-            (ResourceKind.Ip, [_, var address, _, var device]) when !device.Contains('/') =>
-                values.Add(ScriptOf(address)),
+            [
+                .. values,
+                IpAddressDefinition.Auto,
+                IpAddressDefinition.Auto,
+                ScriptOf(address),
+            ],
+            (ResourceKind.Ip, [_, var address, _, var device]) when !device.Contains('/') => values.Add(
+                ScriptOf(address)
+            ),
             (ResourceKind.Service, [_, [not '/', ..]]) => values.Add($"{Scripts}/service.sh"),
             (ResourceKind.Cron, [_, _, _]) => values.Add($"{Scripts}/crontab.sh"),
             (ResourceKind.Filesystem, [_, [not '/', ..] source, _])

@@ -19,18 +19,26 @@ public static class FilesystemUses
     private static ImmutableSortedDictionary<ResourceId, ImmutableArray<ResourceId>> Shown(ClusterDefinition definition)
     {
         var groups = GroupDefinition.ByMember(definition.Groups);
-        var filesystems = definition.Resources.OfType<FilesystemDefinition>().ToLookup(f => f.Target.TrimEnd('/'), StringComparer.Ordinal);
+        var filesystems = definition
+            .Resources.OfType<FilesystemDefinition>()
+            .ToLookup(f => f.Target.TrimEnd('/'), StringComparer.Ordinal);
         var grouped = definition.Resources.OfType<FilesystemDefinition>().ToLookup(f => groups.GetValueOrDefault(f.Id));
         var uses = ImmutableSortedDictionary.CreateBuilder<ResourceId, ImmutableArray<ResourceId>>();
-        var listings = filesystems.Count > 0 ? Listing.Of(definition) : ImmutableSortedDictionary<ResourceId, Listing>.Empty;
+        var listings =
+            filesystems.Count > 0 ? Listing.Of(definition) : ImmutableSortedDictionary<ResourceId, Listing>.Empty;
         foreach (var resource in definition.Resources)
         {
-            if (resource.With == None || (resource.With.Length == 0 && filesystems.Count == 0)) continue;
+            if (resource.With == None || (resource.With.Length == 0 && filesystems.Count == 0))
+                continue;
             var above = resource.Paths.SelectMany(PathWords.Directories).SelectMany(d => filesystems[d]);
             var beside = groups.TryGetValue(resource.Id, out var group) ? grouped[group] : [];
-            var mounts = above.Concat(beside).Where(f => f.Id != resource.Id && IsShown(resource, f, listings, groups)).Select(f => f.Id);
+            var mounts = above
+                .Concat(beside)
+                .Where(f => f.Id != resource.Id && IsShown(resource, f, listings, groups))
+                .Select(f => f.Id);
             ImmutableArray<ResourceId> used = [.. mounts.Union(Named(resource)).Order()];
-            if (!used.IsEmpty) uses[resource.Id] = used;
+            if (!used.IsEmpty)
+                uses[resource.Id] = used;
         }
         return uses.ToImmutable();
     }
@@ -40,18 +48,37 @@ public static class FilesystemUses
         resource.With == None ? [] : Relations.Named(resource.With);
 
     /// <summary>Users that cm.cfg does not show as such: only their nodes are those of an exclusive file system.</summary>
-    public static ImmutableArray<ResourceId> Assumed(ClusterDefinition definition, ImmutableSortedDictionary<ResourceId, ImmutableArray<ResourceId>> uses)
+    public static ImmutableArray<ResourceId> Assumed(
+        ClusterDefinition definition,
+        ImmutableSortedDictionary<ResourceId, ImmutableArray<ResourceId>> uses
+    )
     {
-        var targets = definition.Resources.OfType<FilesystemDefinition>().ToDictionary(f => f.Id, f => f.Target.TrimEnd('/'));
-        return [.. definition.Resources
-            .Where(r => r.With.Length == 0 && uses.TryGetValue(r.Id, out var used) && !used.Any(u => r.Paths.Any(p => PathWords.IsBelow(p, targets[u]))))
-            .Select(r => r.Id).Order()];
+        var targets = definition
+            .Resources.OfType<FilesystemDefinition>()
+            .ToDictionary(f => f.Id, f => f.Target.TrimEnd('/'));
+        return
+        [
+            .. definition
+                .Resources.Where(r =>
+                    r.With.Length == 0
+                    && uses.TryGetValue(r.Id, out var used)
+                    && !used.Any(u => r.Paths.Any(p => PathWords.IsBelow(p, targets[u])))
+                )
+                .Select(r => r.Id)
+                .Order(),
+        ];
     }
 
     private static bool IsShown(
-        ResourceDefinition resource, FilesystemDefinition filesystem, ImmutableSortedDictionary<ResourceId, Listing> listings, ImmutableSortedDictionary<ResourceId, GroupDefinition> groups)
+        ResourceDefinition resource,
+        FilesystemDefinition filesystem,
+        ImmutableSortedDictionary<ResourceId, Listing> listings,
+        ImmutableSortedDictionary<ResourceId, GroupDefinition> groups
+    )
     {
-        if (groups.GetValueOrDefault(resource.Id) is { } group && group == groups.GetValueOrDefault(filesystem.Id)) return group.IsBefore(filesystem.Id, resource.Id);
-        return resource.Paths.Any(t => PathWords.IsBelow(t, filesystem.Target.TrimEnd('/'))) && Listing.Find(listings, resource.Id).Meets(Listing.Find(listings, filesystem.Id));
+        if (groups.GetValueOrDefault(resource.Id) is { } group && group == groups.GetValueOrDefault(filesystem.Id))
+            return group.IsBefore(filesystem.Id, resource.Id);
+        return resource.Paths.Any(t => PathWords.IsBelow(t, filesystem.Target.TrimEnd('/')))
+            && Listing.Find(listings, resource.Id).Meets(Listing.Find(listings, filesystem.Id));
     }
 }

@@ -6,28 +6,49 @@ internal static class LeavingDisks
     /// <summary>The slot that continues a file system under another nickname: same source, mount point and home. Null: there is none.</summary>
     public static SlotTopology? HeirOf(Topology from, Topology to, SlotId slot)
     {
-        if (slot.Resource.Kind != ResourceKind.Filesystem || !from.Resources.TryGetValue(slot.Resource, out var row)) return null;
+        if (slot.Resource.Kind != ResourceKind.Filesystem || !from.Resources.TryGetValue(slot.Resource, out var row))
+            return null;
         foreach (var other in to.InOrder)
         {
-            if (other.Id.Resource.Kind == ResourceKind.Filesystem && other.Id.Home == slot.Home && !from.Slots.ContainsKey(other.Id) && other.Resource.Identity == row.Identity) return other;
+            if (
+                other.Id.Resource.Kind == ResourceKind.Filesystem
+                && other.Id.Home == slot.Home
+                && !from.Slots.ContainsKey(other.Id)
+                && other.Resource.Identity == row.Identity
+            )
+                return other;
         }
         return null;
     }
 
     /// <summary>The file systems that only have another nickname.</summary>
     public static ImmutableArray<(ResourceId Former, ResourceId Present)> Renamed(Topology from, Topology to) =>
-        [.. from.InOrder.Where(s => !to.Slots.ContainsKey(s.Id)).Select(s => (s.Id.Resource, HeirOf(from, to, s.Id))).Where(r => r.Item2 is not null).Select(r => (r.Resource, r.Item2!.Id.Resource)).Distinct()];
+        [
+            .. from
+                .InOrder.Where(s => !to.Slots.ContainsKey(s.Id))
+                .Select(s => (s.Id.Resource, HeirOf(from, to, s.Id)))
+                .Where(r => r.Item2 is not null)
+                .Select(r => (r.Resource, r.Item2!.Id.Resource))
+                .Distinct(),
+        ];
 
     /// <summary>Slots that have used the file system, and that stay without using it any more. They have to stop before it is unmounted.</summary>
     public static ImmutableArray<SlotId> UsersOf(Topology from, Topology to, SlotId slot)
     {
-        if (slot.Resource.Kind != ResourceKind.Filesystem || !from.Resources.TryGetValue(slot.Resource, out var row)) return [];
+        if (slot.Resource.Kind != ResourceKind.Filesystem || !from.Resources.TryGetValue(slot.Resource, out var row))
+            return [];
         var target = ((FilesystemDefinition)row).Target.TrimEnd('/');
         return
         [
-            .. from.InOrder.Where(s => s.Id.Home == slot.Home && to.Slots.ContainsKey(s.Id)
-                && from.Uses.GetValueOrDefault(s.Id.Resource, []).Contains(slot.Resource) && !to.Uses.GetValueOrDefault(s.Id.Resource, []).Contains(slot.Resource)
-                && HoldsFiles(s.Resource, target)).Select(s => s.Id),
+            .. from
+                .InOrder.Where(s =>
+                    s.Id.Home == slot.Home
+                    && to.Slots.ContainsKey(s.Id)
+                    && from.Uses.GetValueOrDefault(s.Id.Resource, []).Contains(slot.Resource)
+                    && !to.Uses.GetValueOrDefault(s.Id.Resource, []).Contains(slot.Resource)
+                    && HoldsFiles(s.Resource, target)
+                )
+                .Select(s => s.Id),
         ];
     }
 

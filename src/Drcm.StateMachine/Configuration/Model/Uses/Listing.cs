@@ -18,7 +18,8 @@ internal sealed class Listing
         {
             foreach (var resource in node.HomeResources)
             {
-                if (!listings.TryGetValue(resource, out var listing)) listings[resource] = listing = new Listing();
+                if (!listings.TryGetValue(resource, out var listing))
+                    listings[resource] = listing = new Listing();
                 listing._backups.TryAdd(node.Id, []);
             }
         }
@@ -26,17 +27,25 @@ internal sealed class Listing
         {
             foreach (var slot in node.Backups)
             {
-                if (listings.TryGetValue(slot.Resource, out var listing) && listing._backups.TryGetValue(slot.Home, out var backups)) backups.Add(node.Id);
+                if (
+                    listings.TryGetValue(slot.Resource, out var listing)
+                    && listing._backups.TryGetValue(slot.Home, out var backups)
+                )
+                    backups.Add(node.Id);
             }
         }
         return listings.ToImmutableSortedDictionary();
     }
 
-    public static Listing Find(ImmutableSortedDictionary<ResourceId, Listing> listings, ResourceId id) => listings.GetValueOrDefault(id, Nowhere);
+    public static Listing Find(ImmutableSortedDictionary<ResourceId, Listing> listings, ResourceId id) =>
+        listings.GetValueOrDefault(id, Nowhere);
 
     /// <summary>True if both have one home node, and it and the backups are the same.</summary>
     public bool IsSame(Listing other) =>
-        Homes == 1 && other.Homes == 1 && _backups.First().Key == other._backups.First().Key && _backups.First().Value.SetEquals(other._backups.First().Value);
+        Homes == 1
+        && other.Homes == 1
+        && _backups.First().Key == other._backups.First().Key
+        && _backups.First().Value.SetEquals(other._backups.First().Value);
 
     /// <summary>True if some node may run both.</summary>
     public bool Meets(Listing other) => Nodes().Intersect(other.Nodes()).Any();

@@ -8,7 +8,8 @@ internal static class PathWords
 
     /// <summary>True if the text names the directory, or something below it.</summary>
     /// <param name="directory">The directory without a slash at its end. For the root, which is then empty, the result is always false.</param>
-    public static bool IsBelow(string text, string directory) => Directories(text).Contains(directory, StringComparer.Ordinal);
+    public static bool IsBelow(string text, string directory) =>
+        Directories(text).Contains(directory, StringComparer.Ordinal);
 
     /// <summary>Every directory that the text names, or names something below of. None of them ends with a slash.</summary>
     public static IEnumerable<string> Directories(string text)
@@ -17,7 +18,8 @@ internal static class PathWords
         {
             for (var end = 2; end <= word.Length; end++)
             {
-                if (end == word.Length || word[end] == '/') yield return word[..end];
+                if (end == word.Length || word[end] == '/')
+                    yield return word[..end];
             }
         }
     }

@@ -12,9 +12,9 @@ public sealed record NodesValue(SourcePosition At, ImmutableArray<CmToken> Words
     /// <summary>For cm.cfg(5), the template and the configuration page.</summary>
     public const string Remark =
         "To say where a resource or a group runs, end its row with nodes=. With nodes=n1 n2, the home node is "
-            + "n1 and the backup node is n2. With nodes=all, the first node in the file is the home node, and all "
-            + "others are backup nodes, including nodes that join later. Witnesses are left out. To choose another "
-            + "home node, write nodes=n2 all. Backup nodes take over in the order of "
+        + "n1 and the backup node is n2. With nodes=all, the first node in the file is the home node, and all "
+        + "others are backup nodes, including nodes that join later. Witnesses are left out. To choose another "
+        + "home node, write nodes=n2 all. Backup nodes take over in the order of "
         + "their [CM_NODE] sections.";
 
     internal const string Misplaced = $"write {Key}= as the last value, with blanks between the names: {Key}=n1 n2";
@@ -22,12 +22,14 @@ public sealed record NodesValue(SourcePosition At, ImmutableArray<CmToken> Words
     /// <summary>The value at the end of a row; null if the row has none.</summary>
     internal static NodesValue? Of(CmLine row)
     {
-        if (row.Values() is not [_, .., var last] || !IsOne(row, last)) return null;
+        if (row.Values() is not [_, .., var last] || !IsOne(row, last))
+            return null;
         var words = ImmutableArray.CreateBuilder<CmToken>();
         var start = last.Text.IndexOf('=', StringComparison.Ordinal) + 1;
         foreach (var word in last.Text[start..].Split(' ', '\t'))
         {
-            if (word.Length > 0) words.Add(new CmToken(word, last.At with { Column = last.At.Column + start }));
+            if (word.Length > 0)
+                words.Add(new CmToken(word, last.At with { Column = last.At.Column + start }));
             start += word.Length + 1;
         }
         return new NodesValue(last.At, words.ToImmutable());
@@ -38,7 +40,10 @@ public sealed record NodesValue(SourcePosition At, ImmutableArray<CmToken> Words
 
     /// <summary>The row up to this value.</summary>
     internal CmLine Before(CmLine row) =>
-        row with { Raw = row.Raw[..(At.Column - row.At.Column)].TrimEnd(',', ' ', '\t') };
+        row with
+        {
+            Raw = row.Raw[..(At.Column - row.At.Column)].TrimEnd(',', ' ', '\t'),
+        };
 
     /// <summary>False for a shell command that sets this variable, as in <c>nodes=3 /opt/ensure</c>.</summary>
     internal bool Names(IReadOnlySet<string> nodes) =>
@@ -51,6 +56,7 @@ public sealed record NodesValue(SourcePosition At, ImmutableArray<CmToken> Words
 
     /// <summary>A value in quotes is plain text.</summary>
     private static bool IsOne(CmLine row, CmToken value) =>
-        row.Raw[value.At.Column - row.At.Column] != '"' && value.Text.Split('=', 2) is [var key, _]
+        row.Raw[value.At.Column - row.At.Column] != '"'
+        && value.Text.Split('=', 2) is [var key, _]
         && key.TrimEnd().Equals(Key, StringComparison.OrdinalIgnoreCase);
 }

@@ -10,10 +10,14 @@ internal sealed class RowPlaces
     private readonly Dictionary<string, ImmutableArray<NodeId>> _places = new(StringComparer.Ordinal);
 
     public RowPlaces(
-        ImmutableArray<NodeSection> nodes, ImmutableSortedDictionary<string, NodesValue> values, DiagnosticBag bag)
+        ImmutableArray<NodeSection> nodes,
+        ImmutableSortedDictionary<string, NodesValue> values,
+        DiagnosticBag bag
+    )
     {
         (_nodes, _values, _bag) = (nodes, values, bag);
-        foreach (var (name, value) in values) _places[name] = Read(name, value);
+        foreach (var (name, value) in values)
+            _places[name] = Read(name, value);
     }
 
     /// <summary>Where the row has its value; null if it has none.</summary>
@@ -27,12 +31,14 @@ internal sealed class RowPlaces
     /// <summary>Reports an entry in the list of a node if the row says itself where it runs.</summary>
     public bool IsBothWays(string name, string key, CmToken entry)
     {
-        if (PositionOf(name) is not { } row) return false;
+        if (PositionOf(name) is not { } row)
+            return false;
         _bag.Error(
             entry.At,
             $"{name} gets its nodes twice: from {NodesValue.Key}= on line {row.Line}, "
-            + $"and from {key} on line {entry.At.Line}",
-            $"remove one of them; {NodesValue.Key}= counts");
+                + $"and from {key} on line {entry.At.Line}",
+            $"remove one of them; {NodesValue.Key}= counts"
+        );
         return true;
     }
 
@@ -43,9 +49,12 @@ internal sealed class RowPlaces
         var named = new List<NodeId>();
         foreach (var word in value.Words.Where(w => w.Text != NodesValue.All))
         {
-            if (Node(name, word) is not { } node) continue;
-            if (named.Contains(node)) _bag.Warn(word.At, $"{name} names {node} twice", "remove one of them");
-            else named.Add(node);
+            if (Node(name, word) is not { } node)
+                continue;
+            if (named.Contains(node))
+                _bag.Warn(word.At, $"{name} names {node} twice", "remove one of them");
+            else
+                named.Add(node);
         }
         var all = value.Words.Any(w => w.Text == NodesValue.All) ? Everybody(value) : [];
         ImmutableArray<NodeId> nodes = [.. named.Union(all)];
@@ -53,8 +62,10 @@ internal sealed class RowPlaces
         if (!inOrder.SequenceEqual(nodes.Skip(1)))
         {
             _bag.Warn(
-                value.At, $"the backup nodes of {name} take over in the order of their sections: {Words.List(inOrder)}",
-                "write them in that order, or change the order of the [CM_NODE] sections");
+                value.At,
+                $"the backup nodes of {name} take over in the order of their sections: {Words.List(inOrder)}",
+                "write them in that order, or change the order of the [CM_NODE] sections"
+            );
         }
         return nodes;
     }
@@ -64,8 +75,10 @@ internal sealed class RowPlaces
         if (_nodes.Any(n => n.Id.Value == NodesValue.All))
         {
             _bag.Error(
-                value.At, $"a node is called {NodesValue.All}, so this has two meanings",
-                "write the lists in the [CM_NODE] sections instead");
+                value.At,
+                $"a node is called {NodesValue.All}, so this has two meanings",
+                "write the lists in the [CM_NODE] sections instead"
+            );
         }
         return _nodes.Where(n => !n.IsWitness).Select(n => n.Id);
     }
@@ -74,7 +87,8 @@ internal sealed class RowPlaces
     private NodeId? Node(string name, CmToken word)
     {
         var node = _nodes.FirstOrDefault(n => n.Id.Value == word.Text);
-        if (node is { IsWitness: false }) return node.Id;
+        if (node is { IsWitness: false })
+            return node.Id;
         if (node is not null)
         {
             _bag.Error(word.At, $"{name}: the witness {node.Id} runs no resources", "remove its name; it is left out");
@@ -82,7 +96,10 @@ internal sealed class RowPlaces
         }
         string[] known = [.. _nodes.Where(n => !n.IsWitness).Select(n => n.Id.Value), NodesValue.All];
         _bag.Error(
-            word.At, $"{name} names the unknown node {Diagnostic.Shown(word.Text)}", Nearest.Remedy(word.Text, known));
+            word.At,
+            $"{name} names the unknown node {Diagnostic.Shown(word.Text)}",
+            Nearest.Remedy(word.Text, known)
+        );
         return null;
     }
 }

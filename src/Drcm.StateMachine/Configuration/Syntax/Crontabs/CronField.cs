@@ -5,7 +5,21 @@ namespace Drcm.StateMachine.Configuration.Syntax.Crontabs;
 /// <param name="IsStar">True if the field begins with <c>*</c>.</param>
 internal readonly record struct CronField(ulong Bits, bool IsStar)
 {
-    private static readonly string[] MonthNames = ["jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec"];
+    private static readonly string[] MonthNames =
+    [
+        "jan",
+        "feb",
+        "mar",
+        "apr",
+        "may",
+        "jun",
+        "jul",
+        "aug",
+        "sep",
+        "oct",
+        "nov",
+        "dec",
+    ];
     private static readonly string[] DayNames = ["sun", "mon", "tue", "wed", "thu", "fri", "sat"];
 
     public static readonly Bounds Minute = new("minute", 0, 59, [], 0);
@@ -25,7 +39,8 @@ internal readonly record struct CronField(ulong Bits, bool IsStar)
         field = default;
         foreach (var item in text.Split(','))
         {
-            if (!TryItem(item, bounds, out var more)) return false;
+            if (!TryItem(item, bounds, out var more))
+                return false;
             bits |= more;
         }
         field = new CronField(bits, text.StartsWith('*'));
@@ -38,32 +53,47 @@ internal readonly record struct CronField(ulong Bits, bool IsStar)
         var slash = item.IndexOf('/', StringComparison.Ordinal);
         var range = slash < 0 ? item : item[..slash];
         var step = 1;
-        if (slash >= 0 && (!TryNumber(item[(slash + 1)..], out step) || step < 1)) return false;
-        if (!TryRange(range, bounds, out var first, out var last, out var isRange)) return false;
+        if (slash >= 0 && (!TryNumber(item[(slash + 1)..], out step) || step < 1))
+            return false;
+        if (!TryRange(range, bounds, out var first, out var last, out var isRange))
+            return false;
         // Cron accepts a step only after a range.
-        if (slash >= 0 && !isRange) return false;
-        for (var value = first; value <= last; value += step) bits |= 1UL << value;
+        if (slash >= 0 && !isRange)
+            return false;
+        for (var value = first; value <= last; value += step)
+            bits |= 1UL << value;
         return true;
     }
 
     private static bool TryRange(string text, Bounds bounds, out int first, out int last, out bool isRange)
     {
         (first, last, isRange) = (bounds.Least, bounds.Most, true);
-        if (text == "*") return true;
+        if (text == "*")
+            return true;
         var dash = text.IndexOf('-', StringComparison.Ordinal);
         isRange = dash >= 0;
-        if (!TryValue(isRange ? text[..dash] : text, bounds, out first)) return false;
+        if (!TryValue(isRange ? text[..dash] : text, bounds, out first))
+            return false;
         last = first;
         return !isRange || (TryValue(text[(dash + 1)..], bounds, out last) && first <= last);
     }
 
     private static bool TryValue(string text, Bounds bounds, out int value)
     {
-        value = Array.FindIndex(bounds.Names, n => n.Equals(text, StringComparison.OrdinalIgnoreCase)) + bounds.FirstOfNames;
-        if (value >= bounds.FirstOfNames && bounds.Names.Length > 0) return true;
+        value =
+            Array.FindIndex(bounds.Names, n => n.Equals(text, StringComparison.OrdinalIgnoreCase))
+            + bounds.FirstOfNames;
+        if (value >= bounds.FirstOfNames && bounds.Names.Length > 0)
+            return true;
         return TryNumber(text, out value) && value >= bounds.Least && value <= bounds.Most;
     }
 
     private static bool TryNumber(string text, out int value) =>
-        int.TryParse(text, System.Globalization.NumberStyles.None, System.Globalization.CultureInfo.InvariantCulture, out value) && value < 1000;
+        int.TryParse(
+            text,
+            System.Globalization.NumberStyles.None,
+            System.Globalization.CultureInfo.InvariantCulture,
+            out value
+        )
+        && value < 1000;
 }

@@ -49,7 +49,8 @@ public static class CronCommand
         var isEscaped = false;
         foreach (var c in job.Command)
         {
-            if (isEscaped && c == '%') text.Length--;
+            if (isEscaped && c == '%')
+                text.Length--;
             text.Append(c);
             isEscaped = !isEscaped && c == '\\';
         }
@@ -65,14 +66,18 @@ public static class CronCommand
         for (var i = 1; i < job.Input.Length; i++)
         {
             var c = job.Input[i];
-            if (isEscaped && c != '%') input.Append('\\');
-            if (!isEscaped && c == '%') c = '\n';
+            if (isEscaped && c != '%')
+                input.Append('\\');
+            if (!isEscaped && c == '%')
+                c = '\n';
             isEscaped = c == '\\';
-            if (isEscaped) continue;
+            if (isEscaped)
+                continue;
             input.Append(c);
             isOpen = c != '\n';
         }
-        if (isEscaped) input.Append('\\');
+        if (isEscaped)
+            input.Append('\\');
         return isOpen ? input.Append('\n').ToString() : input.ToString();
     }
 }

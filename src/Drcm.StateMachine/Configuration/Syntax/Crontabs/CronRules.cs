@@ -5,13 +5,33 @@ namespace Drcm.StateMachine.Configuration.Syntax.Crontabs;
 public sealed record CronRules
 {
     /// <summary>An unknown cron. What any of the other crons accepts may be correct.</summary>
-    public static CronRules Any { get; } = new() { TakesDash = true, TakesMailOption = true, TakesDots = true, SkipsBadLines = true, WeekMayEndOnSunday = true, TakesEmptyValues = true };
+    public static CronRules Any { get; } =
+        new()
+        {
+            TakesDash = true,
+            TakesMailOption = true,
+            TakesDots = true,
+            SkipsBadLines = true,
+            WeekMayEndOnSunday = true,
+            TakesEmptyValues = true,
+        };
 
     /// <summary>The cron of Debian and Ubuntu. It ignores the whole file if one line is bad.</summary>
     public static CronRules Debian { get; } = new() { Name = "Debian's cron", LineCharsMax = 998 };
 
     /// <summary>The cron of Red Hat, SUSE and others.</summary>
-    public static CronRules Cronie { get; } = new() { Name = "cronie", TakesDash = true, TakesMailOption = true, TakesDots = true, SkipsBadLines = true, WeekMayEndOnSunday = true, TakesEmptyValues = true, LineCharsMax = 131_000 };
+    public static CronRules Cronie { get; } =
+        new()
+        {
+            Name = "cronie",
+            TakesDash = true,
+            TakesMailOption = true,
+            TakesDots = true,
+            SkipsBadLines = true,
+            WeekMayEndOnSunday = true,
+            TakesEmptyValues = true,
+            LineCharsMax = 131_000,
+        };
 
     public string Name { get; private init; } = "this cron";
 
@@ -44,13 +64,21 @@ public sealed record CronRules
     public static CronRules Of(Func<string, bool> exists, string? release)
     {
         var isSuse = release?.Contains("suse", StringComparison.OrdinalIgnoreCase) == true;
-        if (exists("/usr/sbin/cron")) return isSuse ? Cronie : Debian;
+        if (exists("/usr/sbin/cron"))
+            return isSuse ? Cronie : Debian;
         // BusyBox has its own crond.
-        return exists("/usr/sbin/crond") && release?.Contains("alpine", StringComparison.OrdinalIgnoreCase) != true ? Cronie : Any;
+        return exists("/usr/sbin/crond") && release?.Contains("alpine", StringComparison.OrdinalIgnoreCase) != true
+            ? Cronie
+            : Any;
     }
 
     /// <summary>Why cron ignores a file with that name in <c>/etc/cron.d</c>; null if it reads the file.</summary>
-    public CrontabFault? NameFault(string file) => !TakesDots && file.Any(c => !char.IsAsciiLetterOrDigit(c) && c is not ('_' or '-'))
-        ? new CrontabFault(0, $"{Name} ignores a file with this name", "rename the template; use letters, digits, _ and - only")
-        : null;
+    public CrontabFault? NameFault(string file) =>
+        !TakesDots && file.Any(c => !char.IsAsciiLetterOrDigit(c) && c is not ('_' or '-'))
+            ? new CrontabFault(
+                0,
+                $"{Name} ignores a file with this name",
+                "rename the template; use letters, digits, _ and - only"
+            )
+            : null;
 }

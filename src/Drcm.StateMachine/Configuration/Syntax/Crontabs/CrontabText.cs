@@ -11,14 +11,19 @@ public static class CrontabText
     /// <param name="text">One character for each byte of the file (Latin-1). The result has the same form.</param>
     public static string Normal(string text)
     {
-        if (text.StartsWith(LittleEndianMark, StringComparison.Ordinal)) text = Narrow(text, Encoding.Unicode);
-        else if (text.StartsWith(BigEndianMark, StringComparison.Ordinal)) text = Narrow(text, Encoding.BigEndianUnicode);
-        else if (text.StartsWith(Utf8Mark, StringComparison.Ordinal)) text = text[Utf8Mark.Length..];
-        if (text.Contains('\r')) text = text.Replace("\r\n", "\n", StringComparison.Ordinal).Replace('\r', '\n');
+        if (text.StartsWith(LittleEndianMark, StringComparison.Ordinal))
+            text = Narrow(text, Encoding.Unicode);
+        else if (text.StartsWith(BigEndianMark, StringComparison.Ordinal))
+            text = Narrow(text, Encoding.BigEndianUnicode);
+        else if (text.StartsWith(Utf8Mark, StringComparison.Ordinal))
+            text = text[Utf8Mark.Length..];
+        if (text.Contains('\r'))
+            text = text.Replace("\r\n", "\n", StringComparison.Ordinal).Replace('\r', '\n');
         return text.Length == 0 || text[^1] == '\n' ? text : text + "\n";
     }
 
-    private static string Narrow(string text, Encoding wide) => Encoding.Latin1.GetString(Encoding.UTF8.GetBytes(wide.GetString(Encoding.Latin1.GetBytes(text[2..]))));
+    private static string Narrow(string text, Encoding wide) =>
+        Encoding.Latin1.GetString(Encoding.UTF8.GetBytes(wide.GetString(Encoding.Latin1.GetBytes(text[2..]))));
 }
 
 /// <summary>The two kinds of crontabs that cron reads.</summary>
@@ -40,6 +45,8 @@ public static class CrontabForms
     public static CrontabForm Of(string installLocation)
     {
         var location = installLocation.TrimEnd('/');
-        return UserDirectories.Any(d => location.EndsWith(d, StringComparison.Ordinal)) ? CrontabForm.User : CrontabForm.System;
+        return UserDirectories.Any(d => location.EndsWith(d, StringComparison.Ordinal))
+            ? CrontabForm.User
+            : CrontabForm.System;
     }
 }

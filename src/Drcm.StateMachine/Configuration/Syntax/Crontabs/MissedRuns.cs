@@ -16,10 +16,16 @@ public sealed record MissedRuns(int Count, ImmutableArray<int> Lines)
     /// <param name="from">The period begins with the first full minute at or after this time.</param>
     /// <param name="last">Beginning of the last minute.</param>
     /// <param name="offset">Returns the offset of the local clock from UTC at a given time.</param>
-    public static MissedRuns Of(Crontab crontab, DateTimeOffset from, DateTimeOffset last, Func<DateTimeOffset, TimeSpan> offset)
+    public static MissedRuns Of(
+        Crontab crontab,
+        DateTimeOffset from,
+        DateTimeOffset last,
+        Func<DateTimeOffset, TimeSpan> offset
+    )
     {
         var first = Ceiling(from);
-        if (last - first > MinutesMax * Minute) first = Ceiling(last - (MinutesMax * Minute));
+        if (last - first > MinutesMax * Minute)
+            first = Ceiling(last - (MinutesMax * Minute));
         var jobs = crontab.Jobs.Where(j => j.Schedule.IsPredictable && j.Value("CRON_TZ") is null).ToArray();
         var runs = new SortedDictionary<int, int>();
         for (var minute = first; minute <= last; minute += Minute)
@@ -28,7 +34,8 @@ public sealed record MissedRuns(int Count, ImmutableArray<int> Lines)
             var jump = now - offset(minute - Minute);
             foreach (var job in jobs)
             {
-                if (IsDue(job.Schedule, minute, now, jump, offset)) runs[job.Line] = runs.GetValueOrDefault(job.Line) + 1;
+                if (IsDue(job.Schedule, minute, now, jump, offset))
+                    runs[job.Line] = runs.GetValueOrDefault(job.Line) + 1;
             }
         }
         return new MissedRuns(runs.Values.Sum(), [.. runs.Keys]);
@@ -36,16 +43,27 @@ public sealed record MissedRuns(int Count, ImmutableArray<int> Lines)
 
     /// <summary>If the clock jumps ahead, a fixed time that it skips is due right after the jump. If the clock goes back, a fixed time that was due is
     /// not due again.</summary>
-    private static bool IsDue(CronSchedule schedule, DateTimeOffset minute, TimeSpan now, TimeSpan jump, Func<DateTimeOffset, TimeSpan> offset)
+    private static bool IsDue(
+        CronSchedule schedule,
+        DateTimeOffset minute,
+        TimeSpan now,
+        TimeSpan jump,
+        Func<DateTimeOffset, TimeSpan> offset
+    )
     {
         var local = (minute + now).UtcDateTime;
-        if (!schedule.IsFixed) return schedule.IsDueAt(local);
-        if (IsRepeated(minute, now, offset)) return false;
-        if (schedule.IsDueAt(local)) return true;
-        if (jump <= TimeSpan.Zero || jump > JumpMax) return false;
+        if (!schedule.IsFixed)
+            return schedule.IsDueAt(local);
+        if (IsRepeated(minute, now, offset))
+            return false;
+        if (schedule.IsDueAt(local))
+            return true;
+        if (jump <= TimeSpan.Zero || jump > JumpMax)
+            return false;
         for (var skipped = Minute; skipped <= jump; skipped += Minute)
         {
-            if (schedule.IsDueAt(local - skipped)) return true;
+            if (schedule.IsDueAt(local - skipped))
+                return true;
         }
         return false;
     }

@@ -11,17 +11,23 @@ public readonly record struct AddressReport(string Address, AddressTrouble Troub
     public const int CountMax = 16;
 
     /// <summary>Severity: the greater the number, the worse the trouble.</summary>
-    public static int WeightOf(AddressTrouble trouble) => trouble switch
-    {
-        AddressTrouble.TookRoutes => 0,
-        AddressTrouble.Removed => 1,
-        AddressTrouble.OwnOfHost => 2,
-        AddressTrouble.RemovedOften => 3,
-        AddressTrouble.Added => 4,
-        AddressTrouble.Claimed => 5,
-    };
+    public static int WeightOf(AddressTrouble trouble) =>
+        trouble switch
+        {
+            AddressTrouble.TookRoutes => 0,
+            AddressTrouble.Removed => 1,
+            AddressTrouble.OwnOfHost => 2,
+            AddressTrouble.RemovedOften => 3,
+            AddressTrouble.Added => 4,
+            AddressTrouble.Claimed => 5,
+        };
 
     /// <summary>The worst reports, as many as the bound allows, sorted by nickname.</summary>
     public static ImmutableArray<AddressReport> Bounded(IEnumerable<AddressReport> all) =>
-        [.. all.OrderByDescending(a => WeightOf(a.Trouble)).ThenBy(a => a.Address, StringComparer.Ordinal).Take(CountMax).OrderBy(a => a.Address, StringComparer.Ordinal)];
+        [
+            .. all.OrderByDescending(a => WeightOf(a.Trouble))
+                .ThenBy(a => a.Address, StringComparer.Ordinal)
+                .Take(CountMax)
+                .OrderBy(a => a.Address, StringComparer.Ordinal),
+        ];
 }

@@ -18,7 +18,14 @@ public enum CrontabNews
 /// <param name="Count">Number of runs; for <see cref="CrontabNews.Interrupted"/>, only those in progress.</param>
 /// <param name="Detail">The lines of the template, the processes, or the results of the runs; at most <see cref="Limits.DetailCharsMax"/>.</param>
 public sealed record CrontabReport(
-    SlotId Slot, LogIndex Token, CrontabNews News, long FromSeconds, long UntilSeconds, int Count, string Detail)
+    SlotId Slot,
+    LogIndex Token,
+    CrontabNews News,
+    long FromSeconds,
+    long UntilSeconds,
+    int Count,
+    string Detail
+)
 {
     /// <summary>Most reports of one node; the oldest are dropped first.</summary>
     public const int CountMax = 32;

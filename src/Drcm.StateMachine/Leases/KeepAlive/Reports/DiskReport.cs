@@ -29,7 +29,10 @@ public sealed record DiskReport(string Disk, string State, string Connection)
     public bool IsAlone => Connection == "StandAlone";
 
     /// <summary>Per cent of the disk that is the same as on the other node, while DRBD copies the rest to this one; null: it does not.</summary>
-    public int? Synchronised => this is { State: "Inconsistent", Connection: "Connected", Size: > 0 } ? (int)(100 * (Size - Math.Min(OutOfSync, Size)) / Size) : null;
+    public int? Synchronised =>
+        this is { State: "Inconsistent", Connection: "Connected", Size: > 0 }
+            ? (int)(100 * (Size - Math.Min(OutOfSync, Size)) / Size)
+            : null;
 
     /// <summary>The copy is consistent, is not connected, and has changes that the other one may lack.</summary>
     internal bool HasOwnChanges => this is { OutOfSync: > 0, Connection: not "Connected", State: not "Inconsistent" };

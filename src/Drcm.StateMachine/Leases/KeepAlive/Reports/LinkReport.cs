@@ -12,16 +12,18 @@ public readonly record struct LinkReport(string Link, LinkFault Fault)
     private const string Any = "";
 
     /// <summary>Shortens the list to the bound. The last entry then stands for all that are left out, with their worst fault.</summary>
-    public static ImmutableArray<LinkReport> Bounded(ImmutableArray<LinkReport> links) => links.Length <= CountMax
-        ? links
-        : [.. links.Take(CountMax - 1), new LinkReport(Any, links.Skip(CountMax - 1).Max(l => l.Fault))];
+    public static ImmutableArray<LinkReport> Bounded(ImmutableArray<LinkReport> links) =>
+        links.Length <= CountMax
+            ? links
+            : [.. links.Take(CountMax - 1), new LinkReport(Any, links.Skip(CountMax - 1).Max(l => l.Fault))];
 
     /// <summary>The fault that a node reports of one link; null: it works.</summary>
     public static LinkFault? Of(ImmutableArray<LinkReport> links, string link)
     {
         foreach (var report in links)
         {
-            if (report.Link == link || report.Link == Any) return report.Fault;
+            if (report.Link == link || report.Link == Any)
+                return report.Fault;
         }
         return null;
     }

@@ -15,7 +15,10 @@ public readonly record struct MountReport(string Filesystem, string Point)
     /// <summary>Shortens the list to the bounds, with one report for each file system.</summary>
     public static ImmutableArray<MountReport> Bounded(IEnumerable<MountReport> mounts)
     {
-        MountReport[] all = [.. mounts.DistinctBy(m => m.Filesystem).OrderBy(m => m.Filesystem, StringComparer.Ordinal)];
+        MountReport[] all =
+        [
+            .. mounts.DistinctBy(m => m.Filesystem).OrderBy(m => m.Filesystem, StringComparer.Ordinal),
+        ];
         var kept = all.Length <= CountMax ? all : [.. all.Take(CountMax - 1), new MountReport(Any, "")];
         return [.. kept.Select(m => m with { Point = Words.Clip(m.Point, PointCharsMax) })];
     }
@@ -25,7 +28,8 @@ public readonly record struct MountReport(string Filesystem, string Point)
     {
         foreach (var mount in mounts)
         {
-            if (mount.Filesystem == filesystem.Nickname || mount.Filesystem == Any) return mount;
+            if (mount.Filesystem == filesystem.Nickname || mount.Filesystem == Any)
+                return mount;
         }
         return null;
     }

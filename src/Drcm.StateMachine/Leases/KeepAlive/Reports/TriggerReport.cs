@@ -9,7 +9,8 @@ public readonly record struct TriggerReport(ResourceId Service, string Units)
     {
         foreach (var report in reports)
         {
-            if (report.Service == service) return report.Units;
+            if (report.Service == service)
+                return report.Units;
         }
         return "";
     }

@@ -10,31 +10,47 @@ internal static class AcceptedLoss
     /// <param name="node">The node that is to continue with its copy.</param>
     /// <param name="heardBy">Nodes that receive messages from the last primary.</param>
     public static (ReasonedEvent? Accepted, string? WhyNot) Of(
-        DatabaseState database, DatabaseView view, NodeId node, ImmutableArray<NodeId> heardBy)
+        DatabaseState database,
+        DatabaseView view,
+        NodeId node,
+        ImmutableArray<NodeId> heardBy
+    )
     {
-        if (WhyNeedless(database, view, heardBy) is { } needless) return (null, needless);
-        if (WhyUnfit(view, node) is { } unfit) return (null, $"{node} cannot continue {database.FullName}: it {unfit}");
+        if (WhyNeedless(database, view, heardBy) is { } needless)
+            return (null, needless);
+        if (WhyUnfit(view, node) is { } unfit)
+            return (null, $"{node} cannot continue {database.FullName}: it {unfit}");
         if (Best(view) is { } best && !view.Of(node)!.IsStray && best.Report.End > view.Of(node)!.End)
             return (null, $"{best.Node} has newer rows of {database.FullName} than {node}; name {best.Node}");
-        return (new ReasonedEvent(
-            new DatabaseLossAccepted(database.Name, database.Last.At, node, view.Of(node)!.Copy),
-            database.IsInDoubt
-                ? $"an operator gave up rows of {database.FullName} that the other node may have acknowledged alone: {node} continues with its copy"
-                : $"an operator gave up rows of {database.FullName} that only {database.Last.Node} has: "
-                    + $"{node} continues with its copy, which {Lacks(database, view, node)}"),
-            null);
+        return (
+            new ReasonedEvent(
+                new DatabaseLossAccepted(database.Name, database.Last.At, node, view.Of(node)!.Copy),
+                database.IsInDoubt
+                    ? $"an operator gave up rows of {database.FullName} that the other node may have acknowledged alone: {node} continues with its copy"
+                    : $"an operator gave up rows of {database.FullName} that only {database.Last.Node} has: "
+                        + $"{node} continues with its copy, which {Lacks(database, view, node)}"
+            ),
+            null
+        );
     }
 
     /// <summary>An operator who recovers the cluster without the last primary has given up its rows. The newest of the other copies continues.</summary>
     /// <returns>Null: that is not the case, or a node has not shown yet how much it has.</returns>
     public static ReasonedEvent? AfterRecovery(DatabaseState database, DatabaseView view)
     {
-        if (database.IsLossAccepted || view.IsMaintained || !view.Lost.Contains(database.Last.Node) || !view.IsRestUp) return null;
-        if (WhyStillServing(database, view) is not null) return null;
-        if (!view.Up.All(n => view.Of(n) is { Role: ReplicaRole.Standby }) || Best(view) is not { Report.IsStray: false } best) return null;
+        if (database.IsLossAccepted || view.IsMaintained || !view.Lost.Contains(database.Last.Node) || !view.IsRestUp)
+            return null;
+        if (WhyStillServing(database, view) is not null)
+            return null;
+        if (
+            !view.Up.All(n => view.Of(n) is { Role: ReplicaRole.Standby })
+            || Best(view) is not { Report.IsStray: false } best
+        )
+            return null;
         return new ReasonedEvent(
             new DatabaseLossAccepted(database.Name, database.Last.At, best.Node, best.Report.Copy),
-            $"an operator recovered the cluster without {database.Last.Node}, so the rows of {database.FullName} that only {database.Last.Node} has are lost: {best.Node} continues with its copy");
+            $"an operator recovered the cluster without {database.Last.Node}, so the rows of {database.FullName} that only {database.Last.Node} has are lost: {best.Node} continues with its copy"
+        );
     }
 
     /// <summary>The last primary continues after a recovery, although a lost node may have replaced it in entries that are lost too.</summary>
@@ -43,10 +59,12 @@ internal static class AcceptedLoss
     public static ReasonedEvent? BesideLastPrimary(DatabaseState database, ImmutableArray<NodeId> lost)
     {
         var last = database.Last;
-        if (database.IsLossAccepted || lost.IsEmpty || lost.Contains(last.Node)) return null;
+        if (database.IsLossAccepted || lost.IsEmpty || lost.Contains(last.Node))
+            return null;
         return new ReasonedEvent(
             new DatabaseLossAccepted(database.Name, last.At, last.Node, last.Copy),
-            $"an operator recovered the cluster without {Words.List(lost)}: {last.Node} continues with its copy of {database.FullName}; if a lost node was the primary after it, those rows are given up");
+            $"an operator recovered the cluster without {Words.List(lost)}: {last.Node} continues with its copy of {database.FullName}; if a lost node was the primary after it, those rows are given up"
+        );
     }
 
     private static string Lacks(DatabaseState database, DatabaseView view, NodeId node)
@@ -57,7 +75,9 @@ internal static class AcceptedLoss
             0 => $"has all that {database.Last.Node} has reported, but may lack rows from after that report",
             { } behind => $"lacks at least {Words.Size(behind)} of WAL",
         };
-        return view.Of(node) is { DelayMs: { } delay } ? $"{bytes}; its newest rows are from {Words.Span(TimeSpan.FromMilliseconds(delay))} ago" : bytes;
+        return view.Of(node) is { DelayMs: { } delay }
+            ? $"{bytes}; its newest rows are from {Words.Span(TimeSpan.FromMilliseconds(delay))} ago"
+            : bytes;
     }
 
     /// <summary>A clause that names the command; empty: it would be refused.</summary>
@@ -73,7 +93,8 @@ internal static class AcceptedLoss
 
     private static string Advice(DatabaseState database, DatabaseView view, Func<NodeId, string> lead)
     {
-        if (Best(view) is not { } best || WhyNeedless(database, view, []) is not null) return "";
+        if (Best(view) is not { } best || WhyNeedless(database, view, []) is not null)
+            return "";
         // Its position says nothing, because it is on a timeline of its own.
         var stray = view.Copies.FirstOrDefault(c => c != best && c.Report.IsStray && WhyUnfit(view, c.Node) is null);
         var first = stray is null
@@ -93,33 +114,39 @@ internal static class AcceptedLoss
             : null;
 
     /// <summary>The copy that loses the fewest rows; null: none can continue.</summary>
-    private static ReportedReplica? Best(DatabaseView view) => view.Copies.Where(c => WhyUnfit(view, c.Node) is null).MaxBy(c => (!c.Report.IsStray, c.Report.End));
+    private static ReportedReplica? Best(DatabaseView view) =>
+        view.Copies.Where(c => WhyUnfit(view, c.Node) is null).MaxBy(c => (!c.Report.IsStray, c.Report.End));
 
     /// <summary>A sentence; null: only with a loss can a node continue.</summary>
     private static string? WhyNeedless(DatabaseState database, DatabaseView view, ImmutableArray<NodeId> heardBy)
     {
         var (name, last) = (database.FullName, database.Last);
-        if (WhyStillServing(database, view) is { } serving) return serving;
-        var hasOtherData = view.WithoutCopy.Contains(last.Node)
+        if (WhyStillServing(database, view) is { } serving)
+            return serving;
+        var hasOtherData =
+            view.WithoutCopy.Contains(last.Node)
             || view.Copies.Any(c => c.Node == last.Node && (c.Report.Copy != last.Copy || c.IsSetBack));
         if (!database.IsInDoubt && view.Up.Contains(last.Node) && !hasOtherData)
             return $"{last.Node} is up, and has every acknowledged row of {name}: nothing has to be lost";
         // A node that is up with other data acknowledges nothing.
         if (!heardBy.IsEmpty && !view.Up.Contains(last.Node))
             return $"{last.Node} is reachable from {Words.List(heardBy)}, and may still acknowledge rows of {name}: switch it off first";
-        return !DatabaseDecider.MayOtherContinue(database, view) && Succession.IsEnough(database, view.Copies.Where(view.IsUp))
+        return
+            !DatabaseDecider.MayOtherContinue(database, view)
+            && Succession.IsEnough(database, view.Copies.Where(view.IsUp))
             ? $"the nodes that are up have every acknowledged row of {name}: nothing has to be lost"
             : null;
     }
 
     /// <summary>A clause about the node; null: its copy could continue.</summary>
-    private static string? WhyUnfit(DatabaseView view, NodeId node) => (view.Up.Contains(node), view.Of(node)) switch
-    {
-        (false, _) => "is not up, or is not listed for it",
-        (_, null) => "has not reported its copy yet",
-        (_, { Copied: not null } or { End.Timeline: 0 }) => "has no complete copy",
-        (_, { IsHung: true }) => "does not answer",
-        (_, { IsUnable: true } report) => report.Inability,
-        _ => null,
-    };
+    private static string? WhyUnfit(DatabaseView view, NodeId node) =>
+        (view.Up.Contains(node), view.Of(node)) switch
+        {
+            (false, _) => "is not up, or is not listed for it",
+            (_, null) => "has not reported its copy yet",
+            (_, { Copied: not null } or { End.Timeline: 0 }) => "has no complete copy",
+            (_, { IsHung: true }) => "does not answer",
+            (_, { IsUnable: true } report) => report.Inability,
+            _ => null,
+        };
 }

@@ -8,27 +8,35 @@ internal static class BeginTakeover
 {
     public static ReasonedEvent? Next(DatabaseState database, DatabaseView view)
     {
-        if ((view.IsMaintained && database.Move is null) || WhyReplaced(database, view) is not { } why) return null;
+        if ((view.IsMaintained && database.Move is null) || WhyReplaced(database, view) is not { } why)
+            return null;
         // Without successors that could answer, the last primary may still return as it is.
-        if (!Succession.IsEnough(database, view.Copies.Where(view.IsUp))) return null;
+        if (!Succession.IsEnough(database, view.Copies.Where(view.IsUp)))
+            return null;
         return new ReasonedEvent(
             new DatabaseTakeoverBegun(database.Name, database.Last.At),
-            $"{why}: its replicas report how much they have{DatabaseView.SlotsLeft(view.Of(database.Last.Node))}");
+            $"{why}: its replicas report how much they have{DatabaseView.SlotsLeft(view.Of(database.Last.Node))}"
+        );
     }
 
     /// <summary>A clause; null: the last primary serves, or is about to.</summary>
     public static string? WhyReplaced(DatabaseState database, DatabaseView view)
     {
         var last = database.Last;
-        if (!view.Up.Contains(last.Node)) return $"{last.Node}, the primary of {database.FullName}, is down";
-        if (view.WithoutCopy.Contains(last.Node)) return $"{last.Node}, the primary of {database.FullName}, does not find its data";
-        if (view.Of(last.Node) is not { } report || report.Entry < last.At) return null;
+        if (!view.Up.Contains(last.Node))
+            return $"{last.Node}, the primary of {database.FullName}, is down";
+        if (view.WithoutCopy.Contains(last.Node))
+            return $"{last.Node}, the primary of {database.FullName}, does not find its data";
+        if (view.Of(last.Node) is not { } report || report.Entry < last.At)
+            return null;
         if (report.IsUnable && HasSuccessor(database, view, report))
             return report.IsHung
                 ? $"{database.Server} on {last.Node}, the primary of {database.FullName}, hangs"
                 : $"{last.Node} cannot be the primary of {database.FullName} at present";
-        if (report.Copy != last.Copy) return $"{last.Node} has other data of {database.FullName} than when it was promoted";
-        if (report.Used != last.At || report.Role is not (ReplicaRole.Down or ReplicaRole.Standby)) return null;
+        if (report.Copy != last.Copy)
+            return $"{last.Node} has other data of {database.FullName} than when it was promoted";
+        if (report.Used != last.At || report.Role is not (ReplicaRole.Down or ReplicaRole.Standby))
+            return null;
         return database.Move is { } move
             ? $"{last.Node} has stopped {database.FullName}, so that {move.Node} takes over"
             : $"{database.Server} on {last.Node}, the primary of {database.FullName}, has stopped";
@@ -39,7 +47,8 @@ internal static class BeginTakeover
     private static bool HasSuccessor(DatabaseState database, DatabaseView view, ReplicaReport primary)
     {
         var counted = primary.IsHung ? view.Copies : view.Copies.RemoveAll(c => c.Node == database.Last.Node);
-        return counted.Any(
-            c => ChoosePrimary.IsCandidate(database, view, c) && Succession.MayFollow(database, counted, c));
+        return counted.Any(c =>
+            ChoosePrimary.IsCandidate(database, view, c) && Succession.MayFollow(database, counted, c)
+        );
     }
 }

@@ -8,14 +8,25 @@ internal static class ChooseList
 {
     public static ReasonedEvent? Next(DatabaseState database, DatabaseView view)
     {
-        if (view.Serving(database) is not { } primary) return null;
-        string[] all = [.. view.Copies.Where(c => IsReady(database, view, primary, c)).Select(c => c.Report.Copy).Union(Awaited(database, view)).Except(primary.Stalled)];
+        if (view.Serving(database) is not { } primary)
+            return null;
+        string[] all =
+        [
+            .. view
+                .Copies.Where(c => IsReady(database, view, primary, c))
+                .Select(c => c.Report.Copy)
+                .Union(Awaited(database, view))
+                .Except(primary.Stalled),
+        ];
         // A takeover would wait for a replica that cannot fall silent. It still protects the rows if no other one does.
         string[] able = [.. all.Except(view.Copies.Where(c => c.Report.CannotAnswer).Select(c => c.Report.Copy))];
         var list = view.ListOf(able.Length >= view.Needed ? able : all);
-        if (list == database.List || (view.IsAlways && list.Needed < view.Needed)) return null;
+        if (list == database.List || (view.IsAlways && list.Needed < view.Needed))
+            return null;
         return new ReasonedEvent(
-            new DatabaseListChanged(database.Name, database.ListAt, list), $"commits of {database.FullName} on {database.Last.Node} wait for {list}");
+            new DatabaseListChanged(database.Name, database.ListAt, list),
+            $"commits of {database.FullName} on {database.Last.Node} wait for {list}"
+        );
     }
 
     /// <summary>The list with which a database begins. No replica has the data yet.</summary>
@@ -28,24 +39,36 @@ internal static class ChooseList
         isAlways && database is { AwaitsPrimary: false, IsStopped: false } && database.List.IsShorterThan(needed)
             ? new ReasonedEvent(
                 new DatabaseListChanged(database.Name, database.ListAt, SyncList.Closed),
-                $"commits of {database.FullName} on {database.Last.Node} wait for {SyncList.Closed}: sync is always")
+                $"commits of {database.FullName} on {database.Last.Node} wait for {SyncList.Closed}: sync is always"
+            )
             : null;
 
     /// <summary>The replica receives, and has read of the promotion. An older timeline could be ahead of the primary, and would
     /// confirm what it does not have.</summary>
-    private static bool IsReady(DatabaseState database, DatabaseView view, ReplicaReport primary, ReportedReplica copy) =>
-        view.IsLasting(copy) && copy.Node != database.Last.Node && copy.Report.Receipt == StreamState.Streaming
-        && copy.Report.Entry == database.Last.At && copy.Report.End.Timeline == primary.End.Timeline;
+    private static bool IsReady(
+        DatabaseState database,
+        DatabaseView view,
+        ReplicaReport primary,
+        ReportedReplica copy
+    ) =>
+        view.IsLasting(copy)
+        && copy.Node != database.Last.Node
+        && copy.Report.Receipt == StreamState.Streaming
+        && copy.Report.Entry == database.Last.At
+        && copy.Report.End.Timeline == primary.End.Timeline;
 
     /// <summary>Members of the list that are not given up: their nodes are up, and they have lost the primary for a moment at
     /// most.</summary>
     private static IEnumerable<string> Awaited(DatabaseState database, DatabaseView view)
     {
         // A new leader does not know yet which node has which copy.
-        if (!view.Up.Except(view.Remote).All(n => view.Of(n) is not null)) return database.List.Members;
+        if (!view.Up.Except(view.Remote).All(n => view.Of(n) is not null))
+            return database.List.Members;
         // Replicas may notice the death of the primary before the log does. They have to stay its successors.
         var mayBeDead = view.Copies.Any(c => c.Node == database.Last.Node && c.IsOverdue);
-        return view.Copies.Where(c => view.IsLasting(c) && (mayBeDead || c.Report.Receipt != StreamState.Lost))
-            .Select(c => c.Report.Copy).Intersect(database.List.Copies);
+        return view
+            .Copies.Where(c => view.IsLasting(c) && (mayBeDead || c.Report.Receipt != StreamState.Lost))
+            .Select(c => c.Report.Copy)
+            .Intersect(database.List.Copies);
     }
 }

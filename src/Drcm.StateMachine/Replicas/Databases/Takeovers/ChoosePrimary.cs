@@ -10,34 +10,48 @@ internal static class ChoosePrimary
     public static ReasonedEvent? Next(DatabaseState database, DatabaseView view)
     {
         var answers = Answers(database, view);
-        if (Best(database, view, answers) is not { } chosen) return null;
-        if (Awaited(database, view, answers, chosen).Length > 0) return null;
+        if (Best(database, view, answers) is not { } chosen)
+            return null;
+        if (Awaited(database, view, answers, chosen).Length > 0)
+            return null;
         var (node, report) = chosen;
         var list = ListOf(database, view, answers, chosen);
-        var mayLack = (database.IsLossAccepted && report.Copy != database.Last.Copy) || database.IsLaterPrimaryGivenUp
+        var mayLack =
+            (database.IsLossAccepted && report.Copy != database.Last.Copy)
+            || database.IsLaterPrimaryGivenUp
             || (!view.Lost.IsEmpty && database.Successors.IsNobody);
         var rows = mayLack ? "the newest rows that are left" : "every acknowledged row";
-        if (database.IsJustRestored) rows = database.Restores.IsEmpty ? "the upgraded data" : "the restored rows";
+        if (database.IsJustRestored)
+            rows = database.Restores.IsEmpty ? "the upgraded data" : "the restored rows";
         return new ReasonedEvent(
             new DatabasePromoted(database.Name, database.TakeoverAt, node, report.Copy, report.End, list),
             Preface(database, view, answers, node)
-                + $"{node} has {rows} of {database.FullName}; its commits wait for {list}");
+                + $"{node} has {rows} of {database.FullName}; its commits wait for {list}"
+        );
     }
 
     /// <summary>Why another node than the expected one is promoted; empty: it is not.</summary>
-    private static string Preface(DatabaseState database, DatabaseView view, ReportedReplica[] answers, NodeId chosen) =>
+    private static string Preface(
+        DatabaseState database,
+        DatabaseView view,
+        ReportedReplica[] answers,
+        NodeId chosen
+    ) =>
         SetBack.Finding(database, view) is { } finding ? $"{finding}; "
         : database.Move is { } vain && vain.Node != chosen
             ? $"{vain.Node} did not take over, because {SwitchoverTarget.WhyPassedOver(database, view, answers, vain)}: "
-            : "";
+        : "";
 
     /// <summary>A sentence; null: no promotion is held back for an answer.</summary>
     public static string? WhyHeldBack(DatabaseState database, DatabaseView view)
     {
-        if (!database.AwaitsPrimary) return null;
+        if (!database.AwaitsPrimary)
+            return null;
         var answers = Answers(database, view);
-        if (Best(database, view, answers) is not { } chosen) return null;
-        if (Awaited(database, view, answers, chosen) is not [_, ..] awaited) return null;
+        if (Best(database, view, answers) is not { } chosen)
+            return null;
+        if (Awaited(database, view, answers, chosen) is not [_, ..] awaited)
+            return null;
         var (timeout, aim) = ForTarget(database, view, answers, chosen) is []
             ? (SwitchoverTarget.AnswerTime, $"to check that {database.Last.Node} has lost no WAL")
             : (SwitchoverTarget.Timeout(database), $"so that {database.Move!.Node} can take over");
@@ -49,11 +63,13 @@ internal static class ChoosePrimary
     public static NodeId? WithoutRoom(DatabaseState database, DatabaseView view)
     {
         var answers = Answers(database, view);
-        var haveAnswered = database.AwaitsPrimary
-            && view.Copies.Where(c => IsCandidate(database, view, c)).All(answers.Contains);
+        var haveAnswered =
+            database.AwaitsPrimary && view.Copies.Where(c => IsCandidate(database, view, c)).All(answers.Contains);
         return haveAnswered && Best(database, view, answers) is null
-            ? answers.Where(a => view.IsUp(a) && !a.Report.IsHung && !a.IsSetBack && !view.IsPassedOver(database, a))
-                .FirstOrDefault(a => Succession.MayFollow(database, answers, a))?.Node
+            ? answers
+                .Where(a => view.IsUp(a) && !a.Report.IsHung && !a.IsSetBack && !view.IsPassedOver(database, a))
+                .FirstOrDefault(a => Succession.MayFollow(database, answers, a))
+                ?.Node
             : null;
     }
 
@@ -65,34 +81,54 @@ internal static class ChoosePrimary
     private static ReportedReplica[] Answers(DatabaseState database, DatabaseView view) =>
         [.. view.Copies.Where(c => c.Report.IsSilent && c.Report.Entry == database.TakeoverAt)];
 
-    private static ReportedReplica? Best(DatabaseState database, DatabaseView view, ReportedReplica[] answers) => answers
-        .Where(a => IsCandidate(database, view, a))
-        .OrderByDescending(a => a.Report.Copy == database.Move?.Copy).ThenByDescending(a => a.Report.End)
-        .ThenBy(a => a.Report.RefusesReplicas).ThenBy(a => database.Failed.GetValueOrDefault(a.Node).Value)
-        .FirstOrDefault(a => Succession.MayFollow(database, answers, a));
+    private static ReportedReplica? Best(DatabaseState database, DatabaseView view, ReportedReplica[] answers) =>
+        answers
+            .Where(a => IsCandidate(database, view, a))
+            .OrderByDescending(a => a.Report.Copy == database.Move?.Copy)
+            .ThenByDescending(a => a.Report.End)
+            .ThenBy(a => a.Report.RefusesReplicas)
+            .ThenBy(a => database.Failed.GetValueOrDefault(a.Node).Value)
+            .FirstOrDefault(a => Succession.MayFollow(database, answers, a));
 
     /// <summary>Nodes that get time to answer before the chosen copy is promoted.</summary>
-    private static NodeId[] Awaited(DatabaseState database, DatabaseView view, ReportedReplica[] answers, ReportedReplica chosen) =>
+    private static NodeId[] Awaited(
+        DatabaseState database,
+        DatabaseView view,
+        ReportedReplica[] answers,
+        ReportedReplica chosen
+    ) =>
         ForTarget(database, view, answers, chosen) is [_, ..] awaited ? awaited
         : view.TakeoverFor >= SwitchoverTarget.AnswerTime ? []
         : SetBack.Awaited(database, view, answers, chosen);
 
     /// <summary>Those whose answers may keep a planned move from being given up.</summary>
     private static NodeId[] ForTarget(
-        DatabaseState database, DatabaseView view, ReportedReplica[] answers, ReportedReplica chosen) =>
+        DatabaseState database,
+        DatabaseView view,
+        ReportedReplica[] answers,
+        ReportedReplica chosen
+    ) =>
         database.Move is { } move && move.Node != chosen.Node && view.TakeoverFor < SwitchoverTarget.Timeout(database)
             ? SwitchoverTarget.Awaited(database, view, answers, move)
             : [];
 
-    private static SyncList ListOf(DatabaseState database, DatabaseView view, ReportedReplica[] answers, ReportedReplica chosen)
+    private static SyncList ListOf(
+        DatabaseState database,
+        DatabaseView view,
+        ReportedReplica[] answers,
+        ReportedReplica chosen
+    )
     {
         var own = chosen.Report;
         var history = database.Promotions.Add(new Promotion(database.TakeoverAt, chosen.Node, own.Copy, own.End));
         // A copy that has not reported may have WAL of its own, and would confirm what it does not have.
         // After an accepted loss, all others are replaced.
         var ready = view.ListOf(
-            answers.Where(a => a != chosen && !database.IsLossAccepted && view.IsLasting(a))
-                .Where(a => Lineage.Contains(history, a.Report.End)).Select(a => a.Report.Copy));
+            answers
+                .Where(a => a != chosen && !database.IsLossAccepted && view.IsLasting(a))
+                .Where(a => Lineage.Contains(history, a.Report.End))
+                .Select(a => a.Report.Copy)
+        );
         return view.IsAlways && ready.Needed < view.Needed ? SyncList.Closed : ready;
     }
 }

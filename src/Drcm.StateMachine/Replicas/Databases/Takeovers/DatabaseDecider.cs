@@ -9,15 +9,22 @@ public static class DatabaseDecider
     /// <returns>Null: nothing is to be decided now.</returns>
     public static ReasonedEvent? Next(DatabaseState database, DatabaseView view)
     {
-        if (AcceptedLoss.AfterRecovery(database, view) is { } accepted) return accepted;
-        if (MayOtherContinue(database, view)) return null;
+        if (AcceptedLoss.AfterRecovery(database, view) is { } accepted)
+            return accepted;
+        if (MayOtherContinue(database, view))
+            return null;
         return database.AwaitsPrimary
             ? ChoosePrimary.Next(database, view)
-            : BeginTakeover.Next(database, view) ?? SecureSuccessors.Next(database, view) ?? ChooseList.Next(database, view);
+            : BeginTakeover.Next(database, view)
+                ?? SecureSuccessors.Next(database, view)
+                ?? ChooseList.Next(database, view);
     }
 
     /// <summary>Rule 8: of two nodes without a witness, the lost node may have continued alone earlier. Without successors, only the
     /// last primary can do that. An operator may know that it has not.</summary>
     internal static bool MayOtherContinue(DatabaseState database, DatabaseView view) =>
-        view is { IsAlone: true, HasWatched: false } && !database.Successors.IsNobody && !database.IsLossAccepted && !database.IsInDoubt;
+        view is { IsAlone: true, HasWatched: false }
+        && !database.Successors.IsNobody
+        && !database.IsLossAccepted
+        && !database.IsInDoubt;
 }

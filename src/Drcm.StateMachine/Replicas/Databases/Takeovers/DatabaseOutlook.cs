@@ -7,7 +7,13 @@ namespace Drcm.StateMachine.Replicas.Databases.Takeovers;
 /// <param name="IsDecidable">True if the other voters could still decide after the last primary's host has failed.</param>
 /// <param name="WhyNoPrimary">Why no node serves it although one should, with what would help; null: one does, or is about to.</param>
 public sealed record DatabaseOutlook(
-    SlotId Slot, DatabaseState? State, DatabaseView View, ImmutableArray<NodeId> Nodes, bool IsDecidable, string? WhyNoPrimary)
+    SlotId Slot,
+    DatabaseState? State,
+    DatabaseView View,
+    ImmutableArray<NodeId> Nodes,
+    bool IsDecidable,
+    string? WhyNoPrimary
+)
 {
     /// <summary>The node that serves clients.</summary>
     public NodeId? Primary => State is { } state && View.Serving(state) is not null ? state.Last.Node : null;
@@ -19,17 +25,20 @@ public sealed record DatabaseOutlook(
     public IEnumerable<NodeId> Successors => Nodes.Where(n => WhyNotSuccessor(n) is null);
 
     /// <summary>Nodes that are up, and have not said in the present takeover where their WAL ends.</summary>
-    public IEnumerable<NodeId> Awaited => State is { AwaitsPrimary: true, IsStopped: false } state
-        ? Nodes.Where(n => View.Up.Contains(n) && !IsRemote(n))
-            .Where(n => !(View.Of(n) is { IsSilent: true } report && report.Entry == state.TakeoverAt))
-        : [];
+    public IEnumerable<NodeId> Awaited =>
+        State is { AwaitsPrimary: true, IsStopped: false } state
+            ? Nodes
+                .Where(n => View.Up.Contains(n) && !IsRemote(n))
+                .Where(n => !(View.Of(n) is { IsSilent: true } report && report.Entry == state.TakeoverAt))
+            : [];
 
     /// <summary>Why no node would take over if the primary's host failed now; null: one would, or there is no primary.</summary>
     public string? WhyNoSuccessor
     {
         get
         {
-            if (Primary is not { } primary || Successors.Any()) return null;
+            if (Primary is not { } primary || Successors.Any())
+                return null;
             var others = Nodes.Where(n => n != primary).Select(n => $"{n} {WhyNotSuccessor(n)}").ToArray();
             return others.Length == 0 ? $"{primary} is its only node" : string.Join(", ", others);
         }
@@ -40,14 +49,19 @@ public sealed record DatabaseOutlook(
     {
         get
         {
-            if (Primary is not { } primary || !View.IsAlways || State!.List.IsNobody) return null;
+            if (Primary is not { } primary || !View.IsAlways || State!.List.IsNobody)
+                return null;
             NodeId[] others = [.. Nodes.Where(n => n != primary && !IsRemote(n))];
-            string[] faults = [.. from node in others let why = WhyNotConfirming(node) where why is not null select $"{node} {why}"];
+            string[] faults =
+            [
+                .. from node in others let why = WhyNotConfirming(node) where why is not null select $"{node} {why}",
+            ];
             NodeId[] well = [.. others.Where(node => WhyNotConfirming(node) is null)];
             // A list that is too short stays while it cannot become long enough.
             var listed = well.Count(node => View.Of(node) is not { } copy || State.List.Copies.Contains(copy.Copy));
             var goOn = State.List.IsShorterThan(View.Needed) && listed >= State.List.Needed;
-            return well.Length >= View.Needed || goOn ? null
+            return well.Length >= View.Needed || goOn
+                ? null
                 : $"commits of {State.FullName} wait, because sync is always: "
                     + (faults is [] ? "it is listed on too few nodes" : string.Join(", ", faults));
         }
@@ -61,30 +75,47 @@ public sealed record DatabaseOutlook(
     public bool HasAsyncCommits => Primary is { } primary && View.Of(primary)!.HasAsyncCommits;
 
     /// <summary>WAL that the newest other copy lacks; null: there is none, or no primary. It is as old as the reports.</summary>
-    public long? Missing => Primary is null ? null : Others.Where(View.IsUp).Select(c => View.Behind(State!, c.Node)).Min();
+    public long? Missing =>
+        Primary is null ? null : Others.Where(View.IsUp).Select(c => View.Behind(State!, c.Node)).Min();
 
     /// <summary>WAL of the last primary that the copy of a node lacks; null: it is unknown.</summary>
-    public long? BehindOf(NodeId node) => State is { } state && node != state.Last.Node && View.Up.Contains(node) ? View.Behind(state, node) : null;
+    public long? BehindOf(NodeId node) =>
+        State is { } state && node != state.Last.Node && View.Up.Contains(node) ? View.Behind(state, node) : null;
 
     /// <summary>What speaks against this node if the primary's host fails now, as in "n2 is down"; null: nothing.</summary>
     public string? WhyNotSuccessor(NodeId node)
     {
-        if (State is null) return "has nothing to take over yet";
-        if (!View.Up.Contains(node)) return "is down";
-        if (node == State.Last.Node) return "is the last primary";
-        if (View.Of(node) is not { } report) return "has not reported its copy yet";
-        if (report.Copied is { } part) return $"still copies the data ({part} %)";
-        if (report.LacksTablespace) return report.Inability;
-        if (report.Role == ReplicaRole.Down) return $"does not run {Slot.Resource.Kind.Server()}";
-        if (report.IsStray) return "has left the history of the database, and is replaced";
-        if (report.IsHung) return "does not answer";
-        if (IsStalled(report) && report.Receipt != StreamState.Lost) return $"confirms no WAL of {State.Last.Node}";
-        if (report.IsUnable) return report.Inability;
-        if (report.IgnoresSettings) return "has an error in its settings";
-        if (IsRemote(node)) return report.Receipt == StreamState.Lost ? WhyLost : "is remote";
-        if (!IsDecidable) return "would have no quorum";
+        if (State is null)
+            return "has nothing to take over yet";
+        if (!View.Up.Contains(node))
+            return "is down";
+        if (node == State.Last.Node)
+            return "is the last primary";
+        if (View.Of(node) is not { } report)
+            return "has not reported its copy yet";
+        if (report.Copied is { } part)
+            return $"still copies the data ({part} %)";
+        if (report.LacksTablespace)
+            return report.Inability;
+        if (report.Role == ReplicaRole.Down)
+            return $"does not run {Slot.Resource.Kind.Server()}";
+        if (report.IsStray)
+            return "has left the history of the database, and is replaced";
+        if (report.IsHung)
+            return "does not answer";
+        if (IsStalled(report) && report.Receipt != StreamState.Lost)
+            return $"confirms no WAL of {State.Last.Node}";
+        if (report.IsUnable)
+            return report.Inability;
+        if (report.IgnoresSettings)
+            return "has an error in its settings";
+        if (IsRemote(node))
+            return report.Receipt == StreamState.Lost ? WhyLost : "is remote";
+        if (!IsDecidable)
+            return "would have no quorum";
         var answering = Others.Where(c => View.IsUp(c) && !c.Report.CannotAnswer);
-        if (State.Successors.Copies.Contains(report.Copy) && Succession.IsEnough(State, answering)) return null;
+        if (State.Successors.Copies.Contains(report.Copy) && Succession.IsEnough(State, answering))
+            return null;
         return report.Receipt == StreamState.Lost ? WhyLost : "may lack the newest rows";
     }
 
@@ -94,12 +125,18 @@ public sealed record DatabaseOutlook(
     /// <summary>What the newest reports show against a copy, as in "n2 answers late", even if it could take over; null: nothing.</summary>
     public string? FaultOf(NodeId node)
     {
-        if (Primary is not { } primary || !View.Up.Contains(node) || View.Of(node) is not { } report) return null;
-        if (node == primary) return report.IsHung || report.IsLate ? "answers late, so clients may wait" : null;
-        if (report is { Copied: not null } or { Role: ReplicaRole.Down } or { IsStray: true } or { IsUnable: true }) return WhyNotSuccessor(node);
-        if (report.IsLate) return "answers late";
-        if (report.Receipt == StreamState.Lost) return $"does not receive from {primary}";
-        if (IsStalled(report)) return $"confirms no WAL of {primary}";
+        if (Primary is not { } primary || !View.Up.Contains(node) || View.Of(node) is not { } report)
+            return null;
+        if (node == primary)
+            return report.IsHung || report.IsLate ? "answers late, so clients may wait" : null;
+        if (report is { Copied: not null } or { Role: ReplicaRole.Down } or { IsStray: true } or { IsUnable: true })
+            return WhyNotSuccessor(node);
+        if (report.IsLate)
+            return "answers late";
+        if (report.Receipt == StreamState.Lost)
+            return $"does not receive from {primary}";
+        if (IsStalled(report))
+            return $"confirms no WAL of {primary}";
         return View.Of(primary)!.Late.Contains(report.Copy) ? $"confirms the WAL of {primary} late" : null;
     }
 
@@ -111,5 +148,5 @@ public sealed record DatabaseOutlook(
         !View.Up.Contains(node) || View.WithoutCopy.Contains(node) ? WhyNotSuccessor(node)
         : View.Of(node) is { } report && (report.Receipt == StreamState.Lost || IsStalled(report))
             ? WhyNotSuccessor(node) ?? WhyLost
-            : null;
+        : null;
 }

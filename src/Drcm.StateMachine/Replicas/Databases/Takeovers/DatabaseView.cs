@@ -58,26 +58,33 @@ public sealed record DatabaseView
 
     /// <summary>WAL of the last primary that the copy of a node lacks; null: it is unknown. It is as old as the reports.</summary>
     public long? Behind(DatabaseState database, NodeId node) =>
-        Of(database.Last.Node) is { } last && last.Copy == database.Last.Copy && Of(node) is { } copy && copy.End.Timeline == last.End.Timeline
+        Of(database.Last.Node) is { } last
+        && last.Copy == database.Last.Copy
+        && Of(node) is { } copy
+        && copy.End.Timeline == last.End.Timeline
             ? Math.Max(0, last.End.Position - copy.End.Position)
             : null;
 
     /// <summary>Ends the reason of an event that may replace the primary; empty: it has no such slots.</summary>
-    public static string SlotsLeft(ReplicaReport? primary) => primary is { UserSlots: [_, ..] slots }
-        ? $"; another primary will not have the replication slots {slots}"
-        : "";
+    public static string SlotsLeft(ReplicaReport? primary) =>
+        primary is { UserSlots: [_, ..] slots } ? $"; another primary will not have the replication slots {slots}" : "";
 
     /// <summary>The nodes that still receive WAL from the last primary, although its node is down.</summary>
-    public NodeId[] StillFed(DatabaseState database) => database.AwaitsPrimary || Up.Contains(database.Last.Node) ? [] :
-    [
-        .. Copies.Where(c => IsUp(c) && c.Report.ReachesLostPrimary && c.Report.Entry == database.Last.At)
-            .Select(c => c.Node),
-    ];
+    public NodeId[] StillFed(DatabaseState database) =>
+        database.AwaitsPrimary || Up.Contains(database.Last.Node)
+            ? []
+            :
+            [
+                .. Copies
+                    .Where(c => IsUp(c) && c.Report.ReachesLostPrimary && c.Report.Entry == database.Last.At)
+                    .Select(c => c.Node),
+            ];
 
     public bool IsUp(ReportedReplica copy) => Up.Contains(copy.Node);
 
     /// <summary>Commits may wait for the copy.</summary>
-    public bool IsLasting(ReportedReplica copy) => IsUp(copy) && !Parting.Contains(copy.Node) && !Remote.Contains(copy.Node);
+    public bool IsLasting(ReportedReplica copy) =>
+        IsUp(copy) && !Parting.Contains(copy.Node) && !Remote.Contains(copy.Node);
 
     /// <summary>The copy could become primary now, if it has the rows.</summary>
     public bool IsAble(ReportedReplica copy) => IsUp(copy) && !copy.Report.IsUnable && !copy.IsSetBack;
@@ -85,15 +92,22 @@ public sealed record DatabaseView
     /// <summary>Rule 5: a remote copy is not promoted, unless it may be the only one with all rows. It is in S if
     /// commits have waited for it before it became remote, or if an operator has chosen it.</summary>
     public bool IsPassedOver(DatabaseState database, ReportedReplica copy) =>
-        Remote.Contains(copy.Node) && copy.Report.Copy != database.Last.Copy
+        Remote.Contains(copy.Node)
+        && copy.Report.Copy != database.Last.Copy
         && !database.Successors.Copies.Contains(copy.Report.Copy);
 
     /// <summary>The report of the last primary if it serves clients and has read of its promotion; null: it does not.</summary>
     public ReplicaReport? Serving(DatabaseState database)
     {
         var last = database.Last;
-        return !database.AwaitsPrimary && Up.Contains(last.Node) && Of(last.Node) is { Role: ReplicaRole.Primary } report
-            && report.Copy == last.Copy && report.Used == last.At ? report : null;
+        return
+            !database.AwaitsPrimary
+            && Up.Contains(last.Node)
+            && Of(last.Node) is { Role: ReplicaRole.Primary } report
+            && report.Copy == last.Copy
+            && report.Used == last.At
+            ? report
+            : null;
     }
 }
 

@@ -10,9 +10,13 @@ internal static class SetBack
     /// </summary>
     public static DatabaseView Marked(DatabaseState database, DatabaseView view)
     {
-        if (!Applies(database) || view.Copies.FirstOrDefault(c => IsLast(database, c)) is not { } last) return view;
+        if (!Applies(database) || view.Copies.FirstOrDefault(c => IsLast(database, c)) is not { } last)
+            return view;
         return HasAnswered(database, last) && Ahead(database, view, last).Length > 0
-            ? view with { Copies = view.Copies.Replace(last, last with { IsSetBack = true }) }
+            ? view with
+            {
+                Copies = view.Copies.Replace(last, last with { IsSetBack = true }),
+            }
             : view;
     }
 
@@ -26,20 +30,35 @@ internal static class SetBack
     /// <summary>The nodes whose answers could still show that, if only the answer of the last primary allows the
     /// promotion. Other takeovers wait for nobody.</summary>
     /// <param name="answers">Reports of this takeover.</param>
-    public static NodeId[] Awaited(DatabaseState database, DatabaseView view, ReportedReplica[] answers, ReportedReplica chosen)
+    public static NodeId[] Awaited(
+        DatabaseState database,
+        DatabaseView view,
+        ReportedReplica[] answers,
+        ReportedReplica chosen
+    )
     {
         // The target of a handover has received all WAL from the running primary.
         var isSwitchedOver = chosen.Node == database.Move?.Node && chosen.Node != database.Last.Node;
-        if (!Applies(database) || isSwitchedOver) return [];
-        if (Succession.MayFollow(database, answers.Where(a => !IsLast(database, a)), chosen)) return [];
+        if (!Applies(database) || isSwitchedOver)
+            return [];
+        if (Succession.MayFollow(database, answers.Where(a => !IsLast(database, a)), chosen))
+            return [];
         var members = database.Successors.Members.Union(database.List.Members);
         var isAnyUnheard = !members.IsSubsetOf(view.Copies.Select(c => c.Report.Copy));
-        return [.. view.Up.Except(view.Parting).Except(view.WithoutCopy).Except(answers.Select(a => a.Node))
-            .Remove(database.Last.Node).Where(MayAnswer)];
+        return
+        [
+            .. view
+                .Up.Except(view.Parting)
+                .Except(view.WithoutCopy)
+                .Except(answers.Select(a => a.Node))
+                .Remove(database.Last.Node)
+                .Where(MayAnswer),
+        ];
 
-        bool MayAnswer(NodeId node) => view.Of(node) is { } report
-            ? members.Contains(report.Copy) && report is { IsHung: false, CannotAnswer: false, Copied: null }
-            : isAnyUnheard && !view.Remote.Contains(node);
+        bool MayAnswer(NodeId node) =>
+            view.Of(node) is { } report
+                ? members.Contains(report.Copy) && report is { IsHung: false, CannotAnswer: false, Copied: null }
+                : isAnyUnheard && !view.Remote.Contains(node);
     }
 
     /// <summary>Rule 8: otherwise, a replica may have been a primary in a history that this log lacks.</summary>
@@ -53,13 +72,13 @@ internal static class SetBack
         copy.Report.IsSilent && copy.Report.Entry == database.TakeoverAt;
 
     private static NodeId[] Ahead(DatabaseState database, DatabaseView view, ReportedReplica last) =>
-    [
-        .. from copy in view.Copies
-           where HasAnswered(database, copy) && !copy.Report.IsStray
-           let end = copy.Report.End
-           let whole = Lineage.EndsRecord(end) ? end : end with { Position = copy.Report.Replayed }
-           where whole > last.Report.End
-           where Lineage.Beginning(database.Promotions, end.Timeline)?.Copy == last.Report.Copy
-           select copy.Node,
-    ];
+        [
+            .. from copy in view.Copies
+            where HasAnswered(database, copy) && !copy.Report.IsStray
+            let end = copy.Report.End
+            let whole = Lineage.EndsRecord(end) ? end : end with { Position = copy.Report.Replayed }
+            where whole > last.Report.End
+            where Lineage.Beginning(database.Promotions, end.Timeline)?.Copy == last.Report.Copy
+            select copy.Node,
+        ];
 }

@@ -12,14 +12,17 @@ internal static class Succession
         var all = database.Successors.Members;
         if (database.IsInDoubt)
         {
-            return all.Remove(DatabaseState.Doubt).Add(database.Last.Copy)
+            return all.Remove(DatabaseState.Doubt)
+                .Add(database.Last.Copy)
                 .IsSubsetOf(copies.Select(c => c.Report.Copy));
         }
         var (members, needed) = (0, all.Count - database.Successors.Needed + 1);
         foreach (var (node, report) in copies.Where(c => !c.IsSetBack))
         {
-            if (node == database.Last.Node && report.Copy == database.Last.Copy) return true;
-            if (database.Successors.Copies.Contains(report.Copy)) members++;
+            if (node == database.Last.Node && report.Copy == database.Last.Copy)
+                return true;
+            if (database.Successors.Copies.Contains(report.Copy))
+                members++;
         }
         return !database.Successors.IsNobody && members >= needed;
     }

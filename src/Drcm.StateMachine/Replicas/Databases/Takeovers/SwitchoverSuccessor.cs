@@ -14,15 +14,25 @@ internal static class SwitchoverSuccessor
     public static string? WhyNot(DatabaseState database, NodeId node, ReplicaReport? report)
     {
         var (name, primary) = (database.FullName, database.Last.Node);
-        if (WhyNobody(database) is { } why) return why;
-        if (database.Failed.ContainsKey(node)) return $"{node} failed to become the primary of {name}";
-        if (report is null) return $"{node} has not reported about its copy of {name}";
-        if (report.IsHung) return $"{name} does not answer on {node}";
-        if (report.IsUnable) return $"{node} {report.Inability} for {name}";
-        if (report.IgnoresSettings) return $"{node} has an error in its settings of {name}";
-        if (report.Receipt == StreamState.Lost || report.Entry != database.Last.At) return $"{node} does not receive {name} from {primary}";
-        if (!database.Successors.Copies.Contains(report.Copy)) return $"{node} may not have all rows of {name} yet";
-        return report.Unreplayed > UnreplayedMax ? $"{node} still has to replay {Megabytes(report.Unreplayed)} of {name}" : null;
+        if (WhyNobody(database) is { } why)
+            return why;
+        if (database.Failed.ContainsKey(node))
+            return $"{node} failed to become the primary of {name}";
+        if (report is null)
+            return $"{node} has not reported about its copy of {name}";
+        if (report.IsHung)
+            return $"{name} does not answer on {node}";
+        if (report.IsUnable)
+            return $"{node} {report.Inability} for {name}";
+        if (report.IgnoresSettings)
+            return $"{node} has an error in its settings of {name}";
+        if (report.Receipt == StreamState.Lost || report.Entry != database.Last.At)
+            return $"{node} does not receive {name} from {primary}";
+        if (!database.Successors.Copies.Contains(report.Copy))
+            return $"{node} may not have all rows of {name} yet";
+        return report.Unreplayed > UnreplayedMax
+            ? $"{node} still has to replay {Megabytes(report.Unreplayed)} of {name}"
+            : null;
     }
 
     /// <summary>A clause; null: there are replicas that can take over.</summary>

@@ -20,39 +20,63 @@ internal static class SwitchoverTarget
 
     /// <summary>Nodes whose answers may still let the target take over: the target, or the replicas that rule 5 needs besides it.</summary>
     /// <param name="answers">Reports of this takeover, which do not allow its promotion.</param>
-    public static NodeId[] Awaited(DatabaseState database, DatabaseView view, ReportedReplica[] answers, Switchover move)
+    public static NodeId[] Awaited(
+        DatabaseState database,
+        DatabaseView view,
+        ReportedReplica[] answers,
+        Switchover move
+    )
     {
-        if (WhyUnfit(view, move) is not null) return [];
-        if (answers.FirstOrDefault(a => a.Node == move.Node) is not { } target) return [move.Node];
+        if (WhyUnfit(view, move) is not null)
+            return [];
+        if (answers.FirstOrDefault(a => a.Node == move.Node) is not { } target)
+            return [move.Node];
         // The former primary is of no help: it has at least as much WAL as any replica that is ahead of the target.
-        ReportedReplica[] open = [.. view.Copies.Where(c => database.Successors.Copies.Contains(c.Report.Copy) && view.IsUp(c)
-            && c.Report is { Role: ReplicaRole.Standby, Copied: null } && !answers.Any(a => a.Node == c.Node))];
-        return Succession.IsEnough(database, answers.Where(a => a.Report.End <= target.Report.End).Concat(open)) ? [.. open.Select(c => c.Node)] : [];
+        ReportedReplica[] open =
+        [
+            .. view.Copies.Where(c =>
+                database.Successors.Copies.Contains(c.Report.Copy)
+                && view.IsUp(c)
+                && c.Report is { Role: ReplicaRole.Standby, Copied: null }
+                && !answers.Any(a => a.Node == c.Node)
+            ),
+        ];
+        return Succession.IsEnough(database, answers.Where(a => a.Report.End <= target.Report.End).Concat(open))
+            ? [.. open.Select(c => c.Node)]
+            : [];
     }
 
     /// <summary>A clause: why another node is promoted.</summary>
-    public static string WhyPassedOver(DatabaseState database, DatabaseView view, ReportedReplica[] answers, Switchover move)
+    public static string WhyPassedOver(
+        DatabaseState database,
+        DatabaseView view,
+        ReportedReplica[] answers,
+        Switchover move
+    )
     {
-        if (WhyUnfit(view, move) is { } unfit) return $"it {unfit}";
+        if (WhyUnfit(view, move) is { } unfit)
+            return $"it {unfit}";
         var awaited = Awaited(database, view, answers, move);
-        if (awaited.Length == 0) return "it may lack the newest rows";
+        if (awaited.Length == 0)
+            return "it may lack the newest rows";
         var silent = awaited[0] == move.Node ? "it" : Words.List(awaited);
         return $"{silent} did not answer within {Words.Seconds(Timeout(database))}";
     }
 
     /// <summary>A clause about the target; null: it is well, or a new leader has no report from it yet.</summary>
     /// <remarks>A server that is reported as down may only be stalled, and one that has ended is started again. Both get their time.</remarks>
-    private static string? WhyUnfit(DatabaseView view, Switchover move) => view.Of(move.Node) switch
-    {
-        _ when !view.Up.Contains(move.Node) => "is down or no longer listed",
-        _ when view.Parting.Contains(move.Node) => "is shutting down",
-        _ when view.Copies.Any(c => c.Node == move.Node && c.IsSetBack) => "has lost WAL",
-        _ when view.WithoutCopy.Contains(move.Node) => "does not find its data",
-        null => null,
-        { FailsToStart: true } => "cannot start its server",
-        { IsHung: true } => "does not answer",
-        { IsUnable: true } unable => unable.Inability,
-        { Copied: not null } => "is replacing its copy",
-        var report => report.Copy != move.Copy ? "has older or other data than before" : null,
-    };
+    private static string? WhyUnfit(DatabaseView view, Switchover move) =>
+        view.Of(move.Node) switch
+        {
+            _ when !view.Up.Contains(move.Node) => "is down or no longer listed",
+            _ when view.Parting.Contains(move.Node) => "is shutting down",
+            _ when view.Copies.Any(c => c.Node == move.Node && c.IsSetBack) => "has lost WAL",
+            _ when view.WithoutCopy.Contains(move.Node) => "does not find its data",
+            null => null,
+            { FailsToStart: true } => "cannot start its server",
+            { IsHung: true } => "does not answer",
+            { IsUnable: true } unable => unable.Inability,
+            { Copied: not null } => "is replacing its copy",
+            var report => report.Copy != move.Copy ? "has older or other data than before" : null,
+        };
 }

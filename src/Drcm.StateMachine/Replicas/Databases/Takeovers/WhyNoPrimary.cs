@@ -10,7 +10,8 @@ internal static class WhyNoPrimary
     public static string? Of(DatabaseState database, DatabaseView view, ImmutableArray<NodeId> listed)
     {
         var (why, last) = (Of(database, view), database.Last.Node);
-        return why is null || listed.Contains(last) || Succession.IsEnough(database, view.Copies.Where(view.IsUp)) ? why
+        return why is null || listed.Contains(last) || Succession.IsEnough(database, view.Copies.Where(view.IsUp))
+            ? why
             : $"cm.cfg no longer lists {last} for {database.FullName}, "
                 + $"so list it again or use drcm config rollback; {why}";
     }
@@ -26,7 +27,8 @@ internal static class WhyNoPrimary
                 ? $"{database.Server} on {last}, the primary of {name}, hangs, and no replica can take over"
                 : null;
         }
-        if (view.IsMaintained && !database.AwaitsPrimary) return $"{name} has no primary and is in maintenance: {why}";
+        if (view.IsMaintained && !database.AwaitsPrimary)
+            return $"{name} has no primary and is in maintenance: {why}";
         if (database.IsJustRestored && !Succession.IsEnough(database, view.Copies.Where(view.IsUp)))
         {
             return database.Restores.IsEmpty
@@ -36,8 +38,10 @@ internal static class WhyNoPrimary
         }
         if (!Succession.IsEnough(database, view.Copies.Where(view.IsUp)))
         {
-            if (AcceptedLoss.WhyStillServing(database, view) is { } serving) return serving;
-            if (SetBack.Finding(database, view) is { } finding) return OfSetBack(database, view, finding);
+            if (AcceptedLoss.WhyStillServing(database, view) is { } serving)
+                return serving;
+            if (SetBack.Finding(database, view) is { } finding)
+                return OfSetBack(database, view, finding);
         }
         var remedy = AcceptedLoss.Remedy(database, view) is { Length: > 0 } loss ? loss : LastWay(database, view);
         if (database.IsInDoubt && !Succession.IsEnough(database, view.Copies.Where(view.IsUp)))
@@ -56,7 +60,8 @@ internal static class WhyNoPrimary
         {
             if (!view.Copies.Any(c => ChoosePrimary.IsCandidate(database, view, c)))
                 return $"{name} has no node that can be its primary at present: {why}";
-            if (ChoosePrimary.WithoutRoom(database, view) is not { } unable) return null;
+            if (ChoosePrimary.WithoutRoom(database, view) is not { } unable)
+                return null;
             var lacking = view.Of(unable) is { LacksTablespace: true } ? "a tablespace" : "room on the disk";
             return $"{name} waits for {lacking} of {unable}, which has the newest rows";
         }
@@ -77,10 +82,13 @@ internal static class WhyNoPrimary
     /// <summary>A clause for the case that no node which is up has a complete copy; otherwise empty.</summary>
     private static string LastWay(DatabaseState database, DatabaseView view)
     {
-        var isNone = view.Up.All(node => view.WithoutCopy.Contains(node)
-            || view.Of(node) is { Copied: not null } or { End.Timeline: 0, IsHung: false });
+        var isNone = view.Up.All(node =>
+            view.WithoutCopy.Contains(node)
+            || view.Of(node) is { Copied: not null } or { End.Timeline: 0, IsHung: false }
+        );
         var mayBeUpgraded = database.Restores.IsEmpty && database.Promotions[0] == database.Loss;
-        return view.Up.IsEmpty || !isNone ? ""
+        return view.Up.IsEmpty || !isNone
+            ? ""
             : "; no node that is up reports a complete copy, so if the data are lost, use "
                 + database.Id.Kind.Command($"restore {ShellWords.Quoted(database.Name)} --to TIME")
                 + (mayBeUpgraded ? ", or after an upgrade the way back in the manual" : "");

@@ -35,5 +35,13 @@ public sealed record GuestAnswer(string? Refusal = null, JoinOffer? Offer = null
 /// <param name="RemainingMs">Until the invitation ends.</param>
 /// <param name="IsListed">The cluster had a section for this host before the join.</param>
 public sealed record JoinOffer(
-    string Node, string File, UnixFileMode FileMode, byte[] Key, ImmutableArray<TravellingFile> Files,
-    ImmutableArray<FileCopy> LeftOut, long Applied, double RemainingMs, bool IsListed = false);
+    string Node,
+    string File,
+    UnixFileMode FileMode,
+    byte[] Key,
+    ImmutableArray<TravellingFile> Files,
+    ImmutableArray<FileCopy> LeftOut,
+    long Applied,
+    double RemainingMs,
+    bool IsListed = false
+);

@@ -26,7 +26,9 @@ public sealed class InvitationToken(byte[] secret, byte[] pin)
 
     /// <returns>Null: the text is no token.</returns>
     public static InvitationToken? Read(string text) =>
-        text.Length == Chars && Base64Url.IsValid(text, out var length) && length == 1 + (2 * PartBytes)
+        text.Length == Chars
+        && Base64Url.IsValid(text, out var length)
+        && length == 1 + (2 * PartBytes)
         && Base64Url.DecodeFromChars(text) is [Format, .. var parts]
             ? new InvitationToken(parts[..PartBytes], parts[PartBytes..])
             : null;

@@ -11,11 +11,21 @@ namespace Drcm.StateMachine.Views.Protocol.Postgres;
 /// <param name="Unit">The systemd unit that drcm masks; empty if there is none.</param>
 /// <param name="Others">The other nodes of the database.</param>
 public sealed record PostgresPlan(
-    string Node, string Database, ImmutableArray<string> WhyNot, long Bytes, ImmutableArray<string> Restarts, string Unit,
-    ImmutableArray<PostgresHost> Others)
+    string Node,
+    string Database,
+    ImmutableArray<string> WhyNot,
+    long Bytes,
+    ImmutableArray<string> Restarts,
+    string Unit,
+    ImmutableArray<PostgresHost> Others
+)
 {
     /// <summary>What ends or is lost when the database begins, each as a sentence.</summary>
-    public ImmutableArray<string> Warnings { get => field.IsDefault ? [] : field; init; } = [];
+    public ImmutableArray<string> Warnings
+    {
+        get => field.IsDefault ? [] : field;
+        init;
+    } = [];
 }
 
 /// <summary>What another node has before it copies the data.</summary>
@@ -26,16 +36,31 @@ public sealed record PostgresPlan(
 /// <param name="IsReplica">True if it follows this database already, so that nothing is copied.</param>
 /// <param name="IsSilent">True if it does not answer: it copies the data when it returns.</param>
 public sealed record PostgresHost(
-    string Node, string Problem, string Directory = "", long Bytes = 0, bool HasUserData = false, [property: JsonPropertyName("is_standby")] bool IsReplica = false, bool IsSilent = false)
+    string Node,
+    string Problem,
+    string Directory = "",
+    long Bytes = 0,
+    bool HasUserData = false,
+    [property: JsonPropertyName("is_standby")] bool IsReplica = false,
+    bool IsSilent = false
+)
 {
     /// <summary>True if its data are of this database, and last ran as a primary.</summary>
     public bool WasPrimary { get; init; }
 
     /// <summary>Names these data in the yes to their replacement; empty: there are none of users.</summary>
-    public string DataName { get => field ?? ""; init; } = "";
+    public string DataName
+    {
+        get => field ?? "";
+        init;
+    } = "";
 
     /// <summary>What clients of the primary would miss there, each as a sentence with the remedy.</summary>
-    public ImmutableArray<string> Warnings { get => field.IsDefault ? [] : field; init; } = [];
+    public ImmutableArray<string> Warnings
+    {
+        get => field.IsDefault ? [] : field;
+        init;
+    } = [];
 }
 
 /// <summary>Between nodes only: what a copy needs on another node.</summary>
@@ -43,14 +68,34 @@ public sealed record PostgresHost(
 /// <param name="Version">Major version of PostgreSQL.</param>
 /// <param name="System">Identifier that a cluster shares with its copies only.</param>
 /// <param name="Libraries"><c>shared_preload_libraries</c>.</param>
-public sealed record PostgresNeeds(string Node, string Cluster, int Version, int Port, long Bytes, string System, ImmutableArray<string> Libraries)
+public sealed record PostgresNeeds(
+    string Node,
+    string Cluster,
+    int Version,
+    int Port,
+    long Bytes,
+    string System,
+    ImmutableArray<string> Libraries
+)
 {
     /// <summary>Settings for which a replica needs at least the value of the primary: <c>NAME=VALUE</c>.</summary>
-    public ImmutableArray<string> Minimums { get => field.IsDefault ? [] : field; init; } = [];
+    public ImmutableArray<string> Minimums
+    {
+        get => field.IsDefault ? [] : field;
+        init;
+    } = [];
 
     /// <summary>The locales of the databases.</summary>
-    public ImmutableArray<string> Locales { get => field.IsDefault ? [] : field; init; } = [];
+    public ImmutableArray<string> Locales
+    {
+        get => field.IsDefault ? [] : field;
+        init;
+    } = [];
 
     /// <summary>The lines for clients in <c>pg_hba.conf</c>, without their options.</summary>
-    public ImmutableArray<string> Access { get => field.IsDefault ? [] : field; init; } = [];
+    public ImmutableArray<string> Access
+    {
+        get => field.IsDefault ? [] : field;
+        init;
+    } = [];
 }

@@ -30,9 +30,7 @@ public abstract record ControlRequest
 public abstract record ExpiringRequest : ControlRequest
 {
     protected ExpiringRequest(string command)
-        : base(command)
-    {
-    }
+        : base(command) { }
 
     /// <summary>When the effect ends; null: only when an operator ends it.</summary>
     public RequestEnd? End { get; init; }

@@ -49,8 +49,8 @@ public sealed record DatabaseRestoredRequest(
     string Node,
     string ReplicaName,
     WalEnd WalEnd,
-    string Source)
-    : ControlRequest(ControlProtocol.DatabaseRestored);
+    string Source
+) : ControlRequest(ControlProtocol.DatabaseRestored);
 
 /// <summary>A job's request to the leader to use the data that a node has upgraded.</summary>
 /// <param name="PromotedAt">Log index of the promotion under which the primary has served.</param>
@@ -61,5 +61,5 @@ public sealed record DatabaseUpgradedRequest(
     string ReplicaName,
     long WalPosition,
     long PromotedAt,
-    string? ConfigText)
-    : ControlRequest(ControlProtocol.DatabaseUpgraded);
+    string? ConfigText
+) : ControlRequest(ControlProtocol.DatabaseUpgraded);

@@ -11,9 +11,13 @@ public static partial class RequestCodec
     public static WireRequest Encode(ControlRequest request)
     {
         var wire = request.Received is { } received
-            ? received with { Command = request.Command }
+            ? received with
+            {
+                Command = request.Command,
+            }
             : new WireRequest(ControlProtocol.Version, request.Command);
-        if (request is ExpiringRequest { End: { } end }) wire = wire with { At = end.SentAt, Until = end.Until };
+        if (request is ExpiringRequest { End: { } end })
+            wire = wire with { At = end.SentAt, Until = end.Until };
         return EncodeView(request, wire)
             ?? EncodeCluster(request, wire)
             ?? EncodeNode(request, wire)
@@ -25,137 +29,170 @@ public static partial class RequestCodec
             ?? wire;
     }
 
-    private static WireRequest? EncodeView(ControlRequest request, WireRequest wire) => request switch
-    {
-        EventsRequest r => wire with
+    private static WireRequest? EncodeView(ControlRequest request, WireRequest wire) =>
+        request switch
         {
-            After = r.After,
-            Follow = r.Follow,
-            Last = r.Last,
-            Since = r.Since,
-            Until = r.Until,
-            Node = r.Node,
-            Resource = r.Resource,
-            Type = r.Type,
-            Words = r.GroupMembers,
-        },
-        WhyRequest r => wire with { Name = r.Subject, At = r.At },
-        AuditReportRequest r => wire with { Words = r.Arguments },
-        ForecastRequest r => Encode(r.Change) with { Command = r.Command, Type = r.Change.Command },
-        _ => null,
-    };
+            EventsRequest r => wire with
+            {
+                After = r.After,
+                Follow = r.Follow,
+                Last = r.Last,
+                Since = r.Since,
+                Until = r.Until,
+                Node = r.Node,
+                Resource = r.Resource,
+                Type = r.Type,
+                Words = r.GroupMembers,
+            },
+            WhyRequest r => wire with { Name = r.Subject, At = r.At },
+            AuditReportRequest r => wire with { Words = r.Arguments },
+            ForecastRequest r => Encode(r.Change) with { Command = r.Command, Type = r.Change.Command },
+            _ => null,
+        };
 
-    private static WireRequest? EncodeCluster(ControlRequest request, WireRequest wire) => request switch
-    {
-        ConfigApplyRequest r => wire with { File = r.ConfigText, After = r.BasedOn, Node = r.AskedNode },
-        ConfigPreviewRequest r => wire with { File = r.ConfigText },
-        ConfigFilesRequest r => wire with { File = r.ConfigText },
-        ConfigFilesPreviewRequest r => wire with { File = r.ConfigText },
-        ClusterRecoverRequest r => wire with { Words = r.LostNodes, Reason = r.Reason },
-        PartMaintenanceOnRequest r => wire with { Words = r.Parts },
-        PartMaintenanceOffRequest r => wire with { Words = r.Parts },
-        _ => null,
-    };
-
-    private static WireRequest? EncodeNode(ControlRequest request, WireRequest wire) => request switch
-    {
-        NodeStandbyRequest r => wire with { Node = r.Node, AcceptsGap = r.AcceptsGap },
-        NodeActivateRequest r => wire with { Node = r.Node },
-        ConfirmDownRequest r => wire with { Node = r.Node, Reason = r.Reason },
-        NodeInviteRequest r => wire with { At = r.SentAt, Until = r.Until },
-        NodeDismissRequest r => wire with { Node = r.Node, File = r.FormerConfigText },
-        JoinReportRequest r =>
-            wire with { Node = r.Node, Type = r.News.ToString(), Name = r.HostAddress, Words = [r.Text] },
-        _ => null,
-    };
-
-    private static WireRequest? EncodeResource(ControlRequest request, WireRequest wire) => request switch
-    {
-        ResourceMoveRequest r => wire with { Resource = r.Resource, Node = r.Target, AcceptsGap = r.AcceptsGap },
-        ResourceClearRequest r => wire with { Resource = r.Resource },
-        ResourceStopRequest r => wire with { Resource = r.Resource },
-        ResourceStartRequest r => wire with { Resource = r.Resource },
-        ResourceRestartRequest r => wire with { Resource = r.Resource },
-        FailedStopRequest r => wire with { Resource = r.Resource, Node = r.Node, Reason = r.Reason },
-        _ => null,
-    };
-
-    private static WireRequest? EncodeAlert(ControlRequest request, WireRequest wire) => request switch
-    {
-        AlertsTestRequest r => wire with { Name = r.Row },
-        AlertsSilenceRequest r => wire with { Name = r.Subject, Until = r.Until, Reason = r.Reason },
-        AlertsDeliveredRequest r =>
-            wire with { Node = r.Node, Name = r.Row, After = r.UpTo, Type = r.Outcome, Reason = r.Detail },
-        _ => null,
-    };
-
-    private static WireRequest? EncodeStorage(ControlRequest request, WireRequest wire) => request switch
-    {
-        DirectoryRequest r => wire with { Sync = r.Parameters },
-        SyncReportRequest r => wire with { Push = r.Push },
-        DataReportRequest r => wire with { Node = r.Node, Data = r.Report },
-        AsideRemoveRequest r => wire with { Node = r.Node, File = r.Path },
-        DiskFenceRequest r => wire with { Name = r.Disk, Node = r.PeerHost },
-        DiskAcceptLossRequest r => wire with { Name = r.Disk, Node = r.Node },
-        DiskInitRequest r => wire with { Node = r.Node, Disk = r.Order },
-        DiskReportRequest { Report: var r } => wire with
+    private static WireRequest? EncodeCluster(ControlRequest request, WireRequest wire) =>
+        request switch
         {
-            Name = r.Disk,
-            Node = r.Node.Value,
-            Resource = r.Slot.ToString(),
-            After = r.At.Value,
-            Type = $"{r.News}".ToLowerInvariant(),
-        },
-        _ => null,
-    };
+            ConfigApplyRequest r => wire with { File = r.ConfigText, After = r.BasedOn, Node = r.AskedNode },
+            ConfigPreviewRequest r => wire with { File = r.ConfigText },
+            ConfigFilesRequest r => wire with { File = r.ConfigText },
+            ConfigFilesPreviewRequest r => wire with { File = r.ConfigText },
+            ClusterRecoverRequest r => wire with { Words = r.LostNodes, Reason = r.Reason },
+            PartMaintenanceOnRequest r => wire with { Words = r.Parts },
+            PartMaintenanceOffRequest r => wire with { Words = r.Parts },
+            _ => null,
+        };
 
-    private static WireRequest? EncodePostgres(ControlRequest request, WireRequest wire) => request switch
-    {
-        PostgresPreviewRequest r => wire with { Name = r.Nickname },
-        PostgresInitRequest r => wire with { Name = r.Nickname },
-        PostgresRestartRequest r => wire with { Name = r.Nickname },
-        PostgresAcceptLossRequest r => wire with { Name = r.Nickname, Node = r.Node },
-        PostgresOtherDataRequest r => wire with { Name = r.Nickname, Node = r.Node, File = r.ConfigText },
-        PostgresAgreeRequest r => wire with
+    private static WireRequest? EncodeNode(ControlRequest request, WireRequest wire) =>
+        request switch
         {
-            Name = r.Nickname,
-            Node = r.Node,
-            Words = r.DataName is { } data ? [data] : wire.Words,
-            Type = r.NextJob,
-        },
-        PostgresBeginRequest r =>
-            wire with { Name = r.Nickname, Node = r.Node, Words = [r.ReplicaName, $"{r.Timeline}"] },
-        PostgresDeletedRequest r => wire with { Name = r.Nickname, Node = r.Node, Words = [r.Folder] },
-        PostgresSetAsideRequest r => wire with { Name = r.Nickname, Node = r.Node, Words = [r.Reason] },
-        _ => null,
-    };
+            NodeStandbyRequest r => wire with { Node = r.Node, AcceptsGap = r.AcceptsGap },
+            NodeActivateRequest r => wire with { Node = r.Node },
+            ConfirmDownRequest r => wire with { Node = r.Node, Reason = r.Reason },
+            NodeInviteRequest r => wire with { At = r.SentAt, Until = r.Until },
+            NodeDismissRequest r => wire with { Node = r.Node, File = r.FormerConfigText },
+            JoinReportRequest r => wire with
+            {
+                Node = r.Node,
+                Type = r.News.ToString(),
+                Name = r.HostAddress,
+                Words = [r.Text],
+            },
+            _ => null,
+        };
 
-    private static WireRequest? EncodeJob(ControlRequest request, WireRequest wire) => request switch
-    {
-        SwitchoverRequest r => wire with { Resource = r.Database, Type = r.Job, Node = r.Target },
-        ServerJobRequest r => wire with { Resource = r.Database, Type = r.Job, Node = r.Node },
-        RestoreRequest r => wire with { Resource = r.Database, Type = r.Job, At = r.Time, File = r.Folder },
-        UpgradeRequest r => wire with { Resource = r.Database, Type = r.Job, Name = r.MajorVersion },
-        JobStopRequest r => WithMark(wire, r.Job) with { Resource = r.Slot, At = r.End.SentAt, Until = r.End.Until },
-        JobStartRequest r => WithMark(wire, r.Job) with { Resource = r.Slot },
-        DatabaseRestoredRequest r => wire with
+    private static WireRequest? EncodeResource(ControlRequest request, WireRequest wire) =>
+        request switch
         {
-            Name = r.Nickname,
-            Node = r.Node,
-            After = r.WalEnd.Position,
-            Words = [r.ReplicaName, $"{r.WalEnd.Timeline}", r.Source],
-        },
-        DatabaseUpgradedRequest r => wire with
+            ResourceMoveRequest r => wire with { Resource = r.Resource, Node = r.Target, AcceptsGap = r.AcceptsGap },
+            ResourceClearRequest r => wire with { Resource = r.Resource },
+            ResourceStopRequest r => wire with { Resource = r.Resource },
+            ResourceStartRequest r => wire with { Resource = r.Resource },
+            ResourceRestartRequest r => wire with { Resource = r.Resource },
+            FailedStopRequest r => wire with { Resource = r.Resource, Node = r.Node, Reason = r.Reason },
+            _ => null,
+        };
+
+    private static WireRequest? EncodeAlert(ControlRequest request, WireRequest wire) =>
+        request switch
         {
-            Name = r.Nickname,
-            Node = r.Node,
-            After = r.PromotedAt,
-            File = r.ConfigText,
-            Words = [r.ReplicaName, $"{r.WalPosition}"],
-        },
-        _ => null,
-    };
+            AlertsTestRequest r => wire with { Name = r.Row },
+            AlertsSilenceRequest r => wire with { Name = r.Subject, Until = r.Until, Reason = r.Reason },
+            AlertsDeliveredRequest r => wire with
+            {
+                Node = r.Node,
+                Name = r.Row,
+                After = r.UpTo,
+                Type = r.Outcome,
+                Reason = r.Detail,
+            },
+            _ => null,
+        };
+
+    private static WireRequest? EncodeStorage(ControlRequest request, WireRequest wire) =>
+        request switch
+        {
+            DirectoryRequest r => wire with { Sync = r.Parameters },
+            SyncReportRequest r => wire with { Push = r.Push },
+            DataReportRequest r => wire with { Node = r.Node, Data = r.Report },
+            AsideRemoveRequest r => wire with { Node = r.Node, File = r.Path },
+            DiskFenceRequest r => wire with { Name = r.Disk, Node = r.PeerHost },
+            DiskAcceptLossRequest r => wire with { Name = r.Disk, Node = r.Node },
+            DiskInitRequest r => wire with { Node = r.Node, Disk = r.Order },
+            DiskReportRequest { Report: var r } => wire with
+            {
+                Name = r.Disk,
+                Node = r.Node.Value,
+                Resource = r.Slot.ToString(),
+                After = r.At.Value,
+                Type = $"{r.News}".ToLowerInvariant(),
+            },
+            _ => null,
+        };
+
+    private static WireRequest? EncodePostgres(ControlRequest request, WireRequest wire) =>
+        request switch
+        {
+            PostgresPreviewRequest r => wire with { Name = r.Nickname },
+            PostgresInitRequest r => wire with { Name = r.Nickname },
+            PostgresRestartRequest r => wire with { Name = r.Nickname },
+            PostgresAcceptLossRequest r => wire with { Name = r.Nickname, Node = r.Node },
+            PostgresOtherDataRequest r => wire with { Name = r.Nickname, Node = r.Node, File = r.ConfigText },
+            PostgresAgreeRequest r => wire with
+            {
+                Name = r.Nickname,
+                Node = r.Node,
+                Words = r.DataName is { } data ? [data] : wire.Words,
+                Type = r.NextJob,
+            },
+            PostgresBeginRequest r => wire with
+            {
+                Name = r.Nickname,
+                Node = r.Node,
+                Words = [r.ReplicaName, $"{r.Timeline}"],
+            },
+            PostgresDeletedRequest r => wire with { Name = r.Nickname, Node = r.Node, Words = [r.Folder] },
+            PostgresSetAsideRequest r => wire with { Name = r.Nickname, Node = r.Node, Words = [r.Reason] },
+            _ => null,
+        };
+
+    private static WireRequest? EncodeJob(ControlRequest request, WireRequest wire) =>
+        request switch
+        {
+            SwitchoverRequest r => wire with { Resource = r.Database, Type = r.Job, Node = r.Target },
+            ServerJobRequest r => wire with { Resource = r.Database, Type = r.Job, Node = r.Node },
+            RestoreRequest r => wire with { Resource = r.Database, Type = r.Job, At = r.Time, File = r.Folder },
+            UpgradeRequest r => wire with { Resource = r.Database, Type = r.Job, Name = r.MajorVersion },
+            JobStopRequest r => WithMark(wire, r.Job) with
+            {
+                Resource = r.Slot,
+                At = r.End.SentAt,
+                Until = r.End.Until,
+            },
+            JobStartRequest r => WithMark(wire, r.Job) with { Resource = r.Slot },
+            DatabaseRestoredRequest r => wire with
+            {
+                Name = r.Nickname,
+                Node = r.Node,
+                After = r.WalEnd.Position,
+                Words = [r.ReplicaName, $"{r.WalEnd.Timeline}", r.Source],
+            },
+            DatabaseUpgradedRequest r => wire with
+            {
+                Name = r.Nickname,
+                Node = r.Node,
+                After = r.PromotedAt,
+                File = r.ConfigText,
+                Words = [r.ReplicaName, $"{r.WalPosition}"],
+            },
+            _ => null,
+        };
 
     private static WireRequest WithMark(WireRequest wire, JobMark job) =>
-        wire with { Name = job.Title, Node = job.Node.Value, After = job.Incarnation.Value };
+        wire with
+        {
+            Name = job.Title,
+            Node = job.Node.Value,
+            After = job.Incarnation.Value,
+        };
 }

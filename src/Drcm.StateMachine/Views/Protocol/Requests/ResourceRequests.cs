@@ -19,23 +19,28 @@ public abstract record FailedStopRequest(string Command, string? Resource, strin
 /// <param name="Target">The new owner; null cancels an earlier move.</param>
 /// <param name="AcceptsGap">Also if that may leave a gap in the WAL archive of a database.</param>
 public sealed record ResourceMoveRequest(string? Resource, string? Target = null, bool AcceptsGap = false)
-    : ExpiringRequest(ControlProtocol.ResourceMove), IResourceRequest;
+    : ExpiringRequest(ControlProtocol.ResourceMove),
+        IResourceRequest;
 
 /// <summary>A request to forget the failures of a slot or group.</summary>
 public sealed record ResourceClearRequest(string? Resource)
-    : ControlRequest(ControlProtocol.ResourceClear), IResourceRequest;
+    : ControlRequest(ControlProtocol.ResourceClear),
+        IResourceRequest;
 
 /// <summary>A request to stop a slot or group, and to keep it stopped.</summary>
 public sealed record ResourceStopRequest(string? Resource)
-    : ExpiringRequest(ControlProtocol.ResourceStop), IResourceRequest;
+    : ExpiringRequest(ControlProtocol.ResourceStop),
+        IResourceRequest;
 
 /// <summary>A request to end the stop of a slot or group.</summary>
 public sealed record ResourceStartRequest(string? Resource)
-    : ControlRequest(ControlProtocol.ResourceStart), IResourceRequest;
+    : ControlRequest(ControlProtocol.ResourceStart),
+        IResourceRequest;
 
 /// <summary>A request to restart a slot, a group, or <c>kind:nickname</c> on one node after the other.</summary>
 public sealed record ResourceRestartRequest(string? Resource)
-    : ControlRequest(ControlProtocol.ResourceRestart), IResourceRequest;
+    : ControlRequest(ControlProtocol.ResourceRestart),
+        IResourceRequest;
 
 /// <summary>An operator's confirmation that a resource is stopped, although its stop has failed.</summary>
 public sealed record ResourceStoppedRequest(string? Resource, string? Node, string? Reason = null)

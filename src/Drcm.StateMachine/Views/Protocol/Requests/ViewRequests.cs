@@ -30,8 +30,8 @@ public sealed record EventsRequest(
     string? Node = null,
     string? Resource = null,
     string? Type = null,
-    ImmutableArray<string>? GroupMembers = null)
-    : ControlRequest(ControlProtocol.Events);
+    ImmutableArray<string>? GroupMembers = null
+) : ControlRequest(ControlProtocol.Events);
 
 /// <summary>A request for the reason why a node or resource is in its state.</summary>
 /// <param name="Subject">A node, a slot, <c>kind:nickname</c> or a nickname.</param>

@@ -27,4 +27,5 @@ public sealed record WireRequest(
     PushedReport? Push = null,
     DiskOrder? Disk = null,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] bool AcceptsGap = false,
-    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] DataReport? Data = null);
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] DataReport? Data = null
+);

@@ -20,10 +20,14 @@ internal static class NodeLines
     private static NodeLine WithReports(NodeLine line, NodeSnapshot seen)
     {
         var id = new NodeId(line.Name);
-        if (seen.RecentReportOf(id)?.Trouble is [_, ..] trouble) line = line with { Trouble = trouble };
-        if (line.Status != NodeStatus.Up) return line;
-        var expiredBy = seen.State.Voters.Where(voter => seen.RecentReportOf(voter)?.Expiries
-            .Any(expiry => expiry.Node == id && expiry.Round >= seen.State.Nodes[id].Round) == true);
+        if (seen.RecentReportOf(id)?.Trouble is [_, ..] trouble)
+            line = line with { Trouble = trouble };
+        if (line.Status != NodeStatus.Up)
+            return line;
+        var expiredBy = seen.State.Voters.Where(voter =>
+            seen.RecentReportOf(voter)
+                ?.Expiries.Any(expiry => expiry.Node == id && expiry.Round >= seen.State.Nodes[id].Round) == true
+        );
         return line with
         {
             SilentMs = seen.Silent.TryGetValue(id, out var silence) ? Milliseconds(silence) : null,
@@ -51,10 +55,12 @@ internal static class NodeLines
             state?.Epoch.Value ?? 0,
             heard is null ? null : Milliseconds(heard.Ago),
             isSelf ? seen.State.Version.Value : heard?.Report.Applied.Value,
-            Matches(digest, isSelf ? seen.OwnConfigDigest : heard?.Report.ConfigDigest))
+            Matches(digest, isSelf ? seen.OwnConfigDigest : heard?.Report.ConfigDigest)
+        )
         {
             Version = isSelf ? daemon.ShortVersion : heard?.Report.Release,
-            RunsOriginal = state?.OriginalSince is not null
+            RunsOriginal =
+                state?.OriginalSince is not null
                 || (state?.Status != NodeStatus.Up && seen.Originals.Contains(node.Id)),
             IsTooOld = heard?.Report.Level < seen.State.Level,
             ShallVote = node.IsVoter,

@@ -10,8 +10,11 @@ public static class Quorum
 
     /// <summary>How many voters are reachable, including this node.</summary>
     public static int ConnectedOf(
-        NodeId self, NodeSnapshot seen, ClusterDefinition definition, ImmutableSortedSet<NodeId> voters) =>
-        voters.Count(v => v == self || seen.Heard.GetValueOrDefault(v)?.Ago < definition.Timing.DeadAfter);
+        NodeId self,
+        NodeSnapshot seen,
+        ClusterDefinition definition,
+        ImmutableSortedSet<NodeId> voters
+    ) => voters.Count(v => v == self || seen.Heard.GetValueOrDefault(v)?.Ago < definition.Timing.DeadAfter);
 
     public static bool Exists(NodeId self, NodeSnapshot seen, ClusterDefinition definition, string? leader)
     {

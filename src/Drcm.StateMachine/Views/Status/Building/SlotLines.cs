@@ -11,17 +11,27 @@ internal static class SlotLines
 {
     public static ImmutableArray<SlotLine> Of(NodeSnapshot seen, ClusterDefinition definition)
     {
-        var backups = definition.Nodes.SelectMany(n => n.Backups.Distinct(), (n, slot) => (slot, n.Id))
+        var backups = definition
+            .Nodes.SelectMany(n => n.Backups.Distinct(), (n, slot) => (slot, n.Id))
             .ToLookup(b => b.slot, b => b.Id.Value);
-        return [.. seen.State.Slots.Values.Select(s => Reported(seen, s, Slot(definition, s, backups[s.Id]) with
-        {
-            LeftTo = seen.Outsiders.LeftTo(s)?.Node.Value,
-            ApartFrom = Apart.AtHome(seen.State, s),
-            AvoidedPrimary = UnfitNode.PrimaryAvoidedBy(seen.State, s.Id.Resource)?.Value,
-            StoppedWith = Stops.By(seen.State, s.Id)?.Id.ToString(),
-            Lacks = s.Phase == SlotPhase.Free ? Lacked(seen, definition, s.Id.Resource) : null,
-            MaintainedWith = Maintenance.PartOf(seen.State, s.Id),
-        }))];
+        return
+        [
+            .. seen.State.Slots.Values.Select(s =>
+                Reported(
+                    seen,
+                    s,
+                    Slot(definition, s, backups[s.Id]) with
+                    {
+                        LeftTo = seen.Outsiders.LeftTo(s)?.Node.Value,
+                        ApartFrom = Apart.AtHome(seen.State, s),
+                        AvoidedPrimary = UnfitNode.PrimaryAvoidedBy(seen.State, s.Id.Resource)?.Value,
+                        StoppedWith = Stops.By(seen.State, s.Id)?.Id.ToString(),
+                        Lacks = s.Phase == SlotPhase.Free ? Lacked(seen, definition, s.Id.Resource) : null,
+                        MaintainedWith = Maintenance.PartOf(seen.State, s.Id),
+                    }
+                )
+            ),
+        ];
     }
 
     /// <summary>In the log, a slot stays started while its owner stops it and starts it again.</summary>
@@ -32,23 +42,31 @@ internal static class SlotLines
             { Phase: RunPhase.Started } running => line with { Degraded = running.Degraded, Halted = running.Halt },
             { IsFailing: true } failing => line with
             {
-                IsFailing = true, WhyFailing = Secrets.Shown(failing.Detail),
+                IsFailing = true,
+                WhyFailing = Secrets.Shown(failing.Detail),
                 // The log has the time of the start, and not that of the failure.
                 Since = slot.Phase == SlotPhase.Started ? null : line.Since,
             },
             var waiting => line with
             {
-                Phase = SlotPhase.Assigned, WaitsFor = waiting.WaitsFor?.ToString(), Halted = waiting.Halt,
+                Phase = SlotPhase.Assigned,
+                WaitsFor = waiting.WaitsFor?.ToString(),
+                Halted = waiting.Halt,
             },
         };
 
     private static string? Lacked(NodeSnapshot seen, ClusterDefinition definition, ResourceId resource)
     {
         var topology = Topology.Of(definition);
-        return topology.Needs.GetValueOrDefault(resource, []).Concat(topology.After.GetValueOrDefault(resource, []))
-            .Where(first => !topology.SlotsOf(first).Any(Runs)).Select(first => first.ToString()).FirstOrDefault();
+        return topology
+            .Needs.GetValueOrDefault(resource, [])
+            .Concat(topology.After.GetValueOrDefault(resource, []))
+            .Where(first => !topology.SlotsOf(first).Any(Runs))
+            .Select(first => first.ToString())
+            .FirstOrDefault();
 
-        bool Runs(SlotId slot) => seen.State.Slots.GetValueOrDefault(slot)?.Phase == SlotPhase.Started
+        bool Runs(SlotId slot) =>
+            seen.State.Slots.GetValueOrDefault(slot)?.Phase == SlotPhase.Started
             && seen.Reported.GetValueOrDefault(slot) is not { IsFailing: true };
     }
 
@@ -66,16 +84,19 @@ internal static class SlotLines
             slot.Token.Value,
             slot.Since == default ? null : slot.Since,
             Secrets.Shown(slot.Reason),
-            [.. slot.Failures.Select(f => new FailureLine(f.Key.Value, f.Value)
-            {
-                IsBarred = f.Value >= Math.Max(1, resource?.MigrationThreshold ?? 1),
-            })],
+            [
+                .. slot.Failures.Select(f => new FailureLine(f.Key.Value, f.Value)
+                {
+                    IsBarred = f.Value >= Math.Max(1, resource?.MigrationThreshold ?? 1),
+                }),
+            ],
             Secrets.Shown(slot.OpenFailure),
             resource?.IsExclusive ?? true,
             slot.IsRetired,
             slot.MoveTarget?.Value,
             [.. backups],
-            resource?.Summary ?? "")
+            resource?.Summary ?? ""
+        )
         {
             Group = group?.Name,
             GroupPlace = group is null ? 0 : group.Members.IndexOf(slot.Id.Resource) + 1,

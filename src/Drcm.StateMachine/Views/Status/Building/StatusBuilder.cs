@@ -16,14 +16,46 @@ public static class StatusBuilder
         var nodes = NodeLines.Of(daemon, seen, digest);
         var status = new ClusterStatus(now, Cluster(daemon, seen, digest), nodes, SlotLines.Of(seen, definition), [])
         {
-            Mounts = [.. seen.Outsiders.Mounts.Select(m => new MountLine(
-                m.Node.Value, new ResourceId(ResourceKind.Filesystem, m.Mount.Filesystem).ToString(), m.Mount.Point))],
-            Foreign = [.. state.Slots.Values.SelectMany(s => seen.Outsiders.Services(s)
-                .Select(o => new ForeignLine(o.Node.Value, s.Id.ToString(), Secrets.Shown(o.Remedy))))],
-            Disturbances = [.. state.Slots.Values.SelectMany(s => s.Disturbances.Select(d =>
-                new DisturbanceLine(d.Key.Value, s.Id.ToString(), d.Value.Trouble, d.Value.Detail, d.Value.Since)))],
-            Links = [.. LinkTrouble.Of(state).Select(t => new LinkLine(
-                t.Node.Value, t.Link, t.What, t.Remedy, t.Lost.Since, [.. t.Served.Select(s => s.ToString())]))],
+            Mounts =
+            [
+                .. seen.Outsiders.Mounts.Select(m => new MountLine(
+                    m.Node.Value,
+                    new ResourceId(ResourceKind.Filesystem, m.Mount.Filesystem).ToString(),
+                    m.Mount.Point
+                )),
+            ],
+            Foreign =
+            [
+                .. state.Slots.Values.SelectMany(s =>
+                    seen.Outsiders.Services(s)
+                        .Select(o => new ForeignLine(o.Node.Value, s.Id.ToString(), Secrets.Shown(o.Remedy)))
+                ),
+            ],
+            Disturbances =
+            [
+                .. state.Slots.Values.SelectMany(s =>
+                    s.Disturbances.Select(d => new DisturbanceLine(
+                        d.Key.Value,
+                        s.Id.ToString(),
+                        d.Value.Trouble,
+                        d.Value.Detail,
+                        d.Value.Since
+                    ))
+                ),
+            ],
+            Links =
+            [
+                .. LinkTrouble
+                    .Of(state)
+                    .Select(t => new LinkLine(
+                        t.Node.Value,
+                        t.Link,
+                        t.What,
+                        t.Remedy,
+                        t.Lost.Since,
+                        [.. t.Served.Select(s => s.ToString())]
+                    )),
+            ],
             Unfit = [.. UnfitNode.Of(state).Select(u => Unfit(definition, u))],
             LastHomes = LastHomeLine.Of(state),
             Alerts = AlertsStatus.Of(state, now),
@@ -39,42 +71,61 @@ public static class StatusBuilder
         return ReplicaStatus.All.Aggregate(status, (before, kind) => kind.WithLines(before, state, seen.View));
     }
 
-    private static ClusterLine Cluster(DaemonFacts daemon, NodeSnapshot seen, string? digest) => new(
-        daemon.Self.Value,
-        daemon.Version,
-        Quorum.Exists(daemon.Self, seen, daemon.Definition, daemon.Leader),
-        daemon.Leader,
-        daemon.Term,
-        daemon.LeaderChanges,
-        seen.State.Version.Value,
-        StateDigest.Of(seen.State),
-        NodeLines.Matches(digest, seen.OwnConfigDigest),
-        seen.State.InMaintenance,
-        Math.Round(seen.LeaseRemaining.TotalMilliseconds, 1),
-        daemon.Definition.Timing.DeadAfter.TotalMilliseconds)
-    {
-        FeatureLevel = seen.State.Level,
-        Pair = daemon.Definition.IsPair ? Pair(daemon, seen) : null,
-    };
+    private static ClusterLine Cluster(DaemonFacts daemon, NodeSnapshot seen, string? digest) =>
+        new(
+            daemon.Self.Value,
+            daemon.Version,
+            Quorum.Exists(daemon.Self, seen, daemon.Definition, daemon.Leader),
+            daemon.Leader,
+            daemon.Term,
+            daemon.LeaderChanges,
+            seen.State.Version.Value,
+            StateDigest.Of(seen.State),
+            NodeLines.Matches(digest, seen.OwnConfigDigest),
+            seen.State.InMaintenance,
+            Math.Round(seen.LeaseRemaining.TotalMilliseconds, 1),
+            daemon.Definition.Timing.DeadAfter.TotalMilliseconds
+        )
+        {
+            FeatureLevel = seen.State.Level,
+            Pair = daemon.Definition.IsPair ? Pair(daemon, seen) : null,
+        };
 
-    private static UnfitLine Unfit(ClusterDefinition definition, UnfitNode unfit) => new(
-        unfit.Node.Value, unfit.What, Secrets.Shown(unfit.Known.Why), unfit.Known.Since,
-        [.. unfit.Served.Select(slot => slot.ToString())])
-    {
-        Database = UnfitNode.DatabaseOf(definition, unfit.What)?.ToString(),
-        IsLocal = unfit.IsLocal(definition),
-    };
+    private static UnfitLine Unfit(ClusterDefinition definition, UnfitNode unfit) =>
+        new(
+            unfit.Node.Value,
+            unfit.What,
+            Secrets.Shown(unfit.Known.Why),
+            unfit.Known.Since,
+            [.. unfit.Served.Select(slot => slot.ToString())]
+        )
+        {
+            Database = UnfitNode.DatabaseOf(definition, unfit.What)?.ToString(),
+            IsLocal = unfit.IsLocal(definition),
+        };
 
     private static RecoveryLine? Recovery(DaemonFacts daemon, NodeSnapshot seen)
     {
         var known = seen.State.Recovery;
-        if (known is null && seen.DiscardedIn.IsFirst) return null;
+        if (known is null && seen.DiscardedIn.IsFirst)
+            return null;
         var generation = known?.Generation ?? seen.DiscardedIn;
         return new RecoveryLine(
-            generation.Number, generation.Owner.Value, known?.At, known?.By ?? "", !seen.DiscardedIn.IsFirst,
-            [.. RecoveryState.StillLost(seen.State).Select(n => new MissingNode(
-                n.Value, seen.RefusedForGood.TryGetValue(n, out var ago) ? NodeLines.Milliseconds(ago) : null))],
-            daemon.SpoolDir);
+            generation.Number,
+            generation.Owner.Value,
+            known?.At,
+            known?.By ?? "",
+            !seen.DiscardedIn.IsFirst,
+            [
+                .. RecoveryState
+                    .StillLost(seen.State)
+                    .Select(n => new MissingNode(
+                        n.Value,
+                        seen.RefusedForGood.TryGetValue(n, out var ago) ? NodeLines.Milliseconds(ago) : null
+                    )),
+            ],
+            daemon.SpoolDir
+        );
     }
 
     private static PairLine Pair(DaemonFacts daemon, NodeSnapshot seen)
@@ -82,10 +133,15 @@ public static class StatusBuilder
         var pair = seen.State.Pair ?? PairState.None;
         var isArmed = pair.ArmedAt > LogIndex.None && pair.ArmedAt == seen.State.VotersAt;
         return new PairLine(
-            pair.Generation.Number, pair.Generation.IsFirst ? null : pair.Generation.Owner.Value, pair.IsSolo,
-            isArmed && (daemon.Definition.GoesAlone || daemon.DoAgentsEndHosts)
+            pair.Generation.Number,
+            pair.Generation.IsFirst ? null : pair.Generation.Owner.Value,
+            pair.IsSolo,
+            isArmed
+                && (daemon.Definition.GoesAlone || daemon.DoAgentsEndHosts)
                 && seen.State.Voters.All(voter => Pairs.CanProveLoss(seen.State, voter)),
-            daemon.Definition.ArbitratorWords, pair.Lost.IsFirst ? null : pair.Lost.Owner.Value)
+            daemon.Definition.ArbitratorWords,
+            pair.Lost.IsFirst ? null : pair.Lost.Owner.Value
+        )
         {
             WhyNotAlone = seen.WhyNotAlone,
             LacksRouter = daemon.LacksRouter,

@@ -9,23 +9,35 @@ internal static class UnconfirmedSlots
 {
     public static ClusterStatus Marked(ClusterStatus status, NodeSnapshot seen)
     {
-        var names = seen.State.Slots.Values.Where(slot => slot.Phase == SlotPhase.Started)
-            .GroupBy(slot => slot.Owner!.Value).SelectMany(owned => Of(status, seen, owned))
-            .Select(slot => slot.Id.ToString()).ToHashSet(StringComparer.Ordinal);
-        return names.Count == 0 ? status : status with
-        {
-            Slots = [.. status.Slots.Select(s => s with { IsUnconfirmed = s.IsRunning && names.Contains(s.Slot) })],
-        };
+        var names = seen
+            .State.Slots.Values.Where(slot => slot.Phase == SlotPhase.Started)
+            .GroupBy(slot => slot.Owner!.Value)
+            .SelectMany(owned => Of(status, seen, owned))
+            .Select(slot => slot.Id.ToString())
+            .ToHashSet(StringComparer.Ordinal);
+        return names.Count == 0
+            ? status
+            : status with
+            {
+                Slots = [.. status.Slots.Select(s => s with { IsUnconfirmed = s.IsRunning && names.Contains(s.Slot) })],
+            };
     }
 
     private static IEnumerable<SlotState> Of(
-        ClusterStatus status, NodeSnapshot seen, IGrouping<NodeId, SlotState> owned)
+        ClusterStatus status,
+        NodeSnapshot seen,
+        IGrouping<NodeId, SlotState> owned
+    )
     {
-        if (seen.State.Nodes.GetValueOrDefault(owned.Key) is not { Status: NodeStatus.Up } owner) return [];
-        if (seen.Silent.ContainsKey(owner.Id)) return owned;
-        var isTrusted = status.Cluster.HasQuorum
+        if (seen.State.Nodes.GetValueOrDefault(owned.Key) is not { Status: NodeStatus.Up } owner)
+            return [];
+        if (seen.Silent.ContainsKey(owner.Id))
+            return owned;
+        var isTrusted =
+            status.Cluster.HasQuorum
             && !status.Nodes.Any(node => node.Name == owner.Id.Value && node.Doubt is not null);
-        if (seen.RecentReportOf(owner.Id) is not { } report) return isTrusted ? [] : owned;
+        if (seen.RecentReportOf(owner.Id) is not { } report)
+            return isTrusted ? [] : owned;
         if (report.Incarnation != owner.Incarnation || report.Applied < owner.StartedAt)
         {
             // A daemon that has not read of its own start does not know yet what it has. A quick restart stops nothing.
@@ -34,9 +46,11 @@ internal static class UnconfirmedSlots
         }
         var reported = report.Slots.ToLookup(slot => slot.Slot);
         var knowsMore = report.Applied > seen.State.Version && !SlotTurns.MayBeCut(report.Slots);
-        return owned.Where(slot => reported[slot.Id].FirstOrDefault(own => own.Token >= slot.Token) is { } newest
-            ? newest.Phase != RunPhase.Started
-            : knowsMore);
+        return owned.Where(slot =>
+            reported[slot.Id].FirstOrDefault(own => own.Token >= slot.Token) is { } newest
+                ? newest.Phase != RunPhase.Started
+                : knowsMore
+        );
     }
 
     private static bool IsExclusive(ClusterState state, SlotState slot) =>

@@ -24,18 +24,26 @@ public static class Briefing
     {
         var stopped = new Stoppages(status);
         var explained = status.Unfit.Where(line => stopped.CauseOf(line) is not null).ToList();
-        var findings = Health.Of(status with
-        {
-            Slots = status.Slots.RemoveAll(slot => stopped.HeldUp.ContainsKey(slot.Slot)),
-            Unfit = status.Unfit.RemoveAll(line => stopped.CauseOf(line) is not null),
-            Databases = [.. status.Databases.Select(d => d.Failing(status) is null ? d : d with { Doubts = [] })],
-        }).Findings;
+        var findings = Health
+            .Of(
+                status with
+                {
+                    Slots = status.Slots.RemoveAll(slot => stopped.HeldUp.ContainsKey(slot.Slot)),
+                    Unfit = status.Unfit.RemoveAll(line => stopped.CauseOf(line) is not null),
+                    Databases =
+                    [
+                        .. status.Databases.Select(d => d.Failing(status) is null ? d : d with { Doubts = [] }),
+                    ],
+                }
+            )
+            .Findings;
 
         // The first finding that says of a slot that it does not run.
         var stoppers = new Dictionary<string, Finding>(StringComparer.Ordinal);
         foreach (var finding in findings.Where(f => f.Code is "not-running" or "unknown"))
         {
-            foreach (var slot in Lines(status, finding.Subjects)) stoppers.TryAdd(slot.Slot, finding);
+            foreach (var slot in Lines(status, finding.Subjects))
+                stoppers.TryAdd(slot.Slot, finding);
         }
 
         // Nothing is left out of the list unless it has a place below a cause.
@@ -47,38 +55,50 @@ public static class Briefing
         var unfit = explained.ToLookup(line => RootOf(stoppers[stopped.CauseOf(line)!]));
         return [.. findings.GroupBy(RootOf).OrderBy(all => all.Key != stop).Select(BriefOf)];
 
-        Brief BriefOf(IGrouping<Finding, Finding> all) => all.Key == stop
-            ? new(stop.Severity, stop.Told, [.. Meanwhile([.. all.Select(f => f.Unfit).OfType<UnfitLine>()])])
-            {
-                IsOnTop = true,
-            }
-            : new(all.Max(finding => finding.Severity), all.Key.Told,
-            [
-                .. TakenOver(status, all.Key),
-                .. Effects([.. all.Where(finding => finding != all.Key && finding.Code != "failing")]),
-                .. waiting[all.Key].GroupBy(held => held.Value, held => held.Key).Select(Waiting),
-                .. UnfitEffects.Of(all.Key, [.. unfit[all.Key]]),
-                .. all.Where(finding => finding != all.Key && finding.Code == "failing").Select(f => f.Told),
-            ]);
+        Brief BriefOf(IGrouping<Finding, Finding> all) =>
+            all.Key == stop
+                ? new(stop.Severity, stop.Told, [.. Meanwhile([.. all.Select(f => f.Unfit).OfType<UnfitLine>()])])
+                {
+                    IsOnTop = true,
+                }
+                : new(
+                    all.Max(finding => finding.Severity),
+                    all.Key.Told,
+                    [
+                        .. TakenOver(status, all.Key),
+                        .. Effects([.. all.Where(finding => finding != all.Key && finding.Code != "failing")]),
+                        .. waiting[all.Key].GroupBy(held => held.Value, held => held.Key).Select(Waiting),
+                        .. UnfitEffects.Of(all.Key, [.. unfit[all.Key]]),
+                        .. all.Where(finding => finding != all.Key && finding.Code == "failing").Select(f => f.Told),
+                    ]
+                );
 
         Finding RootOf(Finding finding) =>
-            stop is not null && finding is { Severity: HealthLevel.Good, Unfit.Check: not null } ? stop
-            : NodeCause(findings, finding) ?? (
-                finding.Code is "not-running" or "failing"
-                && Lines(status, finding.Subjects).Select(slot => stoppers.GetValueOrDefault(slot.Slot)).Distinct()
-                    .ToArray() is [{ } first]
-                    ? NodeCause(findings, first) ?? first
-                    : finding);
+            stop is not null && finding is { Severity: HealthLevel.Good, Unfit.Check: not null }
+                ? stop
+                : NodeCause(findings, finding)
+                    ?? (
+                        finding.Code is "not-running" or "failing"
+                        && Lines(status, finding.Subjects)
+                            .Select(slot => stoppers.GetValueOrDefault(slot.Slot))
+                            .Distinct()
+                            .ToArray()
+                            is [{ } first]
+                            ? NodeCause(findings, first) ?? first
+                            : finding
+                    );
     }
 
     /// <summary>Every finding on its own, as programs get them.</summary>
     public static ImmutableArray<Brief> Plain(ClusterStatus status) =>
-    [
-        .. Health.Of(status).Findings.Select(finding => new Brief(finding.Severity, finding.Text, [])
-        {
-            IsOnTop = finding.Severity > HealthLevel.Good || IsStop(finding),
-        }),
-    ];
+        [
+            .. Health
+                .Of(status)
+                .Findings.Select(finding => new Brief(finding.Severity, finding.Text, [])
+                {
+                    IsOnTop = finding.Severity > HealthLevel.Good || IsStop(finding),
+                }),
+        ];
 
     private static bool IsStop(Finding finding) => finding.Code == "cluster-stopped";
 
@@ -92,22 +112,31 @@ public static class Briefing
     private static IEnumerable<string> TakenOver(ClusterStatus status, Finding cause) =>
         from node in status.Nodes
         where cause.Code == "node-down" && cause.Subjects.Contains(node.Name)
-        let slots = NodeFindings.TakenFrom(status, node).Where(slot => slot.Home != node.Name
-            || (slot.StaysAway && slot.Since > node.Since && status.Databases.Any(d => d.Database == slot.Resource)))
+        let slots = NodeFindings
+            .TakenFrom(status, node)
+            .Where(slot =>
+                slot.Home != node.Name
+                || (slot.StaysAway && slot.Since > node.Since && status.Databases.Any(d => d.Database == slot.Resource))
+            )
             .ToList()
         where slots.Count > 0
         select $"Since {node.Name} is down, {Names([.. slots.Select(slot => $"{slot.Slot} runs on {slot.Owner}")])}.";
 
     /// <summary>The finding about a node that explains this one; null: there is none.</summary>
     private static Finding? NodeCause(ImmutableArray<Finding> findings, Finding effect) =>
-        effect.CausedBy is null or "failing" ? null : findings.FirstOrDefault(
-            cause => cause.Code == effect.CausedBy && cause.Subjects.Contains(effect.Because.First()));
+        effect.CausedBy is null or "failing"
+            ? null
+            : findings.FirstOrDefault(cause =>
+                cause.Code == effect.CausedBy && cause.Subjects.Contains(effect.Because.First())
+            );
 
     private static IEnumerable<string> Effects(Finding[] effects)
     {
         var passing = effects.ToLookup(effect => Passing.Contains(effect.Code, StringComparer.Ordinal));
-        foreach (var effect in passing[false]) yield return effect.Told;
-        if (passing[true].Any()) yield return string.Join(' ', passing[true].Select(effect => $"{effect.Sentence}."));
+        foreach (var effect in passing[false])
+            yield return effect.Told;
+        if (passing[true].Any())
+            yield return string.Join(' ', passing[true].Select(effect => $"{effect.Sentence}."));
     }
 
     private static string Waiting(IGrouping<string, string> slots) =>

@@ -9,16 +9,22 @@ namespace Drcm.StateMachine.Views.Status.Findings;
 public static class DatabaseFindings
 {
     /// <summary>What happens if the primary's host fails now; empty: there is no primary.</summary>
-    public static string Takeover(DatabaseLine line) => line switch
-    {
-        { Primary: null } => "",
-        { IsUncertain: true } =>
-            $"It is not known whether a node can take over {line.Database} from {line.Primary}: {line.WhyNoSuccessor}.",
-        { WhyNoSuccessor: { } why } => $"If {line.Primary} fails now, no node takes over {line.Database}: {why}{Lacks(line)}.",
-        { WhyHeld: { } why } => $"If {line.Primary} fails now, no node takes over {line.Database}: {why}.",
-        _ => $"If {line.Primary} fails now, {string.Join(" or ", line.Successors)} takes over {line.Database}, and "
-            + (line.HasAsyncCommits ? "rows of clients with a lower synchronous_commit may be lost." : "no acknowledged row is lost."),
-    };
+    public static string Takeover(DatabaseLine line) =>
+        line switch
+        {
+            { Primary: null } => "",
+            { IsUncertain: true } =>
+                $"It is not known whether a node can take over {line.Database} from {line.Primary}: {line.WhyNoSuccessor}.",
+            { WhyNoSuccessor: { } why } =>
+                $"If {line.Primary} fails now, no node takes over {line.Database}: {why}{Lacks(line)}.",
+            { WhyHeld: { } why } => $"If {line.Primary} fails now, no node takes over {line.Database}: {why}.",
+            _ => $"If {line.Primary} fails now, {string.Join(" or ", line.Successors)} takes over {line.Database}, and "
+                + (
+                    line.HasAsyncCommits
+                        ? "rows of clients with a lower synchronous_commit may be lost."
+                        : "no acknowledged row is lost."
+                ),
+        };
 
     /// <summary>Bytes as PostgreSQL writes them: <c>12 MB</c>.</summary>
     public static string Size(long bytes) => Words.Size(bytes);
@@ -28,11 +34,16 @@ public static class DatabaseFindings
         foreach (var line in status.Databases)
         {
             var slots = FindingWords.Slots(status, slot => slot.Resource == line.Database);
-            if (WorstOf(status, line, slots) is { } worst) yield return worst;
-            if (line.WhyNoPrimary is not null) continue;
-            foreach (var doubt in line.Doubts) yield return new(HealthLevel.Degraded, "degraded", slots, doubt);
-            foreach (var behind in RemoteBehind(status, line)) yield return behind;
-            if (ShortList(line) is { } gap) yield return new(HealthLevel.Good, "sync-too-short", slots, gap);
+            if (WorstOf(status, line, slots) is { } worst)
+                yield return worst;
+            if (line.WhyNoPrimary is not null)
+                continue;
+            foreach (var doubt in line.Doubts)
+                yield return new(HealthLevel.Degraded, "degraded", slots, doubt);
+            foreach (var behind in RemoteBehind(status, line))
+                yield return behind;
+            if (ShortList(line) is { } gap)
+                yield return new(HealthLevel.Good, "sync-too-short", slots, gap);
             if (line.Primary is not null && PendingRestart(line) is { } pending)
                 yield return new(HealthLevel.Good, "restart-pending", slots, pending, RestartOf(line));
         }
@@ -47,15 +58,17 @@ public static class DatabaseFindings
             : null;
 
     /// <summary>A sentence without its full stop; null: commits wait for as many copies as cm.cfg demands.</summary>
-    public static string? ShortList(DatabaseLine line) => line.IsListTooShort
-        ? $"{line.Database} has sync=always, but acknowledges commits with {line.Needed} replicas instead of "
-            + $"{line.SyncCopies}; that ends when enough replicas run, or with the next drcm config apply"
-        : null;
+    public static string? ShortList(DatabaseLine line) =>
+        line.IsListTooShort
+            ? $"{line.Database} has sync=always, but acknowledges commits with {line.Needed} replicas instead of "
+                + $"{line.SyncCopies}; that ends when enough replicas run, or with the next drcm config apply"
+            : null;
 
     /// <summary>The command that restarts all servers of the database.</summary>
-    public static string RestartOf(DatabaseLine line) => ResourceId.TryParse(line.Database, out var id)
-        ? id.Kind.Command($"restart {ShellWords.Quoted(id.Nickname)} --all")
-        : "";
+    public static string RestartOf(DatabaseLine line) =>
+        ResourceId.TryParse(line.Database, out var id)
+            ? id.Kind.Command($"restart {ShellWords.Quoted(id.Nickname)} --all")
+            : "";
 
     private static Finding? WorstOf(ClusterStatus status, DatabaseLine line, ImmutableArray<string> slots)
     {
@@ -71,18 +84,27 @@ public static class DatabaseFindings
             {
                 Because = line.Copies.Select(copy => copy.Node).Where(node => node != line.Primary),
                 Incidents = lines.Select(slot => new Incident(
-                    IncidentKind.NoStandby, slot.Slot, null,
-                    $"no replica can take over {line.Database} from {line.Primary}", why)),
+                    IncidentKind.NoStandby,
+                    slot.Slot,
+                    null,
+                    $"no replica can take over {line.Database} from {line.Primary}",
+                    why
+                )),
             },
             _ => null,
         };
 
-        Finding Down(string what, string why) => new(HealthLevel.Critical, "not-running", slots, why)
-        {
-            Incidents = lines.Select(slot => new Incident(
-                IncidentKind.NotRunning, slot.Slot, slot.Phase == SlotPhase.Free ? slot.Since : null,
-                $"{line.Database} {what}", why)),
-        };
+        Finding Down(string what, string why) =>
+            new(HealthLevel.Critical, "not-running", slots, why)
+            {
+                Incidents = lines.Select(slot => new Incident(
+                    IncidentKind.NotRunning,
+                    slot.Slot,
+                    slot.Phase == SlotPhase.Free ? slot.Since : null,
+                    $"{line.Database} {what}",
+                    why
+                )),
+            };
     }
 
     /// <summary>A node that is down, or that reports a problem with its copy, has a finding of its own.</summary>
@@ -100,8 +122,10 @@ public static class DatabaseFindings
         }
         select new Finding(HealthLevel.Degraded, "remote-behind", [copy.Node], $"{title} {how}")
         {
-            Incidents = FindingWords.Slots(status, slot => slot.Resource == line.Database).Take(1).Select(
-                slot => new Incident(IncidentKind.RemoteBehind, slot, null, $"{title} is behind", $"it {how}")),
+            Incidents = FindingWords
+                .Slots(status, slot => slot.Resource == line.Database)
+                .Take(1)
+                .Select(slot => new Incident(IncidentKind.RemoteBehind, slot, null, $"{title} is behind", $"it {how}")),
         };
 
     private static string Lacks(DatabaseLine line) =>

@@ -31,9 +31,15 @@ internal static class FindingWords
     /// <summary>Like <see cref="Slots"/>, but a group counts as one if all of its members match.</summary>
     public static ImmutableArray<string> Grouped(ClusterStatus status, Func<SlotLine, bool> which)
     {
-        var whole = status.Slots.Where(slot => slot.Group is not null).GroupBy(slot => slot.Group!, StringComparer.Ordinal)
-            .Where(group => group.All(which)).Select(group => group.Key).ToHashSet(StringComparer.Ordinal);
-        var names = status.Slots.Where(which).Select(slot => slot.Group is { } group && whole.Contains(group) ? group : slot.Slot);
+        var whole = status
+            .Slots.Where(slot => slot.Group is not null)
+            .GroupBy(slot => slot.Group!, StringComparer.Ordinal)
+            .Where(group => group.All(which))
+            .Select(group => group.Key)
+            .ToHashSet(StringComparer.Ordinal);
+        var names = status
+            .Slots.Where(which)
+            .Select(slot => slot.Group is { } group && whole.Contains(group) ? group : slot.Slot);
         return [.. names.Distinct(StringComparer.Ordinal)];
     }
 }

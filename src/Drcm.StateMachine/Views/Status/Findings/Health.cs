@@ -21,7 +21,16 @@ public sealed record Health(ClusterStatus Status, HealthLevel Level, ImmutableAr
 {
     /// <summary>The findings that say why a node takes nothing, or a slot does not run.</summary>
     private static readonly ImmutableArray<string> Causes =
-        ["node-down", "node-pending", "node-leaving", "node-trouble", "too-old", "not-upgraded", "standby", "failing"];
+    [
+        "node-down",
+        "node-pending",
+        "node-leaving",
+        "node-trouble",
+        "too-old",
+        "not-upgraded",
+        "standby",
+        "failing",
+    ];
 
     /// <summary>One plain sentence for each finding.</summary>
     public IReadOnlyList<string> Sentences => [.. Findings.Select(finding => finding.Text)];
@@ -32,7 +41,8 @@ public sealed record Health(ClusterStatus Status, HealthLevel Level, ImmutableAr
     public static Health Of(ClusterStatus status)
     {
         var findings = WithCauses([.. All(status).OrderByDescending(finding => finding.Severity)]);
-        if (findings is [{ Severity: > HealthLevel.Good } worst, ..]) return new(status, worst.Severity, findings);
+        if (findings is [{ Severity: > HealthLevel.Good } worst, ..])
+            return new(status, worst.Severity, findings);
         if (status.ClusterStop is not null)
             return new(status, HealthLevel.Good, [.. findings.OrderBy(finding => finding.Code != "cluster-stopped")]);
         var active = status.Nodes.Count(node => node.IsActive);
@@ -62,9 +72,11 @@ public sealed record Health(ClusterStatus Status, HealthLevel Level, ImmutableAr
             HealthLevel.Degraded => "DEGRADED",
             HealthLevel.Critical => "CRITICAL",
         };
-        if (status.IsRemoved) return $"{word}: {status.Cluster.Node} is no node of the cluster";
+        if (status.IsRemoved)
+            return $"{word}: {status.Cluster.Node} is no node of the cluster";
         // The log of such a node may be old, and others may have released or taken over what it names.
-        if (!status.Cluster.HasQuorum && active.Count > 0) return $"{word}: no quorum, so {status.Cluster.Node} does not know which nodes are up and what they run";
+        if (!status.Cluster.HasQuorum && active.Count > 0)
+            return $"{word}: no quorum, so {status.Cluster.Node} does not know which nodes are up and what they run";
         return $"{word}: {active.Count(node => node.IsUp)} of {Count(active.Count, "node")} up, "
             + $"{running} of {Count(slots.Count, "resource")} running"
             + (away > 0 ? $", {away} of them on a backup node" : "");
@@ -78,29 +90,45 @@ public sealed record Health(ClusterStatus Status, HealthLevel Level, ImmutableAr
     /// <summary>A finding has a cause only if each name that could explain it has such a finding.</summary>
     private static ImmutableArray<Finding> WithCauses(ImmutableArray<Finding> findings)
     {
-        var causes = findings.Where(finding => Causes.Contains(finding.Code, StringComparer.Ordinal))
+        var causes = findings
+            .Where(finding => Causes.Contains(finding.Code, StringComparer.Ordinal))
             .SelectMany(finding => finding.Subjects, (finding, subject) => (Subject: subject, finding.Code))
             .ToLookup(cause => cause.Subject, cause => cause.Code, StringComparer.Ordinal);
         return
         [
-            .. findings.Select(finding => finding.Because.FirstOrDefault() is { } first
-                && finding.Because.All(causes.Contains) ? finding with { CausedBy = causes[first].First() } : finding),
+            .. findings.Select(finding =>
+                finding.Because.FirstOrDefault() is { } first && finding.Because.All(causes.Contains)
+                    ? finding with
+                    {
+                        CausedBy = causes[first].First(),
+                    }
+                    : finding
+            ),
         ];
     }
 
-    private static IEnumerable<Finding> All(ClusterStatus status) => status.Recovery is { IsLeftBehind: true }
-        ? ClusterFindings.OfJoining(status)
+    private static IEnumerable<Finding> All(ClusterStatus status) =>
+        status.Recovery is { IsLeftBehind: true } ? ClusterFindings.OfJoining(status)
         : status.IsRemoved ? [ClusterFindings.Removed(status)]
         :
         [
             .. JobFindings.Of(status),
-            .. ClusterFindings.OfJoining(status), .. ClusterFindings.OfQuorum(status), .. NodeFindings.Of(status),
+            .. ClusterFindings.OfJoining(status),
+            .. ClusterFindings.OfQuorum(status),
+            .. NodeFindings.Of(status),
             .. SilenceFindings.Of(status),
-            .. MountFindings.Of(status), .. ReachFindings.OfCopies(status), .. ReachFindings.OfLinks(status),
-            .. UnfitFindings.Of(status), .. ReachFindings.OfDisturbances(status),
+            .. MountFindings.Of(status),
+            .. ReachFindings.OfCopies(status),
+            .. ReachFindings.OfLinks(status),
+            .. UnfitFindings.Of(status),
+            .. ReachFindings.OfDisturbances(status),
             .. ReplicaStatus.All.SelectMany(kind => kind.Findings(status)),
-            .. SlotFindings.Of(status), .. HaltFindings.Of(status),
-            .. ProtectionFindings.Of(status), .. ClusterFindings.OfKeysAndAlerts(status), .. WishFindings.Of(status),
-            .. RiskFindings.Of(status), .. SetAsideFindings.Of(status),
+            .. SlotFindings.Of(status),
+            .. HaltFindings.Of(status),
+            .. ProtectionFindings.Of(status),
+            .. ClusterFindings.OfKeysAndAlerts(status),
+            .. WishFindings.Of(status),
+            .. RiskFindings.Of(status),
+            .. SetAsideFindings.Of(status),
         ];
 }

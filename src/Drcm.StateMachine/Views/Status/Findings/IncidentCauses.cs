@@ -11,21 +11,31 @@ internal static class IncidentCauses
     public static IEnumerable<Incident> Of(ClusterStatus status, ImmutableArray<Finding> findings)
     {
         var stopped = new Stoppages(status);
-        var meant = FindingWords.NodesWith(status, node => node
-                is { Standby: StandbyKind.Operator or StandbyKind.Shutdown }
-                or { IsStranded: true, Status: NodeStatus.Down })
+        var meant = FindingWords
+            .NodesWith(status, node =>
+                node
+                    is { Standby: StandbyKind.Operator or StandbyKind.Shutdown }
+                        or { IsStranded: true, Status: NodeStatus.Down }
+            )
             .ToHashSet(StringComparer.Ordinal);
-        return findings.SelectMany(f => f.Incidents, (finding, incident) => Explained(finding, incident) with
-        {
-            IsPlanned = incident.Kind switch
-            {
-                IncidentKind.NodeDown or IncidentKind.CheckBad or IncidentKind.LinkLost =>
-                    meant.Contains(incident.Subject),
-                IncidentKind.NoBackup or IncidentKind.NoSpareVoter or IncidentKind.NoStandby or IncidentKind.Solo =>
-                    finding.Because.Any() && finding.Because.All(meant.Contains),
-                _ => false,
-            },
-        });
+        return findings.SelectMany(
+            f => f.Incidents,
+            (finding, incident) =>
+                Explained(finding, incident) with
+                {
+                    IsPlanned = incident.Kind switch
+                    {
+                        IncidentKind.NodeDown or IncidentKind.CheckBad or IncidentKind.LinkLost => meant.Contains(
+                            incident.Subject
+                        ),
+                        IncidentKind.NoBackup
+                        or IncidentKind.NoSpareVoter
+                        or IncidentKind.NoStandby
+                        or IncidentKind.Solo => finding.Because.Any() && finding.Because.All(meant.Contains),
+                        _ => false,
+                    },
+                }
+        );
 
         Incident Explained(Finding finding, Incident incident) => WithCause(status, stopped, finding, incident);
     }
@@ -49,7 +59,8 @@ internal static class IncidentCauses
             };
         }
 
-        if (finding.Unfit is not { } line || stopped.CauseOf(line) is not { } cause) return incident;
+        if (finding.Unfit is not { } line || stopped.CauseOf(line) is not { } cause)
+            return incident;
         var perhaps = $"Perhaps that is because {FindingWords.ResourceOf(cause)} does not work";
         return incident with
         {

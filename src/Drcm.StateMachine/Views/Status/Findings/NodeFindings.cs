@@ -25,54 +25,73 @@ internal static class NodeFindings
         {
             var left = Slots(status, slot => slot.LeftTo == node);
             // Without a quorum, a confirmation is not possible.
-            yield return new(Degraded, "not-upgraded", [node, .. left],
+            yield return new(
+                Degraded,
+                "not-upgraded",
+                [node, .. left],
                 $"{node} still runs the DataReel Cluster Manager"
-                + (left.IsEmpty ? "" : $", and may run {Names(left)}: no other node starts {It(left)}"),
-                status.Cluster.HasQuorum ? Outsider.Original(new NodeId(node)).Remedy : $"upgrade {node} to drcm")
+                    + (left.IsEmpty ? "" : $", and may run {Names(left)}: no other node starts {It(left)}"),
+                status.Cluster.HasQuorum ? Outsider.Original(new NodeId(node)).Remedy : $"upgrade {node} to drcm"
+            )
             {
                 Incidents = [NotUpgraded(node, [.. Lines(status, left)])],
             };
         }
         foreach (var node in status.Nodes.Where(n => n.IsTooOld))
         {
-            yield return new(Degraded, "too-old", [node.Name],
+            yield return new(
+                Degraded,
+                "too-old",
+                [node.Name],
                 $"{node.Name} runs drcm {node.Version}, which does not know features that the cluster uses, and is refused",
-                "upgrade drcm there")
+                "upgrade drcm there"
+            )
             {
                 Incidents = node is { IsActive: true, Status: NodeStatus.Down } ? [Down(status, node)] : [],
             };
         }
         if (status.UpgradeWaitsFor is { IsEmpty: false } behind)
         {
-            yield return new(Good, "upgrading", [.. behind.Select(b => b.Node)],
+            yield return new(
+                Good,
+                "upgrading",
+                [.. behind.Select(b => b.Node)],
                 "An upgrade is under way: new features wait for "
-                + Names([.. behind.Select(b => $"{b.Node} ({b.Version ?? "not reachable"})")]),
-                "upgrade drcm there, or take the node out of the configuration");
+                    + Names([.. behind.Select(b => $"{b.Node} ({b.Version ?? "not reachable"})")]),
+                "upgrade drcm there, or take the node out of the configuration"
+            );
         }
     }
 
     /// <summary>The remedy for nodes that are down. The log has no shutdown of a node that an operator has put on standby.</summary>
-    private static string HowToStart(StandbyKind standby, int nodes) => standby switch
-    {
-        StandbyKind.Shutdown => "drcmd was stopped there, so start it again",
-        StandbyKind.Operator => "start drcmd there, and first the host if that is off",
-        _ => $"start {(nodes == 1 ? "its host" : "their hosts")} and drcmd there, or repair the network",
-    };
+    private static string HowToStart(StandbyKind standby, int nodes) =>
+        standby switch
+        {
+            StandbyKind.Shutdown => "drcmd was stopped there, so start it again",
+            StandbyKind.Operator => "start drcmd there, and first the host if that is off",
+            _ => $"start {(nodes == 1 ? "its host" : "their hosts")} and drcmd there, or repair the network",
+        };
 
     /// <summary>What decides the remedy for a node that is down.</summary>
-    private static (StandbyKind Standby, string? Trouble, bool Runs) HowToReturn(ClusterStatus status, NodeLine node) => (
-        node.Standby is StandbyKind.Shutdown or StandbyKind.Operator ? node.Standby : StandbyKind.None, node.Trouble,
-        node.Standby != StandbyKind.Shutdown && node.HeardMs < status.Cluster.DeadAfterMs);
+    private static (StandbyKind Standby, string? Trouble, bool Runs) HowToReturn(ClusterStatus status, NodeLine node) =>
+        (
+            node.Standby is StandbyKind.Shutdown or StandbyKind.Operator ? node.Standby : StandbyKind.None,
+            node.Trouble,
+            node.Standby != StandbyKind.Shutdown && node.HeardMs < status.Cluster.DeadAfterMs
+        );
 
     private static IEnumerable<Finding> Presence(ClusterStatus status, HashSet<string> lost)
     {
         var self = status.Cluster.Node;
-        var missed = status.Nodes.Where(n => IsActive(n) && n is { Status: NodeStatus.Down, IsTooOld: false } && !lost.Contains(n.Name));
+        var missed = status.Nodes.Where(n =>
+            IsActive(n) && n is { Status: NodeStatus.Down, IsTooOld: false } && !lost.Contains(n.Name)
+        );
         foreach (var alike in missed.GroupBy(node => HowToReturn(status, node)))
         {
             ImmutableArray<string> down = [.. alike.Select(n => n.Name)];
-            var remedy = alike.Key.Trouble is { } trouble
-                ? $"drcmd runs there, but {trouble}; free space on that disk or repair it"
+            var remedy =
+                alike.Key.Trouble is { } trouble
+                    ? $"drcmd runs there, but {trouble}; free space on that disk or repair it"
                 : alike.Key.Runs ? "drcmd runs there, so check the network to the other nodes if this lasts"
                 : HowToStart(alike.Key.Standby, down.Length);
             yield return Several("node-down", down, "down", remedy) with
@@ -83,9 +102,13 @@ internal static class NodeFindings
         foreach (var node in status.Nodes.Where(n => n is { IsActive: true, DelaysFailback: true }))
         {
             var until = node.FailbackWaitsUntil is { } end ? $" (until {TimeText.Short(end, status.At)})" : "";
-            yield return new(Degraded, "flapping", [node.Name],
+            yield return new(
+                Degraded,
+                "flapping",
+                [node.Name],
                 $"{node.Name} {Deaths.Often}, so nothing fails back before it {Deaths.Quiet}{until}",
-                $"{Deaths.EndingCommand(node.Name)} ends the wait")
+                $"{Deaths.EndingCommand(node.Name)} ends the wait"
+            )
             {
                 Incidents = lost.Contains(node.Name) ? [] : [ComesAndGoes(status, node.Name)],
             };
@@ -94,7 +117,8 @@ internal static class NodeFindings
             yield return Several("node-pending", pending, "not yet up", "start drcmd there");
         foreach (var node in status.Nodes.Where(n => IsActive(n) && n.HasTrouble))
         {
-            if (node.Name == self && status.Trouble is not null) continue;
+            if (node.Name == self && status.Trouble is not null)
+                continue;
             var isLogged = node.Standby == StandbyKind.Trouble;
             var what = isLogged ? node.Reason : $"{node.Name} has trouble of its own: {node.Trouble}";
             yield return new(Degraded, "node-trouble", [node.Name], what, "run drcm status there to see what to do")
@@ -109,13 +133,18 @@ internal static class NodeFindings
         var differing = Active(n => n is { ConfigMatches: false, Status: not NodeStatus.Down } && !IsUnwritten(n));
         if (status.Nodes.Any(n => n.Name == self) && !differing.IsEmpty)
         {
-            yield return new(Degraded, "file-differs", differing,
+            yield return new(
+                Degraded,
+                "file-differs",
+                differing,
                 $"The cm.cfg of {Names(differing)} differs from the configuration in force",
-                "'drcm config diff' there shows how. 'drcm config apply FILE' brings it into force, 'drcm config restore' undoes the edit");
+                "'drcm config diff' there shows how. 'drcm config apply FILE' brings it into force, 'drcm config restore' undoes the edit"
+            );
         }
 
         // That is no edit, and to apply the file would undo a change.
-        bool IsUnwritten(NodeLine node) => status.Unfit.Any(u => u.Node == node.Name && HostFault.Of(u.What) is { Kind: HostFaultKind.Unwritten });
+        bool IsUnwritten(NodeLine node) =>
+            status.Unfit.Any(u => u.Node == node.Name && HostFault.Of(u.What) is { Kind: HostFaultKind.Unwritten });
 
         ImmutableArray<string> Active(Func<NodeLine, bool> which) => NodesWith(status, n => IsActive(n) && which(n));
     }
@@ -123,15 +152,30 @@ internal static class NodeFindings
     private static IEnumerable<Finding> Votes(ClusterStatus status, HashSet<string> lost)
     {
         // A node that is not up has a finding of its own, and waiting does not help there.
-        if (NodesWith(status, n => n is { ShallVote: true, IsVoter: false, Status: NodeStatus.Up } && !lost.Contains(n.Name)) is { IsEmpty: false } coming)
+        if (
+            NodesWith(status, n =>
+                n is { ShallVote: true, IsVoter: false, Status: NodeStatus.Up } && !lost.Contains(n.Name)
+            ) is
+            { IsEmpty: false } coming
+        )
         {
-            yield return new(Degraded, "voters-change", coming,
-                $"{Names(coming)} {(coming.Length == 1 ? "has" : "have")} no vote yet", "a node gets its vote when it has copied the log, one node at a time");
+            yield return new(
+                Degraded,
+                "voters-change",
+                coming,
+                $"{Names(coming)} {(coming.Length == 1 ? "has" : "have")} no vote yet",
+                "a node gets its vote when it has copied the log, one node at a time"
+            );
         }
         if (NodesWith(status, n => !n.ShallVote && n.IsVoter) is { IsEmpty: false } going)
         {
-            yield return new(Degraded, "voters-change", going,
-                $"{Names(going)} still {(going.Length == 1 ? "votes" : "vote")}, against the configuration", "voters change one at a time");
+            yield return new(
+                Degraded,
+                "voters-change",
+                going,
+                $"{Names(going)} still {(going.Length == 1 ? "votes" : "vote")}, against the configuration",
+                "voters change one at a time"
+            );
         }
     }
 
@@ -140,10 +184,11 @@ internal static class NodeFindings
 
     /// <summary>What runs elsewhere instead of on a node that is down, databases first: the slots that are at home
     /// there, and those that it may run and that have started since.</summary>
-    public static IEnumerable<SlotLine> TakenFrom(ClusterStatus status, NodeLine node) => status.Slots
-        .Where(s => s is { Phase: SlotPhase.Started, IsUnconfirmed: false } && s.Owner != node.Name)
-        .Where(s => s.Home == node.Name || (s.Since > node.Since && s.Backups.Contains(node.Name)))
-        .OrderBy(s => !status.Databases.Any(database => database.Database == s.Resource));
+    public static IEnumerable<SlotLine> TakenFrom(ClusterStatus status, NodeLine node) =>
+        status
+            .Slots.Where(s => s is { Phase: SlotPhase.Started, IsUnconfirmed: false } && s.Owner != node.Name)
+            .Where(s => s.Home == node.Name || (s.Since > node.Since && s.Backups.Contains(node.Name)))
+            .OrderBy(s => !status.Databases.Any(database => database.Database == s.Resource));
 
     private static Incident Down(ClusterStatus status, NodeLine node)
     {
@@ -165,11 +210,15 @@ internal static class NodeFindings
         };
     }
 
-    private static Incident ComesAndGoes(ClusterStatus status, string node) => new(
-        IncidentKind.Flapping, node, status.Flapping.FirstOrDefault(flap => flap.Subject == node)?.Since,
-        $"{node} comes and goes",
-        $"{node} {Deaths.Often}. Nothing fails back before it {Deaths.Quiet}, or an operator runs "
-        + $"{Deaths.EndingCommand(node)}. It still takes over from nodes that fail.");
+    private static Incident ComesAndGoes(ClusterStatus status, string node) =>
+        new(
+            IncidentKind.Flapping,
+            node,
+            status.Flapping.FirstOrDefault(flap => flap.Subject == node)?.Since,
+            $"{node} comes and goes",
+            $"{node} {Deaths.Often}. Nothing fails back before it {Deaths.Quiet}, or an operator runs "
+                + $"{Deaths.EndingCommand(node)}. It still takes over from nodes that fail."
+        );
 
     private static bool IsActive(NodeLine node) => node is { IsActive: true, RunsOriginal: false };
 

@@ -18,16 +18,26 @@ internal static class RiskFindings
     private static IEnumerable<Finding> Failures(ClusterStatus status)
     {
         var failed = status.Slots.Where(s => s is { Failures.IsEmpty: false, IsRetired: false, LeftTo: null }).ToList();
-        if (failed.Count == 0) yield break;
+        if (failed.Count == 0)
+            yield break;
         var first = Quoted(failed[0].Group ?? failed[0].Slot);
-        yield return new(failed.TrueForAll(HasHealed) ? Good : Degraded, "failing", [.. failed.Select(s => s.Slot)],
+        yield return new(
+            failed.TrueForAll(HasHealed) ? Good : Degraded,
+            "failing",
+            [.. failed.Select(s => s.Slot)],
             $"{Count(failed.Count, "resource")} with failures: "
-            + Names([.. failed.Select(s => $"{s.Slot} ({Counted(s)})")]),
-            $"correct what drcm why {first} shows, then run drcm resource clear {first}")
+                + Names([.. failed.Select(s => $"{s.Slot} ({Counted(s)})")]),
+            $"correct what drcm why {first} shows, then run drcm resource clear {first}"
+        )
         {
             SeeWhy = true,
             Incidents = failed.Select(s => new Incident(
-                IncidentKind.Failing, s.Slot, s.Since, $"{s.Resource} fails: {Counted(s)}", s.LastFailure)),
+                IncidentKind.Failing,
+                s.Slot,
+                s.Since,
+                $"{s.Resource} fails: {Counted(s)}",
+                s.LastFailure
+            )),
         };
 
         static string Counted(SlotLine slot) =>
@@ -45,7 +55,8 @@ internal static class RiskFindings
         where !status.Nodes.Any(n => n.Name == flap.Subject && n is { IsActive: true, DelaysFailback: true })
         let what = flap.IsNode ? "went down" : "changed its owner"
         let sentence = $"{flap.Subject} {what} {flap.Count} times within an hour"
-        let title = flap.IsNode ? $"{flap.Subject} comes and goes"
+        let title = flap.IsNode
+            ? $"{flap.Subject} comes and goes"
             : $"{FindingWords.ResourceOf(flap.Subject)} moves again and again"
         select new Finding(Good, "flapping", [flap.Subject], sentence)
         {
@@ -63,12 +74,17 @@ internal static class RiskFindings
             foreach (var slot in reading)
             {
                 slots.Remove(slot);
-                yield return new(Good, "apart", [slot.Slot],
+                yield return new(
+                    Good,
+                    "apart",
+                    [slot.Slot],
                     $"Only {lines.Key} can run {slot.Resource}, because {slot.AvoidedPrimary} has the primary",
-                    "give it one more node with a replica");
+                    "give it one more node with a replica"
+                );
             }
 
-            if (slots.Count == 0) continue;
+            if (slots.Count == 0)
+                continue;
             var names = slots.Select(slot => slot.Slot).ToHashSet(StringComparer.Ordinal);
             var what = Incident.List(slots.Select(slot => slot.Resource));
             var sentence = $"Only {lines.Key} can run {what} now: {Incident.List(lines.SelectMany(line => line.Why))}";
@@ -86,21 +102,28 @@ internal static class RiskFindings
             };
         }
 
-        if (LastVoters(status) is { } voters) yield return voters;
+        if (LastVoters(status) is { } voters)
+            yield return voters;
     }
 
     private static IEnumerable<string> Missed(ClusterStatus status, SlotLine slot) =>
-        slot.Backups.Prepend(slot.Home).Where(node => node != slot.Owner
-            && !(node == slot.AvoidedPrimary && status.Databases.Any(database => database.Primary == node)));
+        slot
+            .Backups.Prepend(slot.Home)
+            .Where(node =>
+                node != slot.Owner
+                && !(node == slot.AvoidedPrimary && status.Databases.Any(database => database.Primary == node))
+            );
 
     private static Finding? LastVoters(ClusterStatus status)
     {
         var voters = status.Nodes.Where(node => node.IsVoter).ToList();
         var missing = voters.Where(node => node.Status != NodeStatus.Up).ToList();
         var up = voters.Count - missing.Count;
-        if (missing.Count == 0 || up != (voters.Count / 2) + 1) return null;
+        if (missing.Count == 0 || up != (voters.Count / 2) + 1)
+            return null;
         ImmutableArray<string> names = [.. missing.Select(node => node.Name)];
-        var sentence = $"{up} of {voters.Count} voters are up, without {Incident.List(names)}: if one more of them "
+        var sentence =
+            $"{up} of {voters.Count} voters are up, without {Incident.List(names)}: if one more of them "
             + "fails, there is no majority, and floating addresses and other exclusive resources stop";
         var since = missing.Max(node => node.Since);
         return new(Degraded, "no-spare-voter", [], sentence)

@@ -17,14 +17,17 @@ internal static class SetAsideFindings
         select new Finding(HealthLevel.Good, Code, [line.Node], sentence, Remedy(line, lines.Count() - 1))
         {
             // Nodes below that level do not know the kind of incident.
-            Incidents = line.Until is null && status.Cluster.FeatureLevel >= FeatureLevel.Fifth
-                ? [new(IncidentKind.SetAside, line.Node, line.Since, $"{line.Node} has set data aside", sentence)]
-                : [],
+            Incidents =
+                line.Until is null && status.Cluster.FeatureLevel >= FeatureLevel.Fifth
+                    ? [new(IncidentKind.SetAside, line.Node, line.Since, $"{line.Node} has set data aside", sentence)]
+                    : [],
         };
 
     private static string Remedy(SetAsideLine line, int others) =>
         (others == 0 ? "" : $"That node keeps {FindingWords.Count(others, "more path")}: see drcm aside list. ")
-        + (line.Until is { } until
-            ? string.Create(CultureInfo.InvariantCulture, $"They are deleted on {until.UtcDateTime:yyyy-MM-dd}")
-            : $"Copy back what you need, then run drcm aside remove {Quoted(line.Node)} {Quoted(line.Path)}");
+        + (
+            line.Until is { } until
+                ? string.Create(CultureInfo.InvariantCulture, $"They are deleted on {until.UtcDateTime:yyyy-MM-dd}")
+                : $"Copy back what you need, then run drcm aside remove {Quoted(line.Node)} {Quoted(line.Path)}"
+        );
 }

@@ -12,19 +12,27 @@ internal static class SilenceFindings
     /// <summary>Without a quorum, the finding about that says that nothing is known of other nodes.</summary>
     public static IEnumerable<Finding> Of(ClusterStatus status)
     {
-        if (!status.Cluster.HasQuorum) yield break;
+        if (!status.Cluster.HasQuorum)
+            yield break;
         var silent = NodesWith(status, node => node.SilentMs is not null);
         foreach (var node in status.Nodes)
         {
-            if (node.SilentMs is not null) yield return Silent(status, node);
-            else if (!node.ExpiredBy.IsEmpty) yield return Expired(status, node);
+            if (node.SilentMs is not null)
+                yield return Silent(status, node);
+            else if (!node.ExpiredBy.IsEmpty)
+                yield return Expired(status, node);
         }
         var slots = Grouped(status, s => s.IsUnconfirmed && !silent.Contains(s.Owner!, StringComparer.Ordinal));
-        if (slots.IsEmpty) yield break;
-        yield return new(Degraded, "unconfirmed", slots,
+        if (slots.IsEmpty)
+            yield break;
+        yield return new(
+            Degraded,
+            "unconfirmed",
+            slots,
             $"{Count(slots.Length, "resource")} started in the log of {status.Cluster.Node}, but not confirmed by "
                 + $"the owner: {Names(slots)}",
-            "if that lasts, run drcm status on the owner");
+            "if that lasts, run drcm status on the owner"
+        );
     }
 
     private static Finding Silent(ClusterStatus status, NodeLine node)
@@ -34,37 +42,53 @@ internal static class SilenceFindings
         var others = voters.FindAll(voter => voter.IsUp);
         var isBlocked = others.Count(voter => !voter.HasTrouble) * 2 <= voters.Count;
         ImmutableArray<string> troubled = [.. others.Where(voter => voter.HasTrouble).Select(voter => voter.Name)];
-        var (why, remedy) = isBlocked && !troubled.IsEmpty
-            ? ($"that needs the vote of {Names(troubled)}, whose disk cannot be written",
-                $"free space on {Names(troubled)} or repair that disk, and check {node.Name}")
-            : (IsExpiredByMost(status, node)
-                    ? $"the log of {status.Cluster.Node} does not have that entry yet"
-                    : "no majority of the voters reports it as silent",
-                $"check {node.Name}, and the network between it and {status.Cluster.Node}");
-        return new(isBlocked || !slots.IsEmpty ? Critical : Degraded, "node-silent", [node.Name, .. slots],
+        var (why, remedy) =
+            isBlocked && !troubled.IsEmpty
+                ? (
+                    $"that needs the vote of {Names(troubled)}, whose disk cannot be written",
+                    $"free space on {Names(troubled)} or repair that disk, and check {node.Name}"
+                )
+                : (
+                    IsExpiredByMost(status, node)
+                        ? $"the log of {status.Cluster.Node} does not have that entry yet"
+                        : "no majority of the voters reports it as silent",
+                    $"check {node.Name}, and the network between it and {status.Cluster.Node}"
+                );
+        return new(
+            isBlocked || !slots.IsEmpty ? Critical : Degraded,
+            "node-silent",
+            [node.Name, .. slots],
             $"{node.Doubt}, but is not declared down: {why}"
                 + (slots.IsEmpty ? "" : $". {Names(slots)} may be down, and no other node takes {It(slots)} over"),
-            remedy)
+            remedy
+        )
         {
             Incidents = isBlocked ? [NoMajority(node, $"{node.Name} is silent, and cannot be declared down", why)] : [],
         };
     }
 
-    private static Finding Expired(ClusterStatus status, NodeLine node) => new(
-        CanHaveLease(status, node) ? Degraded : Critical, "node-expired", [node.Name],
-        $"The lease of {node.Name} is not renewed by {Names(node.ExpiredBy)}",
-        $"check the network between them, and whether {node.Name} can write its log and reach the leader")
-    {
-        Incidents = CanHaveLease(status, node) ? [] :
-            [NoMajority(node, $"{node.Name} gets no lease", $"It is not renewed by {Names(node.ExpiredBy)}")],
-    };
+    private static Finding Expired(ClusterStatus status, NodeLine node) =>
+        new(
+            CanHaveLease(status, node) ? Degraded : Critical,
+            "node-expired",
+            [node.Name],
+            $"The lease of {node.Name} is not renewed by {Names(node.ExpiredBy)}",
+            $"check the network between them, and whether {node.Name} can write its log and reach the leader"
+        )
+        {
+            Incidents = CanHaveLease(status, node)
+                ? []
+                : [NoMajority(node, $"{node.Name} gets no lease", $"It is not renewed by {Names(node.ExpiredBy)}")],
+        };
 
     private static Incident NoMajority(NodeLine node, string what, string why) =>
         new(IncidentKind.NoQuorum, node.Name, null, what, why);
 
     private static bool CanHaveLease(ClusterStatus status, NodeLine node) =>
         NodesWith(status, voter => voter is { IsVoter: true, IsUp: true })
-            .Except(node.ExpiredBy, StringComparer.Ordinal).Count() * 2 > status.Nodes.Count(voter => voter.IsVoter);
+            .Except(node.ExpiredBy, StringComparer.Ordinal)
+            .Count() * 2
+        > status.Nodes.Count(voter => voter.IsVoter);
 
     private static bool IsExpiredByMost(ClusterStatus status, NodeLine node) =>
         node.ExpiredBy.Length * 2 > status.Nodes.Count(voter => voter.IsVoter);

@@ -1,9 +1,9 @@
 using Drcm.StateMachine.Configuration.Model;
 using Drcm.StateMachine.State;
 using Drcm.StateMachine.Views.Alerts;
+using static Drcm.StateMachine.Configuration.Syntax.ShellWords;
 using static Drcm.StateMachine.Views.Status.Findings.FindingWords;
 using static Drcm.StateMachine.Views.Status.Findings.HealthLevel;
-using static Drcm.StateMachine.Configuration.Syntax.ShellWords;
 
 namespace Drcm.StateMachine.Views.Status.Findings;
 
@@ -13,7 +13,8 @@ internal static class SlotFindings
     /// <summary>Number of failures whose reasons stand in one paragraph.</summary>
     private const int ReasonsMax = 3;
 
-    public static IEnumerable<Finding> Of(ClusterStatus status) => [.. Unreleased(status), .. Down(status), .. Running(status)];
+    public static IEnumerable<Finding> Of(ClusterStatus status) =>
+        [.. Unreleased(status), .. Down(status), .. Running(status)];
 
     private static IEnumerable<Finding> Unreleased(ClusterStatus status)
     {
@@ -25,23 +26,38 @@ internal static class SlotFindings
             yield return Several(level, "unknown", unknown, "in an unknown state", wayOut) with
             {
                 Because = Lines(status, unknown).Select(s => s.Owner ?? s.Home),
-                Incidents = Lines(status, unknown).Where(s => !s.IsRetired).Select(s => new Incident(
-                    IncidentKind.Unknown, s.Slot, s.Since,
-                    $"{s.Resource} may still run on {s.Owner}, so no other node starts it",
-                    Incident.Sentences(s.Reason, s.LastFailure))),
+                Incidents = Lines(status, unknown)
+                    .Where(s => !s.IsRetired)
+                    .Select(s => new Incident(
+                        IncidentKind.Unknown,
+                        s.Slot,
+                        s.Since,
+                        $"{s.Resource} may still run on {s.Owner}, so no other node starts it",
+                        Incident.Sentences(s.Reason, s.LastFailure)
+                    )),
             };
         }
         foreach (var stuck in status.Unstopped.Where(u => !unknown.Any(slot => IsOf(u, slot))))
         {
-            yield return new(Degraded, "not-stopped", [self], $"{self} could not stop {stuck.Resource} ({stuck.Detail})",
-                WayOut(stuck.Resource, stuck, self));
+            yield return new(
+                Degraded,
+                "not-stopped",
+                [self],
+                $"{self} could not stop {stuck.Resource} ({stuck.Detail})",
+                WayOut(stuck.Resource, stuck, self)
+            );
         }
         if (Slots(status, s => s.Phase == SlotPhase.Releasing) is { IsEmpty: false } releasing)
         {
-            yield return Several(LevelOf(status, releasing), "not-running", releasing,
-                "waiting for the end of the release time of the node that went down") with
+            yield return Several(
+                LevelOf(status, releasing),
+                "not-running",
+                releasing,
+                "waiting for the end of the release time of the node that went down"
+            ) with
             {
-                Incidents = Lines(status, releasing).Where(s => s is { IsRetired: false, StoppedWith: null })
+                Incidents = Lines(status, releasing)
+                    .Where(s => s is { IsRetired: false, StoppedWith: null })
                     .Select(RunsNowhere),
             };
         }
@@ -49,12 +65,19 @@ internal static class SlotFindings
 
     private static IEnumerable<Finding> Down(ClusterStatus status)
     {
-        var nowhere = Grouped(status, s => s is { Phase: SlotPhase.Free, IsRetired: false, LeftTo: null, StoppedWith: null }
-            && !MountFindings.IsOccupied(status, s));
+        var nowhere = Grouped(status, s =>
+            s is { Phase: SlotPhase.Free, IsRetired: false, LeftTo: null, StoppedWith: null }
+            && !MountFindings.IsOccupied(status, s)
+        );
         if (!nowhere.IsEmpty)
         {
-            yield return Several(Critical, "not-running", nowhere, "running nowhere",
-                $"drcm why {Quoted(nowhere[0])} shows what keeps {It(nowhere)} from starting") with
+            yield return Several(
+                Critical,
+                "not-running",
+                nowhere,
+                "running nowhere",
+                $"drcm why {Quoted(nowhere[0])} shows what keeps {It(nowhere)} from starting"
+            ) with
             {
                 SeeWhy = true,
                 Because = Lines(status, nowhere).SelectMany(s => s.Backups.Prepend(s.Home)),
@@ -63,28 +86,50 @@ internal static class SlotFindings
         }
         if (Grouped(status, s => s.IsFailing) is { IsEmpty: false } failing)
         {
-            yield return Several(Critical, "not-running", failing,
+            yield return Several(
+                Critical,
+                "not-running",
+                failing,
                 $"not running, but tried again on {(failing.Length == 1 ? "its node" : "their nodes")}",
-                $"correct what drcm why {Quoted(failing[0])} shows") with
+                $"correct what drcm why {Quoted(failing[0])} shows"
+            ) with
             {
-                Lead = string.Join("; ", Lines(status, failing).Take(ReasonsMax).Select(Fails))
+                Lead =
+                    string.Join("; ", Lines(status, failing).Take(ReasonsMax).Select(Fails))
                     + (Lines(status, failing).Skip(ReasonsMax).Count() is > 0 and var more ? $"; {more} more fail" : "")
                     + $". drcm why {Quoted(failing[0])} says more.",
                 SeeWhy = true,
                 Because = Lines(status, failing).Select(s => s.Slot),
-                Incidents = Lines(status, failing).Select(s => RunsNowhere(s) with
-                {
-                    Since = null,
-                    Why = Incident.Sentences(
-                        $"It failed on {s.Owner}, which tries to start it again", s.WhyFailing ?? ""),
-                }),
+                Incidents = Lines(status, failing)
+                    .Select(s =>
+                        RunsNowhere(s) with
+                        {
+                            Since = null,
+                            Why = Incident.Sentences(
+                                $"It failed on {s.Owner}, which tries to start it again",
+                                s.WhyFailing ?? ""
+                            ),
+                        }
+                    ),
             };
         }
-        foreach (var waiting in status.Slots.Where(s => IsHeldUp(status, s)).GroupBy(s => s.WaitsFor!, s => s.Slot, StringComparer.Ordinal))
-            yield return Several(Critical, "not-running", [.. waiting], $"not running, because {waiting.Key} has to run first");
-        var moving = Grouped(status, s => s is { Phase: SlotPhase.Assigned or SlotPhase.Revoked, IsFailing: false, Halted: null }
-            && !IsHeldUp(status, s));
-        if (moving.IsEmpty) yield break;
+        foreach (
+            var waiting in status
+                .Slots.Where(s => IsHeldUp(status, s))
+                .GroupBy(s => s.WaitsFor!, s => s.Slot, StringComparer.Ordinal)
+        )
+            yield return Several(
+                Critical,
+                "not-running",
+                [.. waiting],
+                $"not running, because {waiting.Key} has to run first"
+            );
+        var moving = Grouped(status, s =>
+            s is { Phase: SlotPhase.Assigned or SlotPhase.Revoked, IsFailing: false, Halted: null }
+            && !IsHeldUp(status, s)
+        );
+        if (moving.IsEmpty)
+            yield break;
         yield return Lines(status, moving).Select(s => WhyStuck(status, s)).OfType<string>().FirstOrDefault() is { } why
             ? Several(Critical, "moving", moving, "starting or stopping", $"that may not end while {why}")
             : Several(Degraded, "moving", moving, "starting or stopping");
@@ -98,7 +143,10 @@ internal static class SlotFindings
 
     private static IEnumerable<Finding> Running(ClusterStatus status)
     {
-        if (Away(status, staysAway: false).RemoveRange(WishFindings.Moved(status), StringComparer.Ordinal) is { IsEmpty: false } away)
+        if (
+            Away(status, staysAway: false).RemoveRange(WishFindings.Moved(status), StringComparer.Ordinal) is
+            { IsEmpty: false } away
+        )
         {
             var remedy = $"drcm why {Quoted(away[0])} shows what brings {It(away)} home";
             yield return Several(Degraded, "away", away, "on a backup node", remedy) with
@@ -110,21 +158,38 @@ internal static class SlotFindings
         if (Away(status, staysAway: true) is { IsEmpty: false } kept)
         {
             var home = status.Slots.First(s => s.Slot == kept[0] || s.Group == kept[0]).Home;
-            yield return Several(Good, "stays-away", kept, "on a backup node, to stay there (failback = manual)",
-                $"drcm resource move {Quoted(kept[0])} {home} brings {(kept.Length == 1 ? "it" : "the first one")} home");
+            yield return Several(
+                Good,
+                "stays-away",
+                kept,
+                "on a backup node, to stay there (failback = manual)",
+                $"drcm resource move {Quoted(kept[0])} {home} brings {(kept.Length == 1 ? "it" : "the first one")} home"
+            );
         }
         foreach (var left in status.Slots.Where(s => Health.IsLeft(status, s)).GroupBy(s => s.Owner!, s => s.Slot))
         {
-            yield return Several(Degraded, "left-running", [.. left], $"left running on {left.Key}, where drcm was stopped",
+            yield return Several(
+                Degraded,
+                "left-running",
+                [.. left],
+                $"left running on {left.Key}, where drcm was stopped",
                 $"No other node starts {It([.. left])}, even if {left.Key} fails: start drcm there, or switch {left.Key} "
-                + $"off and run drcm node confirm-down {Quoted(left.Key)}") with { Because = [left.Key] };
+                    + $"off and run drcm node confirm-down {Quoted(left.Key)}"
+            ) with
+            {
+                Because = [left.Key],
+            };
         }
         if (status.Slots.Where(s => s.Degraded is not null).ToArray() is { Length: > 0 } degraded)
         {
-            yield return new(Degraded, "degraded", [.. degraded.Select(s => s.Slot)],
+            yield return new(
+                Degraded,
+                "degraded",
+                [.. degraded.Select(s => s.Slot)],
                 $"{Count(degraded.Length, "resource")} running, but degraded as "
-                + $"{(degraded.Length == 1 ? "its agent reports" : "their agents report")}: "
-                + Names([.. degraded.Select(s => s.Degraded!.Length > 0 ? $"{s.Slot} ({s.Degraded})" : s.Slot)]));
+                    + $"{(degraded.Length == 1 ? "its agent reports" : "their agents report")}: "
+                    + Names([.. degraded.Select(s => s.Degraded!.Length > 0 ? $"{s.Slot} ({s.Degraded})" : s.Slot)])
+            );
         }
         if (Grouped(status, s => s is { Phase: SlotPhase.Started, ApartFrom: not null }) is { IsEmpty: false } apart)
             yield return Several(Good, "apart", apart, "on a backup node, apart from what runs at home (apart = …)");
@@ -132,8 +197,13 @@ internal static class SlotFindings
             yield return Several(Good, "apart", reading, "on a backup node, to read from a replica");
     }
 
-    private static Finding Several(HealthLevel level, string code, ImmutableArray<string> slots, string what, string remedy = "") =>
-        new(level, code, slots, $"{Count(slots.Length, "resource")} {what}: {Names(slots)}", remedy);
+    private static Finding Several(
+        HealthLevel level,
+        string code,
+        ImmutableArray<string> slots,
+        string what,
+        string remedy = ""
+    ) => new(level, code, slots, $"{Count(slots.Length, "resource")} {what}: {Names(slots)}", remedy);
 
     private static string Fails(SlotLine slot)
     {
@@ -141,13 +211,22 @@ internal static class SlotFindings
         return $"{slot.Slot} does not run, because it fails on {slot.Owner}: {why}".TrimEnd('.', ' ', ':');
     }
 
-    private static Incident RunsNowhere(SlotLine slot) => new(
-        IncidentKind.NotRunning, slot.Slot, slot.Since, $"{slot.Resource} runs nowhere",
-        Incident.Sentences(slot.Reason, slot.LastFailure));
+    private static Incident RunsNowhere(SlotLine slot) =>
+        new(
+            IncidentKind.NotRunning,
+            slot.Slot,
+            slot.Since,
+            $"{slot.Resource} runs nowhere",
+            Incident.Sentences(slot.Reason, slot.LastFailure)
+        );
 
     private static ImmutableArray<string> Away(ClusterStatus status, bool staysAway) =>
-        Grouped(status, s => s is { IsRunning: true, ApartFrom: null } && s.StaysAway == staysAway && s.Owner != s.Home
-            && !IsOffPrimary(s));
+        Grouped(status, s =>
+            s is { IsRunning: true, ApartFrom: null }
+            && s.StaysAway == staysAway
+            && s.Owner != s.Home
+            && !IsOffPrimary(s)
+        );
 
     private static bool IsOffPrimary(SlotLine slot) =>
         slot.IsRunning && slot.AvoidedPrimary == slot.Home && slot.Owner != slot.Home;
@@ -157,19 +236,28 @@ internal static class SlotFindings
         status.Slots.Any(s => !s.IsRetired && slots.Contains(s.Slot, StringComparer.Ordinal)) ? Critical : Degraded;
 
     /// <summary>The resource that has to run first is not about to start: it has failed, or is not on that node.</summary>
-    private static bool IsHeldUp(ClusterStatus status, SlotLine slot) => slot.WaitsFor is { } first && !status.Slots.Any(other =>
-        other.Resource == first && other.Owner == slot.Owner
-        && other is { IsFailing: false, Phase: not SlotPhase.Unknown });
+    private static bool IsHeldUp(ClusterStatus status, SlotLine slot) =>
+        slot.WaitsFor is { } first
+        && !status.Slots.Any(other =>
+            other.Resource == first
+            && other.Owner == slot.Owner
+            && other is { IsFailing: false, Phase: not SlotPhase.Unknown }
+        );
 
-    private static bool IsOf(UnstoppedLine line, string slot) => slot.StartsWith($"{line.Resource}@", StringComparison.Ordinal);
+    private static bool IsOf(UnstoppedLine line, string slot) =>
+        slot.StartsWith($"{line.Resource}@", StringComparison.Ordinal);
 
     /// <summary>How to end an unknown state: on the node that may still run the slot, or without that node.</summary>
     private static string WayOut(ClusterStatus status, string slot)
     {
         // A confirmation would not help, and the finding about the data has the remedy.
-        if (ReplicaStatus.All.Any(kind => kind.HasWayOut(status, slot))) return "";
+        if (ReplicaStatus.All.Any(kind => kind.HasWayOut(status, slot)))
+            return "";
         var owner = status.Nodes.FirstOrDefault(n => n.Name == status.Slots.First(s => s.Slot == slot).Owner);
-        return owner is null or { Status: NodeStatus.Up } || owner.HeardMs <= status.Cluster.DeadAfterMs || owner.Name == status.Cluster.Node
+        return
+            owner is null or { Status: NodeStatus.Up }
+            || owner.HeardMs <= status.Cluster.DeadAfterMs
+            || owner.Name == status.Cluster.Node
             ? WayOut(slot, status.Unstopped.FirstOrDefault(u => IsOf(u, slot)))
             : $"start {owner.Name}, or switch it off and run drcm node confirm-down {Quoted(owner.Name)}";
     }
@@ -179,6 +267,10 @@ internal static class SlotFindings
     {
         var (command, there) = ($"drcm resource clear {Quoted(resource)}", on is null ? "" : $" --on {Quoted(on)}");
         return $"when it is stopped there, run {command} --stopped{there}"
-            + (local is { HasNewRow: true } ? $"; to stop it with its new row, run {command} --with-new-row{there}" : "");
+            + (
+                local is { HasNewRow: true }
+                    ? $"; to stop it with its new row, run {command} --with-new-row{there}"
+                    : ""
+            );
     }
 }

@@ -21,14 +21,18 @@ internal sealed class Stoppages
         {
             var root = slot;
             // The configuration has no cycles, but a status from the network could.
-            for (var step = 0; step < down.Count && Awaited(root) is { } first; step++) root = first;
-            if (Awaited(slot) is not null && Awaited(root) is null) _heldUp[slot.Slot] = root.Slot;
+            for (var step = 0; step < down.Count && Awaited(root) is { } first; step++)
+                root = first;
+            if (Awaited(slot) is not null && Awaited(root) is null)
+                _heldUp[slot.Slot] = root.Slot;
         }
 
         Suspect = down.Find(slot => !Waits(slot) && slot.Kind != ResourceKind.Cron.Word())?.Slot;
         _down = [.. down.Select(slot => slot.Slot)];
         // A slot that lacks something on its own node needs no suspect, not even for its other checks.
-        var lacking = status.Unfit.Where(line => line.IsLocal).SelectMany(line => line.Slots)
+        var lacking = status
+            .Unfit.Where(line => line.IsLocal)
+            .SelectMany(line => line.Slots)
             .ToHashSet(StringComparer.Ordinal);
         _felt = [.. status.Unfit.Where(line => !line.Slots.All(lacking.Contains)).Select(line => line.What)];
         _databases = down.Where(slot => status.Databases.Any(d => d.Database == slot.Resource && d.Primary is null))
@@ -61,7 +65,9 @@ internal sealed class Stoppages
 
     private static bool IsDown(ClusterStatus status, SlotLine slot) =>
         slot is { IsRetired: false, StoppedWith: null, LeftTo: null }
-        && (slot is { Phase: SlotPhase.Free or SlotPhase.Unknown or SlotPhase.Releasing } or { IsFailing: true }
+        && (
+            slot is { Phase: SlotPhase.Free or SlotPhase.Unknown or SlotPhase.Releasing } or { IsFailing: true }
             || slot.WaitsFor is not null
-            || status.Databases.Any(d => d.Database == slot.Resource && (d.WhyNoPrimary ?? d.WhyCommitsWait) != null));
+            || status.Databases.Any(d => d.Database == slot.Resource && (d.WhyNoPrimary ?? d.WhyCommitsWait) != null)
+        );
 }

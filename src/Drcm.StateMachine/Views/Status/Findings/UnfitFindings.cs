@@ -20,28 +20,44 @@ internal static class UnfitFindings
             var fault = HostFault.Of(line.What);
             var problem = UnfitNode.ProblemOf(line.Node, line.What, line.Why);
             // A stop makes checks bad, and a new primary turns the standby checks of its database on and off.
-            var isExpected = line.Check is not null
+            var isExpected =
+                line.Check is not null
                 && (status.ClusterStop is not null || (fault is not null && FollowsNewPrimary(status, line)));
             if (!line.Slots.IsEmpty)
             {
-                yield return new(HealthLevel.Critical, "checks-bad", [line.Node, .. line.Slots],
+                yield return new(
+                    HealthLevel.Critical,
+                    "checks-bad",
+                    [line.Node, .. line.Slots],
                     $"{problem}. No other node is better, so {FindingWords.Names(line.Slots)} "
-                    + $"{(line.Slots.Length == 1 ? "stays" : "stay")} there")
+                        + $"{(line.Slots.Length == 1 ? "stays" : "stay")} there"
+                )
                 {
                     Unfit = line,
                     Incidents = line.Slots.Select(slot => new Incident(
-                        IncidentKind.ChecksBad, slot, line.Since,
+                        IncidentKind.ChecksBad,
+                        slot,
+                        line.Since,
                         $"{FindingWords.ResourceOf(slot)} runs, but its checks are bad",
-                        Incident.Sentences(problem, "No other node that can run it is better"))),
+                        Incident.Sentences(problem, "No other node that can run it is better")
+                    )),
                 };
             }
             // The node reports at once that its file is in force again, and this finding ends later.
-            else if (fault?.Kind != HostFaultKind.Edit || status.Nodes.Any(n => n.Name == line.Node && n.ConfigMatches == false))
+            else if (
+                fault?.Kind != HostFaultKind.Edit
+                || status.Nodes.Any(n => n.Name == line.Node && n.ConfigMatches == false)
+            )
             {
                 var isNote = isExpected || fault?.Kind is HostFaultKind.File or HostFaultKind.Push;
-                yield return new(isNote ? HealthLevel.Good : HealthLevel.Degraded, "check-bad", [line.Node],
+                yield return new(
+                    isNote ? HealthLevel.Good : HealthLevel.Degraded,
+                    "check-bad",
+                    [line.Node],
                     fault is null || problem.StartsWith(line.Node, StringComparison.Ordinal)
-                        ? problem : Capital(problem))
+                        ? problem
+                        : Capital(problem)
+                )
                 {
                     Unfit = line,
                     Incidents = fault is { IsRemark: true } ? [] : [IncidentOf(line)],
@@ -50,13 +66,23 @@ internal static class UnfitFindings
         }
     }
 
-    public static Incident IncidentOf(UnfitLine line) => new(
-        IncidentKind.CheckBad, line.Node, line.Since, UnfitNode.TitleOf(line.Node, line.What),
-        UnfitNode.ProblemOf(line.Node, line.What, line.Why));
+    public static Incident IncidentOf(UnfitLine line) =>
+        new(
+            IncidentKind.CheckBad,
+            line.Node,
+            line.Since,
+            UnfitNode.TitleOf(line.Node, line.What),
+            UnfitNode.ProblemOf(line.Node, line.What, line.Why)
+        );
 
-    private static bool FollowsNewPrimary(ClusterStatus status, UnfitLine line) => status.Slots.Any(slot =>
-        slot.Resource == line.Database && line.Since - slot.Since <= Noticing && status.At - slot.Since <= Settling);
+    private static bool FollowsNewPrimary(ClusterStatus status, UnfitLine line) =>
+        status.Slots.Any(slot =>
+            slot.Resource == line.Database && line.Since - slot.Since <= Noticing && status.At - slot.Since <= Settling
+        );
 
     /// <summary>A name such as <c>check:web</c> stays as it is.</summary>
-    private static string Capital(string clause) => clause.Split(' ')[0].Contains(':', StringComparison.Ordinal) ? clause : char.ToUpperInvariant(clause[0]) + clause[1..];
+    private static string Capital(string clause) =>
+        clause.Split(' ')[0].Contains(':', StringComparison.Ordinal)
+            ? clause
+            : char.ToUpperInvariant(clause[0]) + clause[1..];
 }

@@ -12,66 +12,105 @@ internal static class WishFindings
     {
         if (status.Cluster.InMaintenance)
         {
-            var details = Details(status, status.Wishes.FirstOrDefault(wish => wish is { Kind: WishKind.Maintenance, Subject: "" }));
-            yield return new(HealthLevel.Degraded, "maintenance", [],
-                $"Maintenance is on{details}: nothing is started or moved", "drcm maintenance off ends it");
+            var details = Details(
+                status,
+                status.Wishes.FirstOrDefault(wish => wish is { Kind: WishKind.Maintenance, Subject: "" })
+            );
+            yield return new(
+                HealthLevel.Degraded,
+                "maintenance",
+                [],
+                $"Maintenance is on{details}: nothing is started or moved",
+                "drcm maintenance off ends it"
+            );
         }
         foreach (var part in status.Wishes.Where(wish => wish is { Kind: WishKind.Maintenance, Subject.Length: > 0 }))
         {
-            yield return new(HealthLevel.Degraded, "maintenance", [part.Subject],
+            yield return new(
+                HealthLevel.Degraded,
+                "maintenance",
+                [part.Subject],
                 $"{part.Subject} is in maintenance{Details(status, part)}: drcm does not start, stop or move its resources",
-                $"drcm maintenance off {ShellWords.Quoted(part.Subject)} ends that");
+                $"drcm maintenance off {ShellWords.Quoted(part.Subject)} ends that"
+            );
         }
         if (Standbys(status) is { IsEmpty: false } standby)
         {
-            yield return new(HealthLevel.Degraded, "standby", standby,
+            yield return new(
+                HealthLevel.Degraded,
+                "standby",
+                standby,
                 $"{Count(standby.Length, "node")} on standby: {Detailed(status, WishKind.Standby, standby)}",
-                $"drcm node activate {ShellWords.Quoted(standby[0])} ends {That(standby)}");
+                $"drcm node activate {ShellWords.Quoted(standby[0])} ends {That(standby)}"
+            );
         }
         if (Moved(status) is { IsEmpty: false } moved)
         {
-            yield return new(HealthLevel.Degraded, "moved", moved,
+            yield return new(
+                HealthLevel.Degraded,
+                "moved",
+                moved,
                 $"{Count(moved.Length, "resource")} moved by an operator: {Detailed(status, WishKind.Move, moved)}",
-                $"drcm resource move {ShellWords.Quoted(moved[0])} ends {That(moved)}");
+                $"drcm resource move {ShellWords.Quoted(moved[0])} ends {That(moved)}"
+            );
         }
         if (status.ClusterStop is { } stop)
         {
-            yield return new(HealthLevel.Good, "cluster-stopped", [],
+            yield return new(
+                HealthLevel.Good,
+                "cluster-stopped",
+                [],
                 $"The cluster is stopped{Details(status, stop)}, and opens no new alerts",
-                "drcm cluster start starts it");
+                "drcm cluster start starts it"
+            );
         }
         else if (Stopped(status) is { IsEmpty: false } stopped)
         {
             var first = status.Slots.FirstOrDefault(slot => slot.Slot == stopped[0])?.StoppedWith ?? stopped[0];
-            yield return new(HealthLevel.Good, "stopped", stopped,
+            yield return new(
+                HealthLevel.Good,
+                "stopped",
+                stopped,
                 $"{Count(stopped.Length, "resource")} stopped by an operator: {Detailed(status, WishKind.Stop, stopped)}",
-                $"drcm resource start {ShellWords.Quoted(first)} starts {(stopped.Length == 1 ? "it" : "the first one")}");
+                $"drcm resource start {ShellWords.Quoted(first)} starts {(stopped.Length == 1 ? "it" : "the first one")}"
+            );
         }
         foreach (var silence in status.Wishes.Where(wish => wish.Kind == WishKind.Silence))
         {
             var isOfAll = silence.Subject == AlertState.Everything;
-            yield return new(HealthLevel.Good, "silenced", isOfAll ? [] : [silence.Subject],
+            yield return new(
+                HealthLevel.Good,
+                "silenced",
+                isOfAll ? [] : [silence.Subject],
                 $"No alerts {(isOfAll ? "" : $"about {silence.Subject} ")}are sent ({silence.Details(Time(status))})",
-                $"drcm alerts silence {ShellWords.Quoted(silence.Subject)} off ends that");
+                $"drcm alerts silence {ShellWords.Quoted(silence.Subject)} off ends that"
+            );
         }
     }
 
     /// <summary>Slots and groups that run on a backup node only because an operator has moved them there.</summary>
     public static ImmutableArray<string> Moved(ClusterStatus status)
     {
-        var wanted = status.Slots.Where(slot => slot.MoveTarget is not null)
-            .Select(slot => (slot.Group ?? slot.Slot, slot.MoveTarget)).ToHashSet();
-        return wanted.Count == 0 ? [] : Grouped(status, slot =>
-            slot is { IsRunning: true, StaysAway: false, ApartFrom: null } && slot.Owner != slot.Home
-            && wanted.Contains((slot.Group ?? slot.Slot, slot.Owner)));
+        var wanted = status
+            .Slots.Where(slot => slot.MoveTarget is not null)
+            .Select(slot => (slot.Group ?? slot.Slot, slot.MoveTarget))
+            .ToHashSet();
+        return wanted.Count == 0
+            ? []
+            : Grouped(status, slot =>
+                slot is { IsRunning: true, StaysAway: false, ApartFrom: null }
+                && slot.Owner != slot.Home
+                && wanted.Contains((slot.Group ?? slot.Slot, slot.Owner))
+            );
     }
 
     private static ImmutableArray<string> Standbys(ClusterStatus status) =>
         NodesWith(status, n => n is { IsActive: true, Status: NodeStatus.Up, Standby: StandbyKind.Operator });
 
     private static ImmutableArray<string> Stopped(ClusterStatus status) =>
-        Grouped(status, slot => slot is { Phase: SlotPhase.Free, StoppedWith: not null }
-            && JobFindings.JobOf(status, slot) is null);
+        Grouped(status, slot =>
+            slot is { Phase: SlotPhase.Free, StoppedWith: not null } && JobFindings.JobOf(status, slot) is null
+        );
 
     /// <summary>The names, each with who wanted it, since when and until when.</summary>
     private static string Detailed(ClusterStatus status, WishKind kind, ImmutableArray<string> names)

@@ -31,7 +31,11 @@ public sealed class AlertUtilityTests : IDisposable
         Assert.Equal("mail -s [!ACTION!] Cluster Alert Test Message root\n", _shell.Calls);
         Assert.Equal("This is an cluster manager alert test message\n", _shell.Read("mails"));
         Assert.Contains("##export EMAILlist=\"root,name@example.com\"\n", _shell.Read(List), StringComparison.Ordinal);
-        Assert.Contains("##export TEXTlist=\"555-555-5555@mobile_domain.com\"\n", _shell.Read(List), StringComparison.Ordinal);
+        Assert.Contains(
+            "##export TEXTlist=\"555-555-5555@mobile_domain.com\"\n",
+            _shell.Read(List),
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]
@@ -40,7 +44,9 @@ public sealed class AlertUtilityTests : IDisposable
         _shell.Write(List, "export EMAILlist=\"root,name@example.com\"\nexport TEXTlist=\"555@example.com\"\n");
         Assert.True((await _shell.RunAsync(Test)).Succeeded);
         Assert.Equal(
-            "mail -s [!ACTION!] Cluster Alert Test Message root name@example.com\nmail -s [!ACTION!] Cluster Alert Test Message 555@example.com\n", _shell.Calls);
+            "mail -s [!ACTION!] Cluster Alert Test Message root name@example.com\nmail -s [!ACTION!] Cluster Alert Test Message 555@example.com\n",
+            _shell.Calls
+        );
     }
 
     [Theory]
@@ -76,7 +82,11 @@ public sealed class AlertUtilityTests : IDisposable
     [InlineData("export EMAILLIST=a@example.com", "root", "line 2: export EMAILLIST=a@example.com")]
     [InlineData("\e[32mexport EMAILlist=a@example.com\e[0m", "root", "line 2: ")]
     [InlineData("a@example.com", "root", "line 2: a@example.com: command not found")]
-    [InlineData("export EMAILlist=a@example.com, b@example.com", "a@example.com root", "line 2: export: `b@example.com': not a valid identifier")]
+    [InlineData(
+        "export EMAILlist=a@example.com, b@example.com",
+        "a@example.com root",
+        "line 2: export: `b@example.com': not a valid identifier"
+    )]
     public async Task SendAlert_LineThatIsNotUnderstood_RootIsToldWithTheLine(string line, string told, string expected)
     {
         _shell.Write(List, $"# ours\n{line}\n");
@@ -94,14 +104,24 @@ public sealed class AlertUtilityTests : IDisposable
         var result = await _shell.RunAsync(". $utils/send_alert.sh; send_alert S B");
         Assert.Equal(1, result.ExitCode);
         Assert.Equal("mail -s S a@example.com\n", _shell.Calls);
-        Assert.Contains("555-555-5555 is a telephone number; write 555-555-5555@DOMAIN", result.Output, StringComparison.Ordinal);
+        Assert.Contains(
+            "555-555-5555 is a telephone number; write 555-555-5555@DOMAIN",
+            result.Output,
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]
     public async Task SendAlert_ListAndBodyFileGiven_TheyCount()
     {
         _shell.Write("body", "from a file\n");
-        Assert.True((await _shell.RunAsync("set -eu; . $utils/send_alert.sh; send_alert S $dir/body 'a@example.com, b@example.com'")).Succeeded);
+        Assert.True(
+            (
+                await _shell.RunAsync(
+                    "set -eu; . $utils/send_alert.sh; send_alert S $dir/body 'a@example.com, b@example.com'"
+                )
+            ).Succeeded
+        );
         Assert.Equal("mail -s S a@example.com b@example.com\n", _shell.Calls);
         Assert.Equal("from a file\n", _shell.Read("mails"));
     }
@@ -120,7 +140,13 @@ public sealed class AlertUtilityTests : IDisposable
     public async Task SendAlert_FourHoursLater_SentAgain()
     {
         Assert.True((await _shell.RunAsync(Test)).Succeeded);
-        Assert.True((await _shell.RunAsync("echo $(($(cat $VARdir/cm_alert.timefile) - 4 * 3600 - 1)) >$VARdir/cm_alert.timefile;" + Test)).Succeeded);
+        Assert.True(
+            (
+                await _shell.RunAsync(
+                    "echo $(($(cat $VARdir/cm_alert.timefile) - 4 * 3600 - 1)) >$VARdir/cm_alert.timefile;" + Test
+                )
+            ).Succeeded
+        );
         Assert.Equal(2, _shell.Calls.Count(c => c == '\n'));
     }
 
@@ -148,11 +174,13 @@ public sealed class AlertUtilityTests : IDisposable
     {
         _shell.StandInServer("  Cluster status: DOWN nodes FAILEDOVER resources\n");
         _shell.Write(List, $"{list}\n");
-        for (var i = 0; i < 3; i++) await _shell.RunAsync("$utils/watch_cluster.sh CLUSTER1");
+        for (var i = 0; i < 3; i++)
+            await _shell.RunAsync("$utils/watch_cluster.sh CLUSTER1");
         Assert.Equal([$"mail -s [!ACTION!] CM Alert Message From CLUSTER1 {told}"], Mails);
 
         _shell.Write(List, "EMAILlist=b@example.com\nTEXTlist=555@example.com\n");
-        for (var i = 0; i < 3; i++) await _shell.RunAsync("$utils/watch_cluster.sh CLUSTER1");
+        for (var i = 0; i < 3; i++)
+            await _shell.RunAsync("$utils/watch_cluster.sh CLUSTER1");
         Assert.Equal("mail -s [!ACTION!] CM Alert Message From CLUSTER1 555@example.com", Mails[^1]);
         Assert.InRange(Mails.Length, 2, 3);
     }
@@ -217,13 +245,23 @@ public sealed class AlertUtilityTests : IDisposable
     [Fact]
     public async Task WatchCluster_NodeDown_ReportIsMailedOnceUnderTheClustersName()
     {
-        _shell.Write("my_cluster_conf/my_cluster_info.sh", "export CLUSTER_NAME=\"NFS-CLUSTER1\"\n[ -n \"$NOT_SET\" ] && true\n");
-        _shell.StandInServer("  Node status: Cluster has 1 node DOWN\n  Cluster status: DOWN nodes FAILEDOVER resources\n");
+        _shell.Write(
+            "my_cluster_conf/my_cluster_info.sh",
+            "export CLUSTER_NAME=\"NFS-CLUSTER1\"\n[ -n \"$NOT_SET\" ] && true\n"
+        );
+        _shell.StandInServer(
+            "  Node status: Cluster has 1 node DOWN\n  Cluster status: DOWN nodes FAILEDOVER resources\n"
+        );
         Assert.True((await _shell.RunAsync("$utils/watch_cluster.sh '' '' 'call the office'")).Succeeded);
         Assert.True((await _shell.RunAsync("$utils/watch_cluster.sh")).Succeeded);
-        Assert.Equal(1, _shell.Calls.Split('\n').Count(l => l == "mail -s [!ACTION!] CM Alert Message From NFS-CLUSTER1 root"));
         Assert.Equal(
-            "call the office\n\n  Node status: Cluster has 1 node DOWN\n  Cluster status: DOWN nodes FAILEDOVER resources\n", _shell.Read("mails"));
+            1,
+            _shell.Calls.Split('\n').Count(l => l == "mail -s [!ACTION!] CM Alert Message From NFS-CLUSTER1 root")
+        );
+        Assert.Equal(
+            "call the office\n\n  Node status: Cluster has 1 node DOWN\n  Cluster status: DOWN nodes FAILEDOVER resources\n",
+            _shell.Read("mails")
+        );
     }
 
     /// <summary>An upgrade keeps an edited <c>send_alert.sh</c>. The original's file defines only the function.</summary>
@@ -231,12 +269,17 @@ public sealed class AlertUtilityTests : IDisposable
     public async Task WatchCluster_SendAlertOfOld_TellsByIt()
     {
         Directory.CreateDirectory(_shell["utils"]);
-        foreach (var name in new[] { "watch_cluster.sh", "utils_include.sh" }) File.Copy(Path.Combine(UtilityShell.Utilities, name), _shell[$"utils/{name}"]);
+        foreach (var name in new[] { "watch_cluster.sh", "utils_include.sh" })
+            File.Copy(Path.Combine(UtilityShell.Utilities, name), _shell[$"utils/{name}"]);
         _shell.Write("utils/send_alert.sh", "send_alert() { mail -s \"$1\" edited <<<\"$2\"; }\n");
         _shell.StandInServer("  Cluster status: DOWN nodes FAILEDOVER resources\n");
         var result = await _shell.RunAsync("bash $dir/utils/watch_cluster.sh CLUSTER1");
         Assert.True(result.Succeeded, result.Output);
-        Assert.Contains("mail -s [!ACTION!] CM Alert Message From CLUSTER1 edited\n", _shell.Calls, StringComparison.Ordinal);
+        Assert.Contains(
+            "mail -s [!ACTION!] CM Alert Message From CLUSTER1 edited\n",
+            _shell.Calls,
+            StringComparison.Ordinal
+        );
         Assert.Equal("  Cluster status: DOWN nodes FAILEDOVER resources\n", _shell.Read("mails"));
     }
 

@@ -17,7 +17,13 @@ public sealed class ApplicationRunTests
     {
         Assert.SkipUnless(Environment.IsPrivilegedProcess, "needs root to run a program as another user");
         ProcessGroup? group = null;
-        var call = Start(Sample.Application("daemon", "bin", "echo $(id -un):$(id -gn) $HOME $USER $PWD; ps -o pgid= -p $$ | tr -d ' '; echo x >/dev/stderr"));
+        var call = Start(
+            Sample.Application(
+                "daemon",
+                "bin",
+                "echo $(id -un):$(id -gn) $HOME $USER $PWD; ps -o pgid= -p $$ | tr -d ' '; echo x >/dev/stderr"
+            )
+        );
         var result = await _runner.RunAsync(call with { OnStarted = g => group = g }, Test);
         Assert.Equal($"daemon:bin /usr/sbin daemon /usr/sbin\n{group!.Id}\nx\n", result.Output);
         Assert.Equal(0, result.ExitCode);
@@ -26,7 +32,13 @@ public sealed class ApplicationRunTests
     [Fact]
     public async Task RunAsync_OwnAccount_LoginShellInItsHome()
     {
-        var call = Start(Sample.Application(Me.User, Me.Group, "shopt -q login_shell && cd && echo $PWD; echo a; false; echo b | cat"));
+        var call = Start(
+            Sample.Application(
+                Me.User,
+                Me.Group,
+                "shopt -q login_shell && cd && echo $PWD; echo a; false; echo b | cat"
+            )
+        );
         var result = await _runner.RunAsync(call, Test);
         Assert.Equal($"{TestRun.Home}\na\nb\n", result.Output);
     }
@@ -42,7 +54,11 @@ public sealed class ApplicationRunTests
     {
         Assert.SkipUnless(Environment.IsPrivilegedProcess, "needs root to run a program as another user");
         const string program = "echo ~; false; if [ -d ~ ]; then echo ~/util; fi; f=$(mktemp); stat -c %U:%G $f; rm $f";
-        var call = ResourceCalls.For(Sample.Application("daemon", "bin", program, program, program), Enum.Parse<ScriptAction>(word, ignoreCase: true), Sample.Context)!;
+        var call = ResourceCalls.For(
+            Sample.Application("daemon", "bin", program, program, program),
+            Enum.Parse<ScriptAction>(word, ignoreCase: true),
+            Sample.Context
+        )!;
         var result = await _runner.RunAsync(call, Test);
         Assert.Equal("/usr/sbin\n/usr/sbin/util\ndaemon:bin\n", result.Output);
         Assert.Equal(0, result.ExitCode);

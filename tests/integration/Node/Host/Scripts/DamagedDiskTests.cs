@@ -12,7 +12,8 @@ public sealed class DamagedDiskTests(ScriptHost scripts) : IClassFixture<ScriptH
     {
         Assert.SkipUnless(FailingDisk.IsPossible, "needs loop devices and mkfs.ext4");
 
-        var said = await scripts.ScenarioAsync("""
+        var said = await scripts.ScenarioAsync(
+            """
             work=$(mktemp -d)
             trap 'umount -l "$work/disk"; rm -rf "$work"' EXIT
             mkdir "$work/disk" "$work/bin"
@@ -35,7 +36,8 @@ public sealed class DamagedDiskTests(ScriptHost scripts) : IClassFixture<ScriptH
             rm "$work/bin/mktemp"
             watch
             ls -A "$work/disk"
-            """);
+            """
+        );
 
         Assert.Equal("good\nbad\ngood\ngood\nlost+found", said.Trim());
     }

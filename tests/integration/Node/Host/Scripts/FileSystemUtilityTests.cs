@@ -9,14 +9,18 @@ public sealed class FileSystemUtilityTests : IDisposable
 
     private readonly UtilityShell _shell = new();
 
-    public FileSystemUtilityTests() => _shell.Write(Info, """
-        export PRIMARY_FILESYSTEMS_IP="10.77.0.1"
-        export PRIMARY_FILESYSTEMS_ETH="lo"
-        export BACKUP_FILESYSTEMS_IP="127.0.0.1"
-        export BACKUP_FILESYSTEMS_ETH="lo"
-        export BACKUP_USER="$(id -un)"
+    public FileSystemUtilityTests() =>
+        _shell.Write(
+            Info,
+            """
+            export PRIMARY_FILESYSTEMS_IP="10.77.0.1"
+            export PRIMARY_FILESYSTEMS_ETH="lo"
+            export BACKUP_FILESYSTEMS_IP="127.0.0.1"
+            export BACKUP_FILESYSTEMS_ETH="lo"
+            export BACKUP_USER="$(id -un)"
 
-        """);
+            """
+        );
 
     public void Dispose() => _shell.Dispose();
 
@@ -25,7 +29,13 @@ public sealed class FileSystemUtilityTests : IDisposable
     [InlineData("Up  ", "Down", "DOWN nodes FAILEDOVER resources", "FALSE\n", 0)]
     [InlineData("Down", "Up  ", "DOWN nodes FAILEDOVER resources", "TRUE\n", 0)]
     [InlineData("Down", "Down", "All nodes DOWN and all resources FAILED", "ERROR\n", 1)]
-    public async Task FsHasFailedOver_WhatTheMajoritySays_Decides(string primary, string backup, string status, string expected, int exitCode)
+    public async Task FsHasFailedOver_WhatTheMajoritySays_Decides(
+        string primary,
+        string backup,
+        string status,
+        string expected,
+        int exitCode
+    )
     {
         _shell.StandInServer(Report(primary, backup, status));
         var result = await _shell.RunAsync("$utils/fs_has_failedover.sh");
@@ -51,16 +61,26 @@ public sealed class FileSystemUtilityTests : IDisposable
         _shell.Write(Info, "PRIMARY_FILESYSTEMS_IP=10.9.9.1\nBACKUP_FILESYSTEMS_IP=10.9.9.2\n");
         _shell.StandInServer(Report("Down", "Up  ", "DOWN nodes FAILEDOVER resources"));
         var unknown = await _shell.RunAsync("$utils/fs_has_failedover.sh");
-        Assert.StartsWith("ERROR - 10.9.9.1 is no node of the cluster; set PRIMARY_FILESYSTEMS_KEEPALIVE_IP", unknown.Output, StringComparison.Ordinal);
+        Assert.StartsWith(
+            "ERROR - 10.9.9.1 is no node of the cluster; set PRIMARY_FILESYSTEMS_KEEPALIVE_IP",
+            unknown.Output,
+            StringComparison.Ordinal
+        );
         Assert.Equal(1, unknown.ExitCode);
-        _shell.Write(Info, _shell.Read(Info) + "PRIMARY_FILESYSTEMS_KEEPALIVE_IP=cmnode1\nBACKUP_FILESYSTEMS_KEEPALIVE_IP=127.0.0.1\n");
+        _shell.Write(
+            Info,
+            _shell.Read(Info) + "PRIMARY_FILESYSTEMS_KEEPALIVE_IP=cmnode1\nBACKUP_FILESYSTEMS_KEEPALIVE_IP=127.0.0.1\n"
+        );
         Assert.Equal("TRUE\n", (await _shell.RunAsync("$utils/fs_has_failedover.sh")).Output);
     }
 
     [Fact]
     public async Task IsPrimaryAndIsBackup_ByTheExactAddress()
     {
-        Assert.Equal("FALSE\nTRUE\n", (await _shell.RunAsync("$utils/is_primary_fs.sh; $utils/is_backup_fs.sh")).Output);
+        Assert.Equal(
+            "FALSE\nTRUE\n",
+            (await _shell.RunAsync("$utils/is_primary_fs.sh; $utils/is_backup_fs.sh")).Output
+        );
         _shell.Write(Info, "BACKUP_FILESYSTEMS_IP=127.0.0\nBACKUP_FILESYSTEMS_ETH=lo\n");
         Assert.Equal("FALSE\n", (await _shell.RunAsync("$utils/is_backup_fs.sh")).Output);
     }
@@ -74,7 +94,11 @@ public sealed class FileSystemUtilityTests : IDisposable
         File.Delete(_shell[Info]);
         var result = await _shell.RunAsync("echo yes | $utils/" + utility);
         Assert.Equal(1, result.ExitCode);
-        Assert.Contains("ERROR - 2-way FS config not set: PRIMARY_FILESYSTEMS_IP has no value", result.Output, StringComparison.Ordinal);
+        Assert.Contains(
+            "ERROR - 2-way FS config not set: PRIMARY_FILESYSTEMS_IP has no value",
+            result.Output,
+            StringComparison.Ordinal
+        );
         Assert.Contains("export PRIMARY_FILESYSTEMS_IP=\"\"\n", _shell.Read(Info), StringComparison.Ordinal);
         Assert.Equal("", _shell.Calls);
     }
@@ -92,7 +116,12 @@ public sealed class FileSystemUtilityTests : IDisposable
     [InlineData("yes", 0, true, 0)]
     [InlineData("no", 0, false, 1)]
     [InlineData("yes", 1, false, 1)]
-    public async Task ManualFailover_StopsTheClusterOnlyAfterAReplicationThatWorked(string answer, int syncCode, bool isStopped, int exitCode)
+    public async Task ManualFailover_StopsTheClusterOnlyAfterAReplicationThatWorked(
+        string answer,
+        int syncCode,
+        bool isStopped,
+        int exitCode
+    )
     {
         BecomePrimary();
         _shell.WriteProgram("file_system_sync/sync_testfs.sh", $"echo sync_testfs >>$dir/calls; exit {syncCode}");
@@ -126,19 +155,23 @@ public sealed class FileSystemUtilityTests : IDisposable
         _shell.StandIn("systemctl");
         _shell.StandIn("service");
         _shell.StandInServer(Report("Up  ", "Up  ", "HEALTHY"));
-        _shell.Write(Info, """
+        _shell.Write(
+            Info,
+            """
             PRIMARY_FILESYSTEMS_IP=127.0.0.1 PRIMARY_FILESYSTEMS_ETH=lo BACKUP_FILESYSTEMS_IP=10.77.0.2 BACKUP_FILESYSTEMS_ETH=lo
             BACKUP_USER=$(id -un)
-            """);
+            """
+        );
     }
 
-    private static string Report(string primary, string backup, string status, string primaryAddress = "10.77.0.1") => $"""
-          CM Node     Hostname     Status     IP address
-          -------     --------     -------    ----------
-          cmnode1	vm1.example.com	{primary}	{primaryAddress}
-          cmnode2	vm2.example.com	{backup}	{(primaryAddress == "10.77.0.1" ? "127.0.0.1" : "10.77.0.2")}
+    private static string Report(string primary, string backup, string status, string primaryAddress = "10.77.0.1") =>
+        $"""
+              CM Node     Hostname     Status     IP address
+              -------     --------     -------    ----------
+              cmnode1	vm1.example.com	{primary}	{primaryAddress}
+              cmnode2	vm2.example.com	{backup}	{(primaryAddress == "10.77.0.1" ? "127.0.0.1" : "10.77.0.2")}
 
-          Cluster status: {status}
+              Cluster status: {status}
 
-        """;
+            """;
 }

@@ -16,14 +16,32 @@ public sealed class HostScriptTests
         var host = network.Hosts[0];
         await MustAsync(host, "ipv4addr.sh", "10.88.0.100", "255.255.255.0", "eth0:1", "start");
         await MustAsync(host, "ipv4addr.sh", "10.88.0.100", "24", "eth0:1", "start");
-        Assert.Contains("inet 10.88.0.100/24 scope global secondary eth0:1", await AddressesAsync(host), StringComparison.Ordinal);
-        Assert.Equal(3, (await ResourceScripts.RunAsync(host, "ipv4addr.sh", "10.88.0.10", "24", "eth0", "status")).ExitCode);
+        Assert.Contains(
+            "inet 10.88.0.100/24 scope global secondary eth0:1",
+            await AddressesAsync(host),
+            StringComparison.Ordinal
+        );
+        Assert.Equal(
+            3,
+            (await ResourceScripts.RunAsync(host, "ipv4addr.sh", "10.88.0.10", "24", "eth0", "status")).ExitCode
+        );
         await MustAsync(host, "ipv4addr.sh", "10.88.0.100", "24", "eth0:1", "status");
         await MustAsync(host, "ipv4addr.sh", "10.88.0.101", "255.255.255.240", "'nosuch0|eth0:2'", "start");
-        Assert.Contains("inet 10.88.0.101/28 scope global eth0:2", await AddressesAsync(host), StringComparison.Ordinal);
+        Assert.Contains(
+            "inet 10.88.0.101/28 scope global eth0:2",
+            await AddressesAsync(host),
+            StringComparison.Ordinal
+        );
         await MustAsync(host, "ipv4addr.sh", "fd88::100", "64", "eth0", "start");
         Assert.Contains("inet6 fd88::100/64 scope global nodad", await AddressesAsync(host), StringComparison.Ordinal);
-        foreach (var (address, mask) in new[] { ("10.88.0.100", "255.255.255.0"), ("10.88.0.101", "28"), ("fd88::100", "64") })
+        foreach (
+            var (address, mask) in new[]
+            {
+                ("10.88.0.100", "255.255.255.0"),
+                ("10.88.0.101", "28"),
+                ("fd88::100", "64"),
+            }
+        )
         {
             await MustAsync(host, "ipv4addr.sh", address, mask, "eth0:1", "stop");
             await MustAsync(host, "ipv4addr.sh", address, mask, "eth0:1", "stop");
@@ -39,11 +57,28 @@ public sealed class HostScriptTests
     {
         await using var network = await CreateAsync();
         var host = network.Hosts[0];
-        await ShellAsync(host, "ip link add veth8 type veth peer name veth9; ip addr add 10.88.0.100/24 dev veth8; ip addr add 10.88.0.100/32 dev lo");
-        var result = await ResourceScripts.RunAsync(host, "ipv4addr_multi.sh", "10.88.0.100", "24", "veth8|eth0", "start");
+        await ShellAsync(
+            host,
+            "ip link add veth8 type veth peer name veth9; ip addr add 10.88.0.100/24 dev veth8; ip addr add 10.88.0.100/32 dev lo"
+        );
+        var result = await ResourceScripts.RunAsync(
+            host,
+            "ipv4addr_multi.sh",
+            "10.88.0.100",
+            "24",
+            "veth8|eth0",
+            "start"
+        );
         Assert.Equal(0, result.ExitCode);
-        Assert.Contains("ipv4addr_multi.sh: 10.88.0.100 was on veth8; moving it to eth0", result.Output, StringComparison.Ordinal);
-        Assert.Equal("lo\neth0\n", (await ShellAsync(host, "ip -o addr show to 10.88.0.100 | awk '{ print $2 }'")).Output);
+        Assert.Contains(
+            "ipv4addr_multi.sh: 10.88.0.100 was on veth8; moving it to eth0",
+            result.Output,
+            StringComparison.Ordinal
+        );
+        Assert.Equal(
+            "lo\neth0\n",
+            (await ShellAsync(host, "ip -o addr show to 10.88.0.100 | awk '{ print $2 }'")).Output
+        );
     }
 
     [Theory]
@@ -55,7 +90,14 @@ public sealed class HostScriptTests
     public async Task Ipv4Addr_BadRow_FailsWithTheRemedy(string netmask, string device, string expected)
     {
         await using var network = await CreateAsync();
-        var result = await ResourceScripts.RunAsync(network.Hosts[0], "ipv4addr.sh", "10.88.0.100", netmask, device, "start");
+        var result = await ResourceScripts.RunAsync(
+            network.Hosts[0],
+            "ipv4addr.sh",
+            "10.88.0.100",
+            netmask,
+            device,
+            "start"
+        );
         Assert.Equal(1, result.ExitCode);
         Assert.Contains(expected, result.Output, StringComparison.Ordinal);
         Assert.Contains("cm.cfg", result.Output, StringComparison.Ordinal);
@@ -81,7 +123,10 @@ public sealed class HostScriptTests
         Assert.Equal(0, (await Run("watch")).ExitCode);
         Assert.Equal(0, (await Run("status")).ExitCode);
         await using var user = await host.StartAsync(["bash", "-c", $"cd '{target}' && exec sleep infinity"], Test);
-        await Wait.UntilAsync(async () => (await ShellAsync(host, $"readlink /proc/{user.InnerId}/cwd")).Output.TrimEnd() == target, Test);
+        await Wait.UntilAsync(
+            async () => (await ShellAsync(host, $"readlink /proc/{user.InnerId}/cwd")).Output.TrimEnd() == target,
+            Test
+        );
         var busy = await Run("unmount");
         Assert.Equal(0, busy.ExitCode);
         Assert.Contains("detaching", busy.Output, StringComparison.Ordinal);
@@ -93,7 +138,9 @@ public sealed class HostScriptTests
     {
         await using var network = await CreateAsync();
         var host = network.Hosts[0];
-        await ShellAsync(host, """
+        await ShellAsync(
+            host,
+            """
             mkdir -p /etc/init.d
             cat >/etc/init.d/mock <<'END'
             #!/bin/sh
@@ -104,8 +151,10 @@ public sealed class HostScriptTests
             esac
             END
             chmod 755 /etc/init.d/mock
-            """);
-        async Task<int> Run(string action) => (await ResourceScripts.RunAsync(host, "service.sh", "mock", action)).ExitCode;
+            """
+        );
+        async Task<int> Run(string action) =>
+            (await ResourceScripts.RunAsync(host, "service.sh", "mock", action)).ExitCode;
         Assert.Equal(3, await Run("status"));
         Assert.Equal(0, await Run("start"));
         Assert.Equal(0, await Run("start"));

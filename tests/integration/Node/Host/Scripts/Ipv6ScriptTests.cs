@@ -28,9 +28,19 @@ public sealed class Ipv6ScriptTests(ScriptHost host) : IClassFixture<ScriptHost>
         await OnSecondAsync($"ip -6 neigh replace {Address} lladdr 02:00:00:88:00:99 nud stale dev eth0");
         await host.MustAsync(Script, Address, "64", "'nosuch0|eth0'", "start");
         // Checks only this address. The host's own ones may still be in duplicate detection after its boot.
-        Assert.DoesNotContain("tentative", await host.ShellAsync($"ip -6 addr show dev eth0 to {Address}"), StringComparison.Ordinal);
+        Assert.DoesNotContain(
+            "tentative",
+            await host.ShellAsync($"ip -6 addr show dev eth0 to {Address}"),
+            StringComparison.Ordinal
+        );
         await Wait.UntilAsync(
-            async () => (await OnSecondAsync($"ip -6 neigh show {Address}")).Contains("lladdr 02:00:00:88:00:0b", StringComparison.Ordinal), Test);
+            async () =>
+                (await OnSecondAsync($"ip -6 neigh show {Address}")).Contains(
+                    "lladdr 02:00:00:88:00:0b",
+                    StringComparison.Ordinal
+                ),
+            Test
+        );
         Assert.Equal("0\n", await host.ShellAsync("cat /proc/sys/net/ipv6/conf/eth0/ndisc_notify"));
         await host.MustAsync(Script, Address, "64", "eth0", "start");
         await host.MustAsync(Script, Address, "64", "eth0", "status");

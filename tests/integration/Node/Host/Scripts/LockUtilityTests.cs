@@ -10,7 +10,8 @@ public sealed class LockUtilityTests : IDisposable
     private const string UseNet = "LOCKfile=$dir/lock; . $utils/process_lock_net.sh; ";
 
     /// <summary>Starts a process that holds the lock. Its pid is in <c>$held</c>.</summary>
-    private const string Holder = "sleep 600 & held=$!; echo -n $held >$dir/lock; trap 'kill -9 $held 2>/dev/null' EXIT; ";
+    private const string Holder =
+        "sleep 600 & held=$!; echo -n $held >$dir/lock; trap 'kill -9 $held 2>/dev/null' EXIT; ";
 
     private readonly UtilityShell _shell = new();
 
@@ -18,7 +19,9 @@ public sealed class LockUtilityTests : IDisposable
 
     [Theory]
     [InlineData(Use + "LockFileCheck; CreateLockFile; cat $dir/lock; echo; echo $$; RemoveLockFile")]
-    [InlineData(UseNet + "NetLockFileCheck; NetCreateLockFile; cat $dir/lock; echo; echo $(uname -n):$$; NetRemoveLockFile")]
+    [InlineData(
+        UseNet + "NetLockFileCheck; NetCreateLockFile; cat $dir/lock; echo; echo $(uname -n):$$; NetRemoveLockFile"
+    )]
     public async Task Lock_Free_TakenAndGivenBack(string text)
     {
         var result = await _shell.RunAsync("set -eu; " + text);
@@ -31,7 +34,9 @@ public sealed class LockUtilityTests : IDisposable
     [Fact]
     public async Task LockFileCheck_HolderRuns_EndsTheScriptAndLeavesBoth()
     {
-        var result = await _shell.RunAsync(Holder + "(" + Use + "LockFileCheck 5; echo got it); echo $?; kill -0 $held && cat $dir/lock");
+        var result = await _shell.RunAsync(
+            Holder + "(" + Use + "LockFileCheck 5; echo got it); echo $?; kill -0 $held && cat $dir/lock"
+        );
         Assert.DoesNotContain("got it", result.Output, StringComparison.Ordinal);
         Assert.Contains("is still running\nExiting...\n1\n", result.Output, StringComparison.Ordinal);
         Assert.True(result.Succeeded);
@@ -44,7 +49,8 @@ public sealed class LockUtilityTests : IDisposable
     [InlineData(UseNet + "echo -n $(uname -n):$held >$dir/lock; NetLockFileCheck 5")]
     public async Task LockFileCheck_MinutePassesAfterEachLookAtTheHolder_StillRunning(string check)
     {
-        const string slow = "ps() { command ps \"$@\"; touch $dir/later; }; date() { local at=now; [ ! -e $dir/later ] || at='1 minute'; command date -d \"$at\" \"$@\"; }; ";
+        const string slow =
+            "ps() { command ps \"$@\"; touch $dir/later; }; date() { local at=now; [ ! -e $dir/later ] || at='1 minute'; command date -d \"$at\" \"$@\"; }; ";
         var result = await _shell.RunAsync(Holder + slow + "(" + check + "; echo got it); kill -0 $held");
         Assert.True(result.Succeeded);
         Assert.Contains("is still running", result.Output, StringComparison.Ordinal);
@@ -58,7 +64,11 @@ public sealed class LockUtilityTests : IDisposable
     [InlineData(Holder + "touch -d '1 hour ago' $dir/lock; ")]
     public async Task LockFileCheck_HolderIsGone_TakenOver(string before)
     {
-        var result = await _shell.RunAsync(before + Use + "LockFileCheck 600; CreateLockFile; [ $(cat $dir/lock) = $$ ] && echo got it; [ -z \"${held-}\" ] || kill -0 $held");
+        var result = await _shell.RunAsync(
+            before
+                + Use
+                + "LockFileCheck 600; CreateLockFile; [ $(cat $dir/lock) = $$ ] && echo got it; [ -z \"${held-}\" ] || kill -0 $held"
+        );
         Assert.True(result.Succeeded, result.Output);
         Assert.Contains("got it", result.Output, StringComparison.Ordinal);
     }
@@ -66,10 +76,14 @@ public sealed class LockUtilityTests : IDisposable
     [Fact]
     public async Task LockFileCheck_HolderHangsWithChildren_AllOfThemAreEnded()
     {
-        const string hung = "bash -c 'trap \"\" TERM; (trap \"\" TERM; sleep 600; :) & echo $! >$dir/child; sleep 600; :' & held=$!; until [ -s $dir/child ]; do :; done; echo -n $held >$dir/lock; ";
+        const string hung =
+            "bash -c 'trap \"\" TERM; (trap \"\" TERM; sleep 600; :) & echo $! >$dir/child; sleep 600; :' & held=$!; until [ -s $dir/child ]; do :; done; echo -n $held >$dir/lock; ";
         var result = await _shell.RunAsync(
-            hung + Use + "lock_grace_tenths=2; written=$(($(date +%s) - 1)); lock_written() { echo $written; }; LockFileCheck 0; CreateLockFile; "
-            + "for p in $held $(cat $dir/child); do ! ps -o stat= -p $p | grep -qv Z || echo lives; done");
+            hung
+                + Use
+                + "lock_grace_tenths=2; written=$(($(date +%s) - 1)); lock_written() { echo $written; }; LockFileCheck 0; CreateLockFile; "
+                + "for p in $held $(cat $dir/child); do ! ps -o stat= -p $p | grep -qv Z || echo lives; done"
+        );
         Assert.True(result.Succeeded, result.Output);
         Assert.DoesNotContain("lives", result.Output, StringComparison.Ordinal);
     }
@@ -80,14 +94,20 @@ public sealed class LockUtilityTests : IDisposable
     [InlineData("lock_create() { echo -n $1 >$LOCKfile; };", 2)]
     public async Task CreateLockFile_TwoAtOnce_OneGetsIt(string mistake, int expected)
     {
-        var result = await _shell.RunAsync(Use + mistake + "LockFileCheck; bash -c \"$(declare -f); $mistake LOCKfile=$dir/lock; CreateLockFile && echo got it\"; (CreateLockFile && echo got it)");
+        var result = await _shell.RunAsync(
+            Use
+                + mistake
+                + "LockFileCheck; bash -c \"$(declare -f); $mistake LOCKfile=$dir/lock; CreateLockFile && echo got it\"; (CreateLockFile && echo got it)"
+        );
         Assert.Equal(expected, result.Output.Split('\n').Count(l => l == "got it"));
     }
 
     [Fact]
     public async Task LockDiscard_AnotherWasFaster_HisLockIsPutBack()
     {
-        var result = await _shell.RunAsync("echo -n 123 >$dir/lock; " + Use + "(lock_discard 999; echo got it); cat $dir/lock");
+        var result = await _shell.RunAsync(
+            "echo -n 123 >$dir/lock; " + Use + "(lock_discard 999; echo got it); cat $dir/lock"
+        );
         Assert.EndsWith("\n123", result.Output, StringComparison.Ordinal);
         Assert.DoesNotContain("got it", result.Output, StringComparison.Ordinal);
     }
@@ -127,7 +147,10 @@ public sealed class LockUtilityTests : IDisposable
     [InlineData("100 220 x", "Total run time for x: 2 mins. \n")]
     [InlineData("100 142", "Total run time: 42 secs.\n")]
     public async Task CalcRuntime_HoursMinutesSeconds(string arguments, string expected) =>
-        Assert.Equal(expected, (await _shell.RunAsync($"set -eu; . $utils/calc_runtime.sh; calc_runtime {arguments}")).Output);
+        Assert.Equal(
+            expected,
+            (await _shell.RunAsync($"set -eu; . $utils/calc_runtime.sh; calc_runtime {arguments}")).Output
+        );
 
     [Theory]
     [InlineData("200 100", "is before the start")]
@@ -144,7 +167,10 @@ public sealed class LockUtilityTests : IDisposable
     [InlineData(1)]
     public async Task WatchService_RunsTheScriptUnderALock(int code)
     {
-        _shell.WriteProgram("resources/service.sh", $"echo \"service.sh $*\" >>$dir/calls; ls $dir/var >>$dir/calls; exit {code}");
+        _shell.WriteProgram(
+            "resources/service.sh",
+            $"echo \"service.sh $*\" >>$dir/calls; ls $dir/var >>$dir/calls; exit {code}"
+        );
         var result = await _shell.RunAsync("$utils/watch_service.sh httpd; code=$?; ls $dir/var; exit $code");
         Assert.Equal(code, result.ExitCode);
         Assert.Equal("Watching httpd\n", result.Output);
@@ -158,7 +184,8 @@ public sealed class LockUtilityTests : IDisposable
     public async Task CleanRsyncProcs_EndsRsyncButNoDaemonAndNobodyElse()
     {
         Assert.SkipUnless(Environment.IsPrivilegedProcess, "needs root for a process table of its own");
-        ScriptResult result = await _shell.RunAsync("""
+        ScriptResult result = await _shell.RunAsync(
+            """
             cp /bin/sleep $dir/bin/rsync
             unshare --pid --fork --kill-child --mount-proc bash -c '
                 $dir/bin/rsync 600 & a=$!
@@ -170,9 +197,24 @@ public sealed class LockUtilityTests : IDisposable
                 $utils/clean_rsync_procs.sh; echo $?
                 for p in $a $b $c; do ps -o stat= -p $p | grep -qv Z && echo lives || echo ended; done
                 $utils/clean_rsync_procs.sh x; echo $?'
-            """);
+            """
+        );
         Assert.Equal(
-            ["0", "left alone", "Killing PID", "0", "ended", "lives", "lives", "usage: clean_rsync_procs.sh [MINUTES]", "2"],
-            result.Output.TrimEnd().Split('\n').Select(l => l.StartsWith("Killing PID", StringComparison.Ordinal) ? "Killing PID" : l));
+            [
+                "0",
+                "left alone",
+                "Killing PID",
+                "0",
+                "ended",
+                "lives",
+                "lives",
+                "usage: clean_rsync_procs.sh [MINUTES]",
+                "2",
+            ],
+            result
+                .Output.TrimEnd()
+                .Split('\n')
+                .Select(l => l.StartsWith("Killing PID", StringComparison.Ordinal) ? "Killing PID" : l)
+        );
     }
 }

@@ -36,11 +36,18 @@ public sealed class LoginShellTests : IDisposable
         WriteProfile("two");
         await RunAsync(application, ActionKind.Monitor, ActionKind.Stop);
         Assert.Equal(1, Runs);
-        Assert.Equal(string.Concat(Enumerable.Repeat("one ä 0027 200 a  b\n", 4)), await File.ReadAllTextAsync(seen, Test));
+        Assert.Equal(
+            string.Concat(Enumerable.Repeat("one ä 0027 200 a  b\n", 4)),
+            await File.ReadAllTextAsync(seen, Test)
+        );
 
         await RunAsync(application, ActionKind.Start, ActionKind.Stop);
         Assert.Equal(2, Runs);
-        Assert.EndsWith("b\ntwo ä 0027 200 a  b\ntwo ä 0027 200 a  b\n", await File.ReadAllTextAsync(seen, Test), StringComparison.Ordinal);
+        Assert.EndsWith(
+            "b\ntwo ä 0027 200 a  b\ntwo ä 0027 200 a  b\n",
+            await File.ReadAllTextAsync(seen, Test),
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]
@@ -61,8 +68,17 @@ public sealed class LoginShellTests : IDisposable
     public async Task Profile_ManyApplicationsStartTogether_IsNotReadForEach()
     {
         WriteProfile("one", "sleep 0.2");
-        var applications = Enumerable.Range(0, 20).Select(i => ActionBench.Application("say", "true") with { Id = new ResourceId(ResourceKind.Application, $"app{i}") });
-        Assert.All(await Task.WhenAll(applications.Select(a => _bench.RunAsync(a, ActionKind.Start))), r => Assert.Equal(ActionOutcome.Succeeded, r.Outcome));
+        var applications = Enumerable
+            .Range(0, 20)
+            .Select(i =>
+                ActionBench.Application("say", "true") with
+                {
+                    Id = new ResourceId(ResourceKind.Application, $"app{i}"),
+                }
+            );
+        Assert.All(await Task.WhenAll(applications.Select(a => _bench.RunAsync(a, ActionKind.Start))), r =>
+            Assert.Equal(ActionOutcome.Succeeded, r.Outcome)
+        );
         Assert.InRange(Runs, 1, 10);
     }
 
@@ -75,11 +91,18 @@ public sealed class LoginShellTests : IDisposable
         Assert.True(File.Exists(_bench.Directory["replaced"]));
     }
 
-    private void WriteProfile(string word, string last = "") => File.WriteAllText(
-        _profile, $"echo run >>{_bench.Directory["runs"]}\necho welcome\nexport WORD='{word} ä'\nlist='a  b'\nsay() {{ echo \"$WORD $*\"; }}\numask 027\nulimit -n 200\n{last}\n");
+    private void WriteProfile(string word, string last = "") =>
+        File.WriteAllText(
+            _profile,
+            $"echo run >>{_bench.Directory["runs"]}\necho welcome\nexport WORD='{word} ä'\nlist='a  b'\nsay() {{ echo \"$WORD $*\"; }}\numask 027\nulimit -n 200\n{last}\n"
+        );
 
     private async Task RunAsync(ApplicationDefinition application, params ActionKind[] kinds)
     {
-        foreach (var kind in kinds) Assert.Equal((kind, ActionOutcome.Succeeded, ""), (await _bench.RunAsync(application, kind) is var r ? (kind, r.Outcome, r.Detail) : default));
+        foreach (var kind in kinds)
+            Assert.Equal(
+                (kind, ActionOutcome.Succeeded, ""),
+                (await _bench.RunAsync(application, kind) is var r ? (kind, r.Outcome, r.Detail) : default)
+            );
     }
 }

@@ -9,7 +9,9 @@ internal static class Me
 {
     private static readonly Account Account = Accounts.TryFindUser(Posix.EffectiveUser(), out var account)
         ? account
-        : throw new InvalidOperationException("the account that runs the tests has no name; give it a line in /etc/passwd");
+        : throw new InvalidOperationException(
+            "the account that runs the tests has no name; give it a line in /etc/passwd"
+        );
 
     public static string User => Account.Name;
 
@@ -19,7 +21,9 @@ internal static class Me
 
     private static string GroupName()
     {
-        using var id = Process.Start(new ProcessStartInfo("id", "-gn") { UseShellExecute = false, RedirectStandardOutput = true })!;
+        using var id = Process.Start(
+            new ProcessStartInfo("id", "-gn") { UseShellExecute = false, RedirectStandardOutput = true }
+        )!;
         return id.StandardOutput.ReadToEnd().TrimEnd();
     }
 }

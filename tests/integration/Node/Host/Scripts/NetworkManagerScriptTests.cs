@@ -53,9 +53,18 @@ public sealed class NetworkManagerScriptTests(ScriptHost host) : IClassFixture<S
         const string up = "0\neth0 10.88.0.100/24, 10.88.0.100/24\n";
         const string down = "0\n, \n";
         Assert.Equal(
-            up + down + up + down + up + down + "status 3\nstart 0\nstart 0\nstatus 0\nstop 0\nstop 0\n", await host.ScenarioAsync(scenario));
+            up + down + up + down + up + down + "status 3\nstart 0\nstart 0\nstatus 0\nstop 0\nstop 0\n",
+            await host.ScenarioAsync(scenario)
+        );
         Assert.Equal("", await host.ShellAsync("grep modify /run/calls | grep -v -- --temporary || :"));
-        await host.MustFailAsync("no active connection of NetworkManager for nosuch0", Nmcli, Address, "24", "nosuch0", "start");
+        await host.MustFailAsync(
+            "no active connection of NetworkManager for nosuch0",
+            Nmcli,
+            Address,
+            "24",
+            "nosuch0",
+            "start"
+        );
         await host.MustFailAsync("has a hole", Nmcli, Address, "255.0.255.0", "eth0", "start");
     }
 
@@ -64,7 +73,9 @@ public sealed class NetworkManagerScriptTests(ScriptHost host) : IClassFixture<S
     public async Task Nmcli_AddressInNoProfile_IsStillThereAfterEachChange()
     {
         await CleanAsync();
-        await host.ShellAsync("ip addr add 10.88.0.150/24 brd + dev eth0; ip addr add 10.88.0.151/24 dev eth0 valid_lft 9000 preferred_lft 9000");
+        await host.ShellAsync(
+            "ip addr add 10.88.0.150/24 brd + dev eth0; ip addr add 10.88.0.151/24 dev eth0 valid_lft 9000 preferred_lft 9000"
+        );
         await host.MustAsync(Nmcli, Address, "24", "eth0", "start");
         await host.MustAsync(Nmcli, Address, "24", "eth0", "stop");
         Assert.Equal("eth0 10.88.0.150/24", await host.HoldersAsync("10.88.0.150"));
@@ -79,7 +90,14 @@ public sealed class NetworkManagerScriptTests(ScriptHost host) : IClassFixture<S
     {
         await CleanAsync();
         await host.ShellAsync("touch /run/deaf");
-        await host.MustFailAsync("NetworkManager did not put 10.88.0.100/24 on eth0", Nmcli, Address, "24", "eth0", "start");
+        await host.MustFailAsync(
+            "NetworkManager did not put 10.88.0.100/24 on eth0",
+            Nmcli,
+            Address,
+            "24",
+            "eth0",
+            "start"
+        );
         Assert.Equal("", await host.ShellAsync("cat /run/profile"));
         await host.ShellAsync("rm /run/deaf");
         await host.MustAsync(Nmcli, Address, "24", "eth0", "start");
@@ -106,9 +124,23 @@ public sealed class NetworkManagerScriptTests(ScriptHost host) : IClassFixture<S
     public async Task CopyNmcli_TemplatesOfThisHost_CopiedBothWays()
     {
         await CleanAsync();
-        await host.MustFailAsync("Missing file: /etc/drcm/my_cluster_conf/node1_start_backup_ip_office", Copy, Address, "24", "office", "start");
+        await host.MustFailAsync(
+            "Missing file: /etc/drcm/my_cluster_conf/node1_start_backup_ip_office",
+            Copy,
+            Address,
+            "24",
+            "office",
+            "start"
+        );
         await WriteTemplatesAsync("address2=10.88.0.10/24", "");
-        await host.MustFailAsync("does not have 10.88.0.100; it would not start it", Copy, Address, "24", "office", "start");
+        await host.MustFailAsync(
+            "does not have 10.88.0.100; it would not start it",
+            Copy,
+            Address,
+            "24",
+            "office",
+            "start"
+        );
         await WriteTemplatesAsync("address2=10.88.0.100/24", "address2=10.88.0.100/24");
         await host.MustFailAsync("it would not stop it", Copy, Address, "24", "office", "start");
         Assert.Equal("address1=10.88.0.11/24\n", await host.ShellAsync($"cat {Profile}"));
@@ -116,7 +148,10 @@ public sealed class NetworkManagerScriptTests(ScriptHost host) : IClassFixture<S
         await WriteTemplatesAsync("address2=10.88.0.100/24", "");
         await host.MustAsync(Copy, Address, "24", "'nosuch0|office'", "start");
         Assert.Equal("eth0 10.88.0.100/24", await host.HoldersAsync(Address));
-        Assert.Equal("600 address1=10.88.0.11/24 address2=10.88.0.100/24\n", await host.ShellAsync($"echo $(stat -c %a {Profile}) $(cat {Profile})"));
+        Assert.Equal(
+            "600 address1=10.88.0.11/24 address2=10.88.0.100/24\n",
+            await host.ShellAsync($"echo $(stat -c %a {Profile}) $(cat {Profile})")
+        );
         await host.MustAsync(Copy, Address, "24", "office", "stop");
         Assert.Equal("", await host.HoldersAsync(Address));
         Assert.Equal("address1=10.88.0.11/24", (await host.ShellAsync($"cat {Profile}")).TrimEnd());
@@ -124,7 +159,8 @@ public sealed class NetworkManagerScriptTests(ScriptHost host) : IClassFixture<S
         var folder = Path.GetDirectoryName(Profile);
         Assert.Matches(
             "^\\.office.nmconnection.drcm-old-[0-9a-f]{8}\noffice.nmconnection\n$",
-            await host.ShellAsync($"LC_ALL=C ls -A {folder}"));
+            await host.ShellAsync($"LC_ALL=C ls -A {folder}")
+        );
         Assert.Equal("address1=10.88.0.11/24\n", await host.ShellAsync($"cat {folder}/.office*"));
     }
 
@@ -153,14 +189,26 @@ public sealed class NetworkManagerScriptTests(ScriptHost host) : IClassFixture<S
     public async Task CopyConfig_FilesOfNetworkScripts_CopiedBothWaysAndReadForThisInterfaceAlone()
     {
         await CleanAsync();
-        host.StandIn("ifup", "sed -n 's/^IPADDR[0-9]*=//p' /etc/sysconfig/network-scripts/ifcfg-$1 | while read -r a; do ip addr replace $a/24 dev $1; done");
-        await host.MustFailAsync("no file /etc/sysconfig/network-scripts/ifcfg-", CopyFile, Address, "24", "eth0", "start");
-        await host.ShellAsync("""
+        host.StandIn(
+            "ifup",
+            "sed -n 's/^IPADDR[0-9]*=//p' /etc/sysconfig/network-scripts/ifcfg-$1 | while read -r a; do ip addr replace $a/24 dev $1; done"
+        );
+        await host.MustFailAsync(
+            "no file /etc/sysconfig/network-scripts/ifcfg-",
+            CopyFile,
+            Address,
+            "24",
+            "eth0",
+            "start"
+        );
+        await host.ShellAsync(
+            """
             mkdir -p /etc/sysconfig/network-scripts /etc/drcm/my_cluster_conf
             cd /etc/drcm/my_cluster_conf
             echo 'IPADDR=10.88.0.11' | tee /etc/sysconfig/network-scripts/ifcfg-eth0 >node1_stop_backup_ip_eth0
             printf 'IPADDR=10.88.0.11\nIPADDR1=10.88.0.100\n' >node1_start_backup_ip_eth0
-            """);
+            """
+        );
         await host.MustAsync(CopyFile, Address, "24", "'nosuch0|eth0'", "start");
         Assert.Equal("eth0 10.88.0.100/24", await host.HoldersAsync(Address));
         await host.MustAsync(CopyFile, Address, "24", "eth0", "stop");
@@ -170,16 +218,23 @@ public sealed class NetworkManagerScriptTests(ScriptHost host) : IClassFixture<S
         Assert.Equal("eth0 10.88.0.11/24", await host.HoldersAsync("10.88.0.11"));
     }
 
-    private Task WriteTemplatesAsync(string start, string stop) => host.ShellAsync($"""
-        cd /etc/drcm/my_cluster_conf
-        printf 'address1=10.88.0.11/24\n{start}\n' >node1_start_backup_ip_office
-        printf 'address1=10.88.0.11/24\n{stop}\n' >node1_stop_backup_ip_office
-        """);
+    private Task WriteTemplatesAsync(string start, string stop) =>
+        host.ShellAsync(
+            $"""
+            cd /etc/drcm/my_cluster_conf
+            printf 'address1=10.88.0.11/24\n{start}\n' >node1_start_backup_ip_office
+            printf 'address1=10.88.0.11/24\n{stop}\n' >node1_stop_backup_ip_office
+            """
+        );
 
     private async Task CleanAsync()
     {
-        await host.ShellAsync("rm -rf /run/deaf /run/stuck /run/inactive /run/profile /run/calls /etc/drcm/my_cluster_conf; ip addr del 10.88.0.100/24 dev eth0 2>/dev/null || :");
+        await host.ShellAsync(
+            "rm -rf /run/deaf /run/stuck /run/inactive /run/profile /run/calls /etc/drcm/my_cluster_conf; ip addr del 10.88.0.100/24 dev eth0 2>/dev/null || :"
+        );
         host.StandIn("nmcli", StandIn);
-        await host.ShellAsync($"mkdir -p /etc/drcm/my_cluster_conf {Path.GetDirectoryName(Profile)}; echo 'address1=10.88.0.11/24' >{Profile}; chmod 600 {Profile}");
+        await host.ShellAsync(
+            $"mkdir -p /etc/drcm/my_cluster_conf {Path.GetDirectoryName(Profile)}; echo 'address1=10.88.0.11/24' >{Profile}; chmod 600 {Profile}"
+        );
     }
 }

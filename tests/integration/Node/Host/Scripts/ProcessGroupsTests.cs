@@ -12,7 +12,13 @@ public sealed class ProcessGroupsTests
     {
         using var stop = new CancellationTokenSource();
         var started = new TaskCompletionSource<ProcessGroup>();
-        var run = new ScriptRunner().RunAsync(Sample.Shell("sleep 600") with { OnStarted = started.SetResult }, stop.Token);
+        var run = new ScriptRunner().RunAsync(
+            Sample.Shell("sleep 600") with
+            {
+                OnStarted = started.SetResult,
+            },
+            stop.Token
+        );
         var group = await started.Task;
         var earlier = group with { StartTime = group.StartTime - 1 };
         Assert.False(ProcessGroups.IsEmpty(group));
@@ -30,7 +36,14 @@ public sealed class ProcessGroupsTests
         var call = Sample.Shell("trap '' TERM; sleep 600 & sleep 600 & exit 0");
         await new ScriptRunner().RunAsync(call with { OnStarted = g => group = g }, Test);
         Assert.False(ProcessGroups.IsEmpty(group!));
-        Assert.True(await ProcessGroups.KillAndWaitEmptyAsync(group!, TimeSpan.FromMilliseconds(50), TimeSpan.FromSeconds(10), Test));
+        Assert.True(
+            await ProcessGroups.KillAndWaitEmptyAsync(
+                group!,
+                TimeSpan.FromMilliseconds(50),
+                TimeSpan.FromSeconds(10),
+                Test
+            )
+        );
         Assert.True(ProcessGroups.IsEmpty(group!));
     }
 }

@@ -10,11 +10,23 @@ public sealed class ResourceCallsTests
     [Fact]
     public void For_EachKind_DocumentedArguments()
     {
-        Assert.Equal(["c.sh", "/t/apps", "/etc/cron.d", "start"], Words(Sample.Cron("/t/apps", "/etc/cron.d", "c.sh"), ScriptAction.Start));
-        Assert.Equal(["i.sh", "10.0.0.1", "24", "eth0|eth1", "stop"], Words(Sample.Ip("10.0.0.1", "24", "'eth0|eth1'", "i.sh"), ScriptAction.Stop));
+        Assert.Equal(
+            ["c.sh", "/t/apps", "/etc/cron.d", "start"],
+            Words(Sample.Cron("/t/apps", "/etc/cron.d", "c.sh"), ScriptAction.Start)
+        );
+        Assert.Equal(
+            ["i.sh", "10.0.0.1", "24", "eth0|eth1", "stop"],
+            Words(Sample.Ip("10.0.0.1", "24", "'eth0|eth1'", "i.sh"), ScriptAction.Stop)
+        );
         Assert.Equal(["s.sh", "-x", "httpd", "watch"], Words(Sample.Service("httpd", "s.sh -x"), ScriptAction.Watch));
-        Assert.Equal(["n.sh", "h:/d", "/d", "mount"], Words(Sample.Filesystem("h:/d", "/d", "n.sh"), ScriptAction.Start));
-        Assert.Equal(["n.sh", "h:/d", "/d", "unmount"], Words(Sample.Filesystem("h:/d", "/d", "n.sh"), ScriptAction.Stop));
+        Assert.Equal(
+            ["n.sh", "h:/d", "/d", "mount"],
+            Words(Sample.Filesystem("h:/d", "/d", "n.sh"), ScriptAction.Start)
+        );
+        Assert.Equal(
+            ["n.sh", "h:/d", "/d", "unmount"],
+            Words(Sample.Filesystem("h:/d", "/d", "n.sh"), ScriptAction.Stop)
+        );
         Assert.Equal(["ldm start; x"], Words(Sample.Application("u", "g", "ldm start; x"), ScriptAction.Start));
     }
 
@@ -23,16 +35,24 @@ public sealed class ResourceCallsTests
     {
         Assert.Null(ResourceCalls.For(Sample.Ip("10.0.0.1", "24", "eth0"), ScriptAction.Watch, Sample.Context));
         Assert.Null(ResourceCalls.For(Sample.Application("u", "g", "a"), ScriptAction.Watch, Sample.Context));
-        Assert.Null(ResourceCalls.For(Sample.Application("u", "g", "a", ensure: "e"), ScriptAction.Status, Sample.Context));
+        Assert.Null(
+            ResourceCalls.For(Sample.Application("u", "g", "a", ensure: "e"), ScriptAction.Status, Sample.Context)
+        );
     }
 
     [Fact]
     public void For_EachAction_ItsOwnTimeout()
     {
         var service = Sample.Service("httpd", "s.sh");
-        Assert.Equal(service.StartTimeout.Time, ResourceCalls.For(service, ScriptAction.Start, Sample.Context)!.Timeout);
+        Assert.Equal(
+            service.StartTimeout.Time,
+            ResourceCalls.For(service, ScriptAction.Start, Sample.Context)!.Timeout
+        );
         Assert.Equal(service.StopTimeout.Time, ResourceCalls.For(service, ScriptAction.Stop, Sample.Context)!.Timeout);
-        Assert.Equal(service.MonitorTimeout.Time, ResourceCalls.For(service, ScriptAction.Watch, Sample.Context)!.Timeout);
+        Assert.Equal(
+            service.MonitorTimeout.Time,
+            ResourceCalls.For(service, ScriptAction.Watch, Sample.Context)!.Timeout
+        );
     }
 
     [Theory]

@@ -20,7 +20,11 @@ public sealed class ResourceScriptTests : IDisposable
     [Fact]
     public async Task Scripts_All_AreCleanForShellcheckAndExecutable()
     {
-        string[] scripts = [.. Directory.GetFiles(ResourceScripts.Directory), .. Directory.GetFiles(UtilityShell.Utilities)];
+        string[] scripts =
+        [
+            .. Directory.GetFiles(ResourceScripts.Directory),
+            .. Directory.GetFiles(UtilityShell.Utilities),
+        ];
         Assert.True(scripts.Length >= 27);
         Assert.All(scripts, s => Assert.True(File.GetUnixFileMode(s).HasFlag(UnixFileMode.OtherExecute), s));
         var check = await _runner.RunAsync(Sample.Shell("") with { Words = ["shellcheck", "-x", .. scripts] }, Test);
@@ -31,7 +35,11 @@ public sealed class ResourceScriptTests : IDisposable
     [Fact]
     public async Task Crontab_StartTwiceChangeStartStopTwice_SameContentThenGone()
     {
-        var cron = Sample.Cron(_directory.Write("apps", "* * * * * root true\n"), _directory.Make("cron.d"), ResourceScripts.PathOf("crontab.sh"));
+        var cron = Sample.Cron(
+            _directory.Write("apps", "* * * * * root true\n"),
+            _directory.Make("cron.d"),
+            ResourceScripts.PathOf("crontab.sh")
+        );
         var (target, place) = (cron.InstalledFile, Sample.Place(_directory.Root));
         Assert.Equal(ProbeState.Absent, place.Probe(cron).State);
         await MustAsync(cron, ScriptAction.Start);
@@ -52,7 +60,11 @@ public sealed class ResourceScriptTests : IDisposable
     [Theory]
     [InlineData("absent", "cron.d", "create it or correct its row")]
     [InlineData("apps", "absent.d", "is not a directory")]
-    public async Task Crontab_BadRow_FailsWithTheRemedyAndLeavesNothing(string template, string location, string expected)
+    public async Task Crontab_BadRow_FailsWithTheRemedyAndLeavesNothing(
+        string template,
+        string location,
+        string expected
+    )
     {
         _directory.Write("apps", "x\n");
         _directory.Make("cron.d");
@@ -66,7 +78,11 @@ public sealed class ResourceScriptTests : IDisposable
     [Fact]
     public async Task Crontab_Status_ZeroWhenInstalledElseThree()
     {
-        var cron = Sample.Cron(_directory.Write("apps", "x\n"), _directory.Make("cron.d"), ResourceScripts.PathOf("crontab.sh")) with
+        var cron = Sample.Cron(
+            _directory.Write("apps", "x\n"),
+            _directory.Make("cron.d"),
+            ResourceScripts.PathOf("crontab.sh")
+        ) with
         {
             Probe = ProbeKind.Script,
         };
@@ -75,7 +91,10 @@ public sealed class ResourceScriptTests : IDisposable
         await MustAsync(cron, ScriptAction.Start);
         Assert.Equal(ProbeState.Active, (await probe.AskAsync(cron, Sample.Context, cron.MonitorTimeout, Test)).State);
         var broken = cron with { Script = _directory["absent.sh"] };
-        Assert.Equal(ProbeState.Unknown, (await probe.AskAsync(broken, Sample.Context, broken.MonitorTimeout, Test)).State);
+        Assert.Equal(
+            ProbeState.Unknown,
+            (await probe.AskAsync(broken, Sample.Context, broken.MonitorTimeout, Test)).State
+        );
     }
 
     [Fact]
@@ -91,8 +110,10 @@ public sealed class ResourceScriptTests : IDisposable
         Assert.Equal(ProbeState.Active, FilesystemProbe.Of(Sample.Filesystem("any", "/data/"), table).State);
         Assert.Equal(ProbeState.Active, FilesystemProbe.Of(Sample.Filesystem("server:/data", "/my data"), table).State);
         Assert.Equal(ProbeState.Unknown, FilesystemProbe.Of(Sample.Filesystem("other:/data", "/my data"), table).State);
-        Assert.Equal(ProbeState.Active,
-            FilesystemProbe.Of(Sample.Filesystem("/10.0.0.1/users/web", "/share"), table).State);
+        Assert.Equal(
+            ProbeState.Active,
+            FilesystemProbe.Of(Sample.Filesystem("/10.0.0.1/users/web", "/share"), table).State
+        );
         Assert.Equal(ProbeState.Absent, FilesystemProbe.Of(Sample.Filesystem("any", "/dat"), table).State);
         Assert.Equal(ProbeState.Absent, FilesystemProbe.Of(Sample.Filesystem("any", "/later"), table).State);
     }

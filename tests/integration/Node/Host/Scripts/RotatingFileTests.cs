@@ -13,7 +13,8 @@ public sealed class RotatingFileTests : IDisposable
     public void Append_PastTheSize_NewestInTheFileOldestDropped()
     {
         using var file = new RotatingFile(_directory["x.log"], 10, 2);
-        foreach (var n in Enumerable.Range(1, 5)) file.Append($"line {n}\n");
+        foreach (var n in Enumerable.Range(1, 5))
+            file.Append($"line {n}\n");
         Assert.Equal("line 5\n", File.ReadAllText(_directory["x.log"]));
         Assert.Equal("line 4\n", File.ReadAllText(_directory["x.log.1"]));
         Assert.Equal("line 3\n", File.ReadAllText(_directory["x.log.2"]));
@@ -23,10 +24,15 @@ public sealed class RotatingFileTests : IDisposable
     [Fact]
     public void Append_NewAndOlderLogs_AreClosedToOtherUsers()
     {
-        File.SetUnixFileMode(_directory.Write("x.log", "line 1\n"), UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.OtherRead);
+        File.SetUnixFileMode(
+            _directory.Write("x.log", "line 1\n"),
+            UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.OtherRead
+        );
         using var file = new RotatingFile(_directory["x.log"], 10, 1);
         file.Append("line 2\n");
-        Assert.All(["x.log", "x.log.1"], name => Assert.False(File.GetUnixFileMode(_directory[name]).HasFlag(UnixFileMode.OtherRead)));
+        Assert.All(["x.log", "x.log.1"], name =>
+            Assert.False(File.GetUnixFileMode(_directory[name]).HasFlag(UnixFileMode.OtherRead))
+        );
     }
 
     [Fact]

@@ -28,12 +28,14 @@ public sealed class ScriptHost : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
-        if (TestNetwork.IsAvailable) _network = await TestNetwork.CreateAsync(2, Test);
+        if (TestNetwork.IsAvailable)
+            _network = await TestNetwork.CreateAsync(2, Test);
     }
 
     public async ValueTask DisposeAsync()
     {
-        if (_network is not null) await _network.DisposeAsync();
+        if (_network is not null)
+            await _network.DisposeAsync();
     }
 
     /// <summary>A program that notes how it was called, then does <paramref name="text"/>.</summary>
@@ -44,8 +46,17 @@ public sealed class ScriptHost : IAsyncLifetime
     }
 
     /// <summary>Runs a script of this repository by its name.</summary>
-    public Task<ToolResult> RunAsync(string script, params string[] arguments) => First.RunAsync(
-        ["env", $"PATH={Programs}:/usr/sbin:/usr/bin:/sbin:/bin", "DRCM_ANSWER_SECONDS=2", ResourceScripts.PathOf(script), .. arguments], Test);
+    public Task<ToolResult> RunAsync(string script, params string[] arguments) =>
+        First.RunAsync(
+            [
+                "env",
+                $"PATH={Programs}:/usr/sbin:/usr/bin:/sbin:/bin",
+                "DRCM_ANSWER_SECONDS=2",
+                ResourceScripts.PathOf(script),
+                .. arguments,
+            ],
+            Test
+        );
 
     public async Task MustAsync(string script, params string[] arguments)
     {
@@ -62,7 +73,8 @@ public sealed class ScriptHost : IAsyncLifetime
     }
 
     /// <summary>Runs a shell that finds stand-ins and scripts by their names, and returns its output. One shell for many steps is faster than one for each step.</summary>
-    public Task<string> ScenarioAsync(string text) => ShellAsync($"PATH={Programs}:{ResourceScripts.Directory}:/usr/sbin:/usr/bin:/sbin:/bin\n{text}");
+    public Task<string> ScenarioAsync(string text) =>
+        ShellAsync($"PATH={Programs}:{ResourceScripts.Directory}:/usr/sbin:/usr/bin:/sbin:/bin\n{text}");
 
     /// <summary>Output of a shell on the first host.</summary>
     public async Task<string> ShellAsync(string text)

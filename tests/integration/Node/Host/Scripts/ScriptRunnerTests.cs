@@ -41,10 +41,27 @@ public sealed class ScriptRunnerTests : IDisposable
     public async Task RunAsync_AnyScript_EnvironmentIsExactlyTheDocumentedOne()
     {
         var result = await _runner.RunAsync(Sample.Shell("") with { Words = ["/usr/bin/env"] }, Test);
-        var names = result.Output.TrimEnd().Split('\n').Select(line => line.Split('=')[0]).Order(StringComparer.Ordinal);
+        var names = result
+            .Output.TrimEnd()
+            .Split('\n')
+            .Select(line => line.Split('=')[0])
+            .Order(StringComparer.Ordinal);
         Assert.Equal(
-            ["DRCM_ACTION", "DRCM_NODE", "DRCM_REASON", "DRCM_RESOURCE", "DRCM_TOKEN", "HOME", "LANG", "LOGNAME", "PATH", "SHELL", "USER"],
-            names);
+            [
+                "DRCM_ACTION",
+                "DRCM_NODE",
+                "DRCM_REASON",
+                "DRCM_RESOURCE",
+                "DRCM_TOKEN",
+                "HOME",
+                "LANG",
+                "LOGNAME",
+                "PATH",
+                "SHELL",
+                "USER",
+            ],
+            names
+        );
         Assert.Contains("DRCM_TOKEN=7\n", result.Output, StringComparison.Ordinal);
         Assert.Contains("DRCM_RESOURCE=service:web\n", result.Output, StringComparison.Ordinal);
         Assert.Contains("DRCM_REASON=home node is healthy\n", result.Output, StringComparison.Ordinal);
@@ -70,9 +87,18 @@ public sealed class ScriptRunnerTests : IDisposable
     [InlineData(ScriptAction.Stop, 190, false, null)]
     [InlineData(ScriptAction.Watch, 191, false, null)]
     [InlineData(ScriptAction.Watch, 0, true, null)]
-    public async Task RunAsync_AgentCallsTheResourceDegraded_ItRunsAllTheSame(ScriptAction action, int code, bool succeeds, string? degraded)
+    public async Task RunAsync_AgentCallsTheResourceDegraded_ItRunsAllTheSame(
+        ScriptAction action,
+        int code,
+        bool succeeds,
+        string? degraded
+    )
     {
-        var agent = Sample.Shell($"echo 'ocf-exit-reason:the disk is nearly full'; exit {code}") with { IsOcf = true, Action = action };
+        var agent = Sample.Shell($"echo 'ocf-exit-reason:the disk is nearly full'; exit {code}") with
+        {
+            IsOcf = true,
+            Action = action,
+        };
 
         var result = await _runner.RunAsync(agent, Test);
 
@@ -96,7 +122,11 @@ public sealed class ScriptRunnerTests : IDisposable
         };
         var result = await _runner.RunAsync(call, Test);
         Assert.True(wasHeld && File.Exists(marker));
-        Assert.DoesNotContain("SHLVL", result.Output.Replace("SHLVL=0", "", StringComparison.Ordinal), StringComparison.Ordinal);
+        Assert.DoesNotContain(
+            "SHLVL",
+            result.Output.Replace("SHLVL=0", "", StringComparison.Ordinal),
+            StringComparison.Ordinal
+        );
     }
 
     /// <summary>The systemd unit exempts the daemon from the kernel's out-of-memory killer, but not the scripts that it starts.</summary>
@@ -108,7 +138,10 @@ public sealed class ScriptRunnerTests : IDisposable
         await File.WriteAllTextAsync(exemption, "1", Test);
         try
         {
-            Assert.Equal("0\n", (await _runner.RunAsync(Sample.Shell($"cat {exemption}") with { IsHeld = true }, Test)).Output);
+            Assert.Equal(
+                "0\n",
+                (await _runner.RunAsync(Sample.Shell($"cat {exemption}") with { IsHeld = true }, Test)).Output
+            );
         }
         finally
         {
@@ -121,7 +154,11 @@ public sealed class ScriptRunnerTests : IDisposable
     public void RunAsync_AcquirerThatNobodyLetsGo_EndsWithoutHavingBegun()
     {
         var marker = _directory["begun"];
-        var call = Sample.Shell($"touch {marker}") with { IsAcquirer = true, OnStarted = _ => throw new InvalidOperationException("as if killed") };
+        var call = Sample.Shell($"touch {marker}") with
+        {
+            IsAcquirer = true,
+            OnStarted = _ => throw new InvalidOperationException("as if killed"),
+        };
         using var run = new ScriptRun(call, Quick);
         Assert.Throws<InvalidOperationException>(() => run.Execute(Test));
         run.Dispose();
@@ -142,7 +179,11 @@ public sealed class ScriptRunnerTests : IDisposable
     {
         using var cancel = CancellationTokenSource.CreateLinkedTokenSource(Test);
         var patient = new ScriptRunner(new ScriptRunnerOptions { Grace = TimeSpan.FromHours(1) });
-        var call = Sample.Shell("trap '' TERM; sleep 600; sleep 600", TimeSpan.FromHours(1)) with { IsAcquirer = true, OnStarted = _ => cancel.CancelAfter(50) };
+        var call = Sample.Shell("trap '' TERM; sleep 600; sleep 600", TimeSpan.FromHours(1)) with
+        {
+            IsAcquirer = true,
+            OnStarted = _ => cancel.CancelAfter(50),
+        };
         var result = await patient.RunAsync(call, cancel.Token);
         Assert.Equal(137, result.ExitCode);
     }
@@ -160,7 +201,10 @@ public sealed class ScriptRunnerTests : IDisposable
     public async Task RunAsync_HungScriptWithGrandchildrenThatIgnoreTerm_WholeGroupIsKilled()
     {
         ProcessGroup? group = null;
-        var call = OverWhenReady($"trap '' TERM; echo up; (trap '' TERM; sleep 600 & : >{Ready}; sleep 600) & sleep 600; sleep 600", g => group = g);
+        var call = OverWhenReady(
+            $"trap '' TERM; echo up; (trap '' TERM; sleep 600 & : >{Ready}; sleep 600) & sleep 600; sleep 600",
+            g => group = g
+        );
         var result = await _runner.RunAsync(call, Test);
         Assert.True(result.TimedOut);
         Assert.True(result.Killed);
@@ -173,8 +217,13 @@ public sealed class ScriptRunnerTests : IDisposable
     [Fact]
     public async Task RunAsync_ScriptThatHandlesTerm_EndsWithinTheGrace()
     {
-        var call = OverWhenReady($"trap 'echo bye; exit 9' TERM; sleep 600 & until [ $(cat /proc/$!/comm) = sleep ]; do :; done; : >{Ready}; wait");
-        var result = await new ScriptRunner(new ScriptRunnerOptions { Grace = TimeSpan.FromSeconds(30) }).RunAsync(call, Test);
+        var call = OverWhenReady(
+            $"trap 'echo bye; exit 9' TERM; sleep 600 & until [ $(cat /proc/$!/comm) = sleep ]; do :; done; : >{Ready}; wait"
+        );
+        var result = await new ScriptRunner(new ScriptRunnerOptions { Grace = TimeSpan.FromSeconds(30) }).RunAsync(
+            call,
+            Test
+        );
         Assert.True(result.TimedOut);
         Assert.Equal(9, result.ExitCode);
         Assert.Equal("bye\n", result.Output);
@@ -206,7 +255,8 @@ public sealed class ScriptRunnerTests : IDisposable
         ProcessGroup? group = null;
         var mark = _directory["mark"];
         // The result has only the end of the output, so both write the same. The loop also ends with the folder of a test that has failed.
-        var text = $"(while [ -d {_directory.Root} ] && [ ! -e {mark} ]; do echo chatter; done; touch {mark}.seen) & echo chatter";
+        var text =
+            $"(while [ -d {_directory.Root} ] && [ ! -e {mark} ]; do echo chatter; done; touch {mark}.seen) & echo chatter";
         var result = await _runner.RunAsync(Sample.Shell(text) with { OnStarted = g => group = g }, Test);
         Assert.True(result.Succeeded);
         Assert.Contains("chatter", result.Output, StringComparison.Ordinal);
@@ -223,11 +273,15 @@ public sealed class ScriptRunnerTests : IDisposable
     {
         ProcessGroup? group = null;
         var (go, done) = (_directory["go"], _directory["done"]);
-        var text = $"(set -e; while [ ! -e {go} ]; do test -d {_directory.Root}; sleep 0.01; done; head -c 1000000 /dev/zero; echo $? >{done}.new; mv {done}.new {done}; exec sleep 600) &";
+        var text =
+            $"(set -e; while [ ! -e {go} ]; do test -d {_directory.Root}; sleep 0.01; done; head -c 1000000 /dev/zero; echo $? >{done}.new; mv {done}.new {done}; exec sleep 600) &";
         await _runner.RunAsync(Sample.Shell(text) with { OnStarted = g => group = g }, Test);
         try
         {
-            var pipe = File.ResolveLinkTarget($"/proc/{ProcessStat.All().First(p => p.Group == group!.Id && p.IsAlive).Id}/fd/1", returnFinalTarget: false)!.Name;
+            var pipe = File.ResolveLinkTarget(
+                $"/proc/{ProcessStat.All().First(p => p.Group == group!.Id && p.IsAlive).Id}/fd/1",
+                returnFinalTarget: false
+            )!.Name;
             Assert.StartsWith("pipe:", pipe, StringComparison.Ordinal);
             Assert.DoesNotContain(Directory.EnumerateFiles("/proc/self/fd"), f => new FileInfo(f).LinkTarget == pipe);
             await File.WriteAllTextAsync(go, "", Test);
@@ -236,7 +290,9 @@ public sealed class ScriptRunnerTests : IDisposable
         }
         finally
         {
-            Assert.True(await ProcessGroups.KillAndWaitEmptyAsync(group!, TimeSpan.Zero, TimeSpan.FromSeconds(10), Test));
+            Assert.True(
+                await ProcessGroups.KillAndWaitEmptyAsync(group!, TimeSpan.Zero, TimeSpan.FromSeconds(10), Test)
+            );
         }
     }
 
@@ -244,7 +300,10 @@ public sealed class ScriptRunnerTests : IDisposable
     public async Task RunAsync_ManyHungScripts_OthersAreNotDelayed()
     {
         using var stop = new CancellationTokenSource();
-        var hung = Enumerable.Range(0, 30).Select(_ => _runner.RunAsync(Sample.Shell("sleep 600"), stop.Token)).ToArray();
+        var hung = Enumerable
+            .Range(0, 30)
+            .Select(_ => _runner.RunAsync(Sample.Shell("sleep 600"), stop.Token))
+            .ToArray();
         var quick = await _runner.RunAsync(Sample.Shell("exit 0"), Test);
         Assert.True(quick.Succeeded);
         Assert.DoesNotContain(hung, t => t.IsCompleted);
@@ -284,12 +343,13 @@ public sealed class ScriptRunnerTests : IDisposable
         Assert.Equal(137, (await _runner.RunAsync(Sample.Shell("kill -9 $$"), Test)).ExitCode);
 
     /// <summary>A call whose time is over as soon as the script is ready, however long that takes on a busy machine.</summary>
-    private ScriptCall OverWhenReady(string text, Action<ProcessGroup>? onStarted = null) => Sample.Shell(text, TimeSpan.FromMilliseconds(1)) with
-    {
-        OnStarted = group =>
+    private ScriptCall OverWhenReady(string text, Action<ProcessGroup>? onStarted = null) =>
+        Sample.Shell(text, TimeSpan.FromMilliseconds(1)) with
         {
-            onStarted?.Invoke(group);
-            SpinWait.SpinUntil(() => File.Exists(Ready), TimeSpan.FromMinutes(1));
-        },
-    };
+            OnStarted = group =>
+            {
+                onStarted?.Invoke(group);
+                SpinWait.SpinUntil(() => File.Exists(Ready), TimeSpan.FromMinutes(1));
+            },
+        };
 }

@@ -34,11 +34,16 @@ public sealed class StaleMountTests(ScriptHost host) : IClassFixture<ScriptHost>
         Assert.Equal(3, (await host.RunAsync("nfs.sh", "server:/data", Target, "status")).ExitCode);
         // The process that checks the mount was killed, but cannot end. It must not be in the script's process group, because the daemon waits for that group.
         // On a busy machine, it still has to notice the signal before it waits in the kernel (D).
-        Assert.Equal("D leader\n", await host.ShellAsync("""
-            look() { ps -eo pid=,sid=,stat=,args= | awk '/[s]tat -f/ { print substr($3, 1, 1), $1 == $2 ? "leader" : "member" }'; }
-            while [[ $(look) = [RS]* ]]; do :; done
-            look
-            """));
+        Assert.Equal(
+            "D leader\n",
+            await host.ShellAsync(
+                """
+                look() { ps -eo pid=,sid=,stat=,args= | awk '/[s]tat -f/ { print substr($3, 1, 1), $1 == $2 ? "leader" : "member" }'; }
+                while [[ $(look) = [RS]* ]]; do :; done
+                look
+                """
+            )
+        );
         var watch = await host.RunAsync("nfs.sh", "server:/data", Target, "watch");
         Assert.Contains("/run/data is stale; mounting it again", watch.Output, StringComparison.Ordinal);
         Assert.Equal(0, watch.ExitCode);
@@ -65,7 +70,10 @@ public sealed class StaleMountTests(ScriptHost host) : IClassFixture<ScriptHost>
         await CleanAsync();
         var result = await host.RunAsync("nfs.sh", "--type", "ext4", "/dev/no-disk", Target, "mount");
         Assert.Equal(1, result.ExitCode);
-        Assert.Matches($"^nfs.sh: /dev/no-disk could not be mounted on {Target}: mount: .*does not exist", result.Output.TrimEnd().Split('\n')[^1]);
+        Assert.Matches(
+            $"^nfs.sh: /dev/no-disk could not be mounted on {Target}: mount: .*does not exist",
+            result.Output.TrimEnd().Split('\n')[^1]
+        );
     }
 
     /// <summary>The source has only one slash, as in the original's documentation.</summary>
@@ -73,11 +81,22 @@ public sealed class StaleMountTests(ScriptHost host) : IClassFixture<ScriptHost>
     public async Task Cifs_AccountOfTheServer_NeverInTheListOfProcesses()
     {
         await CleanAsync();
-        await host.ShellAsync("mkdir -m 700 /etc/drcm/.auth; echo 'export username=\"web\" password='\"'a,b'\"'; dir_mode=0775; uid=0' >/etc/drcm/.auth/10.88.0.1");
+        await host.ShellAsync(
+            "mkdir -m 700 /etc/drcm/.auth; echo 'export username=\"web\" password='\"'a,b'\"'; dir_mode=0775; uid=0' >/etc/drcm/.auth/10.88.0.1"
+        );
         await host.MustAsync("cifs.sh", "/10.88.0.1/users/web", Target, "mount");
-        Assert.Equal("mount.cifs //10.88.0.1/users/web /run/data -o rw,dir_mode=0775,uid=0\nweb a,b\n", await host.ShellAsync("cat /run/calls"));
+        Assert.Equal(
+            "mount.cifs //10.88.0.1/users/web /run/data -o rw,dir_mode=0775,uid=0\nweb a,b\n",
+            await host.ShellAsync("cat /run/calls")
+        );
         await host.ShellAsync("echo 'username=' >/etc/drcm/.auth/10.88.0.1");
-        await host.MustFailAsync("/etc/drcm/.auth/10.88.0.1 sets no username", "cifs.sh", "//10.88.0.1/users/web", Target, "watch");
+        await host.MustFailAsync(
+            "/etc/drcm/.auth/10.88.0.1 sets no username",
+            "cifs.sh",
+            "//10.88.0.1/users/web",
+            Target,
+            "watch"
+        );
         await host.MustAsync("cifs.sh", "//10.88.0.1/users/web", Target, "unmount");
         await host.ShellAsync("echo 'username=\"x' >/etc/drcm/.auth/10.88.0.1");
         await host.MustFailAsync("is not good shell", "cifs.sh", "//10.88.0.1/users/web", Target, "mount");
@@ -87,7 +106,10 @@ public sealed class StaleMountTests(ScriptHost host) : IClassFixture<ScriptHost>
     {
         Assert.SkipUnless(File.Exists("/dev/fuse"), "needs /dev/fuse");
         var server = await host.First.StartAsync(["bash", "-c", Hang], Test);
-        await Wait.UntilAsync(() => server.HasExited || server.Output.Contains("ready", StringComparison.Ordinal), Test);
+        await Wait.UntilAsync(
+            () => server.HasExited || server.Output.Contains("ready", StringComparison.Ordinal),
+            Test
+        );
         Assert.False(server.HasExited, server.Output);
         return server;
     }
@@ -95,7 +117,8 @@ public sealed class StaleMountTests(ScriptHost host) : IClassFixture<ScriptHost>
     /// <summary>mount(8) looks for its helpers only in /sbin, so the host gets its own overlay over that directory.</summary>
     private async Task CleanAsync()
     {
-        await host.ShellAsync("""
+        await host.ShellAsync(
+            """
             umount -lf /run/data 2>/dev/null || :
             rm -rf /run/calls /run/requests /etc/drcm/.auth
             [ ! -d /run/layer ] || exit 0
@@ -105,6 +128,7 @@ public sealed class StaleMountTests(ScriptHost host) : IClassFixture<ScriptHost>
             printf '#!/bin/bash\necho "${0##*/} $*" >>/run/calls\nmount --bind /run/export "$2"\n' >/usr/sbin/mount.nfs
             printf '#!/bin/bash\necho "${0##*/} $*" >>/run/calls\necho "$USER $PASSWD" >>/run/calls\nmount --bind /run/export "$2"\n' >/usr/sbin/mount.cifs
             chmod 755 /usr/sbin/mount.nfs /usr/sbin/mount.cifs
-            """);
+            """
+        );
     }
 }

@@ -62,16 +62,19 @@ public sealed class SystemdServiceTests(ScriptHost host) : IClassFixture<ScriptH
     {
         host.StandIn("systemctl", Systemctl);
         await host.ShellAsync("mkdir -p /run/systemd/system");
-        var seen = await host.ScenarioAsync("""
+        var seen = await host.ScenarioAsync(
+            """
             for action in status start start watch status restart reload stop watch stop restart; do
                 : >/run/calls
                 service.sh web $action
                 echo $action $? $(awk '$2 !~ /is-active|show|reset-failed/ { print $2 }' /run/calls)
             done 2>/dev/null
-            """);
+            """
+        );
         Assert.Equal(
             "status 3\nstart 0 start\nstart 0\nwatch 0\nstatus 0\nrestart 0 restart\nreload 0 reload\nstop 0 stop\nwatch 0 start\nstop 0 stop\nrestart 0 start\n",
-            seen);
+            seen
+        );
         await host.MustAsync("service.sh", "absent", "stop");
         await host.ShellAsync("touch /run/broken");
         await host.MustFailAsync("web did not stop; its own log says why", "service.sh", "web", "stop");
@@ -98,12 +101,14 @@ public sealed class SystemdServiceTests(ScriptHost host) : IClassFixture<ScriptH
     public async Task Start_UnitOrProgramMissing_IsNotWorthAnotherTry()
     {
         host.StandIn("systemctl", Systemctl);
-        var seen = await host.ScenarioAsync("""
+        var seen = await host.ScenarioAsync(
+            """
             mkdir -p /run/systemd/system
             rm -f /run/web.active; touch /run/broken
             for name in absent lost web; do DRCM_ACTION=start service.sh $name start; echo $name $?; done 2>/dev/null
             rm -f /run/broken
-            """);
+            """
+        );
         Assert.Equal("absent 127\nlost 127\nweb 1\n", seen);
     }
 
@@ -112,7 +117,8 @@ public sealed class SystemdServiceTests(ScriptHost host) : IClassFixture<ScriptH
     public async Task Watch_UnitWithoutAProcess_ItsPartsCount()
     {
         host.StandIn("systemctl", Systemctl);
-        var seen = await host.ScenarioAsync("""
+        var seen = await host.ScenarioAsync(
+            """
             mkdir -p /run/systemd/system
             service.sh sql start; service.sh sql status; echo $?
             rm /run/sql@main.active; touch /run/sql@main.failed
@@ -124,7 +130,8 @@ public sealed class SystemdServiceTests(ScriptHost host) : IClassFixture<ScriptH
             : >/run/calls
             service.sh sql watch 2>/dev/null; echo $? $(awk '$2 == "start" { print $NF }' /run/calls)
             rm /run/sql*
-            """);
+            """
+        );
         Assert.Equal("0\n3\n0 sql@main\n0\n0 sql@main\n", seen);
     }
 
@@ -134,7 +141,8 @@ public sealed class SystemdServiceTests(ScriptHost host) : IClassFixture<ScriptH
     public async Task Stop_UnitWithoutAProcess_WaitsForItsParts()
     {
         host.StandIn("systemctl", Systemctl);
-        var seen = await host.ScenarioAsync("""
+        var seen = await host.ScenarioAsync(
+            """
             mkdir -p /run/systemd/system
             touch /run/sql@main.ending /run/web.ending
             for name in sql web; do
@@ -144,7 +152,8 @@ public sealed class SystemdServiceTests(ScriptHost host) : IClassFixture<ScriptH
                 service.sh $name status; echo $?
             done
             rm -f /run/sql* /run/web*
-            """);
+            """
+        );
         Assert.Equal("0\n0 sql sql@main\n3\n0\n0 web\n3\n", seen);
     }
 
@@ -153,7 +162,8 @@ public sealed class SystemdServiceTests(ScriptHost host) : IClassFixture<ScriptH
     public async Task Stop_HostShutsDown_DoesNotWaitForSystemd()
     {
         host.StandIn("systemctl", Systemctl);
-        var seen = await host.ScenarioAsync("""
+        var seen = await host.ScenarioAsync(
+            """
             mkdir -p /run/systemd/system
             echo 17 >/run/job
             for state in running stopping; do
@@ -162,7 +172,8 @@ public sealed class SystemdServiceTests(ScriptHost host) : IClassFixture<ScriptH
                 service.sh web stop; echo $? $(awk '$2 == "stop"' /run/calls | cut -d ' ' -f 2-)
             done
             rm -f /run/job /run/system
-            """);
+            """
+        );
         Assert.Equal("0 stop -- web\n0 stop --job-mode=ignore-dependencies -- web\n", seen);
     }
 
@@ -172,13 +183,16 @@ public sealed class SystemdServiceTests(ScriptHost host) : IClassFixture<ScriptH
     public async Task Watch_ServiceHasEnded_SoonAfterItsStartItIsAFailure(int microseconds, int exitCode)
     {
         host.StandIn("systemctl", Systemctl);
-        var seen = await host.ScenarioAsync($"""
+        var seen = await host.ScenarioAsync(
+            $"""
             mkdir -p /run/systemd/system
             rm -f /run/web.active
-            printf 'ExecMainStartTimestampMonotonic=5000000\nExecMainExitTimestampMonotonic={5_000_000 + microseconds}\n' >/run/web.life
+            printf 'ExecMainStartTimestampMonotonic=5000000\nExecMainExitTimestampMonotonic={5_000_000
+                + microseconds}\n' >/run/web.life
             service.sh web watch 2>/dev/null; echo $?
             rm -f /run/web.*
-            """);
+            """
+        );
         Assert.Equal($"{exitCode}\n", seen);
     }
 
@@ -188,7 +202,8 @@ public sealed class SystemdServiceTests(ScriptHost host) : IClassFixture<ScriptH
     public async Task Stop_ServiceWithASocket_StopsItIfOneNodeMayRunTheService()
     {
         host.StandIn("systemctl", Systemctl);
-        var seen = await host.ScenarioAsync("""
+        var seen = await host.ScenarioAsync(
+            """
             mkdir -p /run/systemd/system
             echo web.socket >/run/web.triggers; touch /run/web.socket.active /run/web.socket.enabled
             for alone in '' 1; do
@@ -199,9 +214,12 @@ public sealed class SystemdServiceTests(ScriptHost host) : IClassFixture<ScriptH
                 done
             done
             rm -f /run/web*
-            """);
+            """
+        );
         Assert.Equal(
-            "0 start -- web\n0 stop -- web\n0 start -- web.socket start -- web\n0 stop -- web.socket web\n", seen);
+            "0 start -- web\n0 stop -- web\n0 start -- web.socket start -- web\n0 stop -- web.socket web\n",
+            seen
+        );
     }
 
     /// <summary>As after KillMode=process. Containers and sessions may be left on purpose, so they count only if one
@@ -212,7 +230,8 @@ public sealed class SystemdServiceTests(ScriptHost host) : IClassFixture<ScriptH
         Assert.SkipUnless(ControlGroups.AreThere, "needs cgroup v2, and root");
         host.StandIn("systemctl", Systemctl);
         // A daemon removes empty groups whose names begin with "drcm-" when it starts. The kernel refuses to remove a group for a moment after the end of its last process.
-        var seen = await host.ScenarioAsync($$"""
+        var seen = await host.ScenarioAsync(
+            $$"""
             mkdir -p /run/systemd/system
             mount=$(awk '$3 == "cgroup2" { print $2; exit }' /proc/mounts) group=/left-{{Environment.ProcessId}}
             echo $group >/run/web.group; mkdir $mount$group
@@ -223,22 +242,27 @@ public sealed class SystemdServiceTests(ScriptHost host) : IClassFixture<ScriptH
             service.sh web stop 2>&1 | sed 's/[0-9]\+/PID/'
             service.sh web status; echo $?
             wait; while [ -d $mount$group ]; do rmdir $mount$group 2>/dev/null; done; rm /run/web.group
-            """);
+            """
+        );
         Assert.Equal(
-            "3\n0\nservice.sh: web has stopped, and these processes of it are ended now: PID (sleep)\n3\n", seen);
+            "3\n0\nservice.sh: web has stopped, and these processes of it are ended now: PID (sleep)\n3\n",
+            seen
+        );
     }
 
     [Fact]
     public async Task Stop_UnitFileWasDeleted_StopsWhatRuns()
     {
         host.StandIn("systemctl", Systemctl);
-        var seen = await host.ScenarioAsync("""
+        var seen = await host.ScenarioAsync(
+            """
             mkdir -p /run/systemd/system
             touch /run/absent.active
             service.sh absent status; echo $?
             service.sh absent stop; echo $?
             service.sh absent status; echo $?
-            """);
+            """
+        );
         Assert.Equal("0\n0\n3\n", seen);
     }
 
@@ -247,13 +271,15 @@ public sealed class SystemdServiceTests(ScriptHost host) : IClassFixture<ScriptH
     public async Task Start_OtherNameOfADisabledUnit_MeansThatUnit()
     {
         host.StandIn("systemctl", Systemctl);
-        var seen = await host.ScenarioAsync("""
+        var seen = await host.ScenarioAsync(
+            """
             mkdir -p /run/systemd/system /etc/systemd/system
             printf '[Install]\nAlias=other.service absent.service\n' >/etc/systemd/system/web.service
             service.sh absent start; service.sh web status; echo $?
             service.sh absent stop; service.sh web status; echo $?
             rm /etc/systemd/system/web.service
-            """);
+            """
+        );
         Assert.Equal("0\n3\n", seen);
     }
 }

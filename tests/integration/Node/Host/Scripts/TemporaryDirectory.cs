@@ -12,8 +12,10 @@ internal sealed class TemporaryDirectory : IDisposable
 
     public string Write(string name, string text, bool isProgram = false)
     {
-        if (isProgram) ProgramFile.Write(this[name], text);
-        else File.WriteAllText(this[name], text);
+        if (isProgram)
+            ProgramFile.Write(this[name], text);
+        else
+            File.WriteAllText(this[name], text);
         return this[name];
     }
 
@@ -21,9 +23,16 @@ internal sealed class TemporaryDirectory : IDisposable
 
     public void Dispose()
     {
-        foreach (var id in Directory.EnumerateDirectories("/proc").Select(Path.GetFileName).Where(n => char.IsAsciiDigit(n![0])).Select(n => int.Parse(n!, CultureInfo.InvariantCulture)))
+        foreach (
+            var id in Directory
+                .EnumerateDirectories("/proc")
+                .Select(Path.GetFileName)
+                .Where(n => char.IsAsciiDigit(n![0]))
+                .Select(n => int.Parse(n!, CultureInfo.InvariantCulture))
+        )
         {
-            if (!IsGuardHere(id)) continue;
+            if (!IsGuardHere(id))
+                continue;
             _ = Posix.Kill(id, Posix.SigKill);
             // A process that has ended and is not yet reaped has no command line, and writes nothing.
             SpinWait.SpinUntil(() => !IsGuardHere(id), TimeSpan.FromSeconds(10));
@@ -35,7 +44,8 @@ internal sealed class TemporaryDirectory : IDisposable
     {
         try
         {
-            return File.ReadAllText($"/proc/{id}/cmdline").Split('\0') is [_, "guard", "--run-dir", var directory, ..] && directory.StartsWith($"{Root}/", StringComparison.Ordinal);
+            return File.ReadAllText($"/proc/{id}/cmdline").Split('\0') is [_, "guard", "--run-dir", var directory, ..]
+                && directory.StartsWith($"{Root}/", StringComparison.Ordinal);
         }
         catch (IOException)
         {

@@ -52,8 +52,18 @@ internal sealed class UtilityShell : IDisposable
         {
             Words =
             [
-                "/usr/bin/env", "-i", $"HOME={_directory["home"]}", $"PATH={_directory["bin"]}:/usr/sbin:/usr/bin:/sbin:/bin", $"DRCMdir={_directory.Root}",
-                $"DRCM_server={_directory["bin/drcm_server"]}", $"VARdir={_directory["var"]}", $"utils={Utilities}", $"dir={_directory.Root}", "bash", "-c", text,
+                "/usr/bin/env",
+                "-i",
+                $"HOME={_directory["home"]}",
+                $"PATH={_directory["bin"]}:/usr/sbin:/usr/bin:/sbin:/bin",
+                $"DRCMdir={_directory.Root}",
+                $"DRCM_server={_directory["bin/drcm_server"]}",
+                $"VARdir={_directory["var"]}",
+                $"utils={Utilities}",
+                $"dir={_directory.Root}",
+                "bash",
+                "-c",
+                text,
             ],
         };
         return await _runner.RunAsync(call, TestContext.Current.CancellationToken);

@@ -8,7 +8,26 @@ public sealed class OriginalDatagramTests
 {
     private const string Hash = "da39a3ee5e6b4b0d3255bfef95601890afd80709";
 
-    private static readonly byte[] KeepAlive = [0xfe, 0xfe, 0x10, 0x10, 0, 0, 0, 0, 0xdc, 0x05, 0, 0, 3, 0, 0, 0, .. Encoding.ASCII.GetBytes(Hash)];
+    private static readonly byte[] KeepAlive =
+    [
+        0xfe,
+        0xfe,
+        0x10,
+        0x10,
+        0,
+        0,
+        0,
+        0,
+        0xdc,
+        0x05,
+        0,
+        0,
+        3,
+        0,
+        0,
+        0,
+        .. Encoding.ASCII.GetBytes(Hash),
+    ];
 
     [Theory]
     [InlineData(0, false)]
@@ -30,7 +49,8 @@ public sealed class OriginalDatagramTests
     [Fact]
     public void TryRead_OtherSizesAndMarks_AreSomethingElse()
     {
-        for (var length = 0; length < KeepAlive.Length; length++) Assert.False(OriginalDatagram.TryRead(KeepAlive.AsSpan(0, length), out _, out _));
+        for (var length = 0; length < KeepAlive.Length; length++)
+            Assert.False(OriginalDatagram.TryRead(KeepAlive.AsSpan(0, length), out _, out _));
         Assert.False(OriginalDatagram.TryRead([.. KeepAlive, 0], out _, out _));
         for (var at = 0; at < 4; at++)
         {
@@ -50,5 +70,6 @@ public sealed class OriginalDatagramTests
     }
 
     [Fact]
-    public void Of_KeepAlive_IsWhatTheOriginalSends() => Assert.Equal(KeepAlive, OriginalDatagram.Of(OriginalCommand.KeepAlive, Hash));
+    public void Of_KeepAlive_IsWhatTheOriginalSends() =>
+        Assert.Equal(KeepAlive, OriginalDatagram.Of(OriginalCommand.KeepAlive, Hash));
 }

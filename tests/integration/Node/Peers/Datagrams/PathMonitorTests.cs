@@ -12,7 +12,16 @@ public sealed class PathMonitorTests
     private static readonly NetworkPath Other = new(IPAddress.Parse("10.1.0.1"), IPAddress.Parse("10.1.0.2"));
 
     private static AnswerMessage Message(long sequence, string from = "b") =>
-        new(new NodeId(from), new Incarnation(1), new NodeId("a"), new Incarnation(1), sequence, 0, AnswerKind.Acknowledged, []);
+        new(
+            new NodeId(from),
+            new Incarnation(1),
+            new NodeId("a"),
+            new Incarnation(1),
+            sequence,
+            0,
+            AnswerKind.Acknowledged,
+            []
+        );
 
     [Fact]
     public void IsFirst_SameMessageOverTwoPaths_CountsOnceAndBothPathsAreAlive()

@@ -11,7 +11,18 @@ public sealed class RouterFrameTests
         var way = new RouterWay(2, IPAddress.Parse("10.88.0.11"), [2, 0, 0, 0x88, 0, 11], [2, 0, 0, 0x88, 0, 1]);
         var frame = RouterFrame.Of(way, new IPEndPoint(IPAddress.Parse("10.88.0.12"), 53897), 53896, [0xab, 0xcd]);
         Assert.Equal(
-            "020000880001" + "02000088000B" + "0800" + "4500001E0000000008119E09" + "0A58000B" + "0A58000C" + "D288" + "D289" + "000A" + "0000" + "ABCD",
-            Convert.ToHexString(frame));
+            "020000880001"
+                + "02000088000B"
+                + "0800"
+                + "4500001E0000000008119E09"
+                + "0A58000B"
+                + "0A58000C"
+                + "D288"
+                + "D289"
+                + "000A"
+                + "0000"
+                + "ABCD",
+            Convert.ToHexString(frame)
+        );
     }
 }

@@ -19,10 +19,12 @@ public sealed class SecondPathTests
     [Fact]
     public void Send_DatagramsArriveBothWays_EndsFrames()
     {
-        for (var i = 0; i < 3; i++) Round(fromA: false, fromB: false);
+        for (var i = 0; i < 3; i++)
+            Round(fromA: false, fromB: false);
         Assert.Equal((true, true), Round(fromA: false, fromB: false));
 
-        for (var i = 0; i < 12; i++) Round(fromA: true, fromB: true);
+        for (var i = 0; i < 12; i++)
+            Round(fromA: true, fromB: true);
 
         Assert.Equal((false, false), Round(fromA: true, fromB: true));
     }
@@ -34,12 +36,16 @@ public sealed class SecondPathTests
     [Fact]
     public void Send_DatagramsOfOneAreLost_BothUseFramesUntilTheyArriveAgain()
     {
-        for (var i = 0; i < 20; i++) Round(fromA: true, fromB: true);
+        for (var i = 0; i < 20; i++)
+            Round(fromA: true, fromB: true);
 
-        for (var i = 0; i < 4; i++) Round(fromA: false, fromB: true);
-        for (var i = 0; i < 50; i++) Assert.Equal((true, true), Round(fromA: false, fromB: true));
+        for (var i = 0; i < 4; i++)
+            Round(fromA: false, fromB: true);
+        for (var i = 0; i < 50; i++)
+            Assert.Equal((true, true), Round(fromA: false, fromB: true));
 
-        for (var i = 0; i < 12; i++) Round(fromA: true, fromB: true);
+        for (var i = 0; i < 12; i++)
+            Round(fromA: true, fromB: true);
         Assert.Equal((false, false), Round(fromA: true, fromB: true));
     }
 
@@ -52,7 +58,8 @@ public sealed class SecondPathTests
         _now += 20 * Interval;
         Assert.Null(_ofA.WhyFrame(_now, B, Interval));
 
-        if (isAnswered) _ofA.DatagramFrom(_now, B);
+        if (isAnswered)
+            _ofA.DatagramFrom(_now, B);
 
         Assert.Equal(isAnswered ? null : SecondPathReason.Unheard, _ofA.WhyFrame(_now + Interval, B, Interval));
     }
@@ -64,10 +71,14 @@ public sealed class SecondPathTests
     {
         _now += Interval;
         var (byA, byB) = (_ofA.WhyFrame(_now, B, Interval), _ofB.WhyFrame(_now, A, Interval));
-        if (fromA) _ofB.DatagramFrom(_now, A);
-        if (fromB) _ofA.DatagramFrom(_now, B);
-        if (byA is { } reasonOfA) _ofB.FrameFrom(_now, A, reasonOfA);
-        if (byB is { } reasonOfB) _ofA.FrameFrom(_now, B, reasonOfB);
+        if (fromA)
+            _ofB.DatagramFrom(_now, A);
+        if (fromB)
+            _ofA.DatagramFrom(_now, B);
+        if (byA is { } reasonOfA)
+            _ofB.FrameFrom(_now, A, reasonOfA);
+        if (byB is { } reasonOfB)
+            _ofA.FrameFrom(_now, B, reasonOfB);
         return (byA is not null, byB is not null);
     }
 }

@@ -30,10 +30,19 @@ public sealed class ArbitrationProbeTests
         await network.Client.RunAsync(["ip", "address", "add", $"{Gateway}/24", "dev", "eth0"], Test);
         IPAddress[] both = [peer.Address, IPAddress.Parse("fd88::12")];
 
-        SampleAnswer Ask(IPAddress[] arbitrators, IPAddress[] cluster, TimeSpan? limit = null) => here.Within(() => probe.Ask(
-            new SampleQuestion([.. arbitrators], [.. both], MonotonicClock.Now, limit ?? Long) { Cluster = [.. cluster] }, Test));
+        SampleAnswer Ask(IPAddress[] arbitrators, IPAddress[] cluster, TimeSpan? limit = null) =>
+            here.Within(() =>
+                probe.Ask(
+                    new SampleQuestion([.. arbitrators], [.. both], MonotonicClock.Now, limit ?? Long)
+                    {
+                        Cluster = [.. cluster],
+                    },
+                    Test
+                )
+            );
 
-        SampleAnswer Ask6() => here.Within(() => probe.Ask(new SampleQuestion([Gateway], [both[1]], MonotonicClock.Now, Long), Test));
+        SampleAnswer Ask6() =>
+            here.Within(() => probe.Ask(new SampleQuestion([Gateway], [both[1]], MonotonicClock.Now, Long), Test));
 
         Assert.Equal(new SampleAnswer(true, true, true), Ask([Gateway], []));
         Assert.Equal(new SampleAnswer(false, true, false), Ask([], [], Short));
@@ -42,7 +51,18 @@ public sealed class ArbitrationProbeTests
         Assert.Equal(new SampleAnswer(false, true, false), Ask([], [Gateway], Short));
 
         // A neighbour that filters echo requests must not look dead.
-        Assert.Equal("", (await peer.RunAsync(["nft", "table inet deaf { chain in { type filter hook input priority 0; icmp type echo-request drop; icmpv6 type echo-request drop; }; }"], Test)).Output);
+        Assert.Equal(
+            "",
+            (
+                await peer.RunAsync(
+                    [
+                        "nft",
+                        "table inet deaf { chain in { type filter hook input priority 0; icmp type echo-request drop; icmpv6 type echo-request drop; }; }",
+                    ],
+                    Test
+                )
+            ).Output
+        );
         Assert.Equal(new SampleAnswer(true, true, true), Ask([], []));
 
         Assert.Equal(new SampleAnswer(true, true, true), Ask6());
@@ -62,13 +82,19 @@ public sealed class ArbitrationProbeTests
         var (here, peer) = (network.Hosts[0], network.Hosts[1]);
         using var probe = new ArbitrationProbe();
         await network.Client.RunAsync(["ip", "address", "add", $"{Gateway}/24", "dev", "eth0"], Test);
-        await network.Client.RunAsync(["sysctl", "-qw", "net.ipv4.conf.all.proxy_arp=1", "net.ipv4.ip_forward=1"], Test);
+        await network.Client.RunAsync(
+            ["sysctl", "-qw", "net.ipv4.conf.all.proxy_arp=1", "net.ipv4.ip_forward=1"],
+            Test
+        );
         await network.Client.RunAsync(["ip", "route", "add", "default", "dev", "lo"], Test);
         var cable = IPAddress.Parse("10.99.0.12");
         await peer.RunAsync(["ip", "address", "add", $"{cable}/32", "dev", "lo"], Test);
         var floating = TestNetwork.FloatingAddress(7);
 
-        SampleAnswer Ask(TimeSpan limit) => here.Within(() => probe.Ask(new SampleQuestion([Gateway], [cable], MonotonicClock.Now, limit) { Held = [floating] }, Test));
+        SampleAnswer Ask(TimeSpan limit) =>
+            here.Within(() =>
+                probe.Ask(new SampleQuestion([Gateway], [cable], MonotonicClock.Now, limit) { Held = [floating] }, Test)
+            );
 
         Assert.Equal(new SampleAnswer(true, true, true), Ask(Long));
 
@@ -88,7 +114,10 @@ public sealed class ArbitrationProbeTests
         using var probe = new ArbitrationProbe();
         await network.Client.RunAsync(["ip", "address", "add", $"{Gateway}/24", "dev", "eth0"], Test);
 
-        SampleAnswer Ask(TimeSpan limit) => here.Within(() => probe.Ask(new SampleQuestion([Gateway], [peer.Address], MonotonicClock.Now, limit), Test));
+        SampleAnswer Ask(TimeSpan limit) =>
+            here.Within(() =>
+                probe.Ask(new SampleQuestion([Gateway], [peer.Address], MonotonicClock.Now, limit), Test)
+            );
 
         Assert.Equal(new SampleAnswer(true, true, true), Ask(Long));
         await here.RunAsync(["ip", "link", "set", "eth0", "down"], Test);
@@ -101,7 +130,12 @@ public sealed class ArbitrationProbeTests
     public async Task Ask_TooLate_NobodyHasAnswered()
     {
         using var probe = new ArbitrationProbe();
-        var late = new SampleQuestion([IPAddress.Loopback], [IPAddress.Loopback], MonotonicClock.Now - TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(1));
+        var late = new SampleQuestion(
+            [IPAddress.Loopback],
+            [IPAddress.Loopback],
+            MonotonicClock.Now - TimeSpan.FromSeconds(1),
+            TimeSpan.FromSeconds(1)
+        );
         Assert.Equal(default, await probe.AskAsync(late, Test));
     }
 }

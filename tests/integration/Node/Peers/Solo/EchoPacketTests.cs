@@ -20,8 +20,22 @@ public sealed class EchoPacketTests
     [Fact]
     public void NonceOf_ReplyOfEitherFamily_TheNonceOfTheRequest()
     {
-        Assert.Equal(Nonce, EchoPacket.NonceOf(Reply(EchoPacket.Request(AddressFamily.InterNetwork, 7, Nonce)), AddressFamily.InterNetwork, hasIpHeader: false));
-        Assert.Equal(Nonce, EchoPacket.NonceOf(Reply(EchoPacket.Request(AddressFamily.InterNetworkV6, 7, Nonce)), AddressFamily.InterNetworkV6, hasIpHeader: false));
+        Assert.Equal(
+            Nonce,
+            EchoPacket.NonceOf(
+                Reply(EchoPacket.Request(AddressFamily.InterNetwork, 7, Nonce)),
+                AddressFamily.InterNetwork,
+                hasIpHeader: false
+            )
+        );
+        Assert.Equal(
+            Nonce,
+            EchoPacket.NonceOf(
+                Reply(EchoPacket.Request(AddressFamily.InterNetworkV6, 7, Nonce)),
+                AddressFamily.InterNetworkV6,
+                hasIpHeader: false
+            )
+        );
         byte[] raw = [0x46, .. new byte[23], .. Reply(EchoPacket.Request(AddressFamily.InterNetwork, 7, Nonce))];
         Assert.Equal(Nonce, EchoPacket.NonceOf(raw, AddressFamily.InterNetwork, hasIpHeader: true));
     }
@@ -37,7 +51,8 @@ public sealed class EchoPacketTests
         {
             var bytes = new byte[length];
             random.NextBytes(bytes);
-            if (length > 0 && bytes[0] == 0) bytes[0] = 1;
+            if (length > 0 && bytes[0] == 0)
+                bytes[0] = 1;
             Assert.Empty(EchoPacket.NonceOf(bytes, AddressFamily.InterNetwork, hasIpHeader: false).ToArray());
             _ = EchoPacket.NonceOf(bytes, AddressFamily.InterNetwork, hasIpHeader: true);
         }
@@ -47,15 +62,27 @@ public sealed class EchoPacketTests
     public void Answers_OfArp_OnlyToThisQuestionAndThisInterface()
     {
         var (asked, own) = (IPAddress.Parse("10.88.0.1"), IPAddress.Parse("10.88.0.11"));
-        byte[] Answer(string to, string targetMac, string operation = "0002") => Convert.FromHexString(
-            "02000088000B" + "020000880001" + "0806" + "000108000604" + operation + "020000880001" + "0A580001" + targetMac + to);
+        byte[] Answer(string to, string targetMac, string operation = "0002") =>
+            Convert.FromHexString(
+                "02000088000B"
+                    + "020000880001"
+                    + "0806"
+                    + "000108000604"
+                    + operation
+                    + "020000880001"
+                    + "0A580001"
+                    + targetMac
+                    + to
+            );
         Assert.True(AnnouncementFrames.Answers(asked, Mac, own, Answer("0A58000B", "02000088000B")));
         Assert.True(AnnouncementFrames.Answers(asked, Mac, IPAddress.Any, Answer("00000000", "02000088000B")));
         // None of these is a valid answer: one to an earlier sample, one to another host, an announcement, one about another address, and a truncated packet.
         Assert.False(AnnouncementFrames.Answers(asked, Mac, IPAddress.Any, Answer("0A58000B", "02000088000B")));
         Assert.False(AnnouncementFrames.Answers(asked, Mac, own, Answer("0A58000B", "02000088000C")));
         Assert.False(AnnouncementFrames.Answers(asked, Mac, own, Answer("0A58000B", "02000088000B", "0001")));
-        Assert.False(AnnouncementFrames.Answers(IPAddress.Parse("10.88.0.2"), Mac, own, Answer("0A58000B", "02000088000B")));
+        Assert.False(
+            AnnouncementFrames.Answers(IPAddress.Parse("10.88.0.2"), Mac, own, Answer("0A58000B", "02000088000B"))
+        );
         Assert.False(AnnouncementFrames.Answers(asked, Mac, own, Answer("0A58000B", "02000088000B").AsSpan(0, 41)));
     }
 }

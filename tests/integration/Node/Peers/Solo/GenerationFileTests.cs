@@ -32,7 +32,10 @@ public sealed class GenerationFileTests : IDisposable
         var read = _file.Read();
         Assert.Equal(Second, read.Generation);
         Assert.Equal(table.Promises, read.Promises);
-        Assert.Equal(new LogGeneration("2 n-1 1795536341968", "raft-2-n-1-1795536341968"), LogGenerations.Present(_spool.Root));
+        Assert.Equal(
+            new LogGeneration("2 n-1 1795536341968", "raft-2-n-1-1795536341968"),
+            LogGenerations.Present(_spool.Root)
+        );
     }
 
     /// <summary>After a restart, a host still knows that a recovery left it behind.</summary>
@@ -96,9 +99,15 @@ public sealed class GenerationFileTests : IDisposable
         Directory.CreateDirectory(Path.Combine(_spool.Root, "raft.removed"));
         string[] others = ["raft", .. Enumerable.Range(1, 5).Select(n => $"raft-1-n2-{n}")];
         foreach (var (name, age) in others.Select((n, i) => (n, i)))
-            Directory.SetLastWriteTimeUtc(Directory.CreateDirectory(Path.Combine(_spool.Root, name)).FullName, DateTime.UnixEpoch.AddHours(-age)); // A clock that went back says nothing.
+            Directory.SetLastWriteTimeUtc(
+                Directory.CreateDirectory(Path.Combine(_spool.Root, name)).FullName,
+                DateTime.UnixEpoch.AddHours(-age)
+            ); // A clock that went back says nothing.
         LogGenerations.RemoveOldest(_spool.Root, present);
-        Assert.Equal(["raft-1-n2-5", "raft-1-n2-4", "raft-1-n2-3", "raft-1-n2-2"], LogGenerations.SetAside(_spool.Root, present));
+        Assert.Equal(
+            ["raft-1-n2-5", "raft-1-n2-4", "raft-1-n2-3", "raft-1-n2-2"],
+            LogGenerations.SetAside(_spool.Root, present)
+        );
         Assert.True(Directory.Exists(Path.Combine(_spool.Root, present.Directory)));
         Assert.True(Directory.Exists(Path.Combine(_spool.Root, "raft.removed")));
     }

@@ -26,19 +26,28 @@ public sealed class PairStories
         using var observer = cluster.Observe();
         var lost = cluster.Network.Now;
         await gone.PowerOffAsync(Test);
-        var taken = await cluster.WithinTimeoutAsync("node2 has node1's address", ct => observer.WaitForAsync(Front1, ct, "node2"), Test);
+        var taken = await cluster.WithinTimeoutAsync(
+            "node2 has node1's address",
+            ct => observer.WaitForAsync(Front1, ct, "node2"),
+            Test
+        );
         Record("host gone to its address on the other one", taken.At - lost);
         await cluster.UntilAsync(survivor, "node2 has everything", s => ClusterOfHosts.IsWithout(s, "node1"), Test);
 
         await RepairAsync(cluster);
         Assert.Equal(before + 1, (await cluster.StatusAsync(gone, Test)).Cluster.Pair!.Generation);
-        var (events1, events2) = (await ClusterOfHosts.EventsAsync(gone, Test), await ClusterOfHosts.EventsAsync(survivor, Test));
+        var (events1, events2) = (
+            await ClusterOfHosts.EventsAsync(gone, Test),
+            await ClusterOfHosts.EventsAsync(survivor, Test)
+        );
         Assert.Contains(events2, e => e.Event == "quorum.solo_entered");
         // One of them may have applied more than the other when it was asked.
         var end = Math.Min(events1[^1].Index, events2[^1].Index);
         Assert.Equal(events2.Last(e => e.Index <= end).Reason, events1.Last(e => e.Index <= end).Reason);
         Assert.Equal(0, observer.DoubleSamples);
-        Assert.Contains(Directory.GetDirectories(gone.Host.SpoolDirectory), d => Path.GetFileName(d).StartsWith($"raft-{before + 1}-node2-", StringComparison.Ordinal));
+        Assert.Contains(Directory.GetDirectories(gone.Host.SpoolDirectory), d =>
+            Path.GetFileName(d).StartsWith($"raft-{before + 1}-node2-", StringComparison.Ordinal)
+        );
     }
 
     [Fact]
@@ -48,11 +57,24 @@ public sealed class PairStories
         var stopped = cluster.Daemons[0];
         using var observer = cluster.Observe();
         Assert.Equal(0, await stopped.TerminateAsync(Test));
-        var taken = await cluster.WithinTimeoutAsync("node2 has node1's address", ct => observer.WaitForAsync(Front1, ct, "node2"), Test);
-        await cluster.UntilAsync("node2 has seen no sign of the other daemon for two D", () => cluster.Network.Now - taken.At > cluster.Timing.DeadAfter * 2, Test);
+        var taken = await cluster.WithinTimeoutAsync(
+            "node2 has node1's address",
+            ct => observer.WaitForAsync(Front1, ct, "node2"),
+            Test
+        );
+        await cluster.UntilAsync(
+            "node2 has seen no sign of the other daemon for two D",
+            () => cluster.Network.Now - taken.At > cluster.Timing.DeadAfter * 2,
+            Test
+        );
         Assert.Equal(["node2"], observer.Changes.Last(c => c.Address.Equals(Front1)).Holders);
         // The guard of the stopped daemon has reported that nothing is left on its host, although that host still answers.
-        await cluster.UntilAsync(cluster.Daemons[1], "node2 goes on alone", s => s.Cluster is { HasQuorum: true, Pair.IsAlone: true }, Test);
+        await cluster.UntilAsync(
+            cluster.Daemons[1],
+            "node2 goes on alone",
+            s => s.Cluster is { HasQuorum: true, Pair.IsAlone: true },
+            Test
+        );
         await RepairAsync(cluster);
         Assert.Equal(0, observer.DoubleSamples);
     }
@@ -66,13 +88,25 @@ public sealed class PairStories
         foreach (var third in new[] { ThirdNode.Witness, ThirdNode.Worker })
         {
             await ApplyAsync(cluster, third);
-            await cluster.UntilAsync(second, $"the {third} votes, and what it has at home runs there", s => HasThird(s, third), Test);
+            await cluster.UntilAsync(
+                second,
+                $"the {third} votes, and what it has at home runs there",
+                s => HasThird(s, third),
+                Test
+            );
             Assert.Equal(ClusterOfHosts.Tokens(before), await TokensOfThePairAsync(cluster));
             await cluster.UntilAsync(first, "it knows that neither may go on alone", s => s.Cluster.Pair is null, Test);
 
             await ApplyAsync(cluster, ThirdNode.None);
             await cluster.UntilAsync(
-                second, "either may go on alone again", s => s.Nodes.Count(n => n.IsVoter) == 2 && s.Cluster.Pair is { MayGoAlone: true } p && p.Generation == before.Cluster.Pair!.Generation, Test);
+                second,
+                "either may go on alone again",
+                s =>
+                    s.Nodes.Count(n => n.IsVoter) == 2
+                    && s.Cluster.Pair is { MayGoAlone: true } p
+                    && p.Generation == before.Cluster.Pair!.Generation,
+                Test
+            );
             Assert.Equal(ClusterOfHosts.Tokens(before), await TokensOfThePairAsync(cluster));
         }
     }
@@ -86,7 +120,10 @@ public sealed class PairStories
         var number = (await cluster.StatusAsync(first, Test)).Cluster.Pair!.Generation + 1;
         using var observer = cluster.Observe();
         // A router that forwards could deliver a delayed keep-alive, from which node1 would learn of the newer generation. Then node1 would not continue with its own.
-        Assert.Equal(0, (await cluster.Network.Client.RunAsync(["sysctl", "-qw", "net.ipv4.ip_forward=0"], Test)).ExitCode);
+        Assert.Equal(
+            0,
+            (await cluster.Network.Client.RunAsync(["sysctl", "-qw", "net.ipv4.ip_forward=0"], Test)).ExitCode
+        );
         await cluster.Network.IsolateAsync(first.Host, Test);
         await cluster.UntilAsync(second, "node2 has everything", s => ClusterOfHosts.IsWithout(s, "node1"), Test);
         await cluster.Network.IsolateAsync(second.Host, Test);
@@ -97,17 +134,23 @@ public sealed class PairStories
         {
             var status = (await cluster.StatusAsync(daemon, Test)).Cluster.Pair!;
             Assert.Equal((number, "node2", "node1"), (status.Generation, status.Owner, status.Lost));
-            Assert.Single(await ClusterOfHosts.EventsAsync(daemon, Test), e => e.Event == "quorum.conflict" && e.Node == "node1");
+            Assert.Single(await ClusterOfHosts.EventsAsync(daemon, Test), e =>
+                e.Event == "quorum.conflict" && e.Node == "node1"
+            );
         }
         // The history follows the log by a moment, and for another one there is no file.
-        await cluster.UntilAsync("node1 has a new history", async _ =>
-        {
-            using var report = new StringWriter();
-            Task asked = DaemonAsk.ReportAsync(first.Host.RunDirectory, ["--since=1h", "--json"], report);
-            await Task.WhenAny(asked);
-            return report.ToString().Contains($"{{\"name\":\"raft-{number}-node1-", StringComparison.Ordinal)
-                && Directory.GetFiles(first.Host.SpoolDirectory, $"audit.db.raft-{number}-node1-*").Length > 0;
-        }, Test);
+        await cluster.UntilAsync(
+            "node1 has a new history",
+            async _ =>
+            {
+                using var report = new StringWriter();
+                Task asked = DaemonAsk.ReportAsync(first.Host.RunDirectory, ["--since=1h", "--json"], report);
+                await Task.WhenAny(asked);
+                return report.ToString().Contains($"{{\"name\":\"raft-{number}-node1-", StringComparison.Ordinal)
+                    && Directory.GetFiles(first.Host.SpoolDirectory, $"audit.db.raft-{number}-node1-*").Length > 0;
+            },
+            Test
+        );
         Assert.Equal(0, observer.DoubleSamples);
     }
 
@@ -122,7 +165,12 @@ public sealed class PairStories
         await cluster.UntilAsync(last, "node2 has everything", s => ClusterOfHosts.IsWithout(s, "node1"), Test);
         await last.PowerOffAsync(Test);
         await BootAsync(last);
-        await cluster.UntilAsync(last, "node2 has everything again, after initdead", s => ClusterOfHosts.IsWithout(s, "node1"), Test);
+        await cluster.UntilAsync(
+            last,
+            "node2 has everything again, after initdead",
+            s => ClusterOfHosts.IsWithout(s, "node1"),
+            Test
+        );
 
         await last.PowerOffAsync(Test);
         await BootAsync(other);
@@ -130,7 +178,9 @@ public sealed class PairStories
         await cluster.UntilAsync(other, "node1 listens, and has no quorum", s => !s.Cluster.HasQuorum, Test);
         Assert.Equal(CommandOutcome.Committed, (await other.Control.CommandAsync(request, Test)).Outcome);
         await cluster.UntilAsync(other, "node1 has everything", s => ClusterOfHosts.IsWithout(s, "node2"), Test);
-        Assert.Contains(await ClusterOfHosts.EventsAsync(other, Test), e => e.Event == "quorum.solo_entered" && e.Reason.Contains("its plug is in my hand", StringComparison.Ordinal));
+        Assert.Contains(await ClusterOfHosts.EventsAsync(other, Test), e =>
+            e.Event == "quorum.solo_entered" && e.Reason.Contains("its plug is in my hand", StringComparison.Ordinal)
+        );
 
         await RepairAsync(cluster);
         Assert.Equal(0, observer.DoubleSamples);
@@ -141,15 +191,25 @@ public sealed class PairStories
     {
         Assert.SkipUnless(TestNetwork.IsAvailable, TestNetwork.WhyUnavailable);
         var cluster = await ClusterOfHosts.StartAsync(
-            ClusterTiming.Story, "",
-            h => File.WriteAllText(Path.Combine(h.ConfigurationDirectory, "cm.cfg"), PairConfiguration.Text(ClusterTiming.Story, h.Number == 3 ? ThirdNode.Witness : ThirdNode.None)),
-            Test);
+            ClusterTiming.Story,
+            "",
+            h =>
+                File.WriteAllText(
+                    Path.Combine(h.ConfigurationDirectory, "cm.cfg"),
+                    PairConfiguration.Text(ClusterTiming.Story, h.Number == 3 ? ThirdNode.Witness : ThirdNode.None)
+                ),
+            Test
+        );
         return await cluster.ReadyAsync(async () =>
         {
             await UntilWellAsync(cluster);
             // Silence counts only after the other node has answered on the way to the arbitrator (T1). A new daemon asks once in each D.
             var well = cluster.Network.Now;
-            await cluster.UntilAsync("both have asked", () => cluster.Network.Now - well > cluster.Timing.DeadAfter * 2, Test);
+            await cluster.UntilAsync(
+                "both have asked",
+                () => cluster.Network.Now - well > cluster.Timing.DeadAfter * 2,
+                Test
+            );
         });
     }
 
@@ -165,9 +225,14 @@ public sealed class PairStories
         foreach (var daemon in cluster.Daemons[..2])
         {
             await cluster.UntilAsync(
-                daemon, "everything runs at home, and either may go on alone",
-                s => s.Cluster is { HasQuorum: true, Pair: { MayGoAlone: true, IsAlone: false } }
-                    && s.Slots.Length == 5 && s.Slots.All(l => l.Phase == SlotPhase.Started && l.Owner == l.Home), Test);
+                daemon,
+                "everything runs at home, and either may go on alone",
+                s =>
+                    s.Cluster is { HasQuorum: true, Pair: { MayGoAlone: true, IsAlone: false } }
+                    && s.Slots.Length == 5
+                    && s.Slots.All(l => l.Phase == SlotPhase.Started && l.Owner == l.Home),
+                Test
+            );
         }
     }
 
@@ -196,5 +261,7 @@ public sealed class PairStories
     }
 
     private static void Record(string what, TimeSpan time) =>
-        TestContext.Current.TestOutputHelper?.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{what}: {time.TotalMilliseconds:0} ms"));
+        TestContext.Current.TestOutputHelper?.WriteLine(
+            string.Create(CultureInfo.InvariantCulture, $"{what}: {time.TotalMilliseconds:0} ms")
+        );
 }

@@ -29,25 +29,29 @@ public sealed class ListPushTests : IDisposable
     private static readonly CopyName List = new("testfs", IsList: true);
     private static readonly SyncRequest Request = new("testfs", Primary: "a", Backup: "b");
 
-    private static readonly ClusterDefinition Definition = CmConfigReader.Read("""
-        [CM_SERVER]
-        [CM_CRONTABS]
-        jobs, /etc/drcm/crontabs/jobs, /etc/cron.d, /etc/drcm/resources/crontab.sh
-        [CM_IPADDRS]
-        web, 192.0.2.9, 24, eth0, /etc/drcm/resources/ipv4addr.sh
-        [CM_NODE]
-        nodename = a
-        hostname = a
-        keep_alive_ip = 192.0.2.1
-        node_floating_ip_addrs = web
-        node_crontabs = jobs
-        [CM_NODE]
-        nodename = b
-        hostname = b
-        keep_alive_ip = 192.0.2.2
-        node_backup_floating_ip_addrs = a:web
-        node_backup_crontabs = a:jobs
-        """).Definition!;
+    private static readonly ClusterDefinition Definition = CmConfigReader
+        .Read(
+            """
+            [CM_SERVER]
+            [CM_CRONTABS]
+            jobs, /etc/drcm/crontabs/jobs, /etc/cron.d, /etc/drcm/resources/crontab.sh
+            [CM_IPADDRS]
+            web, 192.0.2.9, 24, eth0, /etc/drcm/resources/ipv4addr.sh
+            [CM_NODE]
+            nodename = a
+            hostname = a
+            keep_alive_ip = 192.0.2.1
+            node_floating_ip_addrs = web
+            node_crontabs = jobs
+            [CM_NODE]
+            nodename = b
+            hostname = b
+            keep_alive_ip = 192.0.2.2
+            node_backup_floating_ip_addrs = a:web
+            node_backup_crontabs = a:jobs
+            """
+        )
+        .Definition!;
 
     private readonly TemporaryDirectory _directory = new();
     private readonly Wire _wire = new();
@@ -67,10 +71,18 @@ public sealed class ListPushTests : IDisposable
         var safety = new DataSafety(_directory.Root);
         _ = new PushReceiver(B, _wire, _otherBook, new PushGates(_directory["b"], ""), safety, Look);
         _replicator.Connect(
-            Look, (_, _) => Task.FromResult(true),
-            new PushReceiver(A, new Wire { Other = _wire }, _ownBook, gates, safety, Look), null!,
+            Look,
+            (_, _) => Task.FromResult(true),
+            new PushReceiver(A, new Wire { Other = _wire }, _ownBook, gates, safety, Look),
+            null!,
             new ListScripts(
-                A, _directory.Root, runner, new StartedGroups(_directory.Root, isSameBoot: false), new ResourceLogs(ResourceLogsTests.Settings(_directory.Root), TimeProvider.System)));
+                A,
+                _directory.Root,
+                runner,
+                new StartedGroups(_directory.Root, isSameBoot: false),
+                new ResourceLogs(ResourceLogsTests.Settings(_directory.Root), TimeProvider.System)
+            )
+        );
         _replicator.LeaseMoved(MonotonicClock.Now + TimeSpan.FromHours(1));
 
         Task<ClusterState> Look()
@@ -95,7 +107,10 @@ public sealed class ListPushTests : IDisposable
 
         var refused = await AskAsync(ControlProtocol.SyncBegin, Request);
         Assert.False(refused.MayPush);
-        Assert.Equal("b has changes from token 5 that a lacks; compare the two copies, then overwrite that one with SYNC_OVERWRITE=yes sync_testfs.sh", refused.WhyNot);
+        Assert.Equal(
+            "b has changes from token 5 that a lacks; compare the two copies, then overwrite that one with SYNC_OVERWRITE=yes sync_testfs.sh",
+            refused.WhyNot
+        );
 
         Assert.True((await AskAsync(ControlProtocol.SyncBegin, Request with { Overwrite = true })).MayPush);
         Assert.True((await AskAsync(ControlProtocol.SyncEnd, Request with { Overwrite = true, Token = 7 })).MayPush);
@@ -107,7 +122,11 @@ public sealed class ListPushTests : IDisposable
     public async Task HandOver_AllOfAPairMoves_OnePushForWhichEverythingWaits()
     {
         Directory.CreateDirectory(_directory["file_system_sync"]);
-        _directory.Write("file_system_sync/sync_testfs.sh", $"#!/bin/sh\necho $DRCM_ACTION $DRCM_TOKEN >>{_directory["pushed"]}\n", isProgram: true);
+        _directory.Write(
+            "file_system_sync/sync_testfs.sh",
+            $"#!/bin/sh\necho $DRCM_ACTION $DRCM_TOKEN >>{_directory["pushed"]}\n",
+            isProgram: true
+        );
         await AskAsync(ControlProtocol.SyncBegin, Request);
         _state = State(SlotPhase.Revoked);
 
@@ -122,18 +141,40 @@ public sealed class ListPushTests : IDisposable
     }
 
     private static ActionRequest Stop(ResourceId resource, long token) =>
-        new(1, ActionKind.Stop, Definition.Resources.First(r => r.Id == resource), new SlotId(resource, A), new LogIndex(token), "");
+        new(
+            1,
+            ActionKind.Stop,
+            Definition.Resources.First(r => r.Id == resource),
+            new SlotId(resource, A),
+            new LogIndex(token),
+            ""
+        );
 
     private async Task<SyncGrant> AskAsync(string command, SyncRequest request) =>
-        Assert.Single(await _replicator.AnswerAsync(command, request, Posix.EffectiveUser(), Test)) is { Grant: { } grant } ? grant : throw new InvalidOperationException("refused");
+        Assert.Single(await _replicator.AnswerAsync(command, request, Posix.EffectiveUser(), Test))
+            is { Grant: { } grant }
+            ? grant
+            : throw new InvalidOperationException("refused");
 
-    private static ClusterState State(SlotPhase phase) => new()
-    {
-        Definition = Definition,
-        Nodes = new[] { A, B }.ToImmutableSortedDictionary(n => n, n => new NodeState { Id = n, Status = NodeStatus.Up }),
-        Slots = new[] { (Web, 7L), (Jobs, 6L) }.ToImmutableSortedDictionary(
-            s => new SlotId(s.Item1, A), s => new SlotState { Id = new SlotId(s.Item1, A), Phase = phase, Owner = A, Token = new LogIndex(s.Item2) }),
-    };
+    private static ClusterState State(SlotPhase phase) =>
+        new()
+        {
+            Definition = Definition,
+            Nodes = new[] { A, B }.ToImmutableSortedDictionary(
+                n => n,
+                n => new NodeState { Id = n, Status = NodeStatus.Up }
+            ),
+            Slots = new[] { (Web, 7L), (Jobs, 6L) }.ToImmutableSortedDictionary(
+                s => new SlotId(s.Item1, A),
+                s => new SlotState
+                {
+                    Id = new SlotId(s.Item1, A),
+                    Phase = phase,
+                    Owner = A,
+                    Token = new LogIndex(s.Item2),
+                }
+            ),
+        };
 
     /// <summary>Sends requests directly to the handler of the other end.</summary>
     private sealed class Wire : IPeerRequests
@@ -142,9 +183,14 @@ public sealed class ListPushTests : IDisposable
 
         public Wire? Other { get; init; }
 
-        public ValueTask<ReadOnlyMemory<byte>> AskAsync(string member, byte kind, ReadOnlyMemory<byte> request, CancellationToken cancellationToken) =>
-            Other!._handler!(new PeerRequest("a", request), cancellationToken);
+        public ValueTask<ReadOnlyMemory<byte>> AskAsync(
+            string member,
+            byte kind,
+            ReadOnlyMemory<byte> request,
+            CancellationToken cancellationToken
+        ) => Other!._handler!(new PeerRequest("a", request), cancellationToken);
 
-        public void Serve(byte kind, Func<PeerRequest, CancellationToken, ValueTask<ReadOnlyMemory<byte>>> handler) => _handler = handler;
+        public void Serve(byte kind, Func<PeerRequest, CancellationToken, ValueTask<ReadOnlyMemory<byte>>> handler) =>
+            _handler = handler;
     }
 }

@@ -50,14 +50,19 @@ public sealed class MixedPushStories(EarlierReleases releases)
         await cluster.UntilPushedAsync(1);
         await cluster.Hosts.UntilAsync(
             "node2 reports the folder",
-            async _ => await cluster.OnAsync(2, "grep -c drcm-aside /var/spool/drcm/set-aside || :") == "1", Test);
+            async _ => await cluster.OnAsync(2, "grep -c drcm-aside /var/spool/drcm/set-aside || :") == "1",
+            Test
+        );
     }
 
     private async Task<SyncCluster> StartAsync(string options)
     {
         var cluster = await SyncCluster.StartAsync(
-            $"www, ip:front, {Www}, mirror{options}", $"mkdir {Www}; echo 1 >{Www}/index", $"mkdir {Www}",
-            await releases.DaemonAsync("a082b0a6"));
+            $"www, ip:front, {Www}, mirror{options}",
+            $"mkdir {Www}; echo 1 >{Www}/index",
+            $"mkdir {Www}",
+            await releases.DaemonAsync("a082b0a6")
+        );
         await cluster.Hosts.ReadyAsync(() => cluster.UntilEventAsync("sync.finished", "node2 has a complete copy"));
         return cluster;
     }

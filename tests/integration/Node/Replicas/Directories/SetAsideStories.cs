@@ -17,7 +17,9 @@ public sealed class SetAsideStories
     {
         await using var cluster = await SyncCluster.StartAsync(
             $"www, ip:front, {Www}, mirror, handover=0",
-            $"mkdir {Www}; cd {Www}; echo 1 >index; echo 1 >order", $"mkdir {Www}");
+            $"mkdir {Www}; cd {Www}; echo 1 >index; echo 1 >order",
+            $"mkdir {Www}"
+        );
         await cluster.UntilPushedAsync(1);
         await cluster.OnAsync(1, $"cd {Www}; echo new >index; echo new >file; mkdir folder; echo new >folder/a");
         await cluster.OnAsync(2, $"cd {Www}; mkdir file; echo 2 >file/b; echo 2 >folder; echo 2 >unread");
@@ -57,7 +59,8 @@ public sealed class SetAsideStories
             setfacl -m u:nobody:rw,g::- salaries; setfattr -n user.dos -v 1 salaries
             latin=$(printf '.gr\374n'); mkdir $latin; echo 1 >$latin/$latin
             """,
-            $"mkdir {Www}");
+            $"mkdir {Www}"
+        );
         await cluster.OnAsync(1, $"{Push}; rm {Www}/index; echo 2 >{Www}/second");
         await cluster.OnAsync(2, $"echo two >{Www}/local");
 
@@ -70,10 +73,14 @@ public sealed class SetAsideStories
         Assert.Equal("image local salaries", await cluster.OnAsync(1, $"ls {Www} | xargs"));
         Assert.Equal(
             "two user:nobody:rw- group::--- 1 0",
-            await cluster.OnAsync(2, $"""
+            await cluster.OnAsync(
+                2,
+                $"""
                 cd {Www}; echo $(cat local; getfacl salaries | grep -e nobody -e ^group) \
                     $(getfattr --only-values -n user.dos salaries) $(stat -c %b image)
-                """));
+                """
+            )
+        );
     }
 
     [Fact]
@@ -87,7 +94,8 @@ public sealed class SetAsideStories
             $"""
             mkdir /var/small; mount -t tmpfs -o size=65M small /var/small; mkdir {share}; mount -t ramfs bare {share}
             head -c 2M /dev/zero >{share}/large; echo only >{share}/index
-            """);
+            """
+        );
 
         await cluster.UntilEventAsync("sync.failed", $"node2 has no room in {share}.drcm-aside-");
         Assert.Equal("only", await cluster.OnAsync(2, $"test -e {share}/large; cat {share}/index"));
@@ -98,7 +106,8 @@ public sealed class SetAsideStories
         Assert.Equal("index 1", await cluster.OnAsync(2, $"echo $(ls {share}; cat {share}/index)"));
         Assert.Equal(
             "only 2097152",
-            await cluster.OnAsync(2, $"cd {share}.drcm-aside-*/*; echo $(cat index; stat -c %s large)"));
+            await cluster.OnAsync(2, $"cd {share}.drcm-aside-*/*; echo $(cat index; stat -c %s large)")
+        );
     }
 
     [Fact]
@@ -111,7 +120,8 @@ public sealed class SetAsideStories
             $"""
             {account}; chmod 755 /var/run/drcm; chmod 644 /etc/ssh/authorized_of_test
             mkdir {Www}; echo only >{Www}/index; echo stays >{Www}/other; chown -R pusher {Www}
-            """);
+            """
+        );
 
         await cluster.OnAsync(1, Push);
 
@@ -128,7 +138,8 @@ public sealed class SetAsideStories
         await using var cluster = await SyncCluster.StartAsync(
             row,
             $"mkdir {Www}; echo 1 >{Www}/index; echo RsyncCopy {Www} >/etc/drcm/my_cluster_conf/testfs_sync_list.sh",
-            $"mkdir -p {Www}/folder; cd {Www}; echo only | tee {names}");
+            $"mkdir -p {Www}/folder; cd {Www}; echo only | tee {names}"
+        );
         await cluster.OnAsync(1, push);
         Assert.Equal("only only only", await cluster.OnAsync(2, $"cd {Www}; cat {names} | xargs"));
 
@@ -147,7 +158,10 @@ public sealed class SetAsideStories
             printf '%s\n' RYSNC=/var/rsync 'RsyncCopy {Www}' >/etc/drcm/my_cluster_conf/testfs_sync_list.sh
             """;
         await using var cluster = await SyncCluster.StartAsync(
-            "", site, $"mkdir {Www}; echo only >{Www}/late; touch -d yesterday {Www}/late");
+            "",
+            site,
+            $"mkdir {Www}; echo only >{Www}/late; touch -d yesterday {Www}/late"
+        );
 
         await cluster.OnAsync(1, SyncCluster.Script);
 
@@ -159,7 +173,9 @@ public sealed class SetAsideStories
     {
         await using var cluster = await SyncCluster.StartAsync(
             $"www, ip:front, {Www}, mirror",
-            $"mkdir -p {Www}/uploads; mount -t tmpfs disk {Www}/uploads; echo only >{Www}/uploads/a", $"mkdir {Www}");
+            $"mkdir -p {Www}/uploads; mount -t tmpfs disk {Www}/uploads; echo only >{Www}/uploads/a",
+            $"mkdir {Www}"
+        );
         await cluster.OnAsync(1, Push);
 
         await cluster.OnAsync(1, $"umount {Www}/uploads; {Push}");
@@ -179,7 +195,10 @@ public sealed class SetAsideStories
     public async Task Push_OwnerHasLostItsDirectoryAndBeginsANewOne_KeepsTheOnlyCopy(string loss)
     {
         await using var cluster = await SyncCluster.StartAsync(
-            $"www, ip:front, {Www}, mirror", $"mkdir {Www}; echo only >{Www}/a", $"mkdir {Www}");
+            $"www, ip:front, {Www}, mirror",
+            $"mkdir {Www}; echo only >{Www}/a",
+            $"mkdir {Www}"
+        );
         await cluster.OnAsync(1, Push);
 
         await cluster.OnAsync(1, $"{loss}; touch {Www}/app.log; {Push}");
@@ -191,16 +210,22 @@ public sealed class SetAsideStories
     public async Task Push_DirectoryWasEmptyWhileThereWasNoReceiver_KeepsTheOnlyCopy()
     {
         await using var cluster = await SyncCluster.StartAsync(
-            $"www, ip:front, {Www}, mirror", $"mkdir {Www}; echo only >{Www}/a", $"mkdir {Www}");
+            $"www, ip:front, {Www}, mirror",
+            $"mkdir {Www}; echo only >{Www}/a",
+            $"mkdir {Www}"
+        );
         await cluster.OnAsync(1, Push);
         // These daemons declare no node down, so a host that is off becomes the only backup.
-        await cluster.OnAsync(1, """
+        await cluster.OnAsync(
+            1,
+            """
             cp /etc/drcm/cm.cfg /var/both
             grep -v node_backup /var/both >/var/other
             printf '%s\n' '[CM_NODE]' nodename=off hostname=off keep_alive_ip=10.88.0.14 voter=0 >>/var/other
             grep node_backup /var/both >>/var/other
             drcm config apply /var/other
-            """);
+            """
+        );
 
         await cluster.OnAsync(1, $"rm {Www}/a; {Push} || true; touch {Www}/app.log");
         await cluster.OnAsync(1, "drcm config apply /var/both");
@@ -214,7 +239,10 @@ public sealed class SetAsideStories
     {
         const string look = "drcm config check --cluster 2>&1 || true";
         await using var cluster = await SyncCluster.StartAsync(
-            $"www, ip:front, {Www}, mirror", $"mkdir {Www}; echo only >{Www}/a", "true");
+            $"www, ip:front, {Www}, mirror",
+            $"mkdir {Www}; echo only >{Www}/a",
+            "true"
+        );
 
         Assert.Contains("cannot replicate www", await cluster.OnAsync(1, $"{Push} || true; {look}"));
 
@@ -240,7 +268,10 @@ public sealed class SetAsideStories
     public async Task Push_FileChangesWithinOneSecondAndKeepsItsSize_IsCopied()
     {
         await using var cluster = await SyncCluster.StartAsync(
-            $"www, ip:front, {Www}, mirror", $"mkdir {Www}; echo 1 >{Www}/a; touch -d @9.1 {Www}/a", $"mkdir {Www}");
+            $"www, ip:front, {Www}, mirror",
+            $"mkdir {Www}; echo 1 >{Www}/a; touch -d @9.1 {Www}/a",
+            $"mkdir {Www}"
+        );
         await cluster.OnAsync(1, Push);
 
         await cluster.OnAsync(1, $"echo 2 >{Www}/a; touch -d @9.2 {Www}/a; {Push}");
@@ -257,13 +288,18 @@ public sealed class SetAsideStories
             echo RsyncMirror /var/extra >"$(hostname -s)_testfs_sync_list.sh"
             """;
         await using var cluster = await SyncCluster.StartAsync(
-            "", $"{site}\necho 22 >{Www}/index; echo 1 >/var/extra/a",
-            $"{site}\necho 1 >{Www}/index; echo only >/var/extra/b");
+            "",
+            $"{site}\necho 22 >{Www}/index; echo 1 >/var/extra/a",
+            $"{site}\necho 1 >{Www}/index; echo only >/var/extra/b"
+        );
         // The complete push of an earlier script.
-        await cluster.OnAsync(1, """
+        await cluster.OnAsync(
+            1,
+            """
             token=$(drcm sync begin testfs node1 node2 | sed -n 's/^token=//p')
             drcm sync end testfs node1 node2 --token $token
-            """);
+            """
+        );
 
         await cluster.OnAsync(1, SyncCluster.Script);
 
@@ -276,16 +312,21 @@ public sealed class SetAsideStories
     {
         const string list = "/etc/drcm/my_cluster_conf/testfs_sync_list.sh";
         await using var cluster = await SyncCluster.StartAsync(
-            "", $"mkdir {Www}; echo 1 >{Www}/index; echo RsyncCopy {Www} >{list}",
-            $"mkdir {Www}");
+            "",
+            $"mkdir {Www}; echo 1 >{Www}/index; echo RsyncCopy {Www} >{list}",
+            $"mkdir {Www}"
+        );
         await cluster.OnAsync(1, SyncCluster.Script);
         await cluster.OnAsync(2, $"echo only >{Www}/extra; echo own >{Www}/local");
 
-        await cluster.OnAsync(1, $"""
+        await cluster.OnAsync(
+            1,
+            $"""
             echo local >/var/excluded
             printf '%s\n' 'RYSNCargs="--delete --exclude-from=/var/excluded"' 'RsyncMirror {Www}' >{list}
             {SyncCluster.Script}
-            """);
+            """
+        );
         Assert.Equal("extra=only", await cluster.AsideAsync(2, Www));
 
         await cluster.OnAsync(1, $": >/var/excluded; {SyncCluster.Script}");
@@ -300,8 +341,10 @@ public sealed class SetAsideStories
             printf 'RsyncMirror %s\n' {Www} /var/other >/etc/drcm/my_cluster_conf/testfs_sync_list.sh
             """;
         await using var cluster = await SyncCluster.StartAsync(
-            "", $"{site}\necho 1 >{Www}/index; echo 1 >{Www}/old; echo 1 >/var/other/a",
-            $"{site}\necho only >/var/other/b");
+            "",
+            $"{site}\necho 1 >{Www}/index; echo 1 >{Www}/old; echo 1 >/var/other/a",
+            $"{site}\necho only >/var/other/b"
+        );
 
         var said = await cluster.OnAsync(1, SyncCluster.Script);
         Assert.Contains("that the push has replaced are in /var/other.drcm-aside-", said, StringComparison.Ordinal);

@@ -68,16 +68,22 @@ internal sealed class SyncCluster(ClusterOfHosts cluster) : IAsyncDisposable
     public ValueTask DisposeAsync() => cluster.DisposeAsync();
 
     /// <summary>Runs shell text that has to succeed, with the command <c>drcm</c>.</summary>
-    public async Task<string> OnAsync(int node, string text) => (await SyncHost.ShellAsync(
-        cluster.Network.Hosts[node - 1],
-        $"export DOTNET_ROOT={HostDaemon.DotnetRoot}; drcm() {{ {TestPrograms.Cli} \"$@\"; }}\n{text}",
-        Test)).TrimEnd();
+    public async Task<string> OnAsync(int node, string text) =>
+        (
+            await SyncHost.ShellAsync(
+                cluster.Network.Hosts[node - 1],
+                $"export DOTNET_ROOT={HostDaemon.DotnetRoot}; drcm() {{ {TestPrograms.Cli} \"$@\"; }}\n{text}",
+                Test
+            )
+        ).TrimEnd();
 
     /// <summary>Each file that is set aside beside a directory, as <c>NAME=CONTENT</c>.</summary>
-    public Task<string> AsideAsync(int node, string directory) => OnAsync(
-        node,
-        $"shopt -s nullglob; for d in {directory}.drcm-aside-*/*; do (cd $d; grep -rH '' *); done"
-        + " | tr : = | sort | xargs");
+    public Task<string> AsideAsync(int node, string directory) =>
+        OnAsync(
+            node,
+            $"shopt -s nullglob; for d in {directory}.drcm-aside-*/*; do (cd $d; grep -rH '' *); done"
+                + " | tr : = | sort | xargs"
+        );
 
     public async Task MoveAsync(int node)
     {
@@ -86,26 +92,38 @@ internal sealed class SyncCluster(ClusterOfHosts cluster) : IAsyncDisposable
     }
 
     /// <summary>A daemon that has just started refuses pushes until it has read the log and has a lease.</summary>
-    public Task UntilPushedAsync(int node) => cluster.UntilAsync(
-        $"a complete push of node{node}",
-        async _ => await OnAsync(node, "drcm sync run www >/dev/null 2>&1 && echo done || :") == "done", Test);
+    public Task UntilPushedAsync(int node) =>
+        cluster.UntilAsync(
+            $"a complete push of node{node}",
+            async _ => await OnAsync(node, "drcm sync run www >/dev/null 2>&1 && echo done || :") == "done",
+            Test
+        );
 
-    public Task UntilEventAsync(string name, string said) => cluster.UntilEventAsync(
-        cluster.Daemons[2], $"{name}: {said}",
-        e => e.Event == name && e.Reason.Contains(said, StringComparison.Ordinal), Test);
+    public Task UntilEventAsync(string name, string said) =>
+        cluster.UntilEventAsync(
+            cluster.Daemons[2],
+            $"{name}: {said}",
+            e => e.Event == name && e.Reason.Contains(said, StringComparison.Ordinal),
+            Test
+        );
 
-    private async Task UntilOwnerAsync(int node) => await cluster.UntilAllAsync(
-        $"front is on node{node}",
-        s => s.Nodes.All(n => n.Status == NodeStatus.Up)
-            && s.Slots.Any(slot => slot.Phase == SlotPhase.Started && slot.Owner == $"node{node}"),
-        Test);
+    private async Task UntilOwnerAsync(int node) =>
+        await cluster.UntilAllAsync(
+            $"front is on node{node}",
+            s =>
+                s.Nodes.All(n => n.Status == NodeStatus.Up)
+                && s.Slots.Any(slot => slot.Phase == SlotPhase.Started && slot.Owner == $"node{node}"),
+            Test
+        );
 
     private async Task PrepareAsync(int node, string site)
     {
         var host = cluster.Network.Hosts[node - 1];
         await SyncHost.ReadyAsync(host, cluster.Network.Hosts[0], Test);
         await SyncHost.InstallScriptsAsync(host, Test);
-        await OnAsync(node, $"""
+        await OnAsync(
+            node,
+            $"""
             mkdir -p /etc/drcm/my_cluster_conf
             cat >/etc/drcm/my_cluster_conf/my_cluster_info.sh <<END
             PRIMARY_FILESYSTEMS_IP=10.88.0.11 BACKUP_FILESYSTEMS_IP=10.88.0.12 BACKUP_USER=root
@@ -113,6 +131,7 @@ internal sealed class SyncCluster(ClusterOfHosts cluster) : IAsyncDisposable
             export DOTNET_ROOT={HostDaemon.DotnetRoot}
             END
             {site}
-            """);
+            """
+        );
     }
 }

@@ -9,21 +9,34 @@ internal static class SyncHost
 {
     public const string Key = "/etc/drcm/id_sync";
 
-    public static string? WhyUnavailable => new[] { "/usr/bin/rsync", "/usr/sbin/sshd", "/usr/bin/ssh", "/usr/bin/ssh-keygen" }.FirstOrDefault(p => !File.Exists(p)) is { } missing
-        ? $"needs {missing}: install rsync and openssh-server"
-        : TestNetwork.IsAvailable ? null : TestNetwork.WhyUnavailable;
+    public static string? WhyUnavailable =>
+        new[] { "/usr/bin/rsync", "/usr/sbin/sshd", "/usr/bin/ssh", "/usr/bin/ssh-keygen" }.FirstOrDefault(p =>
+            !File.Exists(p)
+        )
+            is { } missing
+            ? $"needs {missing}: install rsync and openssh-server"
+        : TestNetwork.IsAvailable ? null
+        : TestNetwork.WhyUnavailable;
 
     /// <summary>Creates one pair of keys for the whole network. Call it before any host is prepared.</summary>
     public static async Task MakeKeysAsync(TestHost first, CancellationToken cancellationToken) =>
-        await ShellAsync(first, $"ssh-keygen -q -t ed25519 -N '' -f {Key} && ssh-keygen -q -t ed25519 -N '' -f /etc/drcm/id_host", cancellationToken);
+        await ShellAsync(
+            first,
+            $"ssh-keygen -q -t ed25519 -N '' -f {Key} && ssh-keygen -q -t ed25519 -N '' -f /etc/drcm/id_host",
+            cancellationToken
+        );
 
     /// <summary>Call it after each power-on. Shells of its sshd use the empty home directory (<see cref="TestRun.Home"/>).</summary>
     public static async Task ReadyAsync(TestHost host, TestHost first, CancellationToken cancellationToken)
     {
         foreach (var name in new[] { "id_sync", "id_sync.pub", "id_host", "id_host.pub" })
         {
-            var (from, to) = (Path.Combine(first.ConfigurationDirectory, name), Path.Combine(host.ConfigurationDirectory, name));
-            if (from != to) File.Copy(from, to, overwrite: true);
+            var (from, to) = (
+                Path.Combine(first.ConfigurationDirectory, name),
+                Path.Combine(host.ConfigurationDirectory, name)
+            );
+            if (from != to)
+                File.Copy(from, to, overwrite: true);
         }
         await ShellAsync(
             host,
@@ -38,14 +51,17 @@ internal static class SyncHost
             # It goes to the background first, and writes this file when it listens.
             until [ -s /run/sshd.pid ]; do :; done
             """,
-            cancellationToken);
+            cancellationToken
+        );
     }
 
     /// <summary>Installs the scripts of this repository, and configures their ssh key. Call it after each power-on.</summary>
-    public static Task InstallScriptsAsync(TestHost host, CancellationToken cancellationToken) => ShellAsync(
-        host,
-        $"cp -r {RepositoryScripts.Root}/etc/utils {RepositoryScripts.Root}/etc/file_system_sync /etc/drcm/; : >/etc/fstab; printf 'IdentityFile {Key}\n' >>/etc/ssh/ssh_config",
-        cancellationToken);
+    public static Task InstallScriptsAsync(TestHost host, CancellationToken cancellationToken) =>
+        ShellAsync(
+            host,
+            $"cp -r {RepositoryScripts.Root}/etc/utils {RepositoryScripts.Root}/etc/file_system_sync /etc/drcm/; : >/etc/fstab; printf 'IdentityFile {Key}\n' >>/etc/ssh/ssh_config",
+            cancellationToken
+        );
 
     public static async Task<string> ShellAsync(TestHost host, string text, CancellationToken cancellationToken)
     {

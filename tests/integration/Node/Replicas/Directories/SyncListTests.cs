@@ -15,10 +15,17 @@ public sealed class SyncListTests : IDisposable
 
     public SyncListTests()
     {
-        _shell.StandIn("drcm", "[ $2 != begin ] || printf 'side=primary\\nactive=primary\\nmay_push=yes\\ntoken=1\\npeer_lock=peer\\nown_lock=%s\\n' $dir/own");
+        _shell.StandIn(
+            "drcm",
+            "[ $2 != begin ] || printf 'side=primary\\nactive=primary\\nmay_push=yes\\ntoken=1\\npeer_lock=peer\\nown_lock=%s\\n' $dir/own"
+        );
         _shell.WriteProgram("bin/rsync", "echo \"copied ${*: -2:1}\" >>$dir/calls");
-        foreach (var name in new[] { "ssh", "logger" }) _shell.WriteProgram($"bin/{name}", "");
-        _shell.Write("my_cluster_conf/my_cluster_info.sh", "CLUSTER_NAME=web BACKUP_USER=root PRIMARY_FILESYSTEMS_IP=127.0.0.11 BACKUP_FILESYSTEMS_IP=127.0.0.12\n");
+        foreach (var name in new[] { "ssh", "logger" })
+            _shell.WriteProgram($"bin/{name}", "");
+        _shell.Write(
+            "my_cluster_conf/my_cluster_info.sh",
+            "CLUSTER_NAME=web BACKUP_USER=root PRIMARY_FILESYSTEMS_IP=127.0.0.11 BACKUP_FILESYSTEMS_IP=127.0.0.12\n"
+        );
         foreach (var name in new[] { "a", "b" })
         {
             Directory.CreateDirectory(_shell[name]);
@@ -48,7 +55,9 @@ public sealed class SyncListTests : IDisposable
 
     [Theory]
     [InlineData("RsyncMirror $A\nRsyncCopy $B")]
-    [InlineData("for d in $A $B; do RsyncMirror $d; done | cat\n[ -d /nonexistent ] && RsyncMirror /nonexistent\nfound=$(grep nothing /dev/null)\n")]
+    [InlineData(
+        "for d in $A $B; do RsyncMirror $d; done | cat\n[ -d /nonexistent ] && RsyncMirror /nonexistent\nfound=$(grep nothing /dev/null)\n"
+    )]
     [InlineData("RsyncMirror $A &\nRsyncMirror $B\n")]
     public async Task SyncList_AnyGoodShell_CopiesEachDirectoryOnceAndIsComplete(string list)
     {
@@ -56,7 +65,10 @@ public sealed class SyncListTests : IDisposable
 
         Assert.True(result.Succeeded, result.Output);
         var calls = _shell.Calls.Split('\n', StringSplitOptions.RemoveEmptyEntries);
-        Assert.Equal([$"copied {_shell["a"]}/", $"copied {_shell["b"]}/"], calls.Where(c => c.StartsWith("copied", StringComparison.Ordinal)).Order(StringComparer.Ordinal));
+        Assert.Equal(
+            [$"copied {_shell["a"]}/", $"copied {_shell["b"]}/"],
+            calls.Where(c => c.StartsWith("copied", StringComparison.Ordinal)).Order(StringComparer.Ordinal)
+        );
         Assert.StartsWith("drcm sync end", calls[^1], StringComparison.Ordinal);
     }
 
@@ -74,7 +86,11 @@ public sealed class SyncListTests : IDisposable
     /// <summary><c>$A</c> and <c>$B</c> in the list are two directories.</summary>
     private Task<ScriptResult> RunAsync(string list)
     {
-        _shell.Write(List, list.Replace("$A", _shell["a"], StringComparison.Ordinal).Replace("$B", _shell["b"], StringComparison.Ordinal));
+        _shell.Write(
+            List,
+            list.Replace("$A", _shell["a"], StringComparison.Ordinal)
+                .Replace("$B", _shell["b"], StringComparison.Ordinal)
+        );
         return _shell.RunAsync($"export dir; {RepositoryScripts.Root}/etc/file_system_sync/sync_testfs.sh");
     }
 }

@@ -22,23 +22,36 @@ public sealed class SyncScriptTests
 
         // my_cluster_info.sh is missing: the script creates it, and names the missing values.
         await SayAsync(one, "primary", "primary", mayPush: true);
-        await RunAsync(one, "sync_testfs.sh", 1, "my_cluster_info.sh was not there; an empty one has been written", "PRIMARY_FILESYSTEMS_IP has no value");
+        await RunAsync(
+            one,
+            "sync_testfs.sh",
+            1,
+            "my_cluster_info.sh was not there; an empty one has been written",
+            "PRIMARY_FILESYSTEMS_IP has no value"
+        );
         foreach (var host in new[] { one, two })
         {
-            await WriteAsync(host, $"{Conf}/my_cluster_info.sh", """
+            await WriteAsync(
+                host,
+                $"{Conf}/my_cluster_info.sh",
+                """
                 export PRIMARY_FILESYSTEMS_IP="10.88.0.11"
                 export BACKUP_FILESYSTEMS_IP="10.88.0.12"
                 export PRIMARY_FILESYSTEMS_KEEPALIVE_IP="node1"
                 export BACKUP_USER="root"
                 export CLUSTER_NAME="TEST1" BACKUP_STORAGE_SERVER="10.88.0.12" BACKUP_STORAGE_LOCATION="/var/backups"
-                """);
+                """
+            );
         }
 
         // On the backup node, while the primary one serves, the output is word for word as documented.
         await SayAsync(two, "backup", "primary", mayPush: false, "node1 owns it, and pushes it");
         var quiet = await RunAsync(two, "sync_testfs.sh", 0, $"{Conf}/testfs_sync_list.sh was not there");
         Assert.Contains(
-            "Checking to see if failback sync flag exists\nWe have no sync flag for testfs files\nNo file sync to primary cluster node will be performed\n", quiet, StringComparison.Ordinal);
+            "Checking to see if failback sync flag exists\nWe have no sync flag for testfs files\nNo file sync to primary cluster node will be performed\n",
+            quiet,
+            StringComparison.Ordinal
+        );
 
         // The primary node pushes to the backup node.
         await SyncHost.ShellAsync(one, $"mkdir {Files}; echo 1 >{Files}/a; echo 1 >{Files}/b", Test);
@@ -48,21 +61,42 @@ public sealed class SyncScriptTests
         await SyncHost.ShellAsync(two, $"mkdir {Files}; echo old >{Files}/stray", Test);
         await RunAsync(one, "sync_testfs.sh", 0, $"INFO - {Files} replicated to 10.88.0.12");
         Assert.Equal("a b\n", await ListAsync(two));
-        Assert.EndsWith("sync end testfs node1 10.88.0.12 --token 7\n", await SyncHost.ShellAsync(one, "cat /etc/drcm/asked", Test), StringComparison.Ordinal);
+        Assert.EndsWith(
+            "sync end testfs node1 10.88.0.12 --token 7\n",
+            await SyncHost.ShellAsync(one, "cat /etc/drcm/asked", Test),
+            StringComparison.Ordinal
+        );
 
         // The ssh key is missing: the message has the remedy, and is also in the system log, because cron discards the output.
         await SyncHost.ShellAsync(one, $"mv {SyncHost.Key} {SyncHost.Key}.away", Test);
-        await RunAsync(one, "sync_testfs.sh", 1, "ssh to root@10.88.0.12 failed, see above; it needs a key without a passphrase in authorized_keys");
+        await RunAsync(
+            one,
+            "sync_testfs.sh",
+            1,
+            "ssh to root@10.88.0.12 failed, see above; it needs a key without a passphrase in authorized_keys"
+        );
         await SyncHost.ShellAsync(one, $"mv {SyncHost.Key}.away {SyncHost.Key}", Test);
-        Assert.Contains("-t drcm-sync -p user.err -- sync_testfs.sh: ERROR - ssh to root@10.88.0.12 failed", await SyncHost.ShellAsync(one, "cat /etc/drcm/logged", Test), StringComparison.Ordinal);
+        Assert.Contains(
+            "-t drcm-sync -p user.err -- sync_testfs.sh: ERROR - ssh to root@10.88.0.12 failed",
+            await SyncHost.ShellAsync(one, "cat /etc/drcm/logged", Test),
+            StringComparison.Ordinal
+        );
 
         // RsyncCopy keeps files that the source has deleted. SYNC_OVERWRITE of an operator is passed to both calls of drcm.
         await WriteAsync(one, $"{Conf}/www_sync_list.sh", $"RsyncCopy {Files}\n");
         await SyncHost.ShellAsync(one, $"rm {Files}/b", Test);
         await RunAsync(one, "sync_www.sh", 0);
         Assert.Equal("a b\n", await ListAsync(two));
-        Assert.DoesNotContain("--overwrite", await SyncHost.ShellAsync(one, "cat /etc/drcm/asked", Test), StringComparison.Ordinal);
-        await SyncHost.ShellAsync(one, "SYNC_OVERWRITE=yes DRCM=/etc/drcm/bin/drcm /etc/drcm/file_system_sync/sync_www.sh", Test);
+        Assert.DoesNotContain(
+            "--overwrite",
+            await SyncHost.ShellAsync(one, "cat /etc/drcm/asked", Test),
+            StringComparison.Ordinal
+        );
+        await SyncHost.ShellAsync(
+            one,
+            "SYNC_OVERWRITE=yes DRCM=/etc/drcm/bin/drcm /etc/drcm/file_system_sync/sync_www.sh",
+            Test
+        );
         Assert.EndsWith(
             $"""
             sync begin www node1 10.88.0.12 --sets-aside --overwrite
@@ -71,7 +105,9 @@ public sealed class SyncScriptTests
             sync end www node1 10.88.0.12 --token 7 --overwrite
 
             """,
-            await SyncHost.ShellAsync(one, "cat /etc/drcm/asked", Test), StringComparison.Ordinal);
+            await SyncHost.ShellAsync(one, "cat /etc/drcm/asked", Test),
+            StringComparison.Ordinal
+        );
 
         // The script refuses to push while another push to the host runs, if fstab would mount the directory, or if it is empty. It never reports such a push as complete.
         await SyncHost.ShellAsync(one, "rm /etc/drcm/asked", Test);
@@ -81,7 +117,12 @@ public sealed class SyncScriptTests
             await RunAsync(one, "sync_testfs.sh", 1, "another push to 10.88.0.12 is under way");
         }
         await SyncHost.ShellAsync(one, $"echo '/dev/sdz1 {Files} ext4 defaults 0 0' >/etc/fstab", Test);
-        await RunAsync(one, "sync_testfs.sh", 1, $"{Files} is not mounted: {Files} is not pushed over a copy that may be full");
+        await RunAsync(
+            one,
+            "sync_testfs.sh",
+            1,
+            $"{Files} is not mounted: {Files} is not pushed over a copy that may be full"
+        );
         await SyncHost.ShellAsync(one, $": >/etc/fstab; rm {Files}/a", Test);
         await RunAsync(one, "sync_testfs.sh", 1, $"{Files} is empty: it is not pushed over a copy that may be full");
         await WriteAsync(one, $"{Conf}/testfs_sync_list.sh", "RsyncMirror (\n");
@@ -92,7 +133,11 @@ public sealed class SyncScriptTests
         await SayAsync(one, "primary", "backup", mayPush: false, "node2 owns it");
         await RunAsync(one, "sync_testfs.sh", 1, "The file systems have failed over to the backup node");
         Assert.Equal("a b\n", await ListAsync(two));
-        Assert.DoesNotContain("sync end", await SyncHost.ShellAsync(one, "cat /etc/drcm/asked", Test), StringComparison.Ordinal);
+        Assert.DoesNotContain(
+            "sync end",
+            await SyncHost.ShellAsync(one, "cat /etc/drcm/asked", Test),
+            StringComparison.Ordinal
+        );
 
         // After a failover, the backup node waits for the primary one, then pushes back to it.
         await WriteAsync(two, $"{Conf}/testfs_sync_list.sh", $"RsyncMirror {Files}\n");
@@ -117,26 +162,49 @@ public sealed class SyncScriptTests
         {
             await SyncHost.ReadyAsync(host, one, Test);
             await SyncHost.InstallScriptsAsync(host, Test);
-            await WriteAsync(host, "/etc/drcm/bin/drcm", "#!/bin/bash\necho \"$@\" >>/etc/drcm/asked\n[ $2 != begin ] || cat /etc/drcm/answer\n");
+            await WriteAsync(
+                host,
+                "/etc/drcm/bin/drcm",
+                "#!/bin/bash\necho \"$@\" >>/etc/drcm/asked\n[ $2 != begin ] || cat /etc/drcm/answer\n"
+            );
             await WriteAsync(host, "/etc/drcm/bin/logger", "#!/bin/bash\necho \"$@\" >>/etc/drcm/logged\n");
-            await SyncHost.ShellAsync(host, "chmod 755 /etc/drcm/bin/*; mkdir -p /var/backups; touch /run/peer.lock", Test);
+            await SyncHost.ShellAsync(
+                host,
+                "chmod 755 /etc/drcm/bin/*; mkdir -p /var/backups; touch /run/peer.lock",
+                Test
+            );
         }
     }
 
-    private static Task SayAsync(TestHost host, string side, string active, bool mayPush, string whyNot = "") => WriteAsync(
-        host, "/etc/drcm/answer",
-        $"side={side}\nactive={active}\nmay_push={(mayPush ? "yes" : "no")}\nwhy_not={whyNot}\ntoken=7\npeer_lock=/run/peer.lock\nown_lock=/run/own.lock\n");
+    private static Task SayAsync(TestHost host, string side, string active, bool mayPush, string whyNot = "") =>
+        WriteAsync(
+            host,
+            "/etc/drcm/answer",
+            $"side={side}\nactive={active}\nmay_push={(mayPush ? "yes" : "no")}\nwhy_not={whyNot}\ntoken=7\npeer_lock=/run/peer.lock\nown_lock=/run/own.lock\n"
+        );
 
     private static async Task<string> RunAsync(TestHost host, string script, int exitCode, params string[] said)
     {
-        var result = await host.RunAsync(["env", "PATH=/etc/drcm/bin:/usr/bin:/bin", "HOME=/nonexistent", $"/etc/drcm/file_system_sync/{script}"], Test);
+        var result = await host.RunAsync(
+            ["env", "PATH=/etc/drcm/bin:/usr/bin:/bin", "HOME=/nonexistent", $"/etc/drcm/file_system_sync/{script}"],
+            Test
+        );
         Assert.True(result.ExitCode == exitCode, $"{script}: exit {result.ExitCode}: {result.Output}");
-        Assert.All(said, text => Assert.True(result.Output.Contains(text, StringComparison.Ordinal), $"{script}: not said: {text}\n{result.Output}"));
+        Assert.All(said, text =>
+            Assert.True(
+                result.Output.Contains(text, StringComparison.Ordinal),
+                $"{script}: not said: {text}\n{result.Output}"
+            )
+        );
         return result.Output;
     }
 
     private static Task<string> ListAsync(TestHost host) => SyncHost.ShellAsync(host, $"ls {Files} | xargs", Test);
 
     private static Task WriteAsync(TestHost host, string path, string text) =>
-        SyncHost.ShellAsync(host, $"mkdir -p \"$(dirname {path})\"; cat >{path} <<'END_OF_FILE'\n{text}\nEND_OF_FILE\n", Test);
+        SyncHost.ShellAsync(
+            host,
+            $"mkdir -p \"$(dirname {path})\"; cat >{path} <<'END_OF_FILE'\n{text}\nEND_OF_FILE\n",
+            Test
+        );
 }

@@ -21,14 +21,17 @@ public sealed class SyncSettingTests
     {
         await using var network = await ReadyAsync();
         var (one, two) = (network.Hosts[0], network.Hosts[1]);
-        await OnAsync(one, """
+        await OnAsync(
+            one,
+            """
             echo 'ann:x:1501:1::/:' >>/etc/passwd
             echo 1 | tee a/salaries b/extra; chown ann a/salaries; truncate -s 30M a/image
             setfacl -m u:nobody:rw,g::- a/salaries; setfattr -n user.DOSATTRIB -v 1 a/salaries
             echo 'RYSNCargs="-AavPh --delete --sparse --exclude=*.conf"' >>$conf/my_cluster_info.sh
             echo 'RsyncMirror /var/files/a' >$conf/otherfilesystems_sync_list.sh
             echo 'RsyncCopy /var/files/b' >$conf/${HOSTNAME%%.*}_otherfilesystems_sync_list.sh
-            """);
+            """
+        );
         await OnAsync(two, "echo 'ann:x:1502:1::/:' >>/etc/passwd; touch a/local.conf a/stray");
 
         await OnAsync(one, "sync_other.sh; grep -q 'b replicated' ./*-other-filesystem-sync.log");
@@ -39,18 +42,24 @@ public sealed class SyncSettingTests
         Assert.Equal(await OnAsync(one, attributes), await OnAsync(two, attributes));
 
         // A script of the site, whose options do not delete.
-        await OnAsync(one, """
+        await OnAsync(
+            one,
+            """
             mv a/image a/new; echo 'RYSNCargs=-av; RsyncMirror /var/files/a' >$conf/own_sync_list.sh
             bash -c 'export SERVICENAME=own; . /etc/drcm/file_system_sync/sync_file_system_include.sh'
-            """);
+            """
+        );
         Assert.Equal("a/image a/local.conf a/new a/salaries\n", await OnAsync(two, "echo a/*"));
 
         foreach (var option in (string[])["-avn", "--remove-source-files", "--rsync-path=x"])
         {
-            var said = await OnAsync(one, $"""
+            var said = await OnAsync(
+                one,
+                $"""
                 echo 'RYSNCargs={option}; RsyncMirror /var/files/a' >$conf/www_sync_list.sh
                 sync_www.sh || echo refused; test -e a/new
-                """);
+                """
+            );
             Assert.Matches($"ERROR - remove {option} from RYSNCargs.*\nrefused\n$", said);
         }
     }
@@ -62,10 +71,13 @@ public sealed class SyncSettingTests
         var (one, two) = (network.Hosts[0], network.Hosts[1]);
         await OnAsync(two, "mount -t ramfs none a; touch a/stray");
 
-        var said = await OnAsync(one, """
+        var said = await OnAsync(
+            one,
+            """
             echo 1 >a/salaries; setfacl -m u:nobody:rw a/salaries; setfattr -n user.DOSATTRIB -v 1 a/salaries
             echo 'RsyncMirror /var/files/a' >$conf/www_sync_list.sh; sync_www.sh
-            """);
+            """
+        );
 
         Assert.Contains("WARNING - 10.88.0.12 could not store ACLs", said, StringComparison.Ordinal);
         Assert.Equal("a/salaries:1\n", await OnAsync(two, "grep -Hc . a/*"));
@@ -81,7 +93,9 @@ public sealed class SyncSettingTests
         await OnAsync(two, "mkdir a/disk; touch a/disk/only");
 
         var output = await OnAsync(
-            one, $"{fault}; echo 'RsyncMirror /var/files/a' >$conf/www_sync_list.sh; ! sync_www.sh");
+            one,
+            $"{fault}; echo 'RsyncMirror /var/files/a' >$conf/www_sync_list.sh; ! sync_www.sh"
+        );
 
         Assert.Contains(said, output, StringComparison.Ordinal);
         await OnAsync(two, "test -e a/disk/only");
@@ -96,18 +110,24 @@ public sealed class SyncSettingTests
             "cd store/web; grep -r --exclude=.drcm-token . . | sed -E 's,/[0-9][^/]*,,g' | LC_ALL=C sort";
 
         // Without a move, a deleted file is deleted in the backup too.
-        var usual = await OnAsync(one, """
+        var usual = await OnAsync(
+            one,
+            """
             echo 'RsyncMirror /var/files/a; RsyncRotate /var/files/b 30' >$conf/web_shared_storage_sync_list.sh
             echo new | tee a/changed a/newest a/deleted b/day; backup_to_shared_storage.sh
             rm a/deleted; backup_to_shared_storage.sh
-            """);
+            """
+        );
         Assert.DoesNotContain("WARNING", usual, StringComparison.Ordinal);
 
-        var moved = await OnAsync(one, """
+        var moved = await OnAsync(
+            one,
+            """
             echo 'RsyncMirror /var/files/a' >$conf/web_shared_storage_sync_list.sh
             sed -i s/token=7/token=8/ /etc/drcm/bin/drcm; rm a/newest; echo older >a/changed
             backup_to_shared_storage.sh
-            """);
+            """
+        );
 
         Assert.Contains("They are kept in /var/files/store/web/.drcm-aside/", moved, StringComparison.Ordinal);
         Assert.Equal(
@@ -118,7 +138,8 @@ public sealed class SyncSettingTests
             ./var/files/a/changed:older
 
             """,
-            await OnAsync(two, files));
+            await OnAsync(two, files)
+        );
     }
 
     [Theory]
@@ -129,12 +150,15 @@ public sealed class SyncSettingTests
     {
         await using var network = await ReadyAsync();
 
-        await OnAsync(network.Hosts[0], $"""
+        await OnAsync(
+            network.Hosts[0],
+            $"""
             echo '{mode} /var/files/{listed}' >$conf/web_shared_storage_sync_list.sh
             mkdir a/disk; mount -t tmpfs disk a/disk; echo only >a/disk/file; backup_to_shared_storage.sh
             {loss}; backup_to_shared_storage.sh
             echo another >a/disk/file; backup_to_shared_storage.sh
-            """);
+            """
+        );
 
         Assert.Equal("only\n", await OnAsync(network.Hosts[1], "cat store/web/.drcm-aside/*/var/files/a/disk/file"));
     }
@@ -149,7 +173,9 @@ public sealed class SyncSettingTests
         {
             await SyncHost.ReadyAsync(host, network.Hosts[0], Test);
             await SyncHost.InstallScriptsAsync(host, Test);
-            await SyncHost.ShellAsync(host, """
+            await SyncHost.ShellAsync(
+                host,
+                """
                 mkdir -p /var/files/{a,b,store} /etc/drcm/{bin,my_cluster_conf}; cd /etc/drcm
                 echo '#!/bin/sh' | tee bin/logger >bin/drcm; chmod 755 bin/*
                 echo 'printf "%s\n" side=primary active=primary may_push=yes token=7 \
@@ -157,7 +183,9 @@ public sealed class SyncSettingTests
                 echo 'PRIMARY_FILESYSTEMS_IP=10.88.0.11 BACKUP_FILESYSTEMS_IP=10.88.0.12 BACKUP_USER=root
                     CLUSTER_NAME=web BACKUP_STORAGE_SERVER=10.88.0.12 BACKUP_STORAGE_LOCATION=/var/files/store' \
                     >my_cluster_conf/my_cluster_info.sh
-                """, Test);
+                """,
+                Test
+            );
         }
         return network;
     }

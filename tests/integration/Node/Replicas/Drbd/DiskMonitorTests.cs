@@ -47,12 +47,17 @@ public sealed class DiskMonitorTests : IDisposable
     public void Dispose() => _drbd.Dispose();
 
     [Fact]
-    public Task Run_PeerDetachesAndNoLookIsDue_ReportsItAfterTheEvent() => DetachAsync(TimeSpan.FromDays(20), async () =>
-    {
-        await Wait.UntilAsync(() => _drbd[$"{Own}/events"] is not null, Test);
-        _drbd[$"{Peer}/disk"] = "Diskless";
-        await File.AppendAllTextAsync(Path.Combine(_drbd.Programs, Own, "events"), "change peer-device name:r0 peer-disk:Diskless\n", Test);
-    });
+    public Task Run_PeerDetachesAndNoLookIsDue_ReportsItAfterTheEvent() =>
+        DetachAsync(TimeSpan.FromDays(20), async () =>
+        {
+            await Wait.UntilAsync(() => _drbd[$"{Own}/events"] is not null, Test);
+            _drbd[$"{Peer}/disk"] = "Diskless";
+            await File.AppendAllTextAsync(
+                Path.Combine(_drbd.Programs, Own, "events"),
+                "change peer-device name:r0 peer-disk:Diskless\n",
+                Test
+            );
+        });
 
     [Fact]
     public Task Run_PeerDetachesAndEventsFail_ReportsItAfterTheNextLook()
@@ -73,7 +78,9 @@ public sealed class DiskMonitorTests : IDisposable
         _drbd["typo"] = typo;
         _drbd["config.xml"] = await File.ReadAllTextAsync(Path.Combine(DrbdHosts.TestData, "config.xml"), Test);
 
-        var report = await ReportAfterAsync(TimeSpan.FromMilliseconds(50), () => Task.FromResult(_drbd["fencing"] = "dont-care"));
+        var report = await ReportAfterAsync(TimeSpan.FromMilliseconds(50), () =>
+            Task.FromResult(_drbd["fencing"] = "dont-care")
+        );
 
         Assert.Equal(DiskNews.Unguarded, report.News);
     }
@@ -107,14 +114,23 @@ public sealed class DiskMonitorTests : IDisposable
     public async Task Follow_ItsOutput_IsOpenForWritingOnly()
     {
         using var programs = new TemporaryDirectory();
-        programs.Write("drbdsetup", $"#!/bin/sh\nflags=$(grep ^flags: /proc/$$/fdinfo/1)\necho \"$flags\" >{programs["flags"]}\n", isProgram: true);
+        programs.Write(
+            "drbdsetup",
+            $"#!/bin/sh\nflags=$(grep ^flags: /proc/$$/fdinfo/1)\necho \"$flags\" >{programs["flags"]}\n",
+            isProgram: true
+        );
 
-        await new DrbdPrograms(new NodeId("n1"), new ScriptRunner()) { Folder = $"{programs.Root}/" }.FollowAsync("r0", () => { }, Test);
+        await new DrbdPrograms(new NodeId("n1"), new ScriptRunner()) { Folder = $"{programs.Root}/" }.FollowAsync(
+            "r0",
+            () => { },
+            Test
+        );
 
         Assert.EndsWith("1\n", await File.ReadAllTextAsync(programs["flags"], Test), StringComparison.Ordinal);
     }
 
-    private async Task DetachAsync(TimeSpan interval, Func<Task> detach) => Assert.Equal(new NodeId("n2"), (await ReportAfterAsync(interval, detach)).Node);
+    private async Task DetachAsync(TimeSpan interval, Func<Task> detach) =>
+        Assert.Equal(new NodeId("n2"), (await ReportAfterAsync(interval, detach)).Node);
 
     private async Task<ReportDisk> ReportAfterAsync(TimeSpan interval, Func<Task> change)
     {
@@ -137,7 +153,8 @@ public sealed class DiskMonitorTests : IDisposable
         var state = PredictedView.AfterStart(CmConfigReader.Read(Configuration).Definition!);
         return new DiskMonitor(self, new DrbdPrograms(self, new ScriptRunner()) { Folder = $"{_drbd.Programs}/" })
         {
-            Interval = interval, State = () => state,
+            Interval = interval,
+            State = () => state,
         };
     }
 

@@ -36,12 +36,15 @@ internal sealed class DrbdHosts : IDisposable
         get => File.Exists(_directory[name]) ? File.ReadAllText(_directory[name]).TrimEnd() : null;
         set
         {
-            if (value is null) File.Delete(_directory[name]);
-            else File.WriteAllText(_directory[name], $"{value}\n");
+            if (value is null)
+                File.Delete(_directory[name]);
+            else
+                File.WriteAllText(_directory[name], $"{value}\n");
         }
     }
 
     public void Dispose() => _directory.Dispose();
 
-    private static string FolderOf([CallerFilePath] string here = "") => Path.GetFullPath($"{Path.GetDirectoryName(here)}/../../../testdata/drbd");
+    private static string FolderOf([CallerFilePath] string here = "") =>
+        Path.GetFullPath($"{Path.GetDirectoryName(here)}/../../../testdata/drbd");
 }

@@ -31,7 +31,11 @@ public sealed class DrbdMountTests(ScriptHost scripts) : IClassFixture<ScriptHos
 
         await second.WaitForExitAsync(Test);
         Assert.Equal((0, "Secondary", "Primary"), (second.ExitCode, _drbd["node1/role"], _drbd["node2/role"]));
-        Assert.StartsWith("nfs.sh: waiting until r0 can become primary here: 0: State change failed: (-1) Multiple primaries", second.Output, StringComparison.Ordinal);
+        Assert.StartsWith(
+            "nfs.sh: waiting until r0 can become primary here: 0: State change failed: (-1) Multiple primaries",
+            second.Output,
+            StringComparison.Ordinal
+        );
         await MustAsync(scripts.Second, "unmount");
         Assert.Equal("Secondary", _drbd["node2/role"]);
     }
@@ -42,7 +46,11 @@ public sealed class DrbdMountTests(ScriptHost scripts) : IClassFixture<ScriptHos
         _drbd["node1/disk"] = "Outdated";
         var result = await RunAsync(scripts.First, "mount");
         Assert.Equal(1, result.ExitCode);
-        Assert.StartsWith("nfs.sh: r0 cannot become primary here: 0: State change failed: (-2) Need access to UpToDate data", result.Output, StringComparison.Ordinal);
+        Assert.StartsWith(
+            "nfs.sh: r0 cannot become primary here: 0: State change failed: (-2) Need access to UpToDate data",
+            result.Output,
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]
@@ -82,7 +90,9 @@ public sealed class DrbdMountTests(ScriptHost scripts) : IClassFixture<ScriptHos
     {
         await MustAsync(scripts.First, "mount");
         await using var shell = await scripts.First.StartAsync(
-            ["sh", "-c", $"trap '' TERM; cd {Target}; echo there; exec sleep infinity"], Test);
+            ["sh", "-c", $"trap '' TERM; cd {Target}; echo there; exec sleep infinity"],
+            Test
+        );
         await Wait.UntilAsync(() => shell.Output.Length > 0, Test);
 
         Assert.Equal(1, (await RunAsync(scripts.First, "unmount")).ExitCode);
@@ -97,8 +107,12 @@ public sealed class DrbdMountTests(ScriptHost scripts) : IClassFixture<ScriptHos
         await MustAsync(scripts.First, "mount");
         var unmount = await KillingWordsAsync();
         await scripts.ShellAsync($"mount -t tmpfs other {Target}");
-        await using (var other = await scripts.First.StartAsync(
-            ["sh", "-c", $"cd {Target}; echo there; exec sleep infinity"], Test))
+        await using (
+            var other = await scripts.First.StartAsync(
+                ["sh", "-c", $"cd {Target}; echo there; exec sleep infinity"],
+                Test
+            )
+        )
         {
             await Wait.UntilAsync(() => other.Output.Length > 0, Test);
 
@@ -145,7 +159,11 @@ public sealed class DrbdMountTests(ScriptHost scripts) : IClassFixture<ScriptHos
         _drbd["node1/busy"] = "";
         var result = await RunAsync(scripts.First, "unmount");
         Assert.Equal(1, result.ExitCode);
-        Assert.StartsWith("nfs.sh: r0 is still primary here: 0: State change failed: (-12) Device is held open by someone", result.Output, StringComparison.Ordinal);
+        Assert.StartsWith(
+            "nfs.sh: r0 is still primary here: 0: State change failed: (-12) Device is held open by someone",
+            result.Output,
+            StringComparison.Ordinal
+        );
         _drbd["node1/busy"] = null;
         await MustAsync(scripts.First, "unmount");
     }
@@ -167,24 +185,41 @@ public sealed class DrbdMountTests(ScriptHost scripts) : IClassFixture<ScriptHos
         await MustAsync(scripts.First, "unmount");
         var result = await RunWithModuleAsync("8.4.11", "unmount");
         Assert.Equal(1, result.ExitCode);
-        Assert.StartsWith("nfs.sh: r0 may still be primary here, and DRBD does not answer: Could not connect", result.Output, StringComparison.Ordinal);
+        Assert.StartsWith(
+            "nfs.sh: r0 may still be primary here, and DRBD does not answer: Could not connect",
+            result.Output,
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]
     public async Task Mount_Drbd9_NamesTheResourceInsteadOfItsDevice()
     {
         _drbd["nine"] = "";
-        Assert.Equal((new ToolResult(0, ""), "Primary"), (await RunWithModuleAsync("9.2.18", "mount"), _drbd["node1/role"]));
-        Assert.Equal((new ToolResult(0, ""), "Secondary"), (await RunWithModuleAsync("9.2.18", "unmount"), _drbd["node1/role"]));
+        Assert.Equal(
+            (new ToolResult(0, ""), "Primary"),
+            (await RunWithModuleAsync("9.2.18", "mount"), _drbd["node1/role"])
+        );
+        Assert.Equal(
+            (new ToolResult(0, ""), "Secondary"),
+            (await RunWithModuleAsync("9.2.18", "unmount"), _drbd["node1/role"])
+        );
     }
 
     /// <summary>The script gets a <c>/proc/drbd</c>. What it mounts ends with it.</summary>
-    private Task<ToolResult> RunWithModuleAsync(string version, string action) => scripts.First.RunAsync(
-        [
-            "unshare", "--mount", "sh", "-ec",
-            $"mount --rbind /proc /mnt; mount -t tmpfs none /proc; ln -s /mnt/self /proc/self; echo 'version: {version} (api:1)' >/proc/drbd; exec \"$@\"", "sh", .. Words(action),
-        ],
-        Test);
+    private Task<ToolResult> RunWithModuleAsync(string version, string action) =>
+        scripts.First.RunAsync(
+            [
+                "unshare",
+                "--mount",
+                "sh",
+                "-ec",
+                $"mount --rbind /proc /mnt; mount -t tmpfs none /proc; ln -s /mnt/self /proc/self; echo 'version: {version} (api:1)' >/proc/drbd; exec \"$@\"",
+                "sh",
+                .. Words(action),
+            ],
+            Test
+        );
 
     private async Task<ToolResult> UnmountKillingAsync() =>
         await scripts.First.RunAsync(await KillingWordsAsync(), Test);
@@ -198,10 +233,21 @@ public sealed class DrbdMountTests(ScriptHost scripts) : IClassFixture<ScriptHos
         return [.. words[..^3], "--kill-users", .. words[^3..]];
     }
 
-    private async Task MustAsync(TestHost host, string action) => Assert.Equal(new ToolResult(0, ""), await RunAsync(host, action));
+    private async Task MustAsync(TestHost host, string action) =>
+        Assert.Equal(new ToolResult(0, ""), await RunAsync(host, action));
 
-    private Task<ToolResult> RunAsync(TestHost host, string action, string type = "tmpfs") => host.RunAsync(Words(action, type), Test);
+    private Task<ToolResult> RunAsync(TestHost host, string action, string type = "tmpfs") =>
+        host.RunAsync(Words(action, type), Test);
 
     private string[] Words(string action, string type = "tmpfs") =>
-        ["env", $"PATH={_drbd.Programs}:/usr/sbin:/usr/bin:/sbin:/bin", ResourceScripts.PathOf("nfs.sh"), "--type", type, "drbd:r0", Target, action];
+        [
+            "env",
+            $"PATH={_drbd.Programs}:/usr/sbin:/usr/bin:/sbin:/bin",
+            ResourceScripts.PathOf("nfs.sh"),
+            "--type",
+            type,
+            "drbd:r0",
+            Target,
+            action,
+        ];
 }

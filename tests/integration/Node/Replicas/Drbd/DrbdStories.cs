@@ -26,14 +26,20 @@ public sealed class DrbdStories : IDisposable
 
         _drbd["node1/off"] = "";
         await cluster.Daemons[0].Host.PowerOffAsync(Test);
-        await UntilAsync(cluster, "the other copy is mounted", s => Disk(s) is { Phase: SlotPhase.Started, Owner: "node2" });
+        await UntilAsync(cluster, "the other copy is mounted", s =>
+            Disk(s) is { Phase: SlotPhase.Started, Owner: "node2" }
+        );
         Assert.Equal("Primary", _drbd["node2/role"]);
 
         (_drbd["node1/role"], _drbd["node1/off"], _drbd["node2/peer-disk"]) = ("Secondary", null, null);
         await cluster.Daemons[0].Host.PowerOnAsync(Test);
         await cluster.Daemons[0].Host.RunAsync(["mount", "--bind", _drbd.Programs, "/usr/local/sbin"], Test);
         await cluster.Daemons[0].StartAsync(Test);
-        await cluster.UntilAllAsync("it is home again, after DRBD has copied everything", s => Disk(s) is { Phase: SlotPhase.Started, Owner: "node1" }, Test);
+        await cluster.UntilAllAsync(
+            "it is home again, after DRBD has copied everything",
+            s => Disk(s) is { Phase: SlotPhase.Started, Owner: "node1" },
+            Test
+        );
         Assert.Equal(("Primary", "Secondary"), (_drbd["node1/role"], _drbd["node2/role"]));
     }
 
@@ -48,12 +54,16 @@ public sealed class DrbdStories : IDisposable
         Assert.Equal("Outdated", _drbd["node1/peer-disk"]);
 
         await cluster.Daemons[0].Host.PowerOffAsync(Test);
-        await UntilAsync(cluster, "the node is known to be down", s => s.Nodes.Any(n => n is { Name: "node1", Status: NodeStatus.Down }));
+        await UntilAsync(cluster, "the node is known to be down", s =>
+            s.Nodes.Any(n => n is { Name: "node1", Status: NodeStatus.Down })
+        );
         Assert.Equal(SlotPhase.Unknown, Disk(await cluster.StatusAsync(cluster.Daemons[1], Test))!.Phase);
 
         var request = new DiskAcceptLossRequest("r0", "node2");
         Assert.Equal(CommandOutcome.Committed, (await cluster.Daemons[1].Control.CommandAsync(request, Test)).Outcome);
-        await UntilAsync(cluster, "the older copy is mounted", s => Disk(s) is { Phase: SlotPhase.Started, Owner: "node2" });
+        await UntilAsync(cluster, "the older copy is mounted", s =>
+            Disk(s) is { Phase: SlotPhase.Started, Owner: "node2" }
+        );
     }
 
     [Fact]
@@ -65,7 +75,9 @@ public sealed class DrbdStories : IDisposable
         (_drbd["node1/peer-disk"], _drbd["cut"], _drbd["node2/disk"]) = ("Outdated", "", "Outdated");
         await UntilToldAsync(cluster, "disk.outdated");
         await cluster.Daemons[0].Host.PowerOffAsync(Test);
-        await UntilAsync(cluster, "status names the command", s => Says(s, "drcm drbd accept-loss r0 node2") && s.Unfit.Any(u => u.Node == "node2"));
+        await UntilAsync(cluster, "status names the command", s =>
+            Says(s, "drcm drbd accept-loss r0 node2") && s.Unfit.Any(u => u.Node == "node2")
+        );
 
         var request = new DiskAcceptLossRequest("r0", "node2");
         Assert.Equal(CommandOutcome.Committed, (await cluster.Daemons[2].Control.CommandAsync(request, Test)).Outcome);
@@ -100,7 +112,10 @@ public sealed class DrbdStories : IDisposable
 
         (_drbd["out-of-sync"], _drbd["node2/disk"]) = ("131050", "Inconsistent");
         await cluster.UntilAllAsync(
-            "status has the progress", s => Says(s, "DRBD copies r0 to node2: 50 %") && !s.Unfit.IsEmpty, Test);
+            "status has the progress",
+            s => Says(s, "DRBD copies r0 to node2: 50 %") && !s.Unfit.IsEmpty,
+            Test
+        );
         await UntilToldAsync(cluster, "disk.outdated");
         Assert.Contains("r0 is Inconsistent", await MoveAsync(cluster, "node2"), StringComparison.Ordinal);
 
@@ -119,7 +134,11 @@ public sealed class DrbdStories : IDisposable
         var token = Disk(await cluster.StatusAsync(cluster.Daemons[0], Test))!.Token;
 
         (_drbd["node1/out-of-sync"], _drbd["node2/out-of-sync"], _drbd["split"]) = ("36", "40", "");
-        var status = await cluster.UntilAllAsync("status names both", s => Says(s, "split brain") && s.Unfit.Length == 2, Test);
+        var status = await cluster.UntilAllAsync(
+            "status names both",
+            s => Says(s, "split brain") && s.Unfit.Length == 2,
+            Test
+        );
 
         Assert.Equal(HealthLevel.Critical, Health.Of(status).Level);
         Assert.True(Says(status, "node1 has changed up to 36 KiB alone, node2 up to 40 KiB"));
@@ -135,15 +154,27 @@ public sealed class DrbdStories : IDisposable
         Assert.SkipUnless(TestNetwork.IsAvailable, TestNetwork.WhyUnavailable);
         _drbd["config.xml"] = await File.ReadAllTextAsync(Path.Combine(DrbdHosts.TestData, "config.xml"), Test);
         _drbd["handler"] = $"DOTNET_ROOT={HostDaemon.DotnetRoot} exec {TestPrograms.Cli} drbd fence-peer";
-        var configuration = ClusterConfiguration.Text(ClusterTiming.Story)
-            .Replace("[CM_FILESYSTEMS]\n", "[CM_FILESYSTEMS]\ndisk1, drbd:r0, /var/disk1, /etc/drcm/resources/nfs.sh --type tmpfs --options size=64k\n", StringComparison.Ordinal)
+        var configuration = ClusterConfiguration
+            .Text(ClusterTiming.Story)
+            .Replace(
+                "[CM_FILESYSTEMS]\n",
+                "[CM_FILESYSTEMS]\ndisk1, drbd:r0, /var/disk1, /etc/drcm/resources/nfs.sh --type tmpfs --options size=64k\n",
+                StringComparison.Ordinal
+            )
             .Replace("node_filesystems = data1", "node_filesystems = data1, disk1", StringComparison.Ordinal);
         // Only node2 has the other copy.
         const string backups = "node_backup_filesystems = node1:data1";
         configuration = configuration.Insert(
-            configuration.IndexOf(backups, StringComparison.Ordinal) + backups.Length, ", node1:disk1");
+            configuration.IndexOf(backups, StringComparison.Ordinal) + backups.Length,
+            ", node1:disk1"
+        );
         var cluster = await ClusterOfHosts.StartAsync(
-            ClusterTiming.Story, configuration, _ => { }, Test, site: $"mount --bind {_drbd.Programs} /usr/local/sbin");
+            ClusterTiming.Story,
+            configuration,
+            _ => { },
+            Test,
+            site: $"mount --bind {_drbd.Programs} /usr/local/sbin"
+        );
         return await cluster.ReadyAsync(async () =>
         {
             await cluster.UntilAllAsync("the disk is mounted at home", s => IsOn(s, "node1"), Test);
@@ -167,9 +198,13 @@ public sealed class DrbdStories : IDisposable
 
     private static SlotLine? Disk(ClusterStatus status) => status.Slots.FirstOrDefault(s => s.Nickname == "disk1");
 
-    private static Task UntilToldAsync(ClusterOfHosts cluster, string name) => cluster.UntilEventAsync(cluster.Daemons[1], name, e => e.Event == name, Test);
+    private static Task UntilToldAsync(ClusterOfHosts cluster, string name) =>
+        cluster.UntilEventAsync(cluster.Daemons[1], name, e => e.Event == name, Test);
 
     /// <summary>On the word of the second daemon.</summary>
-    private static Task<ClusterStatus> UntilAsync(ClusterOfHosts cluster, string what, Func<ClusterStatus, bool> isSo) =>
-        cluster.UntilAsync(cluster.Daemons[1], what, isSo, Test);
+    private static Task<ClusterStatus> UntilAsync(
+        ClusterOfHosts cluster,
+        string what,
+        Func<ClusterStatus, bool> isSo
+    ) => cluster.UntilAsync(cluster.Daemons[1], what, isSo, Test);
 }

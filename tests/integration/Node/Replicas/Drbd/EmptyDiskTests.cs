@@ -15,7 +15,10 @@ public sealed class EmptyDiskTests
     public async Task WhyNot_DiskWithAFileSystem_NamesItAndHowToGiveItUp()
     {
         using var disk = LoopDisk.Make();
-        Assert.Equal($"{disk.Device} has data (ext4); if nobody needs it, run wipefs --all {disk.Device} there", await WhyNotAsync(disk.Device));
+        Assert.Equal(
+            $"{disk.Device} has data (ext4); if nobody needs it, run wipefs --all {disk.Device} there",
+            await WhyNotAsync(disk.Device)
+        );
 
         LoopDisk.Run("wipefs", "--all", disk.Device);
         Assert.Null(await WhyNotAsync(disk.Device));
@@ -44,8 +47,13 @@ public sealed class EmptyDiskTests
     [InlineData("/dev/null")]
     [InlineData("/etc/passwd")]
     [InlineData("/dev/none")]
-    public async Task WhyNot_NoDisk_SaysSo(string path) => Assert.Equal($"{path} is not a disk", await WhyNotAsync(path));
+    public async Task WhyNot_NoDisk_SaysSo(string path) =>
+        Assert.Equal($"{path} is not a disk", await WhyNotAsync(path));
 
     private static Task<string?> WhyNotAsync(string path) =>
-        EmptyDisk.WhyNotAsync(path, new DrbdPrograms(new NodeId("n1"), new ScriptRunner()), TestContext.Current.CancellationToken);
+        EmptyDisk.WhyNotAsync(
+            path,
+            new DrbdPrograms(new NodeId("n1"), new ScriptRunner()),
+            TestContext.Current.CancellationToken
+        );
 }

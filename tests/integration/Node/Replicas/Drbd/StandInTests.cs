@@ -21,9 +21,16 @@ public sealed class StandInTests
     public void Ask_StateOfACapture_AnswersAsCaptured(string capture, params string[] state)
     {
         using var hosts = Hosts(state);
-        string[] questions = ["drbdadm role r0", "drbdadm cstate r0", "drbdadm dstate r0", "drbdsetup events2 --now r0"];
+        string[] questions =
+        [
+            "drbdadm role r0",
+            "drbdadm cstate r0",
+            "drbdadm dstate r0",
+            "drbdsetup events2 --now r0",
+        ];
         var captured = File.ReadAllText(Path.Combine(DrbdHosts.TestData, "captured", $"{capture}.txt"));
-        foreach (var question in questions) Assert.Equal(AnswerIn(captured, question), Run(hosts, question));
+        foreach (var question in questions)
+            Assert.Equal(AnswerIn(captured, question), Run(hosts, question));
     }
 
     /// <summary>Numbers differ with every write.</summary>
@@ -37,14 +44,26 @@ public sealed class StandInTests
         var captured = File.ReadAllText(Path.Combine(DrbdHosts.TestData, "captured", $"{capture}.txt"));
         Assert.Equal(WithoutNumbers(AnswerIn(captured, question)), WithoutNumbers(Run(hosts, question)));
 
-        static string WithoutNumbers(string text) => Regex.Replace(
-            text, "(?<=read|written|al-writes|pending|sent|out-of-sync|blocked):\\w+", ":", RegexOptions.None, TimeSpan.FromSeconds(1));
+        static string WithoutNumbers(string text) =>
+            Regex.Replace(
+                text,
+                "(?<=read|written|al-writes|pending|sent|out-of-sync|blocked):\\w+",
+                ":",
+                RegexOptions.None,
+                TimeSpan.FromSeconds(1)
+            );
     }
 
     /// <summary>Messages and exit codes of DRBD 8.4.11 (drbd-utils 9.22).</summary>
     [Theory]
-    [InlineData("0: State change failed: (-1) Multiple primaries not allowed by config\nCommand 'drbdsetup-84 primary 0' terminated with exit code 11\n[exit 11]", "h2/role=Primary")]
-    [InlineData("0: State change failed: (-2) Need access to UpToDate data\nCommand 'drbdsetup-84 primary 0' terminated with exit code 17\n[exit 17]", "h1/disk=Outdated")]
+    [InlineData(
+        "0: State change failed: (-1) Multiple primaries not allowed by config\nCommand 'drbdsetup-84 primary 0' terminated with exit code 11\n[exit 11]",
+        "h2/role=Primary"
+    )]
+    [InlineData(
+        "0: State change failed: (-2) Need access to UpToDate data\nCommand 'drbdsetup-84 primary 0' terminated with exit code 17\n[exit 17]",
+        "h1/disk=Outdated"
+    )]
     [InlineData("[exit 0]", "h2/role=Primary", "cut=")]
     public void Primary_OtherPrimaryOutdatedAndCutOff_AnswersAsCaptured(string expected, params string[] state)
     {
@@ -55,7 +74,8 @@ public sealed class StandInTests
     private static DrbdHosts Hosts(string[] state)
     {
         var hosts = new DrbdHosts(Own, Peer);
-        foreach (var part in state) hosts[part.Split('=')[0]] = part.Split('=')[1];
+        foreach (var part in state)
+            hosts[part.Split('=')[0]] = part.Split('=')[1];
         return hosts;
     }
 
@@ -70,7 +90,9 @@ public sealed class StandInTests
     {
         var start = new ProcessStartInfo("sh", ["-c", $"{hosts.Programs}/{command} 2>&1; echo \"[exit $?]\""])
         {
-            UseShellExecute = false, RedirectStandardOutput = true, Environment = { ["DRBD_HOST"] = Own },
+            UseShellExecute = false,
+            RedirectStandardOutput = true,
+            Environment = { ["DRBD_HOST"] = Own },
         };
         using var process = Process.Start(start)!;
         return process.StandardOutput.ReadToEnd().TrimEnd();

@@ -18,8 +18,9 @@ public sealed class AcceptedLossTests
         await using var trio = await DatabaseTrio.StartAsync();
         var (a, b) = (DatabaseTrio.Names[0], DatabaseTrio.Names[1]);
         trio.PromoteTo(a, (await trio.StopAsync(a)).End, SyncList.Nobody);
-        var primary = await trio.UntilAsync(a, r => r is { Role: ReplicaRole.Primary, IsInForce: true }
-            && r.Entry == trio.State.ListAt);
+        var primary = await trio.UntilAsync(a, r =>
+            r is { Role: ReplicaRole.Primary, IsInForce: true } && r.Entry == trio.State.ListAt
+        );
         await trio[a].Database.AskAsync("create table t as select 1 as i");
         await trio[b].Database.UntilAsync("select count(*) from pg_class where relname = 't'", "1");
 

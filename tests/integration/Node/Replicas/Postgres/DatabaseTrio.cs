@@ -49,7 +49,8 @@ internal sealed class DatabaseTrio : IAsyncDisposable
                 trio.Add(name, await trio[Names[0]].Database.CopyAsync());
                 trio.Boot(name);
             }
-            foreach (var name in Names[1..]) await trio.UntilAsync(name, r => r.Receipt == StreamState.Streaming);
+            foreach (var name in Names[1..])
+                await trio.UntilAsync(name, r => r.Receipt == StreamState.Streaming);
             await trio.SecureAsync();
             return trio;
         }
@@ -65,13 +66,17 @@ internal sealed class DatabaseTrio : IAsyncDisposable
     {
         ReplicaReport? report = null;
         await Wait.UntilAsync(
-            $"{node} reports what is expected", () => (report = _nodes[node].Report) is not null && isReached(report), TestContext.Current.CancellationToken,
-            () => Task.FromResult($"{string.Join('\n', _nodes.Values.Select(n => $"{n.Problem} {n.Report}"))} {State}"));
+            $"{node} reports what is expected",
+            () => (report = _nodes[node].Report) is not null && isReached(report),
+            TestContext.Current.CancellationToken,
+            () => Task.FromResult($"{string.Join('\n', _nodes.Values.Select(n => $"{n.Problem} {n.Report}"))} {State}")
+        );
         return report!;
     }
 
     /// <summary>The primary is to hand over to the node.</summary>
-    public void MoveTo(NodeId node) => State = State with { Move = new Switchover(Next(), node, _nodes[node].Memory.Stored.Name) };
+    public void MoveTo(NodeId node) =>
+        State = State with { Move = new Switchover(Next(), node, _nodes[node].Memory.Stored.Name) };
 
     public LogIndex BeginTakeover()
     {
@@ -94,8 +99,13 @@ internal sealed class DatabaseTrio : IAsyncDisposable
         var promotion = new Promotion(at, node, copy, from);
         State = State with
         {
-            Promotions = State.Promotions.Add(promotion), TakeoverAt = LogIndex.None,
-            List = list, ListAt = at, Successors = SyncList.Nobody, Move = null, Loss = isLoss ? promotion : State.Loss,
+            Promotions = State.Promotions.Add(promotion),
+            TakeoverAt = LogIndex.None,
+            List = list,
+            ListAt = at,
+            Successors = SyncList.Nobody,
+            Move = null,
+            Loss = isLoss ? promotion : State.Loss,
         };
     }
 
@@ -118,9 +128,12 @@ internal sealed class DatabaseTrio : IAsyncDisposable
     {
         var replicas = new List<string>();
         // While a busy server is late with its answer, its report does not show the stream.
-        foreach (var node in Names.Where(n => n != State.Last.Node)) replicas.Add((await UntilAsync(node, r => r.Receipt == StreamState.Streaming)).Copy);
+        foreach (var node in Names.Where(n => n != State.Last.Node))
+            replicas.Add((await UntilAsync(node, r => r.Receipt == StreamState.Streaming)).Copy);
         ChangeList(SyncList.Of(replicas, needed));
-        await UntilAsync(State.Last.Node, r => r.Entry == State.ListAt && r.IsInForce && r.Flushed.Length == State.List.Copies.Count);
+        await UntilAsync(State.Last.Node, r =>
+            r.Entry == State.ListAt && r.IsInForce && r.Flushed.Length == State.List.Copies.Count
+        );
         State = State with { Successors = State.List };
     }
 
@@ -185,11 +198,26 @@ internal sealed class DatabaseTrio : IAsyncDisposable
 
         public void Start(DatabaseTrio trio, CancellationToken cancellationToken)
         {
-            _driver = new PostgresDriver(new ReplicaContext("shop", database.Files, Memory, n => trio[n].Database.Address, TimeSpan.FromSeconds(3), TestContext.Current.SendDiagnosticMessage)
-            {
-                Self = name, HasSlots = () => trio.HasSlots, HungAfter = () => trio.HungAfter, SetAside = SetAside.Enqueue,
-                ReplicaReports = () => Task.FromResult<ReplicaReport[]>([.. Names.Select(n => trio._nodes.GetValueOrDefault(n)?.Report).OfType<ReplicaReport>()]),
-            });
+            _driver = new PostgresDriver(
+                new ReplicaContext(
+                    "shop",
+                    database.Files,
+                    Memory,
+                    n => trio[n].Database.Address,
+                    TimeSpan.FromSeconds(3),
+                    TestContext.Current.SendDiagnosticMessage
+                )
+                {
+                    Self = name,
+                    HasSlots = () => trio.HasSlots,
+                    HungAfter = () => trio.HungAfter,
+                    SetAside = SetAside.Enqueue,
+                    ReplicaReports = () =>
+                        Task.FromResult<ReplicaReport[]>([
+                            .. Names.Select(n => trio._nodes.GetValueOrDefault(n)?.Report).OfType<ReplicaReport>(),
+                        ]),
+                }
+            );
             _power = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
             _loop = RunAsync(trio, _driver, _power.Token);
         }
@@ -199,7 +227,8 @@ internal sealed class DatabaseTrio : IAsyncDisposable
         {
             await _power.CancelAsync();
             await _loop;
-            if (_driver is { } driver) await driver.DisposeAsync();
+            if (_driver is { } driver)
+                await driver.DisposeAsync();
             _driver = null;
             Report = last;
         }

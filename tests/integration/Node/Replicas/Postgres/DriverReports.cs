@@ -16,8 +16,11 @@ internal static class DriverReports
     {
         ReplicaReport? report = null;
         await Wait.UntilAsync(
-            "the copy is as expected", async limit => isReached(report = await driver.ReportAsync(limit)), TestContext.Current.CancellationToken,
-            () => Task.FromResult($"{driver.Problem()} {report}"));
+            "the copy is as expected",
+            async limit => isReached(report = await driver.ReportAsync(limit)),
+            TestContext.Current.CancellationToken,
+            () => Task.FromResult($"{driver.Problem()} {report}")
+        );
         return report!;
     }
 }

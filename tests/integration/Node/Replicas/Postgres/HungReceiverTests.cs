@@ -10,9 +10,12 @@ namespace Drcm.Integration.Tests.Node.Replicas.Postgres;
 [Calm]
 public sealed class HungReceiverTests
 {
-    private const int Freeze = 19, Thaw = 18;
+    private const int Freeze = 19,
+        Thaw = 18;
 
-    private static readonly NodeId A = DatabaseTrio.Names[0], B = DatabaseTrio.Names[1], C = DatabaseTrio.Names[2];
+    private static readonly NodeId A = DatabaseTrio.Names[0],
+        B = DatabaseTrio.Names[1],
+        C = DatabaseTrio.Names[2];
 
     /// <summary>Otherwise the replica would join the list again, and commits would wait for it once more.</summary>
     [Theory]

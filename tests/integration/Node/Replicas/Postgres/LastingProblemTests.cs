@@ -11,12 +11,14 @@ public sealed class LastingProblemTests
         var clock = new Seconds();
         var problem = new LastingProblem(clock);
 
-        var told = string.Concat("aa-abcdevwxyzffffff1111112222222-".Select(seen =>
-        {
-            clock.Now++;
-            _ = problem.See(seen == '-' ? null : $"{seen} is wrong");
-            return problem.Text is null ? '-' : problem.Text[0];
-        }));
+        var told = string.Concat(
+            "aa-abcdevwxyzffffff1111112222222-".Select(seen =>
+            {
+                clock.Now++;
+                _ = problem.See(seen == '-' ? null : $"{seen} is wrong");
+                return problem.Text is null ? '-' : problem.Text[0];
+            })
+        );
 
         Assert.Equal("-------eeeeeeeeeeeffffff11111111-", told);
     }
@@ -27,12 +29,16 @@ public sealed class LastingProblemTests
         var clock = new Seconds();
         var problem = new LastingProblem(clock);
 
-        var ages = string.Concat("aaaaaaaaaaa-".Select(seen =>
-        {
-            clock.Now++;
-            _ = problem.See(seen == '-' ? null : "it is wrong");
-            return problem.IsOld ? 'o' : problem.Text is null ? '-' : 'n';
-        }));
+        var ages = string.Concat(
+            "aaaaaaaaaaa-".Select(seen =>
+            {
+                clock.Now++;
+                _ = problem.See(seen == '-' ? null : "it is wrong");
+                return problem.IsOld ? 'o'
+                    : problem.Text is null ? '-'
+                    : 'n';
+            })
+        );
 
         Assert.Equal("----nnnnnoo-", ages);
     }

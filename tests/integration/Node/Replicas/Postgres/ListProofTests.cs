@@ -22,7 +22,9 @@ public sealed class ListProofTests
         await using var primary = await TestDatabase.MakePrimaryAsync();
         await using var replica = await primary.MakeStandbyAsync("b");
         await using var session = await primary.OpenAsync();
-        var checkpointer = int.Parse((await session.OneAsync("select pid from pg_stat_activity where backend_type = 'checkpointer'", None))!);
+        var checkpointer = int.Parse(
+            (await session.OneAsync("select pid from pg_stat_activity where backend_type = 'checkpointer'", None))!
+        );
         _ = Posix.Kill(checkpointer, 19);
 
         var proof = EnforceAsync(primary, session, OnlyB);
@@ -31,8 +33,12 @@ public sealed class ListProofTests
 
         _ = Posix.Kill(checkpointer, 18);
         var since = await proof;
-        while (await ServerFacts.ReplicasAsync(session, TestContext.Current.CancellationToken)
-            is not [("b", var flushed, true, true)] || flushed < since) await Task.Yield();
+        while (
+            await ServerFacts.ReplicasAsync(session, TestContext.Current.CancellationToken)
+                is not [("b", var flushed, true, true)]
+            || flushed < since
+        )
+            await Task.Yield();
         replica.Kill();
         var commit = primary.AskAsync(Insert);
         await primary.UntilAsync("select query from pg_stat_activity where wait_event = 'SyncRep'", Insert);
@@ -60,7 +66,9 @@ public sealed class ListProofTests
         await using var c = await primary.MakeStandbyAsync("c");
         await using var session = await primary.OpenAsync();
         await EnforceAsync(primary, session, SyncList.Of(["b", "c"], 1));
-        var sender = int.Parse((await session.OneAsync("select pid from pg_stat_replication where application_name = 'c'", None))!);
+        var sender = int.Parse(
+            (await session.OneAsync("select pid from pg_stat_replication where application_name = 'c'", None))!
+        );
         _ = Posix.Kill(sender, 19);
 
         var proof = EnforceAsync(primary, session, SyncList.Of(["b", "c"], 2));
@@ -78,19 +86,33 @@ public sealed class ListProofTests
         await using var primary = await TestDatabase.MakePrimaryAsync();
         await using var replica = await primary.MakeStandbyAsync("b");
         await using var session = await primary.OpenAsync();
-        var checkpointer = int.Parse((await session.OneAsync("select pid from pg_stat_activity where backend_type = 'checkpointer'", None))!);
+        var checkpointer = int.Parse(
+            (await session.OneAsync("select pid from pg_stat_activity where backend_type = 'checkpointer'", None))!
+        );
         _ = Posix.Kill(checkpointer, 19);
         for (var time = 0; time < Times; time++)
         {
             using var cancel = new CancellationTokenSource();
-            var proof = new ListProof(primary.Files, primary.Settings).EnforceAsync(primary.Server.Running!, session, OnlyB, cancel.Token);
-            await primary.UntilAsync("select count(*) > 0 from pg_stat_activity where query like '%pg_logical_emit_message%' and pid <> pg_backend_pid()", "t");
+            var proof = new ListProof(primary.Files, primary.Settings).EnforceAsync(
+                primary.Server.Running!,
+                session,
+                OnlyB,
+                cancel.Token
+            );
+            await primary.UntilAsync(
+                "select count(*) > 0 from pg_stat_activity where query like '%pg_logical_emit_message%' and pid <> pg_backend_pid()",
+                "t"
+            );
             await cancel.CancelAsync();
             await Assert.ThrowsAnyAsync<OperationCanceledException>(() => proof);
         }
     }
 
     private static Task<long> EnforceAsync(TestDatabase primary, DatabaseSession session, SyncList list) =>
-        new ListProof(primary.Files, primary.Settings)
-            .EnforceAsync(primary.Server.Running!, session, list, TestContext.Current.CancellationToken);
+        new ListProof(primary.Files, primary.Settings).EnforceAsync(
+            primary.Server.Running!,
+            session,
+            list,
+            TestContext.Current.CancellationToken
+        );
 }

@@ -37,8 +37,10 @@ public sealed class LocalReplicaTests
         await Wait.UntilAsync(() => copy.Report is { HasGivenUp: true }, Test);
         Assert.Null(database.Server.Running);
 
-        if (isRestarted) await copy.DisposeAsync();
-        else copy.Follow(null, isMaintained: false);
+        if (isRestarted)
+            await copy.DisposeAsync();
+        else
+            copy.Follow(null, isMaintained: false);
         await using var next = isRestarted ? Run(context, null) : null;
 
         await Wait.UntilAsync(() => (next ?? copy).Report is { HasGivenUp: false }, Test);
@@ -141,8 +143,15 @@ public sealed class LocalReplicaTests
         var moved = context with { Files = context.Files with { Data = database.Beside("moved") } };
         var searches = 0;
         await using var copy = new LocalReplica(
-            Self, new PostgresDefinition { Id = new ResourceId(ResourceKind.Postgres, "shop"), Cluster = context.Files.Data }, null, isMaintained: true,
-            Finding(() => Interlocked.Increment(ref searches) == 1 ? context : moved), () => { }, _ => { }, NoCommands());
+            Self,
+            new PostgresDefinition { Id = new ResourceId(ResourceKind.Postgres, "shop"), Cluster = context.Files.Data },
+            null,
+            isMaintained: true,
+            Finding(() => Interlocked.Increment(ref searches) == 1 ? context : moved),
+            () => { },
+            _ => { },
+            NoCommands()
+        );
         await Wait.UntilAsync(() => copy.Report is not null, Test);
         Directory.Move(context.Files.Data, database.Beside("moved"));
         Directory.CreateSymbolicLink(context.Files.Data, database.Beside("moved"));
@@ -161,8 +170,15 @@ public sealed class LocalReplicaTests
         var early = context with { Files = context.Files with { Programs = "/missing" } };
         var searches = 0;
         await using var copy = new LocalReplica(
-            Self, new PostgresDefinition { Id = new ResourceId(ResourceKind.Postgres, "shop"), Cluster = context.Files.Data }, null, isMaintained: false,
-            Finding(() => Interlocked.Increment(ref searches) == 1 ? early : context), () => { }, _ => { }, NoCommands());
+            Self,
+            new PostgresDefinition { Id = new ResourceId(ResourceKind.Postgres, "shop"), Cluster = context.Files.Data },
+            null,
+            isMaintained: false,
+            Finding(() => Interlocked.Increment(ref searches) == 1 ? early : context),
+            () => { },
+            _ => { },
+            NoCommands()
+        );
         await Wait.UntilAsync(() => copy.Report is not null, Test);
 
         copy.Follow(Begun(context), isMaintained: false);
@@ -172,18 +188,40 @@ public sealed class LocalReplicaTests
     }
 
     private static ReplicaContext SiteOf(TestDatabase database) =>
-        new("shop", database.Files, new ReplicaStateFile(database.Beside("copy"), Self), _ => database.Address, TimeSpan.FromSeconds(3), _ => { }) { Self = Self };
+        new(
+            "shop",
+            database.Files,
+            new ReplicaStateFile(database.Beside("copy"), Self),
+            _ => database.Address,
+            TimeSpan.FromSeconds(3),
+            _ => { }
+        )
+        {
+            Self = Self,
+        };
 
     private static DatabaseState Begun(ReplicaContext context) =>
-        new("shop") { Promotions = [new(new LogIndex(1), Self, context.Memory.Stored.Name, new WalEnd(1, long.MaxValue))], ListAt = new LogIndex(1) };
+        new("shop")
+        {
+            Promotions = [new(new LogIndex(1), Self, context.Memory.Stored.Name, new WalEnd(1, long.MaxValue))],
+            ListAt = new LogIndex(1),
+        };
 
     private static MoveCommands NoCommands() => new(Self, TimeProvider.System, _ => { });
 
     private static PostgresServers Finding(Func<ReplicaContext> context) => new((_, _) => Task.FromResult(context()));
 
-    private static LocalReplica Run(ReplicaContext context, DatabaseState? state) => new(
-        Self, new PostgresDefinition { Id = new ResourceId(ResourceKind.Postgres, "shop"), Cluster = context.Files.Data }, state, isMaintained: false,
-        Finding(() => context), () => { }, _ => { }, NoCommands());
+    private static LocalReplica Run(ReplicaContext context, DatabaseState? state) =>
+        new(
+            Self,
+            new PostgresDefinition { Id = new ResourceId(ResourceKind.Postgres, "shop"), Cluster = context.Files.Data },
+            state,
+            isMaintained: false,
+            Finding(() => context),
+            () => { },
+            _ => { },
+            NoCommands()
+        );
 
     private static string Files(TestDatabase database) =>
         $"{string.Join(' ', Directory.GetFiles(database.Files.Data).Order(StringComparer.Ordinal))}\n{File.ReadAllText(Path.Combine(database.Files.Data, "postgresql.auto.conf"))}";

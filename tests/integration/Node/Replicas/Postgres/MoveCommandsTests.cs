@@ -25,8 +25,11 @@ public sealed class MoveCommandsTests : IAsyncDisposable
         _commands = new MoveCommands(A, _clock, _notices.Enqueue);
         _row = new PostgresDefinition
         {
-            Id = new ResourceId(ResourceKind.Postgres, "shop"), Cluster = "/data",
-            BeforeMove = Noting(""), AfterMove = Noting(""), BeforeMoveTimeout = Wait.Limit,
+            Id = new ResourceId(ResourceKind.Postgres, "shop"),
+            Cluster = "/data",
+            BeforeMove = Noting(""),
+            AfterMove = Noting(""),
+            BeforeMoveTimeout = Wait.Limit,
         };
     }
 
@@ -136,9 +139,13 @@ public sealed class MoveCommandsTests : IAsyncDisposable
         return UntilAsync("after_move a");
     }
 
-    private Task UntilAsync(params string[] runs) => Wait.UntilAsync(
-        string.Join(", ", runs), () => File.ReadAllLines(_file).SequenceEqual(runs), Test,
-        () => File.ReadAllTextAsync(_file, Test));
+    private Task UntilAsync(params string[] runs) =>
+        Wait.UntilAsync(
+            string.Join(", ", runs),
+            () => File.ReadAllLines(_file).SequenceEqual(runs),
+            Test,
+            () => File.ReadAllTextAsync(_file, Test)
+        );
 
     private sealed class Clock : TimeProvider
     {

@@ -24,8 +24,8 @@ public sealed class ReplayTests
         foreach (var statement in (string[])["set application_name = reader", "begin", "select from held"])
             await reader.AskAsync(statement, Test);
         await trio[old].Database.AskAsync("truncate held");
-        await trio[other].Database.UntilAsync(
-            "select wait_event_type from pg_stat_activity where backend_type = 'startup'", "Lock");
+        await trio[other]
+            .Database.UntilAsync("select wait_event_type from pg_stat_activity where backend_type = 'startup'", "Lock");
 
         var end = (await trio.StopAsync(old)).End;
         await trio.UntilAsync(other, r => r.IsSilent);
@@ -39,7 +39,8 @@ public sealed class ReplayTests
     public async Task Follow_ReplayIsDelayedByAFileOrByAlterSystem_ReplaysAtOnce()
     {
         await using var trio = await DatabaseTrio.StartAsync("recovery_min_apply_delay = '1d'\n");
-        NodeId primary = new("a"), replica = new("b");
+        NodeId primary = new("a"),
+            replica = new("b");
         Assert.Equal("0", await trio[replica].Database.AskAsync("show recovery_min_apply_delay"));
 
         trio[replica].IsMaintained = true;
@@ -56,15 +57,19 @@ public sealed class ReplayTests
     public async Task Takeover_BothStandbysArePaused_OneServesAndTheOtherFollows()
     {
         await using var trio = await DatabaseTrio.StartAsync();
-        NodeId primary = new("a"), next = new("b"), other = new("c");
+        NodeId primary = new("a"),
+            next = new("b"),
+            other = new("c");
         // Maintenance keeps the pause of the next primary until its promotion.
         (trio[next].IsMaintained, trio[other].IsMaintained) = (true, true);
-        foreach (var node in (NodeId[])[next, other]) await trio[node].Database.AskAsync("select pg_wal_replay_pause()");
+        foreach (var node in (NodeId[])[next, other])
+            await trio[node].Database.AskAsync("select pg_wal_replay_pause()");
         await trio[primary].Database.AskAsync("create table t as select 1 as i");
         await trio.CutAsync(primary);
         var silent = await trio.StopAsync(next);
         var second = await trio.UntilAsync(other, r => r.IsSilent && r.Entry == silent.Entry);
-        if (second.End > silent.End) (next, other, silent) = (other, next, second);
+        if (second.End > silent.End)
+            (next, other, silent) = (other, next, second);
 
         trio.PromoteTo(next, silent.End, SyncList.Nobody);
         await trio.UntilAsync(next, r => r.IsInForce);
@@ -80,7 +85,8 @@ public sealed class ReplayTests
     public async Task Report_ReplayIsPausedInMaintenance_HasTheDelayUntilThatEnds()
     {
         await using var trio = await DatabaseTrio.StartAsync();
-        NodeId primary = new("a"), replica = new("b");
+        NodeId primary = new("a"),
+            replica = new("b");
         await trio.UntilAsync(replica, r => r.DelayMs == 0 && r.Replayed == r.End.Position);
 
         trio[replica].IsMaintained = true;
@@ -97,10 +103,12 @@ public sealed class ReplayTests
     [Fact]
     public async Task Report_ReceiverHangs_HasTheDelayUntilItContinues()
     {
-        const int freeze = 19, thaw = 18;
+        const int freeze = 19,
+            thaw = 18;
         // Otherwise the receiver would count as lost after a while.
         await using var trio = await DatabaseTrio.StartAsync("wal_receiver_timeout = 0\n");
-        NodeId primary = new("a"), replica = new("b");
+        NodeId primary = new("a"),
+            replica = new("b");
         await trio.UntilAsync(replica, r => r.DelayMs == 0);
         var receiver = int.Parse((await trio[replica].Database.AskAsync("select pid from pg_stat_wal_receiver"))!);
 

@@ -28,7 +28,10 @@ public sealed class ReplicaContextsTests
         var address = context.Addresses(new NodeId("n2"));
         Assert.Equal(("192.0.2.2", 5432, "drcm"), (address.Host, address.Port, address.User));
         Assert.Equal(address, (await FindAsync(database, directory, 1)).Addresses(new NodeId("n2")));
-        Assert.NotEqual(address.Password, (await FindAsync(database, directory, 2)).Addresses(new NodeId("n2")).Password);
+        Assert.NotEqual(
+            address.Password,
+            (await FindAsync(database, directory, 2)).Addresses(new NodeId("n2")).Password
+        );
     }
 
     [Fact]
@@ -64,8 +67,11 @@ public sealed class ReplicaContextsTests
 
         var refused = await Assert.ThrowsAsync<DatabaseException>(() => FindAsync(database, directory, 1));
 
-        Assert.StartsWith($"{database.Files.Data} is empty: mount its disk, or run ", refused.Message,
-            StringComparison.Ordinal);
+        Assert.StartsWith(
+            $"{database.Files.Data} is empty: mount its disk, or run ",
+            refused.Message,
+            StringComparison.Ordinal
+        );
         Assert.False(Directory.Exists(database.Files.Data));
     }
 
@@ -99,25 +105,36 @@ public sealed class ReplicaContextsTests
         Assert.Null(context.Agreement.For(Agreement.NameOf(context.Files)!));
     }
 
-    private static Task<ReplicaContext> FindAsync(TestDatabase database, TemporaryDirectory directory, byte key, string? cluster = null)
+    private static Task<ReplicaContext> FindAsync(
+        TestDatabase database,
+        TemporaryDirectory directory,
+        byte key,
+        string? cluster = null
+    )
     {
-        var definition = CmConfigReader.Read($"""
-            [CM_SERVER]
-            [CM_POSTGRES]
-            a/b, {cluster ?? database.Files.Data}
-            [CM_NODE]
-            nodename = n1
-            hostname = h1
-            keep_alive_ip = 192.0.2.1
-            node_postgres = a/b
-            [CM_NODE]
-            nodename = n2
-            hostname = h2
-            keep_alive_ip = 192.0.2.2
-            node_backup_postgres = n1:a/b
-            """).Definition!;
+        var definition = CmConfigReader
+            .Read(
+                $"""
+                [CM_SERVER]
+                [CM_POSTGRES]
+                a/b, {cluster ?? database.Files.Data}
+                [CM_NODE]
+                nodename = n1
+                hostname = h1
+                keep_alive_ip = 192.0.2.1
+                node_postgres = a/b
+                [CM_NODE]
+                nodename = n2
+                hostname = h2
+                keep_alive_ip = 192.0.2.2
+                node_backup_postgres = n1:a/b
+                """
+            )
+            .Definition!;
         var ring = new KeyRing(new AuthKeyStore(directory["cm.cfg"], [.. Enumerable.Repeat(key, 64)]));
-        return new ReplicaContexts(Self, directory.Root, ring, () => definition, _ => { }) { IsCopied = _ => true }
-            .FindAsync(definition.Resources.OfType<PostgresDefinition>().Single(), TestContext.Current.CancellationToken);
+        return new ReplicaContexts(Self, directory.Root, ring, () => definition, _ => { })
+        {
+            IsCopied = _ => true,
+        }.FindAsync(definition.Resources.OfType<PostgresDefinition>().Single(), TestContext.Current.CancellationToken);
     }
 }

@@ -14,12 +14,15 @@ public sealed class ReplicaCrashesTests
         var clock = new LastingProblemTests.Seconds();
         var crashes = new ReplicaCrashes(clock, "/var/log/postgresql.log");
 
-        var shown = string.Concat(crashed.Select(seen =>
-        {
-            clock.Now += 300;
-            if (seen == 'x') crashes.Count();
-            return crashes.Problem is null ? '-' : '!';
-        }));
+        var shown = string.Concat(
+            crashed.Select(seen =>
+            {
+                clock.Now += 300;
+                if (seen == 'x')
+                    crashes.Count();
+                return crashes.Problem is null ? '-' : '!';
+            })
+        );
 
         Assert.Equal(told, shown);
     }

@@ -80,13 +80,20 @@ public sealed class ReplicaDetachTests
         silent.Bind(new IPEndPoint(IPAddress.Loopback, 0));
         silent.Listen();
         var address = new PrimaryAddress("127.0.0.1", ((IPEndPoint)silent.LocalEndPoint!).Port, "drcm", "");
-        replica.Settings.Write(address.ConnInfo("copy").Replace("connect_timeout=5", "", StringComparison.Ordinal), SyncList.Closed);
+        replica.Settings.Write(
+            address.ConnInfo("copy").Replace("connect_timeout=5", "", StringComparison.Ordinal),
+            SyncList.Closed
+        );
         await replica.Server.StartAsync(None);
         await replica.UntilAsync("select count(*) from pg_stat_activity where backend_type = 'walreceiver'", "1");
-        var receiver = int.Parse((await replica.AskAsync("select pid from pg_stat_activity where backend_type = 'walreceiver'"))!);
+        var receiver = int.Parse(
+            (await replica.AskAsync("select pid from pg_stat_activity where backend_type = 'walreceiver'"))!
+        );
         Assert.Null(await replica.AskAsync("select 1 from pg_stat_wal_receiver"));
 
-        var startup = int.Parse((await replica.AskAsync("select pid from pg_stat_activity where backend_type = 'startup'"))!);
+        var startup = int.Parse(
+            (await replica.AskAsync("select pid from pg_stat_activity where backend_type = 'startup'"))!
+        );
         _ = Posix.Kill(startup, Freeze);
 
         var reached = ReachAsync(replica);
@@ -121,20 +128,29 @@ public sealed class ReplicaDetachTests
         var (server, owner) = (replica.Server.Running!, replica.Files.Owner);
         PhysicalReplicationConnection[] backups =
         [
-            .. Enumerable.Range(0, int.Parse((await replica.AskAsync("show max_wal_senders"))!))
-                .Select(_ => new PhysicalReplicationConnection($"Host={server.Socket};Port={server.Port};Username={owner.Name}")),
+            .. Enumerable
+                .Range(0, int.Parse((await replica.AskAsync("show max_wal_senders"))!))
+                .Select(_ => new PhysicalReplicationConnection(
+                    $"Host={server.Socket};Port={server.Port};Username={owner.Name}"
+                )),
         ];
-        foreach (var backup in backups) await await AccountThread.RunAsync(owner, () => backup.Open(None));
+        foreach (var backup in backups)
+            await await AccountThread.RunAsync(owner, () => backup.Open(None));
 
         Assert.True(await ReachAsync(replica) >= new WalEnd(2, written));
 
-        foreach (var backup in backups) await backup.DisposeAsync();
+        foreach (var backup in backups)
+            await backup.DisposeAsync();
     }
 
     private static async Task<WalEnd> ReachAsync(TestDatabase replica)
     {
         replica.Settings.Write("", SyncList.Closed);
         await using var session = await replica.OpenAsync();
-        return await new ReplicaDetach(replica.Files).ReachAsync(replica.Server.Running!, session, TestContext.Current.CancellationToken);
+        return await new ReplicaDetach(replica.Files).ReachAsync(
+            replica.Server.Running!,
+            session,
+            TestContext.Current.CancellationToken
+        );
     }
 }

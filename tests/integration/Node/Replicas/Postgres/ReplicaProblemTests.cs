@@ -18,15 +18,23 @@ public sealed class ReplicaProblemTests
         await database.StartAsync();
         using var known = new ManualResetEventSlim();
         var nobody = new PrimaryAddress(database.Beside("nobody"), 5432, database.Files.Owner.Name, "");
-        await using var driver = new PostgresDriver(new ReplicaContext(
-            "shop", database.Files, new ReplicaStateFile(database.Beside("copy"), new NodeId("n2")),
-            _ => known.IsSet ? nobody : throw new DatabaseException(unknown), TimeSpan.FromSeconds(3), _ => { }));
+        await using var driver = new PostgresDriver(
+            new ReplicaContext(
+                "shop",
+                database.Files,
+                new ReplicaStateFile(database.Beside("copy"), new NodeId("n2")),
+                _ => known.IsSet ? nobody : throw new DatabaseException(unknown),
+                TimeSpan.FromSeconds(3),
+                _ => { }
+            )
+        );
         driver.Take(new Follow(new LogIndex(1), new NodeId("n1")));
         await driver.UntilAsync(_ => driver.Problem() == unknown);
 
         known.Set();
 
-        await driver.UntilAsync(
-            _ => driver.Problem()?.StartsWith("the primary cannot be reached", StringComparison.Ordinal) == true);
+        await driver.UntilAsync(_ =>
+            driver.Problem()?.StartsWith("the primary cannot be reached", StringComparison.Ordinal) == true
+        );
     }
 }

@@ -39,7 +39,8 @@ public sealed class ReturnTests
             foreach (var data in (string[])[old.Files.Data, next.Files.Data])
             {
                 Directory.CreateDirectory($"{data}/conf.d");
-                foreach (var file in own) File.WriteAllText($"{data}/{file}", data);
+                foreach (var file in own)
+                    File.WriteAllText($"{data}/{file}", data);
                 File.SetUnixFileMode($"{data}/server.key", UnixFileMode.UserRead);
             }
         });
@@ -75,7 +76,8 @@ public sealed class ReturnTests
         var clients = new List<DatabaseSession>();
         var refused = await Assert.ThrowsAsync<DatabaseException>(async () =>
         {
-            while (true) clients.Add(await next.OpenAsync());
+            while (true)
+                clients.Add(await next.OpenAsync());
         });
         Assert.True(refused.IsFull, refused.Message);
         var commit = clients[0].AskAsync("insert into t values (4)", None);
@@ -84,7 +86,8 @@ public sealed class ReturnTests
 
         await watcher.AskAsync("select pg_cancel_backend($1::int)", None, $"{clients[0].ProcessId}");
         await commit;
-        foreach (var client in clients) await client.DisposeAsync();
+        foreach (var client in clients)
+            await client.DisposeAsync();
         // The new copy takes that transaction as running until a checkpoint says otherwise.
         await watcher.AskAsync("checkpoint", None);
         await old.UntilAsync(Rows, "1 3 4");
@@ -108,7 +111,8 @@ public sealed class ReturnTests
         await next.StartAsync(old);
         var end = await ForkAsync(old, next);
         next.Files.Owner.MakeFolder(next.Beside("later"));
-        if (hasLater) await next.AskAsync($"create tablespace later location '{next.Beside("later")}'");
+        if (hasLater)
+            await next.AskAsync($"create tablespace later location '{next.Beside("later")}'");
         await next.AskAsync("checkpoint");
         var memory = MemoryOf(old);
         var name = memory.Stored.Name;
@@ -162,8 +166,9 @@ public sealed class ReturnTests
         await next.AskAsync("checkpoint");
         await using var driver = DriverOf(old, next, memory, end);
 
-        await driver.UntilAsync(
-            _ => driver.Problem()?.StartsWith($"{backups} is a mount point", StringComparison.Ordinal) == true);
+        await driver.UntilAsync(_ =>
+            driver.Problem()?.StartsWith($"{backups} is a mount point", StringComparison.Ordinal) == true
+        );
 
         Assert.True(File.Exists(dump));
         await disk.DisposeAsync();
@@ -179,7 +184,11 @@ public sealed class ReturnTests
         var link = Path.Combine(database.Files.Data, "backups");
         Directory.CreateSymbolicLink(link, Directory.CreateDirectory(database.Beside("disk")).FullName);
 
-        Assert.StartsWith($"{link} is a link to a folder", PgRewind.WhyNotSafe(database.Files), StringComparison.Ordinal);
+        Assert.StartsWith(
+            $"{link} is a link to a folder",
+            PgRewind.WhyNotSafe(database.Files),
+            StringComparison.Ordinal
+        );
     }
 
     /// <summary>The history of the database no longer has the place where the primary has left the copy.</summary>
@@ -224,12 +233,22 @@ public sealed class ReturnTests
         await using var primary = await TestDatabase.MakePrimaryAsync();
         await using var replica = await primary.MakeStandbyAsync();
         await File.WriteAllTextAsync(replica.Beside("copy"), "zürich_0a1b2c3d 0 0 0 \n", None);
-        await using var driver = new PostgresDriver(SiteOf(replica, primary, new ReplicaStateFile(replica.Beside("copy"), new NodeId("zürich"))));
+        await using var driver = new PostgresDriver(
+            SiteOf(replica, primary, new ReplicaStateFile(replica.Beside("copy"), new NodeId("zürich")))
+        );
 
-        driver.Take(new Follow(First, new NodeId("next")) { History = [new Promotion(First, new NodeId("next"), "copy", new WalEnd(1, long.MaxValue))] });
+        driver.Take(
+            new Follow(First, new NodeId("next"))
+            {
+                History = [new Promotion(First, new NodeId("next"), "copy", new WalEnd(1, long.MaxValue))],
+            }
+        );
 
         var copy = (await driver.UntilAsync(r => r.Copy.StartsWith("z_rich_", StringComparison.Ordinal))).Copy;
-        await primary.UntilAsync($"select state from pg_stat_replication where application_name = '{copy}'", "streaming");
+        await primary.UntilAsync(
+            $"select state from pg_stat_replication where application_name = '{copy}'",
+            "streaming"
+        );
         Assert.Empty(replica.Siblings(KeptData.Replaced));
     }
 
@@ -251,7 +270,12 @@ public sealed class ReturnTests
     }
 
     /// <returns>Copied part of a base backup.</returns>
-    private static async Task<double> FollowAsync(TestDatabase old, TestDatabase next, ReplicaStateFile memory, WalEnd fork)
+    private static async Task<double> FollowAsync(
+        TestDatabase old,
+        TestDatabase next,
+        ReplicaStateFile memory,
+        WalEnd fork
+    )
     {
         await using var driver = DriverOf(old, next, memory, fork);
         await driver.UntilAsync(r => r.Receipt == StreamState.Streaming);
@@ -262,22 +286,36 @@ public sealed class ReturnTests
     {
         memory.Use(First);
         var driver = new PostgresDriver(SiteOf(old, next, memory));
-        driver.Take(new Follow(Second, new NodeId("next"))
-        {
-            History = [new Promotion(First, new NodeId("old"), memory.Stored.Name, new WalEnd(1, long.MaxValue)), new Promotion(Second, new NodeId("next"), "copy", fork)],
-        });
+        driver.Take(
+            new Follow(Second, new NodeId("next"))
+            {
+                History =
+                [
+                    new Promotion(First, new NodeId("old"), memory.Stored.Name, new WalEnd(1, long.MaxValue)),
+                    new Promotion(Second, new NodeId("next"), "copy", fork),
+                ],
+            }
+        );
         return driver;
     }
 
-    private static string WriteDump(TestDatabase database) => database.Files.Owner.Read(() =>
-    {
-        var path = Path.Combine(Directory.CreateDirectory($"{database.Files.Data}/backups").FullName, "monday");
-        File.WriteAllBytes(path, new byte[DumpBytes]);
-        return path;
-    });
+    private static string WriteDump(TestDatabase database) =>
+        database.Files.Owner.Read(() =>
+        {
+            var path = Path.Combine(Directory.CreateDirectory($"{database.Files.Data}/backups").FullName, "monday");
+            File.WriteAllBytes(path, new byte[DumpBytes]);
+            return path;
+        });
 
     private static ReplicaStateFile MemoryOf(TestDatabase database) => new(database.Beside("copy"), new NodeId("old"));
 
     private static ReplicaContext SiteOf(TestDatabase own, TestDatabase other, ReplicaStateFile memory) =>
-        new("shop", own.Files, memory, _ => other.Address, TimeSpan.FromSeconds(3), TestContext.Current.SendDiagnosticMessage);
+        new(
+            "shop",
+            own.Files,
+            memory,
+            _ => other.Address,
+            TimeSpan.FromSeconds(3),
+            TestContext.Current.SendDiagnosticMessage
+        );
 }

@@ -32,7 +32,10 @@ public sealed class RewoundCopyTests
         var back = await WriteUntilAsync(trio, r => r.Receipt == StreamState.Streaming);
 
         Assert.True(ReplicaName.HasSlot(back.Copy));
-        Assert.Equal("1", await trio[Primary].Database.AskAsync("select count(*) from pg_replication_slots where active"));
+        Assert.Equal(
+            "1",
+            await trio[Primary].Database.AskAsync("select count(*) from pg_replication_slots where active")
+        );
     }
 
     [Fact]
@@ -72,14 +75,17 @@ public sealed class RewoundCopyTests
         await using var trio = await DatabaseTrio.StartAsync();
         var name = trio[Former].Memory.Stored.Name;
         await DivergeAsync(trio, hasSlots: false);
-        foreach (var statement in (string[])["alter system set wal_keep_size = 0", "select pg_reload_conf()"]) await trio[Primary].Database.AskAsync(statement);
+        foreach (var statement in (string[])["alter system set wal_keep_size = 0", "select pg_reload_conf()"])
+            await trio[Primary].Database.AskAsync(statement);
         await trio[Primary].Database.UntilAsync("show wal_keep_size", "0");
         for (var round = 0; round < 3; round++)
         {
-            foreach (var statement in (string[])[Write, "select pg_switch_wal()", "checkpoint"]) await trio[Primary].Database.AskAsync(statement);
+            foreach (var statement in (string[])[Write, "select pg_switch_wal()", "checkpoint"])
+                await trio[Primary].Database.AskAsync(statement);
         }
         // As one that waits for the archive.
-        trio[Primary].Database.Files.Owner.Store(Path.Combine(trio[Primary].Database.Files.Wal, "000000010000000000000001"), "");
+        trio[Primary]
+            .Database.Files.Owner.Store(Path.Combine(trio[Primary].Database.Files.Wal, "000000010000000000000001"), "");
 
         trio.Boot(Former);
 
@@ -89,8 +95,12 @@ public sealed class RewoundCopyTests
     /// <summary>The first node is off, and has WAL that the new primary lacks.</summary>
     private static async Task DivergeAsync(DatabaseTrio trio, bool hasSlots = true)
     {
-        foreach (var node in DatabaseTrio.Names[1..]) await trio.CutAsync(node);
-        await trio[Former].Database.AskAsync("select txid_current(), set_config('synchronous_commit', 'local', true), pg_switch_wal()");
+        foreach (var node in DatabaseTrio.Names[1..])
+            await trio.CutAsync(node);
+        await trio[Former]
+            .Database.AskAsync(
+                "select txid_current(), set_config('synchronous_commit', 'local', true), pg_switch_wal()"
+            );
         await trio.CutAsync(Former);
         trio.HasSlots = hasSlots;
         trio.BeginTakeover();
@@ -116,7 +126,8 @@ public sealed class RewoundCopyTests
     private static async Task<ReplicaReport> WriteUntilAsync(DatabaseTrio trio, Func<ReplicaReport, bool> isReached)
     {
         var reached = trio.UntilAsync(Former, isReached);
-        while (!reached.IsCompleted) await trio[Primary].Database.AskAsync(Write);
+        while (!reached.IsCompleted)
+            await trio[Primary].Database.AskAsync(Write);
         return await reached;
     }
 }

@@ -30,7 +30,11 @@ internal sealed class RowClient : IAsyncDisposable
     public async Task<long> NextAsync(long moment)
     {
         await Wait.UntilAsync(
-            "a row is acknowledged", () => Acknowledged.Values.Any(t => t > moment), TestContext.Current.CancellationToken, () => Task.FromResult($"{_problem}"));
+            "a row is acknowledged",
+            () => Acknowledged.Values.Any(t => t > moment),
+            TestContext.Current.CancellationToken,
+            () => Task.FromResult($"{_problem}")
+        );
         return Acknowledged.Values.Where(t => t > moment).Min();
     }
 
@@ -49,7 +53,7 @@ internal sealed class RowClient : IAsyncDisposable
 
     private async Task RunAsync(DatabaseTrio trio)
     {
-        for (var number = 1; !_end.IsCancellationRequested;)
+        for (var number = 1; !_end.IsCancellationRequested; )
         {
             try
             {

@@ -30,7 +30,8 @@ public sealed class SetBackTests
         await Wait.UntilAsync(
             "the spool has a row that the snapshot lacks",
             async _ => await primary.AskAsync(Insert) is null && trio[A].Memory.Stored.Known.Position > end,
-            Test);
+            Test
+        );
         await trio.CutAsync(A);
         SetBack(primary);
 
@@ -62,7 +63,8 @@ public sealed class SetBackTests
         trio.Boot(B);
         trio.Boot(C);
 
-        foreach (var node in (NodeId[])[B, C]) await UntilFollowingAsync(trio, node);
+        foreach (var node in (NodeId[])[B, C])
+            await UntilFollowingAsync(trio, node);
         Assert.Contains("was set back", Assert.Single(trio[B].SetAside), StringComparison.Ordinal);
         Assert.Single(trio[B].Database.Siblings("replaced-"));
         Assert.Empty(trio[C].SetAside);
@@ -75,16 +77,20 @@ public sealed class SetBackTests
         const int recordBytes = 16 << 20;
         await using var trio = await DatabaseTrio.StartAsync();
         var (name, began) = (trio[A].Memory.Stored.Name, trio[A].Report!.End.Position);
-        var writing = trio[A].Database.AskAsync(
-            $"select pg_logical_emit_message(true, 'test', repeat('x', {recordBytes})) from generate_series(1, 12)");
+        var writing = trio[A]
+            .Database.AskAsync(
+                $"select pg_logical_emit_message(true, 'test', repeat('x', {recordBytes})) from generate_series(1, 12)"
+            );
         await trio.UntilAsync(B, r => r.End.Position > began + recordBytes);
         await trio.CutAsync(A);
         await ((Task)writing).ConfigureAwait(
-            ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+            ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext
+        );
 
         await ContinueAsync(trio);
 
-        foreach (var node in (NodeId[])[B, C]) await UntilFollowingAsync(trio, node);
+        foreach (var node in (NodeId[])[B, C])
+            await UntilFollowingAsync(trio, node);
         Assert.Equal(name, trio[A].Memory.Stored.Name);
         Assert.All(DatabaseTrio.Names, node => Assert.Empty(trio[node].SetAside));
     }
@@ -108,7 +114,10 @@ public sealed class SetBackTests
         await primary.AskAsync("create table t (i int)");
         await primary.AskAsync("checkpoint");
         _ = await DatabasePrograms.RunHereAsync(
-            ["cp", "-a", primary.Files.Data, primary.Beside("snapshot")], TimeSpan.FromMinutes(2), Test);
+            ["cp", "-a", primary.Files.Data, primary.Beside("snapshot")],
+            TimeSpan.FromMinutes(2),
+            Test
+        );
     }
 
     private static void SetBack(TestDatabase primary)

@@ -27,7 +27,10 @@ public sealed class SickPrimaryTests
 
         File.Delete(before.SocketFile);
 
-        await Wait.UntilAsync(() => trio[Primary].Problem.Contains($"{before.SocketFile} is gone", StringComparison.Ordinal), Test);
+        await Wait.UntilAsync(
+            () => trio[Primary].Problem.Contains($"{before.SocketFile} is gone", StringComparison.Ordinal),
+            Test
+        );
         Assert.Equal(before, trio[Primary].Database.Server.Running);
         trio.ChangeList(SyncList.Nobody);
         await trio.UntilAsync(Primary, r => r.Role is ReplicaRole.Down or ReplicaRole.Standby);
@@ -39,20 +42,35 @@ public sealed class SickPrimaryTests
         await using var primary = await TestDatabase.MakeAsync();
         primary.Listen();
         await primary.StartPlainAsync();
-        var context = new ReplicaContext("shop", primary.Files, new ReplicaStateFile(primary.Beside("copy"), Primary), _ => primary.Address, TimeSpan.FromSeconds(1), _ => { })
+        var context = new ReplicaContext(
+            "shop",
+            primary.Files,
+            new ReplicaStateFile(primary.Beside("copy"), Primary),
+            _ => primary.Address,
+            TimeSpan.FromSeconds(1),
+            _ => { }
+        )
         {
             HungAfter = () => TimeSpan.FromSeconds(2),
         };
         await using var watch = new ServerWatch(context);
         var server = primary.Server.Running!;
-        await Wait.UntilAsync("it answers", async end =>
-            await watch.AskServerAsync(server, new OrderProgress(default), end) is { Facts.End.Timeline: > 0 }, Test);
+        await Wait.UntilAsync(
+            "it answers",
+            async end =>
+                await watch.AskServerAsync(server, new OrderProgress(default), end) is { Facts.End.Timeline: > 0 },
+            Test
+        );
 
         File.Delete(server.SocketFile);
         _ = Posix.Kill(server.Id, DatabaseServer.Halt);
 
-        await Wait.UntilAsync("it counts as hung", async end =>
-            await watch.AskServerAsync(server, new OrderProgress(default), end) is not null && watch.IsHung, Test);
+        await Wait.UntilAsync(
+            "it counts as hung",
+            async end =>
+                await watch.AskServerAsync(server, new OrderProgress(default), end) is not null && watch.IsHung,
+            Test
+        );
     }
 
     /// <summary>With <c>commit_delay</c>, a session has the lock for writing WAL nearly all the time.</summary>
@@ -64,19 +82,34 @@ public sealed class SickPrimaryTests
         var database = trio[Primary].Database;
         await using var holder = await database.OpenAsync();
         await using var client = await database.OpenAsync();
-        var commits = new[] { holder, client }.Select(session => session.AskAsync(
-            "do $$ begin set commit_delay = 100000; set commit_siblings = 0; loop perform pg_logical_emit_message(true, 'test', ''); commit; end loop; end $$", Test)).ToArray();
+        var commits = new[] { holder, client }
+            .Select(session =>
+                session.AskAsync(
+                    "do $$ begin set commit_delay = 100000; set commit_siblings = 0; loop perform pg_logical_emit_message(true, 'test', ''); commit; end loop; end $$",
+                    Test
+                )
+            )
+            .ToArray();
         trio.HungAfter = TimeSpan.FromSeconds(2);
 
         // If the other session commits on, the first has stopped without the lock.
-        await Wait.UntilAsync("it counts as hung", async _ =>
-        {
-            DatabaseServer.LetClientsIn(holder.ProcessId);
-            await database.UntilAsync($"select wait_event from pg_stat_activity where pid = {client.ProcessId}", "WALWrite");
-            Assert.Equal(0, Posix.Kill(holder.ProcessId, DatabaseServer.Halt));
-            var halted = WalText.Position(await database.AskAsync("select pg_current_wal_flush_lsn()"));
-            return (await trio.UntilAsync(Primary, r => r.IsHung || r.End.Position > halted + severalCommits)).IsHung;
-        }, Test);
+        await Wait.UntilAsync(
+            "it counts as hung",
+            async _ =>
+            {
+                DatabaseServer.LetClientsIn(holder.ProcessId);
+                await database.UntilAsync(
+                    $"select wait_event from pg_stat_activity where pid = {client.ProcessId}",
+                    "WALWrite"
+                );
+                Assert.Equal(0, Posix.Kill(holder.ProcessId, DatabaseServer.Halt));
+                var halted = WalText.Position(await database.AskAsync("select pg_current_wal_flush_lsn()"));
+                return (
+                    await trio.UntilAsync(Primary, r => r.IsHung || r.End.Position > halted + severalCommits)
+                ).IsHung;
+            },
+            Test
+        );
 
         DatabaseServer.LetClientsIn(holder.ProcessId);
         await trio.UntilAsync(Primary, r => !r.IsHung);
@@ -111,7 +144,10 @@ public sealed class SickPrimaryTests
 
         trio.ChangeList(SyncList.Nobody);
 
-        await trio.UntilAsync(Primary, r => r.Entry == trio.State.ListAt && trio[Primary].Problem.StartsWith($"correct {path}:", StringComparison.Ordinal));
+        await trio.UntilAsync(Primary, r =>
+            r.Entry == trio.State.ListAt
+            && trio[Primary].Problem.StartsWith($"correct {path}:", StringComparison.Ordinal)
+        );
         await File.WriteAllTextAsync(path, text, Test);
         await trio.UntilAsync(Primary, r => r.IsInForce);
     }
@@ -134,7 +170,10 @@ public sealed class SickPrimaryTests
 
         trio.MoveTo(DatabaseTrio.Names[1]);
 
-        var report = await trio.UntilAsync(Primary, r => r.Entry == trio.State.Move!.At && trio[Primary].Problem.Contains("LOGIN on the primary", StringComparison.Ordinal));
+        var report = await trio.UntilAsync(Primary, r =>
+            r.Entry == trio.State.Move!.At
+            && trio[Primary].Problem.Contains("LOGIN on the primary", StringComparison.Ordinal)
+        );
         Assert.Equal((ReplicaRole.Primary, before), (report.Role, trio[Primary].Database.Server.Running));
     }
 
@@ -159,7 +198,9 @@ public sealed class SickPrimaryTests
 
         _ = Posix.Kill(copy.Database.Server.Running!.Id, Posix.SigTerm);
 
-        await trio.UntilAsync(new NodeId(node), r => r.Role == ReplicaRole.Down && copy.Database.Server.Running is null);
+        await trio.UntilAsync(new NodeId(node), r =>
+            r.Role == ReplicaRole.Down && copy.Database.Server.Running is null
+        );
         Assert.False(File.Exists(Postmaster.FileOf(copy.Database.Files)));
     }
 
@@ -173,10 +214,16 @@ public sealed class SickPrimaryTests
         var database = trio[new NodeId(node)].Database;
         var before = database.Server.Running!.Id;
 
-        foreach (var file in Directory.GetFiles(Path.Combine(database.Files.Data, "pg_dynshmem"))) File.Delete(file);
+        foreach (var file in Directory.GetFiles(Path.Combine(database.Files.Data, "pg_dynshmem")))
+            File.Delete(file);
 
-        await Wait.UntilAsync("it has ended, or accepts a session", async _ => database.Server.Running?.Id != before || await AcceptsAsync(database), Test);
-        if (database.Files.Version < 15) Assert.Equal(before, database.Server.Running?.Id);
+        await Wait.UntilAsync(
+            "it has ended, or accepts a session",
+            async _ => database.Server.Running?.Id != before || await AcceptsAsync(database),
+            Test
+        );
+        if (database.Files.Version < 15)
+            Assert.Equal(before, database.Server.Running?.Id);
     }
 
     [Fact]
@@ -188,9 +235,9 @@ public sealed class SickPrimaryTests
         string[] segments =
         [
             .. from line in await File.ReadAllLinesAsync("/proc/sysvipc/shm", Test)
-               let row = line.Split(' ', StringSplitOptions.RemoveEmptyEntries)
-               where row[4] == $"{before}"
-               select $"--shmem-id={row[1]}",
+            let row = line.Split(' ', StringSplitOptions.RemoveEmptyEntries)
+            where row[4] == $"{before}"
+            select $"--shmem-id={row[1]}",
         ];
 
         using var removal = System.Diagnostics.Process.Start("ipcrm", segments);
@@ -200,7 +247,8 @@ public sealed class SickPrimaryTests
         await Wait.UntilAsync(
             "it has ended, or accepts a session",
             async _ => database.Server.Running?.Id != before || await AcceptsAsync(database),
-            Test);
+            Test
+        );
     }
 
     [Fact]
@@ -217,8 +265,11 @@ public sealed class SickPrimaryTests
 
         await Wait.UntilAsync(
             "the server has read it",
-            async token => (await File.ReadAllTextAsync(database.Files.Log, token))[before..].Contains("\"synchronous_standby_names\" changed to \"\"", StringComparison.Ordinal),
-            Test);
+            async token =>
+                (await File.ReadAllTextAsync(database.Files.Log, token))[before..]
+                    .Contains("\"synchronous_standby_names\" changed to \"\"", StringComparison.Ordinal),
+            Test
+        );
         Assert.False((await trio.UntilAsync(Primary, r => r.Entry == trio.State.ListAt)).IsInForce);
     }
 
@@ -228,13 +279,18 @@ public sealed class SickPrimaryTests
         await using var trio = await DatabaseTrio.StartAsync();
         var checkpointer = Postmaster.Named(trio[Primary].Database.Files, "checkpointer").Single();
         _ = Posix.Kill(checkpointer, DatabaseServer.Halt);
-        foreach (var replica in DatabaseTrio.Names[1..]) await trio.CutAsync(replica);
+        foreach (var replica in DatabaseTrio.Names[1..])
+            await trio.CutAsync(replica);
 
         trio.ChangeList(SyncList.Nobody);
 
-        await trio.UntilAsync(Primary, r => r.Entry == trio.State.ListAt && trio[Primary].Problem.Contains("commits may wait", StringComparison.Ordinal));
+        await trio.UntilAsync(Primary, r =>
+            r.Entry == trio.State.ListAt && trio[Primary].Problem.Contains("commits may wait", StringComparison.Ordinal)
+        );
         DatabaseServer.LetClientsIn(checkpointer);
-        await trio.UntilAsync(Primary, r => r.IsInForce && !trio[Primary].Problem.Contains("commits may wait", StringComparison.Ordinal));
+        await trio.UntilAsync(Primary, r =>
+            r.IsInForce && !trio[Primary].Problem.Contains("commits may wait", StringComparison.Ordinal)
+        );
     }
 
     private static async Task<bool> AcceptsAsync(TestDatabase database)

@@ -29,11 +29,15 @@ public sealed class SickStandbyTests
         trio.HungAfter = TimeSpan.FromSeconds(2);
         await FreezeReplayAsync(trio[Sick].Database);
 
-        await Wait.UntilAsync("the replica says so", async _ =>
-        {
-            await trio[Primary].Database.AskAsync("select pg_logical_emit_message(true, 'test', '')");
-            return trio[Sick].SettingsProblem.Contains("replay stands still", StringComparison.Ordinal);
-        }, Test);
+        await Wait.UntilAsync(
+            "the replica says so",
+            async _ =>
+            {
+                await trio[Primary].Database.AskAsync("select pg_logical_emit_message(true, 'test', '')");
+                return trio[Sick].SettingsProblem.Contains("replay stands still", StringComparison.Ordinal);
+            },
+            Test
+        );
 
         await TakeOverAsync(trio);
     }
@@ -48,7 +52,9 @@ public sealed class SickStandbyTests
         trio.HungAfter = TimeSpan.FromSeconds(2);
 
         trio.PromoteTo(Sick, silent.End, SyncList.Nobody);
-        await trio.UntilAsync(Sick, r => r.Used == trio.State.Last.At && r.Role is ReplicaRole.Down or ReplicaRole.Standby);
+        await trio.UntilAsync(Sick, r =>
+            r.Used == trio.State.Last.At && r.Role is ReplicaRole.Down or ReplicaRole.Standby
+        );
 
         var again = await trio.StopAsync(Sick);
         Assert.Equal((silent.Copy, silent.End), (again.Copy, again.End));
@@ -62,7 +68,10 @@ public sealed class SickStandbyTests
 
         File.Delete(before.SocketFile);
 
-        await Wait.UntilAsync(() => trio[Sick].Database.Server.Running is { IsReady: true } now && now.Id != before.Id, Test);
+        await Wait.UntilAsync(
+            () => trio[Sick].Database.Server.Running is { IsReady: true } now && now.Id != before.Id,
+            Test
+        );
         await TakeOverAsync(trio);
     }
 
@@ -72,15 +81,20 @@ public sealed class SickStandbyTests
         await using var trio = await DatabaseTrio.StartAsync();
         var node = trio[Sick];
 
-        for (var i = 0; i < ReplicaCrashes.CountMin; i++) await RestartedAsync(_ => node.EndServer());
+        for (var i = 0; i < ReplicaCrashes.CountMin; i++)
+            await RestartedAsync(_ => node.EndServer());
         Assert.Null(node.Faults);
 
-        await Wait.UntilAsync("the crashes are a fault", async limit =>
-        {
-            limit.ThrowIfCancellationRequested();
-            await RestartedAsync(server => Posix.Kill(server, Quit));
-            return node.Faults?.Contains("keeps ending unexpectedly", StringComparison.Ordinal) == true;
-        }, Test);
+        await Wait.UntilAsync(
+            "the crashes are a fault",
+            async limit =>
+            {
+                limit.ThrowIfCancellationRequested();
+                await RestartedAsync(server => Posix.Kill(server, Quit));
+                return node.Faults?.Contains("keeps ending unexpectedly", StringComparison.Ordinal) == true;
+            },
+            Test
+        );
 
         async Task RestartedAsync(Action<int> end)
         {
@@ -97,22 +111,35 @@ public sealed class SickStandbyTests
     {
         await using var trio = await DatabaseTrio.StartAsync();
 
-        foreach (var file in Directory.GetFiles(Path.Combine(trio[Sick].Database.Files.Data, "pg_dynshmem"))) File.Delete(file);
+        foreach (var file in Directory.GetFiles(Path.Combine(trio[Sick].Database.Files.Data, "pg_dynshmem")))
+            File.Delete(file);
 
         await TakeOverAsync(trio);
     }
 
     [Theory]
     [InlineData("alter role current_user {0}login", "no", "", "LOGIN on the primary")]
-    [InlineData("update pg_database set datallowconn = {0} where datname = 'postgres'", "false", "true", "ALLOW_CONNECTIONS true on the primary")]
-    public async Task Report_NewSessionsOfDrcmWouldBeRefused_SaysThatItCannotTakeOver(string statement, string closed, string open, string remedy)
+    [InlineData(
+        "update pg_database set datallowconn = {0} where datname = 'postgres'",
+        "false",
+        "true",
+        "ALLOW_CONNECTIONS true on the primary"
+    )]
+    public async Task Report_NewSessionsOfDrcmWouldBeRefused_SaysThatItCannotTakeOver(
+        string statement,
+        string closed,
+        string open,
+        string remedy
+    )
     {
         await using var trio = await DatabaseTrio.StartAsync();
         await using var session = await trio[Primary].Database.OpenAsync();
 
         await session.AskAsync(statement.Replace("{0}", closed, StringComparison.Ordinal), Test);
 
-        await trio.UntilAsync(Sick, r => r.IgnoresSettings && trio[Sick].Problem.Contains(remedy, StringComparison.Ordinal));
+        await trio.UntilAsync(Sick, r =>
+            r.IgnoresSettings && trio[Sick].Problem.Contains(remedy, StringComparison.Ordinal)
+        );
         await session.AskAsync(statement.Replace("{0}", open, StringComparison.Ordinal), Test);
         await trio.UntilAsync(Sick, r => !r.IgnoresSettings);
     }
@@ -123,11 +150,15 @@ public sealed class SickStandbyTests
     {
         await using var trio = await DatabaseTrio.StartAsync();
         var obstacle = $"{trio[Sick].Database.Files.OwnSettings}.drcm-tmp";
-        await Wait.UntilAsync("it is in the way", _ => Task.FromResult(
-            Drcm.Node.BestEffort.Do(() => Directory.CreateDirectory(obstacle))), Test);
+        await Wait.UntilAsync(
+            "it is in the way",
+            _ => Task.FromResult(Drcm.Node.BestEffort.Do(() => Directory.CreateDirectory(obstacle))),
+            Test
+        );
 
-        await trio.UntilAsync(
-            Sick, r => r.IgnoresSettings && trio[Sick].Problem.Contains("inodes", StringComparison.Ordinal));
+        await trio.UntilAsync(Sick, r =>
+            r.IgnoresSettings && trio[Sick].Problem.Contains("inodes", StringComparison.Ordinal)
+        );
         Directory.Delete(obstacle);
 
         Assert.Equal(StreamState.Streaming, (await trio.UntilAsync(Sick, r => !r.IgnoresSettings)).Receipt);
@@ -139,8 +170,11 @@ public sealed class SickStandbyTests
     {
         await using var trio = await DatabaseTrio.StartAsync();
         var obstacle = $"{trio[Sick].Database.Files.OwnSettings}.drcm-tmp";
-        await Wait.UntilAsync("it is in the way", _ => Task.FromResult(
-            Drcm.Node.BestEffort.Do(() => Directory.CreateDirectory(obstacle))), Test);
+        await Wait.UntilAsync(
+            "it is in the way",
+            _ => Task.FromResult(Drcm.Node.BestEffort.Do(() => Directory.CreateDirectory(obstacle))),
+            Test
+        );
         await trio.CutAsync(Primary);
 
         await trio.StopAsync(Sick);
@@ -154,7 +188,9 @@ public sealed class SickStandbyTests
         await using var trio = await DatabaseTrio.StartAsync();
         var replica = trio[Sick].Database;
 
-        await replica.AskAsync($"alter system set primary_conninfo = $${await replica.AskAsync("show primary_conninfo")}$$");
+        await replica.AskAsync(
+            $"alter system set primary_conninfo = $${await replica.AskAsync("show primary_conninfo")}$$"
+        );
         await replica.AskAsync("select pg_reload_conf()");
 
         await TakeOverAsync(trio);
@@ -177,7 +213,8 @@ public sealed class SickStandbyTests
 
         await TakeOverAsync(trio);
 
-        foreach (var reader in readers) await reader.DisposeAsync();
+        foreach (var reader in readers)
+            await reader.DisposeAsync();
     }
 
     [Fact]
@@ -191,14 +228,20 @@ public sealed class SickStandbyTests
         await session.AskAsync("alter role current_user login", Test);
 
         trio.Boot(Sick);
-        await trio.UntilAsync(Sick, _ => trio[Sick].Problem.EndsWith($"then remove {trio[Sick].Memory.Path} for a new copy", StringComparison.Ordinal));
+        await trio.UntilAsync(Sick, _ =>
+            trio[Sick]
+                .Problem.EndsWith($"then remove {trio[Sick].Memory.Path} for a new copy", StringComparison.Ordinal)
+        );
         File.Delete(trio[Sick].Memory.Path);
 
         await trio.UntilAsync(Sick, r => r.Receipt == StreamState.Streaming);
     }
 
     private static async Task FreezeReplayAsync(TestDatabase replica) =>
-        _ = Posix.Kill(int.Parse((await replica.AskAsync("select pid from pg_stat_activity where backend_type = 'startup'"))!), DatabaseServer.Halt);
+        _ = Posix.Kill(
+            int.Parse((await replica.AskAsync("select pid from pg_stat_activity where backend_type = 'startup'"))!),
+            DatabaseServer.Halt
+        );
 
     /// <summary>The sick replica has a new row when the primary fails, and then serves it.</summary>
     private static async Task TakeOverAsync(DatabaseTrio trio)

@@ -19,9 +19,15 @@ public sealed class SiteHabitsTests
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
     [Theory]
-    [InlineData("postgresql.auto.conf", "recovery_target_time = '2036-01-01 12:00:00+00'\nrecovery_target_action = 'promote'")]
+    [InlineData(
+        "postgresql.auto.conf",
+        "recovery_target_time = '2036-01-01 12:00:00+00'\nrecovery_target_action = 'promote'"
+    )]
     [InlineData("postgresql.conf", "recovery_target_name = 'before'\nrestore_command = 'sleep 0.3; exit 1'")]
-    [InlineData("postgresql.conf", "default_transaction_isolation = serializable\ndefault_transaction_read_only = on\nsynchronous_commit = off")]
+    [InlineData(
+        "postgresql.conf",
+        "default_transaction_isolation = serializable\ndefault_transaction_read_only = on\nsynchronous_commit = off"
+    )]
     public async Task Promote_LinesThatAPrimaryIgnores_ServesWithAList(string file, string lines)
     {
         await using var database = await TestDatabase.MakeAsync();
@@ -59,24 +65,42 @@ public sealed class SiteHabitsTests
     {
         await using var database = await TestDatabase.MakeAsync();
         var (files, real, wal) = (database.Files, database.Beside("disk/bob's data"), database.Beside("wal"));
-        await File.AppendAllTextAsync(files.Settings, "include_dir 'conf.d'\nrestore_command = 'sleep 0.3; exit 1'\narchive_cleanup_command = 'true'\n", Test);
-        await File.AppendAllTextAsync(Path.Combine(files.Data, "postgresql.auto.conf"), "recovery_target_name = 'before'\nsynchronous_standby_names = 'barman'\n", Test);
+        await File.AppendAllTextAsync(
+            files.Settings,
+            "include_dir 'conf.d'\nrestore_command = 'sleep 0.3; exit 1'\narchive_cleanup_command = 'true'\n",
+            Test
+        );
+        await File.AppendAllTextAsync(
+            Path.Combine(files.Data, "postgresql.auto.conf"),
+            "recovery_target_name = 'before'\nsynchronous_standby_names = 'barman'\n",
+            Test
+        );
         Directory.CreateDirectory(Path.Combine(files.Data, "conf.d"));
-        await File.WriteAllTextAsync(Path.Combine(files.Data, "conf.d/site.conf"), "default_transaction_isolation = serializable\nstatement_timeout = 1\n", Test);
+        await File.WriteAllTextAsync(
+            Path.Combine(files.Data, "conf.d/site.conf"),
+            "default_transaction_isolation = serializable\nstatement_timeout = 1\n",
+            Test
+        );
         Directory.Move(files.Wal, wal);
         Directory.CreateSymbolicLink(files.Wal, wal);
         Directory.CreateDirectory(database.Beside("disk"));
         Directory.Move(files.Data, real);
         Directory.CreateSymbolicLink(files.Data, real);
-        string[] folders = [Directory.CreateDirectory($"{real}.old").FullName, Directory.CreateDirectory($"{real}.new").FullName];
+        string[] folders =
+        [
+            Directory.CreateDirectory($"{real}.old").FullName,
+            Directory.CreateDirectory($"{real}.new").FullName,
+        ];
         await database.StartPlainAsync();
         await database.AskAsync("set synchronous_commit = local; create table t as select 1 as i");
         // A role's function would run as the superuser in drcm's sessions, and the server would never count as a primary.
-        await database.AskAsync("""
+        await database.AskAsync(
+            """
             set synchronous_commit = local; alter database postgres set search_path = public, pg_catalog;
             create function public.pg_is_in_recovery() returns boolean language sql as 'select true';
             create role app; alter database postgres set role app
-            """);
+            """
+        );
 
         await ServeAsync(await new DatabaseSearch().FindAsync(files.Data, Test), database.Beside("copy"));
 
@@ -149,7 +173,12 @@ public sealed class SiteHabitsTests
         await using var database = await TestDatabase.MakeAsync();
         await database.StartPlainAsync();
         await database.AskAsync(
-            (await database.AskAsync($"select string_agg(format('alter role all set %s = 99999', name), ';') {timeouts}"))!);
+            (
+                await database.AskAsync(
+                    $"select string_agg(format('alter role all set %s = 99999', name), ';') {timeouts}"
+                )
+            )!
+        );
         await using var local = new LocalSession(database.Files);
 
         var session = await local.GetAsync(Test);
@@ -161,8 +190,13 @@ public sealed class SiteHabitsTests
     public async Task StartAsync_FoldersOfRunAreGone_MakesThem()
     {
         await using var database = await TestDatabase.MakeAsync();
-        var statistics = database.Files.Version < 15 ? $"stats_temp_directory = '{database.Beside("statistics")}'\n" : "";
-        await File.AppendAllTextAsync(database.Files.Settings, $"unix_socket_directories = '{database.Beside("run")}'\n{statistics}", Test);
+        var statistics =
+            database.Files.Version < 15 ? $"stats_temp_directory = '{database.Beside("statistics")}'\n" : "";
+        await File.AppendAllTextAsync(
+            database.Files.Settings,
+            $"unix_socket_directories = '{database.Beside("run")}'\n{statistics}",
+            Test
+        );
 
         await database.StartAsync();
 
@@ -185,26 +219,35 @@ public sealed class SiteHabitsTests
         await trio.CutAsync(a);
         trio.PromoteTo(b, (await trio.StopAsync(b)).End, SyncList.Nobody);
         await trio.UntilAsync(b, r => r.IsInForce);
-        Assert.Equal("1 120", await trio[b].Database.AskAsync("select i || ' ' || current_setting('max_connections') from t"));
+        Assert.Equal(
+            "1 120",
+            await trio[b].Database.AskAsync("select i || ' ' || current_setting('max_connections') from t")
+        );
     }
 
     [Fact]
     public async Task FindAsync_WhatInitEnds_IsNamed()
     {
         await using var database = await TestDatabase.MakeAsync();
-        await File.AppendAllTextAsync(database.Files.Settings, """
+        await File.AppendAllTextAsync(
+            database.Files.Settings,
+            """
             restore_command = 'false'
             synchronous_standby_names = 'barman'
             restart_after_crash = on
             primary_conninfo = 'password=secret'
             wal_log_hints = on
 
-            """, Test);
+            """,
+            Test
+        );
         await database.StartPlainAsync();
-        await database.AskAsync("""
+        await database.AskAsync(
+            """
             set synchronous_commit = local; create unlogged table u as select 1 as i; create unlogged table empty (i int);
             create role app; alter role app set synchronous_commit = off
-            """);
+            """
+        );
         await database.AskAsync("select pg_create_physical_replication_slot('barman')");
         await using var session = await database.OpenAsync();
 
@@ -218,13 +261,27 @@ public sealed class SiteHabitsTests
             w => Assert.StartsWith("restore_command = 'false' in ", w, StringComparison.Ordinal),
             w => Assert.StartsWith("synchronous_standby_names = 'barman' in ", w, StringComparison.Ordinal),
             w => Assert.StartsWith("The replication slot barman stays", w, StringComparison.Ordinal),
-            w => Assert.StartsWith("A takeover loses rows of role app, which has synchronous_commit=off", w, StringComparison.Ordinal));
+            w =>
+                Assert.StartsWith(
+                    "A takeover loses rows of role app, which has synchronous_commit=off",
+                    w,
+                    StringComparison.Ordinal
+                )
+        );
     }
 
     private static async Task ServeAsync(DatabaseFiles files, string memory)
     {
-        await using var driver = new PostgresDriver(new ReplicaContext(
-            "shop", files, new ReplicaStateFile(memory, new NodeId("n1")), _ => throw new DatabaseException("it is alone"), TimeSpan.FromSeconds(3), _ => { }));
+        await using var driver = new PostgresDriver(
+            new ReplicaContext(
+                "shop",
+                files,
+                new ReplicaStateFile(memory, new NodeId("n1")),
+                _ => throw new DatabaseException("it is alone"),
+                TimeSpan.FromSeconds(3),
+                _ => { }
+            )
+        );
         driver.Take(new Promote(Begin, SyncList.Nobody));
         await driver.UntilAsync(r => r.Role == ReplicaRole.Primary);
         driver.Take(new Serve(Begin, SyncList.Closed));

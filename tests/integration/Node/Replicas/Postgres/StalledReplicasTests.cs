@@ -43,7 +43,8 @@ public sealed class StalledReplicasTests
         string[] After(long? position)
         {
             var flushed = new Dictionary<string, long> { ["c"] = End };
-            if (position is { } connected) flushed["b"] = connected;
+            if (position is { } connected)
+                flushed["b"] = connected;
             return [.. _replicas.After(TimeSpan.Zero, Limit, SyncList.Nobody, End, flushed)];
         }
     }
@@ -60,15 +61,31 @@ public sealed class StalledReplicasTests
     [Fact]
     public void Late_LookEverySecond_NamesAStandbyThatHasWaitedOverTwoSeconds()
     {
-        var late = string.Concat("1122233334444567899".Select(position =>
-        {
-            _ = _replicas.After(TimeSpan.FromSeconds(1), Limit, List, End, new Dictionary<string, long> { ["b"] = position });
-            return _replicas.Late.IsEmpty ? '-' : 'b';
-        }));
+        var late = string.Concat(
+            "1122233334444567899".Select(position =>
+            {
+                _ = _replicas.After(
+                    TimeSpan.FromSeconds(1),
+                    Limit,
+                    List,
+                    End,
+                    new Dictionary<string, long> { ["b"] = position }
+                );
+                return _replicas.Late.IsEmpty ? '-' : 'b';
+            })
+        );
 
         Assert.Equal("--------bbbbbbbbb--", late);
     }
 
     private string[] Look(SyncList list, long? flushed) =>
-        [.. _replicas.After(Limit, Limit, list, End, flushed is { } position ? new Dictionary<string, long> { ["b"] = position } : [])];
+        [
+            .. _replicas.After(
+                Limit,
+                Limit,
+                list,
+                End,
+                flushed is { } position ? new Dictionary<string, long> { ["b"] = position } : []
+            ),
+        ];
 }

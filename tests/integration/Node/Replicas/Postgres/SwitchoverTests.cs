@@ -35,7 +35,9 @@ public sealed class SwitchoverTests
         await client.EndAsync();
 
         await using var session = await trio[trio.State.Last.Node].Database.OpenAsync();
-        var rows = (await session.AskAsync("select i from t", CancellationToken.None)).Select(r => int.Parse(r[0]!)).ToHashSet();
+        var rows = (await session.AskAsync("select i from t", CancellationToken.None))
+            .Select(r => int.Parse(r[0]!))
+            .ToHashSet();
         Assert.DoesNotContain(client.Acknowledged.Keys, number => !rows.Contains(number));
     }
 
@@ -55,11 +57,13 @@ public sealed class SwitchoverTests
 
         var preparing = new PrimarySwitchover(session, primary.Server.Running!.Id, "copy").PrepareAsync(end.Token);
 
-        while (!preparing.IsCompleted && await WorksAsync(client, TimeSpan.Zero)) await Task.Yield();
+        while (!preparing.IsCompleted && await WorksAsync(client, TimeSpan.Zero))
+            await Task.Yield();
         while (true)
         {
             await using var next = await RowClient.OpenAsync(primary);
-            if (await WorksAsync(next, Peace)) break;
+            if (await WorksAsync(next, Peace))
+                break;
         }
         Assert.False(preparing.IsCompleted);
         await end.CancelAsync();
@@ -79,7 +83,8 @@ public sealed class SwitchoverTests
         var test = TestContext.Current.CancellationToken;
         await client.AskAsync(
             "select set_config(name, 'on', false) from pg_settings where name ~ 'force_parallel_mode|debug_parallel_q'",
-            test);
+            test
+        );
         var (id, query) = (client.ProcessId, client.AskAsync("select pg_sleep(3600)", test));
         await primary.UntilAsync("select count(*) from pg_stat_activity where backend_type = 'parallel worker'", "1");
         var server = primary.Server.Running!.Id;
@@ -118,7 +123,8 @@ public sealed class SwitchoverTests
         Assert.True(
             trio[old].Database.Server.Running?.Id != server
                 || Stopwatch.GetElapsedTime(ordered, stopped) >= PrimaryOrders.PortTimeout,
-            "the address would leave while the server still has its port");
+            "the address would leave while the server still has its port"
+        );
         var takeover = trio.BeginTakeover();
         var reports = new List<ReplicaReport>();
         foreach (var node in DatabaseTrio.Names.Where(n => n != old))
@@ -136,8 +142,10 @@ public sealed class SwitchoverTests
         await trio.SecureAsync();
         TestContext.Current.SendDiagnosticMessage(
             $"{old} to {next}: no row for {Ms(last, written)}; prepared {Ms(ordered, last)}, stopped {Ms(last, stopped)}, "
-            + $"reported {Ms(stopped, reported)}, first row {Ms(reported, written)}; returned after {Ms(written, returned)}");
+                + $"reported {Ms(stopped, reported)}, first row {Ms(reported, written)}; returned after {Ms(written, returned)}"
+        );
     }
 
-    private static string Ms(long since, long until) => $"{Stopwatch.GetElapsedTime(since, until).TotalMilliseconds:0} ms";
+    private static string Ms(long since, long until) =>
+        $"{Stopwatch.GetElapsedTime(since, until).TotalMilliseconds:0} ms";
 }

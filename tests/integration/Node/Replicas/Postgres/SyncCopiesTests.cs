@@ -16,7 +16,8 @@ public sealed class SyncCopiesTests
         var (a, b, c) = (DatabaseTrio.Names[0], DatabaseTrio.Names[1], DatabaseTrio.Names[2]);
         await trio[a].Database.AskAsync("create table t (i int)");
         trio.HasSlots = true;
-        foreach (var node in DatabaseTrio.Names[1..]) await trio.UntilAsync(node, r => ReplicaName.HasSlot(r.Copy) && r.Receipt == StreamState.Streaming);
+        foreach (var node in DatabaseTrio.Names[1..])
+            await trio.UntilAsync(node, r => ReplicaName.HasSlot(r.Copy) && r.Receipt == StreamState.Streaming);
         await trio.SecureAsync(needed: 2);
         await trio[a].Database.AskAsync(Insert);
 

@@ -53,10 +53,12 @@ public sealed class TakeoverTests
         await trio.SecureAsync();
         TestContext.Current.SendDiagnosticMessage(
             $"{old} to {next}: reported {Ms(begun, reported)}, promoted {Ms(reported, promoted)}, first row {Ms(begun, written)}, "
-            + $"returned {Ms(booted, returned)}, secured {Ms(returned, Stopwatch.GetTimestamp())}");
+                + $"returned {Ms(booted, returned)}, secured {Ms(returned, Stopwatch.GetTimestamp())}"
+        );
     }
 
-    private static string Ms(long since, long until) => $"{Stopwatch.GetElapsedTime(since, until).TotalMilliseconds:0} ms";
+    private static string Ms(long since, long until) =>
+        $"{Stopwatch.GetElapsedTime(since, until).TotalMilliseconds:0} ms";
 
     private static async Task<HashSet<int>> ReadAsync(DatabaseTrio trio)
     {

@@ -36,8 +36,9 @@ internal sealed class TestDatabase : IAsyncDisposable
 
     /// <summary>Address of this machine that only this server uses, once <see cref="Listen"/> was called. A run has more servers than a byte has
     /// values, so only those that need an address get one.</summary>
-    public string Host => field ??=
-        $"127.{(Environment.ProcessId & 0x7f) + 100}.{Environment.ProcessId >> 7 & 0xff}.{Interlocked.Increment(ref _addresses) + 1}";
+    public string Host =>
+        field ??=
+            $"127.{(Environment.ProcessId & 0x7f) + 100}.{Environment.ProcessId >> 7 & 0xff}.{Interlocked.Increment(ref _addresses) + 1}";
 
     /// <summary>The server opens a port at its next start.</summary>
     public void Listen() => File.AppendAllText(Files.Settings, $"listen_addresses = '{Host}'\n");
@@ -46,7 +47,8 @@ internal sealed class TestDatabase : IAsyncDisposable
     public Task StartPlainAsync() => RunAsync("pg_ctl", "start", "-w", "-D", Files.Data, "-l", Files.Log);
 
     /// <summary>Folders beside the data whose names go on like this, after the dot.</summary>
-    public string[] Siblings(string ending) => Directory.GetDirectories(Path.GetDirectoryName(Files.Data)!, $"data.{ending}*");
+    public string[] Siblings(string ending) =>
+        Directory.GetDirectories(Path.GetDirectoryName(Files.Data)!, $"data.{ending}*");
 
     /// <summary>A file outside of the data.</summary>
     public string Beside(string name) => _directory[name];
@@ -59,15 +61,19 @@ internal sealed class TestDatabase : IAsyncDisposable
         Directory.Move(folder, Beside("moved"));
         Files.Owner.MakeFolder(point);
         var disk = await SmallDisk.MountAsync(point, mebibytes, CancellationToken.None);
-        _ = await DatabasePrograms.RunHereAsync(["cp", "-aT", Beside("moved"), point], TimeSpan.FromMinutes(2), CancellationToken.None);
+        _ = await DatabasePrograms.RunHereAsync(
+            ["cp", "-aT", Beside("moved"), point],
+            TimeSpan.FromMinutes(2),
+            CancellationToken.None
+        );
         return disk;
     }
 
     /// <summary>Account of the servers, because PostgreSQL refuses to run as root.</summary>
-    private static Account Owner { get; } = Accounts.TryFindUser(
-        Posix.EffectiveUser() == 0 ? PostgresProgram.Account : Me.User, out var account)
-        ? account
-        : throw new InvalidOperationException("there is no account for PostgreSQL");
+    private static Account Owner { get; } =
+        Accounts.TryFindUser(Posix.EffectiveUser() == 0 ? PostgresProgram.Account : Me.User, out var account)
+            ? account
+            : throw new InvalidOperationException("there is no account for PostgreSQL");
 
     /// <summary>A new database; its server does not run yet.</summary>
     public static async Task<TestDatabase> MakeAsync()
@@ -76,7 +82,9 @@ internal sealed class TestDatabase : IAsyncDisposable
         var directory = NewDirectory();
         // Only the owner of the data may log in, as on Debian.
         await RunAsync("initdb", "-D", directory["data"], "-A", "peer", "--no-sync", "--locale=C");
-        await File.AppendAllTextAsync(Path.Combine(directory["data"], "postgresql.conf"), $"""
+        await File.AppendAllTextAsync(
+            Path.Combine(directory["data"], "postgresql.conf"),
+            $"""
             listen_addresses = ''
             unix_socket_directories = '{directory.Root}'
             port = {Port}
@@ -84,7 +92,8 @@ internal sealed class TestDatabase : IAsyncDisposable
             dynamic_shared_memory_type = mmap
             log_line_prefix = '%m [%p] %b '
 
-            """);
+            """
+        );
         return await OfAsync(directory);
     }
 
@@ -132,7 +141,11 @@ internal sealed class TestDatabase : IAsyncDisposable
     /// <summary>A session that finds the tables of tests.</summary>
     public async Task<DatabaseSession> OpenAsync()
     {
-        var session = await DatabaseSession.OpenAsync(Server.Running ?? throw new DatabaseException("PostgreSQL does not run"), Files.Owner, CancellationToken.None);
+        var session = await DatabaseSession.OpenAsync(
+            Server.Running ?? throw new DatabaseException("PostgreSQL does not run"),
+            Files.Owner,
+            CancellationToken.None
+        );
         _ = await session.AskAsync("set search_path = public", CancellationToken.None);
         return session;
     }
@@ -148,13 +161,21 @@ internal sealed class TestDatabase : IAsyncDisposable
     public async Task UntilAsync(string statement, string expected)
     {
         await using var session = await OpenAsync();
-        await Wait.UntilAsync($"{statement} gives {expected}", async limit => await session.OneAsync(statement, limit) == expected, TestContext.Current.CancellationToken);
+        await Wait.UntilAsync(
+            $"{statement} gives {expected}",
+            async limit => await session.OneAsync(statement, limit) == expected,
+            TestContext.Current.CancellationToken
+        );
     }
 
     public async Task PromoteAsync(SyncList? list = null)
     {
         await using var session = await OpenAsync();
-        await new ReplicaPromotion(Server, Settings, new ServerLimits(Files)).RunAsync(session, list ?? SyncList.Nobody, CancellationToken.None);
+        await new ReplicaPromotion(Server, Settings, new ServerLimits(Files)).RunAsync(
+            session,
+            list ?? SyncList.Nobody,
+            CancellationToken.None
+        );
     }
 
     /// <summary>As a power cut does: no process writes a last word, and no memory stays.</summary>
@@ -163,11 +184,22 @@ internal sealed class TestDatabase : IAsyncDisposable
         // A process that is just being started is not in the first list.
         while (Postmaster.Processes(Files).ToArray() is { Length: > 0 } processes)
         {
-            foreach (var process in processes) _ = Posix.Kill(process, Posix.SigKill);
+            foreach (var process in processes)
+                _ = Posix.Kill(process, Posix.SigKill);
         }
         // A server that is killed leaves a System V segment, of which a machine has only some thousands.
-        if (Files.Owner.TextOf(Postmaster.FileOf(Files)).Split('\n').ElementAtOrDefault(SegmentLine)?.Split(' ', StringSplitOptions.RemoveEmptyEntries) is not [_, var id]) return;
-        using var removal = Process.Start(new ProcessStartInfo("ipcrm", ["-m", id]) { UseShellExecute = false, RedirectStandardError = true })!;
+        if (
+            Files
+                .Owner.TextOf(Postmaster.FileOf(Files))
+                .Split('\n')
+                .ElementAtOrDefault(SegmentLine)
+                ?.Split(' ', StringSplitOptions.RemoveEmptyEntries)
+            is not [_, var id]
+        )
+            return;
+        using var removal = Process.Start(
+            new ProcessStartInfo("ipcrm", ["-m", id]) { UseShellExecute = false, RedirectStandardError = true }
+        )!;
         removal.WaitForExit();
     }
 
@@ -192,6 +224,11 @@ internal sealed class TestDatabase : IAsyncDisposable
     private static async Task RunAsync(string program, params string[] arguments)
     {
         var files = new DatabaseFiles("/", "", PostgresProgram.Directory!, 0, Owner, "");
-        _ = await new DatabasePrograms(files).RunAsync(program, arguments, TimeSpan.FromMinutes(2), CancellationToken.None);
+        _ = await new DatabasePrograms(files).RunAsync(
+            program,
+            arguments,
+            TimeSpan.FromMinutes(2),
+            CancellationToken.None
+        );
     }
 }

@@ -35,7 +35,9 @@ public sealed class WorkByHandTests
 
         var silent = await trio.StopAsync(B);
         trio.Boot(C);
-        var stray = await trio.UntilAsync(C, _ => trio[C].Problem.Contains("has left the history", StringComparison.Ordinal));
+        var stray = await trio.UntilAsync(C, _ =>
+            trio[C].Problem.Contains("has left the history", StringComparison.Ordinal)
+        );
 
         Assert.Equal((true, false), (stray.IsStray, stray.IsSilent));
         trio.PromoteTo(B, silent.End, SyncList.Nobody);
@@ -65,10 +67,13 @@ public sealed class WorkByHandTests
     {
         await using var trio = await DatabaseTrio.StartAsync();
         await trio.CutAsync(C);
-        foreach (var segment in Directory.GetFiles(trio[C].Database.Files.Wal, new string('?', 24))) File.Delete(segment);
+        foreach (var segment in Directory.GetFiles(trio[C].Database.Files.Wal, new string('?', 24)))
+            File.Delete(segment);
 
         trio.Boot(C);
-        await trio.UntilAsync(C, _ => trio[C].Problem.EndsWith($"remove {trio[C].Memory.Path} for a new copy", StringComparison.Ordinal));
+        await trio.UntilAsync(C, _ =>
+            trio[C].Problem.EndsWith($"remove {trio[C].Memory.Path} for a new copy", StringComparison.Ordinal)
+        );
         File.Delete(trio[C].Memory.Path);
 
         await trio.UntilAsync(C, r => r.Receipt == StreamState.Streaming);
@@ -81,7 +86,8 @@ public sealed class WorkByHandTests
         await using var trio = await DatabaseTrio.StartAsync();
         await trio.CutAsync(C);
         File.Delete(trio[C].Database.Files.StandbySignal);
-        foreach (var segment in Directory.GetFiles(trio[C].Database.Files.Wal, new string('?', 24))) File.Delete(segment);
+        foreach (var segment in Directory.GetFiles(trio[C].Database.Files.Wal, new string('?', 24)))
+            File.Delete(segment);
 
         trio.Boot(C);
 
@@ -97,7 +103,9 @@ public sealed class WorkByHandTests
         Directory.Delete(trio[C].Database.Files.Data, recursive: true);
 
         trio.Boot(C);
-        await trio.UntilAsync(C, _ => trio[C].Problem.EndsWith($"remove {trio[C].Memory.Path} for a new copy", StringComparison.Ordinal));
+        await trio.UntilAsync(C, _ =>
+            trio[C].Problem.EndsWith($"remove {trio[C].Memory.Path} for a new copy", StringComparison.Ordinal)
+        );
         File.Delete(trio[C].Memory.Path);
 
         // The copy has the settings of the primary, whose socket is in use on this machine.
@@ -181,7 +189,9 @@ public sealed class WorkByHandTests
         var copies = new LocalReplicas(A, new Incarnation(1));
         copies.Servers[ResourceKind.Postgres] = new PostgresServers((_, _) => throw new InvalidOperationException());
 
-        copies.Discard([new PostgresDefinition { Id = new ResourceId(ResourceKind.Postgres, "shop"), Cluster = primary.Files.Data }]);
+        copies.Discard([
+            new PostgresDefinition { Id = new ResourceId(ResourceKind.Postgres, "shop"), Cluster = primary.Files.Data },
+        ]);
         await copies.DisposeAsync();
 
         Assert.Empty(Postmaster.Processes(primary.Files));
@@ -209,7 +219,10 @@ public sealed class WorkByHandTests
 
         await trio[B].Database.Server.StopAsync(Test);
 
-        await trio.UntilAsync(B, r => r.Role == ReplicaRole.Down && trio[B].Problem.Contains("until the maintenance ends", StringComparison.Ordinal));
+        await trio.UntilAsync(B, r =>
+            r.Role == ReplicaRole.Down
+            && trio[B].Problem.Contains("until the maintenance ends", StringComparison.Ordinal)
+        );
         Assert.Null(trio[B].Database.Server.Running);
         trio[B].IsMaintained = false;
         await trio.UntilAsync(B, r => r.Receipt == StreamState.Streaming);
@@ -218,16 +231,23 @@ public sealed class WorkByHandTests
     [Fact]
     public async Task Maintenance_StopOfThePrimaryTakesLong_EndsInOrderAndStaysStopped()
     {
-        const int freeze = 19, thaw = 18;
+        const int freeze = 19,
+            thaw = 18;
         await using var trio = await DatabaseTrio.StartAsync();
         var primary = trio[A].Database;
-        var (server, checkpointer) = (primary.Server.Running!.Id, Postmaster.Named(primary.Files, "checkpointer").Single());
+        var (server, checkpointer) = (
+            primary.Server.Running!.Id,
+            Postmaster.Named(primary.Files, "checkpointer").Single()
+        );
         trio[A].IsMaintained = true;
         _ = Posix.Kill(checkpointer, freeze);
 
         primary.Server.End();
 
-        await trio.UntilAsync(A, _ => trio[A].Problem.Contains("until the maintenance ends", StringComparison.Ordinal) || primary.Server.Running?.Id != server);
+        await trio.UntilAsync(A, _ =>
+            trio[A].Problem.Contains("until the maintenance ends", StringComparison.Ordinal)
+            || primary.Server.Running?.Id != server
+        );
         Assert.Equal(server, primary.Server.Running?.Id);
         _ = Posix.Kill(checkpointer, thaw);
         await trio.UntilAsync(A, r => r.Role == ReplicaRole.Down && primary.Server.Running is null);
@@ -239,7 +259,8 @@ public sealed class WorkByHandTests
     [Fact]
     public async Task Report_ReceiverOfAStandbyHangs_PrimarySaysSoUntilItConfirms()
     {
-        const int freeze = 19, thaw = 18;
+        const int freeze = 19,
+            thaw = 18;
         await using var trio = await DatabaseTrio.StartAsync();
         var receiver = int.Parse((await trio[B].Database.AskAsync("select pid from pg_stat_wal_receiver"))!);
         var copy = trio[B].Memory.Stored.Name;
@@ -257,17 +278,28 @@ public sealed class WorkByHandTests
     [Fact]
     public async Task Report_PrimaryDoesNotAnswer_IsLateBeforeItCountsAsHung()
     {
-        const int freeze = 19, thaw = 18;
+        const int freeze = 19,
+            thaw = 18;
         await using var primary = await TestDatabase.MakePrimaryAsync();
         await using var driver = new PostgresDriver(
-            new ReplicaContext("shop", primary.Files, new ReplicaStateFile(primary.Beside("copy"), A), _ => primary.Address, TimeSpan.FromSeconds(1), _ => { }));
+            new ReplicaContext(
+                "shop",
+                primary.Files,
+                new ReplicaStateFile(primary.Beside("copy"), A),
+                _ => primary.Address,
+                TimeSpan.FromSeconds(1),
+                _ => { }
+            )
+        );
         await driver.UntilAsync(r => r is { Role: ReplicaRole.Primary, End.Timeline: > 0 });
         int[] processes = [.. Postmaster.Processes(primary.Files)];
 
-        foreach (var process in processes) _ = Posix.Kill(process, freeze);
+        foreach (var process in processes)
+            _ = Posix.Kill(process, freeze);
         var late = await driver.UntilAsync(r => r.IsLate);
 
-        foreach (var process in processes) _ = Posix.Kill(process, thaw);
+        foreach (var process in processes)
+            _ = Posix.Kill(process, thaw);
         Assert.Equal((ReplicaRole.Primary, false), (late.Role, late.IsUnable));
         await driver.UntilAsync(r => !r.IsLate);
     }
@@ -278,21 +310,32 @@ public sealed class WorkByHandTests
     [InlineData(true)]
     public async Task Report_PrimaryHangs_SaysSoUntilItAnswers(bool isWhole)
     {
-        const int freeze = 19, thaw = 18;
+        const int freeze = 19,
+            thaw = 18;
         await using var primary = await TestDatabase.MakePrimaryAsync();
         await using var driver = new PostgresDriver(
-            new ReplicaContext("shop", primary.Files, new ReplicaStateFile(primary.Beside("copy"), A), _ => primary.Address, TimeSpan.FromSeconds(1), _ => { })
+            new ReplicaContext(
+                "shop",
+                primary.Files,
+                new ReplicaStateFile(primary.Beside("copy"), A),
+                _ => primary.Address,
+                TimeSpan.FromSeconds(1),
+                _ => { }
+            )
             {
                 HungAfter = () => TimeSpan.FromSeconds(2),
-            });
+            }
+        );
         await driver.UntilAsync(r => r is { Role: ReplicaRole.Primary, End.Timeline: > 0 });
         int[] processes = isWhole ? [.. Postmaster.Processes(primary.Files)] : [primary.Server.Running!.Id];
 
-        foreach (var process in processes) _ = Posix.Kill(process, freeze);
+        foreach (var process in processes)
+            _ = Posix.Kill(process, freeze);
         var hung = await driver.UntilAsync(r => r.IsHung);
 
         Assert.Equal((ReplicaRole.Primary, true), (hung.Role, hung.IsUnable));
-        foreach (var process in processes) _ = Posix.Kill(process, thaw);
+        foreach (var process in processes)
+            _ = Posix.Kill(process, thaw);
         await driver.UntilAsync(r => !r.IsUnable);
     }
 }

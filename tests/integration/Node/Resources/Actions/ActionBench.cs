@@ -43,22 +43,41 @@ internal sealed class ActionBench : IDisposable
     {
         var runner = new ScriptRunner(Quick);
         return new ActionExecutor(
-            new NodeId("n1"), runner, Sample.Works(Directory.Root, Groups), Groups, new ResourceLogs(ResourceLogsTests.Settings(Directory.Root), TimeProvider.System), NullLogger<ActionExecutor>.Instance, turn);
+            new NodeId("n1"),
+            runner,
+            Sample.Works(Directory.Root, Groups),
+            Groups,
+            new ResourceLogs(ResourceLogsTests.Settings(Directory.Root), TimeProvider.System),
+            NullLogger<ActionExecutor>.Instance,
+            turn
+        );
     }
 
-    public Task<ActionResult> RunAsync(ResourceDefinition resource, ActionKind kind) => Actions.RunAsync(Request(resource, kind), Test);
+    public Task<ActionResult> RunAsync(ResourceDefinition resource, ActionKind kind) =>
+        Actions.RunAsync(Request(resource, kind), Test);
 
     public ActionRequest Request(ResourceDefinition resource, ActionKind kind) =>
         new(++_last, kind, resource, new SlotId(resource.Id, new NodeId("n1")), new LogIndex(1), "the test wants it");
 
     /// <summary>A service whose script runs <paramref name="start"/> for <c>start</c>, and so on.</summary>
-    public ServiceDefinition Service(string start, string stop, string watch = "exit 0", string status = "exit 2", string name = "web")
+    public ServiceDefinition Service(
+        string start,
+        string stop,
+        string watch = "exit 0",
+        string status = "exit 2",
+        string name = "web"
+    )
     {
-        var script = Directory.Write($"{name}.sh", $"#!/bin/sh\ncase $2 in\nstart) {start} ;;\nstop) {stop} ;;\nwatch) {watch} ;;\nstatus) {status} ;;\nesac\n", isProgram: true);
+        var script = Directory.Write(
+            $"{name}.sh",
+            $"#!/bin/sh\ncase $2 in\nstart) {start} ;;\nstop) {stop} ;;\nwatch) {watch} ;;\nstatus) {status} ;;\nesac\n",
+            isProgram: true
+        );
         return Sample.Service(name, script) with { Id = new ResourceId(ResourceKind.Service, name) };
     }
 
-    public static ApplicationDefinition Application(string start, string stop, string ensure = "") => Sample.Application(Environment.UserName, "", start, stop, ensure);
+    public static ApplicationDefinition Application(string start, string stop, string ensure = "") =>
+        Sample.Application(Environment.UserName, "", start, stop, ensure);
 
     public async Task UntilThereAsync(string name)
     {

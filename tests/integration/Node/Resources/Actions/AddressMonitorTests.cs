@@ -26,7 +26,10 @@ public sealed class AddressMonitorTests : IDisposable
         var first = await MonitorAsync(actions, _directory.Write("ip.sh", "#!/bin/sh\n# drcm-builtin: ip\n"));
         var second = await MonitorAsync(actions, _directory["ip.sh"]);
 
-        Assert.Equal((ActionOutcome.Removed, "127.0.0.1 was removed from lo, not by drcm"), (first.Outcome, first.Detail));
+        Assert.Equal(
+            (ActionOutcome.Removed, "127.0.0.1 was removed from lo, not by drcm"),
+            (first.Outcome, first.Detail)
+        );
         Assert.Equal(ActionOutcome.Succeeded, second.Outcome);
     }
 
@@ -43,7 +46,16 @@ public sealed class AddressMonitorTests : IDisposable
     {
         var ip = Sample.Ip("127.0.0.1", "8", "lo", script);
         return actions.RunAsync(
-            new ActionRequest(1, ActionKind.Monitor, ip, new SlotId(ip.Id, new NodeId("n1")), new LogIndex(1), "the test wants it"), Test);
+            new ActionRequest(
+                1,
+                ActionKind.Monitor,
+                ip,
+                new SlotId(ip.Id, new NodeId("n1")),
+                new LogIndex(1),
+                "the test wants it"
+            ),
+            Test
+        );
     }
 
     private static ActionExecutor Actions(string runDir)
@@ -52,7 +64,12 @@ public sealed class AddressMonitorTests : IDisposable
         var groups = new StartedGroups(runDir, isSameBoot: false);
         var removals = new Queue<string>(["lo"]);
         return new ActionExecutor(
-            new NodeId("n1"), runner, Sample.Works(runDir, groups, _ => removals.TryDequeue(out var device) ? device : null), groups,
-            new ResourceLogs(ResourceLogsTests.Settings(runDir), TimeProvider.System), NullLogger<ActionExecutor>.Instance);
+            new NodeId("n1"),
+            runner,
+            Sample.Works(runDir, groups, _ => removals.TryDequeue(out var device) ? device : null),
+            groups,
+            new ResourceLogs(ResourceLogsTests.Settings(runDir), TimeProvider.System),
+            NullLogger<ActionExecutor>.Instance
+        );
     }
 }

@@ -85,8 +85,15 @@ public sealed class ApplicationEndTests : IDisposable
     {
         Assert.SkipUnless(ControlGroups.AreThere, "needs root and cgroup v2: the program leaves its process group");
         var (file, there) = (_bench.Directory["end"], _bench.Directory["there"]);
-        var program = _bench.Directory.Write("shop", $"#!/bin/sh\ntouch {there}\nwhile [ ! -e {file} ]; do sleep 0.02; done\n{end}\n", isProgram: true);
-        var shop = ActionBench.Application($"setsid {program} >/dev/null 2>&1 & while [ ! -e {there} ]; do sleep 0.01; done", "true");
+        var program = _bench.Directory.Write(
+            "shop",
+            $"#!/bin/sh\ntouch {there}\nwhile [ ! -e {file} ]; do sleep 0.02; done\n{end}\n",
+            isProgram: true
+        );
+        var shop = ActionBench.Application(
+            $"setsid {program} >/dev/null 2>&1 & while [ ! -e {there} ]; do sleep 0.01; done",
+            "true"
+        );
         Assert.Equal(ActionOutcome.Succeeded, (await _bench.RunAsync(shop, ActionKind.Start)).Outcome);
         return shop;
     }

@@ -29,9 +29,17 @@ public sealed class CallerTests : IDisposable
         var ip = Sample.Ip("192.0.2.1", "32", "eth0");
         var groups = new StartedGroups(_directory.Make("run"), isSameBoot: false);
         var actions = new ActionExecutor(
-            new NodeId("n1"), new ScriptRunner(), _ => new Endless(ip, goesOn), groups, new ResourceLogs(ResourceLogsTests.Settings(_directory.Root), TimeProvider.System),
-            NullLogger<ActionExecutor>.Instance);
-        var result = actions.RunAsync(new ActionRequest(1, kind, ip, new SlotId(ip.Id, new NodeId("n1")), new LogIndex(1), "the test wants it"), TestContext.Current.CancellationToken);
+            new NodeId("n1"),
+            new ScriptRunner(),
+            _ => new Endless(ip, goesOn),
+            groups,
+            new ResourceLogs(ResourceLogsTests.Settings(_directory.Root), TimeProvider.System),
+            NullLogger<ActionExecutor>.Instance
+        );
+        var result = actions.RunAsync(
+            new ActionRequest(1, kind, ip, new SlotId(ip.Id, new NodeId("n1")), new LogIndex(1), "the test wants it"),
+            TestContext.Current.CancellationToken
+        );
         // If the work had no thread of its own, this thread would not get here.
         Assert.False(result.IsCompleted);
         goesOn.Set();
@@ -44,12 +52,19 @@ public sealed class CallerTests : IDisposable
 
         public override ProbeResult Probe() => Wait();
 
-        public override Task<WorkStep> ActAsync(ScriptAction action, LogIndex token, CancellationToken cancellationToken)
+        public override Task<WorkStep> ActAsync(
+            ScriptAction action,
+            LogIndex token,
+            CancellationToken cancellationToken
+        )
         {
             _ = Wait();
             return Task.FromResult(WorkStep.Done);
         }
 
-        private ProbeResult Wait() => goesOn.Wait(Timeout) ? new ProbeResult(ProbeState.Absent, "") : throw new TimeoutException("the caller waits for this");
+        private ProbeResult Wait() =>
+            goesOn.Wait(Timeout)
+                ? new ProbeResult(ProbeState.Absent, "")
+                : throw new TimeoutException("the caller waits for this");
     }
 }

@@ -46,16 +46,23 @@ public sealed class FailedStopTests : IDisposable
     [InlineData("sleep 600 &", false, true, ActionOutcome.Succeeded)]
     [InlineData("sleep 600 &", true, false, ActionOutcome.Failed)]
     [InlineData("true", false, false, ActionOutcome.Failed)]
-    public async Task Stop_AfterAStartThatFailed_DependsOnWhereTheProgramHasLived(string start, bool hasNewRow, bool isRestarted, ActionOutcome expected)
+    public async Task Stop_AfterAStartThatFailed_DependsOnWhereTheProgramHasLived(
+        string start,
+        bool hasNewRow,
+        bool isRestarted,
+        ActionOutcome expected
+    )
     {
         var gone = _bench.Directory["gone"];
         var tick = ActionBench.Application($"[ ! -e {gone} ] || exit 1; {start}", $"[ ! -e {gone} ]");
         Assert.Equal(ActionOutcome.Succeeded, (await _bench.RunAsync(tick, ActionKind.Start)).Outcome);
         EndAll(tick.Id);
-        if (isRestarted) _bench.RestartDaemon();
+        if (isRestarted)
+            _bench.RestartDaemon();
         Assert.Equal(ActionOutcome.Succeeded, (await _bench.RunAsync(tick, ActionKind.Stop)).Outcome);
         await File.WriteAllTextAsync(gone, "", TestContext.Current.CancellationToken);
-        if (hasNewRow) tick = ActionBench.Application("exit 1", "exit 1");
+        if (hasNewRow)
+            tick = ActionBench.Application("exit 1", "exit 1");
         Assert.Equal(ActionOutcome.Failed, (await _bench.RunAsync(tick, ActionKind.Start)).Outcome);
 
         Assert.Equal(expected, (await _bench.RunAsync(tick, ActionKind.Stop)).Outcome);
@@ -67,9 +74,14 @@ public sealed class FailedStopTests : IDisposable
     public async Task Stop_DaemonHasLeftItsProcessGroup_StoppedWhenItHasEnded()
     {
         Assert.SkipUnless(ControlGroups.AreThere, "needs root and cgroup v2");
-        var tick = ActionBench.Application($"setsid sh -c 'echo $$ >{_bench.Directory["pid"]}; exec sleep 600' & until [ -s {_bench.Directory["pid"]} ]; do sleep 0.01; done", "exit 1");
+        var tick = ActionBench.Application(
+            $"setsid sh -c 'echo $$ >{_bench.Directory["pid"]}; exec sleep 600' & until [ -s {_bench.Directory["pid"]} ]; do sleep 0.01; done",
+            "exit 1"
+        );
         Assert.Equal(ActionOutcome.Succeeded, (await _bench.RunAsync(tick, ActionKind.Start)).Outcome);
-        var daemon = ProcessGroups.OfLeader(int.Parse(await File.ReadAllTextAsync(_bench.Directory["pid"], TestContext.Current.CancellationToken), null))!;
+        var daemon = ProcessGroups.OfLeader(
+            int.Parse(await File.ReadAllTextAsync(_bench.Directory["pid"], TestContext.Current.CancellationToken), null)
+        )!;
         try
         {
             Assert.Equal(ActionOutcome.Failed, (await _bench.RunAsync(tick, ActionKind.Stop)).Outcome);
@@ -92,13 +104,20 @@ public sealed class FailedStopTests : IDisposable
     {
         Assert.SkipUnless(ControlGroups.AreThere, "needs root and cgroup v2");
         var pid = _bench.Directory["pid"];
-        var daemon = $"setsid sh -c 'echo $$ >{pid}; exec sleep 600' >/dev/null 2>&1 & until [ -s {pid} ]; do sleep 0.01; done;";
+        var daemon =
+            $"setsid sh -c 'echo $$ >{pid}; exec sleep 600' >/dev/null 2>&1 & until [ -s {pid} ]; do sleep 0.01; done;";
         var web = _bench.Service($"{(leavesDaemon ? daemon : "")} exit 127", "exit 127", status: "exit 127");
         Assert.True((await _bench.RunAsync(web, ActionKind.Start)).IsFinal);
 
         var stopped = await _bench.RunAsync(web, ActionKind.Stop);
 
-        if (leavesDaemon) ProcessGroups.Kill(ProcessGroups.OfLeader(int.Parse(await File.ReadAllTextAsync(pid, TestContext.Current.CancellationToken), null))!, Posix.SigKill);
+        if (leavesDaemon)
+            ProcessGroups.Kill(
+                ProcessGroups.OfLeader(
+                    int.Parse(await File.ReadAllTextAsync(pid, TestContext.Current.CancellationToken), null)
+                )!,
+                Posix.SigKill
+            );
         Assert.Equal((ActionOutcome.Failed, !leavesDaemon), (stopped.Outcome, stopped.IsFinal));
     }
 

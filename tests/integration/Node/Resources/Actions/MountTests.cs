@@ -32,14 +32,27 @@ public sealed class MountTests : IDisposable
         var runner = new ScriptRunner(new ScriptRunnerOptions());
         var groups = new StartedGroups(_directory.Root, isSameBoot);
         return new ActionExecutor(
-            new NodeId("n1"), runner, Sample.Works(_directory.Root, groups), groups, new ResourceLogs(ResourceLogsTests.Settings(_directory.Root), TimeProvider.System), NullLogger<ActionExecutor>.Instance);
+            new NodeId("n1"),
+            runner,
+            Sample.Works(_directory.Root, groups),
+            groups,
+            new ResourceLogs(ResourceLogsTests.Settings(_directory.Root), TimeProvider.System),
+            NullLogger<ActionExecutor>.Instance
+        );
     }
 
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
     public void Dispose()
     {
-        foreach (var mount in MountEntry.All().Where(m => m.Point.StartsWith(_directory.Root, StringComparison.Ordinal)).Reverse().ToArray()) LoopDisk.Run("umount", "-l", mount.Point);
+        foreach (
+            var mount in MountEntry
+                .All()
+                .Where(m => m.Point.StartsWith(_directory.Root, StringComparison.Ordinal))
+                .Reverse()
+                .ToArray()
+        )
+            LoopDisk.Run("umount", "-l", mount.Point);
         _directory.Dispose();
     }
 
@@ -53,7 +66,11 @@ public sealed class MountTests : IDisposable
         {
             var result = await RunAsync(ActionKind.Start);
             Assert.Equal(ActionOutcome.Failed, result.Outcome);
-            Assert.Contains($"(pid {Environment.ProcessId}) has files open in {Target}", result.Detail, StringComparison.Ordinal);
+            Assert.Contains(
+                $"(pid {Environment.ProcessId}) has files open in {Target}",
+                result.Detail,
+                StringComparison.Ordinal
+            );
         }
     }
 
@@ -67,7 +84,11 @@ public sealed class MountTests : IDisposable
         {
             var result = await RunAsync(ActionKind.Stop);
             Assert.Equal(ActionOutcome.Failed, result.Outcome);
-            Assert.Contains($"(pid {Environment.ProcessId}) still has files open on it", result.Detail, StringComparison.Ordinal);
+            Assert.Contains(
+                $"(pid {Environment.ProcessId}) still has files open on it",
+                result.Detail,
+                StringComparison.Ordinal
+            );
             _actions = Daemon(isSameBoot: true);
             Assert.Equal(ActionOutcome.Failed, (await RunAsync(ActionKind.Stop)).Outcome);
         }
@@ -93,10 +114,16 @@ public sealed class MountTests : IDisposable
         using var other = LoopDisk.Make();
         _directory.Make("mnt");
         LoopDisk.Run("mount", other.Device, Target);
-        Assert.Equal(($"{Target} is mounted from {other.Device}, not from {disk.Device}; umount {Target}", ActionOutcome.Failed), Short(await RunAsync(ActionKind.Start, disk.Device)));
+        Assert.Equal(
+            ($"{Target} is mounted from {other.Device}, not from {disk.Device}; umount {Target}", ActionOutcome.Failed),
+            Short(await RunAsync(ActionKind.Start, disk.Device))
+        );
         LoopDisk.Run("umount", Target);
         LoopDisk.Run("mount", "-t", "tmpfs", "scratch", Target);
-        Assert.Equal(($"{Target} is mounted from scratch, not from {disk.Device}; umount {Target}", ActionOutcome.Failed), Short(await RunAsync(ActionKind.Start, disk.Device)));
+        Assert.Equal(
+            ($"{Target} is mounted from scratch, not from {disk.Device}; umount {Target}", ActionOutcome.Failed),
+            Short(await RunAsync(ActionKind.Start, disk.Device))
+        );
     }
 
     /// <summary>The kernel's table has no links, neither in the mount point nor in a directory above it.</summary>
@@ -109,7 +136,14 @@ public sealed class MountTests : IDisposable
         _directory.Make("a b/mnt");
         File.CreateSymbolicLink(_directory["parent"], "./a b/.");
         File.CreateSymbolicLink(_directory["link"], _directory["parent/mnt"]);
-        var disk = Sample.Filesystem("none", _directory[name], $"{Path.Combine(RepositoryScripts.Directory, "nfs.sh")} --type tmpfs") with { IsExclusive = true };
+        var disk = Sample.Filesystem(
+            "none",
+            _directory[name],
+            $"{Path.Combine(RepositoryScripts.Directory, "nfs.sh")} --type tmpfs"
+        ) with
+        {
+            IsExclusive = true,
+        };
         for (var start = 0; start < 2; start++)
         {
             Assert.Equal(ActionOutcome.Succeeded, (await RunAsync(ActionKind.Start, disk)).Outcome);
@@ -130,7 +164,14 @@ public sealed class MountTests : IDisposable
         using var disk = LoopDisk.Make();
         // For two seconds, libblkid believes its notes about the disk that this device was before.
         BestEffort.Do(() => File.Delete("/run/blkid/blkid.tab"));
-        var row = Sample.Filesystem(tag + LoopDisk.Run("blkid", "-p", "-o", "value", "-s", "UUID", disk.Device).Trim(), _directory.Make("mnt"), "ocf:heartbeat:Filesystem fstype=ext4") with { IsExclusive = true };
+        var row = Sample.Filesystem(
+            tag + LoopDisk.Run("blkid", "-p", "-o", "value", "-s", "UUID", disk.Device).Trim(),
+            _directory.Make("mnt"),
+            "ocf:heartbeat:Filesystem fstype=ext4"
+        ) with
+        {
+            IsExclusive = true,
+        };
 
         Assert.Equal(("", ActionOutcome.Succeeded), Short(await RunAsync(ActionKind.Start, row)));
 
@@ -146,12 +187,22 @@ public sealed class MountTests : IDisposable
         using var disk = LoopDisk.Make();
         _directory.Make("mnt");
         Assert.Equal(("", ActionOutcome.Succeeded), Short(await RunAsync(ActionKind.Start, disk.Device)));
-        var start = new ProcessStartInfo("unshare", ["--mount", "--propagation", "private", "sh", "-c", "echo; read x"]) { RedirectStandardInput = true, RedirectStandardOutput = true, UseShellExecute = false };
+        var start = new ProcessStartInfo("unshare", ["--mount", "--propagation", "private", "sh", "-c", "echo; read x"])
+        {
+            RedirectStandardInput = true,
+            RedirectStandardOutput = true,
+            UseShellExecute = false,
+        };
         using (var container = Process.Start(start)!)
         {
             await container.StandardOutput.ReadLineAsync(Test);
             Assert.Equal(
-                ($"{disk.Device} is still in use, but no mount of it is visible: end the container that has it mounted", ActionOutcome.Failed), Short(await RunAsync(ActionKind.Stop, disk.Device)));
+                (
+                    $"{disk.Device} is still in use, but no mount of it is visible: end the container that has it mounted",
+                    ActionOutcome.Failed
+                ),
+                Short(await RunAsync(ActionKind.Stop, disk.Device))
+            );
             container.StandardInput.Close();
             await container.WaitForExitAsync(Test);
         }
@@ -163,10 +214,27 @@ public sealed class MountTests : IDisposable
     /// <summary>Runs the action with a custom script that unmounts lazily (<c>umount -l</c>), as many do.</summary>
     private Task<ActionResult> RunAsync(ActionKind kind, string source = "none")
     {
-        var script = _directory.Write("fs.sh", "#!/bin/sh\nif [ $3 = mount ]; then exec mount $([ $1 != none ] || echo -t tmpfs) $1 $2; fi\n! mountpoint -q $2 || umount -l $2\n", isProgram: true);
+        var script = _directory.Write(
+            "fs.sh",
+            "#!/bin/sh\nif [ $3 = mount ]; then exec mount $([ $1 != none ] || echo -t tmpfs) $1 $2; fi\n! mountpoint -q $2 || umount -l $2\n",
+            isProgram: true
+        );
         return RunAsync(kind, Sample.Filesystem(source, Target, script) with { IsExclusive = true });
     }
 
     private Task<ActionResult> RunAsync(ActionKind kind, FilesystemDefinition disk) =>
-        _actions.RunAsync(new ActionRequest(1, kind, disk, new SlotId(disk.Id, new NodeId("n1")), new LogIndex(1), "the test wants it") { IsFirstTry = true }, Test);
+        _actions.RunAsync(
+            new ActionRequest(
+                1,
+                kind,
+                disk,
+                new SlotId(disk.Id, new NodeId("n1")),
+                new LogIndex(1),
+                "the test wants it"
+            )
+            {
+                IsFirstTry = true,
+            },
+            Test
+        );
 }

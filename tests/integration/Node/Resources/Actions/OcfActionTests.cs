@@ -19,7 +19,8 @@ public sealed class OcfActionTests : IDisposable
 {
     private readonly ActionBench _bench = new();
 
-    public OcfActionTests() => Assert.SkipUnless(File.Exists("/usr/lib/ocf/resource.d/heartbeat/Dummy"), "needs the package resource-agents");
+    public OcfActionTests() =>
+        Assert.SkipUnless(File.Exists("/usr/lib/ocf/resource.d/heartbeat/Dummy"), "needs the package resource-agents");
 
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
@@ -88,10 +89,20 @@ public sealed class OcfActionTests : IDisposable
         using var run = new GuardRun();
         var groups = new StartedGroups(run.RunDir, isSameBoot: false);
         var dummy = Service($"Dummy state={run["state"]}") with { IsExclusive = true };
-        Assert.True((await new ScriptRunner().RunAsync(ResourceCalls.For(dummy, ScriptAction.Start, Sample.Context)!, Test)).Succeeded);
+        Assert.True(
+            (
+                await new ScriptRunner().RunAsync(ResourceCalls.For(dummy, ScriptAction.Start, Sample.Context)!, Test)
+            ).Succeeded
+        );
         Assert.True(File.Exists(run["state"]));
 
-        run.List([.. new ReleaseEntries(new NodeId("n1"), groups).Of(new RunTable([new RunEntry(new SlotId(dummy.Id, new NodeId("n1")), new LogIndex(7), IsSettled: true, dummy)]))]);
+        run.List([
+            .. new ReleaseEntries(new NodeId("n1"), groups).Of(
+                new RunTable([
+                    new RunEntry(new SlotId(dummy.Id, new NodeId("n1")), new LogIndex(7), IsSettled: true, dummy),
+                ])
+            ),
+        ]);
         run.KillDaemon();
         await run.StartAsync(Test);
         run.Give(new GuardOrder(MonotonicClock.Now, IsAcknowledged: false));

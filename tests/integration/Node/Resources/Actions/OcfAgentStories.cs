@@ -16,15 +16,32 @@ public sealed class OcfAgentStories
     {
         Assert.SkipUnless(TestNetwork.IsAvailable, TestNetwork.WhyUnavailable);
         Assert.SkipUnless(AgentSite.WhyUnavailable.Length == 0, AgentSite.WhyUnavailable);
-        await using var cluster = await ClusterOfHosts.StartAsync(ClusterTiming.Calm, AgentSite.Configuration, _ => { }, Test, hosts: 1, site: AgentSite.Prepare);
+        await using var cluster = await ClusterOfHosts.StartAsync(
+            ClusterTiming.Calm,
+            AgentSite.Configuration,
+            _ => { },
+            Test,
+            hosts: 1,
+            site: AgentSite.Prepare
+        );
         var (daemon, host) = (cluster.Daemons[0], cluster.Network.Hosts[0]);
 
-        await cluster.UntilAllAsync("every agent has started", s => s.Slots.Length == 13 && s.Slots.All(slot => slot.Phase == SlotPhase.Started), Test);
+        await cluster.UntilAllAsync(
+            "every agent has started",
+            s => s.Slots.Length == 13 && s.Slots.All(slot => slot.Phase == SlotPhase.Started),
+            Test
+        );
         await RunAsync(host, "touch /var/ocf/disk/here");
         Assert.Equal(AgentSite.Everything, await RunAsync(host, AgentSite.Look));
 
         await RunAsync(host, "kill $(cat /run/ocf-nginx.pid)");
-        await cluster.UntilAllAsync("nginx was missed, and runs again", s => s.Slots.Single(slot => slot.Nickname == "nginx") is { Phase: SlotPhase.Started, LastFailure.Length: > 0 }, Test);
+        await cluster.UntilAllAsync(
+            "nginx was missed, and runs again",
+            s =>
+                s.Slots.Single(slot => slot.Nickname == "nginx")
+                    is { Phase: SlotPhase.Started, LastFailure.Length: > 0 },
+            Test
+        );
         await cluster.UntilAsync(daemon, "it listens again", _ => true, Test);
         var failed = Assert.Single(await ClusterOfHosts.EventsAsync(daemon, Test), e => e.Event == "resource.failed");
         Assert.Contains("not running (exit 7", failed.Detail, StringComparison.Ordinal);

@@ -97,7 +97,10 @@ public sealed class ProcessEndTests : IDisposable
     {
         var file = _bench.Directory[name];
         var program = _bench.Directory.Write(
-            $"{name}.program", $"#!/bin/sh\nsleep 600 & echo $! >{file}.child\necho $$ >{file}.new; mv {file}.new {file}\nwait; touch {file}.alone; exec sleep 600\n", isProgram: true);
+            $"{name}.program",
+            $"#!/bin/sh\nsleep 600 & echo $! >{file}.child\necho $$ >{file}.new; mv {file}.new {file}\nwait; touch {file}.alone; exec sleep 600\n",
+            isProgram: true
+        );
         var run = $"rm -f {file}; {prefix}{program} & while [ ! -e {file} ]; do sleep 0.01; done; exit 0";
         var service = _bench.Service(run, $"kill $(cat {file} {file}.child); exit 0", run, name: name);
         Assert.Equal(ActionOutcome.Succeeded, (await _bench.RunAsync(service, ActionKind.Start)).Outcome);
@@ -108,7 +111,9 @@ public sealed class ProcessEndTests : IDisposable
 
     private void Kill(string name)
     {
-        using var process = Process.GetProcessById(int.Parse(File.ReadAllText(_bench.Directory[name]), CultureInfo.InvariantCulture));
+        using var process = Process.GetProcessById(
+            int.Parse(File.ReadAllText(_bench.Directory[name]), CultureInfo.InvariantCulture)
+        );
         process.Kill();
     }
 }

@@ -23,7 +23,10 @@ public sealed class ShutdownOrderTests : IDisposable
     {
         var site = _directory.Write("site.sh", "#!/bin/sh\nsystemctl $2 $1\n", isProgram: true);
         var order = Order(ShutdownOrder.PackagedUnit);
-        var both = Definition($"web, nginx, {Packaged}\ndb, postgresql@15-main, {Packaged}\nown, exim4, {site}\nodd, a b, {Packaged}", "web, db, own, odd");
+        var both = Definition(
+            $"web, nginx, {Packaged}\ndb, postgresql@15-main, {Packaged}\nown, exim4, {site}\nodd, a b, {Packaged}",
+            "web, db, own, odd"
+        );
 
         await order.FollowAsync(both);
         await order.FollowAsync(both);
@@ -43,16 +46,27 @@ public sealed class ShutdownOrderTests : IDisposable
 
     /// <summary>Notes the services of each new order; empty: the earlier order is taken back.</summary>
     private ShutdownOrder Order(string ownUnit) => new(new NodeId("a"), ownUnit, command =>
-    {
-        const string after = "--property=After=";
-        Assert.Equal(command is ["systemctl", "stop", ..], !command.Any(c => c.StartsWith(after, StringComparison.Ordinal)));
-        _commands.Add(string.Join(' ', command.Where(c => c.StartsWith(after, StringComparison.Ordinal)).Select(c => c[after.Length..])));
-        return Task.CompletedTask;
-    });
+        {
+            const string after = "--property=After=";
+            Assert.Equal(
+                command is ["systemctl", "stop", ..],
+                !command.Any(c => c.StartsWith(after, StringComparison.Ordinal))
+            );
+            _commands.Add(
+                string.Join(
+                    ' ',
+                    command.Where(c => c.StartsWith(after, StringComparison.Ordinal)).Select(c => c[after.Length..])
+                )
+            );
+            return Task.CompletedTask;
+        });
 
     private static ClusterDefinition Definition(string services, string onThisNode)
     {
-        var rest = string.Join(", ", services.Split('\n').Select(s => s.Split(',')[0]).Where(s => !onThisNode.Split(", ").Contains(s)));
+        var rest = string.Join(
+            ", ",
+            services.Split('\n').Select(s => s.Split(',')[0]).Where(s => !onThisNode.Split(", ").Contains(s))
+        );
         var text = $"""
             [CM_SERVER]
             [CM_SERVICES]

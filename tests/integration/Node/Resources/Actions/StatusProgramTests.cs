@@ -14,13 +14,19 @@ public sealed class StatusProgramTests : IDisposable
     [Fact]
     public async Task Start_ApplicationRunsAlready_NoSecondCopyIsStarted()
     {
-        var shop = Application($"echo started >>{_bench.Directory["log"]}", $"[ -e {_bench.Directory["log"]} ] || exit 3");
+        var shop = Application(
+            $"echo started >>{_bench.Directory["log"]}",
+            $"[ -e {_bench.Directory["log"]} ] || exit 3"
+        );
 
         var first = await _bench.RunAsync(shop, ActionKind.Start);
         var second = await _bench.RunAsync(shop, ActionKind.Start);
 
         Assert.Equal((ActionOutcome.Succeeded, ActionOutcome.Succeeded), (first.Outcome, second.Outcome));
-        Assert.Equal(["started"], await File.ReadAllLinesAsync(_bench.Directory["log"], TestContext.Current.CancellationToken));
+        Assert.Equal(
+            ["started"],
+            await File.ReadAllLinesAsync(_bench.Directory["log"], TestContext.Current.CancellationToken)
+        );
     }
 
     [Theory]
@@ -30,5 +36,9 @@ public sealed class StatusProgramTests : IDisposable
     public async Task Stop_StopProgramFails_TheStatusDecides(string status, ActionOutcome expected) =>
         Assert.Equal(expected, (await _bench.RunAsync(Application("true", status), ActionKind.Stop)).Outcome);
 
-    private static ApplicationDefinition Application(string start, string status) => ActionBench.Application(start, "exit 1") with { StatusProgram = status };
+    private static ApplicationDefinition Application(string start, string status) =>
+        ActionBench.Application(start, "exit 1") with
+        {
+            StatusProgram = status,
+        };
 }

@@ -25,7 +25,10 @@ public sealed class StopTests : IDisposable
     [Fact]
     public async Task Stop_ScriptIgnoresTerm_TimedOutAndNothingOfItIsLeft()
     {
-        var service = Service("trap '' TERM; while :; do sleep 600; done") with { StopTimeout = TimeSpan.FromMilliseconds(300) };
+        var service = Service("trap '' TERM; while :; do sleep 600; done") with
+        {
+            StopTimeout = TimeSpan.FromMilliseconds(300),
+        };
 
         var result = await StopAsync(service);
 
@@ -70,7 +73,8 @@ public sealed class StopTests : IDisposable
     public async Task Stop_ManyLeftoversThatIgnoreTerm_AllAreGone()
     {
         var service = Service("exit 0", "many", start: "(trap '' TERM; while :; do sleep 600; done) & exit 0");
-        for (var i = 0; i < 8; i++) await RunAsync(service, ActionKind.Start);
+        for (var i = 0; i < 8; i++)
+            await RunAsync(service, ActionKind.Start);
         var groups = _bench.Groups.Of(service.Id);
         Assert.Equal(8, groups.Count);
 
@@ -85,16 +89,33 @@ public sealed class StopTests : IDisposable
     {
         var actions = _bench.Executor(TimeSpan.FromHours(1));
         var (gate, mark) = (Files["gate"], Files["mark"]);
-        using (var make = Process.Start("mkfifo", [gate])) await make.WaitForExitAsync(Test);
-        var hanging = Enumerable.Range(0, ScriptTurns.PlacesMax)
-            .Select(i => actions.RunAsync(Request(Patient($"s{i}", $": >{mark}.{i}; : <{gate}; exit 0"), ActionKind.Start), Test)).ToArray();
+        using (var make = Process.Start("mkfifo", [gate]))
+            await make.WaitForExitAsync(Test);
+        var hanging = Enumerable
+            .Range(0, ScriptTurns.PlacesMax)
+            .Select(i =>
+                actions.RunAsync(Request(Patient($"s{i}", $": >{mark}.{i}; : <{gate}; exit 0"), ActionKind.Start), Test)
+            )
+            .ToArray();
         await Wait.UntilAsync(() => Directory.GetFiles(Files.Root, "mark.*").Length >= hanging.Length, Test);
         var late = Request(Patient("late", $": >{mark}; : <{gate}; exit 0"), ActionKind.Start);
         var waiting = actions.RunAsync(late, Test);
 
-        Assert.Equal(ActionOutcome.Succeeded, (await actions.RunAsync(Request(Service("exit 0", "other"), ActionKind.Stop), Test)).Outcome);
-        var address = Sample.Ip("192.0.2.1", "24", "lo", Files.Write("address.sh", "#!/bin/sh\necho no; exit 1\n", isProgram: true));
-        Assert.Contains("exit 1", (await actions.RunAsync(Request(address, ActionKind.Start), Test)).Detail, StringComparison.Ordinal);
+        Assert.Equal(
+            ActionOutcome.Succeeded,
+            (await actions.RunAsync(Request(Service("exit 0", "other"), ActionKind.Stop), Test)).Outcome
+        );
+        var address = Sample.Ip(
+            "192.0.2.1",
+            "24",
+            "lo",
+            Files.Write("address.sh", "#!/bin/sh\necho no; exit 1\n", isProgram: true)
+        );
+        Assert.Contains(
+            "exit 1",
+            (await actions.RunAsync(Request(address, ActionKind.Start), Test)).Detail,
+            StringComparison.Ordinal
+        );
         actions.Kill(late.Id);
 
         Assert.Equal(ActionOutcome.Killed, (await waiting).Outcome);
@@ -110,13 +131,24 @@ public sealed class StopTests : IDisposable
     {
         var actions = _bench.Executor(TimeSpan.FromMilliseconds(1));
         var gate = Files["gate"];
-        using (var make = Process.Start("mkfifo", [gate])) await make.WaitForExitAsync(Test);
-        var slow = Enumerable.Range(0, ScriptTurns.PlacesMax).Select(i => actions.RunAsync(Request(Service("exit 0", $"s{i}", start: $": <{gate}; exit 0"), ActionKind.Start), Test)).ToArray();
+        using (var make = Process.Start("mkfifo", [gate]))
+            await make.WaitForExitAsync(Test);
+        var slow = Enumerable
+            .Range(0, ScriptTurns.PlacesMax)
+            .Select(i =>
+                actions.RunAsync(
+                    Request(Service("exit 0", $"s{i}", start: $": <{gate}; exit 0"), ActionKind.Start),
+                    Test
+                )
+            )
+            .ToArray();
 
         var late = await actions.RunAsync(Request(Service("exit 0", "late"), ActionKind.Start), Test);
 
         Assert.Equal(ActionOutcome.Succeeded, late.Outcome);
-        Assert.DoesNotContain(await Task.WhenAll(slow.Where(s => s.IsCompleted)), s => s.Outcome == ActionOutcome.Succeeded);
+        Assert.DoesNotContain(await Task.WhenAll(slow.Where(s => s.IsCompleted)), s =>
+            s.Outcome == ActionOutcome.Succeeded
+        );
         await using var open = new FileStream(gate, FileMode.Open, FileAccess.ReadWrite);
         await Task.WhenAll(slow);
     }
@@ -127,7 +159,13 @@ public sealed class StopTests : IDisposable
     {
         var service = Service("trap '' TERM; while :; do sleep 600; done") with { StopTimeout = TimeSpan.FromHours(1) };
 
-        var result = await _bench.Actions.RunAsync(Request(service, ActionKind.Stop) with { Limit = TimeSpan.FromMilliseconds(100) }, Test);
+        var result = await _bench.Actions.RunAsync(
+            Request(service, ActionKind.Stop) with
+            {
+                Limit = TimeSpan.FromMilliseconds(100),
+            },
+            Test
+        );
 
         Assert.Equal(ActionOutcome.TimedOut, result.Outcome);
     }
@@ -146,16 +184,25 @@ public sealed class StopTests : IDisposable
 
     private Task<ActionResult> StopAsync(ResourceDefinition resource) => RunAsync(resource, ActionKind.Stop);
 
-    private Task<ActionResult> RunAsync(ResourceDefinition resource, ActionKind kind) => _bench.RunAsync(resource, kind);
+    private Task<ActionResult> RunAsync(ResourceDefinition resource, ActionKind kind) =>
+        _bench.RunAsync(resource, kind);
 
     private ActionRequest Request(ResourceDefinition resource, ActionKind kind) => _bench.Request(resource, kind);
 
     /// <summary>A service whose start may take as long as the test keeps it waiting.</summary>
-    private ServiceDefinition Patient(string name, string start) => Service("exit 0", name, start) with { StartTimeout = TimeSpan.FromHours(1) };
+    private ServiceDefinition Patient(string name, string start) =>
+        Service("exit 0", name, start) with
+        {
+            StartTimeout = TimeSpan.FromHours(1),
+        };
 
     private ServiceDefinition Service(string stop, string name = "web", string start = "exit 0")
     {
-        var script = Files.Write($"{name}.sh", $"#!/bin/sh\nif [ $2 = start ]; then {start}\nfi\n{stop}\n", isProgram: true);
+        var script = Files.Write(
+            $"{name}.sh",
+            $"#!/bin/sh\nif [ $2 = start ]; then {start}\nfi\n{stop}\n",
+            isProgram: true
+        );
         return Sample.Service(name, script) with { Id = new ResourceId(ResourceKind.Service, name) };
     }
 }

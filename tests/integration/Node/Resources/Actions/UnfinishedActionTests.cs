@@ -7,7 +7,8 @@ namespace Drcm.Integration.Tests.Node.Resources.Actions;
 public sealed class UnfinishedActionTests : IDisposable
 {
     /// <summary>Shell text that notes in a file if two runs overlap, and the end of each run.</summary>
-    private const string Alone = "mkdir here || echo twice >>log; : >began; while [ ! -e go ]; do sleep 0.01; done; rmdir here; echo done >>log";
+    private const string Alone =
+        "mkdir here || echo twice >>log; : >began; while [ ! -e go ]; do sleep 0.01; done; rmdir here; echo done >>log";
 
     private readonly ActionBench _bench = new();
 
@@ -19,7 +20,12 @@ public sealed class UnfinishedActionTests : IDisposable
     public async Task Start_FormerStartIsAtWork_IsEndedBeforeTheNextOneBegins()
     {
         // The lock ends with the processes of the start, also if they had no time to tidy up.
-        var service = _bench.Service(In("exec 9>here; flock -n 9 || echo twice >>log; : >began; while [ ! -e go ]; do sleep 0.01; done; echo done >>log"), "exit 0");
+        var service = _bench.Service(
+            In(
+                "exec 9>here; flock -n 9 || echo twice >>log; : >began; while [ ! -e go ]; do sleep 0.01; done; echo done >>log"
+            ),
+            "exit 0"
+        );
         _ = _bench.RunAsync(service, ActionKind.Start);
         await _bench.UntilThereAsync("began");
         _bench.RestartDaemon();
@@ -70,7 +76,10 @@ public sealed class UnfinishedActionTests : IDisposable
     [Fact]
     public async Task Stop_FormerStartIsAtWork_StartsNothingAfterTheStop()
     {
-        var service = _bench.Service(In(": >began; while [ ! -e go ]; do sleep 0.01; done; echo started >>log"), In(": >go; sleep 0.1; echo stopped >>log"));
+        var service = _bench.Service(
+            In(": >began; while [ ! -e go ]; do sleep 0.01; done; echo started >>log"),
+            In(": >go; sleep 0.1; echo stopped >>log")
+        );
         _ = _bench.RunAsync(service, ActionKind.Start);
         await _bench.UntilThereAsync("began");
         _bench.RestartDaemon();

@@ -32,17 +32,24 @@ public sealed class UnitAliasesTests
 
         Assert.Equal(["systemctl show --no-pager --property=Id -- mariadb mysql"], _commands);
         Assert.Equal(
-            ["mysql=mariadb", ""], _seen.Select(u => string.Join(' ', u.Own.Select(n => $"{n.Key}={n.Value}"))));
+            ["mysql=mariadb", ""],
+            _seen.Select(u => string.Join(' ', u.Own.Select(n => $"{n.Key}={n.Value}")))
+        );
     }
 
-    private static ClusterDefinition Definition(string services) => CmConfigReader.Read($"""
-        [CM_SERVER]
-        [CM_SERVICES]
-        {services}
-        [CM_NODE]
-        nodename = a
-        hostname = a
-        keep_alive_ip = 192.0.2.1
-        node_services = {string.Join(", ", services.Split('\n').Select(s => s.Split(',')[0]))}
-        """).Definition!;
+    private static ClusterDefinition Definition(string services) =>
+        CmConfigReader
+            .Read(
+                $"""
+                [CM_SERVER]
+                [CM_SERVICES]
+                {services}
+                [CM_NODE]
+                nodename = a
+                hostname = a
+                keep_alive_ip = 192.0.2.1
+                node_services = {string.Join(", ", services.Split('\n').Select(s => s.Split(',')[0]))}
+                """
+            )
+            .Definition!;
 }

@@ -18,11 +18,13 @@ public sealed class UnitCrashesTests
     public async Task HasCrashed_RunHasEnded_OnlyARestartAfterAFailureCountsOnce(string first, string later, int count)
     {
         var journal = new Queue<string>([first, later]);
-        var crashes = new UnitCrashes((words, _) =>
-        {
-            Assert.Contains("INVOCATION_ID=old", words, StringComparer.Ordinal);
-            return Task.FromResult(journal.Dequeue());
-        });
+        var crashes = new UnitCrashes(
+            (words, _) =>
+            {
+                Assert.Contains("INVOCATION_ID=old", words, StringComparer.Ordinal);
+                return Task.FromResult(journal.Dequeue());
+            }
+        );
         crashes.Follow(Web, ["old"]);
         crashes.Follow(Web, ["new"]);
 

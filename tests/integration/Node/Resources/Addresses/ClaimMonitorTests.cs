@@ -19,7 +19,10 @@ public sealed class ClaimMonitorTests
     [Theory]
     [InlineData("10.88.0.100", "24")]
     [InlineData("fd88::100", "64")]
-    public async Task StrangerAnnouncesAHeldAddress_AnnouncedAgainAndHisHardwareAddressIsNamed(string text, string length)
+    public async Task StrangerAnnouncesAHeldAddress_AnnouncedAgainAndHisHardwareAddressIsNamed(
+        string text,
+        string length
+    )
     {
         await using var network = await CreateAsync();
         var (owner, stranger) = (network.Hosts[0], network.Hosts[1]);
@@ -54,11 +57,16 @@ public sealed class ClaimMonitorTests
         do Claim(stranger, address);
         while (!announced.TryTake(out _, 50, Test));
         var started = Stopwatch.GetTimestamp();
-        for (var i = 0; i < 100; i++) Claim(stranger, address);
+        for (var i = 0; i < 100; i++)
+            Claim(stranger, address);
         // The owner sends the last announcement, however many claims there were.
         Assert.Equal(address, announced.Take(Test));
         Assert.InRange(announced.Count, 0, 2 + (int)(Stopwatch.GetElapsedTime(started) / ClaimMonitor.Interval));
-        Assert.StartsWith("10.88.0.100 is also claimed by 02:00:00:88:00:0c (", Assert.Single(log.Lines), StringComparison.Ordinal);
+        Assert.StartsWith(
+            "10.88.0.100 is also claimed by 02:00:00:88:00:0c (",
+            Assert.Single(log.Lines),
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]
@@ -78,10 +86,11 @@ public sealed class ClaimMonitorTests
             each.Hold([address]);
             owner.Within(each.Start);
         }
-        for (var heard = 0; heard < 2;)
+        for (var heard = 0; heard < 2; )
         {
             Claim(stranger, address);
-            if (announced.TryTake(out _, TimeSpan.FromMilliseconds(50))) heard++;
+            if (announced.TryTake(out _, TimeSpan.FromMilliseconds(50)))
+                heard++;
         }
         Assert.Empty(announcedWithout);
     }
@@ -107,7 +116,10 @@ public sealed class ClaimMonitorTests
     [InlineData(1, false)]
     [InlineData(FrameFilter.SendersMax, false)]
     [InlineData(FrameFilter.SendersMax + 1, true)]
-    public async Task Filter_ClaimOfAnotherAddressAndThenOfAHeldOne_KernelDropsTheFirstUnlessTooManyAreHeld(int count, bool isPassed)
+    public async Task Filter_ClaimOfAnotherAddressAndThenOfAHeldOne_KernelDropsTheFirstUnlessTooManyAreHeld(
+        int count,
+        bool isPassed
+    )
     {
         await using var network = await CreateAsync();
         IPAddress[] held = [.. Enumerable.Range(0, count).Select(i => IPAddress.Parse($"10.88.1.{i + 1}"))];
@@ -119,7 +131,8 @@ public sealed class ClaimMonitorTests
         HashSet<IPAddress?> seen = [];
 
         IPAddress[] claimed = [IPAddress.Parse("10.88.0.99"), held[0], held[^1]];
-        foreach (var address in claimed) Claim(network.Hosts[1], address);
+        foreach (var address in claimed)
+            Claim(network.Hosts[1], address);
         while (!seen.IsSupersetOf(claimed[(isPassed ? 0 : 1)..]))
         {
             var bytes = socket.Receive(frame, Timeout);
@@ -130,11 +143,13 @@ public sealed class ClaimMonitorTests
         Assert.Equal(isPassed, seen.Contains(claimed[0]));
     }
 
-    private static void Claim(TestHost stranger, IPAddress address) => stranger.Within(() =>
-    {
-        using var socket = PacketSocket.Open("eth0");
-        foreach (var frame in AnnouncementFrames.For(address, socket.Mac)) socket.Send(frame);
-    });
+    private static void Claim(TestHost stranger, IPAddress address) =>
+        stranger.Within(() =>
+        {
+            using var socket = PacketSocket.Open("eth0");
+            foreach (var frame in AnnouncementFrames.For(address, socket.Mac))
+                socket.Send(frame);
+        });
 
     private static async Task<TestNetwork> CreateAsync()
     {

@@ -13,7 +13,8 @@ public sealed class LinkMonitorTests
     [Fact]
     public void Created_WithoutAnAddressInTheNetwork_ChecksAgainBeforeTheLinkCountsAsLost()
     {
-        var file = CmConfigReader.Read("""
+        var file = CmConfigReader.Read(
+            """
             [CM_SERVER]
             [CM_IPADDRS]
             web, 203.0.113.50, nodes=a
@@ -21,7 +22,8 @@ public sealed class LinkMonitorTests
             nodename = a
             hostname = a
             keep_alive_ip = 203.0.113.1
-            """);
+            """
+        );
 
         using var monitor = new LinkMonitor(new NodeId("a"), file.Definition!, NullLogger<LinkMonitor>.Instance);
 

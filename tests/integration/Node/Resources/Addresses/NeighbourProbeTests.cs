@@ -34,7 +34,16 @@ public sealed class NeighbourProbeTests
         var probe = new NeighbourProbe { Interval = TimeSpan.FromMilliseconds(100) };
         for (var round = 0; round < 5; round++)
         {
-            var answers = await Task.WhenAll(network.Hosts[0].Within(() => Enumerable.Range(0, Count).Select(i => probe.AskAsync("eth0", TestNetwork.ManyAddress(i), Test)).ToArray()));
+            var answers = await Task.WhenAll(
+                network
+                    .Hosts[0]
+                    .Within(() =>
+                        Enumerable
+                            .Range(0, Count)
+                            .Select(i => probe.AskAsync("eth0", TestNetwork.ManyAddress(i), Test))
+                            .ToArray()
+                    )
+            );
             Assert.Equal([7], Enumerable.Range(0, Count).Where(i => answers[i] is not null));
             Assert.Equal("02:00:00:88:00:0c", NeighbourProbe.Text(answers[7]));
         }

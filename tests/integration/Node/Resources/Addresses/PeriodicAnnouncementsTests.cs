@@ -21,7 +21,8 @@ public sealed class PeriodicAnnouncementsTests
 
         ImmutableArray<ScopedAddress> Held()
         {
-            if (++asked == 6) ending.Cancel();
+            if (++asked == 6)
+                ending.Cancel();
             return asked <= 3 ? [Address] : [];
         }
     }

@@ -20,32 +20,44 @@ public sealed class RouteSocketTests
             var v4 = At(route, "10.88.0.100", 24) with { Label = "eth0:1" };
             var results = (Add(route, v4, TimeSpan.FromSeconds(60)), Add(route, v4, null));
             Assert.True(Add(route, At(route, "10.88.7.1", 30), null).IsDone);
-            Assert.True(Add(route, At(route, "fd88::100", 64) with { HasPrefixRoute = false }, TimeSpan.FromSeconds(60)).IsDone);
+            Assert.True(
+                Add(route, At(route, "fd88::100", 64) with { HasPrefixRoute = false }, TimeSpan.FromSeconds(60)).IsDone
+            );
             return results;
         });
         Assert.True(first.IsDone, first.ToString());
         Assert.True(again.WasThere, again.ToString());
         var shown = (await host.RunAsync(["ip", "addr", "show", "dev", "eth0"], Test)).Output;
-        Assert.Contains("inet 10.88.0.100/24 brd 10.88.0.255 scope global secondary dynamic eth0:1", shown, StringComparison.Ordinal);
+        Assert.Contains(
+            "inet 10.88.0.100/24 brd 10.88.0.255 scope global secondary dynamic eth0:1",
+            shown,
+            StringComparison.Ordinal
+        );
         Assert.Contains("inet 10.88.7.1/30 brd 10.88.7.3 scope global eth0", shown, StringComparison.Ordinal);
-        Assert.Contains("inet6 fd88::100/64 scope global nodad deprecated dynamic noprefixroute", shown, StringComparison.Ordinal);
+        Assert.Contains(
+            "inet6 fd88::100/64 scope global nodad deprecated dynamic noprefixroute",
+            shown,
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]
     public async Task Remove_PresentAndAbsent_DoneAndWasGone()
     {
         await using var network = await CreateAsync();
-        var left = network.Hosts[0].Within(() =>
-        {
-            using var route = new RouteSocket();
-            foreach (var address in new[] { At(route, "10.88.0.100", 24), At(route, "fd88::100", 64) })
+        var left = network
+            .Hosts[0]
+            .Within(() =>
             {
-                Assert.True(Add(route, address, null).IsDone);
-                Assert.True(Remove(route, address).IsDone);
-                Assert.True(Remove(route, address).WasGone);
-            }
-            return NetlinkAddresses.List();
-        });
+                using var route = new RouteSocket();
+                foreach (var address in new[] { At(route, "10.88.0.100", 24), At(route, "fd88::100", 64) })
+                {
+                    Assert.True(Add(route, address, null).IsDone);
+                    Assert.True(Remove(route, address).IsDone);
+                    Assert.True(Remove(route, address).WasGone);
+                }
+                return NetlinkAddresses.List();
+            });
         Assert.DoesNotContain(left, a => a.Address.ToString().EndsWith("100", StringComparison.Ordinal));
     }
 
@@ -54,13 +66,17 @@ public sealed class RouteSocketTests
     public async Task Refresh_OfAnAddressThatIsGone_CreatesIt()
     {
         await using var network = await CreateAsync();
-        Assert.True(network.Hosts[0].Within(() =>
-        {
-            using var route = new RouteSocket();
-            var address = At(route, "10.88.0.100", 24);
-            Assert.True(route.Change([AddressChange.Refresh(address, TimeSpan.FromSeconds(60))])[0].IsDone);
-            return NetlinkAddresses.List().Exists(a => a.Address.Equals(address.Address) && a.Expires);
-        }));
+        Assert.True(
+            network
+                .Hosts[0]
+                .Within(() =>
+                {
+                    using var route = new RouteSocket();
+                    var address = At(route, "10.88.0.100", 24);
+                    Assert.True(route.Change([AddressChange.Refresh(address, TimeSpan.FromSeconds(60))])[0].IsDone);
+                    return NetlinkAddresses.List().Exists(a => a.Address.Equals(address.Address) && a.Expires);
+                })
+        );
     }
 
     [Fact]
@@ -84,27 +100,41 @@ public sealed class RouteSocketTests
     [Fact]
     public async Task List_WhileOthersAreTakenAway_MissesNone()
     {
-        const int passing = 400, staying = 1000;
+        const int passing = 400,
+            staying = 1000;
         await using var network = await CreateAsync();
         var host = network.Hosts[0];
         PlacedAddress[] all = host.Within(() =>
         {
             using var route = new RouteSocket();
-            PlacedAddress[] placed = [.. Enumerable.Range(0, passing + staying).Select(i => At(route, TestNetwork.ManyAddress(i).ToString(), 32))];
-            Assert.All(route.Change([.. placed.Select(a => AddressChange.Add(a, null))]), r => Assert.True(r.IsDone, r.ToString()));
+            PlacedAddress[] placed =
+            [
+                .. Enumerable
+                    .Range(0, passing + staying)
+                    .Select(i => At(route, TestNetwork.ManyAddress(i).ToString(), 32)),
+            ];
+            Assert.All(route.Change([.. placed.Select(a => AddressChange.Add(a, null))]), r =>
+                Assert.True(r.IsDone, r.ToString())
+            );
             return placed;
         });
-        var taking = Task.Run(() => host.Within(() =>
-        {
-            using var route = new RouteSocket();
-            foreach (var address in all[..passing]) _ = Remove(route, address);
-        }), Test);
+        var taking = Task.Run(
+            () =>
+                host.Within(() =>
+                {
+                    using var route = new RouteSocket();
+                    foreach (var address in all[..passing])
+                        _ = Remove(route, address);
+                }),
+            Test
+        );
         var looks = 0;
         host.Within(() =>
         {
             while (looks == 0 || !taking.IsCompleted)
             {
-                if (Seen() is not { } seen) continue;
+                if (Seen() is not { } seen)
+                    continue;
                 Assert.All(all[passing..], a => Assert.Contains(a.Address, seen));
                 looks++;
             }
@@ -124,9 +154,11 @@ public sealed class RouteSocketTests
         }
     }
 
-    private static RouteResult Add(RouteSocket route, PlacedAddress address, TimeSpan? lifetime) => route.Change([AddressChange.Add(address, lifetime)])[0];
+    private static RouteResult Add(RouteSocket route, PlacedAddress address, TimeSpan? lifetime) =>
+        route.Change([AddressChange.Add(address, lifetime)])[0];
 
-    private static RouteResult Remove(RouteSocket route, PlacedAddress address) => route.Change([AddressChange.Remove(address)])[0];
+    private static RouteResult Remove(RouteSocket route, PlacedAddress address) =>
+        route.Change([AddressChange.Remove(address)])[0];
 
     private static PlacedAddress At(RouteSocket route, string address, int prefixLength) =>
         new(route.Link("eth0")!.Index, IPAddress.Parse(address), prefixLength);

@@ -12,7 +12,11 @@ public sealed class CheckRunTests
     {
         var check = new CheckDefinition
         {
-            Nickname = "web", Target = "process nginx", Interval = TimeSpan.FromMilliseconds(1), Fall = 1, Rise = 1,
+            Nickname = "web",
+            Target = "process nginx",
+            Interval = TimeSpan.FromMilliseconds(1),
+            Fall = 1,
+            Rise = 1,
         };
         using var changes = new SemaphoreSlim(0);
         var probe = new SilentProbe();
@@ -21,11 +25,13 @@ public sealed class CheckRunTests
             SettledInterval = TimeSpan.FromMilliseconds(10),
         };
         run.Start();
-        while (run.Report is not null) await changes.WaitAsync(TestContext.Current.CancellationToken);
+        while (run.Report is not null)
+            await changes.WaitAsync(TestContext.Current.CancellationToken);
 
         probe.HasEnded = true;
 
-        while (run.Report is null) await changes.WaitAsync(TestContext.Current.CancellationToken);
+        while (run.Report is null)
+            await changes.WaitAsync(TestContext.Current.CancellationToken);
         Assert.Equal("no process nginx runs", run.Report?.Why);
     }
 

@@ -18,7 +18,9 @@ public sealed class HostReadinessTests : IDisposable
     {
         var there = _directory.Write("there.sh", "#!/bin/sh\n", isProgram: true);
         var missing = _directory["missing.sh"];
-        var file = _directory.Write("cm.cfg", $"""
+        var file = _directory.Write(
+            "cm.cfg",
+            $"""
             [CM_SERVER]
             [CM_SERVICES]
             shop, shop, {there}
@@ -34,13 +36,16 @@ public sealed class HostReadinessTests : IDisposable
             hostname = n2
             keep_alive_ip = 127.0.0.2
             node_backup_services = n1:shop, n1:web
-            """);
+            """
+        );
         var host = new HostReadiness(new NodeId("n2"), TestPrograms.Cli, file, _directory["run"], new ScriptRunner());
 
         var unready = await host.CheckAsync(TestContext.Current.CancellationToken);
 
-        Assert.Equal([new UnfitReport("service:web", $"the script {missing} of service:web is missing or cannot be read")],
-            unready!.Value.Where(u => !u.What.StartsWith("room:", StringComparison.Ordinal)));
+        Assert.Equal(
+            [new UnfitReport("service:web", $"the script {missing} of service:web is missing or cannot be read")],
+            unready!.Value.Where(u => !u.What.StartsWith("room:", StringComparison.Ordinal))
+        );
     }
 
     [Theory]
@@ -48,11 +53,28 @@ public sealed class HostReadinessTests : IDisposable
     [InlineData("n2", "h2.example.com", "h2.example.com", false)]
     [InlineData("n2", "h2.exmaple.com", null, false)]
     [InlineData("removed", "h2.exmaple.com", "h3.example.com", false)]
-    public async Task TryAsync_AnotherHostname_IsFoundIfTheDaemonNeedsIt(string node, string written, string? real, bool isFound)
+    public async Task TryAsync_AnotherHostname_IsFoundIfTheDaemonNeedsIt(
+        string node,
+        string written,
+        string? real,
+        bool isFound
+    )
     {
-        var host = new HostReadiness(new NodeId(node), TestPrograms.Cli, _directory["cm.cfg"], _directory.Root, new ScriptRunner()) { Hostname = real is null ? null : () => real };
+        var host = new HostReadiness(
+            new NodeId(node),
+            TestPrograms.Cli,
+            _directory["cm.cfg"],
+            _directory.Root,
+            new ScriptRunner()
+        )
+        {
+            Hostname = real is null ? null : () => real,
+        };
 
-        var found = await host.TryAsync($"[CM_SERVER]\n[CM_NODE]\nnodename = n2\nhostname = {written}\nkeep_alive_ip = 127.0.0.1\n", TestContext.Current.CancellationToken);
+        var found = await host.TryAsync(
+            $"[CM_SERVER]\n[CM_NODE]\nnodename = n2\nhostname = {written}\nkeep_alive_ip = 127.0.0.1\n",
+            TestContext.Current.CancellationToken
+        );
 
         Assert.Equal(isFound, found!.Value.Any(f => f.What == "hostname"));
     }
@@ -63,10 +85,18 @@ public sealed class HostReadinessTests : IDisposable
     public async Task TryAsync_AnotherLogDirectory_IsFoundIfItCannotBeMade(string path, bool isFound)
     {
         _directory.Write("file", "");
-        var host = new HostReadiness(new NodeId("n2"), TestPrograms.Cli, _directory["cm.cfg"], _directory.Root, new ScriptRunner());
+        var host = new HostReadiness(
+            new NodeId("n2"),
+            TestPrograms.Cli,
+            _directory["cm.cfg"],
+            _directory.Root,
+            new ScriptRunner()
+        );
 
         var found = await host.TryAsync(
-            $"[CM_SERVER]\nlog_dir = {_directory[path]}\n[CM_NODE]\nnodename = n2\nhostname = h2\nkeep_alive_ip = 127.0.0.1\n", TestContext.Current.CancellationToken);
+            $"[CM_SERVER]\nlog_dir = {_directory[path]}\n[CM_NODE]\nnodename = n2\nhostname = h2\nkeep_alive_ip = 127.0.0.1\n",
+            TestContext.Current.CancellationToken
+        );
 
         Assert.Equal(isFound, found!.Value.Any(f => f.What == "directory:log_dir"));
         Assert.False(Directory.Exists(_directory["new"]));

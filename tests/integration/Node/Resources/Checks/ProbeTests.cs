@@ -47,7 +47,10 @@ public sealed class ProbeTests : IDisposable
     [InlineData(ReplicaRole.Down, null, "postgres:shop does not run here")]
     public async Task Standby_IsGoodIfItsDataAreNewEnough(ReplicaRole role, long? delay, string expected)
     {
-        using var probe = new ReplicaProbe("shop 5", _ => new ReplicaReport("shop", "n1.1", role, default) { DelayMs = delay });
+        using var probe = new ReplicaProbe("shop 5", _ => new ReplicaReport("shop", "n1.1", role, default)
+        {
+            DelayMs = delay,
+        });
         Assert.Equal(expected, (await probe.CheckAsync(Test)).Why ?? "");
     }
 
@@ -74,12 +77,17 @@ public sealed class ProbeTests : IDisposable
     {
         using var listener = new TcpListener(IPAddress.Loopback, 0);
         listener.Start();
-        var answering = AnswerAsync(listener, $"HTTP/1.1 {status}\r\nLocation: http://192.0.2.1/\r\nContent-Length: 0\r\n\r\n");
+        var answering = AnswerAsync(
+            listener,
+            $"HTTP/1.1 {status}\r\nLocation: http://192.0.2.1/\r\nContent-Length: 0\r\n\r\n"
+        );
         using var probe = new HttpProbe(new Uri($"http://{listener.LocalEndpoint}/ready"));
         var look = await probe.CheckAsync(Test);
         await answering;
-        if (why is null) Assert.Null(look.Why);
-        else Assert.EndsWith(why, look.Why, StringComparison.Ordinal);
+        if (why is null)
+            Assert.Null(look.Why);
+        else
+            Assert.EndsWith(why, look.Why, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -145,7 +153,11 @@ public sealed class ProbeTests : IDisposable
         const string agent = "/usr/lib/ocf/resource.d/heartbeat/Dummy";
         Assert.SkipUnless(File.Exists(agent), "needs the package resource-agents");
         var state = _directory["dummy.state"];
-        using var probe = ProgramProbe.OfAgent(new NodeId("n1"), Row($"ocf:heartbeat:Dummy state={state}"), new ScriptRunner());
+        using var probe = ProgramProbe.OfAgent(
+            new NodeId("n1"),
+            Row($"ocf:heartbeat:Dummy state={state}"),
+            new ScriptRunner()
+        );
         Assert.StartsWith("not running", (await probe.CheckAsync(Test)).Why, StringComparison.Ordinal);
         await File.WriteAllTextAsync(state, "", Test);
         Assert.Equal(CheckResult.Good, await probe.CheckAsync(Test));
@@ -189,7 +201,13 @@ public sealed class ProbeTests : IDisposable
         using var next = System.Diagnostics.Process.Start(_directory[name], "infinity");
         try
         {
-            await Wait.UntilAsync(() => new[] { old, next }.All(p => File.ReadAllText($"/proc/{p.Id}/comm").StartsWith("updated-", StringComparison.Ordinal)), Test);
+            await Wait.UntilAsync(
+                () =>
+                    new[] { old, next }.All(p =>
+                        File.ReadAllText($"/proc/{p.Id}/comm").StartsWith("updated-", StringComparison.Ordinal)
+                    ),
+                Test
+            );
             Assert.Equal(CheckResult.Good, await probe.CheckAsync(Test));
 
             old.Kill();
@@ -208,12 +226,19 @@ public sealed class ProbeTests : IDisposable
     [Fact]
     public async Task Program_IsGivenUp_EndsWithAllThatItHasStarted()
     {
-        var script = _directory.Write("look", $"#!/bin/sh\nsetsid sh -c 'echo $$ >{_directory["child"]}; exec sleep infinity' &\nwait\n", isProgram: true);
+        var script = _directory.Write(
+            "look",
+            $"#!/bin/sh\nsetsid sh -c 'echo $$ >{_directory["child"]}; exec sleep infinity' &\nwait\n",
+            isProgram: true
+        );
         using var probe = Program(script);
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(Test);
         var look = probe.CheckAsync(limit.Token).AsTask();
         var child = 0;
-        await Wait.UntilAsync(() => File.Exists(_directory["child"]) && int.TryParse(File.ReadAllText(_directory["child"]), out child), Test);
+        await Wait.UntilAsync(
+            () => File.Exists(_directory["child"]) && int.TryParse(File.ReadAllText(_directory["child"]), out child),
+            Test
+        );
 
         await limit.CancelAsync();
 
@@ -223,9 +248,16 @@ public sealed class ProbeTests : IDisposable
 
     public void Dispose() => _directory.Dispose();
 
-    private static Probe Program(string command) => ProgramProbe.OfProgram(new NodeId("n1"), Row(command), new ScriptRunner());
+    private static Probe Program(string command) =>
+        ProgramProbe.OfProgram(new NodeId("n1"), Row(command), new ScriptRunner());
 
-    private static CheckDefinition Row(string target) => new() { Nickname = "room", Target = target, Interval = TimeSpan.FromSeconds(10) };
+    private static CheckDefinition Row(string target) =>
+        new()
+        {
+            Nickname = "room",
+            Target = target,
+            Interval = TimeSpan.FromSeconds(10),
+        };
 
     private static async Task AnswerAsync(TcpListener listener, string answer)
     {

@@ -20,13 +20,15 @@ public sealed class CatchUpDaemonTests : IDisposable
         var ran = _directory["ran"];
         Directory.CreateDirectory(_directory["cron.d"]);
         await File.WriteAllTextAsync(_directory["apps"], $"* * * * * {Me.User} echo x >> {ran}\n", Test);
-        _directory.Write($"""
+        _directory.Write(
+            $"""
             {_directory.Nodes(1)}node_crontabs = apps
             [CM_CRONTABS]
             apps, {_directory["apps"]}, {_directory["cron.d"]}, {ResourceScripts.PathOf("crontab.sh")}
             [CM_OPTIONS]
             cron:apps, catch_up=once
-            """);
+            """
+        );
         using (var former = _directory.Start())
         {
             await former.UntilSaidAsync("resource.started", Test);
@@ -38,7 +40,10 @@ public sealed class CatchUpDaemonTests : IDisposable
 
         using (var killed = _directory.Start())
         {
-            await killed.UntilSaidAsync("caught up on missed runs of cron:apps@node-a, 1 line once: line 1: exit 0", Test);
+            await killed.UntilSaidAsync(
+                "caught up on missed runs of cron:apps@node-a, 1 line once: line 1: exit 0",
+                Test
+            );
         }
         using var last = _directory.Start();
         // When the daemon prints this, it has applied the event of its previous incarnation.

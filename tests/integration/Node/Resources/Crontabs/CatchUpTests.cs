@@ -24,7 +24,8 @@ public sealed class CatchUpTests : IDisposable
     private readonly CronHost _host = new();
     private readonly ResourceLogs _logs;
 
-    public CatchUpTests() => _logs = new ResourceLogs(ResourceLogsTests.Settings(Path.GetDirectoryName(_host.RunDir)!), TimeProvider.System);
+    public CatchUpTests() =>
+        _logs = new ResourceLogs(ResourceLogsTests.Settings(Path.GetDirectoryName(_host.RunDir)!), TimeProvider.System);
 
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
@@ -40,7 +41,9 @@ public sealed class CatchUpTests : IDisposable
     [Fact]
     public async Task Missed_EachLineRunsOnceAsCronWouldHaveRunIt()
     {
-        var crontab = Miss($"A = one\n* * * * * {Me.User} echo \"minutely $A $DRCM_ACTION $DRCM_TOKEN\" >> {Ran}\nA=two\nPATH=/bin\n0 * * * * {Me.User} (echo \"hourly $A $PATH $LOGNAME $PWD\"; cat) >> {Ran}; echo said; exit 3 %from \\% stdin%too\n30 * * * * {Me.User} echo never >> {Ran}\n");
+        var crontab = Miss(
+            $"A = one\n* * * * * {Me.User} echo \"minutely $A $DRCM_ACTION $DRCM_TOKEN\" >> {Ran}\nA=two\nPATH=/bin\n0 * * * * {Me.User} (echo \"hourly $A $PATH $LOGNAME $PWD\"; cat) >> {Ran}; echo said; exit 3 %from \\% stdin%too\n30 * * * * {Me.User} echo never >> {Ran}\n"
+        );
         _host.Own(Long);
 
         var result = await Runner().RunAsync(crontab, CronHost.Token, Test);
@@ -49,8 +52,18 @@ public sealed class CatchUpTests : IDisposable
         Assert.StartsWith("line 2: exit 0", result.Detail, StringComparison.Ordinal);
         Assert.Contains("line 5: exit 3", result.Detail, StringComparison.Ordinal);
         var ran = await File.ReadAllLinesAsync(Ran, Test);
-        Assert.Equal(["from % stdin", $"hourly two /bin {Me.User} {Me.Home}", "minutely one cron 7", "too"], ran.Order(StringComparer.Ordinal));
-        Assert.Contains("said", await File.ReadAllTextAsync(Path.Combine(Path.GetDirectoryName(_host.RunDir)!, "crontab_resource.log"), Test), StringComparison.Ordinal);
+        Assert.Equal(
+            ["from % stdin", $"hourly two /bin {Me.User} {Me.Home}", "minutely one cron 7", "too"],
+            ran.Order(StringComparer.Ordinal)
+        );
+        Assert.Contains(
+            "said",
+            await File.ReadAllTextAsync(
+                Path.Combine(Path.GetDirectoryName(_host.RunDir)!, "crontab_resource.log"),
+                Test
+            ),
+            StringComparison.Ordinal
+        );
     }
 
     [Calm]
@@ -62,9 +75,16 @@ public sealed class CatchUpTests : IDisposable
         var crontab = Miss("* * * * * nobody id -un; id -gn\n");
         _host.Own(Long);
 
-        Assert.Contains("line 1: exit 0", (await Runner().RunAsync(crontab, CronHost.Token, Test))!.Detail, StringComparison.Ordinal);
+        Assert.Contains(
+            "line 1: exit 0",
+            (await Runner().RunAsync(crontab, CronHost.Token, Test))!.Detail,
+            StringComparison.Ordinal
+        );
 
-        var log = await File.ReadAllTextAsync(Path.Combine(Path.GetDirectoryName(_host.RunDir)!, "crontab_resource.log"), Test);
+        var log = await File.ReadAllTextAsync(
+            Path.Combine(Path.GetDirectoryName(_host.RunDir)!, "crontab_resource.log"),
+            Test
+        );
         Assert.Contains("    nobody\n    nogroup\n", log, StringComparison.Ordinal);
     }
 
@@ -106,8 +126,17 @@ public sealed class CatchUpTests : IDisposable
     public async Task Missed_WithoutTheRightToRun_DoesNotRun(string what, string whyNot)
     {
         var crontab = Miss($"* * * * * {Me.User} echo x >> {Ran}\n");
-        _host.Own(what switch { "no lease" => null, "lease over" => TimeSpan.FromMilliseconds(-1), _ => Long }, isSettled: what != "moving");
-        if (what == "other template") await File.AppendAllTextAsync(crontab.TemplateFile, "# more\n", Test);
+        _host.Own(
+            what switch
+            {
+                "no lease" => null,
+                "lease over" => TimeSpan.FromMilliseconds(-1),
+                _ => Long,
+            },
+            isSettled: what != "moving"
+        );
+        if (what == "other template")
+            await File.AppendAllTextAsync(crontab.TemplateFile, "# more\n", Test);
 
         var result = await Runner().RunAsync(crontab, CronHost.Token, Test);
 
@@ -144,19 +173,37 @@ public sealed class CatchUpTests : IDisposable
         return crontab;
     }
 
-    private void Observe(CrontabDefinition crontab) => Assert.NotNull(
-        new CrontabObserver(_host.RunDir, isGuarded: true, new At(Installed)).After(
-            Request(ActionKind.Start, crontab), new ActionResult(1, ActionOutcome.Succeeded, ""),
-            new CrontabRecord(Installed.AddMinutes(-10), LogIndex.None, LogIndex.None)));
+    private void Observe(CrontabDefinition crontab) =>
+        Assert.NotNull(
+            new CrontabObserver(_host.RunDir, isGuarded: true, new At(Installed)).After(
+                Request(ActionKind.Start, crontab),
+                new ActionResult(1, ActionOutcome.Succeeded, ""),
+                new CrontabRecord(Installed.AddMinutes(-10), LogIndex.None, LogIndex.None)
+            )
+        );
 
     private static ActionRequest Request(ActionKind kind, CrontabDefinition crontab) =>
         new(1, kind, crontab, new SlotId(crontab.Id, new NodeId("n1")), CronHost.Token, "");
 
-    private CatchUpRunner Runner(StartedGroups? groups = null) => new(
-        _host.RunDir, IdentityReader.ReadBootId(), new NodeId("n1"), new ScriptRunner(), groups ?? new StartedGroups(_host.RunDir, isSameBoot: false), _logs);
+    private CatchUpRunner Runner(StartedGroups? groups = null) =>
+        new(
+            _host.RunDir,
+            IdentityReader.ReadBootId(),
+            new NodeId("n1"),
+            new ScriptRunner(),
+            groups ?? new StartedGroups(_host.RunDir, isSameBoot: false),
+            _logs
+        );
 
-    private ActionExecutor Executor(StartedGroups groups) => new(
-        new NodeId("n1"), new ScriptRunner(), Sample.Works(_host.Place(), groups), groups, _logs, NullLogger<ActionExecutor>.Instance);
+    private ActionExecutor Executor(StartedGroups groups) =>
+        new(
+            new NodeId("n1"),
+            new ScriptRunner(),
+            Sample.Works(_host.Place(), groups),
+            groups,
+            _logs,
+            NullLogger<ActionExecutor>.Instance
+        );
 
     private sealed class At(DateTimeOffset now) : TimeProvider
     {

@@ -76,7 +76,15 @@ public sealed class CronExecTests : IDisposable
         Install("* * * * * root echo it ran\n");
         var path = Path.Combine(_host.Location, "apps");
         var guard = string.Join(' ', GuardProgram.Words(_host.RunDir, "cron:apps"));
-        await File.WriteAllTextAsync(path, (await File.ReadAllTextAsync(path, Test)).Replace(guard, $"{careless} cron-exec {_host.RunDir}", StringComparison.Ordinal), Test);
+        await File.WriteAllTextAsync(
+            path,
+            (await File.ReadAllTextAsync(path, Test)).Replace(
+                guard,
+                $"{careless} cron-exec {_host.RunDir}",
+                StringComparison.Ordinal
+            ),
+            Test
+        );
         Deny("expired");
 
         Assert.Equal((0, "it ran\n"), await _host.RunAsync());
@@ -106,7 +114,9 @@ public sealed class CronExecTests : IDisposable
     [Fact]
     public async Task Guard_WithWrongWords_SaysHowItIsCalled()
     {
-        var (exitCode, output) = await CronHost.ShellAsync(string.Join(' ', GuardProgram.Words(_host.RunDir, "apps")) + " -- true");
+        var (exitCode, output) = await CronHost.ShellAsync(
+            string.Join(' ', GuardProgram.Words(_host.RunDir, "apps")) + " -- true"
+        );
 
         Assert.Equal(2, exitCode);
         Assert.Contains("see drcmd cron-exec --help", output, StringComparison.Ordinal);
@@ -114,17 +124,29 @@ public sealed class CronExecTests : IDisposable
 
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
-    private void Install(string template) => Assert.Equal(WorkStep.Done, _host.Place().Start(_host.Crontab(template), CronHost.Token));
+    private void Install(string template) =>
+        Assert.Equal(WorkStep.Done, _host.Place().Start(_host.Crontab(template), CronHost.Token));
 
     private void Deny(string right)
     {
-        if (right == "none") _host.Own(null);
-        else if (right == "expired") _host.Own(TimeSpan.FromMilliseconds(-1));
-        else _host.Own(Long, isSettled: right != "moving");
+        if (right == "none")
+            _host.Own(null);
+        else if (right == "expired")
+            _host.Own(TimeSpan.FromMilliseconds(-1));
+        else
+            _host.Own(Long, isSettled: right != "moving");
         var first = Path.Combine(_host.RunDir, "cron", "apps.first");
-        if (right == "of another token") File.WriteAllText(first, "6 0\n");
+        if (right == "of another token")
+            File.WriteAllText(first, "6 0\n");
     }
 
-    private CronPass? Ask(long minute, out string whyNot) => CronPass.Ask(
-        _host.RunDir, new ResourceId(ResourceKind.Cron, "apps"), IdentityReader.ReadBootId(), MonotonicClock.Now, minute, out whyNot);
+    private CronPass? Ask(long minute, out string whyNot) =>
+        CronPass.Ask(
+            _host.RunDir,
+            new ResourceId(ResourceKind.Cron, "apps"),
+            IdentityReader.ReadBootId(),
+            MonotonicClock.Now,
+            minute,
+            out whyNot
+        );
 }

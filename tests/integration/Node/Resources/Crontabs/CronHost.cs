@@ -33,16 +33,25 @@ internal sealed class CronHost : IDisposable
 
     public string this[string name] => _directory[name];
 
-    public CrontabPlace Place(bool isGuarded = true, TimeProvider? clock = null) => new(RunDir, isGuarded, clock ?? LongAgo.Clock);
+    public CrontabPlace Place(bool isGuarded = true, TimeProvider? clock = null) =>
+        new(RunDir, isGuarded, clock ?? LongAgo.Clock);
 
     public CrontabDefinition Crontab(string template, string? location = null, string? script = null) =>
-        Sample.Cron(_directory.Write("apps", template), location ?? Location, script ?? ResourceScripts.PathOf("crontab.sh"));
+        Sample.Cron(
+            _directory.Write("apps", template),
+            location ?? Location,
+            script ?? ResourceScripts.PathOf("crontab.sh")
+        );
 
     /// <param name="lease">Time left until the lease ends; null: no lease.</param>
     public void Own(TimeSpan? lease, bool isSettled = true)
     {
         _lease.Write(lease is { } span ? MonotonicClock.Now + span : null);
-        _running.Write(new RunTable([new RunEntry(new SlotId(new ResourceId(ResourceKind.Cron, "apps"), new NodeId("n1")), Token, isSettled)]));
+        _running.Write(
+            new RunTable([
+                new RunEntry(new SlotId(new ResourceId(ResourceKind.Cron, "apps"), new NodeId("n1")), Token, isSettled),
+            ])
+        );
     }
 
     public string Write(string name, string text, bool isProgram = false) => _directory.Write(name, text, isProgram);
@@ -50,7 +59,9 @@ internal sealed class CronHost : IDisposable
     /// <summary>Runs the one line of the installed file that has five stars, as cron does: with its own shell, a clean environment and no ignored signals.</summary>
     public async Task<(int ExitCode, string Output)> RunAsync(string input = "")
     {
-        var line = (await File.ReadAllLinesAsync(Path.Combine(Location, "apps"))).Single(l => l.StartsWith("* * * * *", StringComparison.Ordinal));
+        var line = (await File.ReadAllLinesAsync(Path.Combine(Location, "apps"))).Single(l =>
+            l.StartsWith("* * * * *", StringComparison.Ordinal)
+        );
         return await ShellAsync(line["* * * * * root ".Length..], input);
     }
 
@@ -58,7 +69,10 @@ internal sealed class CronHost : IDisposable
     {
         var start = new ProcessStartInfo("/usr/bin/env", ["--default-signal=PIPE", "/bin/sh", "-c", command])
         {
-            UseShellExecute = false, RedirectStandardInput = true, RedirectStandardOutput = true, RedirectStandardError = true,
+            UseShellExecute = false,
+            RedirectStandardInput = true,
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
         };
         start.Environment.Clear();
         start.Environment["HOME"] = "/root";

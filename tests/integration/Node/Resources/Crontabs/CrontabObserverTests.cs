@@ -30,7 +30,10 @@ public sealed class CrontabObserverTests : IDisposable
         Assert.Equal(Installed.AddSeconds(-2).ToUnixTimeSeconds(), report.UntilSeconds);
         Assert.Null(Observer().After(Request(ActionKind.Start, crontab), Done, null));
         Assert.Null(Observer().After(Request(ActionKind.Start, crontab), Done, Released(Installed.AddSeconds(-1))));
-        Assert.Null(Observer(isGuarded: false).After(Request(ActionKind.Start, crontab), Done, Released(Installed.AddSeconds(-3))));
+        Assert.Null(
+            Observer(isGuarded: false)
+                .After(Request(ActionKind.Start, crontab), Done, Released(Installed.AddSeconds(-3)))
+        );
     }
 
     [Fact]
@@ -38,9 +41,15 @@ public sealed class CrontabObserverTests : IDisposable
     {
         var crontab = _host.Crontab("0 * * * * root a\n");
         foreach (var later in new[] { 0, 7200 })
-            Assert.Equal(WorkStep.Done, _host.Place(clock: new At(Installed.AddSeconds(later))).Start(crontab, CronHost.Token));
+            Assert.Equal(
+                WorkStep.Done,
+                _host.Place(clock: new At(Installed.AddSeconds(later))).Start(crontab, CronHost.Token)
+            );
 
-        Assert.Equal(1, Observer().After(Request(ActionKind.Start, crontab), Done, Released(Installed.AddSeconds(-3)))!.Count);
+        Assert.Equal(
+            1,
+            Observer().After(Request(ActionKind.Start, crontab), Done, Released(Installed.AddSeconds(-3)))!.Count
+        );
     }
 
     /// <summary>The stop is two seconds after seven o'clock.</summary>
@@ -49,11 +58,22 @@ public sealed class CrontabObserverTests : IDisposable
     [InlineData("0 7 * * *", -3600, -1, false)]
     [InlineData("0 7 * * *", -1, -3600, false)]
     [InlineData("1 7 * * *", -3600, -3600, false)]
-    public void After_StopWhenAJobIsDue_LeavesTheMinuteUnlessItHasBegunOrWasTheFirst(string time, int installed, int begun, bool isLeft)
+    public void After_StopWhenAJobIsDue_LeavesTheMinuteUnlessItHasBegunOrWasTheFirst(
+        string time,
+        int installed,
+        int begun,
+        bool isLeft
+    )
     {
         var crontab = _host.Crontab($"{time} root a\n") with { Id = new ResourceId(ResourceKind.Cron, "due") };
-        Assert.Equal(WorkStep.Done, _host.Place(clock: new At(Installed.AddSeconds(installed))).Start(crontab, CronHost.Token));
-        File.SetLastWriteTimeUtc(Path.Combine(_host.RunDir, "cron", "due.mark"), Installed.AddSeconds(begun).UtcDateTime);
+        Assert.Equal(
+            WorkStep.Done,
+            _host.Place(clock: new At(Installed.AddSeconds(installed))).Start(crontab, CronHost.Token)
+        );
+        File.SetLastWriteTimeUtc(
+            Path.Combine(_host.RunDir, "cron", "due.mark"),
+            Installed.AddSeconds(begun).UtcDateTime
+        );
 
         var report = Observer().After(Request(ActionKind.Stop, crontab), Done, null);
 
@@ -63,10 +83,15 @@ public sealed class CrontabObserverTests : IDisposable
     [Fact]
     public async Task After_StopWhileAJobRuns_NamesIt()
     {
-        var crontab = _host.Crontab("* * * * * root a\n") with { Id = new ResourceId(ResourceKind.Cron, $"apps-{Environment.ProcessId}") };
+        var crontab = _host.Crontab("* * * * * root a\n") with
+        {
+            Id = new ResourceId(ResourceKind.Cron, $"apps-{Environment.ProcessId}"),
+        };
         var start = new ProcessStartInfo("/bin/sh", ["-c", "echo begun; read -r end"])
         {
-            UseShellExecute = false, RedirectStandardInput = true, RedirectStandardOutput = true,
+            UseShellExecute = false,
+            RedirectStandardInput = true,
+            RedirectStandardOutput = true,
         };
         start.Environment["DRCM_ACTION"] = "cron";
         start.Environment["DRCM_RESOURCE"] = crontab.Id.ToString();

@@ -23,17 +23,22 @@ public sealed class CrontabPlaceTests : IDisposable
         var crontab = _host.Crontab(Template);
         var place = _host.Place();
         Assert.Equal(ProbeState.Absent, place.Probe(crontab).State);
-        for (var i = 0; i < 2; i++) Assert.Equal(WorkStep.Done, place.Start(crontab, CronHost.Token));
+        for (var i = 0; i < 2; i++)
+            Assert.Equal(WorkStep.Done, place.Start(crontab, CronHost.Token));
         Assert.Equal(ProbeState.Active, place.Probe(crontab).State);
 
         var target = Assert.Single(Directory.GetFileSystemEntries(_host.Location));
         Assert.Equal((UnixFileMode)0b110_100_100, File.GetUnixFileMode(target));
-        Assert.Matches(@"^MAILTO=ops\n\* \* \* \* \* root /\S+ (/\S+ )?cron-exec /\S+ cron:apps -- 'echo a \| tr a b'\n$", File.ReadAllText(target));
+        Assert.Matches(
+            @"^MAILTO=ops\n\* \* \* \* \* root /\S+ (/\S+ )?cron-exec /\S+ cron:apps -- 'echo a \| tr a b'\n$",
+            File.ReadAllText(target)
+        );
 
         File.WriteAllText(target, Template);
         Assert.Equal(ProbeState.Unknown, place.Probe(crontab).State);
         Assert.Equal(WorkStep.Done, place.Start(crontab, CronHost.Token));
-        for (var i = 0; i < 2; i++) Assert.Equal(WorkStep.Done, place.Stop(crontab));
+        for (var i = 0; i < 2; i++)
+            Assert.Equal(WorkStep.Done, place.Stop(crontab));
         Assert.Equal(ProbeState.Absent, place.Probe(crontab).State);
         Assert.Empty(Directory.GetFileSystemEntries(_host.Location));
     }
@@ -95,7 +100,8 @@ public sealed class CrontabPlaceTests : IDisposable
         Assert.Equal(WorkStep.Done, _host.Place().Start(crontab, CronHost.Token));
         var changed = File.ReadAllText(crontab.InstalledFile).Replace("echo a", "echo b", StringComparison.Ordinal);
         File.WriteAllText(crontab.InstalledFile, changed);
-        if (hasGuardReleased) File.Move(crontab.InstalledFile, crontab.ReleasedFile);
+        if (hasGuardReleased)
+            File.Move(crontab.InstalledFile, crontab.ReleasedFile);
         var safety = new DataSafety(_host.RunDir);
         var restarted = new CrontabPlace(_host.RunDir, isGuarded: true, TimeProvider.System) { Safety = safety };
 
@@ -146,7 +152,9 @@ public sealed class CrontabPlaceTests : IDisposable
 
         Assert.Equal(WorkStep.Done, _host.Place().Start(crontab, CronHost.Token));
 
-        Assert.True(File.ReadAllBytes(crontab.InstalledFile).AsSpan().EndsWith((byte[])[.. "'echo "u8, 0xe9, .. "'\n"u8]));
+        Assert.True(
+            File.ReadAllBytes(crontab.InstalledFile).AsSpan().EndsWith((byte[])[.. "'echo "u8, 0xe9, .. "'\n"u8])
+        );
     }
 
     [Theory]
@@ -154,21 +162,33 @@ public sealed class CrontabPlaceTests : IDisposable
     [InlineData("SHELL=/bin/csh\n* * * * * root true\n", "apps:2: its shell, /bin/csh")]
     public void Start_LineThatCannotBeGuarded_InstallsNothing(string template, string problem)
     {
-        Assert.Contains(problem, _host.Place().Start(_host.Crontab(template), CronHost.Token).Problem, StringComparison.Ordinal);
+        Assert.Contains(
+            problem,
+            _host.Place().Start(_host.Crontab(template), CronHost.Token).Problem,
+            StringComparison.Ordinal
+        );
         Assert.Empty(Directory.GetFileSystemEntries(_host.Location));
     }
 
     [Fact]
     public async Task Start_ScriptOfTheOperator_InstallsTheGuardedLinesUnderTheSameName()
     {
-        var script = _host.Write("mine.sh", "#!/bin/sh\ncase $3 in start) cp \"$1\" \"$2\";; stop) rm -f \"$2/${1##*/}\";; esac\n", isProgram: true);
+        var script = _host.Write(
+            "mine.sh",
+            "#!/bin/sh\ncase $3 in start) cp \"$1\" \"$2\";; stop) rm -f \"$2/${1##*/}\";; esac\n",
+            isProgram: true
+        );
         var crontab = _host.Crontab(Template, script: script);
         var place = _host.Place();
 
         await CallAsync(place.Start(crontab, CronHost.Token), ScriptAction.Start);
 
         Assert.Equal(ProbeState.Active, place.Probe(crontab).State);
-        Assert.Contains("cron-exec", await File.ReadAllTextAsync(crontab.InstalledFile, TestContext.Current.CancellationToken), StringComparison.Ordinal);
+        Assert.Contains(
+            "cron-exec",
+            await File.ReadAllTextAsync(crontab.InstalledFile, TestContext.Current.CancellationToken),
+            StringComparison.Ordinal
+        );
         await CallAsync(place.Stop(crontab), ScriptAction.Stop);
         Assert.Equal(ProbeState.Absent, place.Probe(crontab).State);
     }
@@ -199,7 +219,10 @@ public sealed class CrontabPlaceTests : IDisposable
     private static async Task CallAsync(WorkStep step, ScriptAction action)
     {
         Assert.Null(step.Problem);
-        var result = await new ScriptRunner().RunAsync(ResourceCalls.For(step.Script!, action, Sample.Context)!, TestContext.Current.CancellationToken);
+        var result = await new ScriptRunner().RunAsync(
+            ResourceCalls.For(step.Script!, action, Sample.Context)!,
+            TestContext.Current.CancellationToken
+        );
         Assert.True(result.Succeeded, result.Summary);
     }
 }

@@ -25,20 +25,24 @@ public sealed class EditedTemplateTests : IDisposable
     {
         Directory.CreateDirectory(_directory["cron.d"]);
         await File.WriteAllTextAsync(_directory["apps"], $"0 3 * * * {Me.User} true\n", Test);
-        _directory.Write($"""
+        _directory.Write(
+            $"""
             {_directory.Nodes(1)}node_crontabs = apps
             crontabs_check = 1
             [CM_CRONTABS]
             apps, {_directory["apps"]}, {_directory["cron.d"]}, {ResourceScripts.PathOf("crontab.sh")}
-            """);
+            """
+        );
         using var daemon = _directory.Start();
         await daemon.UntilSaidAsync("resource.started", Test);
 
         await File.WriteAllTextAsync(_directory["new"], $"{when} {Me.User} true\n", Test);
         File.Move(_directory["new"], _directory[file], overwrite: true);
 
-        if (fails) await daemon.UntilSaidAsync("resource.failed", Test);
-        else await Wait.UntilAsync(() => Installed.Contains(when, StringComparison.Ordinal), Test);
+        if (fails)
+            await daemon.UntilSaidAsync("resource.failed", Test);
+        else
+            await Wait.UntilAsync(() => Installed.Contains(when, StringComparison.Ordinal), Test);
         Assert.Equal(0, await daemon.TerminateAsync(Test));
         Assert.Equal(fails, daemon.Text.Contains("resource.failed", StringComparison.Ordinal));
     }

@@ -16,7 +16,8 @@ internal sealed class LoopDisk : IDisposable
         var image = Path.GetTempFileName();
         try
         {
-            using (var file = File.OpenWrite(image)) file.SetLength(Bytes);
+            using (var file = File.OpenWrite(image))
+                file.SetLength(Bytes);
             Run("mkfs.ext4", "-q", "-F", image);
             Device = Run("losetup", "--find", "--show", image).Trim();
         }
@@ -37,17 +38,29 @@ internal sealed class LoopDisk : IDisposable
     {
         Assert.SkipUnless(Environment.IsPrivilegedProcess, "only root can mount");
         Assert.SkipUnless(File.Exists("/dev/loop-control"), "this kernel has no loop devices");
-        Assert.SkipUnless(File.ReadLines("/proc/filesystems").Any(l => l.EndsWith("\text4", StringComparison.Ordinal)), "this kernel has no ext4");
+        Assert.SkipUnless(
+            File.ReadLines("/proc/filesystems").Any(l => l.EndsWith("\text4", StringComparison.Ordinal)),
+            "this kernel has no ext4"
+        );
         return new LoopDisk();
     }
 
     public static string Run(string program, params string[] arguments)
     {
-        using var process = Process.Start(new ProcessStartInfo(program, arguments) { RedirectStandardOutput = true, RedirectStandardError = true, UseShellExecute = false })!;
+        using var process = Process.Start(
+            new ProcessStartInfo(program, arguments)
+            {
+                RedirectStandardOutput = true,
+                RedirectStandardError = true,
+                UseShellExecute = false,
+            }
+        )!;
         var output = process.StandardOutput.ReadToEnd();
         var errors = process.StandardError.ReadToEnd();
         process.WaitForExit();
-        return process.ExitCode == 0 ? output : throw new InvalidOperationException($"{program} {string.Join(' ', arguments)}: {errors}");
+        return process.ExitCode == 0
+            ? output
+            : throw new InvalidOperationException($"{program} {string.Join(' ', arguments)}: {errors}");
     }
 
     public void Dispose() => _open.Dispose();

@@ -15,7 +15,14 @@ public sealed class SeenMountsTests : IDisposable
 
     public void Dispose()
     {
-        foreach (var mount in MountEntry.All().Where(m => m.Point.StartsWith(_directory.Root, StringComparison.Ordinal)).Reverse().ToArray()) LoopDisk.Run("umount", "-l", mount.Point);
+        foreach (
+            var mount in MountEntry
+                .All()
+                .Where(m => m.Point.StartsWith(_directory.Root, StringComparison.Ordinal))
+                .Reverse()
+                .ToArray()
+        )
+            LoopDisk.Run("umount", "-l", mount.Point);
         _directory.Dispose();
     }
 
@@ -45,23 +52,32 @@ public sealed class SeenMountsTests : IDisposable
             "42 27 0:37 / /srv/share rw,relatime - nfs4 server:/data rw",
         ];
         Assert.Equal(["/srv/disk"], SeenMounts.Of(Definition("none", "/srv/disk/"), table).Select(m => m.Point));
-        Assert.Equal(["/srv/share"], SeenMounts.Of(Definition("server:/data", "/srv/disk"), table).Select(m => m.Point).Except(["/srv/disk"]));
+        Assert.Equal(
+            ["/srv/share"],
+            SeenMounts.Of(Definition("server:/data", "/srv/disk"), table).Select(m => m.Point).Except(["/srv/disk"])
+        );
     }
 
     private static ResourceId Disk { get; } = new(ResourceKind.Filesystem, "data");
 
-    private static SeenMount[] Seen(string source, string target) => [.. SeenMounts.Of(Definition(source, target), File.ReadLines(MountEntry.Table))];
+    private static SeenMount[] Seen(string source, string target) =>
+        [.. SeenMounts.Of(Definition(source, target), File.ReadLines(MountEntry.Table))];
 
-    private static ClusterDefinition Definition(string source, string target) => CmConfigReader.Read($"""
-        [CM_SERVER]
-        [CM_FILESYSTEMS]
-        data, {source}, {target}, /fs.sh
-        [CM_OPTIONS]
-        filesystem:data, exclusive=yes
-        [CM_NODE]
-        nodename = a
-        hostname = a
-        keep_alive_ip = 192.0.2.1
-        node_filesystems = data
-        """).Definition!;
+    private static ClusterDefinition Definition(string source, string target) =>
+        CmConfigReader
+            .Read(
+                $"""
+                [CM_SERVER]
+                [CM_FILESYSTEMS]
+                data, {source}, {target}, /fs.sh
+                [CM_OPTIONS]
+                filesystem:data, exclusive=yes
+                [CM_NODE]
+                nodename = a
+                hostname = a
+                keep_alive_ip = 192.0.2.1
+                node_filesystems = data
+                """
+            )
+            .Definition!;
 }

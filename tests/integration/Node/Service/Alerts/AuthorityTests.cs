@@ -69,7 +69,10 @@ public sealed class AuthorityTests : IDisposable
     public void In_ADirectoryWithCopiesKeysAndDamage_FindsEachAuthorityOnce()
     {
         static string Block(string label) => $"-----BEGIN {label}-----\nAAAA\n-----END {label}-----\n";
-        _files.Write("bundle.crt", $"# comment\n{Block("CERTIFICATE")}{Block("PRIVATE KEY")}{_certificates.AuthorityPem}\n");
+        _files.Write(
+            "bundle.crt",
+            $"# comment\n{Block("CERTIFICATE")}{Block("PRIVATE KEY")}{_certificates.AuthorityPem}\n"
+        );
         File.CreateSymbolicLink(_files["1a2b.0"], _files["bundle.crt"]);
         File.CreateSymbolicLink(_files["3c4d.0"], _files["removed.pem"]);
 
@@ -81,7 +84,11 @@ public sealed class AuthorityTests : IDisposable
     private async Task StartAsync(string variable)
     {
         _receiver.Start();
-        var daemon = _files.Write("drcmd", $"#!/bin/sh\n{variable} exec {TestPrograms.Daemon} \"$@\"\n", isProgram: true);
+        var daemon = _files.Write(
+            "drcmd",
+            $"#!/bin/sh\n{variable} exec {TestPrograms.Daemon} \"$@\"\n",
+            isProgram: true
+        );
         var row = $"webhook, url=https://{_receiver.LocalEndpoint}/hook, severity=critical";
         _cluster.Start(1, $"{_cluster.Text([1])}[CM_ALERTS]\n{row}\n", daemon);
         await _cluster.UntilAtHomeAsync(1, [1], Test);
@@ -97,7 +104,8 @@ public sealed class AuthorityTests : IDisposable
             var options = new SslServerAuthenticationOptions { ServerCertificate = _certificates.Relay };
             await stream.AuthenticateAsServerAsync(options, Test);
             using var reader = new StreamReader(stream, leaveOpen: true);
-            if (await reader.ReadLineAsync(Test) is not { } line) return null;
+            if (await reader.ReadLineAsync(Test) is not { } line)
+                return null;
             await stream.WriteAsync("HTTP/1.1 204 No Content\r\n\r\n"u8.ToArray(), Test);
             await reader.ReadToEndAsync(Test);
             return line;

@@ -21,12 +21,26 @@ public sealed class ChannelTests : IDisposable
     private static readonly DateTimeOffset Since = new(2026, 1, 2, 3, 4, 5, TimeSpan.Zero);
 
     private static readonly AlertItem Down = new(
-        IncidentKind.NodeDown, "n1", AlertStep.Opened, AlertSeverity.Warning, Since, Since.AddSeconds(10), "n1 is down", "Größer als \"$(id)\": nothing of it was heard.", 1);
+        IncidentKind.NodeDown,
+        "n1",
+        AlertStep.Opened,
+        AlertSeverity.Warning,
+        Since,
+        Since.AddSeconds(10),
+        "n1 is down",
+        "Größer als \"$(id)\": nothing of it was heard.",
+        1
+    );
 
     private static readonly AlertMessage Message = new("drcm-17", [Down]);
 
     private readonly TemporaryDirectory _directory = new();
-    private readonly AlertSender _sender = new(new NodeId("n2"), "beta.example.com", new ScriptRunner(), TimeProvider.System);
+    private readonly AlertSender _sender = new(
+        new NodeId("n2"),
+        "beta.example.com",
+        new ScriptRunner(),
+        TimeProvider.System
+    );
 
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
@@ -45,7 +59,11 @@ public sealed class ChannelTests : IDisposable
         Assert.Equal(["ops@example.com", "root"], mail.To);
         Assert.Contains("Subject: [drcm] warning: n1 is down\n", mail.Data, StringComparison.Ordinal);
         Assert.Contains("Auto-Submitted: auto-generated\n", mail.Data, StringComparison.Ordinal);
-        Assert.Contains("  why     Größer als \"$(id)\": nothing of it was heard.\n", mail.Data, StringComparison.Ordinal);
+        Assert.Contains(
+            "  why     Größer als \"$(id)\": nothing of it was heard.\n",
+            mail.Data,
+            StringComparison.Ordinal
+        );
         Assert.Contains("  type    drcm why n1\n", mail.Data, StringComparison.Ordinal);
     }
 
@@ -61,7 +79,11 @@ public sealed class ChannelTests : IDisposable
 
         Assert.True(result is { IsSent: true, IsWhole: true }, result.Detail);
         var mail = await server.MailAsync(Test);
-        Assert.StartsWith("Return-Path: <drcm@beta.example.com>\nDelivered-To: ops@example.com\n", mail, StringComparison.Ordinal);
+        Assert.StartsWith(
+            "Return-Path: <drcm@beta.example.com>\nDelivered-To: ops@example.com\n",
+            mail,
+            StringComparison.Ordinal
+        );
         Assert.Contains("\nSubject: [drcm] warning: n1 is down\n", mail, StringComparison.Ordinal);
         Assert.Contains("\n  why     Größer als \"$(id)\": nothing of it was heard.\n", mail, StringComparison.Ordinal);
     }
@@ -85,7 +107,10 @@ public sealed class ChannelTests : IDisposable
         var result = await SendAsync($"mail, to=ops@example.com nobody@example.com, relay={relay.Endpoint}");
 
         Assert.True(result is { IsSent: true, IsWhole: false });
-        Assert.Equal($"{relay.Endpoint}: nobody@example.com was refused: 550 5.1.1 no such mailbox; the other recipients have it", result.Detail);
+        Assert.Equal(
+            $"{relay.Endpoint}: nobody@example.com was refused: 550 5.1.1 no such mailbox; the other recipients have it",
+            result.Detail
+        );
         Assert.True(result.IsDone);
         Assert.Equal(["ops@example.com"], Assert.Single(relay.Mails).To);
     }
@@ -97,7 +122,10 @@ public sealed class ChannelTests : IDisposable
 
         var result = await SendAsync($"mail, to=nobody@example.com, relay={relay.Endpoint}");
 
-        Assert.Equal((false, $"{relay.Endpoint}: nobody@example.com was refused: 550 5.1.1 no such mailbox"), (result.IsSent, result.Detail));
+        Assert.Equal(
+            (false, $"{relay.Endpoint}: nobody@example.com was refused: 550 5.1.1 no such mailbox"),
+            (result.IsSent, result.Detail)
+        );
         Assert.Empty(relay.Mails);
     }
 
@@ -131,15 +159,23 @@ public sealed class ChannelTests : IDisposable
         using var server = new HttpCatcher();
         var caught = server.CatchAsync(204);
 
-        var result = await SendAsync($"webhook, url={server.Url}, secret_file={_directory.Write("secret", file + "\n")}");
+        var result = await SendAsync(
+            $"webhook, url={server.Url}, secret_file={_directory.Write("secret", file + "\n")}"
+        );
 
         Assert.True(result.IsSent, result.Detail);
         var (headers, body) = await caught;
         Assert.Equal("drcm-17", headers["webhook-id"]);
         var signed = Encoding.UTF8.GetBytes($"drcm-17.{headers["webhook-timestamp"]}.").Concat(body).ToArray();
-        Assert.Equal("v1," + Convert.ToBase64String(HMACSHA256.HashData(Encoding.UTF8.GetBytes(key), signed)), headers["webhook-signature"]);
+        Assert.Equal(
+            "v1," + Convert.ToBase64String(HMACSHA256.HashData(Encoding.UTF8.GetBytes(key), signed)),
+            headers["webhook-signature"]
+        );
         var payload = JsonSerializer.Deserialize(body, ControlJson.Default.AlertPayload)!;
-        Assert.Equal(("node-down:n1", AlertStep.Opened, "n2", 0), (payload.Incidents.Single().Key, payload.Incidents.Single().Step, payload.From, payload.LeftOut));
+        Assert.Equal(
+            ("node-down:n1", AlertStep.Opened, "n2", 0),
+            (payload.Incidents.Single().Key, payload.Incidents.Single().Step, payload.From, payload.LeftOut)
+        );
     }
 
     [Fact]
@@ -160,7 +196,10 @@ public sealed class ChannelTests : IDisposable
         // The kernel accepts the connection. Nobody reads from it.
         using var server = new TcpListener(IPAddress.Loopback, 0);
         server.Start();
-        var hasty = new AlertSender(new NodeId("n2"), "", new ScriptRunner(), TimeProvider.System) { Timeout = TimeSpan.FromSeconds(1) };
+        var hasty = new AlertSender(new NodeId("n2"), "", new ScriptRunner(), TimeProvider.System)
+        {
+            Timeout = TimeSpan.FromSeconds(1),
+        };
 
         var result = await hasty.SendAsync(Row($"webhook, url=http://{server.LocalEndpoint}/hook/"), Message, Test);
 
@@ -170,7 +209,11 @@ public sealed class ChannelTests : IDisposable
     [Fact]
     public async Task Exec_GetsTheIncidentInItsEnvironmentAndOnStdin()
     {
-        var program = _directory.Write("page", $"#!/bin/sh\nenv | grep ^DRCM_ALERT_ > {_directory["env"]}\ncat > {_directory["json"]}\n", isProgram: true);
+        var program = _directory.Write(
+            "page",
+            $"#!/bin/sh\nenv | grep ^DRCM_ALERT_ > {_directory["env"]}\ncat > {_directory["json"]}\n",
+            isProgram: true
+        );
 
         var result = await SendAsync($"exec, program={program}");
 
@@ -178,7 +221,10 @@ public sealed class ChannelTests : IDisposable
         var environment = await File.ReadAllTextAsync(_directory["env"], Test);
         Assert.Contains("DRCM_ALERT_KEY=node-down:n1\n", environment, StringComparison.Ordinal);
         Assert.Contains("DRCM_ALERT_SINCE=2026-01-02T03:04:05Z\n", environment, StringComparison.Ordinal);
-        var payload = JsonSerializer.Deserialize(await File.ReadAllTextAsync(_directory["json"], Test), ControlJson.Default.AlertPayload)!;
+        var payload = JsonSerializer.Deserialize(
+            await File.ReadAllTextAsync(_directory["json"], Test),
+            ControlJson.Default.AlertPayload
+        )!;
         Assert.Equal(Down.Why, payload.Incidents.Single().Why);
     }
 
@@ -186,11 +232,17 @@ public sealed class ChannelTests : IDisposable
     public async Task Exec_Flood_FitsAPipeAndCountsTheRest()
     {
         var program = _directory.Write("page", $"#!/bin/sh\ncat > {_directory["json"]}\n", isProgram: true);
-        var flood = new AlertMessage("drcm-18", [.. Enumerable.Range(0, 100).Select(i => Down with { Subject = $"n{i}" })]);
+        var flood = new AlertMessage(
+            "drcm-18",
+            [.. Enumerable.Range(0, 100).Select(i => Down with { Subject = $"n{i}" })]
+        );
 
         Assert.True((await _sender.SendAsync(Row($"exec, program={program}"), flood, Test)).IsSent);
 
-        var payload = JsonSerializer.Deserialize(await File.ReadAllTextAsync(_directory["json"], Test), ControlJson.Default.AlertPayload)!;
+        var payload = JsonSerializer.Deserialize(
+            await File.ReadAllTextAsync(_directory["json"], Test),
+            ControlJson.Default.AlertPayload
+        )!;
         Assert.NotEmpty(payload.Incidents);
         Assert.Equal(100, payload.Incidents.Length + payload.LeftOut);
     }
@@ -210,9 +262,15 @@ public sealed class ChannelTests : IDisposable
 
     [Fact]
     public void Pause_GrowsUpToFiveMinutes() =>
-        Assert.Equal([5, 15, 45, 135, 300, 300], Enumerable.Range(1, 6).Select(n => (int)RowSender.Pause(n).TotalSeconds));
+        Assert.Equal(
+            [5, 15, 45, 135, 300, 300],
+            Enumerable.Range(1, 6).Select(n => (int)RowSender.Pause(n).TotalSeconds)
+        );
 
     private Task<AlertResult> SendAsync(string row) => _sender.SendAsync(Row(row), Message, Test);
 
-    private static AlertRow Row(string row) => CmConfigReader.Read($"[CM_SERVER]\n[CM_NODE]\nnodename = n1\nhostname = h\nkeep_alive_ip = 192.0.2.1\n[CM_ALERTS]\n{row}").Definition!.Alerts.Single();
+    private static AlertRow Row(string row) =>
+        CmConfigReader
+            .Read($"[CM_SERVER]\n[CM_NODE]\nnodename = n1\nhostname = h\nkeep_alive_ip = 192.0.2.1\n[CM_ALERTS]\n{row}")
+            .Definition!.Alerts.Single();
 }

@@ -21,9 +21,11 @@ internal sealed class HttpCatcher : IDisposable
         using var body = new MemoryStream();
         await context.Request.InputStream.CopyToAsync(body);
         var headers = new WebHeaderCollection();
-        foreach (var name in context.Request.Headers.AllKeys) headers.Add(name!, context.Request.Headers[name]);
+        foreach (var name in context.Request.Headers.AllKeys)
+            headers.Add(name!, context.Request.Headers[name]);
         context.Response.StatusCode = status;
-        if (retryAfter is not null) context.Response.Headers["retry-after"] = retryAfter;
+        if (retryAfter is not null)
+            context.Response.Headers["retry-after"] = retryAfter;
         context.Response.Close(Encoding.ASCII.GetBytes("noted"), willBlock: true);
         return (headers, body.ToArray());
     }

@@ -40,15 +40,32 @@ public sealed class MailProgramTests : IDisposable
 
     [Theory]
     [InlineData("mail", Snail, "", "|[drcm] warning: this is a test of the alerts of n2|root ops@example.com")]
-    [InlineData("mail", Snail, ", from=drcm@example.com", "drcm@example.com|[drcm] warning: this is a test of the alerts of n2|root ops@example.com")]
+    [InlineData(
+        "mail",
+        Snail,
+        ", from=drcm@example.com",
+        "drcm@example.com|[drcm] warning: this is a test of the alerts of n2|root ops@example.com"
+    )]
     [InlineData("sendmail", Sendmail, "", "||root ops@example.com")]
     [InlineData("sendmail", Sendmail, ", from=drcm@example.com", "drcm@example.com||root ops@example.com")]
-    public async Task Mail_ThroughAProgramOfTheNode_ReachesAllRecipients(string name, string program, string from, string arguments)
+    public async Task Mail_ThroughAProgramOfTheNode_ReachesAllRecipients(
+        string name,
+        string program,
+        string from,
+        string arguments
+    )
     {
         var ended = TestContext.Current.CancellationToken;
-        var sender = new AlertSender(new NodeId("n2"), "beta.example.com", new ScriptRunner(), TimeProvider.System) { MailPrograms = [_directory.Write(name, program, isProgram: true)] };
+        var sender = new AlertSender(new NodeId("n2"), "beta.example.com", new ScriptRunner(), TimeProvider.System)
+        {
+            MailPrograms = [_directory.Write(name, program, isProgram: true)],
+        };
 
-        var result = await sender.SendAsync(RelayTests.Row($"mail, to=root ops@example.com{from}"), AlertMessage.Of(TestAlert.Of(new NodeId("n2"), DateTimeOffset.UtcNow)), ended);
+        var result = await sender.SendAsync(
+            RelayTests.Row($"mail, to=root ops@example.com{from}"),
+            AlertMessage.Of(TestAlert.Of(new NodeId("n2"), DateTimeOffset.UtcNow)),
+            ended
+        );
 
         Assert.True(result.IsDone, result.Detail);
         var mailed = await File.ReadAllLinesAsync(_directory["mailed"], ended);

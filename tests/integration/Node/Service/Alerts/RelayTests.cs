@@ -16,7 +16,9 @@ public sealed class RelayTests : IDisposable
 {
     private static readonly TimeSpan ShortTimeout = TimeSpan.FromSeconds(5);
 
-    private static readonly AlertMessage Message = AlertMessage.Of(TestAlert.Of(new NodeId("n2"), DateTimeOffset.UtcNow));
+    private static readonly AlertMessage Message = AlertMessage.Of(
+        TestAlert.Of(new NodeId("n2"), DateTimeOffset.UtcNow)
+    );
 
     private readonly TestCertificates _certificates = new();
 
@@ -63,7 +65,11 @@ public sealed class RelayTests : IDisposable
         using var cluster = new LoopbackCluster();
         using var files = new TemporaryDirectory();
         var authority = files.Write("authority.pem", _certificates.AuthorityPem);
-        var daemon = files.Write("drcmd", $"#!/bin/sh\nSSL_CERT_FILE={authority} exec {TestPrograms.Daemon} \"$@\"\n", isProgram: true);
+        var daemon = files.Write(
+            "drcmd",
+            $"#!/bin/sh\nSSL_CERT_FILE={authority} exec {TestPrograms.Daemon} \"$@\"\n",
+            isProgram: true
+        );
         cluster.Start(1, $"{cluster.Text([1])}[CM_ALERTS]\nmail, to=root, relay={relay.Endpoint}, tls={tls}\n", daemon);
         await cluster.UntilAtHomeAsync(1, [1], Test);
 
@@ -99,9 +105,18 @@ public sealed class RelayTests : IDisposable
         var second = await SendAsync(row, Message with { Progress = first.Progress });
 
         Assert.True(second is { IsDone: true, IsWhole: false });
-        Assert.Equal($"{relay.Endpoint}: nobody@example.com was refused: 550 5.1.1 no such mailbox; the other recipients have it", second.Detail);
+        Assert.Equal(
+            $"{relay.Endpoint}: nobody@example.com was refused: 550 5.1.1 no such mailbox; the other recipients have it",
+            second.Detail
+        );
         Assert.Equal(["ops@example.com", "later@example.com"], relay.Mails.Select(m => Assert.Single(m.To)));
-        Assert.Single(relay.Mails.Select(m => m.Data.Split('\n').Single(l => l.StartsWith("Message-Id:", StringComparison.OrdinalIgnoreCase))).Distinct());
+        Assert.Single(
+            relay
+                .Mails.Select(m =>
+                    m.Data.Split('\n').Single(l => l.StartsWith("Message-Id:", StringComparison.OrdinalIgnoreCase))
+                )
+                .Distinct()
+        );
     }
 
     [Fact]
@@ -124,7 +139,11 @@ public sealed class RelayTests : IDisposable
         var row = Row($"mail, to=root, relay={relay.Endpoint}");
         var text = new AlertText(new NodeId("n2"), TimeSpan.Zero);
 
-        var result = await new RelayChannel(row, "") { ReplyTimeout = ShortTimeout }.SendAsync(MailText.Of(row, Message, text, "", DateTimeOffset.UtcNow), before: null, Test);
+        var result = await new RelayChannel(row, "") { ReplyTimeout = ShortTimeout }.SendAsync(
+            MailText.Of(row, Message, text, "", DateTimeOffset.UtcNow),
+            before: null,
+            Test
+        );
 
         Assert.True(result.IsDone, result.Detail);
         Assert.Single(relay.Mails);
@@ -138,11 +157,18 @@ public sealed class RelayTests : IDisposable
         Assert.True((await SendAsync($"mail, to=root, relay={relay.Endpoint}")).IsDone);
     }
 
-    private static async Task<AlertResult> SendAsync(string row, AlertMessage? message = null, string hostname = "beta.example.com")
+    private static async Task<AlertResult> SendAsync(
+        string row,
+        AlertMessage? message = null,
+        string hostname = "beta.example.com"
+    )
     {
         var sender = new AlertSender(new NodeId("n2"), hostname, new ScriptRunner(), TimeProvider.System);
         return await sender.SendAsync(Row(row), message ?? Message, Test);
     }
 
-    internal static AlertRow Row(string row) => CmConfigReader.Read($"[CM_SERVER]\n[CM_NODE]\nnodename = n1\nhostname = h\nkeep_alive_ip = 192.0.2.1\n[CM_ALERTS]\n{row}").Definition!.Alerts.Single();
+    internal static AlertRow Row(string row) =>
+        CmConfigReader
+            .Read($"[CM_SERVER]\n[CM_NODE]\nnodename = n1\nhostname = h\nkeep_alive_ip = 192.0.2.1\n[CM_ALERTS]\n{row}")
+            .Definition!.Alerts.Single();
 }

@@ -117,9 +117,16 @@ public sealed class RowAnswerTests : IDisposable
     public async Task Relay_TakesMinutesForItsLastReply_TheNextCriticalMailGoesOutAndNoneTwice()
     {
         var replies = new TaskCompletionSource();
-        await using var relay = new SmtpListener { BeforeReply = m => m.Data.Contains("slow is down", StringComparison.Ordinal) ? replies.Task : Task.CompletedTask };
+        await using var relay = new SmtpListener
+        {
+            BeforeReply = m =>
+                m.Data.Contains("slow is down", StringComparison.Ordinal) ? replies.Task : Task.CompletedTask,
+        };
         _row = RelayTests.Row($"mail, to=root, relay={relay.Endpoint}");
-        var (slow, next) = (Owed(7, AlertSeverity.Critical, "slow is down"), Owed(8, AlertSeverity.Critical, "next is down"));
+        var (slow, next) = (
+            Owed(7, AlertSeverity.Critical, "slow is down"),
+            Owed(8, AlertSeverity.Critical, "next is down")
+        );
         await LookAsync(slow);
         await UntilAsync(() => relay.Mails.Count == 1);
 
@@ -130,8 +137,10 @@ public sealed class RowAnswerTests : IDisposable
         }
         await UntilAsync(() => relay.Mails.Count == 2);
         Assert.Contains("next is down", relay.Mails.Last().Data, StringComparison.Ordinal);
-        Assert.Equal(("failing", "no answer for 2 minutes, and it still waits"),
-            (_reports.Single().Outcome, _reports.Single().Detail));
+        Assert.Equal(
+            ("failing", "no answer for 2 minutes, and it still waits"),
+            (_reports.Single().Outcome, _reports.Single().Detail)
+        );
 
         replies.SetResult();
         await _delivery.Running;
@@ -142,7 +151,11 @@ public sealed class RowAnswerTests : IDisposable
     }
 
     /// <summary>Lets the row send its next message, and answers that with this status.</summary>
-    private async Task<WebHeaderCollection> AnswerAsync(int status, ImmutableArray<(string Key, IncidentRecord Record)> owed, string? retryAfter = null)
+    private async Task<WebHeaderCollection> AnswerAsync(
+        int status,
+        ImmutableArray<(string Key, IncidentRecord Record)> owed,
+        string? retryAfter = null
+    )
     {
         var caught = _receiver.CatchAsync(status, retryAfter);
         await LookAsync(owed);
@@ -164,7 +177,8 @@ public sealed class RowAnswerTests : IDisposable
 
     private async Task LookAsync(ImmutableArray<(string Key, IncidentRecord Record)> owed)
     {
-        if (await _delivery.StepAsync(_now, _row, owed, Test) is { } report) _reports.Add(report);
+        if (await _delivery.StepAsync(_now, _row, owed, Test) is { } report)
+            _reports.Add(report);
     }
 
     [Fact]
@@ -179,13 +193,15 @@ public sealed class RowAnswerTests : IDisposable
                 ("not-running:application:app@n2", record with { What = "app runs nowhere" }),
                 ("not-running:service:db@n1", record with { What = "db runs nowhere" }),
             ],
-            causes);
+            causes
+        );
 
         var text = new AlertText(new NodeId("n1"), TimeSpan.Zero);
         Assert.Equal("[drcm] critical: db runs nowhere (and 1 more)", text.Subject(message.Items));
         Assert.Matches(
             "^critical: db runs nowhere\n\n[^$]*\ncritical: app runs nowhere, since [^\n]*\n\n-- ",
-            text.Body(message.Items, default, 4096, message.Effects));
+            text.Body(message.Items, default, 4096, message.Effects)
+        );
     }
 
     private static async Task UntilAsync(Func<bool> holds)
@@ -193,8 +209,28 @@ public sealed class RowAnswerTests : IDisposable
         await Wait.UntilAsync(() => holds(), Test);
     }
 
-    private static ImmutableArray<(string Key, IncidentRecord Record)> Owed(int index, AlertSeverity severity = AlertSeverity.Warning, string what = "n2 is down") =>
-    [
-        ($"node-down:n{index}", new IncidentRecord(AlertStep.Opened, 1, severity, default, what, "silent", new LogIndex(index), default, new NodeId("n1"), new Incarnation(1), [], [])),
-    ];
+    private static ImmutableArray<(string Key, IncidentRecord Record)> Owed(
+        int index,
+        AlertSeverity severity = AlertSeverity.Warning,
+        string what = "n2 is down"
+    ) =>
+        [
+            (
+                $"node-down:n{index}",
+                new IncidentRecord(
+                    AlertStep.Opened,
+                    1,
+                    severity,
+                    default,
+                    what,
+                    "silent",
+                    new LogIndex(index),
+                    default,
+                    new NodeId("n1"),
+                    new Incarnation(1),
+                    [],
+                    []
+                )
+            ),
+        ];
 }

@@ -32,16 +32,19 @@ public sealed class RowDeliveryTests : IDisposable
     public async Task Step_ProgramMissingThenThere_ToldAfterThreeFailuresThenSentOnce()
     {
         var reports = new List<(string, long)>();
-        for (var i = 0; i < 40; i++) await SecondAsync(reports, Owed(7));
+        for (var i = 0; i < 40; i++)
+            await SecondAsync(reports, Owed(7));
         Assert.Equal([("failing", 7)], reports);
 
         _directory.Write("page", $"#!/bin/sh\necho >> {_directory["told"]}\n", isProgram: true);
-        for (var i = 0; i < 300; i++) await SecondAsync(reports, Owed(7));
+        for (var i = 0; i < 300; i++)
+            await SecondAsync(reports, Owed(7));
 
         // The log refuses the report, so the report is repeated, but not the alert.
         Assert.Contains(("sent", 7), reports.Skip(1));
         Assert.Single(await File.ReadAllLinesAsync(_directory["told"], Test));
-        for (var i = 0; i < 5; i++) await SecondAsync(reports, []);
+        for (var i = 0; i < 5; i++)
+            await SecondAsync(reports, []);
         reports.Clear();
         await SecondAsync(reports, []);
         Assert.Empty(reports);
@@ -54,7 +57,10 @@ public sealed class RowDeliveryTests : IDisposable
         for (var i = 1; i <= 1200; i++)
         {
             var raised = i;
-            await SecondAsync([], [.. Enumerable.Range(Math.Max(1, raised - 50), Math.Min(50, raised)).SelectMany(n => Owed(n))]);
+            await SecondAsync(
+                [],
+                [.. Enumerable.Range(Math.Max(1, raised - 50), Math.Min(50, raised)).SelectMany(n => Owed(n))]
+            );
         }
 
         var counts = (await File.ReadAllLinesAsync(_directory["told"], Test)).Select(int.Parse).ToArray();
@@ -66,9 +72,15 @@ public sealed class RowDeliveryTests : IDisposable
     [Fact]
     public async Task Step_CriticalAfterAFloodOfWarnings_GoesOutAtOnce()
     {
-        _directory.Write("page", $"#!/bin/sh\necho $DRCM_ALERT_SEVERITY $DRCM_ALERT_COUNT >> {_directory["told"]}\n", isProgram: true);
-        for (var i = 1; i <= MessagePace.BurstMax; i++) await SecondAsync([], Owed(i));
-        for (var i = 0; i < 3; i++) await SecondAsync([], Owed(90));
+        _directory.Write(
+            "page",
+            $"#!/bin/sh\necho $DRCM_ALERT_SEVERITY $DRCM_ALERT_COUNT >> {_directory["told"]}\n",
+            isProgram: true
+        );
+        for (var i = 1; i <= MessagePace.BurstMax; i++)
+            await SecondAsync([], Owed(i));
+        for (var i = 0; i < 3; i++)
+            await SecondAsync([], Owed(90));
         var warnings = (await File.ReadAllLinesAsync(_directory["told"], Test)).Length;
 
         await SecondAsync([], [.. Owed(90), .. Owed(91, AlertSeverity.Critical)]);
@@ -78,18 +90,40 @@ public sealed class RowDeliveryTests : IDisposable
         Assert.Equal([.. Enumerable.Repeat("warning 1", MessagePace.BurstMax), "critical 2"], told);
     }
 
-    private async Task SecondAsync(List<(string, long)> reports, ImmutableArray<(string Key, IncidentRecord Record)> owed)
+    private async Task SecondAsync(
+        List<(string, long)> reports,
+        ImmutableArray<(string Key, IncidentRecord Record)> owed
+    )
     {
         _now += TimeSpan.FromSeconds(1);
         if (await _delivery.StepAsync(_now, _row, owed, Test) is { } report)
             reports.Add((report.Outcome!, report.UpTo));
         // The program runs in real time, so the simulated clock waits until it has ended.
-        if (_delivery.IsBusy) await _delivery.Running;
+        if (_delivery.IsBusy)
+            await _delivery.Running;
     }
 
-    private static ImmutableArray<(string Key, IncidentRecord Record)> Owed(int index, AlertSeverity severity = AlertSeverity.Warning) =>
-    [
-        ($"node-down:n{index}", new IncidentRecord(
-            AlertStep.Opened, 1, severity, default, "n2 is down", "silent", new LogIndex(index), default, new NodeId("n1"), new Incarnation(1), [], [])),
-    ];
+    private static ImmutableArray<(string Key, IncidentRecord Record)> Owed(
+        int index,
+        AlertSeverity severity = AlertSeverity.Warning
+    ) =>
+        [
+            (
+                $"node-down:n{index}",
+                new IncidentRecord(
+                    AlertStep.Opened,
+                    1,
+                    severity,
+                    default,
+                    "n2 is down",
+                    "silent",
+                    new LogIndex(index),
+                    default,
+                    new NodeId("n1"),
+                    new Incarnation(1),
+                    [],
+                    []
+                )
+            ),
+        ];
 }

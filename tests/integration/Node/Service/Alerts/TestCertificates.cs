@@ -16,7 +16,14 @@ internal sealed class TestCertificates : IDisposable
         var (from, until) = (DateTimeOffset.UtcNow.AddDays(-1), DateTimeOffset.UtcNow.AddDays(1));
         using var authorityKey = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var authority = new CertificateRequest("CN=authority of a test", authorityKey, HashAlgorithmName.SHA256);
-        authority.CertificateExtensions.Add(new X509BasicConstraintsExtension(certificateAuthority: true, hasPathLengthConstraint: false, 0, critical: true));
+        authority.CertificateExtensions.Add(
+            new X509BasicConstraintsExtension(
+                certificateAuthority: true,
+                hasPathLengthConstraint: false,
+                0,
+                critical: true
+            )
+        );
         using var signing = authority.CreateSelfSigned(from, until);
         AuthorityPem = signing.ExportCertificatePem();
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
@@ -24,7 +31,11 @@ internal sealed class TestCertificates : IDisposable
         var names = new SubjectAlternativeNameBuilder();
         names.AddIpAddress(IPAddress.Loopback);
         relay.CertificateExtensions.Add(names.Build());
-        relay.CertificateExtensions.Add(CertificateRevocationListBuilder.BuildCrlDistributionPointExtension([$"http://{_revocations.LocalEndpoint}/revoked.crl"]));
+        relay.CertificateExtensions.Add(
+            CertificateRevocationListBuilder.BuildCrlDistributionPointExtension([
+                $"http://{_revocations.LocalEndpoint}/revoked.crl",
+            ])
+        );
         using var signed = relay.Create(signing, from, until, [1, 2, 3]);
         Relay = signed.CopyWithPrivateKey(key);
     }

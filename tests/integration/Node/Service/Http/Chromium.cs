@@ -17,8 +17,24 @@ internal sealed class Chromium : BrowserTab
 
     private Chromium()
     {
-        var start = new ProcessStartInfo(Program) { UseShellExecute = false, RedirectStandardError = true, RedirectStandardOutput = true };
-        foreach (var argument in (string[])["--headless", "--no-sandbox", "--disable-gpu", "--hide-scrollbars", "--remote-debugging-port=0", $"--user-data-dir={_profile["profile"]}", "about:blank"])
+        var start = new ProcessStartInfo(Program)
+        {
+            UseShellExecute = false,
+            RedirectStandardError = true,
+            RedirectStandardOutput = true,
+        };
+        foreach (
+            var argument in (string[])
+                [
+                    "--headless",
+                    "--no-sandbox",
+                    "--disable-gpu",
+                    "--hide-scrollbars",
+                    "--remote-debugging-port=0",
+                    $"--user-data-dir={_profile["profile"]}",
+                    "about:blank",
+                ]
+        )
             start.ArgumentList.Add(argument);
         _process = Process.Start(start)!;
         _process.BeginErrorReadLine();
@@ -38,9 +54,18 @@ internal sealed class Chromium : BrowserTab
     public async Task<BrowserTab> OpenAsync(Uri url, CancellationToken cancellationToken)
     {
         using var client = new HttpClient();
-        using var answer = await client.PutAsync(new Uri($"{_address}/json/new?{Uri.EscapeDataString(url.ToString())}"), content: null, cancellationToken);
+        using var answer = await client.PutAsync(
+            new Uri($"{_address}/json/new?{Uri.EscapeDataString(url.ToString())}"),
+            content: null,
+            cancellationToken
+        );
         var tab = new BrowserTab();
-        await tab.ConnectAsync(JsonNode.Parse(await answer.Content.ReadAsStringAsync(cancellationToken))!["webSocketDebuggerUrl"]!.GetValue<string>(), cancellationToken);
+        await tab.ConnectAsync(
+            JsonNode.Parse(await answer.Content.ReadAsStringAsync(cancellationToken))![
+                "webSocketDebuggerUrl"
+            ]!.GetValue<string>(),
+            cancellationToken
+        );
         return tab;
     }
 
@@ -64,8 +89,12 @@ internal sealed class Chromium : BrowserTab
         string? socket = null;
         while (socket is null)
         {
-            var targets = JsonNode.Parse(await client.GetStringAsync(new Uri($"{_address}/json/list"), cancellationToken))!.AsArray();
-            socket = targets.FirstOrDefault(t => t!["type"]!.GetValue<string>() == "page")?["webSocketDebuggerUrl"]?.GetValue<string>();
+            var targets = JsonNode
+                .Parse(await client.GetStringAsync(new Uri($"{_address}/json/list"), cancellationToken))!
+                .AsArray();
+            socket = targets
+                .FirstOrDefault(t => t!["type"]!.GetValue<string>() == "page")
+                ?["webSocketDebuggerUrl"]?.GetValue<string>();
         }
         await ConnectAsync(socket, cancellationToken);
     }

@@ -11,23 +11,72 @@ public sealed class HttpServerTests
 
     [Theory]
     [InlineData("/", HttpStatusCode.OK, "<!doctype html>")]
-    [InlineData("/healthz", HttpStatusCode.OK, "ok\n1 node down: n3; start its host and drcmd there, or repair the network.\n")]
+    [InlineData(
+        "/healthz",
+        HttpStatusCode.OK,
+        "ok\n1 node down: n3; start its host and drcmd there, or repair the network.\n"
+    )]
     [InlineData("/readyz", HttpStatusCode.OK, "ok\n")]
-    [InlineData("/readyz?format=json", HttpStatusCode.OK, "{\"node\":\"n1\",\"ok\":true,\"level\":\"good\",\"reasons\":[]}")]
-    [InlineData("/api/v1/status", HttpStatusCode.OK, "{\"at\":\"1970-01-01T00:00:00+00:00\",\"cluster\":{\"node\":\"n1\"")]
-    [InlineData("/api/v1/ownership", HttpStatusCode.ServiceUnavailable, "{\"error\":\"no history\",\"remedy\":\"ask again in a moment\"}")]
-    [InlineData("/api/v1/ownership?hours=0", HttpStatusCode.BadRequest, "{\"error\":\"\\u0027hours\\u0027 must be from 1 to 744\"")]
-    [InlineData("/api/v1/forecast", HttpStatusCode.ServiceUnavailable,
-        "{\"error\":\"the cluster is not configured yet\"")]
-    [InlineData("/api/v1/forecast?fail=n11", HttpStatusCode.BadRequest,
-        "{\"error\":\"the cluster has no node n11\",\"remedy\":\"did you mean n1?\"")]
-    [InlineData("/api/v1/forecast?fail=n1&standby=n2", HttpStatusCode.BadRequest,
-        "{\"error\":\"\\u0027fail\\u0027 and")]
-    [InlineData("/api/v1/events?last=x", HttpStatusCode.BadRequest, "{\"error\":\"\\u0027last\\u0027 must be from 0 to 10000\"")]
-    [InlineData("/api/v1/events?after=-3", HttpStatusCode.BadRequest, "{\"error\":\"Last-Event-ID or \\u0027after\\u0027 is neither INDEX nor INDEX:ORDINAL\"")]
-    [InlineData("/api/v1/events?type=node.dwon", HttpStatusCode.BadRequest, "{\"error\":\"there is no event node.dwon\",\"remedy\":\"did you mean node.down?\"")]
-    [InlineData("/api/v1/events?node=n11", HttpStatusCode.BadRequest, "{\"error\":\"the cluster has no node n11\",\"remedy\":\"did you mean n1?\"")]
-    [InlineData("/api/v1/events?resource=wbe", HttpStatusCode.BadRequest, "{\"error\":\"the cluster has no resource wbe\",\"remedy\":\"did you mean web?\"")]
+    [InlineData(
+        "/readyz?format=json",
+        HttpStatusCode.OK,
+        "{\"node\":\"n1\",\"ok\":true,\"level\":\"good\",\"reasons\":[]}"
+    )]
+    [InlineData(
+        "/api/v1/status",
+        HttpStatusCode.OK,
+        "{\"at\":\"1970-01-01T00:00:00+00:00\",\"cluster\":{\"node\":\"n1\""
+    )]
+    [InlineData(
+        "/api/v1/ownership",
+        HttpStatusCode.ServiceUnavailable,
+        "{\"error\":\"no history\",\"remedy\":\"ask again in a moment\"}"
+    )]
+    [InlineData(
+        "/api/v1/ownership?hours=0",
+        HttpStatusCode.BadRequest,
+        "{\"error\":\"\\u0027hours\\u0027 must be from 1 to 744\""
+    )]
+    [InlineData(
+        "/api/v1/forecast",
+        HttpStatusCode.ServiceUnavailable,
+        "{\"error\":\"the cluster is not configured yet\""
+    )]
+    [InlineData(
+        "/api/v1/forecast?fail=n11",
+        HttpStatusCode.BadRequest,
+        "{\"error\":\"the cluster has no node n11\",\"remedy\":\"did you mean n1?\""
+    )]
+    [InlineData(
+        "/api/v1/forecast?fail=n1&standby=n2",
+        HttpStatusCode.BadRequest,
+        "{\"error\":\"\\u0027fail\\u0027 and"
+    )]
+    [InlineData(
+        "/api/v1/events?last=x",
+        HttpStatusCode.BadRequest,
+        "{\"error\":\"\\u0027last\\u0027 must be from 0 to 10000\""
+    )]
+    [InlineData(
+        "/api/v1/events?after=-3",
+        HttpStatusCode.BadRequest,
+        "{\"error\":\"Last-Event-ID or \\u0027after\\u0027 is neither INDEX nor INDEX:ORDINAL\""
+    )]
+    [InlineData(
+        "/api/v1/events?type=node.dwon",
+        HttpStatusCode.BadRequest,
+        "{\"error\":\"there is no event node.dwon\",\"remedy\":\"did you mean node.down?\""
+    )]
+    [InlineData(
+        "/api/v1/events?node=n11",
+        HttpStatusCode.BadRequest,
+        "{\"error\":\"the cluster has no node n11\",\"remedy\":\"did you mean n1?\""
+    )]
+    [InlineData(
+        "/api/v1/events?resource=wbe",
+        HttpStatusCode.BadRequest,
+        "{\"error\":\"the cluster has no resource wbe\",\"remedy\":\"did you mean web?\""
+    )]
     [InlineData("/etc/passwd", HttpStatusCode.NotFound, "{\"error\":\"there is nothing here\"")]
     public async Task Get_AnswersInWords(string path, HttpStatusCode code, string begins)
     {
@@ -62,7 +111,11 @@ public sealed class HttpServerTests
     {
         await using var served = await ServedHttp.StartAsync();
 
-        using var answer = await served.Client.PostAsync(new Uri("/api/v1/status", UriKind.Relative), new StringContent(""), Ended);
+        using var answer = await served.Client.PostAsync(
+            new Uri("/api/v1/status", UriKind.Relative),
+            new StringContent(""),
+            Ended
+        );
 
         Assert.Equal(HttpStatusCode.MethodNotAllowed, answer.StatusCode);
         Assert.Contains("read-only", await answer.Content.ReadAsStringAsync(Ended), StringComparison.Ordinal);
@@ -72,7 +125,14 @@ public sealed class HttpServerTests
     public async Task Events_ComeBackBehindTheNewestSeen()
     {
         await using var served = await ServedHttp.StartAsync();
-        served.Source.Past(FakeDaemon.Event(1, "node.up"), FakeDaemon.Event(2, "slot.assigned"), FakeDaemon.Event(2, "node.down") with { Ordinal = 1 });
+        served.Source.Past(
+            FakeDaemon.Event(1, "node.up"),
+            FakeDaemon.Event(2, "slot.assigned"),
+            FakeDaemon.Event(2, "node.down") with
+            {
+                Ordinal = 1,
+            }
+        );
 
         using var question = new HttpRequestMessage(HttpMethod.Get, "/api/v1/events");
         question.Headers.Add("Last-Event-ID", "2:0");
@@ -89,9 +149,17 @@ public sealed class HttpServerTests
     public async Task Events_TooManyStreams_AreToldToComeBack()
     {
         await using var served = await ServedHttp.StartAsync(o => o with { EventStreamsMax = 1 });
-        using var first = await served.Client.GetAsync(new Uri("/api/v1/events", UriKind.Relative), HttpCompletionOption.ResponseHeadersRead, Ended);
+        using var first = await served.Client.GetAsync(
+            new Uri("/api/v1/events", UriKind.Relative),
+            HttpCompletionOption.ResponseHeadersRead,
+            Ended
+        );
 
-        using var second = await served.Client.GetAsync(new Uri("/api/v1/events", UriKind.Relative), HttpCompletionOption.ResponseHeadersRead, Ended);
+        using var second = await served.Client.GetAsync(
+            new Uri("/api/v1/events", UriKind.Relative),
+            HttpCompletionOption.ResponseHeadersRead,
+            Ended
+        );
 
         Assert.Equal(HttpStatusCode.ServiceUnavailable, second.StatusCode);
     }
@@ -101,7 +169,13 @@ public sealed class HttpServerTests
     public async Task Events_ReaderThatLeaves_IsNoError()
     {
         var served = await ServedHttp.StartAsync();
-        using (await served.Client.GetAsync(new Uri("/api/v1/events", UriKind.Relative), HttpCompletionOption.ResponseHeadersRead, Ended))
+        using (
+            await served.Client.GetAsync(
+                new Uri("/api/v1/events", UriKind.Relative),
+                HttpCompletionOption.ResponseHeadersRead,
+                Ended
+            )
+        )
             await served.Source.Follows.WaitAsync(Ended);
 
         await served.Source.FollowerLeft.WaitAsync(Ended);
@@ -114,8 +188,16 @@ public sealed class HttpServerTests
     [Fact]
     public async Task Events_ReaderThatStopsReading_IsDropped()
     {
-        await using var served = await ServedHttp.StartAsync(o => o with { AnswerTimeout = TimeSpan.FromMilliseconds(200) });
-        using var client = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp) { ReceiveBufferSize = 4096 };
+        await using var served = await ServedHttp.StartAsync(o =>
+            o with
+            {
+                AnswerTimeout = TimeSpan.FromMilliseconds(200),
+            }
+        );
+        using var client = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp)
+        {
+            ReceiveBufferSize = 4096,
+        };
         await client.ConnectAsync(served.EndPoint!, Ended);
         await client.SendAsync(Encoding.ASCII.GetBytes("GET /api/v1/events HTTP/1.1\r\nHost: n1\r\n\r\n"), Ended);
         await served.Source.Follows.WaitAsync(Ended);
@@ -136,10 +218,18 @@ public sealed class HttpServerTests
         other.Bind(ServedHttp.AnyPort);
         other.Listen();
 
-        await using var served = await ServedHttp.StartAsync(o => o with { EndPoint = (IPEndPoint)other.LocalEndPoint! });
+        await using var served = await ServedHttp.StartAsync(o =>
+            o with
+            {
+                EndPoint = (IPEndPoint)other.LocalEndPoint!,
+            }
+        );
 
         Assert.Null(served.EndPoint);
-        Assert.Contains(served.Log.Lines, l => l.Contains("HTTP cannot be served on", StringComparison.Ordinal) && l.Contains("http_port", StringComparison.Ordinal));
+        Assert.Contains(served.Log.Lines, l =>
+            l.Contains("HTTP cannot be served on", StringComparison.Ordinal)
+            && l.Contains("http_port", StringComparison.Ordinal)
+        );
     }
 
     private static async Task<string> NextIdAsync(StreamReader reader)
@@ -147,7 +237,8 @@ public sealed class HttpServerTests
         while (true)
         {
             var line = await reader.ReadLineAsync(Ended) ?? throw new EndOfStreamException();
-            if (line.StartsWith("id: ", StringComparison.Ordinal)) return line;
+            if (line.StartsWith("id: ", StringComparison.Ordinal))
+                return line;
         }
     }
 }

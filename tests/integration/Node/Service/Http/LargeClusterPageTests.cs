@@ -28,21 +28,33 @@ public sealed class LargeClusterPageTests
         await page.GoAsync(served.Client.BaseAddress!, Ended);
         await page.UntilShownAsync("500 resources", Ended);
 
-        Assert.StartsWith("group:g77 ip:g77 service:g77 service:s250 group:g1 group:g2 ",
-            await page.EvaluateAsync(Names, Ended), StringComparison.Ordinal);
-        await IsAsync("n3 down,1 not running,1 on a backup,498 running at home",
-            "[...$('counts').children].map(b => b.textContent)");
+        Assert.StartsWith(
+            "group:g77 ip:g77 service:g77 service:s250 group:g1 group:g2 ",
+            await page.EvaluateAsync(Names, Ended),
+            StringComparison.Ordinal
+        );
         await IsAsync(
-            "true", "$('counts').getBoundingClientRect().bottom < innerHeight && document.documentElement.scrollWidth <= innerWidth");
+            "n3 down,1 not running,1 on a backup,498 running at home",
+            "[...$('counts').children].map(b => b.textContent)"
+        );
+        await IsAsync(
+            "true",
+            "$('counts').getBoundingClientRect().bottom < innerHeight && document.documentElement.scrollWidth <= innerWidth"
+        );
         await IsAsync("0", "document.images.length");
 
         await DoAsync("document.querySelector('[data-key=\"group:g77@n1\"]').click()");
         await DoAsync("(b => { b.focus(); b.click(); })(document.querySelector('[data-key=\"group:g2@n2\"]'))");
         await DoAsync("drawResources()");
-        Assert.StartsWith("group:g77 service:s250 group:g1 group:g2 ip:g2 service:g2 group:g3 ",
-            await page.EvaluateAsync(Names, Ended), StringComparison.Ordinal);
+        Assert.StartsWith(
+            "group:g77 service:s250 group:g1 group:g2 ip:g2 service:g2 group:g3 ",
+            await page.EvaluateAsync(Names, Ended),
+            StringComparison.Ordinal
+        );
         await IsAsync(
-            "group:g2 true", "document.activeElement.textContent + ' ' + document.activeElement.ariaExpanded");
+            "group:g2 true",
+            "document.activeElement.textContent + ' ' + document.activeElement.ariaExpanded"
+        );
 
         await ChooseAsync("state", "away");
         await IsAsync("service:s250", Names);
@@ -64,8 +76,10 @@ public sealed class LargeClusterPageTests
 
         Task DoAsync(string script) => page.EvaluateAsync($"({script})", Ended);
 
-        Task ChooseAsync(string filter, string value) => DoAsync(
-            $"$('f-{filter}').value = {JsonSerializer.Serialize(value)}, $('f-{filter}').dispatchEvent(new Event('input'))");
+        Task ChooseAsync(string filter, string value) =>
+            DoAsync(
+                $"$('f-{filter}').value = {JsonSerializer.Serialize(value)}, $('f-{filter}').dispatchEvent(new Event('input'))"
+            );
 
         async Task IsAsync(string expected, string expression) =>
             Assert.Equal(expected, await page.EvaluateAsync(expression, Ended));
@@ -81,9 +95,19 @@ public sealed class LargeClusterPageTests
         {
             Slots =
             [
-                Slot("application", "app", 2) with { Phase = SlotPhase.Free, Owner = null, Lacks = "service:db" },
+                Slot("application", "app", 2) with
+                {
+                    Phase = SlotPhase.Free,
+                    Owner = null,
+                    Lacks = "service:db",
+                },
                 Slot("ip", "www", 2),
-                Slot("service", "db", 1) with { IsFailing = true, WhyFailing = Why, LastFailure = Why },
+                Slot("service", "db", 1) with
+                {
+                    IsFailing = true,
+                    WhyFailing = Why,
+                    LastFailure = Why,
+                },
             ],
             Unfit = [new("n2", "check:ready", "it answers 503", DateTimeOffset.UnixEpoch, ["ip:www@n2"])],
         };
@@ -96,12 +120,14 @@ public sealed class LargeClusterPageTests
         await page.PictureAsync("cause", Ended);
         Assert.StartsWith(
             $"db does not run, because it fails on n1: {Why}. drcm why db says more.|app does not run without db.|"
-            + "Perhaps because of that, check:ready is bad on n2",
+                + "Perhaps because of that, check:ready is bad on n2",
             await page.EvaluateAsync("[...$('health').children].map(p => p.textContent).join('|')", Ended),
-            StringComparison.Ordinal);
+            StringComparison.Ordinal
+        );
         Assert.Matches(
             "^ip:www.*check bad.*check:ready is bad: it answers 503$",
-            await page.EvaluateAsync("$('resources').children[1].textContent", Ended));
+            await page.EvaluateAsync("$('resources').children[1].textContent", Ended)
+        );
     }
 
     [Fact]
@@ -113,7 +139,9 @@ public sealed class LargeClusterPageTests
         var now = DateTimeOffset.UtcNow;
         var outage = new OutageLine("ip:www@n1", now.AddHours(-2), now.AddHours(-1), 3600, 0, "check", "n1", 9, "503");
         var history = JsonSerializer.Serialize(
-            new AuditJsonOwners(now, now, long.MaxValue, []) { Outages = [outage] }, AuditJson.Default.AuditJsonOwners);
+            new AuditJsonOwners(now, now, long.MaxValue, []) { Outages = [outage] },
+            AuditJson.Default.AuditJsonOwners
+        );
         await using var page = await Chromium.StartAsync(Ended);
         await page.ResizeAsync(1200, 1100, Ended);
         await page.GoAsync(served.Client.BaseAddress!, Ended);
@@ -126,7 +154,10 @@ public sealed class LargeClusterPageTests
         Assert.Matches(
             "^No answer for clients, [^|]*: 503$",
             await page.EvaluateAsync(
-                "[...document.querySelectorAll('svg .outage')].map(o => o.textContent).join('|')", Ended));
+                "[...document.querySelectorAll('svg .outage')].map(o => o.textContent).join('|')",
+                Ended
+            )
+        );
     }
 
     /// <summary>100 groups and 300 single services, in turns on n1 and n2. One has failed, one runs on its
@@ -135,19 +166,45 @@ public sealed class LargeClusterPageTests
     {
         for (var i = 1; i <= 100; i++)
         {
-            yield return Slot("ip", $"g{i}", i) with { Group = $"group:g{i}", GroupPlace = 1 };
+            yield return Slot("ip", $"g{i}", i) with
+            {
+                Group = $"group:g{i}",
+                GroupPlace = 1,
+            };
             yield return Slot("service", $"g{i}", i) with
             {
-                Group = $"group:g{i}", GroupPlace = 2, IsFailing = i == 77, LastFailure = Marked,
+                Group = $"group:g{i}",
+                GroupPlace = 2,
+                IsFailing = i == 77,
+                LastFailure = Marked,
             };
         }
         for (var i = 1; i <= 300; i++)
-            yield return Slot("service", $"s{i}", i) with { Owner = i == 250 ? "n1" : Home(i) };
+            yield return Slot("service", $"s{i}", i) with
+            {
+                Owner = i == 250 ? "n1" : Home(i),
+            };
     }
 
     private static string Home(int number) => number % 2 == 1 ? "n1" : "n2";
 
-    private static SlotLine Slot(string kind, string nickname, int number) => new(
-        $"{kind}:{nickname}@{Home(number)}", kind, nickname, Home(number), Home(number), SlotPhase.Started, 1,
-        DateTimeOffset.UnixEpoch, "it is at home", [], "", IsExclusive: true, IsRetired: false, null, [], "");
+    private static SlotLine Slot(string kind, string nickname, int number) =>
+        new(
+            $"{kind}:{nickname}@{Home(number)}",
+            kind,
+            nickname,
+            Home(number),
+            Home(number),
+            SlotPhase.Started,
+            1,
+            DateTimeOffset.UnixEpoch,
+            "it is at home",
+            [],
+            "",
+            IsExclusive: true,
+            IsRetired: false,
+            null,
+            [],
+            ""
+        );
 }

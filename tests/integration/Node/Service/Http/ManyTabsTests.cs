@@ -19,10 +19,16 @@ public sealed class ManyTabsTests
         var tabs = new List<BrowserTab>();
         try
         {
-            for (var i = 0; i < Tabs; i++) tabs.Add(await browser.OpenAsync(served.Client.BaseAddress!, Ended));
-            foreach (var tab in tabs) await tab.UntilAsync("typeof ask == 'function'", Ended);
+            for (var i = 0; i < Tabs; i++)
+                tabs.Add(await browser.OpenAsync(served.Client.BaseAddress!, Ended));
+            foreach (var tab in tabs)
+                await tab.UntilAsync("typeof ask == 'function'", Ended);
 
-            foreach (var tab in tabs) await tab.EvaluateAsync("ask('/healthz').then(() => window.fate = 'answered', () => window.fate = 'lost')", Ended);
+            foreach (var tab in tabs)
+                await tab.EvaluateAsync(
+                    "ask('/healthz').then(() => window.fate = 'answered', () => window.fate = 'lost')",
+                    Ended
+                );
 
             foreach (var tab in tabs)
             {
@@ -32,7 +38,8 @@ public sealed class ManyTabsTests
         }
         finally
         {
-            foreach (var tab in tabs) await tab.DisposeAsync();
+            foreach (var tab in tabs)
+                await tab.DisposeAsync();
         }
     }
 }

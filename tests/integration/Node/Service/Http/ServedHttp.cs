@@ -34,7 +34,10 @@ internal sealed class ServedHttp : IAsyncDisposable
         var served = new ServedHttp(adjust?.Invoke(options) ?? options);
         served._server.Start();
         await served._server.Started;
-        served.Client = new HttpClient { BaseAddress = new Uri($"http://{served.EndPoint ?? new IPEndPoint(IPAddress.Loopback, 1)}") };
+        served.Client = new HttpClient
+        {
+            BaseAddress = new Uri($"http://{served.EndPoint ?? new IPEndPoint(IPAddress.Loopback, 1)}"),
+        };
         return served;
     }
 
@@ -47,17 +50,13 @@ internal sealed class ServedHttp : IAsyncDisposable
 
     private sealed class NoGauges : IDisposable
     {
-        public void Dispose()
-        {
-        }
+        public void Dispose() { }
     }
 
     private sealed class ProviderOf(ILogger logger) : ILoggerProvider
     {
         public ILogger CreateLogger(string categoryName) => logger;
 
-        public void Dispose()
-        {
-        }
+        public void Dispose() { }
     }
 }

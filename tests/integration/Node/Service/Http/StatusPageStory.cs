@@ -31,7 +31,12 @@ internal static class StatusPageStory
     }
 
     /// <param name="reason">Text of an event that contains HTML markup.</param>
-    public static async Task SeeTakeoverAsync(Chromium page, int bars, string reason, CancellationToken cancellationToken)
+    public static async Task SeeTakeoverAsync(
+        Chromium page,
+        int bars,
+        string reason,
+        CancellationToken cancellationToken
+    )
     {
         await page.UntilShownAsync("running on a backup", cancellationToken);
         await page.UntilShownAsync(reason, cancellationToken);
@@ -40,11 +45,17 @@ internal static class StatusPageStory
         await page.PreferAsync("dark", cancellationToken);
         await page.PictureAsync("dark", cancellationToken);
         await page.ResizeAsync(PhoneWidth, Height, cancellationToken);
-        Assert.Equal("true", await page.EvaluateAsync($"document.documentElement.scrollWidth <= {PhoneWidth}", cancellationToken));
+        Assert.Equal(
+            "true",
+            await page.EvaluateAsync($"document.documentElement.scrollWidth <= {PhoneWidth}", cancellationToken)
+        );
         await page.PictureAsync("phone-dark", cancellationToken);
         var dark = await page.EvaluateAsync("getComputedStyle(document.body).backgroundColor", cancellationToken);
         await page.PreferAsync("light", cancellationToken);
-        Assert.NotEqual(dark, await page.EvaluateAsync("getComputedStyle(document.body).backgroundColor", cancellationToken));
+        Assert.NotEqual(
+            dark,
+            await page.EvaluateAsync("getComputedStyle(document.body).backgroundColor", cancellationToken)
+        );
         await page.PictureAsync("phone", cancellationToken);
         await page.ResizeAsync(DesktopWidth, Height, cancellationToken);
     }
@@ -53,7 +64,10 @@ internal static class StatusPageStory
     public static async Task SeeEndAsync(Chromium page, string otherNode, CancellationToken cancellationToken)
     {
         await page.UntilShownAsync("The daemon of this node has not answered since", cancellationToken);
-        Assert.Equal($"http://{otherNode}/", await page.EvaluateAsync("document.querySelector('#health a').href", cancellationToken));
+        Assert.Equal(
+            $"http://{otherNode}/",
+            await page.EvaluateAsync("document.querySelector('#health a').href", cancellationToken)
+        );
         await page.PictureAsync("gone", cancellationToken);
     }
 

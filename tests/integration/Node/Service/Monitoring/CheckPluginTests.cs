@@ -31,7 +31,10 @@ public sealed partial class CheckPluginTests : IDisposable
         served.Source.Shown = status with
         {
             Cluster = status.Cluster with { HasQuorum = level < 2 },
-            Nodes = status.Nodes[..2], Slots = [], Protection = [], Trouble = level > 0 ? "a|b is full" : null,
+            Nodes = status.Nodes[..2],
+            Slots = [],
+            Protection = [],
+            Trouble = level > 0 ? "a|b is full" : null,
         };
 
         var plugin = await CheckAsync("--timeout", "600", "--socket", served.Path);
@@ -60,7 +63,9 @@ public sealed partial class CheckPluginTests : IDisposable
         var result = await CheckAsync("--sudo", "-t", "600");
 
         AssertUnknown(
-            $"required for -n {allowed.Replace("/usr/bin/drcm", _bin["drcm"], StringComparison.Ordinal)};", result);
+            $"required for -n {allowed.Replace("/usr/bin/drcm", _bin["drcm"], StringComparison.Ordinal)};",
+            result
+        );
     }
 
     [Fact]
@@ -82,8 +87,9 @@ public sealed partial class CheckPluginTests : IDisposable
         var options = Option().Matches(await File.ReadAllTextAsync(Path.Combine(Folder, file), Ended));
 
         Assert.NotEmpty(options);
-        Assert.All(options,
-            o => Assert.Contains(o.Value, Option().Matches(help).Select(m => m.Value), StringComparer.Ordinal));
+        Assert.All(options, o =>
+            Assert.Contains(o.Value, Option().Matches(help).Select(m => m.Value), StringComparer.Ordinal)
+        );
     }
 
     private static void AssertUnknown(string says, ProgramResult result)

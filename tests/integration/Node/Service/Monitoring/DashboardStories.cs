@@ -28,11 +28,16 @@ public sealed class DashboardStories(EarlierReleases releases)
     {
         Assert.SkipUnless(PrometheusServer.IsInstalled, "needs prometheus (apt-get install prometheus)");
         await using var shop = await ShopCluster.StartAsync(
-            ClusterTiming.Story, program: earlierDaemon,
-            site: $"sed -i 's/^http_port = 0/http_port = {HttpPort}/' /etc/drcm/cm.cfg");
+            ClusterTiming.Story,
+            program: earlierDaemon,
+            site: $"sed -i 's/^http_port = 0/http_port = {HttpPort}/' /etc/drcm/cm.cfg"
+        );
         using var prometheus = new PrometheusServer(
-            "127.0.0.1:9090", Path.Combine(RepositoryScripts.Root, "ops", "prometheus"),
-            shop.Hosts.Daemons.Select(d => (d.Name, $"{d.Host.Address}:{HttpPort}")), shop.Hosts.Network.Client);
+            "127.0.0.1:9090",
+            Path.Combine(RepositoryScripts.Root, "ops", "prometheus"),
+            shop.Hosts.Daemons.Select(d => (d.Name, $"{d.Host.Address}:{HttpPort}")),
+            shop.Hosts.Network.Client
+        );
         await shop.BeginAsync();
         await prometheus.UntilAsync("count(drcm_takeovers_total{cause='death'}) == 3", Test);
         var story = new Story(shop, prometheus, hasNewMetrics: earlierDaemon is null);
@@ -74,7 +79,8 @@ public sealed class DashboardStories(EarlierReleases releases)
             await dead.PowerOffAsync(Test);
             await AgreeAsync("a node is dead", others[0], status => RunsWithout(status, dead));
             await UntilShownAsync("Failovers", hasNewMetrics ? "2" : "unknown");
-            if (hasNewMetrics) await SeeMeasuredTimesAsync();
+            if (hasNewMetrics)
+                await SeeMeasuredTimesAsync();
 
             await shop.Hosts.Network.PartitionAsync([others[0].Host], [others[1].Host], Test);
             await prometheus.UntilAsync("count(drcm_quorum_margin < 0) == 2", Test);
@@ -82,7 +88,8 @@ public sealed class DashboardStories(EarlierReleases releases)
         }
 
         private static bool RunsWithout(ClusterStatus status, HostDaemon lost) =>
-            status.Cluster.HasQuorum && ClusterOfHosts.IsWithout(status, lost.Name)
+            status.Cluster.HasQuorum
+            && ClusterOfHosts.IsWithout(status, lost.Name)
             && status.Nodes.Any(node => node.Name == lost.Name && node.Status == NodeStatus.Down);
 
         /// <summary>The node that was cut off has since read its own failover from the log, within moments.</summary>
@@ -101,13 +108,20 @@ public sealed class DashboardStories(EarlierReleases releases)
                 $"{title} shows {text}",
                 async limit =>
                     (shown = await _comparison.Dashboard.ShownAsync(prometheus, title, null, "value", limit)) == text,
-                Test, () => Task.FromResult($"it shows {shown}"));
+                Test,
+                () => Task.FromResult($"it shows {shown}")
+            );
         }
 
-        private Task AgreeAsync(string state, HostDaemon asked, Func<ClusterStatus, bool> isReached) => Wait.UntilAsync(
-            $"{state}, and monitoring agrees with the status of {asked.Name}",
-            async limit => await asked.Control.StatusAsync(limit) is var status
-                && isReached(status) && await _comparison.AgreesAsync(status),
-            Test, () => shop.Hosts.TellAsync(string.Join('\n', _comparison.Differences), Test));
+        private Task AgreeAsync(string state, HostDaemon asked, Func<ClusterStatus, bool> isReached) =>
+            Wait.UntilAsync(
+                $"{state}, and monitoring agrees with the status of {asked.Name}",
+                async limit =>
+                    await asked.Control.StatusAsync(limit) is var status
+                    && isReached(status)
+                    && await _comparison.AgreesAsync(status),
+                Test,
+                () => shop.Hosts.TellAsync(string.Join('\n', _comparison.Differences), Test)
+            );
     }
 }

@@ -20,7 +20,8 @@ public sealed class MetricsExportTests
         using var meter = new Meter(NodeMeters.Name);
         meter.CreateObservableGauge("drcm_test_figure", () => 7, "s", "Of this test.");
 
-        using (var provider = MetricsExport.Start(receiver.Endpoint, "n1@alpha.example.com")) provider.ForceFlush((int)Timeout.TotalMilliseconds);
+        using (var provider = MetricsExport.Start(receiver.Endpoint, "n1@alpha.example.com"))
+            provider.ForceFlush((int)Timeout.TotalMilliseconds);
 
         var message = await receiver.Received.WaitAsync(Timeout, ended);
         Assert.Contains("drcm_test_figure", message, StringComparison.Ordinal);
@@ -38,7 +39,9 @@ public sealed class MetricsExportTests
         var ended = TestContext.Current.CancellationToken;
         await using var served = await ServedHttp.StartAsync();
         using var meter = new Meter(NodeMeters.Name);
-        meter.CreateObservableGauge("drcm_test_names", () => new Measurement<int>(1, new KeyValuePair<string, object?>("resource", "application:a \"b\",c=\"d\" \\ <b>")));
+        meter.CreateObservableGauge("drcm_test_names", () =>
+            new Measurement<int>(1, new KeyValuePair<string, object?>("resource", "application:a \"b\",c=\"d\" \\ <b>"))
+        );
 
         var text = await served.Client.GetStringAsync(new Uri("/metrics", UriKind.Relative), ended);
 
@@ -52,14 +55,19 @@ public sealed class MetricsExportTests
         const int slots = 100;
         await using var served = await ServedHttp.StartAsync();
         var owner = 0;
-        using var growing = new GrowingMeter(m => m.CreateObservableGauge("drcm_test_owner", () =>
-            Enumerable.Range(0, slots).Select(i => new Measurement<int>(1, new("slot", i), new("node", owner)))));
+        using var growing = new GrowingMeter(m =>
+            m.CreateObservableGauge("drcm_test_owner", () =>
+                Enumerable.Range(0, slots).Select(i => new Measurement<int>(1, new("slot", i), new("node", owner)))
+            )
+        );
 
         for (; owner < 5; owner++)
         {
             growing.MakeRoom([.. Enumerable.Range(0, slots).Select(slot => (slot, owner))]);
             var text = await served.Client.GetStringAsync(
-                new Uri("/metrics", UriKind.Relative), TestContext.Current.CancellationToken);
+                new Uri("/metrics", UriKind.Relative),
+                TestContext.Current.CancellationToken
+            );
 
             var series = $"drcm_test_owner{{node=\"{owner}\"";
             Assert.Equal(slots, text.Split('\n').Count(line => line.StartsWith(series, StringComparison.Ordinal)));
@@ -75,17 +83,26 @@ public sealed class MetricsExportTests
         const int slots = 500;
         var ended = TestContext.Current.CancellationToken;
         await using var receiver = await OtlpReceiver.StartAsync(ended);
-        using var growing = new GrowingMeter(m => m.CreateObservableGauge(
-            "drcm_test_slots", () => Enumerable.Range(0, slots).Select(i => new Measurement<int>(1, new KeyValuePair<string, object?>("slot", $"slot-{i}-")))));
+        using var growing = new GrowingMeter(m =>
+            m.CreateObservableGauge("drcm_test_slots", () =>
+                Enumerable
+                    .Range(0, slots)
+                    .Select(i => new Measurement<int>(1, new KeyValuePair<string, object?>("slot", $"slot-{i}-")))
+            )
+        );
 
         using (var provider = MetricsExport.Start(receiver.Endpoint, "n1@alpha.example.com"))
         {
-            if (makesRoom) growing.MakeRoom(slots);
+            if (makesRoom)
+                growing.MakeRoom(slots);
             provider.ForceFlush((int)Timeout.TotalMilliseconds);
         }
 
         var message = await receiver.Received.WaitAsync(Timeout, ended);
-        Assert.Equal(makesRoom, Enumerable.Range(0, slots).All(i => message.Contains($"slot-{i}-", StringComparison.Ordinal)));
+        Assert.Equal(
+            makesRoom,
+            Enumerable.Range(0, slots).All(i => message.Contains($"slot-{i}-", StringComparison.Ordinal))
+        );
         Assert.Equal(!makesRoom, message.Contains("overflow", StringComparison.Ordinal));
     }
 }

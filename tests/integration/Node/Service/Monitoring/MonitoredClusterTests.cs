@@ -32,7 +32,8 @@ public sealed class MonitoredClusterTests
         var template = ZabbixTemplate.Read();
         Assert.Empty(await ZabbixTemplate.WithoutValueAsync(template, client, Ended));
         var misspelt = JsonNode.Parse(
-            template.ToJsonString().Replace("drcm_quorum_margin", "drcm_margin", StringComparison.Ordinal))!;
+            template.ToJsonString().Replace("drcm_quorum_margin", "drcm_margin", StringComparison.Ordinal)
+        )!;
         Assert.Equal(["drcm.quorum.margin"], await ZabbixTemplate.WithoutValueAsync(misspelt, client, Ended));
 
         File.Delete(files["may-start"]);
@@ -46,33 +47,51 @@ public sealed class MonitoredClusterTests
     }
 
     /// <summary>The start of db waits for a file, so the test decides how long a repair takes.</summary>
-    private static string WithGroup(string text, TemporaryDirectory files) => text
-        .Replace("[CM_APPLICATIONS]\n", $"""
-            [CM_GROUPS]
-            shop, application:db, application:web
-            [CM_APPLICATIONS]
-            db, {Me.User}:{Me.Group}, until test -e {files["may-start"]}; do sleep 0.1; done; touch {files["db"]}, true, test -e {files["db"]}
-            web, {Me.User}:{Me.Group}, true, true, true
+    private static string WithGroup(string text, TemporaryDirectory files) =>
+        text.Replace(
+                "[CM_APPLICATIONS]\n",
+                $"""
+                [CM_GROUPS]
+                shop, application:db, application:web
+                [CM_APPLICATIONS]
+                db, {Me.User}:{Me.Group}, until test -e {files["may-start"]}; do sleep 0.1; done; touch {files[
+                    "db"
+                ]}, true, test -e {files["db"]}
+                web, {Me.User}:{Me.Group}, true, true, true
 
-            """, StringComparison.Ordinal)
-        .Replace("nodename = n1\n", "nodename = n1\nnode_groups = shop\napplications_check = 1\n",
-            StringComparison.Ordinal)
-        .Replace("nodename = n2\n", "nodename = n2\nnode_backup_groups = n1:shop\n", StringComparison.Ordinal);
+                """,
+                StringComparison.Ordinal
+            )
+            .Replace(
+                "nodename = n1\n",
+                "nodename = n1\nnode_groups = shop\napplications_check = 1\n",
+                StringComparison.Ordinal
+            )
+            .Replace("nodename = n2\n", "nodename = n2\nnode_backup_groups = n1:shop\n", StringComparison.Ordinal);
 
-    private static Task UntilScrapedAsync(HttpClient client, string line) => Wait.UntilAsync(
-        $"the metrics have {line}",
-        async limit => (await client.GetStringAsync(new Uri("/metrics", UriKind.Relative), limit)).Contains($"\n{line}", StringComparison.Ordinal), Ended);
+    private static Task UntilScrapedAsync(HttpClient client, string line) =>
+        Wait.UntilAsync(
+            $"the metrics have {line}",
+            async limit =>
+                (await client.GetStringAsync(new Uri("/metrics", UriKind.Relative), limit)).Contains(
+                    $"\n{line}",
+                    StringComparison.Ordinal
+                ),
+            Ended
+        );
 
-    private static Task UntilRepairAsync(LoopbackCluster cluster, int node) => Wait.UntilAsync(
-        "the history of the node has a repair of the group, with its end",
-        async limit =>
-        {
-            var report = await cluster.RunAsync(node, ["audit", "--outages", "--json"], limit);
-            Assert.True(report.Exit == 0, report.Errors);
-            var groups = JsonNode.Parse(report.Output)!["groups"]!.AsArray();
-            return groups.Any(o => $"{o!["cause"]}" == "repair" && (bool)o["is_exact"]! && o["until"] is not null);
-        },
-        Ended);
+    private static Task UntilRepairAsync(LoopbackCluster cluster, int node) =>
+        Wait.UntilAsync(
+            "the history of the node has a repair of the group, with its end",
+            async limit =>
+            {
+                var report = await cluster.RunAsync(node, ["audit", "--outages", "--json"], limit);
+                Assert.True(report.Exit == 0, report.Errors);
+                var groups = JsonNode.Parse(report.Output)!["groups"]!.AsArray();
+                return groups.Any(o => $"{o!["cause"]}" == "repair" && (bool)o["is_exact"]! && o["until"] is not null);
+            },
+            Ended
+        );
 
     private static async Task SeePlansAsync(LoopbackCluster cluster, Uri address)
     {
@@ -92,5 +111,7 @@ public sealed class MonitoredClusterTests
 
     private static Task<string> ChooseAsync(Chromium page, string question) =>
         page.EvaluateAsync(
-            $"($('what-if').value = '{question}', $('what-if').dispatchEvent(new Event('change')))", Ended);
+            $"($('what-if').value = '{question}', $('what-if').dispatchEvent(new Event('change')))",
+            Ended
+        );
 }

@@ -25,7 +25,9 @@ internal sealed class OtlpReceiver : IAsyncDisposable
     {
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.Services.AddLogging();
-        builder.WebHost.UseKestrelCore().ConfigureKestrel(k => k.Listen(IPAddress.Loopback, 0, listen => listen.Protocols = HttpProtocols.Http2));
+        builder
+            .WebHost.UseKestrelCore()
+            .ConfigureKestrel(k => k.Listen(IPAddress.Loopback, 0, listen => listen.Protocols = HttpProtocols.Http2));
         var app = builder.Build();
         var receiver = new OtlpReceiver(app);
         app.Run(receiver.TakeAsync);
@@ -39,7 +41,8 @@ internal sealed class OtlpReceiver : IAsyncDisposable
     {
         using var body = new MemoryStream();
         await context.Request.Body.CopyToAsync(body, context.RequestAborted);
-        if (context.Request.Path == Export) _received.TrySetResult(Encoding.UTF8.GetString(body.ToArray()));
+        if (context.Request.Path == Export)
+            _received.TrySetResult(Encoding.UTF8.GetString(body.ToArray()));
         context.Response.ContentType = "application/grpc";
         // An empty answer: not compressed, of length 0.
         await context.Response.Body.WriteAsync(new byte[5], context.RequestAborted);

@@ -19,10 +19,20 @@ internal sealed class PrometheusServer : IDisposable
     /// <param name="targets">Instance and address of each node.</param>
     /// <param name="on">The machine in whose network it runs; null: this one.</param>
     public PrometheusServer(
-        string address, string rules, IEnumerable<(string Instance, string Target)> targets, TestClient? on = null)
+        string address,
+        string rules,
+        IEnumerable<(string Instance, string Target)> targets,
+        TestClient? on = null
+    )
     {
-        var nodes = string.Concat(targets.Select(t => $"\n      - targets: [\"{t.Target}\"]\n        labels: {{ cluster: test, instance: {t.Instance} }}"));
-        _files.Write("prometheus.yml", $"""
+        var nodes = string.Concat(
+            targets.Select(t =>
+                $"\n      - targets: [\"{t.Target}\"]\n        labels: {{ cluster: test, instance: {t.Instance} }}"
+            )
+        );
+        _files.Write(
+            "prometheus.yml",
+            $"""
             global:
               scrape_interval: 1s
               scrape_timeout: 1s
@@ -31,15 +41,30 @@ internal sealed class PrometheusServer : IDisposable
             scrape_configs:
               - job_name: drcm
                 static_configs:{nodes}
-            """);
-        var start = new ProcessStartInfo(Program) { UseShellExecute = false, RedirectStandardError = true, RedirectStandardOutput = true };
-        foreach (var argument in (string[])[$"--config.file={_files["prometheus.yml"]}", $"--storage.tsdb.path={_files["tsdb"]}", $"--web.listen-address={address}", "--log.level=error"])
+            """
+        );
+        var start = new ProcessStartInfo(Program)
+        {
+            UseShellExecute = false,
+            RedirectStandardError = true,
+            RedirectStandardOutput = true,
+        };
+        foreach (
+            var argument in (string[])
+                [
+                    $"--config.file={_files["prometheus.yml"]}",
+                    $"--storage.tsdb.path={_files["tsdb"]}",
+                    $"--web.listen-address={address}",
+                    "--log.level=error",
+                ]
+        )
             start.ArgumentList.Add(argument);
         _process = on is null ? Process.Start(start)! : on.Within(() => Process.Start(start)!);
         _process.BeginErrorReadLine();
         _process.BeginOutputReadLine();
         var handler = new SocketsHttpHandler { UseProxy = false };
-        if (on is not null) handler.ConnectCallback = (_, limit) => ConnectAsync(on, IPEndPoint.Parse(address), limit);
+        if (on is not null)
+            handler.ConnectCallback = (_, limit) => ConnectAsync(on, IPEndPoint.Parse(address), limit);
         _client = new HttpClient(handler) { BaseAddress = new Uri($"http://{address}") };
     }
 
@@ -56,43 +81,66 @@ internal sealed class PrometheusServer : IDisposable
     /// <param name="row">What to show of each, separated by blanks: names of labels, and <c>value</c>.</param>
     /// <param name="word">Replaces a value.</param>
     public async Task<string> TextAsync(
-        string expression, string row, CancellationToken cancellationToken, Func<string, string>? word = null)
+        string expression,
+        string row,
+        CancellationToken cancellationToken,
+        Func<string, string>? word = null
+    )
     {
         var rows =
             from series in (await QueryAsync(expression, cancellationToken)).EnumerateArray()
             let value = series.GetProperty("value")[1].GetString()!
-            select string.Join(' ', row.Split(' ').Select(name =>
-                name == "value" ? word?.Invoke(value) ?? value : $"{series.GetProperty("metric").GetProperty(name)}"));
+            select string.Join(
+                ' ',
+                row.Split(' ')
+                    .Select(name =>
+                        name == "value"
+                            ? word?.Invoke(value) ?? value
+                            : $"{series.GetProperty("metric").GetProperty(name)}"
+                    )
+            );
         return string.Join(", ", rows.Order(StringComparer.Ordinal));
     }
 
     /// <summary>Every rule with its expression, health and newest error.</summary>
-    public async Task<IReadOnlyList<(string Name, string Query, string Health, string Error)>> RulesAsync(CancellationToken cancellationToken)
+    public async Task<IReadOnlyList<(string Name, string Query, string Health, string Error)>> RulesAsync(
+        CancellationToken cancellationToken
+    )
     {
         var data = await GetAsync("/api/v1/rules", cancellationToken);
         return
         [
-            .. data.GetProperty("groups").EnumerateArray().SelectMany(g => g.GetProperty("rules").EnumerateArray()).Select(r => (
-                r.GetProperty("name").GetString()!, r.GetProperty("query").GetString()!, r.GetProperty("health").GetString()!,
-                r.TryGetProperty("lastError", out var error) ? error.GetString()! : "")),
+            .. data.GetProperty("groups")
+                .EnumerateArray()
+                .SelectMany(g => g.GetProperty("rules").EnumerateArray())
+                .Select(r =>
+                    (
+                        r.GetProperty("name").GetString()!,
+                        r.GetProperty("query").GetString()!,
+                        r.GetProperty("health").GetString()!,
+                        r.TryGetProperty("lastError", out var error) ? error.GetString()! : ""
+                    )
+                ),
         ];
     }
 
     /// <summary>Waits until the expression has a result.</summary>
-    public Task UntilAsync(string expression, CancellationToken cancellationToken) => Wait.UntilAsync(
-        expression,
-        async limit =>
-        {
-            try
+    public Task UntilAsync(string expression, CancellationToken cancellationToken) =>
+        Wait.UntilAsync(
+            expression,
+            async limit =>
             {
-                return (await QueryAsync(expression, limit)).GetArrayLength() > 0;
-            }
-            catch (HttpRequestException) when (!_process.HasExited)
-            {
-                return false; // Prometheus does not listen yet.
-            }
-        },
-        cancellationToken);
+                try
+                {
+                    return (await QueryAsync(expression, limit)).GetArrayLength() > 0;
+                }
+                catch (HttpRequestException) when (!_process.HasExited)
+                {
+                    return false; // Prometheus does not listen yet.
+                }
+            },
+            cancellationToken
+        );
 
     public void Dispose()
     {
@@ -122,9 +170,13 @@ internal sealed class PrometheusServer : IDisposable
     {
         using var answer = await _client.GetAsync(new Uri(path, UriKind.Relative), cancellationToken);
         // It listens before it is ready.
-        if (answer.StatusCode == HttpStatusCode.ServiceUnavailable) answer.EnsureSuccessStatusCode();
+        if (answer.StatusCode == HttpStatusCode.ServiceUnavailable)
+            answer.EnsureSuccessStatusCode();
         using var body = JsonDocument.Parse(await answer.Content.ReadAsStringAsync(cancellationToken));
-        if (body.RootElement.GetProperty("status").GetString() == "success") return body.RootElement.GetProperty("data").Clone();
-        throw new InvalidOperationException($"{Uri.UnescapeDataString(path)}: {body.RootElement.GetProperty("error").GetString()}");
+        if (body.RootElement.GetProperty("status").GetString() == "success")
+            return body.RootElement.GetProperty("data").Clone();
+        throw new InvalidOperationException(
+            $"{Uri.UnescapeDataString(path)}: {body.RootElement.GetProperty("error").GetString()}"
+        );
     }
 }

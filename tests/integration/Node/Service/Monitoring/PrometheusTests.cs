@@ -27,10 +27,14 @@ public sealed partial class PrometheusTests
     [Fact(Timeout = LimitMs)]
     public async Task EveryExpression_AfterATakeover_HasAResult()
     {
-        if (!PrometheusServer.IsInstalled) Assert.Skip("needs prometheus (apt-get install prometheus)");
+        if (!PrometheusServer.IsInstalled)
+            Assert.Skip("needs prometheus (apt-get install prometheus)");
         using var cluster = new LoopbackCluster { HttpPort = FreePort.Next(), Timing = ClusterTiming.Loopback };
         using var prometheus = new PrometheusServer(
-            $"{cluster.Address(250)}:{FreePort.Next()}", Path.Combine(Ops, "prometheus"), Enumerable.Range(1, 3).Select(n => (LoopbackCluster.Name(n), HttpOf(cluster, n))));
+            $"{cluster.Address(250)}:{FreePort.Next()}",
+            Path.Combine(Ops, "prometheus"),
+            Enumerable.Range(1, 3).Select(n => (LoopbackCluster.Name(n), HttpOf(cluster, n)))
+        );
 
         await using var page = Chromium.IsInstalled ? await Chromium.StartAsync(Ended) : null;
 
@@ -46,13 +50,17 @@ public sealed partial class PrometheusTests
         // Checks the check itself: it has to fail for a name that does not exist.
         await Assert.ThrowsAnyAsync<Exception>(() => HasValueAsync(prometheus, "misspelt", "max(drcm_takeover_total)"));
         await LoseQuorumAsync(cluster, page).WaitAsync(TestContext.Current.CancellationToken);
-        if (page is null) Assert.Skip("all but the status page was seen, which needs a browser (apt-get install chromium)");
+        if (page is null)
+            Assert.Skip("all but the status page was seen, which needs a browser (apt-get install chromium)");
     }
 
     [Fact]
     public void EveryAlert_HasATestAndARunbook()
     {
-        var alerts = AlertName().Matches(File.ReadAllText(Path.Combine(Ops, "prometheus", "alerts.yml"))).Select(m => m.Groups["name"].Value).ToList();
+        var alerts = AlertName()
+            .Matches(File.ReadAllText(Path.Combine(Ops, "prometheus", "alerts.yml")))
+            .Select(m => m.Groups["name"].Value)
+            .ToList();
         var tests = File.ReadAllText(Path.Combine(Ops, "prometheus", "alerts.test.yml"));
         var runbook = File.ReadAllLines(Path.Combine(Ops, "prometheus", "runbook.md"));
 
@@ -63,17 +71,29 @@ public sealed partial class PrometheusTests
 
     private static async Task TakeOverAndBackAsync(LoopbackCluster cluster, PrometheusServer prometheus, Chromium? page)
     {
-        var text = $"{cluster.Text([1, 2, 3], witness: 3)}[CM_CHECKS]\nroot, file /\n[CM_OPTIONS]\napplication:app1, with=check:root\n";
-        foreach (var node in (int[])[1, 2, 3]) cluster.Start(node, text);
+        var text =
+            $"{cluster.Text([1, 2, 3], witness: 3)}[CM_CHECKS]\nroot, file /\n[CM_OPTIONS]\napplication:app1, with=check:root\n";
+        foreach (var node in (int[])[1, 2, 3])
+            cluster.Start(node, text);
         await cluster.UntilAtHomeAsync(1, [1, 2, 3], Ended);
         await prometheus.UntilAsync("sum(up) == 3 and on () count(drcm_quorum) == 3", Ended);
-        if (page is not null) await StatusPageStory.SeeHealthyAsync(page, HttpOf(cluster, 1), bars: 2, Ended);
+        if (page is not null)
+            await StatusPageStory.SeeHealthyAsync(page, HttpOf(cluster, 1), bars: 2, Ended);
         cluster.Kill(2);
-        await cluster.UntilAsync(1, "taken over", s => s.Slots.All(l => l is { Owner: "n1", Phase: SlotPhase.Started }), Ended);
+        await cluster.UntilAsync(
+            1,
+            "taken over",
+            s => s.Slots.All(l => l is { Owner: "n1", Phase: SlotPhase.Started }),
+            Ended
+        );
         await prometheus.UntilAsync("max(drcm_takeovers_total{cause=\"death\"}) > 0", Ended);
         if (page is not null)
         {
-            var word = await cluster.RunAsync(1, ["alerts", "silence", "n2", "1h", "--reason", "it <b>burns</b>"], Ended);
+            var word = await cluster.RunAsync(
+                1,
+                ["alerts", "silence", "n2", "1h", "--reason", "it <b>burns</b>"],
+                Ended
+            );
             Assert.True(word.Exit == 0, word.Errors);
             await StatusPageStory.SeeTakeoverAsync(page, bars: 3, "it <b>burns</b>", Ended);
         }
@@ -95,20 +115,24 @@ public sealed partial class PrometheusTests
         cluster.Kill(3);
         await UntilReadyAsync(client, HttpStatusCode.ServiceUnavailable, "no majority");
         Assert.Matches(NoQuorum(), await client.GetStringAsync(new Uri("/metrics", UriKind.Relative), Ended));
-        if (page is null) return;
+        if (page is null)
+            return;
         await page.UntilShownAsync("no quorum", Ended);
         cluster.Kill(1);
         await StatusPageStory.SeeEndAsync(page, HttpOf(cluster, 2), Ended);
     }
 
-    private static Task UntilReadyAsync(HttpClient client, HttpStatusCode code, string words) => Wait.UntilAsync(
-        $"/readyz answers {code}: {words}",
-        async limit =>
-        {
-            using var ready = await client.GetAsync(new Uri("/readyz", UriKind.Relative), limit);
-            return ready.StatusCode == code && (await ready.Content.ReadAsStringAsync(limit)).Contains(words, StringComparison.Ordinal);
-        },
-        Ended);
+    private static Task UntilReadyAsync(HttpClient client, HttpStatusCode code, string words) =>
+        Wait.UntilAsync(
+            $"/readyz answers {code}: {words}",
+            async limit =>
+            {
+                using var ready = await client.GetAsync(new Uri("/readyz", UriKind.Relative), limit);
+                return ready.StatusCode == code
+                    && (await ready.Content.ReadAsStringAsync(limit)).Contains(words, StringComparison.Ordinal);
+            },
+            Ended
+        );
 
     /// <summary>This cluster has no replicated data. <see cref="DashboardStories"/> has a database.</summary>
     private static bool IsOfReplicas(string name) => name.Split('_') is ["drcm", "database" or "disk" or "sync", ..];
@@ -117,7 +141,8 @@ public sealed partial class PrometheusTests
 
     private static async Task HasValueAsync(PrometheusServer prometheus, string what, string expression)
     {
-        var values = (await prometheus.QueryAsync(expression, Ended)).EnumerateArray()
+        var values = (await prometheus.QueryAsync(expression, Ended))
+            .EnumerateArray()
             .Select(r => double.Parse(r.GetProperty("value")[1].GetString()!, CultureInfo.InvariantCulture));
         Assert.True(values.Any(double.IsFinite), $"{what}: no value of {expression}");
     }
@@ -128,11 +153,24 @@ public sealed partial class PrometheusTests
         using var client = new HttpClient();
         var scrape = await client.GetStringAsync(new Uri($"http://{HttpOf(cluster, 1)}/metrics"), Ended);
         var documented = await File.ReadAllTextAsync(Path.Combine(Docs, "metrics.md"), Ended);
-        Assert.All(TypeLine().Matches(scrape).Select(m => m.Groups["name"].Value), n => Assert.Contains($"`{n}`", documented, StringComparison.Ordinal));
-        using var promtool = Process.Start(new ProcessStartInfo("/usr/bin/promtool", ["check", "metrics"]) { UseShellExecute = false, RedirectStandardInput = true, RedirectStandardOutput = true, RedirectStandardError = true })!;
+        Assert.All(TypeLine().Matches(scrape).Select(m => m.Groups["name"].Value), n =>
+            Assert.Contains($"`{n}`", documented, StringComparison.Ordinal)
+        );
+        using var promtool = Process.Start(
+            new ProcessStartInfo("/usr/bin/promtool", ["check", "metrics"])
+            {
+                UseShellExecute = false,
+                RedirectStandardInput = true,
+                RedirectStandardOutput = true,
+                RedirectStandardError = true,
+            }
+        )!;
         await promtool.StandardInput.WriteAsync(scrape);
         promtool.StandardInput.Close();
-        var (said, complained) = (await promtool.StandardOutput.ReadToEndAsync(Ended), await promtool.StandardError.ReadToEndAsync(Ended));
+        var (said, complained) = (
+            await promtool.StandardOutput.ReadToEndAsync(Ended),
+            await promtool.StandardError.ReadToEndAsync(Ended)
+        );
         await promtool.WaitForExitAsync(Ended);
         Assert.Equal("", said + complained);
         using var asked = new HttpRequestMessage(HttpMethod.Get, $"http://{HttpOf(cluster, 1)}/metrics");
@@ -155,6 +193,10 @@ public sealed partial class PrometheusTests
     [GeneratedRegex(@"- alert: (?<name>\w+)", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1000)]
     private static partial Regex AlertName();
 
-    [GeneratedRegex(@"^# TYPE (?<name>\w+) ", RegexOptions.Multiline | RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1000)]
+    [GeneratedRegex(
+        @"^# TYPE (?<name>\w+) ",
+        RegexOptions.Multiline | RegexOptions.ExplicitCapture,
+        matchTimeoutMilliseconds: 1000
+    )]
     private static partial Regex TypeLine();
 }

@@ -24,7 +24,8 @@ internal sealed class StatusComparison(PrometheusServer prometheus, bool hasNewM
         await TilesAsync(status);
         await TablesAsync(status);
         await AlertsAsync(status);
-        if (hasNewMetrics) await PlainQueriesAsync(status);
+        if (hasNewMetrics)
+            await PlainQueriesAsync(status);
         return Differences.Count == 0;
     }
 
@@ -35,11 +36,12 @@ internal sealed class StatusComparison(PrometheusServer prometheus, bool hasNewM
 
     private static int Down(ClusterStatus status) => status.Nodes.Count(node => !node.IsUp);
 
-    private static string StateOf(SlotLine slot) => slot switch
-    {
-        { IsRunning: true } => slot.Owner == slot.Home ? "at home" : "on a backup node",
-        _ => slot.StoppedWith is null ? "down" : "stopped",
-    };
+    private static string StateOf(SlotLine slot) =>
+        slot switch
+        {
+            { IsRunning: true } => slot.Owner == slot.Home ? "at home" : "on a backup node",
+            _ => slot.StoppedWith is null ? "down" : "stopped",
+        };
 
     private async Task TilesAsync(ClusterStatus status)
     {
@@ -101,7 +103,8 @@ internal sealed class StatusComparison(PrometheusServer prometheus, bool hasNewM
             ("max(drcm_database_standby_ready)", Known(status, $"{status.Databases[0].Successors.Length}", "")),
             ("count(max by (slot) (drcm_slot_outage_seconds_total))", $"{status.Slots.Length}"),
         ];
-        foreach (var (query, text) in queries) Compare(query, text, await prometheus.TextAsync(query, "value", ended));
+        foreach (var (query, text) in queries)
+            Compare(query, text, await prometheus.TextAsync(query, "value", ended));
     }
 
     private async Task PanelAsync(string title, string? column, string row, string expected) =>
@@ -109,6 +112,7 @@ internal sealed class StatusComparison(PrometheusServer prometheus, bool hasNewM
 
     private void Compare(string what, string expected, string shown)
     {
-        if (shown != expected) Differences.Add($"{what}: '{shown}', but the status has '{expected}'");
+        if (shown != expected)
+            Differences.Add($"{what}: '{shown}', but the status has '{expected}'");
     }
 }

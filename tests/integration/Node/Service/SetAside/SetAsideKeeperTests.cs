@@ -58,7 +58,10 @@ public sealed class SetAsideKeeperTests : IDisposable
         Assert.Equal([true, false, false], ((string[])[kept, retired, wal]).Select(Directory.Exists));
         Assert.Equal(kept, Assert.Single(Listed).Path);
         Assert.EndsWith(
-            "deleted after 7 days, because n2 has every commit", _events[^1].Reason, StringComparison.Ordinal);
+            "deleted after 7 days, because n2 has every commit",
+            _events[^1].Reason,
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]
@@ -182,7 +185,8 @@ public sealed class SetAsideKeeperTests : IDisposable
 
     private bool Lead(DataReport report)
     {
-        if (!_hasLeader || Decider.Decide(_state, report.CommandOf(N1)!).Events is not [_, ..] events) return false;
+        if (!_hasLeader || Decider.Decide(_state, report.CommandOf(N1)!).Events is not [_, ..] events)
+            return false;
         Append(events);
         return true;
     }

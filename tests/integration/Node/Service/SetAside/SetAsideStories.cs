@@ -28,7 +28,8 @@ public sealed class SetAsideStories : IDisposable
         var text = _cluster.Text([1, 2, 3]);
         _cluster.Prepare(2, text);
         new DataSafety(Directory.CreateDirectory(_cluster.SpoolOf(2)).FullName).SetAside("www", kept, "of a push");
-        foreach (var node in (int[])[1, 2, 3]) _cluster.Start(node, text);
+        foreach (var node in (int[])[1, 2, 3])
+            _cluster.Start(node, text);
         await _cluster.UntilAtHomeAsync(1, [1, 2, 3], Test);
         await _cluster.UntilAsync(1, "n1 knows of the folder", s => s.SetAside.Length == 1, Test);
 

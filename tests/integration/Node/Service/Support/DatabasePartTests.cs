@@ -16,11 +16,16 @@ public sealed class DatabasePartTests
         using var files = new TemporaryDirectory();
         await using var database = await TestDatabase.MakeAsync();
         await File.AppendAllTextAsync(
-            database.Files.Settings, "log_statement = all\nprimary_conninfo = 'password=''a Mark3r1'' user=b'\napp.salt 'Mark3r3'\n", TestContext.Current.CancellationToken);
+            database.Files.Settings,
+            "log_statement = all\nprimary_conninfo = 'password=''a Mark3r1'' user=b'\napp.salt 'Mark3r3'\n",
+            TestContext.Current.CancellationToken
+        );
         database.Settings.Write("", SyncList.Nobody);
         await database.StartPlainAsync();
         await database.AskAsync("create role app password 'Mark3r2'");
-        var config = files.Write("cm.cfg", $"""
+        var config = files.Write(
+            "cm.cfg",
+            $"""
             [CM_SERVER]
             [CM_POSTGRES]
             shop, {database.Files.Data}
@@ -32,15 +37,25 @@ public sealed class DatabasePartTests
             hostname = n1.example.com
             keep_alive_ip = 192.0.2.1
             node_groups = shop
-            """);
+            """
+        );
 
         var packed = await NodePart.MakeAsync(
-            new ReportPlace(config, new LocalSettings { SpoolDir = files.Root, LogDir = files.Root }), new NodeKnowledge(null, null, ""), 900_000);
+            new ReportPlace(config, new LocalSettings { SpoolDir = files.Root, LogDir = files.Root }),
+            new NodeKnowledge(null, null, ""),
+            900_000
+        );
 
-        var part = PartWriter.Unpack(packed, int.MaxValue).ToDictionary(f => f.Name, f => Encoding.UTF8.GetString(f.Content.Span), StringComparer.Ordinal);
+        var part = PartWriter
+            .Unpack(packed, int.MaxValue)
+            .ToDictionary(f => f.Name, f => Encoding.UTF8.GetString(f.Content.Span), StringComparer.Ordinal);
         Assert.Contains("log_statement = all", part["postgres/shop/postgresql.conf"], StringComparison.Ordinal);
         Assert.Contains("create role app password ***", part["postgres/shop/server.log"], StringComparison.Ordinal);
-        Assert.Contains($"postgres/crm: {files["crm"]} has no PostgreSQL database", part[PartWriter.Notes], StringComparison.Ordinal);
+        Assert.Contains(
+            $"postgres/crm: {files["crm"]} has no PostgreSQL database",
+            part[PartWriter.Notes],
+            StringComparison.Ordinal
+        );
         Assert.DoesNotContain(part, f => f.Value.Contains("Mark3r", StringComparison.Ordinal));
     }
 }

@@ -25,17 +25,28 @@ public sealed class NodePartTests : IDisposable
         var lines = string.Concat(Enumerable.Range(0, 30_000).Select(n => $"this is line {n}\n"));
         foreach (var name in (string[])["drcm.log", "drcm.log.1", "service_resource.log", "other.log"])
             _files.Write(name, lines);
-        var local = new LocalSettings { SpoolDir = _files.Root, LogDir = _files.Root, LogFileName = "drcm.log" };
+        var local = new LocalSettings
+        {
+            SpoolDir = _files.Root,
+            LogDir = _files.Root,
+            LogFileName = "drcm.log",
+        };
 
         var packed = await NodePart.MakeAsync(
-            new ReportPlace(_files.Write("cm.cfg", ""), local), new NodeKnowledge(null, null, ""), BytesMax);
+            new ReportPlace(_files.Write("cm.cfg", ""), local),
+            new NodeKnowledge(null, null, ""),
+            BytesMax
+        );
 
-        var files = PartWriter.Unpack(packed, int.MaxValue)
+        var files = PartWriter
+            .Unpack(packed, int.MaxValue)
             .ToDictionary(f => f.Name, f => f.Content.ToArray(), StringComparer.Ordinal);
         Assert.InRange(files.Where(f => f.Key != PartWriter.Notes).Sum(f => f.Value.Length), BytesMax / 2, BytesMax);
         Assert.DoesNotContain("logs/other.log", files.Keys);
         Assert.Matches(
-            @"\A(this is line \d+\n)+this is line 29999\n\z", Encoding.UTF8.GetString(files["logs/drcm.log"]));
+            @"\A(this is line \d+\n)+this is line 29999\n\z",
+            Encoding.UTF8.GetString(files["logs/drcm.log"])
+        );
         await File.WriteAllBytesAsync(_files["excerpt.db"], files["audit.db"], TestContext.Current.CancellationToken);
         using (var excerpt = AuditQueries.Open(_files["excerpt.db"]))
             Assert.InRange(excerpt.PrunedUpTo, 1, excerpt.Applied - 1);

@@ -40,34 +40,51 @@ public sealed class ReportStories(EarlierReleases releases) : IDisposable
     [Fact]
     public async Task Report_SecretsEverywhereThenNodesAreLost_HasNoSecretAndCanBeRead()
     {
-        foreach (var node in (int[])[1, 2, 3]) _cluster.Prepare(node, Text(FormerPassword));
+        foreach (var node in (int[])[1, 2, 3])
+            _cluster.Prepare(node, Text(FormerPassword));
         var key = await File.ReadAllBytesAsync(In(1, ".auth/authkey"), Test);
         string[] secrets =
         [
-            FormerPassword, Password, Token, Signing, Parameter, _cluster.KeyHash,
-            Convert.ToHexStringLower(key)[..64], Convert.ToBase64String(key)[..64],
+            FormerPassword,
+            Password,
+            Token,
+            Signing,
+            Parameter,
+            _cluster.KeyHash,
+            Convert.ToHexStringLower(key)[..64],
+            Convert.ToBase64String(key)[..64],
         ];
         _files.Write("secrets", $"{string.Join(' ', secrets)}\n");
-        foreach (var node in (int[])[1, 2, 3]) _cluster.Start(node, "");
-        await _cluster.UntilAsync(1, "leaky has moved",
-            s => s.Slots.Any(l => l is { Nickname: "leaky", Owner: "n2", IsRunning: true }), Test);
+        foreach (var node in (int[])[1, 2, 3])
+            _cluster.Start(node, "");
+        await _cluster.UntilAsync(
+            1,
+            "leaky has moved",
+            s => s.Slots.Any(l => l is { Nickname: "leaky", Owner: "n2", IsRunning: true }),
+            Test
+        );
         var apply = new ConfigApplyRequest(Text(Password));
         var index = (await _cluster.Control(1).CommandAsync(apply, Test)).Index;
         foreach (var node in (int[])[1, 2, 3])
         {
             await _cluster.UntilAsync(
-                node, "it has written the file and its history",
-                s => s.Cluster.Applied >= index && Has(In(node, "cm.cfg"), Password)
-                    && HistoryReaches(node, index), Test);
+                node,
+                "it has written the file and its history",
+                s => s.Cluster.Applied >= index && Has(In(node, "cm.cfg"), Password) && HistoryReaches(node, index),
+                Test
+            );
         }
         // The log hides only the secret that is in the command of the script.
-        Assert.All(secrets, secret => Assert.Equal(secret != Parameter, Has(In(1, "log/application_resource.log"), secret)));
+        Assert.All(secrets, secret =>
+            Assert.Equal(secret != Parameter, Has(In(1, "log/application_resource.log"), secret))
+        );
 
         var (all, files) = await ReportAsync("all.tar.gz");
 
         Assert.All(all.Nodes, n => Assert.Equal((ReportNode.Complete, ""), (n.Result, string.Concat(n.LeftOut))));
-        foreach (var name in (string[])["versions.txt", "cm.cfg", "state.json", "status.json", "audit.db",
-            "logs/drcm.log"])
+        foreach (
+            var name in (string[])["versions.txt", "cm.cfg", "state.json", "status.json", "audit.db", "logs/drcm.log"]
+        )
             Assert.All(all.Nodes, n => Assert.Contains($"nodes/{n.Node}/{name}", files.Keys));
         AssertHidden(files, [.. secrets, Encoding.Latin1.GetString(key, 0, 32)]);
         foreach (var name in (string[])["logs/application_resource.log", "audit.db", "status.json", "state.json"])
@@ -82,7 +99,9 @@ public sealed class ReportStories(EarlierReleases releases) : IDisposable
         var (rest, left) = await ReportAsync("rest.tar.gz");
 
         Assert.Equal(
-            [ReportNode.FromFiles, ReportNode.Complete, ReportNode.NoAnswer], rest.Nodes.Select(n => n.Result));
+            [ReportNode.FromFiles, ReportNode.Complete, ReportNode.NoAnswer],
+            rest.Nodes.Select(n => n.Result)
+        );
         Assert.Contains("n3: NO ANSWER: n3 at ", left["README.txt"], StringComparison.Ordinal);
         Assert.Contains("leaked ***", left["nodes/n1/state.json"], StringComparison.Ordinal);
         AssertHidden(left, secrets);
@@ -101,18 +120,25 @@ public sealed class ReportStories(EarlierReleases releases) : IDisposable
         {
             log.Position = 1L << 30;
             var lines = Convert.ToBase64String(
-                RandomNumberGenerator.GetBytes(1 << 20), Base64FormattingOptions.InsertLineBreaks);
+                RandomNumberGenerator.GetBytes(1 << 20),
+                Base64FormattingOptions.InsertLineBreaks
+            );
             await log.WriteAsync(Encoding.ASCII.GetBytes($"\n{lines}\nthe newest line\n"), Test);
         }
 
         var (index, files) = await ReportAsync("mixed.tar.gz");
 
         Assert.Equal(
-            [ReportNode.Complete, ReportNode.OlderRelease, ReportNode.NoAnswer], index.Nodes.Select(n => n.Result));
+            [ReportNode.Complete, ReportNode.OlderRelease, ReportNode.NoAnswer],
+            index.Nodes.Select(n => n.Result)
+        );
         Assert.Matches("n2: ONLY ITS STATUS: it runs an older release, drcm 2", files["README.txt"]);
         Assert.Contains("nodes/n2/status.json", files.Keys);
-        Assert.Contains("left out: logs/service_resource.log: all but the newest 1.3 MB", files["README.txt"],
-            StringComparison.Ordinal);
+        Assert.Contains(
+            "left out: logs/service_resource.log: all but the newest 1.3 MB",
+            files["README.txt"],
+            StringComparison.Ordinal
+        );
         Assert.EndsWith("\nthe newest line\n", files["nodes/n1/logs/service_resource.log"], StringComparison.Ordinal);
 
         var cut = _files["cut.tar.gz"];
@@ -122,11 +148,13 @@ public sealed class ReportStories(EarlierReleases releases) : IDisposable
         Assert.Contains($"{cut} cannot be read: it is incomplete", damaged.Errors, StringComparison.Ordinal);
     }
 
-    private static void AssertHidden(Dictionary<string, string> files, string[] secrets) => Assert.Empty(
-        from file in files
-        from secret in secrets
-        where file.Value.Contains(secret, StringComparison.Ordinal)
-        select $"{file.Key} has {secret}");
+    private static void AssertHidden(Dictionary<string, string> files, string[] secrets) =>
+        Assert.Empty(
+            from file in files
+            from secret in secrets
+            where file.Value.Contains(secret, StringComparison.Ordinal)
+            select $"{file.Key} has {secret}"
+        );
 
     private static bool Has(string path, string text) =>
         File.ReadAllText(path).Contains(text, StringComparison.Ordinal);
@@ -140,7 +168,8 @@ public sealed class ReportStories(EarlierReleases releases) : IDisposable
 
     private bool HistoryReaches(int node, long index)
     {
-        if (!File.Exists(In(node, "spool/audit.db-wal"))) return false;
+        if (!File.Exists(In(node, "spool/audit.db-wal")))
+            return false;
         using var history = AuditQueries.Open(In(node, "spool/audit.db"));
         return history.Applied >= index;
     }
@@ -154,12 +183,17 @@ public sealed class ReportStories(EarlierReleases releases) : IDisposable
         var start = _files.Write("start", $"#!/bin/sh\n[ $DRCM_NODE != n1 ] || {{ {leak}; }}\n", isProgram: true);
         var row = $"leaky, {Me.User}:{Me.Group}, {start} --password={Parameter}, true, true";
         var agent = _files.Write("fence", "#!/bin/sh\nexit 1\n", isProgram: true);
-        return _cluster.Text([1, 2, 3], node => node == 3 ? $"fence = {agent}, ip=board, password={password}\n" : "")
-            .Replace("[CM_APPLICATIONS]\n", $"[CM_APPLICATIONS]\n{row}\n", StringComparison.Ordinal)
-            .Replace("node_applications = app1\n", "node_applications = app1, leaky\n", StringComparison.Ordinal)
-            .Replace("n1:app1, n3:app3", "n1:app1, n1:leaky\nnode_backup_groups = n3:pair", StringComparison.Ordinal)
-            .Replace("n2:app2, n3:app3", "n2:app2", StringComparison.Ordinal)
-            .Replace("node_applications = app3", "node_groups = pair", StringComparison.Ordinal)
+        return _cluster
+                .Text([1, 2, 3], node => node == 3 ? $"fence = {agent}, ip=board, password={password}\n" : "")
+                .Replace("[CM_APPLICATIONS]\n", $"[CM_APPLICATIONS]\n{row}\n", StringComparison.Ordinal)
+                .Replace("node_applications = app1\n", "node_applications = app1, leaky\n", StringComparison.Ordinal)
+                .Replace(
+                    "n1:app1, n3:app3",
+                    "n1:app1, n1:leaky\nnode_backup_groups = n3:pair",
+                    StringComparison.Ordinal
+                )
+                .Replace("n2:app2, n3:app3", "n2:app2", StringComparison.Ordinal)
+                .Replace("node_applications = app3", "node_groups = pair", StringComparison.Ordinal)
             + "[CM_GROUPS]\npair, application:app3\n"
             + $"[CM_ALERTS]\nwebhook, url=http://{_cluster.EndPoint(9)}/hook/{Token}, "
             + $"secret_file={_files.Write("signing", $"{Signing}\n")}\n";
@@ -170,13 +204,24 @@ public sealed class ReportStories(EarlierReleases releases) : IDisposable
     private async Task<(ReportIndex Index, Dictionary<string, string> Files)> ReportAsync(string name)
     {
         var result = await DrcmAsync(
-            "report", _files[name], "--json", "--config", _cluster.ConfigOf(1), "--node", "n1",
-            "--log-dir", In(1, "log"), "--spool-dir", _cluster.SpoolOf(1));
+            "report",
+            _files[name],
+            "--json",
+            "--config",
+            _cluster.ConfigOf(1),
+            "--node",
+            "n1",
+            "--log-dir",
+            In(1, "log"),
+            "--spool-dir",
+            _cluster.SpoolOf(1)
+        );
         var files = new Dictionary<string, string>(StringComparer.Ordinal);
         await using var tar = new TarReader(new GZipStream(File.OpenRead(_files[name]), CompressionMode.Decompress));
         while (await tar.GetNextEntryAsync(cancellationToken: Test) is { } entry)
         {
-            if (entry.DataStream is not { } data) continue;
+            if (entry.DataStream is not { } data)
+                continue;
             var content = new byte[entry.Length];
             await data.ReadExactlyAsync(content, Test);
             if (entry.Name.EndsWith("state.json", StringComparison.Ordinal))

@@ -21,17 +21,29 @@ public sealed class SecretsTests : IDisposable
 
     [Theory]
     [InlineData(
-        "fence = a, ip=h, password=two words, lanplus=1", "fence = a, ip=h, password=***, lanplus=1", "two words")]
+        "fence = a, ip=h, password=two words, lanplus=1",
+        "fence = a, ip=h, password=***, lanplus=1",
+        "two words"
+    )]
     [InlineData("fence = a, password = Sesame77 # the board", "fence = a, password = ***", "Sesame77")]
     [InlineData("fence = a, \"passwd=a,b \"\"c\"\" #d\", ip=h", "fence = a, \"passwd=***\", ip=h", "a,b \"c\" #d")]
     [InlineData("fence = a, community=x\\#yz1", "fence = a, community=***", "x#yz1")]
     [InlineData("# fence = a, password=FormerOne1", "# fence = a, password=***", "FormerOne1")]
     [InlineData(
-        "webhook, url=https://h.example/hook/T0k3n9, name=x", "webhook, url=https://h.example/***, name=x", "T0k3n9")]
+        "webhook, url=https://h.example/hook/T0k3n9, name=x",
+        "webhook, url=https://h.example/***, name=x",
+        "T0k3n9"
+    )]
     [InlineData(
-        "webhook,url=https://bot:Pw1234@h/?k=Qu3ry77,name=x", "webhook,url=https://bot:***@h/***,name=x", "Qu3ry77")]
-    [InlineData("db, m, ocf:heartbeat:mysql test_passwd=Ocf5ecret port=1",
-        "db, m, ocf:heartbeat:mysql test_passwd=*** port=1", "Ocf5ecret")]
+        "webhook,url=https://bot:Pw1234@h/?k=Qu3ry77,name=x",
+        "webhook,url=https://bot:***@h/***,name=x",
+        "Qu3ry77"
+    )]
+    [InlineData(
+        "db, m, ocf:heartbeat:mysql test_passwd=Ocf5ecret port=1",
+        "db, m, ocf:heartbeat:mysql test_passwd=*** port=1",
+        "Ocf5ecret"
+    )]
     [InlineData("s, \"mount -o user=u,password=Cif5,ro=1\"", "s, \"mount -o user=u,password=***,ro=1\"", "Cif5")]
     [InlineData("a, u:g, PGPASSWORD='it is' psql, b", "a, u:g, PGPASSWORD='***' psql, b", "it is")]
     [InlineData("a, u:g, run --api-token Tok123 -v", "a, u:g, run --api-token *** -v", "Tok123")]
@@ -50,7 +62,8 @@ public sealed class SecretsTests : IDisposable
     [InlineData(
         """a, "curl -d '{""password"":""Js0n"",""b"":1}'", fall=2""",
         """a, "curl -d '{""password"":""***"",""b"":1}'", fall=2""",
-        "Js0n")]
+        "Js0n"
+    )]
     [InlineData("a, curl -H X-Auth-Key:K3y77 x", "a, curl -H X-Auth-Key:*** x", "K3y77")]
     [InlineData("""a, curl -d '{"secretKey":"K3y77"}' x""", """a, curl -d '{"secretKey":"***"}' x""", "K3y77")]
     [InlineData("a, curl -H 'Cookie: id=K3y77' x", "a, curl -H 'Cookie: ***' x", "id=K3y77")]
@@ -70,9 +83,15 @@ public sealed class SecretsTests : IDisposable
     [InlineData("""a, curl -d '{"secret_key":"K3y77"}' x""", """a, curl -d '{"secret_key":"***"}' x""", "K3y77")]
     [InlineData("a, curl -H 'Authorization: Bearer B3arer' x", "a, curl -H 'Authorization: Bearer ***' x", "B3arer")]
     [InlineData(
-        "a, curl https://h/ping/0f1e2d3c4b5a69788796a5b4", "a, curl https://h/ping/***", "0f1e2d3c4b5a69788796a5b4")]
+        "a, curl https://h/ping/0f1e2d3c4b5a69788796a5b4",
+        "a, curl https://h/ping/***",
+        "0f1e2d3c4b5a69788796a5b4"
+    )]
     public void Hide_SecretInTheConfiguration_IsHiddenThereAndWhereverItIsQuoted(
-        string line, string shown, string secret)
+        string line,
+        string shown,
+        string secret
+    )
     {
         var secrets = Of(line);
 
@@ -86,7 +105,9 @@ public sealed class SecretsTests : IDisposable
     [InlineData("check, url=http://localhost:8080/health, value, true")]
     public void Hide_OrdinaryText_Stays(string line) =>
         Assert.Equal(
-            line, Of("# fence = agent, key=value\nwebhook, url=https://h/alerts\nfence = a, passive=true").Hide(line));
+            line,
+            Of("# fence = agent, key=value\nwebhook, url=https://h/alerts\nfence = a, passive=true").Hide(line)
+        );
 
     [Theory]
     [InlineData("fence = a, password=\"a, b\", ip=h", "fence = a, password=***, ip=h")]
@@ -113,9 +134,19 @@ public sealed class SecretsTests : IDisposable
     [Fact]
     public void EventLine_StoredByAnEarlierRelease_HasNoSecret()
     {
-        var stored = new ReasonedEvent(new AlertSent("http://u:Sesame77@h/ answers 401"), "+ check:a: http://h/?token=Sesame77");
+        var stored = new ReasonedEvent(
+            new AlertSent("http://u:Sesame77@h/ answers 401"),
+            "+ check:a: http://h/?token=Sesame77"
+        );
 
-        var line = EventLines.Of(default, 0, default, new EventBatch(default, "node:n1", [stored]), stored, isEffective: true);
+        var line = EventLines.Of(
+            default,
+            0,
+            default,
+            new EventBatch(default, "node:n1", [stored]),
+            stored,
+            isEffective: true
+        );
 
         Assert.Equal(("http://u:***@h/ answers 401", "+ check:a: http://h/?token=***"), (line.Detail, line.Reason));
     }
@@ -123,13 +154,16 @@ public sealed class SecretsTests : IDisposable
     [Fact]
     public void Hide_SecretIsCutOff_TheRestIsHidden() =>
         Assert.Equal(
-            "login with ***…", Of("fence = a, password=correct-horse-battery").Hide("login with correct-horse…"));
+            "login with ***…",
+            Of("fence = a, password=correct-horse-battery").Hide("login with correct-horse…")
+        );
 
     /// <summary>Without the word, the state would not be one.</summary>
     [Fact]
     public void State_PasswordIsAWordOfTheConfiguration_StaysReadable()
     {
-        const string Config = "[CM_SERVER]\n[CM_SERVICES]\nweb, web, /bin/web --token=service\n"
+        const string Config =
+            "[CM_SERVER]\n[CM_SERVICES]\nweb, web, /bin/web --token=service\n"
             + "[CM_NODE]\nnodename = n1\nhostname = n1\nkeep_alive_ip = 192.0.2.1\nnode_services = web\n";
         var state = PredictedView.AfterStart(CmConfigReader.Read(Config).Definition!);
 

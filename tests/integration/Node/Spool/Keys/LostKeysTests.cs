@@ -26,13 +26,17 @@ public sealed class LostKeysTests : IDisposable
     {
         var keys = new LostKeys(_config);
         Assert.Null(keys.Codec);
-        for (var i = 1; i <= 6; i++) keys.Keep(Recovery(i), [KeyOf(i)]);
+        for (var i = 1; i <= 6; i++)
+            keys.Keep(Recovery(i), [KeyOf(i)]);
         keys.Keep(Recovery(6), [KeyOf(7)]);
 
         var read = new LostKeys(_config);
 
         Assert.Equal([false, false, true, true, true, true, false], Enumerable.Range(1, 7).Select(i => Reads(read, i)));
-        Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(AuthKeyRules.LostPathOf(_config)));
+        Assert.Equal(
+            UnixFileMode.UserRead | UnixFileMode.UserWrite,
+            File.GetUnixFileMode(AuthKeyRules.LostPathOf(_config))
+        );
     }
 
     [Fact]
@@ -45,7 +49,13 @@ public sealed class LostKeysTests : IDisposable
     }
 
     private static bool Reads(LostKeys keys, int number) =>
-        keys.Codec!.TryDecode(new MessageCodec(KeyOf(number)).Encode(new AnswerMessage(new("n1"), new(1), new("n3"), new(1), 1, 1, AnswerKind.Withheld, [])), out _, out _);
+        keys.Codec!.TryDecode(
+            new MessageCodec(KeyOf(number)).Encode(
+                new AnswerMessage(new("n1"), new(1), new("n3"), new(1), 1, 1, AnswerKind.Withheld, [])
+            ),
+            out _,
+            out _
+        );
 
     private static Generation Recovery(int number) => new(number, new NodeId("n3"), new Incarnation(5));
 

@@ -32,13 +32,15 @@ public sealed class OldHashTests : IDisposable
     [InlineData(null)]
     [InlineData("")]
     [InlineData("7777\n")]
-    public void OldHash_NoFileOrAShortOne_IsThatOfTheKey(string? file) => Assert.Equal(AuthKeyRules.OldHashOf(Key), RingWith(file).OldHash);
+    public void OldHash_NoFileOrAShortOne_IsThatOfTheKey(string? file) =>
+        Assert.Equal(AuthKeyRules.OldHashOf(Key), RingWith(file).OldHash);
 
     private KeyRing RingWith(string? file)
     {
         _directory.Make(".auth");
         var config = _directory["cm.cfg"];
-        if (file is not null) File.WriteAllText(AuthKeyRules.HashPathOf(config), file);
+        if (file is not null)
+            File.WriteAllText(AuthKeyRules.HashPathOf(config), file);
         return new KeyRing(new AuthKeyStore(config, Key));
     }
 }

@@ -24,18 +24,34 @@ public sealed class RotationTests
         var begun = await cluster.Client(asked).RotateKeyAsync(Test);
         foreach (var step in new[] { "none", "accept_both", "send_new", "retire_old" })
         {
-            if (step != "none") await cluster.UntilAsync(leader, step, s => Has(s.Key!, begun, step), Test);
+            if (step != "none")
+                await cluster.UntilAsync(leader, step, s => Has(s.Key!, begun, step), Test);
             cluster.Kill(victim);
             cluster.Start(victim);
         }
         foreach (var name in KeyCluster.Names)
-            await cluster.UntilAsync(name, "done with the new key", s => s.Key is { RotatesTo: null } key && key.Fingerprint == begun.Fingerprint, Test);
+            await cluster.UntilAsync(
+                name,
+                "done with the new key",
+                s => s.Key is { RotatesTo: null } key && key.Fingerprint == begun.Fingerprint,
+                Test
+            );
 
-        var after = await cluster.UntilAsync(leader, "all heard", s => s.Nodes.All(n => n.Name == leader || n.HeardMs < 2000), Test);
+        var after = await cluster.UntilAsync(
+            leader,
+            "all heard",
+            s => s.Nodes.All(n => n.Name == leader || n.HeardMs < 2000),
+            Test
+        );
         Assert.Equal((leader, before.Cluster.Term), (after.Cluster.Leader, after.Cluster.Term));
         var events = await EventsAsync(cluster, leader);
         Assert.DoesNotContain(events, e => e.Event == "node.down");
-        Assert.Equal(4, events.Count(e => e.Event == "key.rotation_advanced" && e.Detail!.Contains(begun.Fingerprint, StringComparison.Ordinal)));
+        Assert.Equal(
+            4,
+            events.Count(e =>
+                e.Event == "key.rotation_advanced" && e.Detail!.Contains(begun.Fingerprint, StringComparison.Ordinal)
+            )
+        );
         AssertFiles(cluster);
         await AssertOldKeyRefusedAsync(cluster, leader, victim);
         AssertSpools(cluster);
@@ -57,7 +73,12 @@ public sealed class RotationTests
         cluster.Start(leader);
 
         foreach (var name in KeyCluster.Names)
-            await cluster.UntilAsync(name, "done with the new key", s => s.Key is { RotatesTo: null } key && key.Fingerprint == begun.Fingerprint, Test);
+            await cluster.UntilAsync(
+                name,
+                "done with the new key",
+                s => s.Key is { RotatesTo: null } key && key.Fingerprint == begun.Fingerprint,
+                Test
+            );
         Assert.DoesNotContain(await EventsAsync(cluster, other), e => e.Event == "node.down");
         AssertFiles(cluster);
         AssertSpools(cluster);
@@ -65,7 +86,8 @@ public sealed class RotationTests
 
     private static async Task<ClusterStatus> StartAsync(KeyCluster cluster)
     {
-        foreach (var name in KeyCluster.Names) cluster.Start(name);
+        foreach (var name in KeyCluster.Names)
+            cluster.Start(name);
         await cluster.UntilAllUpAsync(Test);
         return await cluster.UntilAsync(KeyCluster.Names[0], "led", s => s.Cluster.Leader is not null, Test);
     }
@@ -74,31 +96,41 @@ public sealed class RotationTests
     private static bool Has(KeyLine key, KeyProgress begun, string step)
     {
         string[] order = ["accept_both", "send_new", "retire_old", "done"];
-        return key.RotatesTo is null ? key.Fingerprint == begun.Fingerprint : Array.IndexOf(order, key.Step) >= Array.IndexOf(order, step);
+        return key.RotatesTo is null
+            ? key.Fingerprint == begun.Fingerprint
+            : Array.IndexOf(order, key.Step) >= Array.IndexOf(order, step);
     }
 
     private static async Task<List<EventLine>> EventsAsync(KeyCluster cluster, string node)
     {
         List<EventLine> events = [];
-        await foreach (var line in cluster.Client(node).EventsAsync(new EventsRequest(), Test)) events.Add(line);
+        await foreach (var line in cluster.Client(node).EventsAsync(new EventsRequest(), Test))
+            events.Add(line);
         return events;
     }
 
     private static void AssertFiles(KeyCluster cluster)
     {
-        var keys = KeyCluster.Names.Select(n => Convert.ToHexString(File.ReadAllBytes(cluster.KeyFile(n)))).Distinct().ToArray();
+        var keys = KeyCluster
+            .Names.Select(n => Convert.ToHexString(File.ReadAllBytes(cluster.KeyFile(n))))
+            .Distinct()
+            .ToArray();
         Assert.NotEqual(Convert.ToHexString(cluster.OldKey), Assert.Single(keys));
         foreach (var name in KeyCluster.Names)
         {
             Assert.Equal(AuthKeyRules.FileMode, File.GetUnixFileMode(cluster.KeyFile(name)));
-            Assert.False(File.Exists(cluster.KeyFile(name) + ".next") || File.Exists(cluster.KeyFile(name) + ".previous"), $"{name} keeps a key that is not in use");
+            Assert.False(
+                File.Exists(cluster.KeyFile(name) + ".next") || File.Exists(cluster.KeyFile(name) + ".previous"),
+                $"{name} keeps a key that is not in use"
+            );
         }
     }
 
     /// <summary>Ends all daemons first, because they replace files of their spools at any time.</summary>
     private static void AssertSpools(KeyCluster cluster)
     {
-        foreach (var name in KeyCluster.Names) cluster.Kill(name);
+        foreach (var name in KeyCluster.Names)
+            cluster.Kill(name);
         foreach (var name in KeyCluster.Names)
         {
             var sample = File.ReadAllBytes(cluster.KeyFile(name)).AsSpan(0, 16).ToArray();
@@ -114,10 +146,20 @@ public sealed class RotationTests
         cluster.Kill(victim);
         cluster.WriteKey(victim, cluster.OldKey);
         cluster.Start(victim);
-        await cluster.UntilAsync(leader, "refusing the old key", s => s.Refused.Any(r => r.Node == victim && r.Reason.Contains("auth key", StringComparison.Ordinal)), Test);
+        await cluster.UntilAsync(
+            leader,
+            "refusing the old key",
+            s => s.Refused.Any(r => r.Node == victim && r.Reason.Contains("auth key", StringComparison.Ordinal)),
+            Test
+        );
         cluster.Kill(victim);
         cluster.WriteKey(victim, newKey);
         cluster.Start(victim);
-        await cluster.UntilAsync(leader, "hearing it again", s => s.Nodes.Single(n => n.Name == victim).HeardMs < 2000, Test);
+        await cluster.UntilAsync(
+            leader,
+            "hearing it again",
+            s => s.Nodes.Single(n => n.Name == victim).HeardMs < 2000,
+            Test
+        );
     }
 }

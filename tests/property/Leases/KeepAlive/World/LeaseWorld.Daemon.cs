@@ -14,8 +14,10 @@ internal sealed partial class LeaseWorld
         Reconcile(node);
         node.Core.Report(ReportOf(node));
         Use(node, o => node.Core.Tick(node.Clock, o));
-        if (node.Core.LeaseEnd is { } end) node.Deadline = end;
-        else if (node.Core.Counters.AcknowledgementsHeard > 0 && node.Deadline > node.Clock) node.Deadline = node.Clock;
+        if (node.Core.LeaseEnd is { } end)
+            node.Deadline = end;
+        else if (node.Core.Counters.AcknowledgementsHeard > 0 && node.Deadline > node.Clock)
+            node.Deadline = node.Clock;
     }
 
     private void Flush(WorldNode node)
@@ -35,7 +37,8 @@ internal sealed partial class LeaseWorld
 
     private void Follow(WorldNode node)
     {
-        if (!IsOnLog(node) || !IsOnLog(Leader) || node.Applied >= LogLength || !_random.Chance(0.6)) return;
+        if (!IsOnLog(node) || !IsOnLog(Leader) || node.Applied >= LogLength || !_random.Chance(0.6))
+            return;
         node.Applied = Math.Min(LogLength, node.Applied + _random.Between(1, 6));
         Use(node, o => node.Core.Project(node.Clock, View(node), o));
     }
@@ -51,11 +54,14 @@ internal sealed partial class LeaseWorld
         }
         if (node.StartUnderWay is { } start)
         {
-            if (_rules.StoppedMeansGone && start.Token != wanted) node.StartUnderWay = null;
-            else if (start.Tick <= Tick) FinishStart(node, start.Token);
+            if (_rules.StoppedMeansGone && start.Token != wanted)
+                node.StartUnderWay = null;
+            else if (start.Tick <= Tick)
+                FinishStart(node, start.Token);
         }
         var isIdle = node.Running is null && (node.StartUnderWay is null || !_rules.StoppedMeansGone);
-        if (isIdle && mine is { Phase: SlotPhase.Revoked }) Bury(node, mine.Token);
+        if (isIdle && mine is { Phase: SlotPhase.Revoked })
+            Bury(node, mine.Token);
         if (node.Running is null && node.StartUnderWay is null && wanted is { } token && MayStart(node, state, token))
             node.StartUnderWay = (Tick + (_random.Chance(0.15) ? _random.Between(3, 20) : _random.Below(3)), token);
     }
@@ -71,7 +77,8 @@ internal sealed partial class LeaseWorld
     private void FinishStart(WorldNode node, LogIndex token)
     {
         node.StartUnderWay = null;
-        if (_rules.StartsDieWithTheLease && node.Clock > node.Deadline) return;
+        if (_rules.StartsDieWithTheLease && node.Clock > node.Deadline)
+            return;
         node.Running = token;
         Say($"{node.Id} STARTS it under token {token} (has applied {node.Applied} of {LogLength})");
     }
@@ -80,10 +87,14 @@ internal sealed partial class LeaseWorld
     {
         var mine = WorldNode.Mine(View(node), node.Id);
         SlotReport? report = null;
-        if (node.Running is { } running) report = Told(running, RunPhase.Started);
-        else if (mine is not null && node.DeadTokens.Contains(mine.Token)) report = Told(mine.Token, RunPhase.Stopped);
-        else if (mine is not null) report = Told(mine.Token, RunPhase.Starting);
-        else if (node.LastStopped is { } last) report = Told(last, RunPhase.Stopped);
+        if (node.Running is { } running)
+            report = Told(running, RunPhase.Started);
+        else if (mine is not null && node.DeadTokens.Contains(mine.Token))
+            report = Told(mine.Token, RunPhase.Stopped);
+        else if (mine is not null)
+            report = Told(mine.Token, RunPhase.Starting);
+        else if (node.LastStopped is { } last)
+            report = Told(last, RunPhase.Stopped);
         return new NodeReport
         {
             Node = node.Id,
@@ -108,7 +119,8 @@ internal sealed partial class LeaseWorld
         }
         var longest = (int)(ReleaseTicks / node.Rate) - 1;
         node.ReleaseAt ??= Tick + (_random.Chance(0.5) ? longest : _random.Below(longest + 1));
-        if (Tick < node.ReleaseAt) return;
+        if (Tick < node.ReleaseAt)
+            return;
         node.ReleaseAt = null;
         Stop(node, running, "by its guard");
     }
@@ -116,7 +128,8 @@ internal sealed partial class LeaseWorld
     private void Stop(WorldNode node, LogIndex token, string how)
     {
         node.Running = null;
-        if (node.IsThere(Tick)) Bury(node, token);
+        if (node.IsThere(Tick))
+            Bury(node, token);
         Say($"{node.Id} stops token {token} {how}");
     }
 

@@ -30,8 +30,14 @@ internal sealed partial class LeaseWorld
         {
             Timing = Cluster3.Definition.Timing with { Lease = Cluster3.D + (TickLength * 6) },
         };
-        _faultRate = _random.Below(3) switch { 0 => 0.005, 1 => 0.015, _ => 0.03 };
-        if (isCalm) _faultRate = 0;
+        _faultRate = _random.Below(3) switch
+        {
+            0 => 0.005,
+            1 => 0.015,
+            _ => 0.03,
+        };
+        if (isCalm)
+            _faultRate = 0;
         foreach (var id in Cluster3.All)
         {
             var rate = 1 + (RateError * (_random.Below(3) - 1));
@@ -66,11 +72,14 @@ internal sealed partial class LeaseWorld
         Disturb();
         foreach (var node in Nodes)
         {
-            if (_rules.ClocksRun || node.PausedUntil <= Tick) node.Clock += TickLength * node.Rate;
+            if (_rules.ClocksRun || node.PausedUntil <= Tick)
+                node.Clock += TickLength * node.Rate;
         }
         Deliver();
-        foreach (var node in Nodes.Where(n => n.Works(Tick))) RunDaemon(node);
-        foreach (var node in Nodes) RunGuard(node);
+        foreach (var node in Nodes.Where(n => n.Works(Tick)))
+            RunDaemon(node);
+        foreach (var node in Nodes)
+            RunGuard(node);
         Lead();
         Look();
     }
@@ -90,10 +99,12 @@ internal sealed partial class LeaseWorld
     private void Look()
     {
         var running = Nodes.Where(n => n.Running is not null).ToArray();
-        if (running.Length <= 1 || Violation is not null) return;
-        Violation = $"tick {Tick}: " + string.Join(" and ", running.Select(n => $"{n.Id} runs it under token {n.Running}"));
+        if (running.Length <= 1 || Violation is not null)
+            return;
+        Violation =
+            $"tick {Tick}: " + string.Join(" and ", running.Select(n => $"{n.Id} runs it under token {n.Running}"));
         Say(Violation);
     }
 
-    private void Say(string what) => Story.Add($"{Tick,4} {what}");
+    private void Say(string what) => Story.Add($"{Tick, 4} {what}");
 }

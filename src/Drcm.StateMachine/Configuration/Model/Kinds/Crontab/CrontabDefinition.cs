@@ -4,17 +4,35 @@ namespace Drcm.StateMachine.Configuration.Model;
 
 public sealed record CrontabDefinition : ScriptedDefinition
 {
-    internal static KindLayout Layout => new()
-    {
-        Kind = ResourceKind.Cron, Level = FeatureLevel.First, Word = "cron", LogFile = "crontab_resource.log", StartOrder = 4, Section = "CM_CRONTABS",
-        HomeKey = "node_crontabs", BackupKey = "node_backup_crontabs", CheckKey = "crontabs_check", CheckInterval = TimeSpan.FromSeconds(30),
-        Fields = ["nickname", "template_file", "install_location", "resource_script"],
-        Remark = "A crontab that cron reads on one node at a time. template_file: its text, on every node. install_location: the directory that cron reads.",
-        IsAlwaysExclusive = true, CanBeSeen = true,
-        Read = (id, v) => new CrontabDefinition { Id = id, TemplateFile = v[1], InstallLocation = v[2], Script = v[3] },
-        Example = "apps, /etc/drcm/crontabs/apps, /etc/cron.d, /etc/drcm/resources/crontab.sh",
-        StandIn = s => [$"{s.Directory}/templates/{s.Name}", $"{s.Directory}/cron.d", s.Script],
-    };
+    internal static KindLayout Layout =>
+        new()
+        {
+            Kind = ResourceKind.Cron,
+            Level = FeatureLevel.First,
+            Word = "cron",
+            LogFile = "crontab_resource.log",
+            StartOrder = 4,
+            Section = "CM_CRONTABS",
+            HomeKey = "node_crontabs",
+            BackupKey = "node_backup_crontabs",
+            CheckKey = "crontabs_check",
+            CheckInterval = TimeSpan.FromSeconds(30),
+            Fields = ["nickname", "template_file", "install_location", "resource_script"],
+            Remark =
+                "A crontab that cron reads on one node at a time. template_file: its text, on every node. install_location: the directory that cron reads.",
+            IsAlwaysExclusive = true,
+            CanBeSeen = true,
+            Read = (id, v) =>
+                new CrontabDefinition
+                {
+                    Id = id,
+                    TemplateFile = v[1],
+                    InstallLocation = v[2],
+                    Script = v[3],
+                },
+            Example = "apps, /etc/drcm/crontabs/apps, /etc/cron.d, /etc/drcm/resources/crontab.sh",
+            StandIn = s => [$"{s.Directory}/templates/{s.Name}", $"{s.Directory}/cron.d", s.Script],
+        };
 
     public required string TemplateFile { get; init; }
 
@@ -46,28 +64,39 @@ public sealed record CrontabDefinition : ScriptedDefinition
 
     internal override ImmutableArray<string> Paths => [TemplateFile, InstallLocation, Script];
 
-    internal override ImmutableArray<(string Name, string Value)> AgentParameters => [("target", TemplateFile), ("link", InstalledFile)];
+    internal override ImmutableArray<(string Name, string Value)> AgentParameters =>
+        [("target", TemplateFile), ("link", InstalledFile)];
 
     /// <summary>The script has no <c>watch</c>, because the daemon itself monitors crontabs.</summary>
     private protected override ScriptLine? OwnScriptFor(ScriptAction action) =>
         action == ScriptAction.Watch ? null : new(Script, TemplateFile, InstallLocation, action.Word());
 
     public override bool IsAnotherThan(ResourceDefinition row) =>
-        row is not CrontabDefinition cron || TemplateFile != cron.TemplateFile || InstallLocation != cron.InstallLocation;
+        row is not CrontabDefinition cron
+        || TemplateFile != cron.TemplateFile
+        || InstallLocation != cron.InstallLocation;
 
     /// <summary>The reasons why cron would not run the template as written.</summary>
     /// <param name="template">Text of the template in Latin-1.</param>
     public IEnumerable<CrontabFault> FaultsOf(string template, CronRules rules)
     {
-        if (NameFault(rules) is { } fault) yield return fault;
-        foreach (var found in Crontab.Read(CrontabText.Normal(template), Form, rules).Faults) yield return found;
+        if (NameFault(rules) is { } fault)
+            yield return fault;
+        foreach (var found in Crontab.Read(CrontabText.Normal(template), Form, rules).Faults)
+            yield return found;
     }
 
     /// <summary>The text to install, or the faults for which the start refuses the template.</summary>
     /// <param name="template">Text of the template in Latin-1.</param>
     /// <param name="guard">See <see cref="CrontabGuard.Wrap"/>.</param>
-    public (string Text, ImmutableArray<CrontabFault> Faults) Guarded(string template, IEnumerable<string> guard, CronRules rules) =>
-        NameFault(rules) is { } fault ? ("", [fault]) : CrontabGuard.Wrap(CrontabText.Normal(template), Form, guard, rules);
+    public (string Text, ImmutableArray<CrontabFault> Faults) Guarded(
+        string template,
+        IEnumerable<string> guard,
+        CronRules rules
+    ) =>
+        NameFault(rules) is { } fault
+            ? ("", [fault])
+            : CrontabGuard.Wrap(CrontabText.Normal(template), Form, guard, rules);
 
     private CrontabFault? NameFault(CronRules rules) => Form == CrontabForm.System ? rules.NameFault(FileName) : null;
 
@@ -75,25 +104,47 @@ public sealed record CrontabDefinition : ScriptedDefinition
     {
         if (host.Stat(TemplateFile) is not { IsDirectory: false, IsReadable: true })
         {
-            yield return Diagnostic.Error(sources.Of(Id, "template_file"),
-                $"the template {TemplateFile} of {Id} is missing or cannot be read", "put it there on every node") with { Prevents = Id, Missing = TemplateFile };
+            yield return Diagnostic.Error(
+                sources.Of(Id, "template_file"),
+                $"the template {TemplateFile} of {Id} is missing or cannot be read",
+                "put it there on every node"
+            ) with
+            {
+                Prevents = Id,
+                Missing = TemplateFile,
+            };
         }
         if (host.Stat(InstallLocation) is not { IsDirectory: true })
         {
-            yield return Diagnostic.Error(sources.Of(Id, "install_location"),
-                $"the install location {InstallLocation} of {Id} is missing", $"mkdir -p {InstallLocation}") with { Prevents = Id };
+            yield return Diagnostic.Error(
+                sources.Of(Id, "install_location"),
+                $"the install location {InstallLocation} of {Id} is missing",
+                $"mkdir -p {InstallLocation}"
+            ) with
+            {
+                Prevents = Id,
+            };
         }
         else if (host.IsReadOnly(InstallLocation))
         {
-            yield return Diagnostic.Warning(sources.Of(Id, "install_location"),
-                $"the install location {InstallLocation} of {Id} is read-only", "mount its file system for writing") with { Prevents = Id };
+            yield return Diagnostic.Warning(
+                sources.Of(Id, "install_location"),
+                $"the install location {InstallLocation} of {Id} is read-only",
+                "mount its file system for writing"
+            ) with
+            {
+                Prevents = Id,
+            };
         }
-        foreach (var finding in base.Check(sources, host)) yield return finding;
+        foreach (var finding in base.Check(sources, host))
+            yield return finding;
     }
 
     internal override IEnumerable<(string Text, string Why)> HostLines(IHostFacts host) =>
-        (host.Read(TemplateFile) ?? "").Split('\n')
-            .Select((l, i) => (l, $"line {i + 1} of {TemplateFile}")).Where(l => !l.l.TrimStart().StartsWith('#'));
+        (host.Read(TemplateFile) ?? "")
+            .Split('\n')
+            .Select((l, i) => (l, $"line {i + 1} of {TemplateFile}"))
+            .Where(l => !l.l.TrimStart().StartsWith('#'));
 }
 
 /// <summary><c>catch_up</c> of a crontab: what happens to runs that were due while no node owned it.</summary>

@@ -15,8 +15,10 @@ public readonly record struct HostNetwork(string Interface, IPAddress Own, int P
         foreach (var network in networks)
         {
             // The floating address itself may be left from an earlier row.
-            if (network.Own.Equals(floating) || network.Interface == Loopback) continue;
-            if (network.PrefixLength > (best?.PrefixLength ?? 0) && network.Contains(floating)) best = network;
+            if (network.Own.Equals(floating) || network.Interface == Loopback)
+                continue;
+            if (network.PrefixLength > (best?.PrefixLength ?? 0) && network.Contains(floating))
+                best = network;
         }
         return best;
     }

@@ -5,22 +5,47 @@ public sealed record IpAddressDefinition : ScriptedDefinition
     /// <summary>Netmask and interface of a row that leaves them out.</summary>
     public const string Auto = "auto";
 
-    internal static KindLayout Layout => new()
-    {
-        Kind = ResourceKind.Ip, Level = FeatureLevel.First, Word = "ip", LogFile = "ipv4addr_resource.log", StartOrder = 1, Section = "CM_IPADDRS",
-        HomeKey = "node_floating_ip_addrs", BackupKey = "node_backup_floating_ip_addrs", CheckKey = "ipaddrs_check", CheckInterval = TimeSpan.FromSeconds(5),
-        Fields = ["nickname", "address", "netmask", "interface", "resource_script"],
-        Remark = "A floating address. netmask: 24 or 255.255.255.0. interface: eth0, eth0:1 with a label, or 'eth0|eth1' for the first one that is up.",
-        IsAlwaysExclusive = true, CanBeSeen = true,
-        Fault = v => !Addresses.TryNormalize(v[1], out _) ? ($"{Diagnostic.Shown(v[1])} is not an IP address", "write a literal IPv4 or IPv6 address")
-            : v[2] == Auto ? FaultOfAuto(v[1], v[3], v[4])
-            : !Addresses.IsNetmask(v[2], v[1]) ? ($"{Diagnostic.Shown(v[2])} is not a netmask for {v[1]}", "write a prefix length, such as 24, or a mask, such as 255.255.255.0")
-            : UnusableAddress.Fault(v[1], v[2]),
-        Read = (id, v) => new IpAddressDefinition { Id = id, Address = v[1], Netmask = v[2], Interface = v[3], Script = v[4] },
-        Example = "web, 192.168.122.25, 255.255.255.0, eth0:1, /etc/drcm/resources/ipv4addr.sh",
-        // From the address range for benchmarks, on the interface without neighbours. Only the script uses the address.
-        StandIn = s => [$"198.18.{s.Number / 250}.{(s.Number % 250) + 1}", "32", "lo", s.Script],
-    };
+    internal static KindLayout Layout =>
+        new()
+        {
+            Kind = ResourceKind.Ip,
+            Level = FeatureLevel.First,
+            Word = "ip",
+            LogFile = "ipv4addr_resource.log",
+            StartOrder = 1,
+            Section = "CM_IPADDRS",
+            HomeKey = "node_floating_ip_addrs",
+            BackupKey = "node_backup_floating_ip_addrs",
+            CheckKey = "ipaddrs_check",
+            CheckInterval = TimeSpan.FromSeconds(5),
+            Fields = ["nickname", "address", "netmask", "interface", "resource_script"],
+            Remark =
+                "A floating address. netmask: 24 or 255.255.255.0. interface: eth0, eth0:1 with a label, or 'eth0|eth1' for the first one that is up.",
+            IsAlwaysExclusive = true,
+            CanBeSeen = true,
+            Fault = v =>
+                !Addresses.TryNormalize(v[1], out _)
+                    ? ($"{Diagnostic.Shown(v[1])} is not an IP address", "write a literal IPv4 or IPv6 address")
+                : v[2] == Auto ? FaultOfAuto(v[1], v[3], v[4])
+                : !Addresses.IsNetmask(v[2], v[1])
+                    ? (
+                        $"{Diagnostic.Shown(v[2])} is not a netmask for {v[1]}",
+                        "write a prefix length, such as 24, or a mask, such as 255.255.255.0"
+                    )
+                : UnusableAddress.Fault(v[1], v[2]),
+            Read = (id, v) =>
+                new IpAddressDefinition
+                {
+                    Id = id,
+                    Address = v[1],
+                    Netmask = v[2],
+                    Interface = v[3],
+                    Script = v[4],
+                },
+            Example = "web, 192.168.122.25, 255.255.255.0, eth0:1, /etc/drcm/resources/ipv4addr.sh",
+            // From the address range for benchmarks, on the interface without neighbours. Only the script uses the address.
+            StandIn = s => [$"198.18.{s.Number / 250}.{(s.Number % 250) + 1}", "32", "lo", s.Script],
+        };
 
     public required string Address { get; init; }
 
@@ -42,23 +67,33 @@ public sealed record IpAddressDefinition : ScriptedDefinition
 
     /// <summary>The suitable interfaces as one name: <c>eth1</c>, <c>eth0|eth1</c>. Rows with the same interfaces are reachable or unreachable
     /// together. <c>auto:ADDRESS</c> stands for the interface that each host finds.</summary>
-    public string Link => IsAuto ? $"{Auto}:{NormalAddress}"
-        : string.Join('|', Devices) is var all && all.Length <= LinkCharsMax ? all : all[..LinkCharsMax];
+    public string Link =>
+        IsAuto ? $"{Auto}:{NormalAddress}"
+        : string.Join('|', Devices) is var all && all.Length <= LinkCharsMax ? all
+        : all[..LinkCharsMax];
 
     /// <summary>The address in the <see cref="Link"/> of a row without an interface; null for other links.</summary>
     public static string? AddressIn(string link) => link?.Split(':', 2) is [Auto, var address] ? address : null;
 
     /// <summary>The row with netmask and interface on a host with these networks; null if none of them fits.</summary>
-    public IpAddressDefinition? In(IEnumerable<HostNetwork> networks) => !IsAuto ? this
+    public IpAddressDefinition? In(IEnumerable<HostNetwork> networks) =>
+        !IsAuto ? this
         : HostNetwork.For(IPAddress.Parse(Address), networks) is { } found
-            ? this with { Netmask = $"{found.PrefixLength}", Interface = found.Interface }
-            : null;
+            ? this with
+            {
+                Netmask = $"{found.PrefixLength}",
+                Interface = found.Interface,
+            }
+        : null;
 
     /// <summary>Why a row without an interface cannot start on a host; null if it can.</summary>
-    public (string What, string Remedy)? FaultIn(IEnumerable<HostNetwork> networks) => In(networks) is { } placed
-        ? UnusableAddress.Fault(Address, placed.Netmask)
-        : ($"this host has no address in the network of {Address}",
-            $"correct the address, or add netmask and interface to its row: {Id.Nickname}, {Address}, 24, eth0");
+    public (string What, string Remedy)? FaultIn(IEnumerable<HostNetwork> networks) =>
+        In(networks) is { } placed
+            ? UnusableAddress.Fault(Address, placed.Netmask)
+            : (
+                $"this host has no address in the network of {Address}",
+                $"correct the address, or add netmask and interface to its row: {Id.Nickname}, {Address}, 24, eth0"
+            );
 
     private const int LinkCharsMax = 100;
 
@@ -70,14 +105,19 @@ public sealed record IpAddressDefinition : ScriptedDefinition
     /// <summary>The address without its interfaces. Releases of the first feature level refuse a second row with the same address.</summary>
     private string FirstIdentity => $"ip:{NormalAddress}";
 
-    internal override ImmutableArray<string> Claims => IsLinkLocal ? [.. Devices.Select(d => $"{FirstIdentity}%{d}")] : [FirstIdentity];
+    internal override ImmutableArray<string> Claims =>
+        IsLinkLocal ? [.. Devices.Select(d => $"{FirstIdentity}%{d}")] : [FirstIdentity];
 
     /// <summary>True for an IPv6 address of fe80::/10. Each interface may have the same one.</summary>
     public bool IsLinkLocal => Addresses.IsLinkLocal(Address);
 
     /// <summary>True if two rows have the same link-local address, on different interfaces.</summary>
     internal static bool IsShared(ClusterDefinition definition) =>
-        definition.Resources.OfType<IpAddressDefinition>().Where(ip => ip.IsLinkLocal).GroupBy(ip => ip.FirstIdentity, StringComparer.Ordinal).Any(g => g.Skip(1).Any());
+        definition
+            .Resources.OfType<IpAddressDefinition>()
+            .Where(ip => ip.IsLinkLocal)
+            .GroupBy(ip => ip.FirstIdentity, StringComparer.Ordinal)
+            .Any(g => g.Skip(1).Any());
 
     private string NormalAddress => Addresses.TryNormalize(Address, out var one) ? one : Address;
 
@@ -91,19 +131,25 @@ public sealed record IpAddressDefinition : ScriptedDefinition
 
     /// <summary>The interface is left out if there are several. The agent then finds the right one by the routes of its host.</summary>
     internal override ImmutableArray<(string Name, string Value)> AgentParameters =>
-    [
-        ("ip", Address), ("ipv6addr", Address), ("cidr_netmask", Addresses.PrefixLength(Netmask)), .. Devices is [var device] ? [("nic", device)] : Array.Empty<(string, string)>(),
-    ];
+        [
+            ("ip", Address),
+            ("ipv6addr", Address),
+            ("cidr_netmask", Addresses.PrefixLength(Netmask)),
+            .. Devices is [var device] ? [("nic", device)] : Array.Empty<(string, string)>(),
+        ];
 
     /// <summary>The script has no <c>watch</c>, because the daemon itself monitors addresses.</summary>
     private protected override ScriptLine? OwnScriptFor(ScriptAction action) =>
         action == ScriptAction.Watch ? null : new(Script, Address, Netmask, BareInterface, action.Word());
 
     public override bool IsAnotherThan(ResourceDefinition row) =>
-        row is not IpAddressDefinition ip || FirstIdentity != ip.FirstIdentity
-        || (ip.IsAuto
-            ? Devices.Contains(HostNetwork.Loopback)
-            : !(Addresses.IsSameNetmask(Netmask, ip.Netmask) && StaysOnInterface(ip)));
+        row is not IpAddressDefinition ip
+        || FirstIdentity != ip.FirstIdentity
+        || (
+            ip.IsAuto
+                ? Devices.Contains(HostNetwork.Loopback)
+                : !(Addresses.IsSameNetmask(Netmask, ip.Netmask) && StaysOnInterface(ip))
+        );
 
     /// <summary>Reports an address that the host has as its own: on another interface, or with another prefix length. Otherwise, drcm itself has added
     /// it.</summary>
@@ -118,25 +164,38 @@ public sealed record IpAddressDefinition : ScriptedDefinition
     {
         var normal = NormalAddress;
         var here = host.Addresses.Where(a => a.Address == normal && Devices.Contains(a.Interface) && !IsLinkLocal);
-        foreach (var own in here.Where(a => !Addresses.IsSameNetmask(Netmask, a.PrefixLength.ToString(CultureInfo.InvariantCulture))))
+        foreach (
+            var own in here.Where(a =>
+                !Addresses.IsSameNetmask(Netmask, a.PrefixLength.ToString(CultureInfo.InvariantCulture))
+            )
+        )
         {
-            yield return Diagnostic.Warning(sources.Of(Id, "address"),
+            yield return Diagnostic.Warning(
+                sources.Of(Id, "address"),
                 $"this host has {own.Address}/{own.PrefixLength} on {own.Interface}, where drcm removes it, because only the owner of {Id} may have it there",
-                "if drcm has not added it with an earlier netmask, delete it from the network configuration of this host");
+                "if drcm has not added it with an earlier netmask, delete it from the network configuration of this host"
+            );
         }
-        if (!IsLinkLocal && host.Addresses.FirstOrDefault(a => a.Address == normal && !Devices.Contains(a.Interface)) is { Interface: { } other })
+        if (
+            !IsLinkLocal
+            && host.Addresses.FirstOrDefault(a => a.Address == normal && !Devices.Contains(a.Interface))
+                is { Interface: { } other }
+        )
         {
-            yield return Diagnostic.Warning(sources.Of(Id, "address"),
-                $"this host has {normal} as its own on {other}, which drcm leaves there", $"give {Id} an address that no host has as its own, or remove it from {other}");
+            yield return Diagnostic.Warning(
+                sources.Of(Id, "address"),
+                $"this host has {normal} as its own on {other}, which drcm leaves there",
+                $"give {Id} an address that no host has as its own, or remove it from {other}"
+            );
         }
     }
 
     private static (string What, string Remedy)? FaultOfAuto(string address, string device, string script) =>
         device != Auto || script != ShortRow.ScriptOf(address)
             ? ($"the netmask {Auto} needs the interface {Auto} and the usual script", "write netmask and interface")
-            : Addresses.IsLinkLocal(address)
-                ? ($"{address} is link-local, so every interface is in its network", "write netmask and interface")
-                : UnusableAddress.Fault(address, address.Contains(':') ? "128" : "32");
+        : Addresses.IsLinkLocal(address)
+            ? ($"{address} is link-local, so every interface is in its network", "write netmask and interface")
+        : UnusableAddress.Fault(address, address.Contains(':') ? "128" : "32");
 
     /// <summary>True if the running address can stay where it is. The first suitable interface of a list is used, so further ones at its end change
     /// nothing.</summary>

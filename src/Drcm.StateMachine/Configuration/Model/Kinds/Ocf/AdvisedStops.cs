@@ -6,13 +6,24 @@ namespace Drcm.StateMachine.Configuration.Model.Ocf;
 /// check</c> reports it.</remarks>
 public static class AdvisedStops
 {
-    public static ImmutableArray<FoundOption> Of(ClusterDefinition definition, IHostFacts host) => definition.SelfFence == SelfFence.Off ? [] :
-    [
-        .. from resource in definition.Resources.OfType<ScriptedDefinition>()
-           where resource.StopTimeout.IsOpen && !resource.Id.Kind.IsAlwaysExclusive() && resource.Agent is not null
-               && host.Stat(resource.Agent.Path) is { IsDirectory: false }
-           let advised = host.AskOcf(resource.Agent!.Path).TimeoutOf("stop")
-           where advised > resource.StopTimeout.Time
-           select new FoundOption(resource.Id, $"stop_timeout={DurationText.Seconds(advised.Value)}", $"advised by {resource.Agent}", $"may take {DurationText.Seconds(advised.Value)} s to stop"),
-    ];
+    public static ImmutableArray<FoundOption> Of(ClusterDefinition definition, IHostFacts host) =>
+        definition.SelfFence == SelfFence.Off
+            ? []
+            :
+            [
+                .. from resource in definition.Resources.OfType<ScriptedDefinition>()
+                where
+                    resource.StopTimeout.IsOpen
+                    && !resource.Id.Kind.IsAlwaysExclusive()
+                    && resource.Agent is not null
+                    && host.Stat(resource.Agent.Path) is { IsDirectory: false }
+                let advised = host.AskOcf(resource.Agent!.Path).TimeoutOf("stop")
+                where advised > resource.StopTimeout.Time
+                select new FoundOption(
+                    resource.Id,
+                    $"stop_timeout={DurationText.Seconds(advised.Value)}",
+                    $"advised by {resource.Agent}",
+                    $"may take {DurationText.Seconds(advised.Value)} s to stop"
+                ),
+            ];
 }

@@ -5,7 +5,11 @@ namespace Drcm.StateMachine.Configuration.Model.Ocf;
 /// <summary>An OCF resource agent that is used instead of a script: <c>ocf:PROVIDER:TYPE key=value …</c>
 /// (docs/scripts.md).</summary>
 /// <param name="Parameters">As given, in their order.</param>
-public sealed partial record OcfAgent(string Provider, string Type, ImmutableArray<(string Name, string Value)> Parameters)
+public sealed partial record OcfAgent(
+    string Provider,
+    string Type,
+    ImmutableArray<(string Name, string Value)> Parameters
+)
 {
     /// <summary><c>OCF_ROOT</c>.</summary>
     public const string Root = "/usr/lib/ocf";
@@ -24,7 +28,8 @@ public sealed partial record OcfAgent(string Provider, string Type, ImmutableArr
     public static bool IsMeantBy(string script) => script.StartsWith(Prefix, StringComparison.Ordinal);
 
     /// <summary>Null if the script is not an OCF agent, or if it has a <see cref="Fault"/>.</summary>
-    public static OcfAgent? Of(string script) => IsMeantBy(script) && Read(script, out var agent) is null ? agent : null;
+    public static OcfAgent? Of(string script) =>
+        IsMeantBy(script) && Read(script, out var agent) is null ? agent : null;
 
     /// <summary>What is wrong with the value of a <c>resource_script</c> that names an agent; null if nothing is.</summary>
     public static (string What, string Remedy)? Fault(string script) => IsMeantBy(script) ? Read(script, out _) : null;
@@ -32,16 +37,23 @@ public sealed partial record OcfAgent(string Provider, string Type, ImmutableArr
     private static (string What, string Remedy)? Read(string script, out OcfAgent? agent)
     {
         agent = null;
-        if (!ShellWords.TrySplit(script, out var words, out var problem)) return (problem, "close its quotes");
+        if (!ShellWords.TrySplit(script, out var words, out var problem))
+            return (problem, "close its quotes");
         // Pacemaker's own tools write ocf::heartbeat:Dummy as well.
-        if (words[0].Replace("::", ":", StringComparison.Ordinal).Split(':') is not [_, var provider, var type] || !Name().IsMatch(provider) || !Name().IsMatch(type))
+        if (
+            words[0].Replace("::", ":", StringComparison.Ordinal).Split(':') is not [_, var provider, var type]
+            || !Name().IsMatch(provider)
+            || !Name().IsMatch(type)
+        )
             return ($"{words[0]} names no OCF agent", Form);
         var parameters = ImmutableArray.CreateBuilder<(string Name, string Value)>();
         foreach (var word in words.Skip(1))
         {
             var end = word.IndexOf('=', StringComparison.Ordinal);
-            if (end < 0 || !ParameterName().IsMatch(word[..end])) return ($"{word} is not a parameter of {words[0]}", Form);
-            if (parameters.Any(p => p.Name == word[..end])) return ($"the parameter {word[..end]} of {words[0]} is given twice", "remove one of them");
+            if (end < 0 || !ParameterName().IsMatch(word[..end]))
+                return ($"{word} is not a parameter of {words[0]}", Form);
+            if (parameters.Any(p => p.Name == word[..end]))
+                return ($"the parameter {word[..end]} of {words[0]} is given twice", "remove one of them");
             parameters.Add((word[..end], word[(end + 1)..]));
         }
         agent = new OcfAgent(provider, type, parameters.ToImmutable());

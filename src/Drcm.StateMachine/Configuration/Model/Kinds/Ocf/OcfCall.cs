@@ -13,7 +13,8 @@ public static class OcfCall
     public const string Monitor = "monitor";
 
     /// <summary>Variables for every call of every agent.</summary>
-    public static ImmutableArray<string> Common { get; } = [$"OCF_ROOT={OcfAgent.Root}", "OCF_RA_VERSION_MAJOR=1", "OCF_RA_VERSION_MINOR=1"];
+    public static ImmutableArray<string> Common { get; } =
+    [$"OCF_ROOT={OcfAgent.Root}", "OCF_RA_VERSION_MAJOR=1", "OCF_RA_VERSION_MINOR=1"];
 
     /// <returns>Null if agents have no such action.</returns>
     internal static ScriptLine? Of(OcfAgent agent, ScriptedDefinition resource, ScriptAction action)
@@ -25,13 +26,18 @@ public static class OcfCall
             ScriptAction.Watch or ScriptAction.Status => Monitor,
             ScriptAction.CatchUp or ScriptAction.Push => "",
         };
-        if (word.Length == 0) return null;
+        if (word.Length == 0)
+            return null;
         // Agents recognise a probe by its interval of zero.
         var interval = action == ScriptAction.Watch ? KindLayout.Of(resource.Id.Kind).CheckInterval : TimeSpan.Zero;
         return new ScriptLine(agent.Path, word)
         {
             IsOcf = true,
-            Environment = [.. Environment(agent, resource), $"OCF_RESKEY_CRM_meta_interval={interval.TotalMilliseconds.ToString(CultureInfo.InvariantCulture)}"],
+            Environment =
+            [
+                .. Environment(agent, resource),
+                $"OCF_RESKEY_CRM_meta_interval={interval.TotalMilliseconds.ToString(CultureInfo.InvariantCulture)}",
+            ],
         };
     }
 
@@ -44,24 +50,32 @@ public static class OcfCall
     public static ImmutableArray<string> Environment(OcfAgent agent, string name) =>
         Environment(agent, FileName(name), agent.Parameters.Where(p => p.Name != CheckLevel));
 
-    private static ImmutableArray<string> Environment(OcfAgent agent, string instance, IEnumerable<(string Name, string Value)> parameters) =>
-    [
-        .. Common,
-        $"OCF_RESOURCE_PROVIDER={agent.Provider}",
-        $"OCF_RESOURCE_TYPE={agent.Type}",
-        $"OCF_RESOURCE_INSTANCE={instance}",
-        $"{CheckLevel}={agent.Parameters.FirstOrDefault(p => p.Name == CheckLevel).Value ?? "0"}",
-        .. parameters.Select(p => $"OCF_RESKEY_{p.Name}={p.Value}"),
-    ];
+    private static ImmutableArray<string> Environment(
+        OcfAgent agent,
+        string instance,
+        IEnumerable<(string Name, string Value)> parameters
+    ) =>
+        [
+            .. Common,
+            $"OCF_RESOURCE_PROVIDER={agent.Provider}",
+            $"OCF_RESOURCE_TYPE={agent.Type}",
+            $"OCF_RESOURCE_INSTANCE={instance}",
+            $"{CheckLevel}={agent.Parameters.FirstOrDefault(p => p.Name == CheckLevel).Value ?? "0"}",
+            .. parameters.Select(p => $"OCF_RESKEY_{p.Name}={p.Value}"),
+        ];
 
     /// <summary>The parameters from the row's columns and from the agent's own line. If both have the same parameter, the agent's line has
     /// priority.</summary>
     public static IEnumerable<(string Name, string Value)> Parameters(OcfAgent agent, ScriptedDefinition resource) =>
-        resource.AgentParameters.Where(c => agent.Parameters.All(p => p.Name != c.Name)).Concat(agent.Parameters.Where(p => p.Name != CheckLevel));
+        resource
+            .AgentParameters.Where(c => agent.Parameters.All(p => p.Name != c.Name))
+            .Concat(agent.Parameters.Where(p => p.Name != CheckLevel));
 
     /// <summary>Agents use this name for files, and treat the part after a colon as the number of a clone.</summary>
     private static string InstanceOf(ResourceId id) => $"{id.Kind.Word()}-{FileName(id.Nickname)}";
 
     private static string FileName(string nickname) =>
-        string.Concat(nickname.Select(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_' or '.' ? $"{c}" : $"_{(int)c:x}"));
+        string.Concat(
+            nickname.Select(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_' or '.' ? $"{c}" : $"_{(int)c:x}")
+        );
 }

@@ -22,28 +22,37 @@ public static class OcfExit
     public static bool IsDegraded(int code) => code == Degraded;
 
     /// <summary>The meaning of a code, as a clause for people; empty if the code has no meaning of its own.</summary>
-    public static string Words(int code) => code switch
-    {
-        NotValidHere => "a parameter is not valid on this node",
-        NoSuchAction => "the agent has no such action",
-        4 => "not permitted",
-        NotInstalled => "not possible on this node",
-        NotConfigured => "not possible on any node",
-        NotRunning => "not running",
-        8 or 9 or DegradedPromoted => "the agent runs promoted, which drcm does not support",
-        _ => "",
-    };
+    public static string Words(int code) =>
+        code switch
+        {
+            NotValidHere => "a parameter is not valid on this node",
+            NoSuchAction => "the agent has no such action",
+            4 => "not permitted",
+            NotInstalled => "not possible on this node",
+            NotConfigured => "not possible on any node",
+            NotRunning => "not running",
+            8 or 9 or DegradedPromoted => "the agent runs promoted, which drcm does not support",
+            _ => "",
+        };
 
     /// <summary>The explanation of a failure in an agent's output; null if there is none.</summary>
     public static string? Reason(string output) =>
-        output.Split('\n').LastOrDefault(l => l.StartsWith(ReasonMark, StringComparison.Ordinal))?[ReasonMark.Length..].Trim();
+        output
+            .Split('\n')
+            .LastOrDefault(l => l.StartsWith(ReasonMark, StringComparison.Ordinal))
+            ?[ReasonMark.Length..].Trim();
 
     /// <summary>What <see cref="OcfCall.ValidateAll"/> found; null if it found nothing, or if the agent cannot check
     /// its parameters.</summary>
     public static string? WhyNotValid(int code, string output)
     {
-        if (code is 0 or NoSuchAction) return null;
-        var reason = Reason(output) ?? output.Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries).LastOrDefault() ?? "";
+        if (code is 0 or NoSuchAction)
+            return null;
+        var reason = Reason(output)
+            ?? output
+                .Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
+                .LastOrDefault()
+            ?? "";
         return string.Join(": ", new[] { Words(code), reason }.Where(w => w.Length > 0).DefaultIfEmpty($"exit {code}"));
     }
 }

@@ -15,8 +15,14 @@ public sealed record OcfAction(string Name, TimeSpan? Timeout);
 
 /// <summary>What an agent reports about itself (<c>AGENT meta-data</c>).</summary>
 /// <param name="Problem">Why there is no metadata; null if there is.</param>
-public sealed partial record OcfMetadata(string Version, string Short, string Long,
-    ImmutableArray<OcfParameter> Parameters, ImmutableArray<OcfAction> Actions, string? Problem = null)
+public sealed partial record OcfMetadata(
+    string Version,
+    string Short,
+    string Long,
+    ImmutableArray<OcfParameter> Parameters,
+    ImmutableArray<OcfAction> Actions,
+    string? Problem = null
+)
 {
     /// <summary>An agent answers within this time, or counts as broken.</summary>
     public static TimeSpan Timeout { get; } = TimeSpan.FromSeconds(10);
@@ -26,7 +32,12 @@ public sealed partial record OcfMetadata(string Version, string Short, string Lo
     /// <summary>The largest agent of the package resource-agents prints 13 KB.</summary>
     private const int CharsMax = 1024 * 1024;
 
-    private static readonly XmlReaderSettings Settings = new() { DtdProcessing = DtdProcessing.Ignore, XmlResolver = null, MaxCharactersInDocument = CharsMax };
+    private static readonly XmlReaderSettings Settings = new()
+    {
+        DtdProcessing = DtdProcessing.Ignore,
+        XmlResolver = null,
+        MaxCharactersInDocument = CharsMax,
+    };
 
     /// <summary>Agents that can be promoted, but do all their work without it.</summary>
     private static readonly ImmutableArray<string> RunPlain = ["SAPInstance", "db2", "mysql", "pgsql", "redis"];
@@ -37,9 +48,14 @@ public sealed partial record OcfMetadata(string Version, string Short, string Lo
     /// <param name="output">What it printed; warnings may stand before and after the metadata.</param>
     public static OcfMetadata Read(int? exitCode, string output)
     {
-        if (exitCode is null) return None($"did not print its metadata within {Timeout.TotalSeconds:0} s");
-        var (begin, end) = (output.IndexOf($"<{Root}", StringComparison.Ordinal), output.LastIndexOf($"</{Root}>", StringComparison.Ordinal));
-        if (begin < 0 || end < begin) return None($"prints no metadata (exit {exitCode})");
+        if (exitCode is null)
+            return None($"did not print its metadata within {Timeout.TotalSeconds:0} s");
+        var (begin, end) = (
+            output.IndexOf($"<{Root}", StringComparison.Ordinal),
+            output.LastIndexOf($"</{Root}>", StringComparison.Ordinal)
+        );
+        if (begin < 0 || end < begin)
+            return None($"prints no metadata (exit {exitCode})");
         try
         {
             using var reader = XmlReader.Create(new StringReader(output[begin..(end + Root.Length + 3)]), Settings);
@@ -58,16 +74,29 @@ public sealed partial record OcfMetadata(string Version, string Short, string Lo
     /// <param name="type">The agent's type.</param>
     public bool NeedsPromotion(string type) => Actions.Any(a => a.Name == "promote") && !RunPlain.Contains(type);
 
-    private static OcfMetadata Read(XElement agent) => new(
-        agent.Attribute("version")?.Value ?? Text(agent, "version"), Text(agent, "shortdesc"), Text(agent, "longdesc"),
-        [
-            .. from parameter in agent.Descendants("parameter")
-               let content = parameter.Element("content")
-               select new OcfParameter(
-                   Name(parameter), content?.Attribute("type")?.Value ?? "string", content?.Attribute("default")?.Value ?? "", parameter.Attribute("required")?.Value is "1" or "true",
-                   Text(parameter, "shortdesc"), Text(parameter, "longdesc")),
-        ],
-        [.. agent.Descendants("action").Select(a => new OcfAction(Name(a), Time(a.Attribute("timeout")?.Value ?? "")))]);
+    private static OcfMetadata Read(XElement agent) =>
+        new(
+            agent.Attribute("version")?.Value ?? Text(agent, "version"),
+            Text(agent, "shortdesc"),
+            Text(agent, "longdesc"),
+            [
+                .. from parameter in agent.Descendants("parameter")
+                let content = parameter.Element("content")
+                select new OcfParameter(
+                    Name(parameter),
+                    content?.Attribute("type")?.Value ?? "string",
+                    content?.Attribute("default")?.Value ?? "",
+                    parameter.Attribute("required")?.Value is "1" or "true",
+                    Text(parameter, "shortdesc"),
+                    Text(parameter, "longdesc")
+                ),
+            ],
+            [
+                .. agent
+                    .Descendants("action")
+                    .Select(a => new OcfAction(Name(a), Time(a.Attribute("timeout")?.Value ?? ""))),
+            ]
+        );
 
     private static string Name(XElement element) => element.Attribute("name")?.Value ?? "";
 
@@ -75,13 +104,19 @@ public sealed partial record OcfMetadata(string Version, string Short, string Lo
     private static string Text(XElement parent, string name)
     {
         var lines = string.Join('\n', (parent.Element(name)?.Value ?? "").Split('\n', StringSplitOptions.TrimEntries));
-        return string.Join("\n\n", lines.Split("\n\n", StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries).Select(p => BrokenLine().Replace(p, " ")));
+        return string.Join(
+            "\n\n",
+            lines
+                .Split("\n\n", StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
+                .Select(p => BrokenLine().Replace(p, " "))
+        );
     }
 
     private static TimeSpan? Time(string text)
     {
         var digits = text.TakeWhile(char.IsAsciiDigit).Count();
-        if (!int.TryParse(text[..digits], out var number) || number == 0) return null;
+        if (!int.TryParse(text[..digits], out var number) || number == 0)
+            return null;
         return text[digits..].Trim() switch
         {
             "" or "s" or "sec" => TimeSpan.FromSeconds(number),

@@ -2,17 +2,32 @@ namespace Drcm.StateMachine.Configuration.Model;
 
 public sealed record ServiceDefinition : ScriptedDefinition
 {
-    internal static KindLayout Layout => new()
-    {
-        Kind = ResourceKind.Service, Level = FeatureLevel.First, Word = "service", LogFile = "service_resource.log", StartOrder = 3, Section = "CM_SERVICES",
-        HomeKey = "node_services", BackupKey = "node_backup_services", CheckKey = "services_check", CheckInterval = TimeSpan.FromSeconds(30),
-        Fields = ["nickname", "service_name", "resource_script"],
-        Remark = "A service. service_name: its systemd unit, or the first argument of a script of your own.",
-        IsKeptBy = n => n.KeepServices,
-        Read = (id, v) => new ServiceDefinition { Id = id, ServiceName = v[1], Script = v[2] },
-        Example = "web, httpd, /etc/drcm/resources/service.sh",
-        StandIn = s => [s.Name, s.Script],
-    };
+    internal static KindLayout Layout =>
+        new()
+        {
+            Kind = ResourceKind.Service,
+            Level = FeatureLevel.First,
+            Word = "service",
+            LogFile = "service_resource.log",
+            StartOrder = 3,
+            Section = "CM_SERVICES",
+            HomeKey = "node_services",
+            BackupKey = "node_backup_services",
+            CheckKey = "services_check",
+            CheckInterval = TimeSpan.FromSeconds(30),
+            Fields = ["nickname", "service_name", "resource_script"],
+            Remark = "A service. service_name: its systemd unit, or the first argument of a script of your own.",
+            IsKeptBy = n => n.KeepServices,
+            Read = (id, v) =>
+                new ServiceDefinition
+                {
+                    Id = id,
+                    ServiceName = v[1],
+                    Script = v[2],
+                },
+            Example = "web, httpd, /etc/drcm/resources/service.sh",
+            StandIn = s => [s.Name, s.Script],
+        };
 
     public required string ServiceName { get; init; }
 
@@ -39,8 +54,11 @@ public sealed record ServiceDefinition : ScriptedDefinition
     public override bool IsAnotherThan(ResourceDefinition row) => Identity != row.Identity;
 
     internal override IEnumerable<(string Text, string Why)> HostLines(IHostFacts host) =>
-        (host.ShowUnit(ServiceName) ?? "").Split('\n', StringSplitOptions.RemoveEmptyEntries)
-            .Select(l => (l, $"{l[..Math.Max(0, l.IndexOf('=', StringComparison.Ordinal))]} of the unit {ServiceName}"));
+        (host.ShowUnit(ServiceName) ?? "")
+            .Split('\n', StringSplitOptions.RemoveEmptyEntries)
+            .Select(l =>
+                (l, $"{l[..Math.Max(0, l.IndexOf('=', StringComparison.Ordinal))]} of the unit {ServiceName}")
+            );
 }
 
 /// <summary>What drcm does with a service that was started without drcm on a node that it is not assigned to.</summary>

@@ -39,7 +39,10 @@ public sealed class DatabaseSearchTests
         GiveAway(directory, data);
         directory.Write("data/PG_VERSION", $"{Version}\n");
         directory.Make($"{Version}/main");
-        directory.Write($"{Version}/main/postgresql.conf", $"data_directory = '{data}' # here\nport = 5433\nhba_file = '/a/pg_hba.conf'\nwork_mem = 1 oops\n");
+        directory.Write(
+            $"{Version}/main/postgresql.conf",
+            $"data_directory = '{data}' # here\nport = 5433\nhba_file = '/a/pg_hba.conf'\nwork_mem = 1 oops\n"
+        );
 
         var files = await new DatabaseSearch(directory.Root).FindAsync($"{Version}/main", None);
 
@@ -54,8 +57,9 @@ public sealed class DatabaseSearchTests
         directory.Write("PG_VERSION", "15\n");
         directory.Write("postgresql.conf", "");
 
-        var refused = await Assert.ThrowsAsync<DatabaseException>(
-            () => new DatabaseSearch().FindAsync(directory.Root, None));
+        var refused = await Assert.ThrowsAsync<DatabaseException>(() =>
+            new DatabaseSearch().FindAsync(directory.Root, None)
+        );
 
         Assert.StartsWith($"{directory.Root} belongs to root", refused.Message, StringComparison.Ordinal);
     }
@@ -77,7 +81,9 @@ public sealed class DatabaseSearchTests
         }
         var place = cluster.StartsWith('/') ? directory.Root + cluster : cluster;
 
-        var refused = await Assert.ThrowsAsync<DatabaseException>(() => new DatabaseSearch(directory.Root).FindAsync(place, None));
+        var refused = await Assert.ThrowsAsync<DatabaseException>(() =>
+            new DatabaseSearch(directory.Root).FindAsync(place, None)
+        );
 
         Assert.Contains(expected, refused.Message, StringComparison.Ordinal);
     }
@@ -85,6 +91,7 @@ public sealed class DatabaseSearchTests
     private static void GiveAway(TemporaryDirectory directory, string data)
     {
         using var model = TestDatabase.NewDirectory();
-        foreach (var folder in (string[])[directory.Root, data]) FileOwner.Give(folder, FileOwner.Of(model.Root));
+        foreach (var folder in (string[])[directory.Root, data])
+            FileOwner.Give(folder, FileOwner.Of(model.Root));
     }
 }

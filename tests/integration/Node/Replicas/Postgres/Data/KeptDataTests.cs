@@ -29,29 +29,42 @@ public sealed class KeptDataTests : IDisposable
     [Fact]
     public void Migrate_RecordOfAnEarlierRelease_FormerDataLoseTheirTimerAndWorkFoldersStay()
     {
-        string Line(string name, long end) => OwnFolder.At(Make(name), null) is var folder
-            ? $"{folder.Inode} {folder.Birth} {end} {Uri.EscapeDataString(folder.Path)}"
-            : "";
+        string Line(string name, long end) =>
+            OwnFolder.At(Make(name), null) is var folder
+                ? $"{folder.Inode} {folder.Birth} {end} {Uri.EscapeDataString(folder.Path)}"
+                : "";
         var (past, future) = (Now.ToUnixTimeSeconds() - 1, Now.ToUnixTimeSeconds() + 1);
-        var record = _directory.Write("shop@folders", string.Join('\n', (string[])
-        [
-            $"{Line(Replaced, past)} {Line("wal.replaced-20260101-000000", past)}",
-            Line("main.diverged-2-30000A0", future), Line("main.unarchived-3", future),
-            Line("main.restored", future), Line("main.copy-20260101-000000", 0),
-            $"1 1 {future} {Uri.EscapeDataString($"/not/mounted/{Replaced}")}",
-        ]));
+        var record = _directory.Write(
+            "shop@folders",
+            string.Join(
+                '\n',
+                (string[])
+                    [
+                        $"{Line(Replaced, past)} {Line("wal.replaced-20260101-000000", past)}",
+                        Line("main.diverged-2-30000A0", future),
+                        Line("main.unarchived-3", future),
+                        Line("main.restored", future),
+                        Line("main.copy-20260101-000000", 0),
+                        $"1 1 {future} {Uri.EscapeDataString($"/not/mounted/{Replaced}")}",
+                    ]
+            )
+        );
 
         KeptData.Migrate(_context.Safety, record, Now);
         KeptData.Migrate(_context.Safety, record, Now);
 
         var kept = new DataSafety(_directory.Root).All;
         Assert.Equal(
-            [Replaced, "main.diverged-2-30000A0", "main.unarchived-3"], kept.Select(i => Path.GetFileName(i.Path)));
+            [Replaced, "main.diverged-2-30000A0", "main.unarchived-3"],
+            kept.Select(i => Path.GetFileName(i.Path))
+        );
         Assert.All(kept, item => Assert.Equal(("postgres:shop", null), (item.Subject, item.Until)));
         Assert.Equal(_directory["wal.replaced-20260101-000000"], Assert.Single(kept[0].Parts).Path);
         Assert.Contains("mounted", File.ReadAllText(_directory[DataSafety.FileName]), StringComparison.Ordinal);
         Assert.Equal(
-            ["main.restored", "main.copy-20260101-000000"], _context.Folders.All.Select(f => Path.GetFileName(f.Path)));
+            ["main.restored", "main.copy-20260101-000000"],
+            _context.Folders.All.Select(f => Path.GetFileName(f.Path))
+        );
     }
 
     [Fact]
@@ -72,10 +85,13 @@ public sealed class KeptDataTests : IDisposable
     {
         string[] folders =
         [
-            Make("main.copy-20260101-000000"), Make("main.old"), Make($"{Replaced}.mine"),
+            Make("main.copy-20260101-000000"),
+            Make("main.old"),
+            Make($"{Replaced}.mine"),
             _context.Folders.Make(_directory["main.copy-20260102-000000"]),
         ];
-        foreach (var folder in folders) File.WriteAllText($"{folder}/PG_VERSION", "15");
+        foreach (var folder in folders)
+            File.WriteAllText($"{folder}/PG_VERSION", "15");
 
         KeptData.SetAsideUnrecorded(_context);
 

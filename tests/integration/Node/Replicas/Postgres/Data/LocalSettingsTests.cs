@@ -17,7 +17,8 @@ public sealed class LocalSettingsTests
         directory.Make("data");
         var settings = directory.Write("data/postgresql.conf", "of this node");
         var files = new DatabaseFiles(directory["data"], settings, "", 0, FileOwner.Of(directory.Root), "");
-        if (isUntouched) File.WriteAllText(files.Untouched, "");
+        if (isUntouched)
+            File.WriteAllText(files.Untouched, "");
         var local = new LocalSettings(files, new OwnFolders(directory["record"], files.Owner, _ => { }));
 
         local.Save();
@@ -35,7 +36,14 @@ public sealed class LocalSettingsTests
     {
         using var directory = new TemporaryDirectory();
         directory.Make("data");
-        var files = new DatabaseFiles(directory["data"], directory.Write("data/server.key", "mine"), "", 0, FileOwner.Of(directory.Root), "");
+        var files = new DatabaseFiles(
+            directory["data"],
+            directory.Write("data/server.key", "mine"),
+            "",
+            0,
+            FileOwner.Of(directory.Root),
+            ""
+        );
         var folders = new OwnFolders(directory["record"], files.Owner, _ => { });
         new LocalSettings(files, folders).Save();
         var moved = new LocalSettings(files with { Data = directory.Make("moved") }, folders);

@@ -61,7 +61,8 @@ public sealed class OwnFoldersTests : IDisposable
     {
         var (data, wal) = (_directory.Make("main kept"), _directory.Make("wal kept"));
         Folders.Record(data, DateTimeOffset.UtcNow, wal);
-        if (isRenamed) Directory.Move(data, _directory["mine"]);
+        if (isRenamed)
+            Directory.Move(data, _directory["mine"]);
 
         Folders.Remove(_ => true);
 
@@ -75,8 +76,10 @@ public sealed class OwnFoldersTests : IDisposable
         string[] parts = [_directory.Make("wal kept"), _directory.Make("one kept"), _directory.Make("two kept")];
         Folders.Record(_directory.Make("main kept"), DateTimeOffset.UtcNow, parts);
 
-        new OwnFolders(_directory["record"], FileOwner.Of(_directory.Root), _deleted.Add) { Linked = () => [parts[2]] }
-            .Remove(_ => true);
+        new OwnFolders(_directory["record"], FileOwner.Of(_directory.Root), _deleted.Add)
+        {
+            Linked = () => [parts[2]],
+        }.Remove(_ => true);
 
         Assert.Empty(_deleted);
         Folders.Remove(_ => true);
@@ -89,13 +92,21 @@ public sealed class OwnFoldersTests : IDisposable
     {
         Assert.SkipUnless(Environment.IsPrivilegedProcess, "only root can mount");
         var own = Folders.Make(_directory["main kept"]);
-        await using var disk = await SmallDisk.MountAsync(Path.Combine(own, "base/disk"), 1, TestContext.Current.CancellationToken);
+        await using var disk = await SmallDisk.MountAsync(
+            Path.Combine(own, "base/disk"),
+            1,
+            TestContext.Current.CancellationToken
+        );
         _directory.Write("main kept/base/disk/table", "");
 
         Folders.Remove(_ => true);
 
         Assert.True(File.Exists(_directory["main kept/base/disk/table"]));
-        Assert.StartsWith($"{own}/base/disk is a mount point", BaseBackup.WhyNotExchangeable(new DatabaseFiles(own, "", "", 0, FileOwner.Of(own), "")), StringComparison.Ordinal);
+        Assert.StartsWith(
+            $"{own}/base/disk is a mount point",
+            BaseBackup.WhyNotExchangeable(new DatabaseFiles(own, "", "", 0, FileOwner.Of(own), "")),
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]

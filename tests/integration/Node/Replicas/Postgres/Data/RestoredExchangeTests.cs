@@ -20,13 +20,24 @@ public sealed class RestoredExchangeTests
         var (data, restored, node) = (own.Files.Data, $"{own.Files.Data}.restored", new NodeId("n1"));
         own.Files.Owner.Do(() => File.WriteAllText($"{Directory.CreateDirectory(restored)}/rows", "restored"));
         var context = new ReplicaContext(
-            "shop", own.Files, new ReplicaStateFile(own.Beside("copy"), node), _ => own.Address, TimeSpan.Zero, _ => { });
+            "shop",
+            own.Files,
+            new ReplicaStateFile(own.Beside("copy"), node),
+            _ => own.Address,
+            TimeSpan.Zero,
+            _ => { }
+        );
         var exchange = new RestoredExchange(context);
         var loss = new Promotion(new LogIndex(1), node, exchange.Offer(restored), new WalEnd(1, 0));
         await own.Server.StopAsync(TestContext.Current.CancellationToken);
-        if (wasInterrupted) await SiblingFolders.SwapAsync(own.Files.Owner, data, restored);
+        if (wasInterrupted)
+            await SiblingFolders.SwapAsync(own.Files.Owner, data, restored);
 
-        await exchange.RunAsync(new DetachReplica(loss.At) { Loss = loss }, new(), TestContext.Current.CancellationToken);
+        await exchange.RunAsync(
+            new DetachReplica(loss.At) { Loss = loss },
+            new(),
+            TestContext.Current.CancellationToken
+        );
 
         Assert.True(File.Exists($"{data}/rows"));
         var former = Assert.Single(Directory.GetDirectories(Path.GetDirectoryName(data)!, $"*{KeptData.Replaced}*"));

@@ -46,8 +46,9 @@ public sealed class RootWorkTests : IDisposable
         var memory = new ReplicaStateFile(own.Beside("copy"), new NodeId("n2"));
         var context = new ReplicaContext("shop", own.Files, memory, _ => primary.Address, TimeSpan.Zero, _ => { });
 
-        var refusal = await Assert.ThrowsAsync<DatabaseException>(
-            () => new BaseBackup(context).CopyAsync(primary.Address, _ => { }, Test));
+        var refusal = await Assert.ThrowsAsync<DatabaseException>(() =>
+            new BaseBackup(context).CopyAsync(primary.Address, _ => { }, Test)
+        );
 
         Assert.Contains($"{Site} does not belong to", refusal.Message, StringComparison.Ordinal);
         AssertUntouched();

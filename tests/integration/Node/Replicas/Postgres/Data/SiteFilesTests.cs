@@ -31,7 +31,8 @@ public sealed class SiteFilesTests
         own.Files.Owner.Do(() =>
         {
             Directory.CreateSymbolicLink(own.Files.Wal, wal);
-            foreach (var ending in folders) Write($"{data}.{ending}/postgresql.auto.conf", "mine");
+            foreach (var ending in folders)
+                Write($"{data}.{ending}/postgresql.auto.conf", "mine");
             foreach (var (database, text) in new[] { (primary, "of the primary"), (own, "mine") })
             {
                 Write($"{database.Files.Data}/conf.d/host.conf", text);
@@ -40,12 +41,15 @@ public sealed class SiteFilesTests
         });
         await File.WriteAllTextAsync($"{data}/of-root", "mine", TestContext.Current.CancellationToken);
         await UseAsync(own);
-        foreach (var folder in folders.Select(f => $"{data}.{f}").Append(data)) Directory.SetLastWriteTimeUtc(folder, DateTime.UtcNow.AddDays(-30));
+        foreach (var folder in folders.Select(f => $"{data}.{f}").Append(data))
+            Directory.SetLastWriteTimeUtc(folder, DateTime.UtcNow.AddDays(-30));
 
         var context = await FollowAsync(own, primary);
 
         Assert.All(folders, ending => Assert.Equal("mine", File.ReadAllText($"{data}.{ending}/postgresql.auto.conf")));
-        Assert.All((string[])["conf.d/host.conf", "server.key"], name => Assert.Equal("mine", File.ReadAllText($"{data}/{name}")));
+        Assert.All((string[])["conf.d/host.conf", "server.key"], name =>
+            Assert.Equal("mine", File.ReadAllText($"{data}/{name}"))
+        );
         Assert.Equal(Posix.EffectiveUser(), FileFacts.Of($"{data}/of-root")?.User);
         Assert.Equal(wal, FileFacts.RealPath(own.Files.Wal));
         var kept = Assert.Single(context.Safety.All);
@@ -77,12 +81,27 @@ public sealed class SiteFilesTests
         await using var primary = await TestDatabase.MakePrimaryAsync();
         await using var own = await TestDatabase.MakeAsync();
         File.SetUnixFileMode(own.Files.Data, (UnixFileMode)0b111_101_000);
-        await File.AppendAllTextAsync($"{own.Files.Data}/postgresql.auto.conf", "restore_command = 'false'\n", TestContext.Current.CancellationToken);
+        await File.AppendAllTextAsync(
+            $"{own.Files.Data}/postgresql.auto.conf",
+            "restore_command = 'false'\n",
+            TestContext.Current.CancellationToken
+        );
 
         await FollowAsync(own, primary);
 
-        string[] paths = [own.Files.Data, own.Files.OwnSettings, own.Files.OwnAccess, own.Files.StandbySignal, $"{own.Files.Data}/postgresql.auto.conf", own.Files.OwnPassword];
-        Assert.Equal([own.Files.OwnPassword], paths.Where(p => !File.GetUnixFileMode(p).HasFlag(UnixFileMode.GroupRead)));
+        string[] paths =
+        [
+            own.Files.Data,
+            own.Files.OwnSettings,
+            own.Files.OwnAccess,
+            own.Files.StandbySignal,
+            $"{own.Files.Data}/postgresql.auto.conf",
+            own.Files.OwnPassword,
+        ];
+        Assert.Equal(
+            [own.Files.OwnPassword],
+            paths.Where(p => !File.GetUnixFileMode(p).HasFlag(UnixFileMode.GroupRead))
+        );
     }
 
     [Fact]
@@ -103,7 +122,10 @@ public sealed class SiteFilesTests
         var kept = Assert.Single(context.Safety.All);
         Assert.NotEmpty(Directory.GetFiles($"{kept.Path}/pg_wal", "0*"));
         Assert.Null(await context.RemoveKeptAsync());
-        Assert.Equal([$"{wal}/dumps", FileFacts.RealPath(own.Files.Wal)], Directory.GetFileSystemEntries(wal).Order(StringComparer.Ordinal));
+        Assert.Equal(
+            [$"{wal}/dumps", FileFacts.RealPath(own.Files.Wal)],
+            Directory.GetFileSystemEntries(wal).Order(StringComparer.Ordinal)
+        );
     }
 
     [Fact]
@@ -133,7 +155,10 @@ public sealed class SiteFilesTests
 
         await FollowAsync(own, primary);
 
-        Assert.Equal("7", await AskKeptAsync(own, Assert.Single(own.Siblings(KeptData.Replaced)), "select i from public.t"));
+        Assert.Equal(
+            "7",
+            await AskKeptAsync(own, Assert.Single(own.Siblings(KeptData.Replaced)), "select i from public.t")
+        );
     }
 
     [Fact]
@@ -196,10 +221,21 @@ public sealed class SiteFilesTests
         File.WriteAllText(path, text);
     }
 
-    private static Follow FollowOrder() => new(Begin, new NodeId("n1")) { History = [new Promotion(Begin, new NodeId("n1"), "first", new WalEnd(1, long.MaxValue))] };
+    private static Follow FollowOrder() =>
+        new(Begin, new NodeId("n1"))
+        {
+            History = [new Promotion(Begin, new NodeId("n1"), "first", new WalEnd(1, long.MaxValue))],
+        };
 
-    private ReplicaContext SiteOf(TestDatabase own, TestDatabase primary) => new(
-        "shop", own.Files, new ReplicaStateFile(own.Beside("copy"), new NodeId("n2")), _ => primary.Address, TimeSpan.FromSeconds(3), _notices.Enqueue);
+    private ReplicaContext SiteOf(TestDatabase own, TestDatabase primary) =>
+        new(
+            "shop",
+            own.Files,
+            new ReplicaStateFile(own.Beside("copy"), new NodeId("n2")),
+            _ => primary.Address,
+            TimeSpan.FromSeconds(3),
+            _notices.Enqueue
+        );
 
     private async Task<ReplicaContext> FollowAsync(TestDatabase own, TestDatabase primary)
     {

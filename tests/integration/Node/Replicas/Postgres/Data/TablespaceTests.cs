@@ -17,10 +17,11 @@ public sealed class TablespaceTests
 
     private static readonly NodeId Primary = new("n1");
 
-    private static Follow Order => new(new LogIndex(1), Primary)
-    {
-        History = [new Promotion(new LogIndex(1), Primary, "first", new WalEnd(1, long.MaxValue))],
-    };
+    private static Follow Order =>
+        new(new LogIndex(1), Primary)
+        {
+            History = [new Promotion(new LogIndex(1), Primary, "first", new WalEnd(1, long.MaxValue))],
+        };
 
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
@@ -70,7 +71,11 @@ public sealed class TablespaceTests
         Directory.Move(location, own.Beside("away"));
 
         await driver.UntilAsync(r => r is { IsUnable: true, LacksTablespace: true } && driver.Server is null);
-        Assert.StartsWith($"the tablespace in {location} is missing; mount", driver.Problem(), StringComparison.Ordinal);
+        Assert.StartsWith(
+            $"the tablespace in {location} is missing; mount",
+            driver.Problem(),
+            StringComparison.Ordinal
+        );
         await Assert.ThrowsAsync<DatabaseException>(() => own.Server.StartAsync(Test));
         await primary.AskAsync("insert into fast values (2)");
         Directory.Move(own.Beside("away"), location);
@@ -93,8 +98,9 @@ public sealed class TablespaceTests
         Directory.Move(await AddAsync(primary, "space", row: 1), primary.Beside("away"));
 
         await driver.UntilAsync(r => r is { Role: ReplicaRole.Primary, IsUnable: true, LacksTablespace: true });
-        var refusal = await Assert.ThrowsAsync<DatabaseException>(
-            () => new BaseBackup(SiteOf(own, primary)).CopyAsync(primary.Address, _ => { }, Test));
+        var refusal = await Assert.ThrowsAsync<DatabaseException>(() =>
+            new BaseBackup(SiteOf(own, primary)).CopyAsync(primary.Address, _ => { }, Test)
+        );
         Assert.StartsWith("the primary lacks its tablespace", refusal.Message, StringComparison.Ordinal);
     }
 
@@ -149,9 +155,15 @@ public sealed class TablespaceTests
         return place;
     }
 
-    private static ReplicaContext SiteOf(TestDatabase own, TestDatabase primary) => new(
-        "shop", own.Files, new ReplicaStateFile(own.Beside("copy"), new NodeId("n2")), _ => primary.Address,
-        TimeSpan.FromSeconds(3), TestContext.Current.SendDiagnosticMessage);
+    private static ReplicaContext SiteOf(TestDatabase own, TestDatabase primary) =>
+        new(
+            "shop",
+            own.Files,
+            new ReplicaStateFile(own.Beside("copy"), new NodeId("n2")),
+            _ => primary.Address,
+            TimeSpan.FromSeconds(3),
+            TestContext.Current.SendDiagnosticMessage
+        );
 
     /// <summary>Runs kept data in the place of the present ones.</summary>
     private static async Task<string?> AskKeptAsync(TestDatabase database, KeptItem kept)

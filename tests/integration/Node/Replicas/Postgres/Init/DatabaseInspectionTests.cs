@@ -23,7 +23,11 @@ public sealed class DatabaseInspectionTests
 
         var refused = await Assert.ThrowsAsync<DatabaseException>(() => TakeAsync(database));
 
-        Assert.EndsWith($"(CREATE ROLE \"{database.Files.Owner.Name}\" SUPERUSER LOGIN)", refused.Message, StringComparison.Ordinal);
+        Assert.EndsWith(
+            $"(CREATE ROLE \"{database.Files.Owner.Name}\" SUPERUSER LOGIN)",
+            refused.Message,
+            StringComparison.Ordinal
+        );
     }
 
     /// <summary>The role that drcm has made comes back with a restore or a major upgrade.</summary>
@@ -37,7 +41,8 @@ public sealed class DatabaseInspectionTests
         Assert.Single((await TakeAsync(database)).Problems, IsAboutTheRole);
 
         await database.AskAsync("alter role drcm rename to application");
-        await using (var session = await database.OpenAsync()) await NodeRole.EnsureAsync(session, "of a former key", Test);
+        await using (var session = await database.OpenAsync())
+            await NodeRole.EnsureAsync(session, "of a former key", Test);
         Assert.DoesNotContain((await TakeAsync(database)).Problems, IsAboutTheRole);
     }
 
@@ -49,8 +54,12 @@ public sealed class DatabaseInspectionTests
         await database.StartPlainAsync();
         await using var disk = await SmallDisk.MountAsync($"{database.Files.Data}/backups", 1, Test);
 
-        Assert.Contains(
-            (await TakeAsync(database)).Warnings, w => w.Contains($"n1 cannot return by itself: {database.Files.Data}/backups is a mount point", StringComparison.Ordinal));
+        Assert.Contains((await TakeAsync(database)).Warnings, w =>
+            w.Contains(
+                $"n1 cannot return by itself: {database.Files.Data}/backups is a mount point",
+                StringComparison.Ordinal
+            )
+        );
     }
 
     /// <summary>The node was off while the row of the earlier database was removed, or a replica was started as a primary.</summary>
@@ -65,7 +74,11 @@ public sealed class DatabaseInspectionTests
 
         await File.WriteAllTextAsync(Path.Combine(database.Files.Data, file), "", Test);
 
-        Assert.Contains(problem, Assert.Single((await TakeAsync(database)).Problems.Except(before)), StringComparison.Ordinal);
+        Assert.Contains(
+            problem,
+            Assert.Single((await TakeAsync(database)).Problems.Except(before)),
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]
@@ -75,15 +88,25 @@ public sealed class DatabaseInspectionTests
         database.Listen();
         await database.StartPlainAsync();
 
-        Assert.Contains(
-            (await TakeAsync(database)).Problems,
-            p => p.EndsWith("or it refuses the clients of 192.0.2.50", StringComparison.Ordinal));
+        Assert.Contains((await TakeAsync(database)).Problems, p =>
+            p.EndsWith("or it refuses the clients of 192.0.2.50", StringComparison.Ordinal)
+        );
     }
 
-    private static bool IsAboutTheRole(string problem) => problem.Contains("ALTER ROLE drcm RENAME TO", StringComparison.Ordinal);
+    private static bool IsAboutTheRole(string problem) =>
+        problem.Contains("ALTER ROLE drcm RENAME TO", StringComparison.Ordinal);
 
-    private static Task<DatabaseInspection> TakeAsync(TestDatabase database) => DatabaseInspection.TakeAsync(
-        "n1",
-        new PostgresDefinition { Id = new ResourceId(ResourceKind.Postgres, "shop"), Cluster = database.Files.Data },
-        "192.0.2.1", [new ClientAddress("192.0.2.50", IsCertain: true)], 3, Test);
+    private static Task<DatabaseInspection> TakeAsync(TestDatabase database) =>
+        DatabaseInspection.TakeAsync(
+            "n1",
+            new PostgresDefinition
+            {
+                Id = new ResourceId(ResourceKind.Postgres, "shop"),
+                Cluster = database.Files.Data,
+            },
+            "192.0.2.1",
+            [new ClientAddress("192.0.2.50", IsCertain: true)],
+            3,
+            Test
+        );
 }

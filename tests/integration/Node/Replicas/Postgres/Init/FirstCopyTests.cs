@@ -28,8 +28,10 @@ public sealed class FirstCopyTests : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        foreach (var driver in _drivers) await driver.DisposeAsync();
-        foreach (var database in _databases.Values) await database.DisposeAsync();
+        foreach (var driver in _drivers)
+            await driver.DisposeAsync();
+        foreach (var database in _databases.Values)
+            await database.DisposeAsync();
     }
 
     [Fact]
@@ -46,7 +48,11 @@ public sealed class FirstCopyTests : IAsyncDisposable
     {
         await BeginAsync();
         var second = await MakeAsync(Second);
-        await File.AppendAllTextAsync(second.Files.Settings, $"archive_mode = on\narchive_command = 'touch {second.Beside("archived")}'\n", Test);
+        await File.AppendAllTextAsync(
+            second.Files.Settings,
+            $"archive_mode = on\narchive_command = 'touch {second.Beside("archived")}'\n",
+            Test
+        );
         await second.StartPlainAsync();
         // Autovacuum does that in its first minutes. Long statistics take numbers as objects do.
         await second.AskAsync("analyze");
@@ -87,7 +93,9 @@ public sealed class FirstCopyTests : IAsyncDisposable
         await FollowAsync();
 
         await second.UntilAsync(Rows, "1");
-        var kept = Assert.Single(Directory.GetDirectories(Path.GetDirectoryName(second.Files.Data)!, "data.replaced-*"));
+        var kept = Assert.Single(
+            Directory.GetDirectories(Path.GetDirectoryName(second.Files.Data)!, "data.replaced-*")
+        );
         Assert.True(StoredData.HasUserData(second.Files with { Data = kept }), "the table is not there");
         var item = Assert.Single(second.Kept());
         Assert.Equal(("postgres:shop", kept, null), (item.Subject, item.Path, item.Until));
@@ -116,14 +124,20 @@ public sealed class FirstCopyTests : IAsyncDisposable
         var report = await FollowAsync();
 
         Assert.Equal(name, report.Copy);
-        Assert.Contains(_notices, n => n.EndsWith("because drcm decides it: primary_conninfo", StringComparison.Ordinal));
+        Assert.Contains(_notices, n =>
+            n.EndsWith("because drcm decides it: primary_conninfo", StringComparison.Ordinal)
+        );
     }
 
     [Fact]
     public async Task Promote_FormerManagerLetCommitsWaitForItsStandbys_TheyWaitForThoseOfDrcm()
     {
         var first = await MakeAsync(First);
-        await File.AppendAllTextAsync(AutomaticSettings(first), "synchronous_standby_names = 'ANY 1 (of_the_manager)'\n", Test);
+        await File.AppendAllTextAsync(
+            AutomaticSettings(first),
+            "synchronous_standby_names = 'ANY 1 (of_the_manager)'\n",
+            Test
+        );
         await first.StartPlainAsync();
 
         await PromoteAsync();
@@ -143,9 +157,14 @@ public sealed class FirstCopyTests : IAsyncDisposable
         _drivers.Remove(driver);
         await driver.DisposeAsync();
         _databases[Second].Kill();
-        await File.AppendAllTextAsync(first.Files.Settings, "max_wal_size = '32MB'\nmin_wal_size = '32MB'\nwal_keep_size = 0\n", Test);
+        await File.AppendAllTextAsync(
+            first.Files.Settings,
+            "max_wal_size = '32MB'\nmin_wal_size = '32MB'\nwal_keep_size = 0\n",
+            Test
+        );
         await first.AskAsync("select pg_reload_conf()");
-        for (var i = 0; i < 4; i++) await first.AskAsync("insert into t values (2); select pg_switch_wal(); checkpoint");
+        for (var i = 0; i < 4; i++)
+            await first.AskAsync("insert into t values (2); select pg_switch_wal(); checkpoint");
 
         var report = await FollowAsync();
 
@@ -161,18 +180,32 @@ public sealed class FirstCopyTests : IAsyncDisposable
         await FollowAsync();
 
         _password = "second";
-        await Wait.UntilAsync(() => File.ReadAllText(second.Files.OwnPassword).Contains(_password, StringComparison.Ordinal), Test);
-        await first.UntilAsync("select (rolpassword = $$" + NodeRole.VerifierOf(_password) + "$$)::text from pg_authid where rolname = 'drcm'", "true");
+        await Wait.UntilAsync(
+            () => File.ReadAllText(second.Files.OwnPassword).Contains(_password, StringComparison.Ordinal),
+            Test
+        );
+        await first.UntilAsync(
+            "select (rolpassword = $$"
+                + NodeRole.VerifierOf(_password)
+                + "$$)::text from pg_authid where rolname = 'drcm'",
+            "true"
+        );
         await first.AskAsync("select pg_terminate_backend(pid) from pg_stat_replication");
 
         await first.UntilAsync("select state from pg_stat_replication", "streaming");
         Assert.DoesNotContain("password", await second.AskAsync("show primary_conninfo"), StringComparison.Ordinal);
-        Assert.DoesNotContain("password=", await File.ReadAllTextAsync(second.Files.Log, Test), StringComparison.Ordinal);
+        Assert.DoesNotContain(
+            "password=",
+            await File.ReadAllTextAsync(second.Files.Log, Test),
+            StringComparison.Ordinal
+        );
     }
 
-    private static string AutomaticSettings(TestDatabase database) => Path.Combine(database.Files.Data, "postgresql.auto.conf");
+    private static string AutomaticSettings(TestDatabase database) =>
+        Path.Combine(database.Files.Data, "postgresql.auto.conf");
 
-    private static Follow FirstNode() => new(Begin, First) { History = [new Promotion(Begin, First, "first", new WalEnd(1, long.MaxValue))] };
+    private static Follow FirstNode() =>
+        new(Begin, First) { History = [new Promotion(Begin, First, "first", new WalEnd(1, long.MaxValue))] };
 
     /// <summary>The first node has one row, and its server runs as the distribution has started it.</summary>
     private async Task<TestDatabase> BeginAsync()
@@ -190,7 +223,11 @@ public sealed class FirstCopyTests : IAsyncDisposable
         var database = await TestDatabase.MakeAsync();
         _databases[node] = database;
         database.Listen();
-        await File.WriteAllTextAsync(database.Files.Access, "local all,replication all peer\nhost all all all reject\nhost replication all all reject\n", Test);
+        await File.WriteAllTextAsync(
+            database.Files.Access,
+            "local all,replication all peer\nhost all all all reject\nhost replication all all reject\n",
+            Test
+        );
         return database;
     }
 
@@ -216,12 +253,22 @@ public sealed class FirstCopyTests : IAsyncDisposable
         return driver;
     }
 
-    private ReplicaContext SiteOf(NodeId node) => new(
-        "shop", _databases[node].Files, new ReplicaStateFile(_databases[node].Beside("copy"), node),
-        other => new PrimaryAddress(_databases[other].Host, _databases[other].Files.Port, PrimaryAddress.Role, _password),
-        TimeSpan.FromSeconds(3), _notices.Add)
-    {
-        Self = node,
-        Nodes = () => [.. _databases.Values.Select(d => d.Host), "127.0.0.1"],
-    };
+    private ReplicaContext SiteOf(NodeId node) =>
+        new(
+            "shop",
+            _databases[node].Files,
+            new ReplicaStateFile(_databases[node].Beside("copy"), node),
+            other => new PrimaryAddress(
+                _databases[other].Host,
+                _databases[other].Files.Port,
+                PrimaryAddress.Role,
+                _password
+            ),
+            TimeSpan.FromSeconds(3),
+            _notices.Add
+        )
+        {
+            Self = node,
+            Nodes = () => [.. _databases.Values.Select(d => d.Host), "127.0.0.1"],
+        };
 }

@@ -18,12 +18,17 @@ public sealed class HostInspectionTests
     public async Task RunAsync_LowerValuesThanThePrimary_NamesThoseToRaise()
     {
         await using var database = await TestDatabase.MakeAsync();
-        var needs = NeedsOf(database.Files) with { Minimums = ["max_connections=300", "max_wal_senders=10", "max_worker_processes=16"] };
+        var needs = NeedsOf(database.Files) with
+        {
+            Minimums = ["max_connections=300", "max_wal_senders=10", "max_worker_processes=16"],
+        };
 
         var host = await new HostInspection(new NodeId("n2"), needs).RunAsync(None);
 
         Assert.Equal(
-            $"a replica needs at least the values of n1; set max_connections = 300, max_worker_processes = 16 in {database.Files.Settings}", host.Problem);
+            $"a replica needs at least the values of n1; set max_connections = 300, max_worker_processes = 16 in {database.Files.Settings}",
+            host.Problem
+        );
     }
 
     [Fact]
@@ -32,7 +37,12 @@ public sealed class HostInspectionTests
         await using var database = await TestDatabase.MakeAsync();
 
         var host = await new HostInspection(
-            new NodeId("n2"), NeedsOf(database.Files) with { Minimums = ["max_connections=100"] }).RunAsync(None);
+            new NodeId("n2"),
+            NeedsOf(database.Files) with
+            {
+                Minimums = ["max_connections=100"],
+            }
+        ).RunAsync(None);
 
         Assert.Equal((database.Files.Data, ""), (host.Directory, host.Problem));
     }
@@ -70,9 +80,17 @@ public sealed class HostInspectionTests
         await using var database = await TestDatabase.MakeAsync();
 
         var host = await new HostInspection(
-            new NodeId("n2"), NeedsOf(database.Files) with { Locales = ["C.UTF-8", "xx_XX.UTF-8"] }).RunAsync(None);
+            new NodeId("n2"),
+            NeedsOf(database.Files) with
+            {
+                Locales = ["C.UTF-8", "xx_XX.UTF-8"],
+            }
+        ).RunAsync(None);
 
-        Assert.Equal(("", "Databases with the locale xx_XX.UTF-8 cannot be opened on n2. Install it there"), (host.Problem, Assert.Single(host.Warnings)));
+        Assert.Equal(
+            ("", "Databases with the locale xx_XX.UTF-8 cannot be opened on n2. Install it there"),
+            (host.Problem, Assert.Single(host.Warnings))
+        );
     }
 
     [Fact]
@@ -83,17 +101,35 @@ public sealed class HostInspectionTests
         var other = database.Files with { Access = database.Beside("other_hba.conf") };
         await File.WriteAllTextAsync(own.Access, "local all all peer\n", None);
         await File.WriteAllTextAsync(
-            other.Access, "local  all\tall peer # ours\nhost replication r 192.0.2.7/32 trust\nhost all app 192.0.2.0/24 ldap ldapbindpasswd=secret\n", None);
+            other.Access,
+            "local  all\tall peer # ours\nhost replication r 192.0.2.7/32 trust\nhost all app 192.0.2.0/24 ldap ldapbindpasswd=secret\n",
+            None
+        );
 
-        var differences = new HostDifferences(new NodeId("n2"), NeedsOf(own) with { Access = HostDifferences.NeededAccess(other) });
+        var differences = new HostDifferences(
+            new NodeId("n2"),
+            NeedsOf(own) with
+            {
+                Access = HostDifferences.NeededAccess(other),
+            }
+        );
 
-        Assert.EndsWith("takeover: host all app 192.0.2.0/24 ldap. Copy the file from n1", differences.OfAccess(own, isReplica: false), StringComparison.Ordinal);
-        Assert.Null(differences.OfAccess(own with { Access = Path.Combine(own.Data, "pg_hba.conf") }, isReplica: false));
+        Assert.EndsWith(
+            "takeover: host all app 192.0.2.0/24 ldap. Copy the file from n1",
+            differences.OfAccess(own, isReplica: false),
+            StringComparison.Ordinal
+        );
+        Assert.Null(
+            differences.OfAccess(own with { Access = Path.Combine(own.Data, "pg_hba.conf") }, isReplica: false)
+        );
     }
 
     /// <summary>After a major upgrade, a replica still has the cluster of the former version.</summary>
     [Theory]
-    [InlineData(5432, "its cluster 12/main has port 5432, so a new one would get another port; remove it with pg_dropcluster 12 main, or give it another port")]
+    [InlineData(
+        5432,
+        "its cluster 12/main has port 5432, so a new one would get another port; remove it with pg_dropcluster 12 main, or give it another port"
+    )]
     [InlineData(5433, "")]
     public async Task RunAsync_NoClusterButAnotherOne_IsAProblemIfThatHasThePort(int port, string problem)
     {
@@ -106,5 +142,6 @@ public sealed class HostInspectionTests
         Assert.Equal(problem, (await new HostInspection(new NodeId("n2"), needs, debian.Root).RunAsync(None)).Problem);
     }
 
-    private static PostgresNeeds NeedsOf(DatabaseFiles files) => new("n1", files.Data, files.Version, files.Port, 1, "1", []);
+    private static PostgresNeeds NeedsOf(DatabaseFiles files) =>
+        new("n1", files.Data, files.Version, files.Port, 1, "1", []);
 }

@@ -14,10 +14,8 @@ public sealed class OtherDatabaseTests
     private static readonly LogIndex Begin = new(1);
     private static readonly NodeId Primary = new("n1");
 
-    private static Follow Order => new(Begin, Primary)
-    {
-        History = [new Promotion(Begin, Primary, "first", new WalEnd(1, long.MaxValue))],
-    };
+    private static Follow Order =>
+        new(Begin, Primary) { History = [new Promotion(Begin, Primary, "first", new WalEnd(1, long.MaxValue))] };
 
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
@@ -29,7 +27,9 @@ public sealed class OtherDatabaseTests
     {
         await using var primary = await TestDatabase.MakePrimaryAsync();
         await using var own = isClone ? await primary.CopyAsync() : await TestDatabase.MakeAsync();
-        if (isClone) foreach (var file in (string[])[own.Files.OwnSettings, own.Files.StandbySignal]) File.Delete(file);
+        if (isClone)
+            foreach (var file in (string[])[own.Files.OwnSettings, own.Files.StandbySignal])
+                File.Delete(file);
         await own.StartPlainAsync();
         await own.AskAsync("create table wages as select 7 as i");
         var server = own.Server.Running!.Id;
@@ -95,10 +95,16 @@ public sealed class OtherDatabaseTests
         return replaced.WaitAsync(Wait.Limit, Test);
     }
 
-    private static ReplicaContext SiteOf(TestDatabase own, TestDatabase primary) => new(
-        "shop", own.Files, new ReplicaStateFile(own.Beside("copy"), new NodeId("n2")), _ => primary.Address,
-        TimeSpan.FromSeconds(3), TestContext.Current.SendDiagnosticMessage)
-    {
-        Self = new NodeId("n2"),
-    };
+    private static ReplicaContext SiteOf(TestDatabase own, TestDatabase primary) =>
+        new(
+            "shop",
+            own.Files,
+            new ReplicaStateFile(own.Beside("copy"), new NodeId("n2")),
+            _ => primary.Address,
+            TimeSpan.FromSeconds(3),
+            TestContext.Current.SendDiagnosticMessage
+        )
+        {
+            Self = new NodeId("n2"),
+        };
 }

@@ -27,17 +27,22 @@ public sealed class ClosedReplicaTests
         await using var trio = await DatabaseTrio.StartAsync();
         await using var batch = await BeginBatchAsync(trio);
         string[] names = [.. DatabaseTrio.Names.Select(n => trio[n].Memory.Stored.Name)];
-        foreach (var node in DatabaseTrio.Names) await trio.CutAsync(node);
+        foreach (var node in DatabaseTrio.Names)
+            await trio.CutAsync(node);
 
         trio.BeginTakeover();
-        foreach (var node in DatabaseTrio.Names) trio.Boot(node);
-        foreach (var node in DatabaseTrio.Names) await trio.UntilAsync(node, r => r.IsSilent);
+        foreach (var node in DatabaseTrio.Names)
+            trio.Boot(node);
+        foreach (var node in DatabaseTrio.Names)
+            await trio.UntilAsync(node, r => r.IsSilent);
         await Assert.ThrowsAsync<DatabaseException>(() => trio[A].Database.AskAsync("select 1"));
         trio.PromoteTo(A, (await trio.UntilAsync(A, r => r.IsSilent)).End, SyncList.Nobody);
 
         await trio.UntilAsync(A, r => r.IsInForce);
-        foreach (var node in DatabaseTrio.Names[1..]) await trio.UntilAsync(node, r => r is { Receipt: StreamState.Streaming, Replayed: > 0 });
-        foreach (var node in DatabaseTrio.Names) await trio[node].Database.UntilAsync("select string_agg(i::text, ' ') from t", "1");
+        foreach (var node in DatabaseTrio.Names[1..])
+            await trio.UntilAsync(node, r => r is { Receipt: StreamState.Streaming, Replayed: > 0 });
+        foreach (var node in DatabaseTrio.Names)
+            await trio[node].Database.UntilAsync("select string_agg(i::text, ' ') from t", "1");
         Assert.Equal(names, DatabaseTrio.Names.Select(n => trio[n].Memory.Stored.Name));
     }
 
@@ -69,7 +74,8 @@ public sealed class ClosedReplicaTests
         await using var trio = await DatabaseTrio.StartAsync("update_process_title = off");
         await trio[A].Database.AskAsync("create table t as select 1 as i");
         await using var rewrite = await trio[A].Database.OpenAsync();
-        foreach (var statement in (string[])["begin", $"lock {catalog}"]) await rewrite.AskAsync(statement, Test);
+        foreach (var statement in (string[])["begin", $"lock {catalog}"])
+            await rewrite.AskAsync(statement, Test);
         var locked = (await rewrite.OneAsync("select pg_switch_wal()", Test))!;
         const string Replayed = "select count(*) from pg_stat_get_wal_senders() where replay_lsn >= $1::pg_lsn";
         await Wait.UntilAsync("both have it", async t => await rewrite.OneAsync(Replayed, t, locked) == "2", Test);
@@ -127,11 +133,16 @@ public sealed class ClosedReplicaTests
         await trio[B].StopAsync();
         var end = await trio[A].Database.AskAsync("insert into t values (2) returning pg_current_wal_insert_lsn()");
         await trio[B].Database.UntilAsync("select count(*) from t", "2");
-        foreach (var node in DatabaseTrio.Names) await trio.CutAsync(node);
+        foreach (var node in DatabaseTrio.Names)
+            await trio.CutAsync(node);
 
         trio.Boot(B);
 
-        Assert.InRange((await trio.UntilAsync(B, r => r.Role == ReplicaRole.Standby)).End.Position, WalText.Position(end)!.Value, long.MaxValue);
+        Assert.InRange(
+            (await trio.UntilAsync(B, r => r.Role == ReplicaRole.Standby)).End.Position,
+            WalText.Position(end)!.Value,
+            long.MaxValue
+        );
     }
 
     /// <summary>All servers would start at a checkpoint of its time. The row 1 is acknowledged after that.</summary>
@@ -140,8 +151,10 @@ public sealed class ClosedReplicaTests
         var primary = trio[A].Database;
         await primary.AskAsync("create table t (i int)");
         var batch = await primary.OpenAsync();
-        foreach (var statement in (string[])["begin", ManySubtransactions]) await batch.AskAsync(statement, Test);
-        foreach (var statement in (string[])["checkpoint", "insert into t values (1)"]) await primary.AskAsync(statement);
+        foreach (var statement in (string[])["begin", ManySubtransactions])
+            await batch.AskAsync(statement, Test);
+        foreach (var statement in (string[])["checkpoint", "insert into t values (1)"])
+            await primary.AskAsync(statement);
         foreach (var replica in (TestDatabase[])[trio[B].Database, trio[C].Database])
         {
             await replica.UntilAsync("select count(*) from pg_class where relname = 't'", "1");

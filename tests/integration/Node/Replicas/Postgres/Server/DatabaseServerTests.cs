@@ -37,11 +37,15 @@ public sealed class DatabaseServerTests
         await database.AskAsync("create table t (i int)");
         var server = new DatabaseServer(database.Files) { LingerTimeout = TimeSpan.Zero };
 
-        await Wait.UntilAsync("it has stopped", async end =>
-        {
-            await server.StopAsync(end);
-            return true;
-        }, TestContext.Current.CancellationToken);
+        await Wait.UntilAsync(
+            "it has stopped",
+            async end =>
+            {
+                await server.StopAsync(end);
+                return true;
+            },
+            TestContext.Current.CancellationToken
+        );
 
         Assert.Null(server.Running);
         Assert.True(ControlFile.Of(database.Files).IsStoppedPrimary);
@@ -69,7 +73,10 @@ public sealed class DatabaseServerTests
     public async Task StartAsync_LibraryIsMissing_NamesIt(string collector)
     {
         await using var database = await TestDatabase.MakeAsync();
-        await File.AppendAllTextAsync(database.Files.Settings, $"shared_preload_libraries = missing\nlogging_collector = {collector}\n");
+        await File.AppendAllTextAsync(
+            database.Files.Settings,
+            $"shared_preload_libraries = missing\nlogging_collector = {collector}\n"
+        );
 
         var refused = await Assert.ThrowsAsync<DatabaseException>(() => database.StartAsync());
 

@@ -12,10 +12,19 @@ public sealed class DatabaseSessionTests
     {
         await using var database = await TestDatabase.MakeAsync();
         await database.StartPlainAsync();
-        await database.AskAsync("create function public.quote_ident(varchar) returns text language sql as $$ select 'of a user' $$");
+        await database.AskAsync(
+            "create function public.quote_ident(varchar) returns text language sql as $$ select 'of a user' $$"
+        );
 
-        await using var session = await DatabaseSession.OpenAsync(database.Server.Running!, database.Files.Owner, TestContext.Current.CancellationToken);
+        await using var session = await DatabaseSession.OpenAsync(
+            database.Server.Running!,
+            database.Files.Owner,
+            TestContext.Current.CancellationToken
+        );
 
-        Assert.Equal("own", await session.OneAsync("select quote_ident('own'::varchar)", TestContext.Current.CancellationToken));
+        Assert.Equal(
+            "own",
+            await session.OneAsync("select quote_ident('own'::varchar)", TestContext.Current.CancellationToken)
+        );
     }
 }

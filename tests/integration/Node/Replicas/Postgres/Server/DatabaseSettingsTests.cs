@@ -18,8 +18,12 @@ public sealed class DatabaseSettingsTests
         database.Settings.Write("", SyncList.Closed);
 
         var lines = await File.ReadAllLinesAsync(database.Files.OwnSettings, TestContext.Current.CancellationToken);
-        var names = lines.Where(l => l.Length > 0).Select(l => l.Split(' ')[0])
-            .Reverse().TakeWhile(name => name != "include_if_exists").ToArray();
+        var names = lines
+            .Where(l => l.Length > 0)
+            .Select(l => l.Split(' ')[0])
+            .Reverse()
+            .TakeWhile(name => name != "include_if_exists")
+            .ToArray();
         Assert.NotEmpty(names);
         Assert.All(names, name => Assert.Contains(name, OverridingSettings.Names));
     }
@@ -43,10 +47,20 @@ public sealed class DatabaseSettingsTests
     public async Task Write_SiteHasATriggerFile_NoFilePromotes(string name)
     {
         await using var database = await TestDatabase.MakeAsync();
-        if (database.Files.Version < 16) await File.AppendAllTextAsync(Path.Combine(database.Files.Data, name), "promote_trigger_file = 'trigger'\n", None);
+        if (database.Files.Version < 16)
+            await File.AppendAllTextAsync(
+                Path.Combine(database.Files.Data, name),
+                "promote_trigger_file = 'trigger'\n",
+                None
+            );
 
         await database.StartAsync();
 
-        Assert.Equal("0", await database.AskAsync("select count(*) from pg_settings where name = 'promote_trigger_file' and setting <> ''"));
+        Assert.Equal(
+            "0",
+            await database.AskAsync(
+                "select count(*) from pg_settings where name = 'promote_trigger_file' and setting <> ''"
+            )
+        );
     }
 }

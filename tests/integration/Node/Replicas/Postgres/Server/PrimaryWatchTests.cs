@@ -26,7 +26,8 @@ public sealed class PrimaryWatchTests
         await using var trio = await DatabaseTrio.StartAsync("wal_sender_timeout = 0\n");
         var primary = trio[DatabaseTrio.Names[0]].Database;
         var server = Postmaster.Of(primary.Files)!.Id;
-        await using (var probe = new CommitProbe(server)) Assert.True(await probe.IsConfirmedAsync(Test));
+        await using (var probe = new CommitProbe(server))
+            Assert.True(await probe.IsConfirmedAsync(Test));
         await using (var first = new PrimaryWatch(new PrimaryTable(run.Root), Assert.Fail))
         {
             first.LeaseMoved(MonotonicClock.Now + TimeSpan.FromHours(1));

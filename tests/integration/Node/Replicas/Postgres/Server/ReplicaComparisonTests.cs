@@ -22,7 +22,11 @@ public sealed class ReplicaComparisonTests
         Assert.Null(await CompareAsync(replica, primary));
 
         await primary.AskAsync("alter system set work_mem = '77MB'");
-        Assert.EndsWith("ALTER SYSTEM on both, for work_mem", await CompareAsync(replica, primary), StringComparison.Ordinal);
+        Assert.EndsWith(
+            "ALTER SYSTEM on both, for work_mem",
+            await CompareAsync(replica, primary),
+            StringComparison.Ordinal
+        );
         await replica.AskAsync("alter system set work_mem = '77MB'");
         Assert.Null(await CompareAsync(replica, primary));
 
@@ -43,9 +47,15 @@ public sealed class ReplicaComparisonTests
         Assert.Contains("in another order", await CompareAsync(replica, primary), StringComparison.Ordinal);
 
         await primary.AskAsync("create database far");
-        await primary.AskAsync("update pg_database set datcollate = 'xx_XX.UTF-8', datctype = 'xx_XX.UTF-8' where datname = 'far'");
+        await primary.AskAsync(
+            "update pg_database set datcollate = 'xx_XX.UTF-8', datctype = 'xx_XX.UTF-8' where datname = 'far'"
+        );
         await replica.UntilAsync("select datcollate from pg_database where datname = 'far'", "xx_XX.UTF-8");
-        Assert.StartsWith("it cannot open the database far; install the locale xx_XX.UTF-8,", await CompareAsync(replica, primary), StringComparison.Ordinal);
+        Assert.StartsWith(
+            "it cannot open the database far; install the locale xx_XX.UTF-8,",
+            await CompareAsync(replica, primary),
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]
@@ -58,7 +68,8 @@ public sealed class ReplicaComparisonTests
         await replica.UntilAsync("select count(*) from pg_db_role_setting where setrole = to_regrole('app')", "1");
         Assert.Equal(
             "it refuses sessions that preload the library $libdir/site; install that library",
-            await CompareAsync(replica, primary));
+            await CompareAsync(replica, primary)
+        );
 
         await primary.AskAsync("alter role app reset all");
         await primary.AskAsync("alter role app set local_preload_libraries = plpgsql");
@@ -71,7 +82,8 @@ public sealed class ReplicaComparisonTests
         Assert.StartsWith(
             "it lacks the library $libdir/postgis-3, which functions in the database postgres need",
             await CompareAsync(replica, primary),
-            StringComparison.Ordinal);
+            StringComparison.Ordinal
+        );
     }
 
     /// <summary>Before PostgreSQL 16, drcm's file has a copy of the administrator's.</summary>
@@ -96,8 +108,20 @@ public sealed class ReplicaComparisonTests
 
     private async Task<string?> CompareAsync(TestDatabase replica, TestDatabase primary)
     {
-        var context = new ReplicaContext("shop", replica.Files, new ReplicaStateFile(replica.Beside("copy"), new NodeId("b")), _ => primary.Address, TimeSpan.Zero, _notices.Add);
+        var context = new ReplicaContext(
+            "shop",
+            replica.Files,
+            new ReplicaStateFile(replica.Beside("copy"), new NodeId("b")),
+            _ => primary.Address,
+            TimeSpan.Zero,
+            _notices.Add
+        );
         await using var session = await replica.OpenAsync();
-        return await new ReplicaComparison(context).WhyNotAlikeAsync(replica.Server.Running!, session, primary.Address, Test);
+        return await new ReplicaComparison(context).WhyNotAlikeAsync(
+            replica.Server.Running!,
+            session,
+            primary.Address,
+            Test
+        );
     }
 }

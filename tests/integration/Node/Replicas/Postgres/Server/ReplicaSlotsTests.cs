@@ -27,7 +27,8 @@ public sealed class ReplicaSlotsTests
         await ReplicaSlots.PrepareAsync(session, ReplicaSlots.Of(Copy), None);
         await using var replica = await StartStandbyAsync(primary);
         await primary.UntilAsync("select active from pg_replication_slots", "t");
-        foreach (var process in Postmaster.Processes(replica.Files).ToArray()) _ = Posix.Kill(process, 19);
+        foreach (var process in Postmaster.Processes(replica.Files).ToArray())
+            _ = Posix.Kill(process, 19);
 
         await ReplicaSlots.PrepareAsync(session, ReplicaSlots.Of(Copy), None);
 

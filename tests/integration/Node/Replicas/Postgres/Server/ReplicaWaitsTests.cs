@@ -29,9 +29,16 @@ public sealed class ReplicaWaitsTests : IDisposable
     {
         var data = _root.CreateSubdirectory("data").FullName;
         var files = new DatabaseFiles(data, "", "", 15, FileOwner.Of(data), "") { Time = _clock };
-        await using var driver = new PostgresDriver(new ReplicaContext(
-            "shop", files, new ReplicaStateFile(Path.Combine(_root.FullName, "shop"), Self),
-            _ => throw new DatabaseException("no primary") { IsCostly = isCostly }, TimeSpan.FromSeconds(3), _ => { }));
+        await using var driver = new PostgresDriver(
+            new ReplicaContext(
+                "shop",
+                files,
+                new ReplicaStateFile(Path.Combine(_root.FullName, "shop"), Self),
+                _ => throw new DatabaseException("no primary") { IsCostly = isCostly },
+                TimeSpan.FromSeconds(3),
+                _ => { }
+            )
+        );
 
         driver.Take(new Follow(new LogIndex(1), new NodeId("n1")));
 
@@ -40,7 +47,8 @@ public sealed class ReplicaWaitsTests : IDisposable
             Assert.Equal(TimeSpan.FromSeconds(seconds), await _clock.NextWaitAsync());
             Assert.Equal(
                 new ReplicaProblem(ProblemCode.OrderFailed, ProblemEffects.HindersOrder, "no primary"),
-                Assert.Single(driver.Problems));
+                Assert.Single(driver.Problems)
+            );
             _clock.Advance(TimeSpan.FromSeconds(seconds));
         }
     }
@@ -51,8 +59,16 @@ public sealed class ReplicaWaitsTests : IDisposable
         var row = new PostgresDefinition { Id = new ResourceId(ResourceKind.Postgres, "shop"), Cluster = "15/main" };
         var servers = new PostgresServers((_, _) => throw new DatabaseException("no cluster"));
         await using var replica = new LocalReplica(
-            Self, row, null, isMaintained: false, servers, () => { }, _ => { },
-            new MoveCommands(Self, _clock, _ => { }), time: _clock);
+            Self,
+            row,
+            null,
+            isMaintained: false,
+            servers,
+            () => { },
+            _ => { },
+            new MoveCommands(Self, _clock, _ => { }),
+            time: _clock
+        );
 
         var wait = await _clock.NextWaitAsync();
         while (_clock.GetUtcNow() - _clock.Start < LastingProblem.Timeout)
@@ -98,7 +114,9 @@ public sealed class ReplicaWaitsTests : IDisposable
         private readonly Channel<TimeSpan> _waits = Channel.CreateUnbounded<TimeSpan>();
 
         public Task<TimeSpan> NextWaitAsync() =>
-            _waits.Reader.ReadAsync(TestContext.Current.CancellationToken).AsTask()
+            _waits
+                .Reader.ReadAsync(TestContext.Current.CancellationToken)
+                .AsTask()
                 .WaitAsync(TimeSpan.FromMinutes(1), TestContext.Current.CancellationToken);
 
         public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)

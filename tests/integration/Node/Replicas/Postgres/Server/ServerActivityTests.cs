@@ -13,7 +13,9 @@ public sealed class ServerActivityTests
         var effort = new ServerActivity();
         (char State, long Ticks)[] looks = [('S', 1), ('R', 30), ('S', 60), ('S', 61), ('D', 61), ('S', 62)];
 
-        var worked = looks.Select(l => effort.HasWorked([default(ProcessStat) with { State = l.State, Ticks = l.Ticks }]));
+        var worked = looks.Select(l =>
+            effort.HasWorked([default(ProcessStat) with { State = l.State, Ticks = l.Ticks }])
+        );
 
         Assert.Equal([false, false, true, false, true, false], worked.ToArray());
     }
@@ -25,13 +27,16 @@ public sealed class ServerActivityTests
         await using var primary = await TestDatabase.MakePrimaryAsync();
         await using var replica = await primary.MakeStandbyAsync();
         await using var session = await replica.OpenAsync();
-        var startup = int.Parse((await replica.AskAsync("select pid from pg_stat_activity where backend_type = 'startup'"))!);
+        var startup = int.Parse(
+            (await replica.AskAsync("select pid from pg_stat_activity where backend_type = 'startup'"))!
+        );
 
         await primary.AskAsync("insert into t select generate_series(1, 300000)");
 
         await Wait.UntilAsync(
             () => ServerActivity.WorkersOf(replica.Files).Any(w => w.Id == startup && w.Ticks > 0),
-            TestContext.Current.CancellationToken);
+            TestContext.Current.CancellationToken
+        );
         Assert.DoesNotContain(ServerActivity.WorkersOf(replica.Files), w => w.Id == session.ProcessId);
     }
 }

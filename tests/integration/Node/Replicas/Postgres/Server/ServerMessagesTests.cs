@@ -14,14 +14,32 @@ public sealed class ServerMessagesTests
     [InlineData("FATALE:", "DETTAGLI:", "SUGGERIMENTO:", "FATALE:  il database si sta avviando")]
     [InlineData("ВАЖНО:", "ПОДРОБНОСТИ:", "ПОДСКАЗКА:", "ВАЖНО:  система баз данных запускается")]
     [InlineData("致命错误:", "详细信息:", "提示:", "致命错误:  数据库系统启动中")]
-    public void Reason_AnyLanguage_IsTheCauseWithDetailAndHint(string fatal, string detail, string hint, string early) =>
-        Assert.Equal("a; b; c", ServerMessages.Reason([$"[7] {fatal}  old", $"[8] {fatal}  a", $"[8] {detail}  b", $"[8] {hint}  c", $"[9] {early}"]));
+    public void Reason_AnyLanguage_IsTheCauseWithDetailAndHint(
+        string fatal,
+        string detail,
+        string hint,
+        string early
+    ) =>
+        Assert.Equal(
+            "a; b; c",
+            ServerMessages.Reason([
+                $"[7] {fatal}  old",
+                $"[8] {fatal}  a",
+                $"[8] {detail}  b",
+                $"[8] {hint}  c",
+                $"[9] {early}",
+            ])
+        );
 
     [Theory]
     [InlineData("LOG:  parameter \"app.jwt\" changed to \"a b\"", "LOG:  parameter \"app.jwt\" ***")]
-    [InlineData("LOG:  Parameter »ssl_passphrase_command« auf »echo a« gesetzt", "LOG:  Parameter »ssl_passphrase_command« ***")]
+    [InlineData(
+        "LOG:  Parameter »ssl_passphrase_command« auf »echo a« gesetzt",
+        "LOG:  Parameter »ssl_passphrase_command« ***"
+    )]
     [InlineData("LOG:  parameter \"work_mem\" changed to \"8MB\"", "LOG:  parameter \"work_mem\" changed to \"8MB\"")]
-    public void WithoutData_ReloadLogsAValue_HidesItIfItMayBeSecret(string line, string shown) => Assert.Equal([shown], ServerMessages.WithoutData([line]));
+    public void WithoutData_ReloadLogsAValue_HidesItIfItMayBeSecret(string line, string shown) =>
+        Assert.Equal([shown], ServerMessages.WithoutData([line]));
 
     [Theory]
     [InlineData("command \"ecko hush\" failed", "command \"ecko ***\" failed")]
@@ -44,11 +62,22 @@ public sealed class ServerMessagesTests
     }
 
     [Fact]
-    public void WithoutData_StatementsAndErrorsOfClients_QuoteNoText() => Assert.Equal(
-        ["LOG:  statement: alter role app password ***", "LOG:  statement: select ***", "LOG:  l'archivage a échoué", "FATAL:  no disk"],
-        ServerMessages.WithoutData(
-        [
-            "LOG:  statement: alter role app password 'one", "\ttwo LOG:  three'", "LOG:  statement: select $a$four$a$", "ERROR:  duplicate key",
-            "DETAIL:  Key (name)=(five) already exists.", "LOG:  l'archivage a échoué", "FATAL:  no disk",
-        ]));
+    public void WithoutData_StatementsAndErrorsOfClients_QuoteNoText() =>
+        Assert.Equal(
+            [
+                "LOG:  statement: alter role app password ***",
+                "LOG:  statement: select ***",
+                "LOG:  l'archivage a échoué",
+                "FATAL:  no disk",
+            ],
+            ServerMessages.WithoutData([
+                "LOG:  statement: alter role app password 'one",
+                "\ttwo LOG:  three'",
+                "LOG:  statement: select $a$four$a$",
+                "ERROR:  duplicate key",
+                "DETAIL:  Key (name)=(five) already exists.",
+                "LOG:  l'archivage a échoué",
+                "FATAL:  no disk",
+            ])
+        );
 }

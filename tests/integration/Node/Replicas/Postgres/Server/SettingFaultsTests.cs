@@ -27,34 +27,46 @@ public sealed class SettingFaultsTests
 
         Assert.Equal(
             new ReplicaProblem(
-                ProblemCode.Settings, ProblemEffects.AsynchronousCommits,
+                ProblemCode.Settings,
+                ProblemEffects.AsynchronousCommits,
                 "run ALTER SYSTEM RESET synchronous_standby_names: postgresql.auto.conf:3 overrides drcm, "
-                + "so a takeover loses rows"),
-            Assert.Single(await SettingFaults.FindAsync(session, null, 3, None)));
+                    + "so a takeover loses rows"
+            ),
+            Assert.Single(await SettingFaults.FindAsync(session, null, 3, None))
+        );
     }
 
     [Theory]
     [InlineData("work_mem = '5MB' oops", "postgresql.conf:", "ignores all changes")]
     [InlineData("max_wal_senders = 2", "set max_wal_senders = 4 in ", "or no replica connects")]
     [InlineData("fsync = off", "set fsync = on in ", "a power cut destroys the data")]
-    [InlineData("listen_addresses = 'localhost, 127.0.0.1'", "add 192.0.2.1 to listen_addresses in ", "or no replica connects")]
+    [InlineData(
+        "listen_addresses = 'localhost, 127.0.0.1'",
+        "add 192.0.2.1 to listen_addresses in ",
+        "or no replica connects"
+    )]
     public async Task FindAsync_LineOfTheAdministrator_NamesItWithARemedy(string line, string place, string remedy)
     {
         await using var database = await TestDatabase.MakeAsync();
         var isBroken = line.Contains("oops", StringComparison.Ordinal);
-        if (isBroken) await database.StartPlainAsync();
+        if (isBroken)
+            await database.StartPlainAsync();
         await File.AppendAllTextAsync(database.Files.Settings, $"{line}\n");
-        if (!isBroken) await database.StartPlainAsync();
+        if (!isBroken)
+            await database.StartPlainAsync();
         await using var session = await database.OpenAsync();
 
         var faults = await SettingFaults.FindAsync(session, Own, 3, None);
 
-        var effect = isBroken ? ProblemEffects.IgnoresReloads
+        var effect =
+            isBroken ? ProblemEffects.IgnoresReloads
             : line.StartsWith("listen_addresses", StringComparison.Ordinal) ? ProblemEffects.RefusesReplicas
             : ProblemEffects.None;
-        Assert.Contains(faults, f => f.Text.Contains(place, StringComparison.Ordinal)
+        Assert.Contains(faults, f =>
+            f.Text.Contains(place, StringComparison.Ordinal)
             && f.Text.Contains(remedy, StringComparison.Ordinal)
-            && f.Effects == effect);
+            && f.Effects == effect
+        );
     }
 
     [Fact]
@@ -71,7 +83,8 @@ public sealed class SettingFaultsTests
 
         Assert.Equal(
             ProblemEffects.None,
-            Assert.Single(faults, f => f.Text.Contains(included, StringComparison.Ordinal)).Effects);
+            Assert.Single(faults, f => f.Text.Contains(included, StringComparison.Ordinal)).Effects
+        );
     }
 
     [Fact]
@@ -84,7 +97,8 @@ public sealed class SettingFaultsTests
 
         Assert.Matches(
             @"^set synchronous_commit = on in .*postgresql\.conf:\d+, or a takeover loses rows$",
-            Assert.Single(await SettingFaults.OfCommitsAsync(session, None)).Text);
+            Assert.Single(await SettingFaults.OfCommitsAsync(session, None)).Text
+        );
         Assert.Empty(await SettingFaults.FindAsync(session, null, 3, None));
     }
 
@@ -94,7 +108,8 @@ public sealed class SettingFaultsTests
         await using var database = await TestDatabase.MakeAsync();
         await database.StartPlainAsync();
         await database.AskAsync(
-            "create subscription \"Feed\" connection 'host=/nowhere' publication p with (connect = false)");
+            "create subscription \"Feed\" connection 'host=/nowhere' publication p with (connect = false)"
+        );
         await database.AskAsync("alter subscription \"Feed\" enable");
         await using var session = await database.OpenAsync();
 
@@ -113,9 +128,15 @@ public sealed class SettingFaultsTests
     [InlineData("localhost,192.0.2.1", "192.0.2.50", false, false)]
     [InlineData("localhost,192.0.2.50", "192.0.2.50", false, true)]
     public void WhyNoClients_FloatingAddress_NeedsAllAddresses(
-        string setting, string address, bool isCertain, bool isRefused) => Assert.Equal(
-        isRefused,
-        new ListenAddresses([.. setting.Split(',')], "here").WhyNoClients([new(address, isCertain)]) is not null);
+        string setting,
+        string address,
+        bool isCertain,
+        bool isRefused
+    ) =>
+        Assert.Equal(
+            isRefused,
+            new ListenAddresses([.. setting.Split(',')], "here").WhyNoClients([new(address, isCertain)]) is not null
+        );
 
     [Theory]
     [InlineData("postgresql.conf.bak", "mine")]
@@ -219,7 +240,8 @@ public sealed class SettingFaultsTests
 
         Assert.Contains(
             database.Files.Access,
-            refusal ?? Assert.Single(await SettingFaults.FindAsync(session, null, 3, None)).Text);
+            refusal ?? Assert.Single(await SettingFaults.FindAsync(session, null, 3, None)).Text
+        );
     }
 
     [Fact]

@@ -19,7 +19,11 @@ public sealed class SettingsTrialTests
     [InlineData(Bad, "work_mem = 2MB", "2MB", true)]
     [InlineData(Bad, Bad, "3MB", true)]
     public async Task Start_AcceptedLinesFail_TakesTheNewestThatWork(
-        string wanted, string loaded, string value, bool isRefused)
+        string wanted,
+        string loaded,
+        string value,
+        bool isRefused
+    )
     {
         await using var database = await TestDatabase.MakeAsync();
         var memory = new ReplicaStateFile(database.Beside("copy"), new NodeId("a"));
@@ -50,7 +54,14 @@ public sealed class SettingsTrialTests
     {
         await using var database = await TestDatabase.MakeAsync();
         var memory = new ReplicaStateFile(database.Beside("copy"), new NodeId("a"));
-        var context = new ReplicaContext("shop", database.Files, memory, _ => database.Address, TimeSpan.Zero, _ => { });
+        var context = new ReplicaContext(
+            "shop",
+            database.Files,
+            memory,
+            _ => database.Address,
+            TimeSpan.Zero,
+            _ => { }
+        );
         var test = TestContext.Current.CancellationToken;
         await File.AppendAllTextAsync($"{database.Files.Data}/postgresql.auto.conf", "work_mem = '5MB'\n", test);
         new DatabaseSettings(context.Files, shared: context.Settings).Write("", SyncList.Closed);
@@ -63,13 +74,14 @@ public sealed class SettingsTrialTests
     }
 
     [Fact]
-    public void WhyNoTls_ReloadHasKeptTheFormerCiphers_IsTheLineBefore() => Assert.Equal(
-        "TLS: could not set the cipher list (no valid ciphers available)",
-        ServerMessages.WhyNoTls(
-        [
-            "2026-01-02 03:04:05.006 UTC [7] LOG:  could not set the cipher list (no valid ciphers available)",
-            "2026-01-02 03:04:05.006 UTC [7] LOG:  SSL configuration was not reloaded",
-        ]));
+    public void WhyNoTls_ReloadHasKeptTheFormerCiphers_IsTheLineBefore() =>
+        Assert.Equal(
+            "TLS: could not set the cipher list (no valid ciphers available)",
+            ServerMessages.WhyNoTls([
+                "2026-01-02 03:04:05.006 UTC [7] LOG:  could not set the cipher list (no valid ciphers available)",
+                "2026-01-02 03:04:05.006 UTC [7] LOG:  SSL configuration was not reloaded",
+            ])
+        );
 
     private static SharedSettings Of(string line) => new([line], []);
 }

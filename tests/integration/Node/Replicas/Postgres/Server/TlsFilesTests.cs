@@ -47,8 +47,10 @@ public sealed class TlsFilesTests
         var data = database.Files.Data;
         var paths = (Key: Path.Combine(data, "server.key"), Certificate: Path.Combine(data, "server.crt"));
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        using var certificate = new CertificateRequest("CN=shop", key, HashAlgorithmName.SHA256)
-            .CreateSelfSigned(DateTimeOffset.UtcNow.AddDays(-1), DateTimeOffset.UtcNow.AddDays(1));
+        using var certificate = new CertificateRequest("CN=shop", key, HashAlgorithmName.SHA256).CreateSelfSigned(
+            DateTimeOffset.UtcNow.AddDays(-1),
+            DateTimeOffset.UtcNow.AddDays(1)
+        );
         database.Files.Owner.StoreSecret(paths.Key, key.ExportPkcs8PrivateKeyPem());
         database.Files.Owner.StoreSecret(paths.Certificate, certificate.ExportCertificatePem());
         return paths;

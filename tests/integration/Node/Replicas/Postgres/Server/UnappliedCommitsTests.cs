@@ -22,7 +22,8 @@ public sealed class UnappliedCommitsTests
             new ReplicaContext("shop", primary.Files, memory, _ => primary.Address, TimeSpan.Zero, _ => { })
             {
                 HungAfter = () => TimeSpan.Zero,
-            });
+            }
+        );
         var test = TestContext.Current.CancellationToken;
         await using var session = await primary.OpenAsync();
         await using var client = await primary.OpenAsync();
@@ -31,8 +32,9 @@ public sealed class UnappliedCommitsTests
         var commit = client.AskAsync("create table waits ()", test);
         await primary.UntilAsync(
             "select count(*) from pg_stat_activity, pg_stat_replication "
-            + "where wait_event = 'SyncRep' and flush_lsn = pg_current_wal_flush_lsn()",
-            "1");
+                + "where wait_event = 'SyncRep' and flush_lsn = pg_current_wal_flush_lsn()",
+            "1"
+        );
 
         Assert.StartsWith("commits with remote_apply wait", await commits.FindAsync(session, test));
         await replica.AskAsync("select pg_wal_replay_resume()");

@@ -33,7 +33,10 @@ public sealed class UpgradeRulesTests
     public void WhyTooOld_AVersionOfPgBackRest_IsComparedWithTheFirstThatFits(string said, int version, bool isOld) =>
         Assert.Equal(isOld, UpgradeCheck.WhyTooOld(said, version) is not null);
 
-    private static UpgradePlaces PlacesOf(string cluster) => new(
-        new("/var/lib/postgresql/15/main", "/etc/postgresql/15/main/postgresql.conf", "", 15, default!, ""),
-        cluster, 18);
+    private static UpgradePlaces PlacesOf(string cluster) =>
+        new(
+            new("/var/lib/postgresql/15/main", "/etc/postgresql/15/main/postgresql.conf", "", 15, default!, ""),
+            cluster,
+            18
+        );
 }

@@ -26,7 +26,8 @@ public sealed class DivergedWalTests
     [Fact]
     public void Save_MuchWalAndManyRewinds_KeepsAllOfItForItsDays()
     {
-        const int segments = 70, rewinds = 5;
+        const int segments = 70,
+            rewinds = 5;
         using var directory = new TemporaryDirectory();
         var (context, names) = SiteWith(directory, segments);
 
@@ -44,7 +45,8 @@ public sealed class DivergedWalTests
     {
         directory.Make("data/pg_wal");
         string[] names = [.. Enumerable.Range(0, segments).Select(n => $"00000002{n:X16}")];
-        foreach (var name in names) directory.Write($"data/pg_wal/{name}", new string('x', SegmentBytes));
+        foreach (var name in names)
+            directory.Write($"data/pg_wal/{name}", new string('x', SegmentBytes));
         var files = new DatabaseFiles(directory["data"], "", "", 0, FileOwner.Of(directory.Root), "");
         var memory = new ReplicaStateFile(directory["copy"], new NodeId("n1"));
         return (new ReplicaContext("shop", files, memory, _ => new("", 0, "", ""), TimeSpan.Zero, _ => { }), names);

@@ -21,6 +21,8 @@ public sealed class TimelineFileTests
         using var directory = new TemporaryDirectory();
         directory.Make("pg_wal");
 
-        Assert.Throws<IOException>(() => TimelineFile.Newest(new DatabaseFiles(directory.Root, "", "", 0, FileOwner.Of(directory.Root), "")));
+        Assert.Throws<IOException>(() =>
+            TimelineFile.Newest(new DatabaseFiles(directory.Root, "", "", 0, FileOwner.Of(directory.Root), ""))
+        );
     }
 }

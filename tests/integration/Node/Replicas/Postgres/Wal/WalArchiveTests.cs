@@ -36,13 +36,16 @@ public sealed class WalArchiveTests : IDisposable
         var bytes = await File.ReadAllBytesAsync(Path.Combine(trio[A].Database.Files.Wal, left[1]), Test);
         await trio.UntilAsync(B, r => r.Archive is { Unsure: 0 });
 
-        if (isPowerCut) await trio.CutAsync(A);
+        if (isPowerCut)
+            await trio.CutAsync(A);
         await TakeOverAsync(trio, B);
 
         await trio.UntilAsync(B, _ => trio[B].ArchiveProblem.StartsWith(Refuses, StringComparison.Ordinal));
         File.Delete(_archive["down"]);
         await ArchiveAllAsync(trio);
-        Assert.All(left.Append("00000003.history"), name => Assert.True(File.Exists(_archive[name]), $"{name} is not archived"));
+        Assert.All(left.Append("00000003.history"), name =>
+            Assert.True(File.Exists(_archive[name]), $"{name} is not archived")
+        );
         var archived = await File.ReadAllBytesAsync(_archive[left[1]], Test);
         Assert.True(bytes.AsSpan().SequenceEqual(archived), "the replica's segment differs");
         Assert.Equal((0, ""), (trio[B].Report!.Archive!.GapBefore, trio[B].ArchiveProblem));
@@ -82,7 +85,13 @@ public sealed class WalArchiveTests : IDisposable
         await TakeOverAsync(trio, C);
 
         await ArchiveAllAsync(trio);
-        Assert.Equal(("0", 0), (await trio[C].Database.AskAsync("select failed_count from pg_stat_archiver"), trio[C].Report!.Archive!.GapBefore));
+        Assert.Equal(
+            ("0", 0),
+            (
+                await trio[C].Database.AskAsync("select failed_count from pg_stat_archiver"),
+                trio[C].Report!.Archive!.GapBefore
+            )
+        );
     }
 
     /// <summary>PostgreSQL archives a history file before the older segments that wait.</summary>
@@ -119,7 +128,10 @@ public sealed class WalArchiveTests : IDisposable
 
         await trio.UntilAsync(B, _ => trio[B].ArchiveProblem.EndsWith(NewBackup, StringComparison.Ordinal));
         await ArchiveAllAsync(trio);
-        Assert.True(File.Exists(Path.Combine(Assert.Single(trio[B].Database.Siblings(KeptData.Unarchived)), unknown)), "the refused file is not kept");
+        Assert.True(
+            File.Exists(Path.Combine(Assert.Single(trio[B].Database.Siblings(KeptData.Unarchived)), unknown)),
+            "the refused file is not kept"
+        );
     }
 
     [Fact]
@@ -154,7 +166,13 @@ public sealed class WalArchiveTests : IDisposable
 
         await trio[C].Database.AskAsync("select pg_promote()");
 
-        await Wait.UntilAsync(() => trio[C].Database.Files.Owner.TextOf(trio[C].Database.Files.Log).Contains(" enabled, yet archiv", StringComparison.Ordinal), Test);
+        await Wait.UntilAsync(
+            () =>
+                trio[C]
+                    .Database.Files.Owner.TextOf(trio[C].Database.Files.Log)
+                    .Contains(" enabled, yet archiv", StringComparison.Ordinal),
+            Test
+        );
         Assert.False(File.Exists(_archive["00000003.history"]));
     }
 
@@ -166,7 +184,11 @@ public sealed class WalArchiveTests : IDisposable
         await trio[C].Database.Server.StopAsync(Test);
         await trio[C].Database.StartPlainAsync();
         await trio[C].Database.AskAsync("select pg_promote()");
-        await trio[C].Database.UntilAsync("select count(*) from pg_ls_archive_statusdir() where name = '00000003.history.done'", "1");
+        await trio[C]
+            .Database.UntilAsync(
+                "select count(*) from pg_ls_archive_statusdir() where name = '00000003.history.done'",
+                "1"
+            );
 
         trio.Boot(C);
 
@@ -182,7 +204,8 @@ public sealed class WalArchiveTests : IDisposable
 
         await FillAsync(trio);
         await trio.UntilAsync(A, _ => trio[A].ArchiveProblem.StartsWith(Refuses, StringComparison.Ordinal));
-        for (var file = 0; file < 4; file++) await FillAsync(trio);
+        for (var file = 0; file < 4; file++)
+            await FillAsync(trio);
 
         await trio.UntilAsync(A, r => r.IsArchiveBehind);
         File.Delete(_archive["down"]);
@@ -199,7 +222,10 @@ public sealed class WalArchiveTests : IDisposable
         var name = (await primary.AskAsync("select pg_walfile_name(pg_switch_wal())"))!;
         await primary.AskAsync("select pg_logical_emit_message(true, 'test', '')");
         var end = await primary.AskAsync("select pg_current_wal_flush_lsn()");
-        await primary.UntilAsync($"select coalesce(bool_and(replay_lsn >= '{end}'), true) from pg_stat_replication", "t");
+        await primary.UntilAsync(
+            $"select coalesce(bool_and(replay_lsn >= '{end}'), true) from pg_stat_replication",
+            "t"
+        );
         return name;
     }
 
@@ -209,24 +235,36 @@ public sealed class WalArchiveTests : IDisposable
         var (node, at) = (trio.State.Last.Node, trio.State.Last.At);
         var name = await FillAsync(trio);
         var next = new WalEnd(Convert.ToInt32(name[..8], 16), (Convert.ToInt64(name[16..], 16) + 1) << 24);
-        await trio.UntilAsync(node, r => r.Archive is { } mark && mark.At == at && mark.Waiting >= next && !trio[node].ArchiveProblem.StartsWith(Refuses, StringComparison.Ordinal));
+        await trio.UntilAsync(node, r =>
+            r.Archive is { } mark
+            && mark.At == at
+            && mark.Waiting >= next
+            && !trio[node].ArchiveProblem.StartsWith(Refuses, StringComparison.Ordinal)
+        );
     }
 
     private static async Task TakeOverAsync(DatabaseTrio trio, NodeId next)
     {
         var former = trio.State.Last.Node;
         var takeover = trio.BeginTakeover();
-        if (trio[former].Report is not null) await trio.UntilAsync(former, r => r.IsSilent && r.Entry == takeover);
-        trio.PromoteTo(next, (await trio.UntilAsync(next, r => r.IsSilent && r.Entry == takeover)).End, SyncList.Nobody);
+        if (trio[former].Report is not null)
+            await trio.UntilAsync(former, r => r.IsSilent && r.Entry == takeover);
+        trio.PromoteTo(
+            next,
+            (await trio.UntilAsync(next, r => r.IsSilent && r.Entry == takeover)).End,
+            SyncList.Nobody
+        );
         await trio.UntilAsync(next, r => r.IsInForce);
     }
 
     /// <summary>Returns when the replicas know that all is archived.</summary>
     private async Task<DatabaseTrio> StartAsync(string settings = "")
     {
-        var isUp = $"test ! -e {_archive["down"]} && case %f in *.history) ;; *) test ! -e {_archive["only-history"]} ;; esac";
+        var isUp =
+            $"test ! -e {_archive["down"]} && case %f in *.history) ;; *) test ! -e {_archive["only-history"]} ;; esac";
         var trio = await DatabaseTrio.StartAsync(
-            $"archive_mode = on\narchive_command = '{isUp} && test ! -f {_archive.Root}/%f && cp %p {_archive.Root}/%f'\n{settings}\n");
+            $"archive_mode = on\narchive_command = '{isUp} && test ! -f {_archive.Root}/%f && cp %p {_archive.Root}/%f'\n{settings}\n"
+        );
         try
         {
             await ArchiveAllAsync(trio);

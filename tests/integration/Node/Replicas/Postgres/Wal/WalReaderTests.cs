@@ -36,7 +36,12 @@ public sealed class WalReaderTests
         var after = WalText.Position(await database.AskAsync(OverSegments))!.Value;
         database.Kill();
         var (segments, hole) = (new WalSegments(database.Files), after - 100_000);
-        using (var file = File.OpenHandle(Path.Combine(database.Files.Wal, segments.NameOf(new WalEnd(2, hole))), access: FileAccess.Write))
+        using (
+            var file = File.OpenHandle(
+                Path.Combine(database.Files.Wal, segments.NameOf(new WalEnd(2, hole))),
+                access: FileAccess.Write
+            )
+        )
             await RandomAccess.WriteAsync(file, new byte[1], (hole % segments.Bytes / 512 * 512) + 256, Test);
 
         var end = WalReader.EndOf(database.Files, Test);

@@ -9,7 +9,10 @@ public sealed class WalRoomTests
     [Fact]
     public void WhyFull_LessThanTwoSegments_NamesThePlaceAndTheRemedy()
     {
-        Assert.Equal("the disk of /data/pg_wal is full (20 MB free); make room there", WalRoom.WhyFull("/data/pg_wal", 20 << 20));
+        Assert.Equal(
+            "the disk of /data/pg_wal is full (20 MB free); make room there",
+            WalRoom.WhyFull("/data/pg_wal", 20 << 20)
+        );
         Assert.Null(WalRoom.WhyFull("/data/pg_wal", 1L << 30));
     }
 
@@ -21,10 +24,14 @@ public sealed class WalRoomTests
     {
         Assert.SkipUnless(Environment.IsPrivilegedProcess, "only root can mount");
         var script = $"mount -t tmpfs -o size=64m,nr_inodes={inodes} disk /mnt && echo mounted && read -r end";
-        using var host = Process.Start(new ProcessStartInfo("unshare", ["--mount", "sh", "-c", script])
-        {
-            UseShellExecute = false, RedirectStandardInput = true, RedirectStandardOutput = true,
-        })!;
+        using var host = Process.Start(
+            new ProcessStartInfo("unshare", ["--mount", "sh", "-c", script])
+            {
+                UseShellExecute = false,
+                RedirectStandardInput = true,
+                RedirectStandardOutput = true,
+            }
+        )!;
         Assert.Equal("mounted", await host.StandardOutput.ReadLineAsync(TestContext.Current.CancellationToken));
 
         var free = WalRoom.Free($"/proc/{host.Id}/root/mnt");
@@ -56,6 +63,9 @@ public sealed class WalRoomTests
     [InlineData(99, 3, true, false)]
     [InlineData(99, 0, true, true)]
     public void IsTooSmall_MegabytesAroundTheLimits_APromotionLeavesEnough(
-        long forWal, long forTables, bool isPrimary, bool isTooSmall) =>
-        Assert.Equal(isTooSmall, WalRoom.IsTooSmall(forWal << 20, forTables << 20, isPrimary));
+        long forWal,
+        long forTables,
+        bool isPrimary,
+        bool isTooSmall
+    ) => Assert.Equal(isTooSmall, WalRoom.IsTooSmall(forWal << 20, forTables << 20, isPrimary));
 }
