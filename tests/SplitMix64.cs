@@ -1,7 +1,7 @@
 namespace Drcm.Tests;
 
-/// <summary>Sebastiano Vigna's SplitMix64: a small generator whose sequence is fixed by its seed on every platform and release, so that
-/// a printed seed replays a run. Not for secrets.</summary>
+/// <summary>Sebastiano Vigna's SplitMix64: a small generator whose sequence is fixed by its seed on every platform and
+/// release, so that a printed seed replays a run. Not for secrets.</summary>
 public sealed class SplitMix64(ulong seed)
 {
     private ulong _state = seed;
@@ -18,7 +18,8 @@ public sealed class SplitMix64(ulong seed)
         }
     }
 
-    /// <summary>Uniform in [0, <paramref name="bound"/>); the bias of the multiplication is below 2^-32 for the bounds in use.</summary>
+    /// <summary>Uniform in [0, <paramref name="bound"/>); the bias of the multiplication is below 2^-32 for the bounds
+    /// in use.</summary>
     public int Below(int bound)
     {
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(bound);

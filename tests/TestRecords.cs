@@ -38,7 +38,8 @@ public sealed class TestRecords : INotifyTestLifecycle, IDisposable
     public void Dispose() => _results.Dispose();
 }
 
-/// <summary>A test whose own assertions hold fails all the same if its record has a fault, such as a daemon that has crashed.</summary>
+/// <summary>A test whose own assertions hold fails all the same if its record has a fault, such as a daemon that has
+/// crashed.</summary>
 [AttributeUsage(AttributeTargets.Assembly)]
 public sealed class JudgedByItsRecordAttribute : BeforeAfterTestAttribute
 {

@@ -4,8 +4,9 @@ using Xunit;
 
 namespace Drcm.Tests;
 
-/// <summary>What a run leaves in <c>artifacts/tests</c>, or where <c>DRCM_RESULTS</c> says. PROGRAM.tsv has a line for each test: result, seconds, the longest pause of
-/// the machine in ms, name, and why it did not pass. A test with daemons that has not passed gets a folder with their logs.</summary>
+/// <summary>What a run leaves in <c>artifacts/tests</c>, or where <c>DRCM_RESULTS</c> says. PROGRAM.tsv has a line for
+/// each test: result, seconds, the longest pause of the machine in ms, name, and why it did not pass. A test with
+/// daemons that has not passed gets a folder with their logs.</summary>
 internal sealed class TestResults : IDisposable
 {
     /// <summary>File names have at most 255 bytes, and the name of a test includes its arguments.</summary>
@@ -41,7 +42,8 @@ internal sealed class TestResults : IDisposable
             .Replace(Xunit.v3.DynamicSkipToken.Value, "", StringComparison.Ordinal);
         var line = string.Create(
             CultureInfo.InvariantCulture,
-            $"{result}\t{state.ExecutionTime / 1000:0.000}\t{record.LongestPause.TotalMilliseconds:0}\t{OneLine(test, int.MaxValue)}\t{OneLine(reason, ReasonLengthMax)}"
+            $"{result}\t{state.ExecutionTime / 1000:0.000}\t{record.LongestPause.TotalMilliseconds:0}\t"
+                + $"{OneLine(test, int.MaxValue)}\t{OneLine(reason, ReasonLengthMax)}"
         );
         lock (_lock)
             _table.WriteLine(line);

@@ -9,7 +9,8 @@ using Drcm.StateMachine.State;
 
 namespace Drcm.Bench;
 
-/// <summary>Measures a million events, as many as a cluster commits in a year: applying them to the state, writing them to audit.db, and querying them.</summary>
+/// <summary>Measures a million events, as many as a cluster commits in a year: applying them to the state, writing them
+/// to audit.db, and querying them.</summary>
 internal static class AuditBench
 {
     public const int EventsDefault = 1_000_000;
@@ -29,7 +30,8 @@ internal static class AuditBench
             );
             var (entries, count, until) = Made(events);
             Console.WriteLine(
-                $"{count} events in {entries.Length} entries, {entries.Sum(e => (long)e.Payload.Length) / count} bytes of log for each"
+                $"{count} events in {entries.Length} entries, {entries.Sum(e => (long)e.Payload.Length) / count} "
+                    + "bytes of log for each"
             );
             Time("into state (decode and apply), s", () => IntoState(entries));
             var path = Path.Combine(directory, AuditDatabase.FileName);
@@ -50,8 +52,8 @@ internal static class AuditBench
         }
     }
 
-    /// <summary>Stores all payloads in one block of memory, like a segment of the log. With a million small arrays, this would measure the garbage
-    /// collector.</summary>
+    /// <summary>Stores all payloads in one block of memory, like a segment of the log. With a million small arrays,
+    /// this would measure the garbage collector.</summary>
     private static (CommittedEntry[] Entries, int Events, DateTimeOffset Until) Made(int events)
     {
         var log = new RealisticLog(SlotsPerNode, 1).Grow(events, Pace(events));
@@ -65,7 +67,8 @@ internal static class AuditBench
         return (entries, log.Events, log.At);
     }
 
-    /// <summary>Time between two simulated incidents (about 35 events each), so that all of them together cover one year.</summary>
+    /// <summary>Time between two simulated incidents (about 35 events each), so that all of them together cover one
+    /// year.</summary>
     private static TimeSpan Pace(int events) => TimeSpan.FromDays(365) / (events / 12.0);
 
     private static void IntoState(IReadOnlyList<CommittedEntry> entries)
@@ -103,7 +106,8 @@ internal static class AuditBench
         AtReport.Print(book, AuditQuestion.Of(arguments, book), arguments, TextWriter.Null);
     }
 
-    /// <summary>Runs a query several times. The first run is cold, like a call of drcm by an operator. The median is that of the other runs.</summary>
+    /// <summary>Runs a query several times. The first run is cold, like a call of drcm by an operator. The median is
+    /// that of the other runs.</summary>
     private static void Ask(string what, string path, Action<AuditQueries> ask)
     {
         var times = new List<double>();

@@ -49,7 +49,8 @@ internal static class BusyBench
         await TakeoverBench.BeHealthyAsync(cluster);
         var events = (await ClusterOfHosts.EventsAsync(cluster.Daemons[0], none)).Skip(before).ToArray();
         Console.WriteLine(
-            $"in {Rest.TotalSeconds} s without a fault: {events.Count(e => e.Event == "node.down")} nodes declared dead, "
+            $"in {Rest.TotalSeconds} s without a fault: {events.Count(e => e.Event == "node.down")} "
+                + "nodes declared dead, "
                 + $"{events.Count(e => e.Event == "resource.stopped")} resources stopped"
         );
     }

@@ -4,8 +4,8 @@ using Drcm.TestHosts;
 
 namespace Drcm.Bench;
 
-/// <summary>Measures how long a client waits for a floating address when its service ends on one host. The service runs on the other hosts all the time. Then keepalived is
-/// measured in the same way.</summary>
+/// <summary>Measures how long a client waits for a floating address when its service ends on one host. The service runs
+/// on the other hosts all the time. Then keepalived is measured in the same way.</summary>
 internal static class CheckBench
 {
     public const int RunsDefault = 10;
@@ -91,7 +91,8 @@ internal static class CheckBench
         {
             // The process events of the kernel, which track_process needs, are not for hosts in namespaces.
             Console.WriteLine(
-                $"{name}: no answer; {routers[0].Output.Split('\n').FirstOrDefault(l => l.Contains("Failed", StringComparison.Ordinal))}"
+                $"{name}: no answer; "
+                    + $"{routers[0].Output.Split('\n').FirstOrDefault(l => l.Contains("Failed", StringComparison.Ordinal))}"
             );
         }
     }
@@ -159,7 +160,8 @@ internal static class CheckBench
             """;
 
     private static string Node(int number, string lists) =>
-        $"[CM_NODE]\nnodename = node{number}\nhostname = node{number}\nkeep_alive_ip = {TestNetwork.KeepAliveAddress(number)}\n{lists}\n";
+        $"[CM_NODE]\nnodename = node{number}\nhostname = node{number}\n"
+            + $"keep_alive_ip = {TestNetwork.KeepAliveAddress(number)}\n{lists}\n";
 
     /// <summary>What works until it is disposed of.</summary>
     private interface IService : IAsyncDisposable;
@@ -218,7 +220,8 @@ internal static class CheckBench
                     await client.ReceiveAsync(buffer);
                     await client.SendAsync(
                         Encoding.ASCII.GetBytes(
-                            $"HTTP/1.1 {(_isSick ? "503 Sick" : "200 OK")}\r\nContent-Length: 0\r\nConnection: close\r\n\r\n"
+                            $"HTTP/1.1 {(_isSick ? "503 Sick" : "200 OK")}\r\nContent-Length: 0\r\n"
+                                + "Connection: close\r\n\r\n"
                         )
                     );
                 }

@@ -35,7 +35,8 @@ internal static class EventsBench
         await ring.SettleAsync();
         var (asked, away) = (ring.Daemons[0], ring.Daemons[^1].Name);
         Console.WriteLine(
-            $"{"events", 9}  anonymous memory of the daemons, MiB; least time left of a lease and longest collection, ms"
+            $"{"events", 9}  anonymous memory of the daemons, MiB; least time left of a lease and "
+                + "longest collection, ms"
         );
         var (done, least, longest) = (0, double.MaxValue, 0.0);
         foreach (var look in Enumerable.Range(1, Looks).Select(l => events / Looks * l).Prepend(FirstLook))

@@ -54,8 +54,8 @@ internal sealed partial class FunctionTrace(int process, NativeCode code)
         }
     }
 
-    /// <summary>Each garbage collection reads the tables of these functions. Every word that points into the code counts
-    /// as a return address.</summary>
+    /// <summary>Each garbage collection reads the tables of these functions. Every word that points into the code
+    /// counts as a return address.</summary>
     /// <param name="thread">Its folder in <c>/proc</c>.</param>
     private IEnumerable<string> OnStack(SafeFileHandle memory, string thread)
     {

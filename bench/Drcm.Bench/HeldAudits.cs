@@ -4,8 +4,8 @@ using Microsoft.Data.Sqlite;
 
 namespace Drcm.Bench;
 
-/// <summary>Keeps a transaction open in the audit.db of every host. For the audit history, this has the same effect as a disk that hangs; nothing else is
-/// affected.</summary>
+/// <summary>Keeps a transaction open in the audit.db of every host. For the audit history, this has the same effect as
+/// a disk that hangs; nothing else is affected.</summary>
 internal sealed class HeldAudits : IDisposable
 {
     private static readonly TimeSpan Pace = TimeSpan.FromMilliseconds(100);

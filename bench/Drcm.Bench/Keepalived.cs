@@ -2,17 +2,20 @@ using Drcm.TestHosts;
 
 namespace Drcm.Bench;
 
-/// <summary>Runs the keepalived of this machine as its manual page describes: one virtual router with default timing (one advert each second).</summary>
+/// <summary>Runs the keepalived of this machine as its manual page describes: one virtual router with default timing
+/// (one advert each second).</summary>
 internal static class Keepalived
 {
     private const string Program = "/usr/sbin/keepalived";
 
-    /// <summary>Number of addresses that an advert may contain. The others move together with them, but are not in the advert.</summary>
+    /// <summary>Number of addresses that an advert may contain. The others move together with them, but are not in the
+    /// advert.</summary>
     private const int NamedMax = 20;
 
     public static bool IsInstalled => File.Exists(Program);
 
-    /// <param name="measure">Called with name, network, addresses, number of runs, time until all addresses were set, and a function that restarts the first host.</param>
+    /// <param name="measure">Called with name, network, addresses, number of runs, time until all addresses were set,
+    /// and a function that restarts the first host.</param>
     public static async Task RunAsync(
         IPAddress[] addresses,
         int runs,

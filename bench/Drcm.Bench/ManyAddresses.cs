@@ -3,8 +3,8 @@ using Drcm.TestHosts;
 
 namespace Drcm.Bench;
 
-/// <summary>Measures the takeover of many floating addresses from one host that loses its power: first drcm with a witness, then keepalived with the same addresses
-/// on the same machine.</summary>
+/// <summary>Measures the takeover of many floating addresses from one host that loses its power: first drcm with a
+/// witness, then keepalived with the same addresses on the same machine.</summary>
 internal static class ManyAddresses
 {
     public const int RunsDefault = 3;
@@ -112,7 +112,8 @@ internal static class ManyAddresses
         return (SecondsOf(host) - before) / (network.Now - begun).TotalSeconds * 100;
     }
 
-    /// <summary>Processor time of all processes on the host: the daemon with its guard, or keepalived with its child.</summary>
+    /// <summary>Processor time of all processes on the host: the daemon with its guard, or keepalived with its
+    /// child.</summary>
     private static double SecondsOf(TestHost host)
     {
         var space = new FileInfo($"{host.FirstProcess}/ns/pid").LinkTarget;

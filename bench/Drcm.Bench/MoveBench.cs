@@ -50,7 +50,8 @@ internal static class MoveBench
         TakeoverBench.Row("no answer on the way there, ms", away);
         TakeoverBench.Row("no answer on the way back, ms", back);
         Console.WriteLine(
-            $"D = {timing.DeadAfter.TotalMilliseconds:0} ms; samples with two holders: {observer.DoubleSamples} of {observer.Samples}"
+            $"D = {timing.DeadAfter.TotalMilliseconds:0} ms; samples with two holders: {observer.DoubleSamples} of "
+                + $"{observer.Samples}"
         );
     }
 
@@ -65,7 +66,8 @@ internal static class MoveBench
             throw new InvalidOperationException($"{slot} was not moved: {string.Join("; ", answer.Lines)}");
     }
 
-    /// <summary>Time without an answer: from the last answer of any other host to the first one of the new owner.</summary>
+    /// <summary>Time without an answer: from the last answer of any other host to the first one of the new
+    /// owner.</summary>
     private static async Task<double> SilenceAsync(
         ClusterOfHosts cluster,
         AddressAsker asker,

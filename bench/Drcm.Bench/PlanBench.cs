@@ -35,7 +35,8 @@ internal static class PlanBench
         Console.WriteLine(
             string.Create(
                 CultureInfo.InvariantCulture,
-                $"simulate --each with 3 nodes, s of processor time: {few:0.00} for 1,000 resources, {many:0.00} for 10,000; ratio {many / few:0}"
+                $"simulate --each with 3 nodes, s of processor time: {few:0.00} for 1,000 resources, {many:0.00} for "
+                    + $"10,000; ratio {many / few:0}"
             )
         );
     }
@@ -44,7 +45,8 @@ internal static class PlanBench
     private static double MedianOfEachLoss(int resources) =>
         Enumerable.Repeat(resources, 4).Select(EachLoss).ToArray().Skip(1).Order().ElementAt(1);
 
-    /// <summary>One in five resources is an address, the others are services. Each node backs up all that it does not have.</summary>
+    /// <summary>One in five resources is an address, the others are services. Each node backs up all that it does not
+    /// have.</summary>
     private static double EachLoss(int resources)
     {
         var all = Enumerable.Range(0, resources).ToLookup(i => i % 5 == 0);
@@ -105,7 +107,8 @@ internal static class PlanBench
         Console.WriteLine(
             string.Create(
                 CultureInfo.InvariantCulture,
-                $"{name, -34} median {times[Rounds / 2]:0.0}, {times[0]:0.0} to {times[^1]:0.0}; processor time {busy[Rounds / 2]:0.0}"
+                $"{name, -34} median {times[Rounds / 2]:0.0}, {times[0]:0.0} to {times[^1]:0.0}; "
+                    + $"processor time {busy[Rounds / 2]:0.0}"
             )
         );
     }

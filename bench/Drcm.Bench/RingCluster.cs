@@ -41,7 +41,8 @@ internal sealed class RingCluster(ClusterOfHosts hosts) : IAsyncDisposable
         return new RingCluster(hosts);
     }
 
-    /// <summary>Starts some daemons at a time, because they share the processors. Returns when everything runs at home.</summary>
+    /// <summary>Starts some daemons at a time, because they share the processors. Returns when everything runs at
+    /// home.</summary>
     public async Task BeginAsync(int atOnce)
     {
         for (_enabled = atOnce; _enabled < Daemons.Length; _enabled += atOnce)

@@ -6,8 +6,8 @@ using Drcm.StateMachine.Views.Protocol.Requests;
 
 namespace Drcm.Bench;
 
-/// <summary>Measures monitoring: a scrape of the metrics of a cluster with many resources, and the time until an event reaches the clients that follow
-/// events.</summary>
+/// <summary>Measures monitoring: a scrape of the metrics of a cluster with many resources, and the time until an event
+/// reaches the clients that follow events.</summary>
 internal static class SightBench
 {
     public const int ResourcesDefault = 1000;
@@ -32,7 +32,8 @@ internal static class SightBench
         await ScrapeAsync(cluster, resources);
     }
 
-    /// <summary>Returns a configuration with many resources, half of them on each of the two nodes that run resources.</summary>
+    /// <summary>Returns a configuration with many resources, half of them on each of the two nodes that run
+    /// resources.</summary>
     private static string Crowded(string text, int resources)
     {
         var names = Enumerable.Range(1, resources - 2).Select(i => $"x{i}").ToArray();
@@ -128,7 +129,8 @@ internal static class SightBench
         Console.WriteLine(
             string.Create(
                 CultureInfo.InvariantCulture,
-                $"{what, -82}median {values[values.Count / 2], 7:0.0}, 95 % {values[values.Count * 95 / 100], 7:0.0}, most {values[^1], 7:0.0}"
+                $"{what, -82}median {values[values.Count / 2], 7:0.0}, 95 % {values[values.Count * 95 / 100], 7:0.0}, "
+                    + $"most {values[^1], 7:0.0}"
             )
         );
     }

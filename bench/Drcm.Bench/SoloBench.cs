@@ -3,12 +3,14 @@ using Drcm.TestHosts;
 
 namespace Drcm.Bench;
 
-/// <summary>Measures how long a floating address does not answer after one of two nodes is lost and the survivor continues alone.</summary>
+/// <summary>Measures how long a floating address does not answer after one of two nodes is lost and the survivor
+/// continues alone.</summary>
 internal static class SoloBench
 {
     public const int RunsDefault = 20;
 
-    /// <summary>Number of silences (D) to wait before the fault. By then each node has probed the addresses of the other node (T1).</summary>
+    /// <summary>Number of silences (D) to wait before the fault. By then each node has probed the addresses of the
+    /// other node (T1).</summary>
     private const int ProofSilences = 2;
 
     public static async Task RunAsync(ClusterTiming timing, int runs)

@@ -9,7 +9,8 @@ internal static class TakeoverBench
 
     /// <param name="whose">Which host fails: that of the leader, or another one.</param>
     /// <param name="how">How the host fails.</param>
-    /// <param name="holdsAudit">Whether no node can write its audit history during the runs. This must not change the results.</param>
+    /// <param name="holdsAudit">Whether no node can write its audit history during the runs. This must not change the
+    /// results.</param>
     public static async Task RunAsync(
         ClusterTiming timing,
         int runs,
@@ -77,8 +78,8 @@ internal static class TakeoverBench
         return (first.ReceivedAt - gone, first.ReceivedAt - last.ReceivedAt);
     }
 
-    /// <summary>Restarts daemons that have ended, as their systemd unit would. If leases are short and several daemons compete for the processor, a start can take
-    /// longer than a lease, which ends the daemon.</summary>
+    /// <summary>Restarts daemons that have ended, as their systemd unit would. If leases are short and several daemons
+    /// compete for the processor, a start can take longer than a lease, which ends the daemon.</summary>
     internal static async Task BeHealthyAsync(ClusterOfHosts cluster)
     {
         var none = CancellationToken.None;
@@ -124,6 +125,7 @@ internal enum Fate
 {
     PowerOff,
 
-    /// <summary>The daemon receives SIGSTOP and does not continue. The deadline timer ends it, and the guard releases its resources.</summary>
+    /// <summary>The daemon receives SIGSTOP and does not continue. The deadline timer ends it, and the guard releases
+    /// its resources.</summary>
     Freeze,
 }

@@ -3,8 +3,8 @@ using Drcm.Integration.Tests.Stories.Clusters;
 
 namespace Drcm.Bench;
 
-/// <summary>Measures what an idle witness of two nodes costs its machine, with the default timing: processor time, memory and traffic of its daemon. A witness has
-/// no guard.</summary>
+/// <summary>Measures what an idle witness of two nodes costs its machine, with the default timing: processor time,
+/// memory and traffic of its daemon. A witness has no guard.</summary>
 internal static class WitnessBench
 {
     private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(20);
@@ -32,20 +32,24 @@ internal static class WitnessBench
         Console.WriteLine(
             string.Create(
                 CultureInfo.InvariantCulture,
-                $"{share:0.00} % of a core, {ProcessCost.MiB(witness.ProcessId, "Rss"):0.0} MiB resident, {ProcessCost.MiB(witness.ProcessId, "Anonymous"):0.0} of them its own"
+                $"{share:0.00} % of a core, {ProcessCost.MiB(witness.ProcessId, "Rss"):0.0} MiB resident, "
+                    + $"{ProcessCost.MiB(witness.ProcessId, "Anonymous"):0.0} of them its own"
             )
         );
         var leader = await cluster.LeaderAsync(none);
         Console.WriteLine(
             string.Create(
                 CultureInfo.InvariantCulture,
-                $"traffic: {(after.In - traffic.In) / elapsed / 1000:0.0} kB/s in, {(after.Out - traffic.Out) / elapsed / 1000:0.0} kB/s out, over {elapsed:0} s; keep-alives every {timing.IntervalMs} ms; {leader} leads the log"
+                $"traffic: {(after.In - traffic.In) / elapsed / 1000:0.0} kB/s in, "
+                    + $"{(after.Out - traffic.Out) / elapsed / 1000:0.0} kB/s out, over {elapsed:0} s; "
+                    + $"keep-alives every {timing.IntervalMs} ms; {leader} leads the log"
             )
         );
     }
 
-    /// <summary>A witness has its own machine, so here it gets its own processor, whose caches no other node keeps warm. A loop with idle priority keeps this
-    /// processor awake, because the time that a virtual machine needs to wake up a processor must not count for the daemon.</summary>
+    /// <summary>A witness has its own machine, so here it gets its own processor, whose caches no other node keeps
+    /// warm. A loop with idle priority keeps this processor awake, because the time that a virtual machine needs to
+    /// wake up a processor must not count for the daemon.</summary>
     /// <returns>The loop. Dispose of it after the measurement.</returns>
     private static async Task<IdleLoop> SeparateAsync(IReadOnlyList<HostDaemon> nodes, HostDaemon witness)
     {

@@ -21,10 +21,12 @@ using Drcm.Cli.Watching.Status;
 
 namespace Drcm.Cli;
 
-/// <summary>The <c>drcm</c> command: the list of its subcommands, help if called without one, and exit code 2 for wrong usage.</summary>
+/// <summary>The <c>drcm</c> command: the list of its subcommands, help if called without one, and exit code 2 for wrong
+/// usage.</summary>
 internal static class DrcmCommand
 {
-    /// <summary>Time that a command has after Ctrl-C or SIGTERM to remove what it created. A busy machine needs some of it.</summary>
+    /// <summary>Time that a command has after Ctrl-C or SIGTERM to remove what it created. A busy machine needs some of
+    /// it.</summary>
     private static readonly TimeSpan CleanUpTimeout = TimeSpan.FromSeconds(30);
 
     internal static GroupedHelp Help { get; } =
@@ -69,7 +71,8 @@ internal static class DrcmCommand
         }
         catch (IOException e)
         {
-            // Commands handle the errors of their own files and sockets. What remains is an error of the output, such as a full disk.
+            // Commands handle the errors of their own files and sockets. What remains is an error of the output, such
+            // as a full disk.
             ErrorOutput.Say($"drcm: the output cannot be written: {e.Message}");
             return ExitCodes.Failed;
         }

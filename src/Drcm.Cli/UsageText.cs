@@ -4,7 +4,8 @@ using Drcm.StateMachine.Views.Protocol.Joining;
 
 namespace Drcm.Cli;
 
-/// <summary>Explains a command line that cannot be parsed, in one line: the first mistake, and what to type instead.</summary>
+/// <summary>Explains a command line that cannot be parsed, in one line: the first mistake, and what to type
+/// instead.</summary>
 internal static class UsageText
 {
     /// <param name="parsed">Has at least one error.</param>
@@ -58,7 +59,8 @@ internal static class UsageText
         );
     }
 
-    /// <summary>The commands of this name in other families: <c>drcm resource move</c> for <c>drcm move</c>. Null: there are none.</summary>
+    /// <summary>The commands of this name in other families: <c>drcm resource move</c> for <c>drcm move</c>. Null:
+    /// there are none.</summary>
     private static string? Elsewhere(Command command, string word)
     {
         while (ParentOf(command) is { } parent)
@@ -73,14 +75,16 @@ internal static class UsageText
 
     private static string Suggestion(string? near) => near is null ? "" : $"did you mean {near}?";
 
-    /// <summary>Replaces the library's own messages: they contain the .NET type of a wrong value, and do not name a missing argument.</summary>
+    /// <summary>Replaces the library's own messages: they contain the .NET type of a wrong value, and do not name a
+    /// missing argument.</summary>
     private static string OfError(ParseError error) =>
         error.SymbolResult switch
         {
             OptionResult { Option: var option, Tokens: [] } =>
                 $"{option.Name} needs a value{(option.HelpName is { } name ? $": {name}" : "")}",
             OptionResult { Option: var option, Tokens: [var value] } result when option.ValueType != typeof(string) =>
-                $"{result.IdentifierToken?.Value ?? option.Name} {value.Value} is {(option.ValueType == typeof(bool) ? "neither true nor false" : "not a whole number")}",
+                $"{result.IdentifierToken?.Value ?? option.Name} {value.Value} is "
+                    + $"{(option.ValueType == typeof(bool) ? "neither true nor false" : "not a whole number")}",
             ArgumentResult { Argument: var argument, Tokens: [] } => $"{argument.Name} is missing",
             CommandResult { Command: var command, Tokens: [] }
                 when command.Arguments.FirstOrDefault(a => a.Arity.MinimumNumberOfValues > 0) is { } argument =>

@@ -1,6 +1,7 @@
 namespace Drcm.Consensus;
 
-/// <summary>Wakes everybody who waits for "something changed". Take <see cref="Next"/> before looking at the state, so that no change is missed.</summary>
+/// <summary>Wakes everybody who waits for "something changed". Take <see cref="Next"/> before looking at the state, so
+/// that no change is missed.</summary>
 public sealed class ChangeSignal
 {
     private TaskCompletionSource _next = new(TaskCreationOptions.RunContinuationsAsynchronously);

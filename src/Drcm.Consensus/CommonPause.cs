@@ -1,7 +1,7 @@
 namespace Drcm.Consensus;
 
-/// <summary>Pauses that end at the same moment. Periodic checks wait until the next multiple of their interval since the host's start, so that the process wakes up
-/// once for all of them.</summary>
+/// <summary>Pauses that end at the same moment. Periodic checks wait until the next multiple of their interval since
+/// the host's start, so that the process wakes up once for all of them.</summary>
 public static class CommonPause
 {
     /// <param name="interval">The longest wait; whole milliseconds.</param>

@@ -1,7 +1,8 @@
 namespace Drcm.Consensus;
 
-/// <summary>Content of the file <see cref="FileName"/> in a log's directory: the format of the log and, if it is above 1, the feature level that its entries need. A
-/// release that does not know the format or the level refuses the log before it takes part in the cluster.</summary>
+/// <summary>Content of the file <see cref="FileName"/> in a log's directory: the format of the log and, if it is above
+/// 1, the feature level that its entries need. A release that does not know the format or the level refuses the log
+/// before it takes part in the cluster.</summary>
 public static class LogFormat
 {
     public const string FileName = "format";
@@ -9,7 +10,8 @@ public static class LogFormat
     /// <summary>Longest content of the file.</summary>
     internal const int BytesMax = 64;
 
-    /// <summary>Log format 2: <see cref="Storage.EntryStore"/>, entries framed by <see cref="Entries.EntryFrame"/>.</summary>
+    /// <summary>Log format 2: <see cref="Storage.EntryStore"/>, entries framed by
+    /// <see cref="Entries.EntryFrame"/>.</summary>
     internal const string Plain = "drcm-log 2\n";
 
     private const string WithFeatures = "drcm-log 2, features ";

@@ -3,12 +3,14 @@ using System.Diagnostics.Metrics;
 
 namespace Drcm.Consensus;
 
-/// <summary>Measures how long a flush to disk and a commit by a majority take. Costs almost nothing if no program collects the values.</summary>
+/// <summary>Measures how long a flush to disk and a commit by a majority take. Costs almost nothing if no program
+/// collects the values.</summary>
 public static class LogMeter
 {
     public const string Name = "Drcm.Consensus";
 
-    /// <summary>Bounds of the histograms in seconds, from the flush of a fast disk to one that delays everything.</summary>
+    /// <summary>Bounds of the histograms in seconds, from the flush of a fast disk to one that delays
+    /// everything.</summary>
     private static readonly double[] Buckets = [0.0005, 0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 2, 5];
 
     private static readonly Meter Meter = new(Name);
@@ -36,5 +38,6 @@ public static class LogMeter
 /// <param name="LastIndex">Newest entry, including those of the engine.</param>
 /// <param name="FlushedIndex">Newest entry that is on the disk of this member.</param>
 /// <param name="CommitIndex">Newest entry that this member knows to be stored by a majority.</param>
-/// <param name="EffectiveIndex">Newest committed entry that took effect. An up-to-date projection has this applied index.</param>
+/// <param name="EffectiveIndex">Newest committed entry that took effect. An up-to-date projection has this applied
+/// index.</param>
 public readonly record struct LogFigures(long LastIndex, long FlushedIndex, long CommitIndex, long EffectiveIndex);

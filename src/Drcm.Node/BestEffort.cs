@@ -1,6 +1,7 @@
 namespace Drcm.Node;
 
-/// <summary>Work on files that the caller can do without. It may fail because a file is missing, or because the disk or the system refuses.</summary>
+/// <summary>Work on files that the caller can do without. It may fail because a file is missing, or because the disk or
+/// the system refuses.</summary>
 internal static class BestEffort
 {
     /// <returns><paramref name="otherwise"/>, if the work failed.</returns>

@@ -26,27 +26,32 @@ using Microsoft.Extensions.Logging;
 
 namespace Drcm.Node;
 
-/// <summary>Starts the parts of a node in order, watches them, and ends them in order. If any part ends, the daemon ends.</summary>
+/// <summary>Starts the parts of a node in order, watches them, and ends them in order. If any part ends, the daemon
+/// ends.</summary>
 internal sealed partial class Daemon(DaemonParts parts, IHostApplicationLifetime lifetime, ILogger<Daemon> logger)
     : IHostedService,
         IAsyncDisposable
 {
-    /// <summary>Longest handover; after this, the process ends without completing it. A caller that waits for the process must not wait
-    /// indefinitely.</summary>
+    /// <summary>Longest handover; after this, the process ends without completing it. A caller that waits for the
+    /// process must not wait indefinitely.</summary>
     private static readonly TimeSpan HandoverMax = TimeSpan.FromSeconds(90);
 
-    /// <summary>Handing over the leadership at the end is optional, so the daemon does not wait longer for it.</summary>
+    /// <summary>Handing over the leadership at the end is optional, so the daemon does not wait longer for
+    /// it.</summary>
     private static readonly TimeSpan ResignMax = TimeSpan.FromSeconds(1);
 
-    /// <summary>Without a quorum, the audit history starts after this time, so that people can read what is there.</summary>
+    /// <summary>Without a quorum, the audit history starts after this time, so that people can read what is
+    /// there.</summary>
     private static readonly TimeSpan AuditDelayMax = TimeSpan.FromSeconds(10);
 
-    /// <summary>Without a quorum, HTTP starts after this time, because metrics and health are needed most then.</summary>
+    /// <summary>Without a quorum, HTTP starts after this time, because metrics and health are needed most
+    /// then.</summary>
     private static readonly TimeSpan HttpDelayMax = TimeSpan.FromSeconds(5);
 
     private static readonly TimeSpan AlertDelayMax = TimeSpan.FromSeconds(10);
 
-    /// <summary>Interval of the checks whether the ports and addresses in use are those of the cluster. Long enough for all nodes to read a change in the log.</summary>
+    /// <summary>Interval of the checks whether the ports and addresses in use are those of the cluster. Long enough for
+    /// all nodes to read a change in the log.</summary>
     private static readonly TimeSpan PlacesInterval = TimeSpan.FromSeconds(2);
 
     private readonly CancellationTokenSource _stopping = new();
@@ -116,7 +121,8 @@ internal sealed partial class Daemon(DaemonParts parts, IHostApplicationLifetime
             return _ended ??= EndPartsAsync(cancellationToken);
     }
 
-    /// <summary>Hands over the resources, then the leadership. Then ends the loop, and closes sockets and files.</summary>
+    /// <summary>Hands over the resources, then the leadership. Then ends the loop, and closes sockets and
+    /// files.</summary>
     private async Task EndPartsAsync(CancellationToken cancellationToken)
     {
         var isOfHost = ExitCode == 0 && await HostShutdown.Of(parts.Identity.Id).HasBegunAsync();
@@ -171,8 +177,9 @@ internal sealed partial class Daemon(DaemonParts parts, IHostApplicationLifetime
         }
     }
 
-    /// <summary>Restarts the daemon when this node has joined a newer history, or the ports and addresses of the cluster have changed. There is no handover, as after a crash. The
-    /// service manager notices neither the end nor the start.</summary>
+    /// <summary>Restarts the daemon when this node has joined a newer history, or the ports and addresses of the
+    /// cluster have changed. There is no handover, as after a crash. The service manager notices neither the end nor
+    /// the start.</summary>
     private async Task BeginAnewAsync()
     {
         await Task.WhenAny(parts.Loop.Superseded, _mustRestart.Task);
@@ -214,7 +221,8 @@ internal sealed partial class Daemon(DaemonParts parts, IHostApplicationLifetime
         }
     }
 
-    /// <summary>Reports to the loop that the log has been read. Only then can a node know that the configuration does not contain it.</summary>
+    /// <summary>Reports to the loop that the log has been read. Only then can a node know that the configuration does
+    /// not contain it.</summary>
     private async Task TellUpToDateAsync(CancellationToken cancellationToken)
     {
         await parts.Log.ReadBarrierAsync(cancellationToken);
@@ -237,7 +245,8 @@ internal sealed partial class Daemon(DaemonParts parts, IHostApplicationLifetime
         _mustRestart.TrySetResult();
     }
 
-    /// <summary>Starts a part that would take processor time from a starting daemon. The part starts when the log has been read, or after a while without a leader.</summary>
+    /// <summary>Starts a part that would take processor time from a starting daemon. The part starts when the log has
+    /// been read, or after a while without a leader.</summary>
     private async Task StartLaterAsync(Action start, TimeSpan delayMax, CancellationToken cancellationToken)
     {
         await Task.WhenAny(_upToDate.Task, Task.Delay(delayMax, cancellationToken));
@@ -246,14 +255,16 @@ internal sealed partial class Daemon(DaemonParts parts, IHostApplicationLifetime
         await Task.Delay(Timeout.InfiniteTimeSpan, cancellationToken);
     }
 
-    /// <summary>Alerts start only after the daemon has read the log, because older entries are history. Without a quorum, they start anyway.</summary>
+    /// <summary>Alerts start only after the daemon has read the log, because older entries are history. Without a
+    /// quorum, they start anyway.</summary>
     private async Task TellPeopleAsync(CancellationToken cancellationToken)
     {
         await Task.WhenAny(_upToDate.Task, Task.Delay(AlertDelayMax, cancellationToken));
         await parts.Alerts.RunAsync(cancellationToken);
     }
 
-    /// <summary>The daemon uses new ports and addresses only after a restart. Without a leader, the other nodes may already use them.</summary>
+    /// <summary>The daemon uses new ports and addresses only after a restart. Without a leader, the other nodes may
+    /// already use them.</summary>
     private async Task FollowPlacesAsync(CancellationToken cancellationToken)
     {
         while (true)
@@ -282,8 +293,9 @@ internal sealed partial class Daemon(DaemonParts parts, IHostApplicationLifetime
         }
     }
 
-    /// <summary>The log names this node as leader only when every earlier entry can be read here. If the projection still lags behind, the leader's first
-    /// proposal names an old version and is refused; it then decides again.</summary>
+    /// <summary>The log names this node as leader only when every earlier entry can be read here. If the projection
+    /// still lags behind, the leader's first proposal names an old version and is refused; it then decides
+    /// again.</summary>
     private async Task FollowLeadershipAsync(CancellationToken cancellationToken)
     {
         await foreach (var leadership in parts.Log.WatchLeadershipAsync(cancellationToken))
@@ -293,7 +305,8 @@ internal sealed partial class Daemon(DaemonParts parts, IHostApplicationLifetime
         }
     }
 
-    /// <summary>Boundary of each part: if a part ends unexpectedly, the daemon ends with a status that makes the service manager restart it.</summary>
+    /// <summary>Boundary of each part: if a part ends unexpectedly, the daemon ends with a status that makes the
+    /// service manager restart it.</summary>
     private async Task WatchAsync(string part, Task task)
     {
         try

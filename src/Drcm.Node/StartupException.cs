@@ -11,7 +11,8 @@ internal sealed class StartupException : Exception
         : base(cause.Message, cause) { }
 
     /// <summary>Uses a file without which the daemon cannot start.</summary>
-    /// <param name="what">What cannot be done if the file is missing, or the disk or the system refuses. The reason is added.</param>
+    /// <param name="what">What cannot be done if the file is missing, or the disk or the system refuses. The reason is
+    /// added.</param>
     /// <exception cref="StartupException">The file cannot be used.</exception>
     public static T Unless<T>(Func<T> use, string what, string remedy)
     {

@@ -1,8 +1,8 @@
 namespace Drcm.StateMachine;
 
-/// <summary>Feature levels of releases. A cluster has a level as well (<c>ClusterState.Level</c>): it rises when every configured node knows the next one, and
-/// older releases are refused from then on. Code whose results an older release would not understand first checks <c>state.Level >=
-/// FeatureLevel.Second</c>.</summary>
+/// <summary>Feature levels of releases. A cluster has a level as well (<c>ClusterState.Level</c>): it rises when every
+/// configured node knows the next one, and older releases are refused from then on. Code whose results an older release
+/// would not understand first checks <c>state.Level >= FeatureLevel.Second</c>.</summary>
 public static class FeatureLevel
 {
     /// <summary>Level of releases that report none: 2.0.0-dev of commit 370a1c6 and before.</summary>

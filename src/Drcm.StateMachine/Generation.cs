@@ -1,8 +1,9 @@
 namespace Drcm.StateMachine;
 
-/// <summary>Identifies one history of the cluster (T5). It comes before the term in every comparison, and indexes of two generations cannot be compared. Each
-/// node that continues alone starts a new one. Totally ordered, so that two histories that were started independently have a clear winner: the greater number,
-/// then the greater name of the owner, then its later run.</summary>
+/// <summary>Identifies one history of the cluster (T5). It comes before the term in every comparison, and indexes of
+/// two generations cannot be compared. Each node that continues alone starts a new one. Totally ordered, so that two
+/// histories that were started independently have a clear winner: the greater number, then the greater name of the
+/// owner, then its later run.</summary>
 /// <param name="Number">0: the first generation, which no node started alone.</param>
 /// <param name="Owner">The node that started the generation.</param>
 /// <param name="By">The run of the daemon that started it.</param>

@@ -28,7 +28,8 @@ public readonly record struct ResourceId(ResourceKind Kind, string Nickname) : I
     }
 }
 
-/// <summary>One listing of a resource under its home node: what is owned by at most one node (docs/internals/architecture.md, Resources and slots).</summary>
+/// <summary>One listing of a resource under its home node: what is owned by at most one node
+/// (docs/internals/architecture.md, Resources and slots).</summary>
 public readonly record struct SlotId(ResourceId Resource, NodeId Home) : IComparable<SlotId>
 {
     public int CompareTo(SlotId other)

@@ -12,7 +12,8 @@ public static class Limits
     /// <summary>Most slots of a cluster.</summary>
     public const int SlotsMax = 20_000;
 
-    /// <summary>Most events that are decided in one batch; others wait for the next one. Keeps an entry far below the log's limit.</summary>
+    /// <summary>Most events that are decided in one batch; others wait for the next one. Keeps an entry far below the
+    /// log's limit.</summary>
     public const int EventsPerBatchMax = 2_000;
 
     /// <summary>Most operator commands that wait for their decision.</summary>

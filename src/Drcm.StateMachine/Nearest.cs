@@ -10,7 +10,8 @@ public static class Nearest
     public static string? To(string name, IEnumerable<string> known) =>
         known.Where(k => Distance(k, name) <= SlipDistanceMax).MinBy(k => Distance(k, name));
 
-    /// <summary>The end of an error message: a question with the nearest name, or the known names, at most <paramref name="namesMax"/>.</summary>
+    /// <summary>The end of an error message: a question with the nearest name, or the known names, at most
+    /// <paramref name="namesMax"/>.</summary>
     public static string Remedy(string name, IReadOnlyCollection<string> known, int namesMax = 10)
     {
         if (To(name, known) is { } near)

@@ -1,6 +1,7 @@
 namespace Drcm.StateMachine;
 
-/// <summary>The words of a command line, one option after the other. The value of an option is the next word, or follows <c>=</c> in the same one.</summary>
+/// <summary>The words of a command line, one option after the other. The value of an option is the next word, or
+/// follows <c>=</c> in the same one.</summary>
 /// <param name="wrong">Makes the exception for wrong usage.</param>
 public sealed class OptionWords(IReadOnlyList<string> words, Func<string, Exception> wrong)
 {

@@ -10,13 +10,15 @@ using Drcm.TestHosts;
 
 namespace Drcm.Chaos;
 
-/// <summary>Real daemons on hosts in namespaces, under faults of real kernels, while an observer watches all resources. Needs what <see cref="TestNetwork"/> needs.</summary>
+/// <summary>Real daemons on hosts in namespaces, under faults of real kernels, while an observer watches all resources.
+/// Needs what <see cref="TestNetwork"/> needs.</summary>
 public sealed class ChaosRun : IAsyncDisposable
 {
     private const int SpoolMiB = 48;
     private const int StoryLines = 120;
 
-    /// <summary>A node that had trouble gets no resources for another half minute. The rest of this limit allows for a busy machine.</summary>
+    /// <summary>A node that had trouble gets no resources for another half minute. The rest of this limit allows for a
+    /// busy machine.</summary>
     private static readonly TimeSpan SettleTimeout = TimeSpan.FromSeconds(120);
 
     /// <summary>After this time the next fault is injected, even if not everything is at home again.</summary>
@@ -173,7 +175,8 @@ public sealed class ChaosRun : IAsyncDisposable
         await _applier.ApplyAsync(file.Text(), through, file.Away, cancellationToken);
     }
 
-    /// <summary>Waits until a file is in force. Everything is healed, so a file that takes longer than the limit would never be in force.</summary>
+    /// <summary>Waits until a file is in force. Everything is healed, so a file that takes longer than the limit would
+    /// never be in force.</summary>
     private async Task UntilInForceAsync(Task applying, CancellationToken cancellationToken)
     {
         var since = _cluster.Network.Now;
@@ -189,7 +192,8 @@ public sealed class ChaosRun : IAsyncDisposable
         await applying;
     }
 
-    /// <summary>Injects the one fault that reveals a broken variant, and holds it until another node has taken over.</summary>
+    /// <summary>Injects the one fault that reveals a broken variant, and holds it until another node has taken
+    /// over.</summary>
     private async Task<ChaosReport> DirectedAsync(BrokenVariant variant, CancellationToken cancellationToken)
     {
         var guards = new List<HostProcess>();
@@ -231,7 +235,8 @@ public sealed class ChaosRun : IAsyncDisposable
         }
     }
 
-    /// <summary>While the daemon is dead, removes the service on the disk from its record of what runs, and both rows from the configuration.</summary>
+    /// <summary>While the daemon is dead, removes the service on the disk from its record of what runs, and both rows
+    /// from the configuration.</summary>
     private async Task<ChaosReport> ForgetfulAsync(CancellationToken cancellationToken)
     {
         await SettleAsync("the start", cancellationToken);
@@ -259,7 +264,8 @@ public sealed class ChaosRun : IAsyncDisposable
         return Report(_cluster.Network.Now - begun, []);
     }
 
-    /// <summary>Waits until everything is at home again, and restarts ended daemons meanwhile. If the cluster does not recover, that is a problem of its own.</summary>
+    /// <summary>Waits until everything is at home again, and restarts ended daemons meanwhile. If the cluster does not
+    /// recover, that is a problem of its own.</summary>
     private async Task SettleAsync(string after, CancellationToken cancellationToken)
     {
         if (!await TrySettleAsync(SettleTimeout, cancellationToken) && _problems.Count == 0)
@@ -271,7 +277,8 @@ public sealed class ChaosRun : IAsyncDisposable
             );
     }
 
-    /// <summary>Waits until exactly the resources of the file run. A resource that runs elsewhere while every daemon reports that all is at home is always a problem.</summary>
+    /// <summary>Waits until exactly the resources of the file run. A resource that runs elsewhere while every daemon
+    /// reports that all is at home is always a problem.</summary>
     private async Task<bool> TrySettleAsync(TimeSpan timeout, CancellationToken cancellationToken)
     {
         var since = _cluster.Network.Now;

@@ -2,7 +2,8 @@ using System.Collections.Concurrent;
 
 namespace Drcm.Chaos;
 
-/// <summary>The newest lines about a run: faults, holders of resources, events. They are part of the message of a failure.</summary>
+/// <summary>The newest lines about a run: faults, holders of resources, events. They are part of the message of a
+/// failure.</summary>
 internal sealed class Story
 {
     /// <summary>A step adds about 40 lines.</summary>

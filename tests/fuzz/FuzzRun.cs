@@ -5,7 +5,8 @@ namespace Drcm.Fuzz;
 /// <summary>A problem with one input. The same target, seed and number create the same input again.</summary>
 internal sealed record Finding(string Target, long Seed, long Number, string What, byte[] Input);
 
-/// <summary>Feeds inputs to one target and checks the result: only documented exceptions, limited time, limited memory.</summary>
+/// <summary>Feeds inputs to one target and checks the result: only documented exceptions, limited time, limited
+/// memory.</summary>
 internal sealed class FuzzRun(FuzzTarget target, long seed, bool isBroken)
 {
     /// <summary>Limit of processor time for one input. The slowest decoders need a thousandth of this.</summary>
@@ -50,8 +51,8 @@ internal sealed class FuzzRun(FuzzTarget target, long seed, bool isBroken)
         }
     }
 
-    /// <summary>Some memory is allocated once for each type, for instance by the serializer that compares values. The warm-up keeps it out of the figures of the
-    /// inputs.</summary>
+    /// <summary>Some memory is allocated once for each type, for instance by the serializer that compares values. The
+    /// warm-up keeps it out of the figures of the inputs.</summary>
     private void WarmUp()
     {
         var random = new SplitMix64((ulong)seed);

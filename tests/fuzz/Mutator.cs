@@ -2,7 +2,8 @@ using System.Buffers.Binary;
 
 namespace Drcm.Fuzz;
 
-/// <summary>Creates inputs from valid ones. Some stay unchanged, most are changed in a few places, and a few are completely random.</summary>
+/// <summary>Creates inputs from valid ones. Some stay unchanged, most are changed in a few places, and a few are
+/// completely random.</summary>
 internal static class Mutator
 {
     private const int ChangesMax = 6;
@@ -97,7 +98,8 @@ internal static class Mutator
         }
     }
 
-    /// <summary>Returns a number of two, four or eight bytes in either byte order, for instance for a length, a count or an index.</summary>
+    /// <summary>Returns a number of two, four or eight bytes in either byte order, for instance for a length, a count
+    /// or an index.</summary>
     private static byte[] Number(SplitMix64 random, int length)
     {
         var number = random.Below(3) == 0 ? length + random.Between(-2, 3) : Numbers[random.Below(Numbers.Length)];

@@ -43,7 +43,8 @@ try
     if (targets.Count == 0)
     {
         Console.Error.WriteLine(
-            $"there is no target '{only}'; there are {string.Join(", ", FuzzTargets.Make(root.FullName).Select(t => t.Name))}"
+            $"there is no target '{only}'; "
+                + $"there are {string.Join(", ", FuzzTargets.Make(root.FullName).Select(t => t.Name))}"
         );
         return 2;
     }
@@ -94,7 +95,8 @@ try
         Console.WriteLine(
             string.Create(
                 CultureInfo.InvariantCulture,
-                $"{target.Name, -16} {run.Done, 9} inputs {run.Elapsed.TotalSeconds, 7:0.0} s  {(findings.TryGetValue(target.Name, out var f) ? $"FOUND at {f.Number}: {f.What.Split('\n')[0]}" : "nothing")}"
+                $"{target.Name, -16} {run.Done, 9} inputs {run.Elapsed.TotalSeconds, 7:0.0} s  "
+                    + $"{(findings.TryGetValue(target.Name, out var f) ? $"FOUND at {f.Number}: {f.What.Split('\n')[0]}" : "nothing")}"
             )
         );
     }
@@ -104,7 +106,9 @@ try
         foreach (var finding in findings.Values)
         {
             Console.WriteLine(
-                $"\n{finding.Target}, again with --target {finding.Target} --seed {finding.Seed} --from {finding.Number} --inputs 1:\n{finding.What}\n{Convert.ToHexStringLower(finding.Input.AsSpan(0, Math.Min(finding.Input.Length, 2000)))}"
+                $"\n{finding.Target}, again with --target {finding.Target} --seed {finding.Seed} --from "
+                    + $"{finding.Number} --inputs 1:\n{finding.What}\n"
+                    + $"{Convert.ToHexStringLower(finding.Input.AsSpan(0, Math.Min(finding.Input.Length, 2000)))}"
             );
         }
     }
@@ -112,7 +116,8 @@ try
     Console.WriteLine(
         string.Create(
             CultureInfo.InvariantCulture,
-            $"fuzz: {runs.Sum(r => r.Run.Done)} inputs to {targets.Count} decoders, seed {seed}, {findings.Count} findings, {seconds:0} s"
+            $"fuzz: {runs.Sum(r => r.Run.Done)} inputs to {targets.Count} decoders, seed {seed}, {findings.Count} "
+                + $"findings, {seconds:0} s"
         )
     );
     return isGood ? 0 : 1;

@@ -38,7 +38,8 @@ public sealed class AddressAsker : IDisposable
     /// <summary>In the order received, up to now.</summary>
     public IReadOnlyList<Answer> Answers => [.. _answers];
 
-    /// <summary>First answer by a host that fulfils <paramref name="who"/> to a request sent after <paramref name="since"/>.</summary>
+    /// <summary>First answer by a host that fulfils <paramref name="who"/> to a request sent after
+    /// <paramref name="since"/>.</summary>
     public async Task<Answer> FirstAsync(Func<string, bool> who, TimeSpan since, CancellationToken cancellationToken)
     {
         while (true)

@@ -8,8 +8,9 @@ namespace Drcm.TestHosts;
 /// <param name="Holders">Names of the hosts that had it then, in their order.</param>
 public sealed record HolderChange(TimeSpan At, IPAddress Address, IReadOnlyList<string> Holders);
 
-/// <summary>Observes from outside, every few milliseconds, which hosts have which addresses. One sample looks at all hosts in well below
-/// a millisecond, so two holders in one sample have the address at the same time. That fails the running test, however it ends.</summary>
+/// <summary>Observes from outside, every few milliseconds, which hosts have which addresses. One sample looks at all
+/// hosts in well below a millisecond, so two holders in one sample have the address at the same time. That fails the
+/// running test, however it ends.</summary>
 public sealed class AddressObserver : IDisposable
 {
     /// <summary>Time between two samples if the machine is not busy; see <see cref="LongestGap"/>.</summary>
@@ -83,7 +84,8 @@ public sealed class AddressObserver : IDisposable
             _record?.Doubt(Observation.Doubt(LongestGap));
         else if (!ExpectsOverlap)
             _record?.Violate(
-                $"an address was on two hosts: {string.Join("; ", Changes.Select(c => $"{c.At} {c.Address} {string.Join('+', c.Holders)}"))}"
+                "an address was on two hosts: "
+                    + $"{string.Join("; ", Changes.Select(c => $"{c.At} {c.Address} {string.Join('+', c.Holders)}"))}"
             );
     }
 

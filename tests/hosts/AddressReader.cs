@@ -2,8 +2,8 @@ using System.Runtime.InteropServices;
 
 namespace Drcm.TestHosts;
 
-/// <summary>Reads the addresses of one network namespace from the kernel. It shares no code with the product's reader, so that
-/// it does not repeat the mistakes of that reader.</summary>
+/// <summary>Reads the addresses of one network namespace from the kernel. It shares no code with the product's reader,
+/// so that it does not repeat the mistakes of that reader.</summary>
 public sealed unsafe partial class AddressReader : IDisposable
 {
     private const int Netlink = 16;

@@ -26,7 +26,8 @@ public sealed class DaemonLife
 
     public string Name { get; }
 
-    /// <summary>The exit status, if the daemon has crashed, or has ended although the story did not expect that.</summary>
+    /// <summary>The exit status, if the daemon has crashed, or has ended although the story did not expect
+    /// that.</summary>
     public int? UncausedEnd
     {
         get
@@ -41,18 +42,21 @@ public sealed class DaemonLife
 
     /// <summary>Its end in words, with the last lines that it printed: they have the message of a crash.</summary>
     public string Ending =>
-        $"the daemon of {Name} ended by itself, with status {UncausedEnd}:\n{string.Join('\n', Printed.Split('\n').TakeLast(30))}";
+        $"the daemon of {Name} ended by itself, with status {UncausedEnd}:\n"
+            + $"{string.Join('\n', Printed.Split('\n').TakeLast(30))}";
 
     internal string Printed => _printed();
 
-    /// <summary>The story is about to do something that ends the daemon. That does not explain an end that has already happened, or a crash.</summary>
+    /// <summary>The story is about to do something that ends the daemon. That does not explain an end that has already
+    /// happened, or a crash.</summary>
     public void ExpectEnd()
     {
         lock (_lock)
             (_uncausedEnd, _isEndExpected) = (UncausedEnd, true);
     }
 
-    /// <summary>The story checks the exit status itself, as of a daemon that refuses to start. So the end may have happened already.</summary>
+    /// <summary>The story checks the exit status itself, as of a daemon that refuses to start. So the end may have
+    /// happened already.</summary>
     public void ClaimEnd()
     {
         lock (_lock)

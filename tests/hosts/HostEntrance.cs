@@ -2,8 +2,9 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Drcm.TestHosts;
 
-/// <summary>The namespaces of a host, kept open. A process number would not do: if something kills the host, another process of the machine soon has the number
-/// of its first process, and commands for the host would change the machine.</summary>
+/// <summary>The namespaces of a host, kept open. A process number would not do: if something kills the host, another
+/// process of the machine soon has the number of its first process, and commands for the host would change the
+/// machine.</summary>
 internal sealed class HostEntrance(int firstProcess) : IDisposable
 {
     private readonly (string Option, SafeFileHandle Handle)[] _namespaces =

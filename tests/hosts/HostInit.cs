@@ -5,9 +5,10 @@ internal static class HostInit
 {
     internal const string Ready = "ready";
 
-    /// <summary>Mounts private layers over /etc and /var, so that mount points can be created without changing the machine, and then the host's own directories on top.
-    /// Nothing in a host can reset the machine: an empty file covers what could. The mounts are not visible outside,
-    /// and disappear with the last process. After that, this process only reaps others.</summary>
+    /// <summary>Mounts private layers over /etc and /var, so that mount points can be created without changing the
+    /// machine, and then the host's own directories on top. Nothing in a host can reset the machine: an empty file
+    /// covers what could. The mounts are not visible outside, and disappear with the last process. After that, this
+    /// process only reaps others.</summary>
     private const string Script = """
         set -eu
         name=$1 disk=$2

@@ -25,7 +25,8 @@ public sealed class HostProcess : IAsyncDisposable
 
     public bool HasExited => _isDisposed || _entrance.HasExited;
 
-    /// <summary>False as soon as the program is dead. If it was stopped before, its exit status arrives only after nsenter was continued.</summary>
+    /// <summary>False as soon as the program is dead. If it was stopped before, its exit status arrives only after
+    /// nsenter was continued.</summary>
     public bool IsAlive => !HasExited && Processes.StartTime(OuterId) != 0;
 
     /// <summary>Valid after the program's end; 128 + signal if a signal killed it.</summary>
@@ -72,7 +73,8 @@ public sealed class HostProcess : IAsyncDisposable
         var ended = _entrance.WaitForExitAsync(cancellationToken);
         while (!ended.IsCompleted)
         {
-            // If the program was stopped before it died, nsenter may stop itself only now, and has to be continued again.
+            // If the program was stopped before it died, nsenter may stop itself only now, and has to be continued
+            // again.
             if (Processes.StartTime(OuterId) == 0)
                 ContinueEntrance();
             await Task.WhenAny(ended, Task.Delay(PollInterval, cancellationToken));

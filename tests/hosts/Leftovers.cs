@@ -2,8 +2,8 @@ using System.Runtime.InteropServices;
 
 namespace Drcm.TestHosts;
 
-/// <summary>What a run of tests leaves behind when it is killed: processes, network namespaces, mounts and directories. The environment of the processes and
-/// the names of the others contain the <see cref="RunName"/>.</summary>
+/// <summary>What a run of tests leaves behind when it is killed: processes, network namespaces, mounts and directories.
+/// The environment of the processes and the names of the others contain the <see cref="RunName"/>.</summary>
 internal static partial class Leftovers
 {
     private const string Namespaces = "/run/netns";
@@ -14,7 +14,8 @@ internal static partial class Leftovers
 
     private static readonly TimeSpan RoundPause = TimeSpan.FromMilliseconds(10);
 
-    /// <summary>Parent of the runs' directories. Read at the start, because the environment changes when a run begins.</summary>
+    /// <summary>Parent of the runs' directories. Read at the start, because the environment changes when a run
+    /// begins.</summary>
     private static readonly string Temporary = Path.GetTempPath();
 
     /// <summary>Parent of directories in memory. Does not exist on every system.</summary>
@@ -76,11 +77,13 @@ internal static partial class Leftovers
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // The directory belongs to another user, or a dying process still holds a mount below it. The next sweep removes it.
+            // The directory belongs to another user, or a dying process still holds a mount below it. The next sweep
+            // removes it.
         }
     }
 
-    /// <summary>Processes that have the run's name in their environment, and their descendants. Scripts lack that name, because a daemon gives them a new environment.</summary>
+    /// <summary>Processes that have the run's name in their environment, and their descendants. Scripts lack that name,
+    /// because a daemon gives them a new environment.</summary>
     private static HashSet<int> ProcessesOf(RunName run)
     {
         var all = Processes.All();

@@ -2,7 +2,8 @@ using System.Runtime.InteropServices;
 
 namespace Drcm.TestHosts;
 
-/// <summary>Runs code inside a network namespace. A socket always belongs to the namespace in which it was created.</summary>
+/// <summary>Runs code inside a network namespace. A socket always belongs to the namespace in which it was
+/// created.</summary>
 internal static partial class Namespaces
 {
     private const int NetworkNamespace = 0x40000000;
@@ -23,7 +24,8 @@ internal static partial class Namespaces
             }
             catch (Exception e) when (done.TrySetException(e))
             {
-                // The caller gets it, even if it is a failed assertion. On this thread, it would end the whole test program.
+                // The caller gets it, even if it is a failed assertion. On this thread, it would end the whole test
+                // program.
             }
         });
         thread.Start();

@@ -2,8 +2,8 @@ using System.Diagnostics;
 
 namespace Drcm.TestHosts;
 
-/// <summary>Measures for how long the machine does not run a process that is ready. It is a process of its own, with the priority of the daemons: so it shares
-/// their fate, and not the garbage collections of the tests.</summary>
+/// <summary>Measures for how long the machine does not run a process that is ready. It is a process of its own, with
+/// the priority of the daemons: so it shares their fate, and not the garbage collections of the tests.</summary>
 public sealed class PauseWatcher : IDisposable
 {
     /// <summary>The argument with which this program is the watcher.</summary>

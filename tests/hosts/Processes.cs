@@ -37,7 +37,8 @@ internal static partial class Processes
         return all;
     }
 
-    /// <summary>Environment with which the process was started; empty if it is gone or belongs to another user.</summary>
+    /// <summary>Environment with which the process was started; empty if it is gone or belongs to another
+    /// user.</summary>
     internal static string Environment(int pid)
     {
         try

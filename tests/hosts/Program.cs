@@ -6,7 +6,8 @@ if (args is [PauseWatcher.Verb])
     return;
 }
 
-// Without arguments: clears what killed runs of tests have left on this machine. With the name of a run: what that run has left.
+// Without arguments: clears what killed runs of tests have left on this machine. With the name of a run: what that run
+// has left.
 if (args is [var name])
 {
     foreach (var run in RunName.In(name))

@@ -3,8 +3,9 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Drcm.TestHosts;
 
-/// <summary>Programs that a test writes and then runs. A process that another test starts at this moment has the new file open for writing until its exec, and the kernel
-/// would refuse to run the file ("text file busy"). So these methods return when nobody has it open.</summary>
+/// <summary>Programs that a test writes and then runs. A process that another test starts at this moment has the new
+/// file open for writing until its exec, and the kernel would refuse to run the file ("text file busy"). So these
+/// methods return when nobody has it open.</summary>
 public static partial class ProgramFile
 {
     private const UnixFileMode ForAll = (UnixFileMode)0b111_101_101;

@@ -25,10 +25,12 @@ public sealed class TestClient
     public Socket OpenSocket(AddressFamily family, SocketType type, ProtocolType protocol) =>
         Namespaces.Within(Netns, () => new Socket(family, type, protocol));
 
-    /// <summary>Runs <paramref name="work"/> of this process in the client's network; blocks until it is done.</summary>
+    /// <summary>Runs <paramref name="work"/> of this process in the client's network; blocks until it is
+    /// done.</summary>
     public T Within<T>(Func<T> work) => Namespaces.Within(Netns, work);
 
-    /// <summary>Sends a request to <paramref name="address"/> every few milliseconds until disposed. The host that has the address answers with its name.</summary>
+    /// <summary>Sends a request to <paramref name="address"/> every few milliseconds until disposed. The host that has
+    /// the address answers with its name.</summary>
     public AddressAsker Ask(IPAddress address) => new(_network, this, address);
 
     /// <summary>Sends requests to many addresses, which must be in <see cref="TestNetwork.ManyNetwork"/>.</summary>

@@ -3,8 +3,8 @@ using System.Net.Sockets;
 
 namespace Drcm.TestHosts;
 
-/// <summary>One host: its own network, processes, shared memory, name, boot id, and private <c>/etc</c>, <c>/var</c> and <c>/run</c>. Its disk outlives a
-/// power cut; addresses, routes, nft rules and <c>/run</c> do not.</summary>
+/// <summary>One host: its own network, processes, shared memory, name, boot id, and private <c>/etc</c>, <c>/var</c>
+/// and <c>/run</c>. Its disk outlives a power cut; addresses, routes, nft rules and <c>/run</c> do not.</summary>
 public sealed class TestHost : IAsyncDisposable
 {
     private readonly TestNetwork _network;
@@ -64,8 +64,8 @@ public sealed class TestHost : IAsyncDisposable
     /// <summary>Directory for files of a test. Its path is the same inside and outside of the host.</summary>
     public string SharedDirectory => Path.Combine(Disk, "shared");
 
-    /// <summary>Directory of the host's first process in this machine's /proc. Does not exist while the host is off. A file in it that is kept open keeps the mounts of a
-    /// dead host.</summary>
+    /// <summary>Directory of the host's first process in this machine's /proc. Does not exist while the host is off. A
+    /// file in it that is kept open keeps the mounts of a dead host.</summary>
     public string FirstProcess => $"/proc/{_init}";
 
     internal string Netns { get; }
@@ -76,7 +76,8 @@ public sealed class TestHost : IAsyncDisposable
 
     private string[] Enter => _entrance?.CommandLine ?? throw new InvalidOperationException($"{Name} is off");
 
-    /// <summary>Boots the host: connects the cable, mounts private file systems, and starts a first process that only reaps others.</summary>
+    /// <summary>Boots the host: connects the cable, mounts private file systems, and starts a first process that only
+    /// reaps others.</summary>
     public async Task PowerOnAsync(CancellationToken cancellationToken)
     {
         if (IsOn)
@@ -120,7 +121,8 @@ public sealed class TestHost : IAsyncDisposable
         _responder = new Responder(this);
     }
 
-    /// <summary>Cuts the power: first the network connection is lost, then every process dies at once. Other hosts see silence, and no RST.</summary>
+    /// <summary>Cuts the power: first the network connection is lost, then every process dies at once. Other hosts see
+    /// silence, and no RST.</summary>
     public async Task PowerOffAsync(CancellationToken cancellationToken)
     {
         if (!IsOn)
@@ -139,7 +141,8 @@ public sealed class TestHost : IAsyncDisposable
         );
     }
 
-    /// <summary>Starts a program in the host and does not wait for it. It sees the host's name, files and processes.</summary>
+    /// <summary>Starts a program in the host and does not wait for it. It sees the host's name, files and
+    /// processes.</summary>
     public async Task<HostProcess> StartAsync(IReadOnlyList<string> argv, CancellationToken cancellationToken)
     {
         var process = await HostProcess.StartAsync([.. Enter, .. argv], cancellationToken);
@@ -156,7 +159,8 @@ public sealed class TestHost : IAsyncDisposable
     public Task CutLinkAsync(LinkDirection direction, CancellationToken cancellationToken) =>
         _network.CutAsync(this, direction, cancellationToken);
 
-    /// <summary>The switch drops this percentage of the host's frames in each given direction. 0 ends the loss.</summary>
+    /// <summary>The switch drops this percentage of the host's frames in each given direction. 0 ends the
+    /// loss.</summary>
     public Task LoseFramesAsync(
         int percent,
         CancellationToken cancellationToken,
@@ -193,7 +197,8 @@ public sealed class TestHost : IAsyncDisposable
     /// <summary>Called by the network for all of its hosts.</summary>
     public async ValueTask DisposeAsync() => await KillAsync();
 
-    /// <summary>Kills the first process, which ends all others of its namespace. The process that acts as the power supply ends last.</summary>
+    /// <summary>Kills the first process, which ends all others of its namespace. The process that acts as the power
+    /// supply ends last.</summary>
     private async Task KillAsync()
     {
         if (_supply is null)
@@ -214,7 +219,8 @@ public sealed class TestHost : IAsyncDisposable
         _init = 0;
     }
 
-    /// <summary>Mounts the spool in the machine's own mount namespace, so that it survives a loss of power. It is removed with the network.</summary>
+    /// <summary>Mounts the spool in the machine's own mount namespace, so that it survives a loss of power. It is
+    /// removed with the network.</summary>
     private async Task MountSpoolAsync(CancellationToken cancellationToken)
     {
         if (_network.SpoolMiB == 0 || _hasSpool)
@@ -227,7 +233,8 @@ public sealed class TestHost : IAsyncDisposable
         _hasSpool = true;
     }
 
-    /// <summary>Waits until no process of the host is left. A stopped process has to continue before it can end.</summary>
+    /// <summary>Waits until no process of the host is left. A stopped process has to continue before it can
+    /// end.</summary>
     private async Task UntilOffAsync(Task off)
     {
         while (!off.IsCompleted)

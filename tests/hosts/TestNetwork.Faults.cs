@@ -43,7 +43,8 @@ public sealed partial class TestNetwork
         return ApplyRulesAsync(cancellationToken);
     }
 
-    /// <summary>Cuts one host off from all others, and ends every other fault at the same moment. If two hosts are isolated in turn, no packet ever passes between them.</summary>
+    /// <summary>Cuts one host off from all others, and ends every other fault at the same moment. If two hosts are
+    /// isolated in turn, no packet ever passes between them.</summary>
     public Task IsolateAsync(TestHost host, CancellationToken cancellationToken)
     {
         _rules.Clear();

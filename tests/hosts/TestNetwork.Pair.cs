@@ -15,7 +15,8 @@ public enum PairEnd
     Gateway,
 }
 
-/// <summary>Two hosts with a keep-alive link of their own (eth1, 10.89.0.11 and .12) beside the service network, and a gateway on the latter.</summary>
+/// <summary>Two hosts with a keep-alive link of their own (eth1, 10.89.0.11 and .12) beside the service network, and a
+/// gateway on the latter.</summary>
 public sealed partial class TestNetwork
 {
     private const int GatewayNumber = 1;
@@ -35,7 +36,8 @@ public sealed partial class TestNetwork
         return ApplyRulesAsync(cancellationToken);
     }
 
-    /// <summary>Replaces all rules at once. So no packet passes between two hosts that are cut off both before and after the change.</summary>
+    /// <summary>Replaces all rules at once. So no packet passes between two hosts that are cut off both before and
+    /// after the change.</summary>
     public Task DropOnlyAsync(IEnumerable<(PairEnd From, PairEnd To)> ways, CancellationToken cancellationToken)
     {
         _rules.Clear();

@@ -2,8 +2,9 @@ using System.Diagnostics;
 
 namespace Drcm.TestHosts;
 
-/// <summary>Hosts and a client on one switch, each in namespaces of its own: nothing reaches the machine's network. Needs root.
-/// Several networks can exist at once, with the same addresses. Not thread-safe for faults of one network.</summary>
+/// <summary>Hosts and a client on one switch, each in namespaces of its own: nothing reaches the machine's network.
+/// Needs root. Several networks can exist at once, with the same addresses. Not thread-safe for faults of one
+/// network.</summary>
 public sealed partial class TestNetwork : IAsyncDisposable
 {
     /// <summary>Hosts have the addresses from .11 on. With more than 89 of them, floating addresses have to be of
@@ -56,8 +57,10 @@ public sealed partial class TestNetwork : IAsyncDisposable
     /// <summary>0: spools are as large as the machine's disk.</summary>
     internal int SpoolMiB { get; }
 
-    /// <summary>Makes <paramref name="hosts"/> hosts named node1, node2, …, with addresses 10.88.0.11, .12, …, all switched on.</summary>
-    /// <param name="spoolMiB">Each host's spool is a file system of this size, which can be filled; 0: it lies on the machine's disk.</param>
+    /// <summary>Makes <paramref name="hosts"/> hosts named node1, node2, …, with addresses 10.88.0.11, .12, …, all
+    /// switched on.</summary>
+    /// <param name="spoolMiB">Each host's spool is a file system of this size, which can be filled; 0: it lies on the
+    /// machine's disk.</param>
     /// <param name="isPair">Adds a keep-alive link and a gateway, see <see cref="PairEnd"/>.</param>
     /// <exception cref="InvalidOperationException">A command failed; its output is in the message.</exception>
     public static async Task<TestNetwork> CreateAsync(
@@ -124,8 +127,8 @@ public sealed partial class TestNetwork : IAsyncDisposable
         Leftovers.RemoveDirectory(Root);
     }
 
-    /// <summary>Moves the processing of this host's packets, in the switch and in the receiving hosts, to the given processor. By default, the kernel does this work on
-    /// the sender's processor.</summary>
+    /// <summary>Moves the processing of this host's packets, in the switch and in the receiving hosts, to the given
+    /// processor. By default, the kernel does this work on the sender's processor.</summary>
     public Task ForwardOnAsync(TestHost sender, int processor, CancellationToken cancellationToken) =>
         Tool.MustAsync(
             [
@@ -152,7 +155,8 @@ public sealed partial class TestNetwork : IAsyncDisposable
 
     private static string MacOf(int number) => $"02:00:00:88:00:{number:x2}";
 
-    /// <summary>Connects <paramref name="netns"/> to the switch with a cable, whose end in the namespace is eth0.</summary>
+    /// <summary>Connects <paramref name="netns"/> to the switch with a cable, whose end in the namespace is
+    /// eth0.</summary>
     internal async Task PlugAsync(string netns, string port, int number, CancellationToken cancellationToken)
     {
         await Tool.IpAsync(

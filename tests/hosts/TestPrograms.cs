@@ -1,7 +1,7 @@
 namespace Drcm.TestHosts;
 
-/// <summary>The programs that tests start. If <c>DRCM_PROGRAMS</c> names a directory, as in CI, these are the packaged programs there (compiled ahead of time).
-/// Otherwise they are the ordinary build beside the tests.</summary>
+/// <summary>The programs that tests start. If <c>DRCM_PROGRAMS</c> names a directory, as in CI, these are the packaged
+/// programs there (compiled ahead of time). Otherwise they are the ordinary build beside the tests.</summary>
 public static class TestPrograms
 {
     private static readonly string Directory = Environment.GetEnvironmentVariable("DRCM_PROGRAMS")
@@ -14,7 +14,8 @@ public static class TestPrograms
     /// <summary>Compiled ahead of time, so without an assembly beside the daemon.</summary>
     public static bool ArePackaged => !File.Exists($"{Daemon}.dll");
 
-    /// <summary>Words before a daemon's command that let it run before a build or a test beside it. That needs root.</summary>
+    /// <summary>Words before a daemon's command that let it run before a build or a test beside it. That needs
+    /// root.</summary>
     public static IReadOnlyList<string> Priority { get; } =
         Environment.IsPrivilegedProcess ? ["nice", "-n", "-10"] : [];
 

@@ -2,13 +2,15 @@ using System.Collections.Concurrent;
 
 namespace Drcm.TestHosts;
 
-/// <summary>What the harnesses know about one running test: its daemons, their logs, and the pauses of the machine. The record decides what a mishap means.
-/// A crash or a second owner fails the test under any load. What depends on time is not judged if the machine itself stood still.</summary>
+/// <summary>What the harnesses know about one running test: its daemons, their logs, and the pauses of the machine. The
+/// record decides what a mishap means. A crash or a second owner fails the test under any load. What depends on time is
+/// not judged if the machine itself stood still.</summary>
 /// <param name="isQuick">The test is part of <c>dotnet test</c>, which has no root.</param>
 /// <param name="isTimed">The test runs among the timed stories.</param>
 public sealed class TestRecord(bool isQuick, bool isTimed) : IDisposable
 {
-    /// <summary>The message of an exception with which xunit skips the test, and the words by which .ci/ knows the reason.</summary>
+    /// <summary>The message of an exception with which xunit skips the test, and the words by which .ci/ knows the
+    /// reason.</summary>
     public const string NotJudgedPrefix = "$XunitDynamicSkip$not judged: ";
 
     /// <summary>A daemon can miss a shorter lease just because other tests run beside it.</summary>
@@ -31,7 +33,8 @@ public sealed class TestRecord(bool isQuick, bool isTimed) : IDisposable
 
     public static TestRecord? Current => Find();
 
-    /// <summary>The longest pause of the machine since the first daemon with a timer was started; zero without one.</summary>
+    /// <summary>The longest pause of the machine since the first daemon with a timer was started; zero without
+    /// one.</summary>
     public TimeSpan LongestPause => _watcher?.Longest() ?? TimeSpan.Zero;
 
     /// <summary>The output of all daemons, and the files that were kept.</summary>
@@ -43,12 +46,14 @@ public sealed class TestRecord(bool isQuick, bool isTimed) : IDisposable
     internal bool HasLostADaemon => _daemons.Any(d => d.UncausedEnd is not null);
 
     /// <summary>A daemon with this lease is about to start.</summary>
-    /// <exception cref="InvalidOperationException">The test is not among those that may depend on such a lease.</exception>
+    /// <exception cref="InvalidOperationException">The test is not among those that may depend on such a
+    /// lease.</exception>
     public void RunsAgainst(TimeSpan lease)
     {
         if (lease < ShortLease && !isTimed)
             throw new InvalidOperationException(
-                $"a lease of {lease.TotalSeconds:0.#} s can end on a busy machine: use the calm timing, or mark a story about time as [Timed]"
+                $"a lease of {lease.TotalSeconds:0.#} s can end on a busy machine: use the calm timing, "
+                    + "or mark a story about time as [Timed]"
             );
         lock (_lock)
         {
@@ -68,7 +73,8 @@ public sealed class TestRecord(bool isQuick, bool isTimed) : IDisposable
     /// <summary>A reason why the test proves nothing, even if it finds no fault. Null is no reason.</summary>
     public void Doubt(string? why) => _doubt ??= why;
 
-    /// <summary>Checks something that holds only if the machine keeps running, such as "within D" or "nothing has moved". Never a rule of safety.</summary>
+    /// <summary>Checks something that holds only if the machine keeps running, such as "within D" or "nothing has
+    /// moved". Never a rule of safety.</summary>
     /// <exception cref="InvalidOperationException">It does not hold: the test has failed, or is not judged.</exception>
     public static void InTime(bool holds, string otherwise)
     {
@@ -82,7 +88,8 @@ public sealed class TestRecord(bool isQuick, bool isTimed) : IDisposable
         throw new InvalidOperationException(otherwise);
     }
 
-    /// <summary>Ends the test if something was violated, if a daemon has ended without a cause, or if there is a doubt.</summary>
+    /// <summary>Ends the test if something was violated, if a daemon has ended without a cause, or if there is a
+    /// doubt.</summary>
     public void Judge()
     {
         var ended = _daemons.Where(d => d.UncausedEnd is not null).ToArray();
@@ -115,7 +122,8 @@ public sealed class TestRecord(bool isQuick, bool isTimed) : IDisposable
         LongestPause is var pause && pause > _lease / 4
             ? string.Create(
                 CultureInfo.InvariantCulture,
-                $"the machine paused for {pause.TotalMilliseconds:0} ms, with a lease of {_lease.TotalMilliseconds:0} ms"
+                $"the machine paused for {pause.TotalMilliseconds:0} ms, with a lease of "
+                    + $"{_lease.TotalMilliseconds:0} ms"
             )
             : null;
 }

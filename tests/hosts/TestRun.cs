@@ -2,15 +2,17 @@ using System.Diagnostics;
 
 namespace Drcm.TestHosts;
 
-/// <summary>A run of a test program. Everything that it starts inherits its temporary directory, whose name contains the name of the run. So all processes of a run can be
-/// found, even those that detach themselves. They end with the run, however it ends: a waiting shell notices the death of this process.</summary>
+/// <summary>A run of a test program. Everything that it starts inherits its temporary directory, whose name contains
+/// the name of the run. So all processes of a run can be found, even those that detach themselves. They end with the
+/// run, however it ends: a waiting shell notices the death of this process.</summary>
 public sealed class TestRun : IAsyncDisposable
 {
-    /// <summary>Runs outside of the terminal's process group, because Ctrl-C is meant only for the tests. A line of input means that the run has cleaned up; the end of
-    /// the input means that the run is dead.</summary>
+    /// <summary>Runs outside of the terminal's process group, because Ctrl-C is meant only for the tests. A line of
+    /// input means that the run has cleaned up; the end of the input means that the run is dead.</summary>
     private const string Cleaner = """trap '' INT TERM HUP; read -r _ || exec "$@" """;
 
-    /// <summary>Tests that compute or block keep their threads. With one thread for each core, servers inside other tests would not answer meanwhile.</summary>
+    /// <summary>Tests that compute or block keep their threads. With one thread for each core, servers inside other
+    /// tests would not answer meanwhile.</summary>
     private const int ThreadsMin = 32;
 
     private const UnixFileMode OthersPass =
@@ -20,8 +22,8 @@ public sealed class TestRun : IAsyncDisposable
         | UnixFileMode.GroupExecute
         | UnixFileMode.OtherExecute;
 
-    /// <summary>For hundreds of daemons that run for seconds: no write protection of code, no profile, no debugger, and no second compilation of frequent code in the
-    /// first half minute.</summary>
+    /// <summary>For hundreds of daemons that run for seconds: no write protection of code, no profile, no debugger, and
+    /// no second compilation of frequent code in the first half minute.</summary>
     private static readonly (string Option, string Value)[] RuntimeOptions =
     [
         ("EnableWriteXorExecute", "0"),
@@ -34,7 +36,8 @@ public sealed class TestRun : IAsyncDisposable
 
     private TestRun(Process cleaner) => _cleaner = cleaner;
 
-    /// <summary>An empty home directory for login shells, so that they do not run the profile of the user who runs the tests.</summary>
+    /// <summary>An empty home directory for login shells, so that they do not run the profile of the user who runs the
+    /// tests.</summary>
     public static string Home => Path.Combine(Path.GetTempPath(), "home");
 
     /// <summary>Creates a directory for files that are flushed thousands of times: in memory if possible.</summary>
@@ -45,7 +48,8 @@ public sealed class TestRun : IAsyncDisposable
             )
             : Directory.CreateTempSubdirectory("drcm-");
 
-    /// <summary>Clears what dead runs have left, then sets the environment of everything that this process will start.</summary>
+    /// <summary>Clears what dead runs have left, then sets the environment of everything that this process will
+    /// start.</summary>
     /// <param name="isMeasured">Everything runs with the usual options of the runtime.</param>
     public static async Task<TestRun> BeginAsync(CancellationToken cancellationToken, bool isMeasured = false)
     {

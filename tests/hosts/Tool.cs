@@ -52,7 +52,8 @@ internal static class Tool
             );
     }
 
-    /// <summary>Lines for <c>ip -batch</c> in one namespace of the network; an empty name is the machine's own.</summary>
+    /// <summary>Lines for <c>ip -batch</c> in one namespace of the network; an empty name is the machine's
+    /// own.</summary>
     internal static Task IpAsync(string netns, CancellationToken cancellationToken, params string[] lines) =>
         MustAsync(
             netns.Length == 0 ? ["ip", "-batch", "-"] : ["ip", "-n", netns, "-batch", "-"],

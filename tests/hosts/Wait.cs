@@ -3,7 +3,8 @@ using System.Runtime.CompilerServices;
 
 namespace Drcm.TestHosts;
 
-/// <summary>The one way in which tests wait. A wait only reads, and fails as soon as a daemon of the test has ended without a cause.</summary>
+/// <summary>The one way in which tests wait. A wait only reads, and fails as soon as a daemon of the test has ended
+/// without a cause.</summary>
 public static class Wait
 {
     /// <summary>Only ends a hang: on a busy machine, the longest wait of a story takes a fraction of it.</summary>

@@ -5,7 +5,8 @@ using System.Text.Json;
 
 namespace Drcm.Tests.Stored;
 
-/// <summary>Files that an earlier release has stored, unpacked into a directory (see README.md in this folder).</summary>
+/// <summary>Files that an earlier release has stored, unpacked into a directory (see README.md in this
+/// folder).</summary>
 /// <param name="directory">Contains <c>nodes</c> and <c>printed</c> after unpacking.</param>
 internal sealed class StoredSample(string directory)
 {
@@ -21,10 +22,12 @@ internal sealed class StoredSample(string directory)
     /// <summary>As <see cref="Pair"/>, from release 7c04e8ed: the wishes are in the snapshot.</summary>
     public const string SecondPair = "2/pair";
 
-    /// <summary>As <see cref="SecondThree"/>, from release fc604ebd: with checks, a stop with an end, and an address in maintenance.</summary>
+    /// <summary>As <see cref="SecondThree"/>, from release fc604ebd: with checks, a stop with an end, and an address in
+    /// maintenance.</summary>
     public const string ThirdThree = "3/three";
 
-    /// <summary>As <see cref="SecondPair"/>, from release fc604ebd: the checks and the new wishes are in the snapshot.</summary>
+    /// <summary>As <see cref="SecondPair"/>, from release fc604ebd: the checks and the new wishes are in the
+    /// snapshot.</summary>
     public const string ThirdPair = "3/pair";
 
     /// <summary>As <see cref="ThirdThree"/>, from release a082b0a6.</summary>
@@ -67,7 +70,8 @@ internal sealed class StoredSample(string directory)
 
     public string RunOf(string node) => Path.Combine(DirectoryOf(node), "run");
 
-    /// <summary>JSON output of that release: <c>status</c>, and for each node <c>n1-verify</c>, <c>n1-inspect</c> and <c>n1-audit</c>.</summary>
+    /// <summary>JSON output of that release: <c>status</c>, and for each node <c>n1-verify</c>, <c>n1-inspect</c> and
+    /// <c>n1-audit</c>.</summary>
     public JsonElement Printed(string name)
     {
         // Release a082b0a6 printed these two passphrases, and later releases have to hide them.

@@ -3,7 +3,8 @@ using System.Text.Json;
 
 namespace Drcm.Bench.Log;
 
-/// <summary>Three members of our log, each in its own process. As in the daemon, the leading process itself appends.</summary>
+/// <summary>Three members of our log, each in its own process. As in the daemon, the leading process itself
+/// appends.</summary>
 internal sealed class DrcmCluster(string directory) : ILogCluster
 {
     private static readonly string[] Names = ["a", "b", "c"];

@@ -7,10 +7,11 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Drcm.Bench.Log;
 
-/// <summary>One member of the log in its own process. It prints "leads" whenever it becomes the leader, and accepts commands on its standard input. "load PROPOSERS
-/// SECONDS" prints the figures. "stream" appends continuously while the member leads, and prints the time of each acknowledgement. "follow" reads committed entries
-/// and compacts as the daemon does. "fill PROPOSERS ENTRIES" prints the duration in seconds and the newest index. "reach INDEX" prints "reached" when the entry can
-/// be read.</summary>
+/// <summary>One member of the log in its own process. It prints "leads" whenever it becomes the leader, and accepts
+/// commands on its standard input. "load PROPOSERS SECONDS" prints the figures. "stream" appends continuously while the
+/// member leads, and prints the time of each acknowledgement. "follow" reads committed entries and compacts as the
+/// daemon does. "fill PROPOSERS ENTRIES" prints the duration in seconds and the newest index. "reach INDEX" prints
+/// "reached" when the entry can be read.</summary>
 internal static class DrcmMember
 {
     public const string Verb = "log-member";

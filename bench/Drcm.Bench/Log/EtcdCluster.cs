@@ -6,8 +6,8 @@ using Grpc.Core;
 
 namespace Drcm.Bench.Log;
 
-/// <summary>Three etcd members from the distribution's package, with TLS between them. This process sends the load through gRPC: each write is a put to the leader,
-/// with a separate key for each proposer.</summary>
+/// <summary>Three etcd members from the distribution's package, with TLS between them. This process sends the load
+/// through gRPC: each write is a put to the leader, with a separate key for each proposer.</summary>
 internal sealed class EtcdCluster(string directory) : ILogCluster
 {
     private const string Program = "/usr/bin/etcd";
@@ -84,7 +84,8 @@ internal sealed class EtcdCluster(string directory) : ILogCluster
         });
     }
 
-    /// <summary>Tries the other members in turn. Even a client that knew the new leader at once could not be faster.</summary>
+    /// <summary>Tries the other members in turn. Even a client that knew the new leader at once could not be
+    /// faster.</summary>
     public async Task<TimeSpan> KillLeaderAsync(CancellationToken cancellationToken)
     {
         await PutAsync(_leader, cancellationToken);

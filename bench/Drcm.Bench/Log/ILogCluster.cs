@@ -9,7 +9,7 @@ internal interface ILogCluster : IAsyncDisposable
 
     Task<LoadFigures> LoadAsync(int proposers, TimeSpan time, CancellationToken cancellationToken);
 
-    /// <summary>Kills the leading process under the load of one proposer. Returns the time between the last successful write before that and the first one after
-    /// it.</summary>
+    /// <summary>Kills the leading process under the load of one proposer. Returns the time between the last successful
+    /// write before that and the first one after it.</summary>
     Task<TimeSpan> KillLeaderAsync(CancellationToken cancellationToken);
 }

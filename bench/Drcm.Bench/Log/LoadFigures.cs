@@ -17,7 +17,8 @@ internal sealed record LoadFigures(int Proposers, double PerSecond, double Media
         );
     }
 
-    /// <summary>Calls <paramref name="append"/> from several proposers at the same time. Each proposer waits for the result before its next call.</summary>
+    /// <summary>Calls <paramref name="append"/> from several proposers at the same time. Each proposer waits for the
+    /// result before its next call.</summary>
     /// <param name="append">Returns false if the append was refused.</param>
     public static async Task<LoadFigures> MeasureAsync(
         int proposers,

@@ -1,7 +1,8 @@
 namespace Drcm.Bench.Log;
 
-/// <summary>Measures the log alone: three members in separate processes, TLS between them, and a majority that flushes every acknowledged entry. For comparison,
-/// etcd runs in turns with it, under the same load and on the same disk.</summary>
+/// <summary>Measures the log alone: three members in separate processes, TLS between them, and a majority that flushes
+/// every acknowledged entry. For comparison, etcd runs in turns with it, under the same load and on the same
+/// disk.</summary>
 internal static class LogBench
 {
     public const int EntryBytes = 256;
@@ -12,7 +13,8 @@ internal static class LogBench
     private static readonly TimeSpan LoadTime = TimeSpan.FromSeconds(4);
     private static readonly TimeSpan RoundMax = TimeSpan.FromMinutes(2);
 
-    /// <param name="proposers">Loads to measure before the leader is killed. If empty, only the kill is measured.</param>
+    /// <param name="proposers">Loads to measure before the leader is killed. If empty, only the kill is
+    /// measured.</param>
     public static async Task RunAsync(int rounds, bool withEtcd, int[] proposers)
     {
         var names = withEtcd ? new[] { "drcm", "etcd" } : ["drcm"];
@@ -57,7 +59,8 @@ internal static class LogBench
     )
     {
         Line(
-            $"medians of {rounds} rounds; {EntryBytes} byte entries, {LoadTime.TotalSeconds:0} s per row, {Environment.ProcessorCount} cores shared by all"
+            $"medians of {rounds} rounds; {EntryBytes} byte entries, {LoadTime.TotalSeconds:0} s per row, "
+                + $"{Environment.ProcessorCount} cores shared by all"
         );
         Line($"{"proposers", 9} {"log", -6}{"writes/s", 10}{"median ms", 11}{"p99 ms", 9}{"refused", 9}");
         foreach (var proposers in loaded)
@@ -66,14 +69,16 @@ internal static class LogBench
             for (var i = 0; i < names.Length; i++)
             {
                 Line(
-                    $"{proposers, 9} {names[i], -6}{rows[i].PerSecond, 10:0}{rows[i].MedianMs, 11:0.00}{rows[i].P99Ms, 9:0.0}{rows[i].Refused, 9}"
+                    $"{proposers, 9} {names[i], -6}{rows[i].PerSecond, 10:0}{rows[i].MedianMs, 11:0.00}"
+                        + $"{rows[i].P99Ms, 9:0.0}{rows[i].Refused, 9}"
                 );
             }
 
             if (rows is [var ours, var theirs])
             {
                 Line(
-                    $"{"", 9} {"ratio", -6}{ours.PerSecond / theirs.PerSecond, 10:0.00}{ours.MedianMs / theirs.MedianMs, 11:0.00}{ours.P99Ms / theirs.P99Ms, 9:0.00}"
+                    $"{"", 9} {"ratio", -6}{ours.PerSecond / theirs.PerSecond, 10:0.00}"
+                        + $"{ours.MedianMs / theirs.MedianMs, 11:0.00}{ours.P99Ms / theirs.P99Ms, 9:0.00}"
                 );
             }
         }
@@ -82,7 +87,8 @@ internal static class LogBench
         {
             var sorted = gaps[name].Order().ToArray();
             Line(
-                $"leader killed, without a write, {name}: median {sorted[sorted.Length / 2]:0} ms, max {sorted[^1]:0} ms"
+                $"leader killed, without a write, {name}: median {sorted[sorted.Length / 2]:0} ms, "
+                    + $"max {sorted[^1]:0} ms"
             );
         }
     }

@@ -13,7 +13,8 @@ internal static class LongLogBench
     private const int LoadSeconds = 20;
     private const int QuietSeconds = 5;
 
-    /// <summary>Appends entries in ten parts while each member compacts as the daemon does. Prints the memory and disk use of the members after each part.</summary>
+    /// <summary>Appends entries in ten parts while each member compacts as the daemon does. Prints the memory and disk
+    /// use of the members after each part.</summary>
     public static async Task MillionAsync(int entries)
     {
         await InClusterAsync(
@@ -45,8 +46,8 @@ internal static class LongLogBench
         );
     }
 
-    /// <summary>Measures how fast a killed member receives the missing entries after its restart, while the others append at full speed. No log is compacted, so the
-    /// member receives every entry.</summary>
+    /// <summary>Measures how fast a killed member receives the missing entries after its restart, while the others
+    /// append at full speed. No log is compacted, so the member receives every entry.</summary>
     public static async Task CatchUpAsync(int entries)
     {
         await InClusterAsync(
@@ -69,7 +70,10 @@ internal static class LongLogBench
                 Console.WriteLine(
                     string.Create(
                         CultureInfo.InvariantCulture,
-                        $"{entries} entries missed, caught up in {took:0.00} s from the start of its process: {entries / took:0} entries/s; the others before {before.PerSecond:0} entries/s, while it came back {during.PerSecond:0}, ratio {during.PerSecond / before.PerSecond:0.00}"
+                        $"{entries} entries missed, caught up in {took:0.00} s from the start of its process: "
+                            + $"{entries / took:0} entries/s; the others before {before.PerSecond:0} entries/s, "
+                            + $"while it came back {during.PerSecond:0}, "
+                            + $"ratio {during.PerSecond / before.PerSecond:0.00}"
                     )
                 );
             }

@@ -3,7 +3,8 @@ using System.Net.Sockets;
 
 namespace Drcm.Bench.Log;
 
-/// <summary>A child process of the benchmark. Its output is read line by line, and it is ended by its process ID.</summary>
+/// <summary>A child process of the benchmark. Its output is read line by line, and it is ended by its process
+/// ID.</summary>
 internal sealed class MemberProcess : IAsyncDisposable
 {
     private readonly Process _process;
@@ -50,7 +51,8 @@ internal sealed class MemberProcess : IAsyncDisposable
         await _process.StandardInput.FlushAsync();
     }
 
-    /// <summary>Returns the next line; null at the end of the output. If the wait is cancelled, no line is lost.</summary>
+    /// <summary>Returns the next line; null at the end of the output. If the wait is cancelled, no line is
+    /// lost.</summary>
     public async Task<string?> NextLineAsync(CancellationToken cancellationToken)
     {
         _next ??= _process.StandardOutput.ReadLineAsync(CancellationToken.None).AsTask();
@@ -76,7 +78,8 @@ internal sealed class MemberProcess : IAsyncDisposable
         _process.Dispose();
     }
 
-    /// <summary>Finds free ports on the loopback interface. Another process could take them before they are used.</summary>
+    /// <summary>Finds free ports on the loopback interface. Another process could take them before they are
+    /// used.</summary>
     public static int[] FreePorts(int count)
     {
         var listeners = Enumerable.Range(0, count).Select(_ => new TcpListener(IPAddress.Loopback, 0)).ToList();

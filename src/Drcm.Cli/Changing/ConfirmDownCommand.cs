@@ -2,11 +2,13 @@ using Drcm.Cli.Shell.Acting;
 
 namespace Drcm.Cli.Changing;
 
-/// <summary><c>drcm node confirm-down</c>: an operator confirms that a host is off. A wrong confirmation lets resources run twice, so the command asks.</summary>
+/// <summary><c>drcm node confirm-down</c>: an operator confirms that a host is off. A wrong confirmation lets resources
+/// run twice, so the command asks.</summary>
 internal static class ConfirmDownCommand
 {
     private const string Explanation =
-        "confirm that a node which is down is switched off, so that other nodes may start the resources it may still run (state unknown); or that a host no longer runs the DataReel Cluster Manager. "
+        "confirm that a node which is down is switched off, so that other nodes may start the resources it may still "
+            + "run (state unknown); or that a host no longer runs the DataReel Cluster Manager. "
         + "Check it first: if the host still runs, its resources run twice. Refused while the node is up or reachable";
 
     public static Command Create()
@@ -37,7 +39,8 @@ internal static class ConfirmDownCommand
             var left = status.Slots.Where(slot => slot.LeftTo == node).Select(slot => slot.Slot).ToList();
             Confirmation.Ask(
                 "confirm-down",
-                $"{node} ran the DataReel Cluster Manager. Other nodes will start its resources at once: {(left.Count == 0 ? "none now" : string.Join(", ", left))}.\n"
+                $"{node} ran the DataReel Cluster Manager. Other nodes will start its resources at once: "
+                    + $"{(left.Count == 0 ? "none now" : string.Join(", ", left))}.\n"
                     + $"If that program or one of its resources still runs on {node}, they run twice.",
                 node,
                 "that both are stopped",

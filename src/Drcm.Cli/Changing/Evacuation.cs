@@ -163,7 +163,8 @@ internal sealed class Evacuation
     private ControlException Failure(string why) =>
         new(
             $"{_node} stays in the cluster: {why}",
-            "drcm status shows what runs where now; correct the cause, run drcm resource clear for what has failed, and "
+            "drcm status shows what runs where now; correct the cause, run drcm resource clear for "
+                + "what has failed, and "
                 + "repeat the removal",
             ExitCodes.Failed
         );

@@ -2,8 +2,8 @@ using Drcm.Cli.Shell.Acting;
 
 namespace Drcm.Cli.Changing;
 
-/// <summary><c>drcm maintenance</c>: the cluster, or a part of it, is left as it is. Leases still apply: if a node's lease ends, its exclusive resources are
-/// released.</summary>
+/// <summary><c>drcm maintenance</c>: the cluster, or a part of it, is left as it is. Leases still apply: if a node's
+/// lease ends, its exclusive resources are released.</summary>
 internal static class MaintenanceCommand
 {
     /// <summary>Distinguishes a node from a resource with the same name.</summary>

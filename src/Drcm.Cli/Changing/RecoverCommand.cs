@@ -3,13 +3,15 @@ using Drcm.Cli.Shell.Acting;
 
 namespace Drcm.Cli.Changing;
 
-/// <summary><c>drcm cluster recover</c>: an operator confirms that most hosts are lost for good, and the remaining nodes continue. A wrong confirmation lets
-/// resources run twice, so the command shows the effect and asks.</summary>
+/// <summary><c>drcm cluster recover</c>: an operator confirms that most hosts are lost for good, and the remaining
+/// nodes continue. A wrong confirmation lets resources run twice, so the command shows the effect and asks.</summary>
 internal static class RecoverCommand
 {
     private const string Explanation =
-        "continue with the nodes that are left when a majority of the voters is lost for good. Only after you have seen that the missing hosts are off: "
-        + "if one still runs, its resources run twice. Keeps log, history and configuration. Refused while a majority is reachable";
+        "continue with the nodes that are left when a majority of the voters is lost for good. "
+            + "Only after you have seen that the missing hosts are off: "
+        + "if one still runs, its resources run twice. Keeps log, history and configuration. "
+        + "Refused while a majority is reachable";
 
     /// <summary>The word that confirms the command.</summary>
     private const string Word = "recover";

@@ -72,7 +72,8 @@ internal static class ResourceCommand
         var (end, gap) = (new EndOptions(), OperatorAction.AcceptGap());
         var command = new Command(
             "move",
-            "move a resource: its owner stops it, then NODE starts it. It stays there until that node dies or the move is cancelled"
+            "move a resource: its owner stops it, then NODE starts it. It stays there until that node dies or the "
+                + "move is cancelled"
         )
         {
             resource,
@@ -190,7 +191,8 @@ internal static class ResourceCommand
             : name;
 
     /// <param name="mayHaveLeft">A resource that is no longer in the configuration may still run on a node.</param>
-    /// <param name="mayBeOnSeveral">If several nodes list the resource as their own, it is named without a node.</param>
+    /// <param name="mayBeOnSeveral">If several nodes list the resource as their own, it is named without a
+    /// node.</param>
     /// <param name="mayBeGroup">False: the first member stands for a group.</param>
     /// <exception cref="ControlException">The name matches no resource, or several.</exception>
     private static async Task<string> SlotAsync(

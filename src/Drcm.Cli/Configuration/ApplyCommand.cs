@@ -11,8 +11,10 @@ namespace Drcm.Cli.Configuration;
 internal static class ApplyCommand
 {
     private const string Explanation =
-        "apply a changed cm.cfg to the whole running cluster. The file is checked on every node, committed in the log, and written to every node "
-        + "(the former one is kept as cm.cfg.previous). Nodes and voters are added and removed one by one; removed resources are stopped first. "
+        "apply a changed cm.cfg to the whole running cluster. The file is checked on every node, committed in the log, "
+            + "and written to every node "
+        + "(the former one is kept as cm.cfg.previous). Nodes and voters are added and removed one by one; "
+        + "removed resources are stopped first. "
         + "A changed file has no effect before it is applied: the cluster uses the configuration in its log";
 
     public static Command Create()
@@ -165,7 +167,8 @@ internal static class ApplyCommand
         Console.Out.WriteLine();
     }
 
-    /// <summary>Prints what will stop, start and move. A daemon of an earlier release cannot tell; the file is applied all the same.</summary>
+    /// <summary>Prints what will stop, start and move. A daemon of an earlier release cannot tell; the file is applied
+    /// all the same.</summary>
     /// <returns>Null: there is no forecast.</returns>
     private static async Task<ForecastAnswer?> ShowPlanAsync(
         ControlClient client,
@@ -212,7 +215,8 @@ internal static class ApplyCommand
         if (dropped.IsEmpty)
             return;
         var list =
-            $"With this file, no node runs these any more:\n{string.Join('\n', dropped.Select(d => $"  {d.Name}{(d.RunsOn.IsEmpty ? "" : $", now on {string.Join(", ", d.RunsOn)}")}: {d.Why}"))}";
+            "With this file, no node runs these any more:\n"
+                + $"{string.Join('\n', dropped.Select(d => $"  {d.Name}{(d.RunsOn.IsEmpty ? "" : $", now on {string.Join(", ", d.RunsOn)}")}: {d.Why}"))}";
         Ask(list, "that they are to stop", isSure);
     }
 
@@ -223,7 +227,8 @@ internal static class ApplyCommand
         if (lacks.IsEmpty)
             return;
         var list =
-            $"Not every node has what this file needs:\n{string.Join('\n', lacks.Select(l => $"  {l}"))}\nThe plan does not know that: a start that needs any of it will fail.";
+            $"Not every node has what this file needs:\n{string.Join('\n', lacks.Select(l => $"  {l}"))}\n"
+                + "The plan does not know that: a start that needs any of it will fail.";
         Ask(list, "that the file is to be applied all the same", isSure);
     }
 

@@ -3,7 +3,8 @@ using Drcm.StateMachine.Configuration.Model.Uses;
 
 namespace Drcm.Cli.Configuration;
 
-/// <summary>Uses of file systems that the running cluster assumes because of the nodes, and that no longer count without a row in cm.cfg.</summary>
+/// <summary>Uses of file systems that the running cluster assumes because of the nodes, and that no longer count
+/// without a row in cm.cfg.</summary>
 /// <param name="Kept">Those for which <c>drcm config apply</c> adds a row.</param>
 /// <param name="Open">Those that an operator has to decide about.</param>
 internal sealed record AssumedRows(
@@ -26,11 +27,15 @@ internal sealed record AssumedRows(
     public IEnumerable<string> Advice()
     {
         if (!Kept.IsEmpty)
-            yield return $"If {Words(Kept)} can run without these file systems, delete the rows and apply the file again: then they start, stop and move on their own.";
+            yield return $"If {Words(Kept)} can run without these file systems, delete the rows and apply the file again: "
+                + "then they start, stop and move on their own.";
         if (!Open.IsEmpty)
         {
-            yield return $"Decide about {Words(Open)}: add a row {Open.First().Key}, with={string.Join(' ', Open.First().Value)} to [CM_OPTIONS] for each that cannot run without these file systems, and with=none for the others. "
-                + "Until then, everything with the same nodes moves together. A wrong row would let them run twice after storage fencing.";
+            yield return $"Decide about {Words(Open)}: add a row {Open.First().Key}, "
+                + $"with={string.Join(' ', Open.First().Value)} to [CM_OPTIONS] for each that cannot run without these "
+                + "file systems, and with=none for the others. "
+                + "Until then, everything with the same nodes moves together. A wrong row would let them run twice "
+                + "after storage fencing.";
         }
     }
 

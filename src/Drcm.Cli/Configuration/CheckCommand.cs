@@ -9,7 +9,8 @@ using Drcm.StateMachine.Views.Text;
 
 namespace Drcm.Cli.Configuration;
 
-/// <summary><c>drcm config check</c>: prints every finding in the file and on this host, then a summary of the cluster.</summary>
+/// <summary><c>drcm config check</c>: prints every finding in the file and on this host, then a summary of the
+/// cluster.</summary>
 internal static class CheckCommand
 {
     private const int LabelWidth = 14;

@@ -88,7 +88,8 @@ internal sealed record SummaryReport(
     /// <summary>Rows for [CM_OPTIONS], one for each resource that waits for mounts without using them.</summary>
     public ImmutableArray<string> WithRows { get; init; } = [];
 
-    /// <summary>Rows for [CM_OPTIONS] with which drcm stops services that somebody starts on a node without their disk.</summary>
+    /// <summary>Rows for [CM_OPTIONS] with which drcm stops services that somebody starts on a node without their
+    /// disk.</summary>
     public ImmutableArray<string> RecommendedRows { get; init; } = [];
 
     public static SummaryReport Of(ClusterDefinition definition, ImmutableArray<FenceMeans> fencing, IHostFacts host)

@@ -114,7 +114,8 @@ internal static class ClusterCheck
         where
             line.Status != NodeStatus.Up
             && !string.Equals(line.Hostname, node.Hostname, StringComparison.OrdinalIgnoreCase)
-        select $"{line.Name} is down, and its hostname changes to {node.Hostname}: drcm will not start there unless uname -n prints that";
+        select $"{line.Name} is down, and its hostname changes to {node.Hostname}: drcm will not start there unless "
+            + "uname -n prints that";
 
     private static ImmutableArray<ReadinessAnswer> Ask(string config, string file, out string whyNot)
     {

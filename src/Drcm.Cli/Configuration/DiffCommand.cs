@@ -3,7 +3,8 @@ using Drcm.Node.Host.Files;
 
 namespace Drcm.Cli.Configuration;
 
-/// <summary><c>drcm config diff</c>: compares two configurations, by what they mean and by their text. Secrets are hidden.</summary>
+/// <summary><c>drcm config diff</c>: compares two configurations, by what they mean and by their text. Secrets are
+/// hidden.</summary>
 internal static class DiffCommand
 {
     public static Command Create()
@@ -60,7 +61,8 @@ internal static class DiffCommand
         {
             Console.WriteLine();
             Console.WriteLine(
-                $"'drcm config apply {config}' brings this file into force; 'drcm config restore' replaces it with the one in force."
+                $"'drcm config apply {config}' brings this file into force; 'drcm config restore' replaces it with "
+                    + "the one in force."
             );
         }
         return ExitCodes.Failed;

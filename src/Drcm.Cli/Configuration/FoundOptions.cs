@@ -4,8 +4,8 @@ using Drcm.StateMachine.Configuration.Reading;
 
 namespace Drcm.Cli.Configuration;
 
-/// <summary>Options that are not in a cm.cfg and follow from this host or from the running cluster: uses of file systems, and stop timeouts of OCF
-/// agents.</summary>
+/// <summary>Options that are not in a cm.cfg and follow from this host or from the running cluster: uses of file
+/// systems, and stop timeouts of OCF agents.</summary>
 internal static class FoundOptions
 {
     /// <param name="kept">Uses in the running cluster that would end without a row.</param>
@@ -47,5 +47,7 @@ internal static class FoundOptions
     public static string Add(string text, ImmutableArray<FoundOption> found) =>
         found.IsEmpty
             ? text
-            : $"{LineEnds.Plain(text).TrimEnd('\n')}\n\n# Found by drcm config apply; with=none instead says that a resource uses no file system.\n[CM_OPTIONS]\n{string.Concat(found.Select(f => $"# {f.Why}\n{f.Row}\n"))}";
+            : $"{LineEnds.Plain(text).TrimEnd('\n')}\n\n# Found by drcm config apply; with=none instead says that a "
+                + "resource uses no file system.\n[CM_OPTIONS]\n"
+                + $"{string.Concat(found.Select(f => $"# {f.Why}\n{f.Row}\n"))}";
 }

@@ -2,7 +2,8 @@ using System.Text.Json;
 
 namespace Drcm.Cli.Configuration;
 
-/// <summary><c>drcm config history</c>: which configurations the cluster has had, who applied them, and what changed.</summary>
+/// <summary><c>drcm config history</c>: which configurations the cluster has had, who applied them, and what
+/// changed.</summary>
 internal static class HistoryCommand
 {
     public static Command Create()

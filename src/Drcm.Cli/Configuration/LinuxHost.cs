@@ -32,7 +32,8 @@ internal sealed partial class LinuxHost : IHostFacts
 
     private readonly SystemdUnits _units = new();
 
-    /// <summary>Hostname of this UTS namespace with its domain, which <see cref="Environment.MachineName"/> cuts off.</summary>
+    /// <summary>Hostname of this UTS namespace with its domain, which <see cref="Environment.MachineName"/> cuts
+    /// off.</summary>
     public string Hostname { get; } = ReadHostname();
 
     public bool IsRoot => Environment.IsPrivilegedProcess;

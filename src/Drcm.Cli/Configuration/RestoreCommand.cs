@@ -71,7 +71,8 @@ internal static class RestoreCommand
         if (next.Nodes.FirstOrDefault(n => n.Id == self.Id) is not { } wrong)
             return;
         throw new ControlException(
-            $"drcmd would not start again: uname -n prints {hostname}, and the configuration in force has {wrong.Hostname}",
+            $"drcmd would not start again: uname -n prints {hostname}, and the configuration in force "
+                + $"has {wrong.Hostname}",
             $"{config} stays; correct the hostname of {self.Id} with drcm config apply",
             ExitCodes.Failed
         );

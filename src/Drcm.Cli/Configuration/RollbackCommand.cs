@@ -11,7 +11,8 @@ internal static class RollbackCommand
             .AddTo(
                 new Command(
                     "rollback",
-                    "return the whole cluster to an earlier configuration: shows what will happen, then applies it as 'config apply' does"
+                    "return the whole cluster to an earlier configuration: shows what will happen, then applies it as "
+                        + "'config apply' does"
                 )
                 {
                     number,

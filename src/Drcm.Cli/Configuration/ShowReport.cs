@@ -3,7 +3,8 @@ using Drcm.StateMachine.Configuration.Stored;
 
 namespace Drcm.Cli.Configuration;
 
-/// <summary>What <c>drcm config show --json</c> prints. <c>keys</c> has every key; the other values have their own types and units.</summary>
+/// <summary>What <c>drcm config show --json</c> prints. <c>keys</c> has every key; the other values have their own
+/// types and units.</summary>
 internal sealed record ShowReport(
     string File,
     string Digest,
@@ -70,7 +71,8 @@ internal sealed record NodeReport(
         );
 }
 
-/// <param name="Identity">Identifies the resource independently of its nickname: <see cref="ResourceDefinition.Identity"/>.</param>
+/// <param name="Identity">Identifies the resource independently of its nickname:
+/// <see cref="ResourceDefinition.Identity"/>.</param>
 internal sealed record ResourceReport(
     string Resource,
     string Identity,

@@ -8,10 +8,12 @@ namespace Drcm.Cli.Configuration;
 /// <summary>Properties of this host's units. Each unit is asked for once.</summary>
 internal sealed class SystemdUnits
 {
-    /// <summary>Most units in one call of systemctl. The name of a unit has at most 255 characters, and the kernel accepts 2 MiB of arguments.</summary>
+    /// <summary>Most units in one call of systemctl. The name of a unit has at most 255 characters, and the kernel
+    /// accepts 2 MiB of arguments.</summary>
     private const int AtOnce = 5000;
 
-    /// <summary>Most characters of names in one question for files. More names are not given, and systemctl lists all files, which takes 5 times as long.</summary>
+    /// <summary>Most characters of names in one question for files. More names are not given, and systemctl lists all
+    /// files, which takes 5 times as long.</summary>
     private const int CharsMax = 1024 * 1024;
 
     private const string ServiceSuffix = ".service";
@@ -19,7 +21,8 @@ internal sealed class SystemdUnits
     /// <summary>systemctl answers within milliseconds, or hangs.</summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
 
-    /// <summary>More time for each unit. systemd reads the files of a unit that is not running, which takes up to 20 ms on a busy host.</summary>
+    /// <summary>More time for each unit. systemd reads the files of a unit that is not running, which takes up to 20 ms
+    /// on a busy host.</summary>
     private static readonly TimeSpan TimeoutPerUnit = TimeSpan.FromMilliseconds(100);
 
     private static readonly string[] Suffixes =
@@ -42,7 +45,8 @@ internal sealed class SystemdUnits
     /// <summary>systemctl hangs; it is not called again.</summary>
     private bool _isSilent;
 
-    /// <summary>Lines <c>Property=value</c>; null: this host does not run systemd, or systemd does not answer.</summary>
+    /// <summary>Lines <c>Property=value</c>; null: this host does not run systemd, or systemd does not
+    /// answer.</summary>
     public string? Show(string unit)
     {
         if (!_shown.ContainsKey(unit))
@@ -50,7 +54,8 @@ internal sealed class SystemdUnits
         return _shown[unit];
     }
 
-    /// <summary>Asks for many units at once, and only for those that have a file: systemd takes 50 times as long to show others.</summary>
+    /// <summary>Asks for many units at once, and only for those that have a file: systemd takes 50 times as long to
+    /// show others.</summary>
     public void Load(IEnumerable<string> units)
     {
         string[] all = [.. units.Distinct()];
@@ -104,7 +109,8 @@ internal sealed class SystemdUnits
         ShowAll(units[(units.Length / 2)..]);
     }
 
-    /// <summary>Files that a unit may come from: its own, or that of its template. <c>postgresql@15-main</c> is made from <c>postgresql@.service</c>.</summary>
+    /// <summary>Files that a unit may come from: its own, or that of its template. <c>postgresql@15-main</c> is made
+    /// from <c>postgresql@.service</c>.</summary>
     private static string[] FilesOf(string unit)
     {
         var suffix = Array.Find(Suffixes, s => unit.EndsWith(s, StringComparison.Ordinal));

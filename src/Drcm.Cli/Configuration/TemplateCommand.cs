@@ -3,7 +3,8 @@ using Drcm.StateMachine.Configuration.Describing;
 
 namespace Drcm.Cli.Configuration;
 
-/// <summary><c>drcm config template</c>: prints or writes a commented file to start from. It never overwrites a file.</summary>
+/// <summary><c>drcm config template</c>: prints or writes a commented file to start from. It never overwrites a
+/// file.</summary>
 internal static class TemplateCommand
 {
     public static Command Create()

@@ -1,7 +1,7 @@
 namespace Drcm.Cli.Demo;
 
-/// <summary>The cm.cfg of the demo's own cluster. The first node is the home of one resource of every kind, each other node of two resources. The resources of a node have
-/// their backups on different nodes.</summary>
+/// <summary>The cm.cfg of the demo's own cluster. The first node is the home of one resource of every kind, each other
+/// node of two resources. The resources of a node have their backups on different nodes.</summary>
 internal static class DefaultCluster
 {
     private static readonly (KindLayout Layout, string Nickname)[] Kinds =
@@ -52,12 +52,14 @@ internal static class DefaultCluster
                 .Select(home => $"node{home.Node}:{Name(kind, home.Node)}");
             var layout = Kinds[kind].Layout;
             text.Append(
-                $"{layout.CheckKey} = 5\n{layout.HomeKey} = {string.Join(", ", own)}\n{layout.BackupKey} = {string.Join(", ", others)}\n"
+                $"{layout.CheckKey} = 5\n{layout.HomeKey} = {string.Join(", ", own)}\n"
+                    + $"{layout.BackupKey} = {string.Join(", ", others)}\n"
             );
         }
     }
 
-    /// <summary>The backup node depends on the kind, so that the resources of a dead node are spread over the other nodes.</summary>
+    /// <summary>The backup node depends on the kind, so that the resources of a dead node are spread over the other
+    /// nodes.</summary>
     private static bool IsBackup(int node, (int Kind, int Node) home, int nodes)
     {
         var distance = (node - home.Node + nodes) % nodes;

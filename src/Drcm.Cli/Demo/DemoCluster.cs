@@ -26,7 +26,8 @@ internal sealed class DemoCluster : IDisposable
 
     public IReadOnlyList<(string Node, bool IsOn)> Switches => [.. Hosts.Select(host => (host.Node.Value, host.IsOn))];
 
-    /// <summary>The cluster as one daemon sees it: the first in the order of the file that answers; null: none does.</summary>
+    /// <summary>The cluster as one daemon sees it: the first in the order of the file that answers; null: none
+    /// does.</summary>
     public async Task<ClusterStatus?> FirstStatusAsync(CancellationToken cancellationToken)
     {
         foreach (var host in Hosts.Where(host => host.IsOn))

@@ -18,7 +18,8 @@ internal static class DemoCommand
         var config = new Option<string>("--config")
         {
             Description =
-                "take nodes, resources and backups from this cm.cfg, and nothing else: nothing outside of the demo is touched",
+                "take nodes, resources and backups from this cm.cfg, and nothing else: "
+                    + "nothing outside of the demo is touched",
             HelpName = "FILE",
         };
         var fault = new Option<string>("--fault")

@@ -11,7 +11,8 @@ internal sealed class DemoDirectory(string path)
 
     private const string Prefix = "drcm-demo-";
 
-    /// <summary>Names the namespace in which the process id of the directory counts. Containers may share /tmp.</summary>
+    /// <summary>Names the namespace in which the process id of the directory counts. Containers may share
+    /// /tmp.</summary>
     private const string NamespaceFile = "pid-namespace";
 
     /// <summary>Characters that have a special meaning in a row of cm.cfg or in a shell.</summary>
@@ -21,7 +22,8 @@ internal sealed class DemoDirectory(string path)
 
     public string Path { get; } = path;
 
-    /// <summary>Name of the mark file that shows where a resource runs. Escaped, because a nickname may have characters with a special meaning in a path or a shell.</summary>
+    /// <summary>Name of the mark file that shows where a resource runs. Escaped, because a nickname may have characters
+    /// with a special meaning in a path or a shell.</summary>
     public static string Mark(string kind, string nickname) => $"{kind}-{Uri.EscapeDataString(nickname)}";
 
     public string Config => $"{Path}/cm.cfg";
@@ -32,7 +34,8 @@ internal sealed class DemoDirectory(string path)
 
     public string Marks(NodeId node) => $"{Path}/marks/{node}";
 
-    /// <summary>Creates the directory. Also removes what earlier demos left behind when they were killed with SIGKILL.</summary>
+    /// <summary>Creates the directory. Also removes what earlier demos left behind when they were killed with
+    /// SIGKILL.</summary>
     public static DemoDirectory Create()
     {
         var parent = System.IO.Path.GetTempPath().TrimEnd('/');

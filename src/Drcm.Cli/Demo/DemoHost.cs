@@ -2,7 +2,8 @@ using System.Diagnostics;
 
 namespace Drcm.Cli.Demo;
 
-/// <summary>One simulated host: a daemon, the processes that it starts, and the mark files of the resources that run there.</summary>
+/// <summary>One simulated host: a daemon, the processes that it starts, and the mark files of the resources that run
+/// there.</summary>
 internal sealed class DemoHost(NodeId node, DemoDirectory directory, string daemon)
 {
     /// <summary>Lines of the daemon's output that are kept for the message of a failure.</summary>
@@ -22,7 +23,8 @@ internal sealed class DemoHost(NodeId node, DemoDirectory directory, string daem
 
     public ControlClient Control { get; } = new($"{directory.Node(node)}/run/{ControlProtocol.SocketName}");
 
-    /// <summary>Boots the host, each time with a new boot ID. The daemon has its own session, so that Ctrl-C in the terminal does not reach it.</summary>
+    /// <summary>Boots the host, each time with a new boot ID. The daemon has its own session, so that Ctrl-C in the
+    /// terminal does not reach it.</summary>
     public void Start()
     {
         var home = directory.Node(node);
@@ -62,7 +64,8 @@ internal sealed class DemoHost(NodeId node, DemoDirectory directory, string daem
         IsOn = true;
     }
 
-    /// <summary>Ends the whole host at once: kills the daemon first, then everything that it started, and then deletes the mark files.</summary>
+    /// <summary>Ends the whole host at once: kills the daemon first, then everything that it started, and then deletes
+    /// the mark files.</summary>
     /// <returns>The moment of the SIGKILL (<see cref="Stopwatch.GetTimestamp"/>).</returns>
     public long Kill()
     {

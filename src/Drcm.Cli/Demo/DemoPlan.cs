@@ -4,7 +4,8 @@ using Drcm.StateMachine.Configuration.Stored;
 
 namespace Drcm.Cli.Demo;
 
-/// <summary>The cluster of one demo. Nodes, resources and backups are those of the file; addresses are on loopback, and scripts only record.</summary>
+/// <summary>The cluster of one demo. Nodes, resources and backups are those of the file; addresses are on loopback, and
+/// scripts only record.</summary>
 /// <param name="Remarks">Differences from the file, for the user.</param>
 /// <param name="HttpPort">0: no HTTP, which makes the start cheaper.</param>
 internal sealed record DemoPlan(
@@ -32,13 +33,15 @@ internal sealed record DemoPlan(
             var errors = read.Diagnostics.Count(diagnostic => diagnostic.Severity == Severity.Error);
             if (errors > 0)
                 remarks.Add(
-                    $"{options.ConfigFile} has {errors} errors: what they concern is left out (drcm config check shows them)"
+                    $"{options.ConfigFile} has {errors} errors: what they concern is left out (drcm config "
+                        + "check shows them)"
                 );
         }
         if (definition.Nodes.Length > DemoOptions.NodesMax)
         {
             throw new DemoFailure(
-                $"{options.ConfigFile} has {definition.Nodes.Length} nodes; the demo runs at most {DemoOptions.NodesMax} on one machine"
+                $"{options.ConfigFile} has {definition.Nodes.Length} nodes; "
+                    + $"the demo runs at most {DemoOptions.NodesMax} on one machine"
             );
         }
         if (!text.Contains("keep_alive_interval_ms", StringComparison.Ordinal))
@@ -84,7 +87,8 @@ internal sealed record DemoPlan(
         };
 
     private static string Replaced(string file, ImmutableArray<string> leftOut) =>
-        $"of {file} the demo takes nodes, resources and backups; scripts, programs, addresses, mounts, crontabs and accounts are stand-ins"
+        $"of {file} the demo takes nodes, resources and backups; scripts, programs, addresses, mounts, crontabs and "
+            + "accounts are stand-ins"
         + (leftOut.IsEmpty ? "" : $"; left out: {string.Join(", ", leftOut)}");
 
     /// <summary>The defaults of an empty file, in the demo's own directory.</summary>

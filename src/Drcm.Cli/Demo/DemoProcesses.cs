@@ -2,12 +2,14 @@ using System.Runtime.InteropServices;
 
 namespace Drcm.Cli.Demo;
 
-/// <summary>Finds and kills the processes of a demo: those whose environment or command line contains its directory.</summary>
+/// <summary>Finds and kills the processes of a demo: those whose environment or command line contains its
+/// directory.</summary>
 internal static partial class DemoProcesses
 {
     private const int SigKill = 9;
 
-    /// <summary>Several rounds are needed: a killed process ends only when the kernel schedules it, and a script may start another process before that.</summary>
+    /// <summary>Several rounds are needed: a killed process ends only when the kernel schedules it, and a script may
+    /// start another process before that.</summary>
     private const int RoundsMax = 1_000;
 
     private static readonly TimeSpan RoundPause = TimeSpan.FromMilliseconds(2);

@@ -5,7 +5,8 @@ using Drcm.Cli.Shell.Programs;
 
 namespace Drcm.Cli.Demo;
 
-/// <summary>Runs a demonstration. At its end, also after a failure, its processes have ended and its directory is deleted.</summary>
+/// <summary>Runs a demonstration. At its end, also after a failure, its processes have ended and its directory is
+/// deleted.</summary>
 internal static class DemoRun
 {
     private static readonly TimeSpan ShowInterval = TimeSpan.FromMilliseconds(100);

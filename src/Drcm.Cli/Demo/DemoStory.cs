@@ -6,7 +6,8 @@ using Drcm.StateMachine.Views.Status.Findings;
 
 namespace Drcm.Cli.Demo;
 
-/// <summary>The steps of the demo: the cluster is healthy, the owner's host is killed, a takeover follows, the host returns, and the resources fail back.</summary>
+/// <summary>The steps of the demo: the cluster is healthy, the owner's host is killed, a takeover follows, the host
+/// returns, and the resources fail back.</summary>
 internal sealed class DemoStory(
     DemoPlan plan,
     DemoDirectory directory,
@@ -48,7 +49,8 @@ internal sealed class DemoStory(
     private async Task StayAsync(DemoHost asked, CancellationToken cancellationToken)
     {
         screen.Say(
-            $"the cluster stays until you press Ctrl-C: {PageOf(asked)}, or drcm status --socket {asked.Control.SocketPath}"
+            $"the cluster stays until you press Ctrl-C: {PageOf(asked)}, or drcm status --socket "
+                + $"{asked.Control.SocketPath}"
         );
         await Task.Delay(Timeout.InfiniteTimeSpan, cancellationToken)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -80,7 +82,8 @@ internal sealed class DemoStory(
             Resources = healthy.Slots.Length,
         };
         screen.Say(
-            $"healthy after {Seconds(Result.HealthyMs)}: {Count(healthy.Slots.Count(slot => slot.Phase == SlotPhase.Started))} running, "
+            $"healthy after {Seconds(Result.HealthyMs)}: "
+                + $"{Count(healthy.Slots.Count(slot => slot.Phase == SlotPhase.Started))} running, "
                 + $"leader is {healthy.Cluster.Leader}",
             Tone.Good
         );
@@ -92,7 +95,8 @@ internal sealed class DemoStory(
         var owned = healthy.Slots.Where(slot => slot.Owner == victim.Node.Value).ToList();
         var moving = owned.Where(slot => HasTakerBeside(slot, victim)).ToList();
         screen.Say(
-            $"{victim.Node} owns most, {Count(owned.Count)}: its whole host is killed now (SIGKILL to the daemon and to all that it started)",
+            $"{victim.Node} owns most, {Count(owned.Count)}: its whole host is killed now (SIGKILL to the daemon and "
+                + "to all that it started)",
             Tone.Bad
         );
         var marks = moving.Select(MarkOf).Distinct(StringComparer.Ordinal).ToList();
@@ -116,7 +120,8 @@ internal sealed class DemoStory(
             cancellationToken
         );
         screen.Say(
-            $"takeover after {Seconds(Result.TakeoverMs)}; a host counts as dead {Seconds(Result.DetectionBoundMs)} after its last keep-alive",
+            $"takeover after {Seconds(Result.TakeoverMs)}; a host counts as dead {Seconds(Result.DetectionBoundMs)} "
+                + "after its last keep-alive",
             Tone.Good
         );
         foreach (
@@ -135,8 +140,8 @@ internal sealed class DemoStory(
             screen.Say($"    why: {line.Reason}");
     }
 
-    /// <summary>An exclusive service, application or file system moves only when it is certain that its host is off. The demo has killed the host itself
-    /// and has no fence agent, so it confirms that.</summary>
+    /// <summary>An exclusive service, application or file system moves only when it is certain that its host is off.
+    /// The demo has killed the host itself and has no fence agent, so it confirms that.</summary>
     private async Task VouchAsync(DemoHost victim, ClusterStatus healthy, CancellationToken cancellationToken)
     {
         var status = await cluster.UntilAsync(
@@ -152,7 +157,8 @@ internal sealed class DemoStory(
         if (waiting.Count == 0)
             return;
         screen.Say(
-            $"    {string.Join(", ", waiting)} may move only when {victim.Node} is off for certain: the demo confirms it, in place of a fence agent"
+            $"    {string.Join(", ", waiting)} may move only when {victim.Node} is off for certain: "
+                + "the demo confirms it, in place of a fence agent"
         );
         var request = new ConfirmDownRequest(victim.Node.Value, "the demo has killed this host");
         var answer = await cluster.Hosts.First(host => host.IsOn).Control.CommandAsync(request, cancellationToken);
@@ -194,7 +200,8 @@ internal sealed class DemoStory(
         Result = Result with { FailbackMs = Milliseconds(Stopwatch.GetElapsedTime(started, back)) };
         if (home.Count > 0)
             screen.Say(
-                $"failback after {Seconds(Result.FailbackMs)}: {Count(home.Count)} at home again; each was stopped on its backup first",
+                $"failback after {Seconds(Result.FailbackMs)}: {Count(home.Count)} at home again; "
+                    + "each was stopped on its backup first",
                 Tone.Good
             );
         foreach (

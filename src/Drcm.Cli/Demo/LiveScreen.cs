@@ -13,7 +13,8 @@ internal sealed class LiveScreen : IDemoScreen
     /// <summary>Messages that are kept: more than any terminal shows.</summary>
     private const int StoryMax = 100;
 
-    /// <summary>Lines of the screen that are not messages: two for the head of the table, a blank one, and that of the cursor.</summary>
+    /// <summary>Lines of the screen that are not messages: two for the head of the table, a blank one, and that of the
+    /// cursor.</summary>
     private const int RowsBesideStory = 4;
 
     private readonly long _started = Stopwatch.GetTimestamp();

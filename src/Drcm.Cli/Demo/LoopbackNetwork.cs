@@ -2,7 +2,8 @@ using System.Net.Sockets;
 
 namespace Drcm.Cli.Demo;
 
-/// <summary>Addresses 127.77.x.y, one for each simulated host, and two ports that are free on all of them for UDP and TCP.</summary>
+/// <summary>Addresses 127.77.x.y, one for each simulated host, and two ports that are free on all of them for UDP and
+/// TCP.</summary>
 internal sealed record LoopbackNetwork(ImmutableArray<string> Addresses, int Port)
 {
     private const int AttemptsMax = 50;
@@ -26,7 +27,8 @@ internal sealed record LoopbackNetwork(ImmutableArray<string> Addresses, int Por
                 return network;
         }
         throw new DemoFailure(
-            $"no port between {PortMin} and {PortMax} is free on 127.77.0.0/16; make sure that the loopback interface is up: ip link set lo up"
+            $"no port between {PortMin} and {PortMax} is free on 127.77.0.0/16; make sure that the loopback interface "
+                + "is up: ip link set lo up"
         );
     }
 

@@ -2,7 +2,8 @@ using System.Diagnostics;
 
 namespace Drcm.Cli.Demo;
 
-/// <summary>Observes which resources run on which host, without asking the daemons: a thread reads the mark files about every 2 ms.</summary>
+/// <summary>Observes which resources run on which host, without asking the daemons: a thread reads the mark files about
+/// every 2 ms.</summary>
 internal sealed class MarkObserver : IDisposable
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(2);
@@ -40,7 +41,8 @@ internal sealed class MarkObserver : IDisposable
 
     public TimeSpan LongestOverlap => Stopwatch.GetElapsedTime(0, Interlocked.Read(ref _longestOverlap));
 
-    /// <summary>The moment of the first check at which <paramref name="condition"/> holds for the marks of all nodes.</summary>
+    /// <summary>The moment of the first check at which <paramref name="condition"/> holds for the marks of all
+    /// nodes.</summary>
     public Task<long> WhenAsync(Func<IReadOnlyDictionary<NodeId, HashSet<string>>, bool> condition)
     {
         var wait = new Wait(
@@ -96,8 +98,8 @@ internal sealed class MarkObserver : IDisposable
         }
     }
 
-    /// <summary>The directories are read one after the other, so a mark that moves meanwhile may be seen in both. It counts as an overlap only if the mark that was seen
-    /// first still exists after the second one was seen.</summary>
+    /// <summary>The directories are read one after the other, so a mark that moves meanwhile may be seen in both. It
+    /// counts as an overlap only if the mark that was seen first still exists after the second one was seen.</summary>
     private void MeasureOverlap(Dictionary<NodeId, HashSet<string>> marks, long now)
     {
         foreach (var mark in _exclusive)

@@ -1,11 +1,13 @@
 namespace Drcm.Cli.Demo;
 
-/// <summary>The resource script of the demo. Its first argument is the name of the mark file. The daemon's arguments follow, the action last.</summary>
+/// <summary>The resource script of the demo. Its first argument is the name of the mark file. The daemon's arguments
+/// follow, the action last.</summary>
 internal static class RecordingScript
 {
     public static string Text(string directory) => Template.Replace("@DIRECTORY@", directory, StringComparison.Ordinal);
 
-    // A mark file exists while the resource runs. A start creates it as its last step, and a stop deletes it as its last step.
+    // A mark file exists while the resource runs. A start creates it as its last step, and a stop deletes it as its
+    // last step.
     private const string Template = """
         #!/bin/bash
         # Records what a real resource script would do: a mark file says that the resource runs on this pretended host.

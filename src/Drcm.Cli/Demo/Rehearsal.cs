@@ -4,11 +4,13 @@ using Drcm.StateMachine.Configuration.Reading;
 
 namespace Drcm.Cli.Demo;
 
-/// <summary>The cluster of a file in the form in which the demo runs it. Only names, homes, backups, policies and timing are copied. Every other key has its default, so no present
-/// or future key can make the demo change anything outside.</summary>
+/// <summary>The cluster of a file in the form in which the demo runs it. Only names, homes, backups, policies and
+/// timing are copied. Every other key has its default, so no present or future key can make the demo change anything
+/// outside.</summary>
 internal static class Rehearsal
 {
-    /// <summary>Keys that the demo uses, or replaces with its own values. It reports every other key of a file as left out.</summary>
+    /// <summary>Keys that the demo uses, or replaces with its own values. It reports every other key of a file as left
+    /// out.</summary>
     private static readonly FrozenSet<string> Known = FrozenSet.Create(
         StringComparer.Ordinal,
         [
@@ -69,7 +71,8 @@ internal static class Rehearsal
             ],
         };
 
-    /// <summary>Parts of a file that the demo does not use: single keys by name, and sections of rows as a whole.</summary>
+    /// <summary>Parts of a file that the demo does not use: single keys by name, and sections of rows as a
+    /// whole.</summary>
     public static ImmutableArray<string> LeftOut(string text) =>
         [
             .. CmConfigReader
@@ -111,8 +114,8 @@ internal static class Rehearsal
             Backups = [.. node.Backups.Where(b => IsPlayed(b.Resource))],
         };
 
-    /// <summary>A resource whose script only records: start creates a mark file, stop removes it. Address, mount, service, crontab and account are replaced by unique
-    /// stand-ins.</summary>
+    /// <summary>A resource whose script only records: start creates a mark file, stop removes it. Address, mount,
+    /// service, crontab and account are replaced by unique stand-ins.</summary>
     private static ResourceDefinition Resource(ResourceDefinition resource, int index, DemoDirectory directory)
     {
         var mark = DemoDirectory.Mark(resource.Id.Kind.Word(), resource.Id.Nickname);

@@ -65,7 +65,10 @@ internal static class AlertsPage
                             r.Label,
                             r.FailingSince is { } since
                                 ? new Cell(
-                                    $"{(r.IsDisabled ? "disabled" : "failing")} since {TimeText.Short(since, now)}, on {r.FailedOn}: {r.Failure}{(r.IsDisabled ? $"; drcm alerts test {r.Label} enables it" : "")}",
+                                    $"{(r.IsDisabled ? "disabled" : "failing")} since {TimeText.Short(since, now)}, "
+                                        + $"on {r.FailedOn}: "
+                                        + $"{r.Failure}"
+                                        + $"{(r.IsDisabled ? $"; drcm alerts test {r.Label} enables it" : "")}",
                                     Tone.Bad
                                 )
                             : r.Waiting > 0 ? $"{r.Waiting} waiting"

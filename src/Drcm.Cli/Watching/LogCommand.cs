@@ -4,8 +4,8 @@ using Drcm.Cli.Shell.Programs;
 
 namespace Drcm.Cli.Watching;
 
-/// <summary><c>drcm log</c>, <c>drcm audit</c> and <c>drcm cron-exec</c> replace themselves with <c>drcmd</c> and the same arguments, because only that program can read the files of the log's engine and
-/// SQLite.</summary>
+/// <summary><c>drcm log</c>, <c>drcm audit</c> and <c>drcm cron-exec</c> replace themselves with <c>drcmd</c> and the
+/// same arguments, because only that program can read the files of the log's engine and SQLite.</summary>
 internal static partial class LogCommand
 {
     public const string Name = "log";
@@ -14,7 +14,8 @@ internal static partial class LogCommand
 
     public const string CronExecName = "cron-exec";
 
-    /// <summary>Listed here for help, completions and the manual; <c>drcmd</c> parses the arguments that follow.</summary>
+    /// <summary>Listed here for help, completions and the manual; <c>drcmd</c> parses the arguments that
+    /// follow.</summary>
     public static Command Create() =>
         new(Name, "verify or inspect the log on this node's disk, offline")
         {
@@ -58,7 +59,8 @@ internal static partial class LogCommand
             _ = SetVariable("TERM", Terminal.TypeWithoutKeypad, overwrites: 1);
         _ = Execute(program, [title ?? program, .. words, null]);
         Console.Error.WriteLine(
-            $"drcm: {program} cannot be started: {Marshal.GetPInvokeErrorMessage(Marshal.GetLastPInvokeError())}; check its mode and owner"
+            $"drcm: {program} cannot be started: {Marshal.GetPInvokeErrorMessage(Marshal.GetLastPInvokeError())}; "
+                + "check its mode and owner"
         );
         return ExitCodes.Failed;
     }

@@ -16,8 +16,10 @@ namespace Drcm.Cli.Watching;
 internal static class SimulateCommand
 {
     private const string Explanation =
-        "what would happen if nodes or resources fail, return or stand by, or another cm.cfg is applied. Changes nothing. "
-        + "Several options are played one after the other. Asks the running cluster, unless --config or --state is given";
+        "what would happen if nodes or resources fail, return or stand by, or another cm.cfg is applied. "
+            + "Changes nothing. "
+        + "Several options are played one after the other. Asks the running cluster, unless --config "
+        + "or --state is given";
 
     private static readonly Option<string[]> Fail = Of(
         "--fail",

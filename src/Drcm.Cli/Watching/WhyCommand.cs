@@ -5,7 +5,8 @@ using Drcm.StateMachine.Views.Text;
 
 namespace Drcm.Cli.Watching;
 
-/// <summary><c>drcm why</c>: explains why a resource is on its node and not elsewhere, or why a node is in its state, and what would change that.</summary>
+/// <summary><c>drcm why</c>: explains why a resource is on its node and not elsewhere, or why a node is in its state,
+/// and what would change that.</summary>
 internal static class WhyCommand
 {
     public static Command Create()

@@ -1,7 +1,7 @@
 namespace Drcm.Consensus.Entries;
 
-/// <summary>Stores for each log index, in one bit, whether the entry took effect. There is one writer. Readers ask only for indexes that the writer has published as
-/// applied. A million entries need 125 KiB.</summary>
+/// <summary>Stores for each log index, in one bit, whether the entry took effect. There is one writer. Readers ask only
+/// for indexes that the writer has published as applied. A million entries need 125 KiB.</summary>
 internal sealed class EffectiveIndexes
 {
     private const int WordBits = 64;

@@ -4,11 +4,13 @@ using System.Buffers.Binary;
 namespace Drcm.Consensus.Entries;
 
 /// <summary>The fields in front of an entry's payload.</summary>
-/// <param name="IsBarrier">Whether a new leader wrote the entry to prove its term by committing it. Such an entry has no payload and no effect.</param>
+/// <param name="IsBarrier">Whether a new leader wrote the entry to prove its term by committing it. Such an entry has
+/// no payload and no effect.</param>
 internal readonly record struct EntryHeader(bool IsBarrier, long ExpectedVersion, Guid ProposalId);
 
-/// <summary>The stored form of an entry. It begins with a format byte. Format 1 continues with the expected version (8 bytes, little endian), the id of the proposal
-/// (16 bytes) and the payload; format 2 (barrier) with the id only. New formats may be added, but existing ones never change.</summary>
+/// <summary>The stored form of an entry. It begins with a format byte. Format 1 continues with the expected version (8
+/// bytes, little endian), the id of the proposal (16 bytes) and the payload; format 2 (barrier) with the id only. New
+/// formats may be added, but existing ones never change.</summary>
 internal static class EntryFrame
 {
     public const int HeaderBytes = 1 + sizeof(long) + IdBytes;
@@ -35,7 +37,8 @@ internal static class EntryFrame
         return frame;
     }
 
-    /// <summary>False if the format is unknown to this release, or the frame is incomplete. The caller must then stop, not skip the entry.</summary>
+    /// <summary>False if the format is unknown to this release, or the frame is incomplete. The caller must then stop,
+    /// not skip the entry.</summary>
     public static bool TryRead(in ReadOnlySequence<byte> frame, out EntryHeader header)
     {
         Span<byte> bytes = stackalloc byte[HeaderBytes];

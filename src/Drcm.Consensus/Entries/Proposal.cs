@@ -10,7 +10,8 @@ internal sealed class Proposal(Guid id)
 
     public Guid Id { get; } = id;
 
-    /// <summary>Set when the entry is in the log. From then on it may commit, even if the caller gets an error.</summary>
+    /// <summary>Set when the entry is in the log. From then on it may commit, even if the caller gets an
+    /// error.</summary>
     public bool IsWritten
     {
         get => _isWritten;

@@ -4,13 +4,14 @@ using Drcm.Consensus.Storage;
 
 namespace Drcm.Consensus.Inspection;
 
-/// <summary>Reads the stored entries in order, and applies the same rule about expected versions as the log itself.</summary>
+/// <summary>Reads the stored entries in order, and applies the same rule about expected versions as the log
+/// itself.</summary>
 internal sealed class EntryWalk(string directory, IStoreFiles files, LogReport report)
 {
     private readonly VersionGate _gate = new();
 
-    /// <summary>Whether the gate knows the version. It does from the first entry of the log on, or from a snapshot on, but not for stored entries that are older
-    /// than the snapshot.</summary>
+    /// <summary>Whether the gate knows the version. It does from the first entry of the log on, or from a snapshot on,
+    /// but not for stored entries that are older than the snapshot.</summary>
     private bool _isGateKnown = report.FirstIndex == 1;
     private long _next;
 

@@ -21,7 +21,8 @@ public enum InspectedKind
 /// <summary>One stored entry with its index and term.</summary>
 /// <param name="Payload">The payload without its frame; valid until the next entry is read.</param>
 /// <param name="ExpectedVersion">The version that the entry expects before it; null if it names none.</param>
-/// <param name="IsEffective">False: another entry came in between, so this one has no effect. Null: unknown, because the entries before it were deleted.</param>
+/// <param name="IsEffective">False: another entry came in between, so this one has no effect. Null: unknown, because
+/// the entries before it were deleted.</param>
 /// <param name="IsCommitted">Whether the entry was known to be committed when the mark was last written.</param>
 public readonly record struct InspectedEntry(
     long Index,

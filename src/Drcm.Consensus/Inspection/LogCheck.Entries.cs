@@ -108,7 +108,8 @@ internal sealed partial class LogCheck
             Harmless(
                 PathOf(names[0]),
                 0,
-                $"the snapshot of entry {SnapshotIndex} was installed in place of {Entries(first.FirstIndex, last.LastIndex)}",
+                $"the snapshot of entry {SnapshotIndex} was installed in place of "
+                    + $"{Entries(first.FirstIndex, last.LastIndex)}",
                 "opening removes the replaced entries"
             );
             return (SnapshotIndex + 1, SnapshotIndex);
@@ -216,6 +217,8 @@ internal sealed partial class LogCheck
     private string MeaningOfLoss(SegmentScan scan) =>
         scan.FirstIndex == 0 ? "none of its entries can be read"
         : scan.LastIndex + 1 <= FlushedIndex
-            ? $"entry {scan.LastIndex + 1} had been acknowledged: it may have been committed on this member's acknowledgement; opening refuses"
-        : $"entry {scan.LastIndex + 1} is after the mark ({FlushedIndex}), which may lag after a loss of power: it may have been acknowledged; opening refuses";
+            ? $"entry {scan.LastIndex + 1} had been acknowledged: it may have been committed on this member's "
+                + "acknowledgement; opening refuses"
+        : $"entry {scan.LastIndex + 1} is after the mark ({FlushedIndex}), which may lag after a loss of power: "
+            + "it may have been acknowledged; opening refuses";
 }

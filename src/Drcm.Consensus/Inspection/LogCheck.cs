@@ -4,8 +4,8 @@ using Drcm.Consensus.Storage;
 
 namespace Drcm.Consensus.Inspection;
 
-/// <summary>Reads every file of a log and reports what <see cref="EntryStore.Open"/> would do with it. It does not stop at the first damage, so the report is
-/// complete. Use each instance once.</summary>
+/// <summary>Reads every file of a log and reports what <see cref="EntryStore.Open"/> would do with it. It does not stop
+/// at the first damage, so the report is complete. Use each instance once.</summary>
 internal sealed partial class LogCheck(
     string directory,
     IStoreFiles files,
@@ -96,7 +96,8 @@ internal sealed partial class LogCheck(
                 0,
                 $"says '{found.Trim()}', this release reads '{LogFormat.Plain.Trim()}'",
                 "the log may be whole, but this release cannot read it",
-                "start the release that wrote it, or move the spool directory away: the node then joins again and copies the log from the others"
+                "start the release that wrote it, or move the spool directory away: the node then joins again and "
+                    + "copies the log from the others"
             );
         }
     }
@@ -184,7 +185,8 @@ internal sealed partial class LogCheck(
                 path,
                 _endOffset,
                 $"the log ends with entry {_lastIndex}, but entries up to {_mark.FlushedIndex} had been acknowledged",
-                $"{Entries(_lastIndex + 1, _mark.FlushedIndex)} may have been committed on this member's acknowledgement, and is missing"
+                $"{Entries(_lastIndex + 1, _mark.FlushedIndex)} may have been committed on this member's "
+                    + "acknowledgement, and is missing"
             );
         }
         else if (
@@ -196,7 +198,8 @@ internal sealed partial class LogCheck(
             Refuse(
                 path,
                 0,
-                $"entry {_mark.FlushedIndex} is of term {term}, but one of term {_mark.FlushedTerm} had been acknowledged",
+                $"entry {_mark.FlushedIndex} is of term {term}, but one of term {_mark.FlushedTerm} had "
+                    + "been acknowledged",
                 "files of different times, or of different members, are mixed"
             );
         }

@@ -16,15 +16,18 @@ public sealed record LogReport
     /// <summary>Newest term that this member has seen.</summary>
     public long Term { get; init; }
 
-    /// <summary>The engine's identity of the member for which this one voted in that term; empty if it has not voted.</summary>
+    /// <summary>The engine's identity of the member for which this one voted in that term; empty if it has not
+    /// voted.</summary>
     public ImmutableArray<byte> VotedFor { get; init; } = [];
 
-    /// <summary>Index of the oldest sound entry in the files. If it is greater than that of the newest, there are no entries.</summary>
+    /// <summary>Index of the oldest sound entry in the files. If it is greater than that of the newest, there are no
+    /// entries.</summary>
     public long FirstIndex { get; init; }
 
     public long LastIndex { get; init; }
 
-    /// <summary>Entries up to this index had been flushed, and may have been acknowledged, when the mark was last written.</summary>
+    /// <summary>Entries up to this index had been flushed, and may have been acknowledged, when the mark was last
+    /// written.</summary>
     public long FlushedIndex { get; init; }
 
     /// <summary>Entries up to this index are known to be committed.</summary>

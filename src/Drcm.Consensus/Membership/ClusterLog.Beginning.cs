@@ -5,7 +5,8 @@ using Drcm.Consensus.Transport.Messages;
 
 namespace Drcm.Consensus.Membership;
 
-/// <content>Finds out, without a leader, whether a new cluster starts, and whether this node was removed while it was unreachable.</content>
+/// <content>Finds out, without a leader, whether a new cluster starts, and whether this node was removed while it was
+/// unreachable.</content>
 public sealed partial class ClusterLog
 {
     private static readonly TimeSpan LookMin = TimeSpan.FromMilliseconds(50);
@@ -39,7 +40,8 @@ public sealed partial class ClusterLog
 
     /// <summary>Only nodes with the same digest start a cluster together.</summary>
     private string BeginningDigest =>
-        $"{_options.Digest}/{Convert.ToHexString(System.Security.Cryptography.SHA256.HashData(MemberList.Of(_options.Members).ToBytes()))[..16]}";
+        $"{_options.Digest}"
+            + $"/{Convert.ToHexString(System.Security.Cryptography.SHA256.HashData(MemberList.Of(_options.Members).ToBytes()))[..16]}";
 
     private async Task MindAsync()
     {
@@ -61,7 +63,9 @@ public sealed partial class ClusterLog
                     Say(
                         learner.HasFollowed
                             ? null
-                            : $"it waits until it can copy the log from one of {string.Join(", ", _options.Members.Keys)}{(Generation.IsFirst ? "" : $" in generation {Generation}")}"
+                            : "it waits until it can copy the log from one of "
+                                + $"{string.Join(", ", _options.Members.Keys)}"
+                                + $"{(Generation.IsFirst ? "" : $" in generation {Generation}")}"
                     );
                     await LeaveMembersAsync(learner);
                     break;
@@ -82,8 +86,9 @@ public sealed partial class ClusterLog
         }
     }
 
-    /// <summary>Starts a new cluster if a majority of the configured voters, including this one, has an empty spool (O12). A voter that comes later joins this start
-    /// if no other voter has ever met it. Otherwise it may be a member that has lost its spool.</summary>
+    /// <summary>Starts a new cluster if a majority of the configured voters, including this one, has an empty spool
+    /// (O12). A voter that comes later joins this start if no other voter has ever met it. Otherwise it may be a member
+    /// that has lost its spool.</summary>
     private async Task LookForBeginningAsync(FollowedLog learner)
     {
         var others = _options.Members.Keys.Where(v => v != _options.Self).ToList();
@@ -114,7 +119,8 @@ public sealed partial class ClusterLog
         )
         {
             Say(
-                $"the cluster has just started; it waits for the answer of {string.Join(", ", others.Except(answers.Keys))}"
+                "the cluster has just started; it waits for the answer of "
+                    + $"{string.Join(", ", others.Except(answers.Keys))}"
             );
         }
         else if (answers.Values.Any(a => a.State == HelloState.Cluster))
@@ -140,14 +146,15 @@ public sealed partial class ClusterLog
         else
         {
             Say(
-                $"it waits for a majority of {string.Join(", ", _options.Members.Keys)} with empty spools; {(empty.Count == 0 ? "none" : string.Join(", ", empty))} answered. "
+                $"it waits for a majority of {string.Join(", ", _options.Members.Keys)} with empty spools; "
+                    + $"{(empty.Count == 0 ? "none" : string.Join(", ", empty))} answered. "
                     + "If a node runs and does not answer, a firewall blocks its tcpport (docs/installing.md)"
             );
         }
     }
 
-    /// <summary>A member that has lost its log, or that starts for the first time after the others, cannot vote: it may have voted before. It asks to be removed, so that the
-    /// leader can add it like a new node.</summary>
+    /// <summary>A member that has lost its log, or that starts for the first time after the others, cannot vote: it may
+    /// have voted before. It asks to be removed, so that the leader can add it like a new node.</summary>
     private async Task LeaveMembersAsync(FollowedLog learner)
     {
         if (
@@ -179,8 +186,8 @@ public sealed partial class ClusterLog
             ? SwitchFromAsync<FollowedLog>(() => NewVoter(_options.Members, null, firstTerm), cancellationToken)
             : Task.CompletedTask;
 
-    /// <summary>A removed member receives no more entries, not even the one that removes it. So a member without a leader asks the others whether it was
-    /// removed.</summary>
+    /// <summary>A removed member receives no more entries, not even the one that removes it. So a member without a
+    /// leader asks the others whether it was removed.</summary>
     private async Task LookWhetherTakenOutAsync(DotNextLog voter, bool isForsaken)
     {
         if (voter.IsInForce)
@@ -219,7 +226,8 @@ public sealed partial class ClusterLog
         if (isOut && !_stop.IsCancellationRequested)
         {
             _formerMembers = [.. voter.Members.Select(m => m.Name).Union([_options.Self])];
-            // Before its log was closed, this node may have answered a leader that is adding it again, or has done so. Such answers counted, so the log has to stay.
+            // Before its log was closed, this node may have answered a leader that is adding it again, or has done so.
+            // Such answers counted, so the log has to stay.
             await SwitchFromAsync<DotNextLog>(
                 () =>
                     _timeout.IsAsked || voter.NewestListIndex > seen

@@ -6,10 +6,12 @@ using Microsoft.Extensions.Logging;
 
 namespace Drcm.Consensus.Membership;
 
-/// <content>Lets this node continue alone with a new log, while other nodes may continue the former one (rule T5).</content>
+/// <content>Lets this node continue alone with a new log, while other nodes may continue the former one (rule
+/// T5).</content>
 public sealed partial class ClusterLog
 {
-    /// <summary>Number of entries read at a time from the part of the log that the projection has not applied.</summary>
+    /// <summary>Number of entries read at a time from the part of the log that the projection has not
+    /// applied.</summary>
     private const int ReadEntriesMax = 1024;
     private const int ReadBytesMax = 1024 * 1024;
 
@@ -17,8 +19,9 @@ public sealed partial class ClusterLog
 
     public LogGeneration Generation => Volatile.Read(ref _generation);
 
-    /// <summary>Term and index of the last entry in this node's log, committed or not. Of two logs of one generation, the one with the greater term contains
-    /// everything that can have been committed. If the terms are equal, the greater index decides.</summary>
+    /// <summary>Term and index of the last entry in this node's log, committed or not. Of two logs of one generation,
+    /// the one with the greater term contains everything that can have been committed. If the terms are equal, the
+    /// greater index decides.</summary>
     public (long Term, long Index) Tip =>
         Current switch
         {
@@ -27,11 +30,14 @@ public sealed partial class ClusterLog
             _ => default,
         };
 
-    /// <summary>Stops the present log, so that it acknowledges nothing more, and continues with a new log whose only member is this node. Readers continue
-    /// too: they receive the first state of the new log as a snapshot. The files of the former log are kept.</summary>
-    /// <remarks>Order: the new log is on stable storage; then <see cref="GenerationBeginning.Keep"/>; then the new log is opened. Until
-    /// <see cref="GenerationBeginning.Keep"/> has returned, the former log is valid and the new directory is ignored.</remarks>
-    /// <exception cref="IOException">The disk or <see cref="GenerationBeginning.Keep"/> refused; the former log continues.</exception>
+    /// <summary>Stops the present log, so that it acknowledges nothing more, and continues with a new log whose only
+    /// member is this node. Readers continue too: they receive the first state of the new log as a snapshot. The files
+    /// of the former log are kept.</summary>
+    /// <remarks>Order: the new log is on stable storage; then <see cref="GenerationBeginning.Keep"/>; then the new log
+    /// is opened. Until <see cref="GenerationBeginning.Keep"/> has returned, the former log is valid and the new
+    /// directory is ignored.</remarks>
+    /// <exception cref="IOException">The disk or <see cref="GenerationBeginning.Keep"/> refused; the former log
+    /// continues.</exception>
     /// <exception cref="LogDamagedException">Neither log can be opened.</exception>
     public async Task BeginGenerationAsync(GenerationBeginning beginning, CancellationToken cancellationToken)
     {
@@ -118,8 +124,8 @@ public sealed partial class ClusterLog
         _options.Files.FlushDirectory(Path.GetFullPath(_options.Directory));
     }
 
-    /// <summary>Reads the entries that the projection has not applied, committed or not. With two members, no other entry can have been committed in the meantime. A
-    /// learner has no stored log, so there are none.</summary>
+    /// <summary>Reads the entries that the projection has not applied, committed or not. With two members, no other
+    /// entry can have been committed in the meantime. A learner has no stored log, so there are none.</summary>
     private (IReadOnlyList<CommittedEntry> Entries, long Term) ReadBehind(long index)
     {
         if (!HasStoredLog)

@@ -2,8 +2,8 @@ using Drcm.Consensus.Engines.DotNext;
 
 namespace Drcm.Consensus.Membership;
 
-/// <content>Sets a log without entries aside if it prevents a new cluster. This happens when a majority loses its spools before the first entry: the remaining logs can
-/// commit nothing, and the empty nodes wait for them.</content>
+/// <content>Sets a log without entries aside if it prevents a new cluster. This happens when a majority loses its
+/// spools before the first entry: the remaining logs can commit nothing, and the empty nodes wait for them.</content>
 public sealed partial class ClusterLog
 {
     /// <summary>The previous look has found the logs lost. One look is not enough: while a new cluster starts, a node
@@ -38,7 +38,8 @@ public sealed partial class ClusterLog
         var lost = new LostLogs(others, answers.ToDictionary(a => a.Key, a => a.Value.State), voter.Members.Count);
         Say(
             lost.IsStuck && !lost.MayStartAgain
-                ? $"{string.Join(", ", lost.Empty)} lost the spool before the cluster had a configuration; a new start waits for {string.Join(", ", lost.Silent)}, which may have one"
+                ? $"{string.Join(", ", lost.Empty)} lost the spool before the cluster had a configuration; "
+                    + $"a new start waits for {string.Join(", ", lost.Silent)}, which may have one"
                 : null
         );
         _seemedLost = lost.MayStartAgain && !seemedLost;

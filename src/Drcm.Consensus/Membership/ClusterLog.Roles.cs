@@ -50,8 +50,8 @@ public sealed partial class ClusterLog
         return voter;
     }
 
-    /// <summary>Replaces the present log with another one, unless this was already done. The former log is closed before the next one starts, because they share a port and a
-    /// directory.</summary>
+    /// <summary>Replaces the present log with another one, unless this was already done. The former log is closed
+    /// before the next one starts, because they share a port and a directory.</summary>
     /// <typeparam name="TLog">The kind of log to replace.</typeparam>
     private async Task SwitchFromAsync<TLog>(Func<IReplicatedLog> make, CancellationToken cancellationToken)
         where TLog : IReplicatedLog
@@ -99,7 +99,8 @@ public sealed partial class ClusterLog
         HealthChanged?.Invoke();
     }
 
-    /// <summary>Puts the log of the former voter aside. It is no longer used, but the newest such log is kept for people.</summary>
+    /// <summary>Puts the log of the former voter aside. It is no longer used, but the newest such log is kept for
+    /// people.</summary>
     private FollowedLog NewLearnerInPlaceOfVoter()
     {
         var aside = Path.Combine(Path.GetFullPath(_options.Directory), AsideDirectory);

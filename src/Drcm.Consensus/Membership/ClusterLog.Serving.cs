@@ -28,8 +28,8 @@ public sealed partial class ClusterLog
         return Present(request.From, hello.State).ToBytes();
     }
 
-    /// <summary>A voter that has started, but has not met another member since, counts as a node with an empty spool: the node with which it should start the
-    /// cluster may have missed its answer.</summary>
+    /// <summary>A voter that has started, but has not met another member since, counts as a node with an empty spool:
+    /// the node with which it should start the cluster may have missed its answer.</summary>
     private bool IsUntouched(DotNextLog voter) =>
         voter.IsAtBeginning && voter.Members.Count > 1 && _met?.IsEmpty == true;
 
@@ -76,8 +76,8 @@ public sealed partial class ClusterLog
     private Hello WhileAdded(DotNextLog voter) =>
         new(HelloState.Cluster, HasMet: true, voter.NewestListIndex, BeginningDigest, voter.NewestList);
 
-    /// <summary>A learner becomes a voter; a voter only reports the end of its log. Up to the floor, the log may contain an earlier node with the same
-    /// name.</summary>
+    /// <summary>A learner becomes a voter; a voter only reports the end of its log. Up to the floor, the log may
+    /// contain an earlier node with the same name.</summary>
     private async ValueTask<ReadOnlyMemory<byte>> OnJoinAsync(PeerRequest request, CancellationToken cancellationToken)
     {
         var join = JoinRequest.Read(request.Body.Span)

@@ -7,10 +7,11 @@ using Microsoft.Extensions.Logging;
 
 namespace Drcm.Consensus.Membership;
 
-/// <summary>The log of one node in either role. A voter stores the log (<see cref="DotNextLog"/>), a learner copies it from a voter (<see cref="FollowedLog"/>).
-/// Readers continue while the node changes its role. Start it once, dispose it once.</summary>
-/// <remarks>A node with a stored log is a voter, and uses the stored member list. A node with an empty spool is a learner until it starts a new cluster with others,
-/// or a leader asks it to join.</remarks>
+/// <summary>The log of one node in either role. A voter stores the log (<see cref="DotNextLog"/>), a learner copies it
+/// from a voter (<see cref="FollowedLog"/>). Readers continue while the node changes its role. Start it once, dispose
+/// it once.</summary>
+/// <remarks>A node with a stored log is a voter, and uses the stored member list. A node with an empty spool is a
+/// learner until it starts a new cluster with others, or a leader asks it to join.</remarks>
 public sealed partial class ClusterLog : IReplicatedLog
 {
     private readonly ClusterLogOptions _options;
@@ -31,7 +32,8 @@ public sealed partial class ClusterLog : IReplicatedLog
     private bool _isStarted;
     private int _isDisposed;
 
-    /// <exception cref="ArgumentException">The options contradict each other; the message names every problem.</exception>
+    /// <exception cref="ArgumentException">The options contradict each other; the message names every
+    /// problem.</exception>
     public ClusterLog(ClusterLogOptions options, ILogger logger)
     {
         (_options, _logger, _nodes, _generation) = (options, logger, options.Nodes, options.Generation);
@@ -72,7 +74,8 @@ public sealed partial class ClusterLog : IReplicatedLog
     /// <summary>What a node with an empty spool waits for; null if it does not wait.</summary>
     public string? Waiting => Volatile.Read(ref _waiting);
 
-    /// <summary>Called on any thread when <see cref="Trouble"/>, <see cref="Waiting"/> or <see cref="Role"/> changes; must not block.</summary>
+    /// <summary>Called on any thread when <see cref="Trouble"/>, <see cref="Waiting"/> or <see cref="Role"/> changes;
+    /// must not block.</summary>
     public Action? HealthChanged { get; set; }
 
     public Leadership Leadership => _leadership.Current;
@@ -86,7 +89,8 @@ public sealed partial class ClusterLog : IReplicatedLog
 
     private IReplicatedLog Current => Volatile.Read(ref _log);
 
-    /// <summary>Replaces the list of nodes. Members of the log can be reached even if they are not in the list.</summary>
+    /// <summary>Replaces the list of nodes. Members of the log can be reached even if they are not in the
+    /// list.</summary>
     public void SetPeers(IReadOnlyDictionary<string, IPEndPoint> nodes)
     {
         lock (_peersSync)
@@ -117,8 +121,8 @@ public sealed partial class ClusterLog : IReplicatedLog
             Watch(_log);
         }
 
-        // Requests are served only after this node knows whether it has a log. Otherwise a node that has lost its spool would start a new cluster with another node
-        // that seems to have no log.
+        // Requests are served only after this node knows whether it has a log. Otherwise a node that has lost its spool
+        // would start a new cluster with another node that seems to have no log.
         Serve();
         _minding = MindAsync();
     }
@@ -216,7 +220,8 @@ public sealed partial class ClusterLog : IReplicatedLog
         await _transport.DisposeAsync();
     }
 
-    /// <returns>False while the log is being replaced: the former one has ended, or the next one has not started.</returns>
+    /// <returns>False while the log is being replaced: the former one has ended, or the next one has not
+    /// started.</returns>
     private async ValueTask<bool> MovesOnAsync(IAsyncEnumerator<CommittedEntry> reader)
     {
         try

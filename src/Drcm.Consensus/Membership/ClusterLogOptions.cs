@@ -2,19 +2,19 @@ using Drcm.Consensus.Engines.DotNext;
 
 namespace Drcm.Consensus.Membership;
 
-/// <summary>Settings of one node's log: those of a voter, and what a node needs to become one. <c>Members</c> are the voters of a new cluster, whether or
-/// not this node is one of them.</summary>
+/// <summary>Settings of one node's log: those of a voter, and what a node needs to become one. <c>Members</c> are the
+/// voters of a new cluster, whether or not this node is one of them.</summary>
 public sealed record ClusterLogOptions : DotNextLogOptions
 {
     /// <summary>All nodes, including this one.</summary>
     public required IReadOnlyDictionary<string, IPEndPoint> Nodes { get; init; }
 
-    /// <summary>Whether <see cref="Nodes"/>, and later <see cref="ClusterLog.SetPeers"/>, contain the current addresses of the members. They then override the
-    /// addresses in the log.</summary>
+    /// <summary>Whether <see cref="Nodes"/>, and later <see cref="ClusterLog.SetPeers"/>, contain the current addresses
+    /// of the members. They then override the addresses in the log.</summary>
     public bool KnowsPlaces { get; init; }
 
-    /// <summary>Digest of the data with which a new cluster starts, for instance its definition. Only nodes with equal digests start a cluster together. At most 255
-    /// bytes of UTF-8.</summary>
+    /// <summary>Digest of the data with which a new cluster starts, for instance its definition. Only nodes with equal
+    /// digests start a cluster together. At most 255 bytes of UTF-8.</summary>
     public string Digest { get; init; } = "";
 
     /// <summary>Clock for <see cref="JoinTimeout"/>.</summary>

@@ -5,7 +5,8 @@ using Drcm.Consensus.Transport.Messages;
 
 namespace Drcm.Consensus.Membership;
 
-/// <summary>Sends a voter's committed entries to learners. It keeps no state between two requests, so a learner that does not ask costs nothing.</summary>
+/// <summary>Sends a voter's committed entries to learners. It keeps no state between two requests, so a learner that
+/// does not ask costs nothing.</summary>
 internal sealed class FollowServer(DotNextLog log)
 {
     /// <summary>How long a learner that has every entry waits for new ones before it gets an empty answer.</summary>

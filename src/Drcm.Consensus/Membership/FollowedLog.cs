@@ -5,8 +5,8 @@ using Drcm.Consensus.Transport.Messages;
 
 namespace Drcm.Consensus.Membership;
 
-/// <summary>A learner's log. It stores nothing: its readers ask a voter for the next entries. If a voter does not answer, or knows no leader, the next voter is
-/// asked.</summary>
+/// <summary>A learner's log. It stores nothing: its readers ask a voter for the next entries. If a voter does not
+/// answer, or knows no leader, the next voter is asked.</summary>
 /// <param name="voters">The voters to ask until a member list has been received.</param>
 internal sealed class FollowedLog(string self, IPeerRequests requests, Func<IReadOnlyList<string>> voters)
     : IReplicatedLog
@@ -159,7 +159,8 @@ internal sealed class FollowedLog(string self, IPeerRequests requests, Func<IRea
         }
     }
 
-    /// <summary>Asks a voter for the current position if no reader has done so for a while. Makes one attempt.</summary>
+    /// <summary>Asks a voter for the current position if no reader has done so for a while. Makes one
+    /// attempt.</summary>
     public async Task RefreshPositionAsync(CancellationToken cancellationToken)
     {
         if (
@@ -183,7 +184,8 @@ internal sealed class FollowedLog(string self, IPeerRequests requests, Func<IRea
         }
     }
 
-    /// <summary>Readers that have come equally far wait for the same answer. The request outlasts a reader that leaves.</summary>
+    /// <summary>Readers that have come equally far wait for the same answer. The request outlasts a reader that
+    /// leaves.</summary>
     private Task<FollowAnswer> SharedAsync(FollowRequest request)
     {
         lock (_sync)
@@ -285,7 +287,8 @@ internal sealed class FollowedLog(string self, IPeerRequests requests, Func<IRea
         }
     }
 
-    /// <summary>The voter that is asked now. All readers use the same one: after a read barrier, this voter has the entries that the barrier covers.</summary>
+    /// <summary>The voter that is asked now. All readers use the same one: after a read barrier, this voter has the
+    /// entries that the barrier covers.</summary>
     private string? Source()
     {
         lock (_sync)

@@ -15,15 +15,18 @@ internal enum HelloState : byte
     /// <summary>In a request: start the new cluster now, because a majority has an empty spool.</summary>
     Begin = 2,
 
-    /// <summary>In a request: is there an entry in this node's log? In the answer to that: no, and no leader is known either.</summary>
+    /// <summary>In a request: is there an entry in this node's log? In the answer to that: no, and no leader is known
+    /// either.</summary>
     Unused = 3,
 }
 
-/// <summary>Status that nodes exchange independently of the log, even before it exists. Request and answer have the same form (sizes in bytes): format 1, state 1,
-/// has met the asker 1, index of the list 8, digest length 1, digest (UTF-8), list.</summary>
+/// <summary>Status that nodes exchange independently of the log, even before it exists. Request and answer have the
+/// same form (sizes in bytes): format 1, state 1, has met the asker 1, index of the list 8, digest length 1, digest
+/// (UTF-8), list.</summary>
 /// <param name="HasMet">Whether the answering member has exchanged data with the asker through the engine.</param>
 /// <param name="ListIndex">Log index of the newest committed member list; 0 for the initial list.</param>
-/// <param name="Digest">Digest of the data with which a new cluster would start. It has to be equal on all nodes that start it.</param>
+/// <param name="Digest">Digest of the data with which a new cluster would start. It has to be equal on all nodes that
+/// start it.</param>
 internal sealed record Hello(HelloState State, bool HasMet, long ListIndex, string Digest, MemberList List)
 {
     private const byte Format = 1;

@@ -1,7 +1,8 @@
 namespace Drcm.Consensus.Membership;
 
-/// <summary>Tracks whether a leader is making this node a member. Until the node is a member, or the leader has given up, the node has to keep its log: a member
-/// without a log cannot vote, and two such members would stop a cluster of four.</summary>
+/// <summary>Tracks whether a leader is making this node a member. Until the node is a member, or the leader has given
+/// up, the node has to keep its log: a member without a log cannot vote, and two such members would stop a cluster of
+/// four.</summary>
 internal sealed class JoinTimeout(TimeProvider clock)
 {
     /// <summary>Longer than a leader continues a join without progress, and longer than one of its attempts.</summary>

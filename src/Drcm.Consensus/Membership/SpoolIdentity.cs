@@ -2,7 +2,8 @@ using Drcm.Consensus.Storage;
 
 namespace Drcm.Consensus.Membership;
 
-/// <summary>The identity of a spool (O12). It is created together with the spool, in the file <c>identity</c>. If it changes, the spool was replaced.</summary>
+/// <summary>The identity of a spool (O12). It is created together with the spool, in the file <c>identity</c>. If it
+/// changes, the spool was replaced.</summary>
 public static class SpoolIdentity
 {
     private const string FileName = "identity";

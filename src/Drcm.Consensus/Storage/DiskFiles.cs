@@ -69,7 +69,8 @@ internal sealed class DiskFiles : IStoreFiles
         public void Dispose() => handle.Dispose();
     }
 
-    /// <summary>Direct system calls: the base library ignores fsync errors for some descriptors, and has no fdatasync.</summary>
+    /// <summary>Direct system calls: the base library ignores fsync errors for some descriptors, and has no
+    /// fdatasync.</summary>
     private static class Posix
     {
         /// <summary>O_RDONLY and O_CLOEXEC. Not O_DIRECTORY: its number on x64 is that of O_DIRECT on arm64.</summary>

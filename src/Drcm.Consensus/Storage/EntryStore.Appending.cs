@@ -19,9 +19,11 @@ internal sealed partial class EntryStore
         return index;
     }
 
-    /// <summary>Appends a leader's entries, which begin at <paramref name="entries"/>[0].Index. Entries that are already stored stay. From the first index at which
-    /// the terms differ, the leader's entries replace the stored ones (Raft, figure 2, AppendEntries 3 and 4).</summary>
-    /// <exception cref="InvalidOperationException">A committed entry would be replaced, or the new entries would leave a hole in the log.</exception>
+    /// <summary>Appends a leader's entries, which begin at <paramref name="entries"/>[0].Index. Entries that are
+    /// already stored stay. From the first index at which the terms differ, the leader's entries replace the stored
+    /// ones (Raft, figure 2, AppendEntries 3 and 4).</summary>
+    /// <exception cref="InvalidOperationException">A committed entry would be replaced, or the new entries would leave
+    /// a hole in the log.</exception>
     /// <exception cref="StoreUnavailableException">The disk refuses writes.</exception>
     public void AppendFromLeader(IReadOnlyList<StoredEntry> entries)
     {
@@ -127,7 +129,8 @@ internal sealed partial class EntryStore
         });
     }
 
-    /// <summary>Removes the entries from <paramref name="index"/> on, and the remains of a failed write after them.</summary>
+    /// <summary>Removes the entries from <paramref name="index"/> on, and the remains of a failed write after
+    /// them.</summary>
     private void CutFiles(long index)
     {
         while (_segments.Count > 1 && _segments[^1].FirstIndex >= index)

@@ -39,7 +39,8 @@ internal sealed partial class EntryStore
                     || _terms.TermAt(_mark.FlushedIndex) == _mark.FlushedTerm
                 ),
             _segments[^1].File.Path,
-            $"ends at entry {_lastIndex}, but entries up to {_mark.FlushedIndex} of term {_mark.FlushedTerm} had been acknowledged"
+            $"ends at entry {_lastIndex}, but entries up to {_mark.FlushedIndex} of term {_mark.FlushedTerm} had "
+                + "been acknowledged"
         );
         WriteAgainFrom(_mark.FlushedIndex + 1);
         _vote.Save(_vote.Term, _vote.VotedFor);
@@ -48,9 +49,10 @@ internal sealed partial class EntryStore
         _mark.Save(_lastIndex, _terms.TermAt(_lastIndex), _commitIndex, isFlushed: true);
     }
 
-    /// <summary>Entries after the mark may exist only in the kernel's memory. After a failed flush, the kernel counts such pages as clean, and the next flush skips
-    /// them (fsync(2); Rebello et al., "Can Applications Recover from fsync Failures?", 2020). So this method writes them again: then they reach the disk, or the
-    /// flush reports an error.</summary>
+    /// <summary>Entries after the mark may exist only in the kernel's memory. After a failed flush, the kernel counts
+    /// such pages as clean, and the next flush skips them (fsync(2); Rebello et al., "Can Applications Recover from
+    /// fsync Failures?", 2020). So this method writes them again: then they reach the disk, or the flush reports an
+    /// error.</summary>
     private void WriteAgainFrom(long index)
     {
         var chunk = new byte[CopyBytes];
@@ -74,8 +76,8 @@ internal sealed partial class EntryStore
         _files.FlushDirectory(_options.Directory);
     }
 
-    /// <summary>A new store creates the vote, the mark and the first segment in this order. If an earlier one is missing and a later one exists, the earlier one was
-    /// lost.</summary>
+    /// <summary>A new store creates the vote, the mark and the first segment in this order. If an earlier one is
+    /// missing and a later one exists, the earlier one was lost.</summary>
     private void RefuseHalf(bool hasEntries)
     {
         Require(

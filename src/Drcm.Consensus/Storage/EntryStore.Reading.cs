@@ -2,8 +2,8 @@ namespace Drcm.Consensus.Storage;
 
 internal sealed partial class EntryStore
 {
-    /// <summary>Reads entries from <paramref name="startIndex"/> to at most <paramref name="endIndex"/>: at least one, and no more than the limits allow. Entries
-    /// that are not in memory are read from their file.</summary>
+    /// <summary>Reads entries from <paramref name="startIndex"/> to at most <paramref name="endIndex"/>: at least one,
+    /// and no more than the limits allow. Entries that are not in memory are read from their file.</summary>
     /// <returns>False if the first entry was compacted: the snapshot has replaced it.</returns>
     /// <exception cref="LogDamagedException">The file no longer contains what was written.</exception>
     /// <exception cref="ObjectDisposedException">The store is closed.</exception>

@@ -4,8 +4,10 @@ internal sealed partial class EntryStore
 {
     private readonly Lock _compacting = new();
 
-    /// <summary>Stores the state that results from all entries up to <paramref name="index"/>, and deletes these entries except for the newest ones.</summary>
-    /// <exception cref="StoreUnavailableException">The disk refuses writes; the former snapshot stays valid.</exception>
+    /// <summary>Stores the state that results from all entries up to <paramref name="index"/>, and deletes these
+    /// entries except for the newest ones.</summary>
+    /// <exception cref="StoreUnavailableException">The disk refuses writes; the former snapshot stays
+    /// valid.</exception>
     public void Compact(long index, ReadOnlyMemory<byte> state)
     {
         lock (_compacting)
@@ -24,7 +26,8 @@ internal sealed partial class EntryStore
         }
     }
 
-    /// <summary>Replaces everything up to the snapshot's index with a leader's snapshot. Later entries stay only if they continue it.</summary>
+    /// <summary>Replaces everything up to the snapshot's index with a leader's snapshot. Later entries stay only if
+    /// they continue it.</summary>
     /// <exception cref="StoreUnavailableException">The disk refuses writes; the log is unchanged.</exception>
     public void Install(StoredSnapshot snapshot)
     {
@@ -84,7 +87,8 @@ internal sealed partial class EntryStore
         var fits = snapshot.Index <= FlushedIndex && TermAt(snapshot.Index) == snapshot.Term;
         if (!fits)
         {
-            // Uncommitted entries may be deleted as well. The mark is lowered first, so that a crash from here on does not look like lost data.
+            // Uncommitted entries may be deleted as well. The mark is lowered first, so that a crash from here on does
+            // not look like lost data.
             var kept = Math.Min(FlushedIndex, CommitIndex);
             SaveMark(kept, TermAt(kept), isFlushed: true);
         }

@@ -9,16 +9,19 @@ internal sealed partial class EntryStore
     private TimeSpan _retry;
     private readonly ChangeSignal _healed = new();
 
-    /// <summary>Why the disk refuses writes now; null if it accepts them. The store continues by itself when it can write again.</summary>
+    /// <summary>Why the disk refuses writes now; null if it accepts them. The store continues by itself when it can
+    /// write again.</summary>
     public string? Trouble => Volatile.Read(ref _trouble);
 
     /// <summary>Set once, when a flush has failed: the process must end.</summary>
     public LogDamagedException? Broken => Volatile.Read(ref _broken);
 
-    /// <summary>Called on a thread of the store when <see cref="Trouble"/> or <see cref="Broken"/> changes; must not block.</summary>
+    /// <summary>Called on a thread of the store when <see cref="Trouble"/> or <see cref="Broken"/> changes; must not
+    /// block.</summary>
     public Action? HealthChanged { get; set; }
 
-    /// <summary>Completes when the disk accepts writes again, or when the store has failed for good or was closed.</summary>
+    /// <summary>Completes when the disk accepts writes again, or when the store has failed for good or was
+    /// closed.</summary>
     public async Task UsableAsync(CancellationToken cancellationToken)
     {
         while (true)
@@ -49,12 +52,13 @@ internal sealed partial class EntryStore
         }
     }
 
-    /// <summary>The disk has no space or quota left, is read-only, or has failed. Entries that were not written were never acknowledged, so they are
-    /// dropped.</summary>
+    /// <summary>The disk has no space or quota left, is read-only, or has failed. Entries that were not written were
+    /// never acknowledged, so they are dropped.</summary>
     private StoreUnavailableException BeginTrouble(Exception cause)
     {
         var message =
-            $"{_options.Directory}: the disk refuses writes ({cause.Message}); this node takes no part until it can write again";
+            $"{_options.Directory}: the disk refuses writes ({cause.Message}); this node takes no part until "
+                + "it can write again";
         var exception = new StoreUnavailableException(message, cause);
         lock (_sync)
         {
@@ -74,7 +78,8 @@ internal sealed partial class EntryStore
     private LogDamagedException Break(FlushFailedException cause)
     {
         var broken = new LogDamagedException(
-            $"a flush failed ({cause.Message}): data in the kernel's cache cannot be trusted; check the disk, then start drcmd again",
+            $"a flush failed ({cause.Message}): data in the kernel's cache cannot be trusted; check the disk, "
+                + "then start drcmd again",
             cause
         );
         lock (_sync)
@@ -90,7 +95,8 @@ internal sealed partial class EntryStore
         return broken;
     }
 
-    /// <summary>Changes files under their lock. A refused change begins a <see cref="Trouble"/>; after a failed flush, the store is broken.</summary>
+    /// <summary>Changes files under their lock. A refused change begins a <see cref="Trouble"/>; after a failed flush,
+    /// the store is broken.</summary>
     /// <param name="temporary">File to delete if the disk refuses.</param>
     /// <exception cref="StoreUnavailableException">The disk refuses writes.</exception>
     private void Change(Action files, string? temporary = null)
@@ -166,7 +172,8 @@ internal sealed partial class EntryStore
 
         if (_segments.Count == 0 || _segments[^1].LastIndex != FlushedIndex)
         {
-            // A leader's snapshot was installed. The entries that it replaced are still in the files, or there is no segment yet.
+            // A leader's snapshot was installed. The entries that it replaced are still in the files, or there is no
+            // segment yet.
             RemoveSegments();
             Begin();
         }
@@ -176,7 +183,8 @@ internal sealed partial class EntryStore
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "{Path}: a write was cut short at offset {Offset}, after entry {Index}; it was never acknowledged and is removed"
+        Message = "{Path}: a write was cut short at offset {Offset}, after entry {Index}; "
+            + "it was never acknowledged and is removed"
     )]
     private static partial void LogTorn(ILogger logger, string path, int offset, long index);
 

@@ -3,9 +3,10 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Drcm.Consensus.Storage;
 
-/// <summary>The log entries, the vote and the newest snapshot of one member, on disk. One thread appends at a time (the engine, under its own lock); any number of
-/// threads read. Appended entries can be read at once. They are on stable storage when <see cref="FlushedAsync"/> completes: one thread writes all waiting entries,
-/// flushes once, and wakes all callers that wait for the flush.</summary>
+/// <summary>The log entries, the vote and the newest snapshot of one member, on disk. One thread appends at a time (the
+/// engine, under its own lock); any number of threads read. Appended entries can be read at once. They are on stable
+/// storage when <see cref="FlushedAsync"/> completes: one thread writes all waiting entries, flushes once, and wakes
+/// all callers that wait for the flush.</summary>
 internal sealed partial class EntryStore : IDisposable
 {
     private static readonly byte[] Zeros = new byte[64 * 1024];
@@ -42,7 +43,8 @@ internal sealed partial class EntryStore : IDisposable
     }
 
     /// <summary>Opens the store in the directory, or creates a new one if the directory is empty.</summary>
-    /// <exception cref="LogDamagedException">Acknowledged data is missing or damaged; the message names the file and the remedy.</exception>
+    /// <exception cref="LogDamagedException">Acknowledged data is missing or damaged; the message names the file and
+    /// the remedy.</exception>
     public static EntryStore Open(StoreOptions options, IStoreFiles files, ILogger? logger = null)
     {
         var store = new EntryStore(options, files, logger ?? NullLogger.Instance);
@@ -76,7 +78,8 @@ internal sealed partial class EntryStore : IDisposable
 
     public long FlushedIndex => Volatile.Read(ref _flushedIndex);
 
-    /// <summary>Newest index known to be committed. After a restart it may be older, because not every commit is written to disk.</summary>
+    /// <summary>Newest index known to be committed. After a restart it may be older, because not every commit is
+    /// written to disk.</summary>
     public long CommitIndex => Volatile.Read(ref _commitIndex);
 
     /// <summary>The newest snapshot. Entries up to its index may have been deleted.</summary>
@@ -149,7 +152,8 @@ internal sealed partial class EntryStore : IDisposable
         }
         catch (Exception e) when (Refuses(e))
         {
-            // The commit index on disk is only needed at the next start, so the error is ignored. The writer will meet the same problem and report it.
+            // The commit index on disk is only needed at the next start, so the error is ignored. The writer will meet
+            // the same problem and report it.
         }
     }
 

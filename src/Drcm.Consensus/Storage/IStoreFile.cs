@@ -1,6 +1,7 @@
 namespace Drcm.Consensus.Storage;
 
-/// <summary>One open file of the store. Tests replace it to observe the order of writes and flushes, or to make them fail.</summary>
+/// <summary>One open file of the store. Tests replace it to observe the order of writes and flushes, or to make them
+/// fail.</summary>
 internal interface IStoreFile : IDisposable
 {
     string Path { get; }

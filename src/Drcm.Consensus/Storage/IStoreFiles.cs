@@ -13,7 +13,8 @@ internal interface IStoreFiles
     /// <summary>rename(2): replaces an existing file.</summary>
     void Rename(string from, string to);
 
-    /// <summary>fsync(2) of the directory: afterwards, created, renamed and removed names are on stable storage.</summary>
+    /// <summary>fsync(2) of the directory: afterwards, created, renamed and removed names are on stable
+    /// storage.</summary>
     void FlushDirectory(string directory);
 
     /// <summary>File names, sorted.</summary>

@@ -1,7 +1,7 @@
 namespace Drcm.Consensus.Storage;
 
-/// <summary>Callers that wait until the log has reached an index. Not thread-safe. The callers continue on threads of their own, never under the owner's
-/// lock.</summary>
+/// <summary>Callers that wait until the log has reached an index. Not thread-safe. The callers continue on threads of
+/// their own, never under the owner's lock.</summary>
 internal sealed class IndexWaiters
 {
     private readonly PriorityQueue<TaskCompletionSource, long> _waiting = new();

@@ -2,8 +2,9 @@ using System.Buffers.Binary;
 
 namespace Drcm.Consensus.Storage;
 
-/// <summary>How far the log was flushed and committed when the mark was last written. It is written after each flush, without a flush of its own. So after a power
-/// loss the mark may be too old, but never too new: a log that ends before its mark has lost acknowledged entries.</summary>
+/// <summary>How far the log was flushed and committed when the mark was last written. It is written after each flush,
+/// without a flush of its own. So after a power loss the mark may be too old, but never too new: a log that ends before
+/// its mark has lost acknowledged entries.</summary>
 internal sealed class MarkFile : IDisposable
 {
     public const string Name = "mark";

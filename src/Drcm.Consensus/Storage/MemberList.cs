@@ -3,8 +3,8 @@ using System.Text.Unicode;
 
 namespace Drcm.Consensus.Storage;
 
-/// <summary>The members of the log, by name. Stored form (sizes in bytes): format 1, count 1, then for each member: length of its name 1, name (UTF-8), length of
-/// its address 1 (4 or 16), address, port 2 (little endian).</summary>
+/// <summary>The members of the log, by name. Stored form (sizes in bytes): format 1, count 1, then for each member:
+/// length of its name 1, name (UTF-8), length of its address 1 (4 or 16), address, port 2 (little endian).</summary>
 internal sealed class MemberList
 {
     private const byte Format = 1;

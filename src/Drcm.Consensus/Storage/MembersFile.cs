@@ -2,10 +2,12 @@ using System.Buffers.Binary;
 
 namespace Drcm.Consensus.Storage;
 
-/// <summary>The members that count until the log contains a member list. The file <c>members</c> is written once, before the rest of the store. Sizes in bytes:
-/// magic 8, floor 8, length 4, CRC-32C of all other bytes 4, list.</summary>
+/// <summary>The members that count until the log contains a member list. The file <c>members</c> is written once,
+/// before the rest of the store. Sizes in bytes: magic 8, floor 8, length 4, CRC-32C of all other bytes 4,
+/// list.</summary>
 /// <param name="Initial">The members of a new cluster; empty for a node that will be added to a running one.</param>
-/// <param name="Floor">This member ignores lists in the log up to this index: they may contain an earlier node with the same name.</param>
+/// <param name="Floor">This member ignores lists in the log up to this index: they may contain an earlier node with the
+/// same name.</param>
 internal sealed record MembersFile(MemberList Initial, long Floor)
 {
     public const string Name = "members";

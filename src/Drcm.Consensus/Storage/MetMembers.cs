@@ -1,7 +1,8 @@
 namespace Drcm.Consensus.Storage;
 
-/// <summary>The members with which this one has ever exchanged data through the engine. The file <c>met</c> has one name per line and is flushed before the first
-/// byte is exchanged. An initial member that no other member has met has cast no vote and acknowledged nothing, so it may still start with an empty store.</summary>
+/// <summary>The members with which this one has ever exchanged data through the engine. The file <c>met</c> has one
+/// name per line and is flushed before the first byte is exchanged. An initial member that no other member has met has
+/// cast no vote and acknowledged nothing, so it may still start with an empty store.</summary>
 internal sealed class MetMembers
 {
     public const string FileName = "met";

@@ -3,8 +3,9 @@ using System.Numerics;
 
 namespace Drcm.Consensus.Storage;
 
-/// <summary>The stored form of an entry: a head of 32 bytes, little endian (payload length 4, CRC-32C 4, index 8, term 8, kind 1, has-command 1, zero 2, command 4),
-/// then the payload, padded to a multiple of 8 bytes. The CRC covers the fields after it and the payload.</summary>
+/// <summary>The stored form of an entry: a head of 32 bytes, little endian (payload length 4, CRC-32C 4, index 8, term
+/// 8, kind 1, has-command 1, zero 2, command 4), then the payload, padded to a multiple of 8 bytes. The CRC covers the
+/// fields after it and the payload.</summary>
 internal static class Record
 {
     public const int HeadBytes = 32;

@@ -4,5 +4,6 @@ namespace Drcm.Consensus.Storage;
 internal static class Remedies
 {
     public const string CopyFromOthers =
-        "stop drcmd, run 'drcm log verify' for details, move the spool directory away, and start drcmd again: the node joins again and copies the log from the others";
+        "stop drcmd, run 'drcm log verify' for details, move the spool directory away, and start drcmd again: "
+            + "the node joins again and copies the log from the others";
 }

@@ -2,8 +2,9 @@ using System.Buffers.Binary;
 
 namespace Drcm.Consensus.Storage;
 
-/// <summary>One file of consecutive entries: a head of 32 bytes (magic 8, first index 8, term of the preceding entry 8, CRC-32C 4, zero 4), then records, then
-/// zeros. The positions of the records are kept in memory, with four bytes for each entry.</summary>
+/// <summary>One file of consecutive entries: a head of 32 bytes (magic 8, first index 8, term of the preceding entry 8,
+/// CRC-32C 4, zero 4), then records, then zeros. The positions of the records are kept in memory, with four bytes for
+/// each entry.</summary>
 internal sealed class Segment : IDisposable
 {
     public const int HeadBytes = 32;
@@ -36,7 +37,8 @@ internal sealed class Segment : IDisposable
     /// <summary>Where the next record goes.</summary>
     public int End { get; private set; }
 
-    /// <summary>End of the part that has been written, with records or zeros, so that its disk blocks are allocated.</summary>
+    /// <summary>End of the part that has been written, with records or zeros, so that its disk blocks are
+    /// allocated.</summary>
     public int ZeroedTo { get; set; }
 
     public long LastIndex => FirstIndex + _positions.Count - 1;

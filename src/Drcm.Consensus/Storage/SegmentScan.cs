@@ -18,7 +18,8 @@ internal sealed record SegmentScan(
 {
     public long LastIndex => FirstIndex + Positions.Count - 1;
 
-    /// <param name="onEntry">Called for each sound entry, with its position; the payload is valid during the call.</param>
+    /// <param name="onEntry">Called for each sound entry, with its position; the payload is valid during the
+    /// call.</param>
     public static SegmentScan Read(IStoreFile file, Action<StoredEntry, int> onEntry)
     {
         if (file.Length > Segment.BytesMax)
@@ -95,7 +96,8 @@ internal sealed record SegmentScan(
         }
     }
 
-    /// <summary>If a power loss interrupts a write, the sectors that were not written are still zero. Damaged sectors are not.</summary>
+    /// <summary>If a power loss interrupts a write, the sectors that were not written are still zero. Damaged sectors
+    /// are not.</summary>
     private static bool IsTornAt(ReadOnlySpan<byte> bytes, int position)
     {
         var claimed = Record.PayloadLength(bytes[position..]) is { } length ? Record.SizeOf(length) : Record.HeadBytes;

@@ -2,8 +2,9 @@ using System.Buffers.Binary;
 
 namespace Drcm.Consensus.Storage;
 
-/// <summary>A file of one sector that is rewritten in place: the vote, or the mark. Magic 8 bytes, CRC-32C 4, zero 4, then the fields. A disk writes a sector
-/// completely or not at all, so an invalid sector is damage, not an interrupted write.</summary>
+/// <summary>A file of one sector that is rewritten in place: the vote, or the mark. Magic 8 bytes, CRC-32C 4, zero 4,
+/// then the fields. A disk writes a sector completely or not at all, so an invalid sector is damage, not an interrupted
+/// write.</summary>
 internal sealed class SmallRecord(IStoreFile file, string magic, int fieldBytes) : IDisposable
 {
     private const int HeadBytes = 16;

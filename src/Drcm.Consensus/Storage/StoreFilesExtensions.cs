@@ -4,8 +4,8 @@ internal static class StoreFilesExtensions
 {
     private const string TemporarySuffix = ".new";
 
-    /// <summary>Replaces the content of a file; it is flushed when this method returns. After a power loss, the file has either the complete old or the complete new
-    /// content.</summary>
+    /// <summary>Replaces the content of a file; it is flushed when this method returns. After a power loss, the file
+    /// has either the complete old or the complete new content.</summary>
     public static void Replace(this IStoreFiles files, string path, ReadOnlySpan<byte> content)
     {
         using (var file = files.Open(path + TemporarySuffix))

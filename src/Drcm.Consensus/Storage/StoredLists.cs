@@ -1,6 +1,7 @@
 namespace Drcm.Consensus.Storage;
 
-/// <summary>The member lists in the log, each with its index, oldest first. The first one may come from a snapshot. Not thread-safe.</summary>
+/// <summary>The member lists in the log, each with its index, oldest first. The first one may come from a snapshot. Not
+/// thread-safe.</summary>
 internal sealed class StoredLists
 {
     private readonly List<(long Index, ReadOnlyMemory<byte> Bytes)> _lists = [];

@@ -2,15 +2,17 @@ using System.Buffers.Binary;
 
 namespace Drcm.Consensus.Storage;
 
-/// <summary>The content of a snapshot file: a head of 40 bytes (magic 8, index 8, term 8, state length 8, CRC-32C of all other bytes 4, zero 4), then the state,
-/// then the member list that was in force at the index. The list is left out if the initial members were still in force.</summary>
+/// <summary>The content of a snapshot file: a head of 40 bytes (magic 8, index 8, term 8, state length 8, CRC-32C of
+/// all other bytes 4, zero 4), then the state, then the member list that was in force at the index. The list is left
+/// out if the initial members were still in force.</summary>
 /// <param name="Index">Index of the last entry that the state includes.</param>
 /// <param name="Term">Term of that entry.</param>
 internal sealed record StoredSnapshot(long Index, long Term, ReadOnlyMemory<byte> State)
 {
     public const int HeadBytes = 40;
 
-    /// <summary>The last part is for the member list. A list with the most members and the longest names is smaller.</summary>
+    /// <summary>The last part is for the member list. A list with the most members and the longest names is
+    /// smaller.</summary>
     public const int FileBytesMax = HeadBytes + LogLimits.SnapshotBytesMax + 32 * 1024;
     public const string TemporarySuffix = ".tmp";
     private const string Prefix = "snapshot-";

@@ -30,7 +30,8 @@ internal sealed class Tail(int bytesMax, int entriesMax)
     }
 
     /// <summary>Drops the oldest entries until both limits are met.</summary>
-    /// <param name="keepFrom">Entries from this index on stay even if a limit is exceeded, because they are not in a file yet.</param>
+    /// <param name="keepFrom">Entries from this index on stay even if a limit is exceeded, because they are not in a
+    /// file yet.</param>
     public void Trim(long keepFrom)
     {
         while ((_bytes > bytesMax || _count > entriesMax) && _first < keepFrom)

@@ -5,7 +5,8 @@ internal sealed class TermRuns
 {
     private readonly List<(long From, long Term)> _runs = [];
 
-    /// <summary>Forgets everything except that the entry at <paramref name="index"/> has the term <paramref name="term"/>.</summary>
+    /// <summary>Forgets everything except that the entry at <paramref name="index"/> has the term
+    /// <paramref name="term"/>.</summary>
     public void Reset(long index, long term)
     {
         _runs.Clear();

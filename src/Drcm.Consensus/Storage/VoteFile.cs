@@ -2,8 +2,8 @@ using System.Buffers.Binary;
 
 namespace Drcm.Consensus.Storage;
 
-/// <summary>The term and the vote (Raft, figure 2: currentTerm, votedFor). They are on stable storage before the member sends an answer that depends on
-/// them.</summary>
+/// <summary>The term and the vote (Raft, figure 2: currentTerm, votedFor). They are on stable storage before the member
+/// sends an answer that depends on them.</summary>
 internal sealed class VoteFile : IDisposable
 {
     public const string Name = "vote";

@@ -2,7 +2,8 @@ using Microsoft.AspNetCore.Connections;
 
 namespace Drcm.Consensus.Transport;
 
-/// <summary>Lends a transport to a log. The transport exists longer than the log, so the log neither opens nor closes it.</summary>
+/// <summary>Lends a transport to a log. The transport exists longer than the log, so the log neither opens nor closes
+/// it.</summary>
 internal sealed class BorrowedTransport(ILogTransport owned, Action<IReadOnlyDictionary<string, IPEndPoint>> setMembers)
     : ILogTransport
 {

@@ -4,7 +4,8 @@ using System.Threading.Channels;
 
 namespace Drcm.Consensus.Transport;
 
-/// <summary>Queues frames for one peer and sends them. The connection is opened when there is something to send.</summary>
+/// <summary>Queues frames for one peer and sends them. The connection is opened when there is something to
+/// send.</summary>
 internal sealed class FrameSender : IAsyncDisposable
 {
     /// <summary>Number of frames that may wait for one peer. If there are more, the oldest are dropped.</summary>
@@ -87,7 +88,8 @@ internal sealed class FrameSender : IAsyncDisposable
         }
     }
 
-    /// <summary>Sends frames until the connection's key is retired. The remaining frames use the next connection.</summary>
+    /// <summary>Sends frames until the connection's key is retired. The remaining frames use the next
+    /// connection.</summary>
     private async Task PumpAsync(PeerStream stream)
     {
         while (await _queue.Reader.WaitToReadAsync(_stop.Token) && !stream.IsRetired)

@@ -1,15 +1,17 @@
 namespace Drcm.Consensus.Transport;
 
-/// <summary>Requests between nodes and their answers, over the log's TCP port with mutual TLS, separately from Raft and <see cref="IPeerChannel"/>. Thread-safe.
-/// Kinds 1 to 15 are reserved for the log.</summary>
+/// <summary>Requests between nodes and their answers, over the log's TCP port with mutual TLS, separately from Raft and
+/// <see cref="IPeerChannel"/>. Thread-safe. Kinds 1 to 15 are reserved for the log.</summary>
 public interface IPeerRequests
 {
-    /// <summary>Sends a request to a node and waits for the answer, at most <see cref="RequestLimits.AnswerTimeout"/>. A request to this node itself calls the
-    /// handler directly.</summary>
+    /// <summary>Sends a request to a node and waits for the answer, at most <see cref="RequestLimits.AnswerTimeout"/>.
+    /// A request to this node itself calls the handler directly.</summary>
     /// <param name="request">At most <see cref="RequestLimits.BytesMax"/>.</param>
     /// <exception cref="ArgumentException">The request is too large.</exception>
-    /// <exception cref="PeerUnreachableException">There was no answer. The exception contains the reason, and whether the request may have been handled.</exception>
-    /// <exception cref="OperationCanceledException">The token was cancelled; the request may have been handled.</exception>
+    /// <exception cref="PeerUnreachableException">There was no answer. The exception contains the reason, and whether
+    /// the request may have been handled.</exception>
+    /// <exception cref="OperationCanceledException">The token was cancelled; the request may have been
+    /// handled.</exception>
     ValueTask<ReadOnlyMemory<byte>> AskAsync(
         string member,
         byte kind,
@@ -17,12 +19,14 @@ public interface IPeerRequests
         CancellationToken cancellationToken
     );
 
-    /// <summary>Sets the handler for one kind of request, in place of an earlier one. Its token is cancelled when the requesting side stops waiting. If the handler
-    /// throws an exception, the requesting side gets a <see cref="PeerUnreachableException"/> with the same message.</summary>
+    /// <summary>Sets the handler for one kind of request, in place of an earlier one. Its token is cancelled when the
+    /// requesting side stops waiting. If the handler throws an exception, the requesting side gets a
+    /// <see cref="PeerUnreachableException"/> with the same message.</summary>
     void Serve(byte kind, Func<PeerRequest, CancellationToken, ValueTask<ReadOnlyMemory<byte>>> handler);
 }
 
-/// <param name="From">Name that the requesting node gave. It has proven that it belongs to the cluster, but not its name.</param>
+/// <param name="From">Name that the requesting node gave. It has proven that it belongs to the cluster, but not its
+/// name.</param>
 public readonly record struct PeerRequest(string From, ReadOnlyMemory<byte> Body)
 {
     /// <summary>Where the request came from; null: from this node itself.</summary>

@@ -2,8 +2,8 @@ using System.Net.Sockets;
 
 namespace Drcm.Consensus.Transport;
 
-/// <summary>Lets sockets use an address that is not on this host yet, because a network card or its driver starts late. They work as soon as the host has the
-/// address.</summary>
+/// <summary>Lets sockets use an address that is not on this host yet, because a network card or its driver starts late.
+/// They work as soon as the host has the address.</summary>
 public static class LateAddress
 {
     private const int Ip = 0;

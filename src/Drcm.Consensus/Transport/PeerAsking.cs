@@ -1,7 +1,7 @@
 namespace Drcm.Consensus.Transport;
 
-/// <summary>Sends requests to nodes over the log's port without being a node: for a command of a person who has the auth key. It accepts no connections and no
-/// requests.</summary>
+/// <summary>Sends requests to nodes over the log's port without being a node: for a command of a person who has the
+/// auth key. It accepts no connections and no requests.</summary>
 public sealed class PeerAsking : IAsyncDisposable
 {
     /// <summary>Begins the name that is sent to the nodes. No node has such a name.</summary>

@@ -5,9 +5,10 @@ using Microsoft.AspNetCore.Connections;
 
 namespace Drcm.Consensus.Transport;
 
-/// <summary>Opens the engine's outgoing connections. In an election, the engine waits for the answer of every member, including dead ones. So if a peer has been
-/// silent for a whole timeout, new connections to it fail at once for <see cref="SilenceMemory"/>. If the host is up but its daemon is down, the connection is
-/// refused without delay, so such a peer is always tried.</summary>
+/// <summary>Opens the engine's outgoing connections. In an election, the engine waits for the answer of every member,
+/// including dead ones. So if a peer has been silent for a whole timeout, new connections to it fail at once for
+/// <see cref="SilenceMemory"/>. If the host is up but its daemon is down, the connection is refused without delay, so
+/// such a peer is always tried.</summary>
 internal sealed class PeerConnector(
     PeerHandshake handshake,
     IPAddress? localAddress,
@@ -16,17 +17,19 @@ internal sealed class PeerConnector(
     TransportCounters counters
 ) : IConnectionFactory
 {
-    /// <summary>A request without an answer counts as silence of the peer if it waited for at least this part of the request timeout. Otherwise it counts as
-    /// cancelled.</summary>
+    /// <summary>A request without an answer counts as silence of the peer if it waited for at least this part of the
+    /// request timeout. Otherwise it counts as cancelled.</summary>
     private const double SilentPart = 0.8;
 
     private readonly ConcurrentDictionary<EndPoint, long> _silentSince = new();
     private readonly ConcurrentDictionary<SocketConnection, EndPoint> _open = new();
 
-    /// <summary>Called with the name of each member to which a connection was opened, before the engine sends anything.</summary>
+    /// <summary>Called with the name of each member to which a connection was opened, before the engine sends
+    /// anything.</summary>
     public Action<string>? Met { get; set; }
 
-    /// <summary>Shorter than any election timeout, so that a peer that is back is found in time for the next election.</summary>
+    /// <summary>Shorter than any election timeout, so that a peer that is back is found in time for the next
+    /// election.</summary>
     private TimeSpan SilenceMemory => requestTimeout * 0.6;
 
     public async ValueTask<ConnectionContext> ConnectAsync(
@@ -92,7 +95,8 @@ internal sealed class PeerConnector(
         return false;
     }
 
-    /// <summary>Closes the connections to a peer that has been silent for too long, and refuses new ones for a short time.</summary>
+    /// <summary>Closes the connections to a peer that has been silent for too long, and refuses new ones for a short
+    /// time.</summary>
     public void GiveUp(EndPoint endpoint)
     {
         MarkSilent(endpoint);

@@ -3,7 +3,8 @@ using System.Security.Authentication;
 
 namespace Drcm.Consensus.Transport;
 
-/// <summary>Opens connections between members, on both sides. After the TLS handshake, the two sides exchange their names and supported protocol versions.</summary>
+/// <summary>Opens connections between members, on both sides. After the TLS handshake, the two sides exchange their
+/// names and supported protocol versions.</summary>
 internal sealed class PeerHandshake(string self, TransportKeys keys, RefusedPeers refused, TransportCounters counters)
 {
     private volatile string _generation = "";
@@ -18,7 +19,8 @@ internal sealed class PeerHandshake(string self, TransportKeys keys, RefusedPeer
     /// <summary>Further addresses of the members.</summary>
     public PeerPaths Paths { get; init; } = new();
 
-    /// <summary>Connects to a member from <paramref name="localAddress"/>. If that is null, the system chooses the local address.</summary>
+    /// <summary>Connects to a member from <paramref name="localAddress"/>. If that is null, the system chooses the
+    /// local address.</summary>
     /// <exception cref="SocketException">The member is unreachable, or the connection was refused.</exception>
     public async ValueTask<PeerStream> ConnectAsync(
         IPEndPoint remote,
@@ -48,8 +50,10 @@ internal sealed class PeerHandshake(string self, TransportKeys keys, RefusedPeer
                     remote.Address,
                     answer is null ? "it does not speak this protocol"
                         : answer.CommonVersion is not null
-                            ? $"its name is {answer.Name}, and it does not live in generation {new LogGeneration(Generation, "")} of the log, as this node does"
-                        : $"its name is {answer.Name}, it speaks protocol {answer.Oldest} to {answer.Newest}, this node {Preamble.OldestVersion} to {Preamble.NewestVersion}; update the older one",
+                            ? $"its name is {answer.Name}, and it does not live in generation "
+                                + $"{new LogGeneration(Generation, "")} of the log, as this node does"
+                        : $"its name is {answer.Name}, it speaks protocol {answer.Oldest} to {answer.Newest}, "
+                            + $"this node {Preamble.OldestVersion} to {Preamble.NewestVersion}; update the older one",
                     answer?.Name
                 );
                 throw new SocketException((int)SocketError.ProtocolNotSupported);
@@ -78,7 +82,8 @@ internal sealed class PeerHandshake(string self, TransportKeys keys, RefusedPeer
         }
     }
 
-    /// <param name="isServed">Whether connections of this kind are accepted now. Other connections are closed without an answer.</param>
+    /// <param name="isServed">Whether connections of this kind are accepted now. Other connections are closed without
+    /// an answer.</param>
     /// <returns>Null if the other side was refused. Its connection was then counted and closed.</returns>
     public async ValueTask<(PeerStream Stream, Preamble Preamble)?> AcceptAsync(
         Socket socket,
@@ -111,8 +116,11 @@ internal sealed class PeerHandshake(string self, TransportKeys keys, RefusedPeer
                 Note(
                     socket,
                     !isOfOurs && preamble.CommonVersion is not null
-                        ? $"its name is {preamble.Name}, it lives in generation {new LogGeneration(preamble.Generation, "")} of the log, this node in {new LogGeneration(Generation, "")}"
-                        : $"its name is {preamble.Name}, it speaks protocol {preamble.Oldest} to {preamble.Newest}, this node {Preamble.OldestVersion} to {Preamble.NewestVersion}; update the older one",
+                        ? $"its name is {preamble.Name}, it lives in generation "
+                            + $"{new LogGeneration(preamble.Generation, "")} of the log, this node in "
+                            + $"{new LogGeneration(Generation, "")}"
+                        : $"its name is {preamble.Name}, it speaks protocol {preamble.Oldest} to {preamble.Newest}, "
+                            + $"this node {Preamble.OldestVersion} to {Preamble.NewestVersion}; update the older one",
                     preamble.Name
                 );
             }

@@ -5,8 +5,9 @@ using Microsoft.AspNetCore.Connections;
 
 namespace Drcm.Consensus.Transport;
 
-/// <summary>Owns the log's TCP port, on every address of the member. A connection that starts with a valid preamble in time goes to the engine, to the peer channel
-/// or to the request handlers. All others are closed and counted. While no engine is bound, connections for the engine are closed.</summary>
+/// <summary>Owns the log's TCP port, on every address of the member. A connection that starts with a valid preamble in
+/// time goes to the engine, to the peer channel or to the request handlers. All others are closed and counted. While no
+/// engine is bound, connections for the engine are closed.</summary>
 internal sealed class PeerListener(
     IReadOnlyList<IPEndPoint> endPoints,
     PeerHandshake handshake,
@@ -19,7 +20,8 @@ internal sealed class PeerListener(
 {
     private const int Backlog = 128;
 
-    /// <summary>Number of connections that may wait for their preamble at the same time; further ones are closed.</summary>
+    /// <summary>Number of connections that may wait for their preamble at the same time; further ones are
+    /// closed.</summary>
     private const int HandshakesMax = 64;
     private static readonly TimeSpan ReleaseTimeout = TimeSpan.FromSeconds(3);
 
@@ -34,7 +36,8 @@ internal sealed class PeerListener(
     private int _connections;
     private int _engines;
 
-    /// <summary>Called with the name of each member that opens a connection of the engine, before any of its bytes are read.</summary>
+    /// <summary>Called with the name of each member that opens a connection of the engine, before any of its bytes are
+    /// read.</summary>
     public Action<string>? Met { get; set; }
 
     /// <summary>Called with the name of that member when the engine has released the connection.</summary>
@@ -63,7 +66,8 @@ internal sealed class PeerListener(
     /// <exception cref="TransportUnavailableException">The address is not on this host, or in use.</exception>
     public void Start() => Listen(endPoints);
 
-    /// <summary>Opens the port on these addresses, and closes it on all others. Existing connections stay open.</summary>
+    /// <summary>Opens the port on these addresses, and closes it on all others. Existing connections stay
+    /// open.</summary>
     /// <exception cref="TransportUnavailableException">The port cannot be opened on one of the addresses.</exception>
     public void Listen(IReadOnlyList<IPEndPoint> all)
     {
@@ -99,7 +103,8 @@ internal sealed class PeerListener(
         {
             socket.Dispose();
             throw new TransportUnavailableException(
-                $"cannot listen on TCP {endPoint}: {e.Message}; stop the process that uses it, or correct the node's address and tcpport in cm.cfg",
+                $"cannot listen on TCP {endPoint}: {e.Message}; stop the process that uses it, or correct the node's "
+                    + "address and tcpport in cm.cfg",
                 e
             );
         }
@@ -296,7 +301,8 @@ internal sealed class PeerListener(
 
         public ValueTask UnbindAsync(CancellationToken cancellationToken = default) => ValueTask.CompletedTask;
 
-        /// <summary>Completes when the engine has released its connections, so that another listener may use the same port.</summary>
+        /// <summary>Completes when the engine has released its connections, so that another listener may use the same
+        /// port.</summary>
         public async ValueTask DisposeAsync()
         {
             if (Interlocked.Exchange(ref _isDisposed, 1) == 0 && Interlocked.Decrement(ref owner._engines) == 0)

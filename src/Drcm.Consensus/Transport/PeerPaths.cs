@@ -2,8 +2,9 @@ using System.Net.Sockets;
 
 namespace Drcm.Consensus.Transport;
 
-/// <summary>Further addresses of the members, in addition to their main ones. If the main address does not accept a connection at once, the further ones are tried
-/// as well. The first connection that succeeds is used, and its address is tried first the next time. Thread-safe.</summary>
+/// <summary>Further addresses of the members, in addition to their main ones. If the main address does not accept a
+/// connection at once, the further ones are tried as well. The first connection that succeeds is used, and its address
+/// is tried first the next time. Thread-safe.</summary>
 public sealed class PeerPaths
 {
     /// <summary>The next address is tried after the time limit for all addresses, divided by this number.</summary>
@@ -34,7 +35,8 @@ public sealed class PeerPaths
     }
 
     /// <param name="timeout">Time limit of the caller. Cancellation ends the remaining attempts.</param>
-    /// <exception cref="SocketException">No address accepted the connection. This is the error of the last attempt that failed.</exception>
+    /// <exception cref="SocketException">No address accepted the connection. This is the error of the last attempt that
+    /// failed.</exception>
     internal async ValueTask<Socket> ConnectAsync(
         IPEndPoint main,
         IPAddress? localAddress,
@@ -47,8 +49,9 @@ public sealed class PeerPaths
         var first = Volatile.Read(ref _best).GetValueOrDefault(main, main);
         using var losers = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         List<Task<(Socket Socket, IPEndPoint At)>> tries = [];
-        // For a further address, the system chooses the local address, because the main local address may be on the failed link. The two main addresses may also be
-        // in different networks, so that answers would use the failed link. So the last attempt, to the main address, leaves the choice to the system as well.
+        // For a further address, the system chooses the local address, because the main local address may be on the
+        // failed link. The two main addresses may also be in different networks, so that answers would use the failed
+        // link. So the last attempt, to the main address, leaves the choice to the system as well.
         ImmutableArray<(IPEndPoint At, IPAddress? From)> all =
         [
             .. others

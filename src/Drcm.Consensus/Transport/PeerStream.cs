@@ -6,8 +6,8 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Drcm.Consensus.Transport;
 
-/// <summary>One connection between members, with TLS 1.3. Both sides prove that they have the key. The stream measures how long it has received nothing since the
-/// newest bytes were written.</summary>
+/// <summary>One connection between members, with TLS 1.3. Both sides prove that they have the key. The stream measures
+/// how long it has received nothing since the newest bytes were written.</summary>
 internal sealed class PeerStream : SslStream
 {
     private readonly Socket _socket;
@@ -57,7 +57,8 @@ internal sealed class PeerStream : SslStream
         }
     }
 
-    /// <exception cref="AuthenticationException">The other side has another key, or does not support TLS 1.3.</exception>
+    /// <exception cref="AuthenticationException">The other side has another key, or does not support TLS
+    /// 1.3.</exception>
     public async Task ProveAsClientAsync(CancellationToken cancellationToken)
     {
         var shown = _keys.Shown;
@@ -77,7 +78,8 @@ internal sealed class PeerStream : SslStream
         Remember(shown);
     }
 
-    /// <exception cref="AuthenticationException">The other side has another key or shows none, or does not support TLS 1.3.</exception>
+    /// <exception cref="AuthenticationException">The other side has another key or shows none, or does not support TLS
+    /// 1.3.</exception>
     public async Task ProveAsServerAsync(CancellationToken cancellationToken)
     {
         var shown = _keys.Shown;
@@ -113,8 +115,8 @@ internal sealed class PeerStream : SslStream
     /// <summary>Closes the connection at once, even during a read or a write.</summary>
     public void Abort() => _socket.Dispose();
 
-    /// <summary>The runtime builds a certificate chain before it calls our check. By default, it would download issuers from any address that the other side's
-    /// certificate names. Only the public key counts here.</summary>
+    /// <summary>The runtime builds a certificate chain before it calls our check. By default, it would download issuers
+    /// from any address that the other side's certificate names. Only the public key counts here.</summary>
     private static X509ChainPolicy NothingRemote() =>
         new()
         {

@@ -1,9 +1,10 @@
 namespace Drcm.Consensus.Transport;
 
-/// <summary>The first bytes of every connection between members, after the TLS handshake. The client sends: magic 4, supported versions (oldest 1, newest 1),
-/// kind of the connection 1, length of its name 1, name. The server answers: magic 4, its oldest and newest version, the chosen version (0: none fits, the kind
-/// is unknown, or it uses another generation) 1, length of its name 1, name. The engine's connections of a later generation have a kind of their own; their
-/// name is followed by the length 1 and the name of the generation.</summary>
+/// <summary>The first bytes of every connection between members, after the TLS handshake. The client sends: magic 4,
+/// supported versions (oldest 1, newest 1), kind of the connection 1, length of its name 1, name. The server answers:
+/// magic 4, its oldest and newest version, the chosen version (0: none fits, the kind is unknown, or it uses another
+/// generation) 1, length of its name 1, name. The engine's connections of a later generation have a kind of their own;
+/// their name is followed by the length 1 and the name of the generation.</summary>
 internal sealed record Preamble(byte Oldest, byte Newest, byte Kind, string Name)
 {
     private const byte RaftOfLater = (byte)'G';
@@ -57,7 +58,8 @@ internal sealed record Preamble(byte Oldest, byte Newest, byte Kind, string Name
     }
 
     /// <summary>Null if the bytes are not a valid preamble.</summary>
-    /// <exception cref="EndOfStreamException">The other side closed the connection before the preamble was complete.</exception>
+    /// <exception cref="EndOfStreamException">The other side closed the connection before the preamble was
+    /// complete.</exception>
     public static async ValueTask<Preamble?> ReadAsync(Stream stream, CancellationToken cancellationToken)
     {
         var head = new byte[HeadBytes];

@@ -2,7 +2,8 @@ using System.Diagnostics;
 
 namespace Drcm.Consensus.Transport;
 
-/// <summary>Peers that this node refused or that refused it, with the reason, for the log and for people. Bounded: the oldest is dropped.</summary>
+/// <summary>Peers that this node refused or that refused it, with the reason, for the log and for people. Bounded: the
+/// oldest is dropped.</summary>
 public sealed class RefusedPeers
 {
     internal const string OtherKey = "it does not have this cluster's auth key";
@@ -15,7 +16,8 @@ public sealed class RefusedPeers
     private readonly Lock _sync = new();
     private readonly List<Refusal> _peers = [];
 
-    /// <summary>Called for a refusal that is new, or was not reported for a minute; on a transport thread, must not block.</summary>
+    /// <summary>Called for a refusal that is new, or was not reported for a minute; on a transport thread, must not
+    /// block.</summary>
     public Action<IPAddress, string>? Reported { get; set; }
 
     /// <summary>Newest report last.</summary>
@@ -30,8 +32,9 @@ public sealed class RefusedPeers
         }
     }
 
-    /// <summary>Peers that were refused within <paramref name="window"/>, newest last. A peer that keeps trying stays in the list. A peer with a known name leaves it
-    /// as soon as it is <see cref="Accepted"/>, any other at the end of the window.</summary>
+    /// <summary>Peers that were refused within <paramref name="window"/>, newest last. A peer that keeps trying stays
+    /// in the list. A peer with a known name leaves it as soon as it is <see cref="Accepted"/>, any other at the end of
+    /// the window.</summary>
     public IReadOnlyList<(IPAddress Address, string Reason, TimeSpan Ago)> Within(TimeSpan window)
     {
         lock (_sync)

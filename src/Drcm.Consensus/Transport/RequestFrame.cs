@@ -19,7 +19,8 @@ internal enum RequestStatus : byte
     Refused = 4,
 }
 
-/// <summary>A request or an answer on the wire: a tag (the kind, or the status) 1, length 4 (little endian), body.</summary>
+/// <summary>A request or an answer on the wire: a tag (the kind, or the status) 1, length 4 (little endian),
+/// body.</summary>
 internal static class RequestFrame
 {
     public const int HeadBytes = 1 + sizeof(int);

@@ -17,7 +17,8 @@ internal sealed class RequestPeer(
     /// waits, which is three times as long as connecting.</summary>
     private static readonly TimeSpan HandshakeLeast = TimeSpan.FromSeconds(1);
 
-    /// <summary>Shorter than <see cref="RequestServing.IdleMax"/>, so that the requesting side closes the connection first.</summary>
+    /// <summary>Shorter than <see cref="RequestServing.IdleMax"/>, so that the requesting side closes the connection
+    /// first.</summary>
     private static readonly TimeSpan IdleMax = TimeSpan.FromSeconds(30);
 
     private readonly TimeSpan _handshakeTimeout =

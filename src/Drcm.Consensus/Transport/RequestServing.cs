@@ -2,8 +2,8 @@ using System.Net.Sockets;
 
 namespace Drcm.Consensus.Transport;
 
-/// <summary>Answers the requests of one connection. While a request is being handled, the next one is already awaited. If the connection ends or stays silent in the
-/// meantime, the requesting side has given up.</summary>
+/// <summary>Answers the requests of one connection. While a request is being handled, the next one is already awaited.
+/// If the connection ends or stays silent in the meantime, the requesting side has given up.</summary>
 internal sealed class RequestServing(
     PeerStream stream,
     string from,

@@ -3,7 +3,8 @@ using System.Diagnostics;
 namespace Drcm.Consensus.Transport;
 
 /// <summary>Keeps a node away from others that accept connections, but have no time to answer. A hundred nodes
-/// that begin a new handshake after each timeout would keep the voters from ever electing a leader. Thread-safe.</summary>
+/// that begin a new handshake after each timeout would keep the voters from ever electing a leader.
+/// Thread-safe.</summary>
 internal sealed class Restraint
 {
     /// <summary>A port that refuses, and a host that is gone, fail sooner and cost the voter nothing.</summary>

@@ -5,7 +5,8 @@ namespace Drcm.Consensus.Transport;
 /// <summary>How every socket between members is set up.</summary>
 internal static class SocketSetup
 {
-    /// <summary>TCP_USER_TIMEOUT of Linux: data that stays unacknowledged for this long means that the peer's host is gone.</summary>
+    /// <summary>TCP_USER_TIMEOUT of Linux: data that stays unacknowledged for this long means that the peer's host is
+    /// gone.</summary>
     private const int TcpUserTimeoutOption = 18;
     private static readonly TimeSpan UnacknowledgedMax = TimeSpan.FromMilliseconds(400);
 
@@ -28,7 +29,8 @@ internal static class SocketSetup
         }
     }
 
-    /// <summary>Binds the socket to the address. If the host does not have the address now, the system chooses another one.</summary>
+    /// <summary>Binds the socket to the address. If the host does not have the address now, the system chooses another
+    /// one.</summary>
     private static void BindIfThere(Socket socket, IPAddress localAddress)
     {
         try
@@ -38,7 +40,8 @@ internal static class SocketSetup
         catch (SocketException e) when (e.SocketErrorCode == SocketError.AddressNotAvailable) { }
     }
 
-    /// <summary>Connects from <paramref name="localAddress"/>. If that is null, the system chooses the local address.</summary>
+    /// <summary>Connects from <paramref name="localAddress"/>. If that is null, the system chooses the local
+    /// address.</summary>
     public static async ValueTask<Socket> ConnectAsync(
         IPEndPoint remote,
         IPAddress? localAddress,

@@ -3,8 +3,8 @@ using System.Net.Sockets;
 
 namespace Drcm.Consensus.Transport;
 
-/// <summary>Sends frames between members, separately from Raft. Each has a length (4 bytes, little endian, including the kind), a kind byte, and the
-/// content.</summary>
+/// <summary>Sends frames between members, separately from Raft. Each has a length (4 bytes, little endian, including
+/// the kind), a kind byte, and the content.</summary>
 internal sealed class TcpPeerChannel(
     string self,
     PeerHandshake handshake,
@@ -26,7 +26,8 @@ internal sealed class TcpPeerChannel(
 
     public Action<ReadOnlyMemory<byte>>? Received { get; set; }
 
-    /// <summary>Like <see cref="Received"/>, for the frames that the log itself exchanges; also receives their kind.</summary>
+    /// <summary>Like <see cref="Received"/>, for the frames that the log itself exchanges; also receives their
+    /// kind.</summary>
     public Action<byte, ReadOnlyMemory<byte>>? ReceivedInternal { get; set; }
 
     public void Start()

@@ -1,6 +1,7 @@
 namespace Drcm.Consensus.Transport;
 
-/// <summary>Sends requests over separate connections, with one request at a time on each. A connection is kept for later requests.</summary>
+/// <summary>Sends requests over separate connections, with one request at a time on each. A connection is kept for
+/// later requests.</summary>
 internal sealed class TcpPeerRequests(
     string self,
     PeerHandshake handshake,
@@ -72,7 +73,8 @@ internal sealed class TcpPeerRequests(
         throw new PeerUnreachableException(refusal.Reason, mayHaveArrived: false) { IsRefused = true };
     }
 
-    /// <summary>Answers the requests of one connection, until either side closes it or the other side breaks the format.</summary>
+    /// <summary>Answers the requests of one connection, until either side closes it or the other side breaks the
+    /// format.</summary>
     public Task ServeAsync(PeerStream stream, string from, CancellationToken cancellationToken) =>
         new RequestServing(stream, from, _handlers, counters).RunAsync(cancellationToken);
 

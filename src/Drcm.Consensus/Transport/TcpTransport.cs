@@ -2,16 +2,17 @@ using Microsoft.AspNetCore.Connections;
 
 namespace Drcm.Consensus.Transport;
 
-/// <summary>TCP with mutual TLS 1.3 on the member's log port. When a key is retired, each node reopens the connections that it had opened with that key, at its
-/// next request. The accepting side closes the remaining ones after <see cref="RenewalElections"/>.</summary>
+/// <summary>TCP with mutual TLS 1.3 on the member's log port. When a key is retired, each node reopens the connections
+/// that it had opened with that key, at its next request. The accepting side closes the remaining ones after
+/// <see cref="RenewalElections"/>.</summary>
 internal sealed class TcpTransport : ILogTransport
 {
-    /// <summary>Number of connections that one member may have at the same time: for Raft, frames and requests, and old ones of each kind that will be closed
-    /// soon.</summary>
+    /// <summary>Number of connections that one member may have at the same time: for Raft, frames and requests, and old
+    /// ones of each kind that will be closed soon.</summary>
     private const int ConnectionsPerMemberMax = 8 + RequestLimits.ToOneMemberMax;
 
-    /// <summary>Time to reopen connections after a key was retired, as a multiple of the longest election timeout. The engine reopens one connection in each
-    /// timeout, and has at most six.</summary>
+    /// <summary>Time to reopen connections after a key was retired, as a multiple of the longest election timeout. The
+    /// engine reopens one connection in each timeout, and has at most six.</summary>
     private const int RenewalElections = 10;
     private readonly PeerListener _listener;
     private readonly TcpPeerChannel _peers;

@@ -3,8 +3,9 @@ using System.Security.Authentication;
 
 namespace Drcm.Consensus.Transport;
 
-/// <summary>Makes the process connect to itself with TLS once, when the daemon starts. The first handshake of a process loads the TLS library and compiles code,
-/// which would otherwise delay the first election. A native program needs none of this.</summary>
+/// <summary>Makes the process connect to itself with TLS once, when the daemon starts. The first handshake of a process
+/// loads the TLS library and compiles code, which would otherwise delay the first election. A native program needs none
+/// of this.</summary>
 public static class TlsWarming
 {
     private static readonly TimeSpan TimeMax = TimeSpan.FromSeconds(5);

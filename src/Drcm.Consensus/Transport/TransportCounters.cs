@@ -14,7 +14,8 @@ public sealed class TransportCounters
     /// <summary>Incoming connections closed because of a wrong, missing or late preamble, or a limit.</summary>
     public long RejectedConnections => Interlocked.Read(ref _rejectedConnections);
 
-    /// <summary>Outgoing connections that could not be opened, including those that were not tried because the peer is silent.</summary>
+    /// <summary>Outgoing connections that could not be opened, including those that were not tried because the peer is
+    /// silent.</summary>
     public long FailedConnects => Interlocked.Read(ref _failedConnects);
 
     /// <summary>Frames that were dropped because the queue was full, or lost with their connection.</summary>

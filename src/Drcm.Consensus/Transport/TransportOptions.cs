@@ -6,8 +6,9 @@ public record TransportOptions
     /// <summary>This member's name, one of <see cref="Members"/>.</summary>
     public required string Self { get; init; }
 
-    /// <summary>The voters of a new cluster, by name, with the address of their log port. A single voter leads at once. After the start of the cluster, the member list in
-    /// the log counts, and only the address of this member itself is used.</summary>
+    /// <summary>The voters of a new cluster, by name, with the address of their log port. A single voter leads at once.
+    /// After the start of the cluster, the member list in the log counts, and only the address of this member itself is
+    /// used.</summary>
     public required IReadOnlyDictionary<string, IPEndPoint> Members { get; init; }
 
     /// <summary>The keys with which members authenticate each other; the same on all members.</summary>
@@ -16,7 +17,8 @@ public record TransportOptions
     /// <summary>The generation of the log.</summary>
     public LogGeneration Generation { get; init; } = LogGeneration.First;
 
-    /// <summary>Local address for connections to other members. Null: this member's own address, or the system's choice if that is a wildcard address.</summary>
+    /// <summary>Local address for connections to other members. Null: this member's own address, or the system's choice
+    /// if that is a wildcard address.</summary>
     public IPAddress? LocalAddress { get; init; }
 
     /// <summary>Further addresses of this member and the others.</summary>

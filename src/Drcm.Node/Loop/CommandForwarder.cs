@@ -11,7 +11,8 @@ using Drcm.StateMachine.Views.Protocol.Requests;
 
 namespace Drcm.Node.Loop;
 
-/// <summary>Sends an operator's command to the leader, whichever node that is, and returns the result. If the result is unknown, looks for the command in the log.</summary>
+/// <summary>Sends an operator's command to the leader, whichever node that is, and returns the result. If the result is
+/// unknown, looks for the command in the log.</summary>
 internal sealed class CommandForwarder
 {
     private static readonly PeerCall<ForwardedCommand, CommandAnswer> Call = new(
@@ -62,8 +63,8 @@ internal sealed class CommandForwarder
             {
                 if (_log.Leadership.Leader is { } leader)
                 {
-                    // A node of a pair that continues alone leads its own log. There, the confirmation frees the slots of the other node,
-                    // and also replaces an arbitrator that does not answer (T4).
+                    // A node of a pair that continues alone leads its own log. There, the confirmation frees the slots
+                    // of the other node, and also replaces an arbitrator that does not answer (T4).
                     if (leader == _self && command is ConfirmFenced word)
                         _ = await VouchedAsync(word, timeout.Token);
                     if (
@@ -116,7 +117,8 @@ internal sealed class CommandForwarder
             CommandOutcome.Committed,
             0,
             [
-                $"{command.Node} counts as switched off, confirmed by {command.By}. This node continues alone, also without an arbitrator, as soon as {command.Node} counts as dead; drcm status shows it",
+                $"{command.Node} counts as switched off, confirmed by {command.By}. This node continues alone, "
+                    + $"also without an arbitrator, as soon as {command.Node} counts as dead; drcm status shows it",
             ]
         );
 
@@ -158,7 +160,8 @@ internal sealed class CommandForwarder
             : await _loop.SubmitAsync(asked.Actor, command, cancellationToken);
     }
 
-    /// <summary>Reads everything that is committed now, and checks whether the command is in it. If not, it may still be committed later, so the result stays unknown.</summary>
+    /// <summary>Reads everything that is committed now, and checks whether the command is in it. If not, it may still
+    /// be committed later, so the result stays unknown.</summary>
     private async Task<CommandAnswer> FindOutAsync(
         Command command,
         CommandAnswer unknown,

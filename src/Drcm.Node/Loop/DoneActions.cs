@@ -3,7 +3,8 @@ using Drcm.StateMachine.Reconciliation;
 
 namespace Drcm.Node.Loop;
 
-/// <summary>Collects the results of actions, so that the loop processes all of them as one input. Thread-safe.</summary>
+/// <summary>Collects the results of actions, so that the loop processes all of them as one input.
+/// Thread-safe.</summary>
 /// <param name="ring">Called for the first result after <see cref="Take"/>.</param>
 internal sealed class DoneActions(Action ring)
 {

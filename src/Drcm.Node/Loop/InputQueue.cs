@@ -2,8 +2,8 @@ using Drcm.Node.Host.Native;
 
 namespace Drcm.Node.Loop;
 
-/// <summary>A bounded queue with one reader. The reader waits for a descriptor, so it can wait for its sockets at the same time: on an idle host, the cost of a daemon is
-/// how often its threads wake. Any thread may add.</summary>
+/// <summary>A bounded queue with one reader. The reader waits for a descriptor, so it can wait for its sockets at the
+/// same time: on an idle host, the cost of a daemon is how often its threads wake. Any thread may add.</summary>
 internal sealed unsafe class InputQueue(int most) : IDisposable
 {
     private readonly object _lock = new();

@@ -6,24 +6,27 @@ using Microsoft.Extensions.Logging;
 
 namespace Drcm.Node.Loop;
 
-/// <summary>Keeps the log short: after enough entries since the newest snapshot, the state replaces the entries. Counts on the loop's thread; encodes and
-/// writes on another one, one snapshot at a time, from an immutable state.</summary>
+/// <summary>Keeps the log short: after enough entries since the newest snapshot, the state replaces the entries. Counts
+/// on the loop's thread; encodes and writes on another one, one snapshot at a time, from an immutable state.</summary>
 internal sealed partial class LogCompaction(IReplicatedLog log, EventHistory history, ILogger<LogCompaction> logger)
 {
-    /// <summary>Equals the number of entries that the store keeps after a snapshot for members that are slightly behind. A replay at the start stays below a second.</summary>
+    /// <summary>Equals the number of entries that the store keeps after a snapshot for members that are slightly
+    /// behind. A replay at the start stays below a second.</summary>
     private const int EntriesMax = 10_000;
 
     /// <summary>Half a segment of the store. Large batches reach this limit before the number of entries.</summary>
     private const long BytesMax = 8 * 1024 * 1024;
 
-    /// <summary>Called before entries are deleted, so that another reader of the log can finish first. The callee limits how long it waits.</summary>
+    /// <summary>Called before entries are deleted, so that another reader of the log can finish first. The callee
+    /// limits how long it waits.</summary>
     public Func<LogIndex, Task> BeforeCompaction { get; set; } = _ => Task.CompletedTask;
 
     private long _entries;
     private long _bytes;
     private volatile Task _running = Task.CompletedTask;
 
-    /// <summary>The newest snapshot, under way or done. A disk that refuses the snapshot does not fault this task.</summary>
+    /// <summary>The newest snapshot, under way or done. A disk that refuses the snapshot does not fault this
+    /// task.</summary>
     public Task Running => _running;
 
     /// <summary>One more entry was applied; <paramref name="state"/> is the result.</summary>
@@ -40,7 +43,8 @@ internal sealed partial class LogCompaction(IReplicatedLog log, EventHistory his
     /// <summary>Restarts the count, because the projection came from a snapshot.</summary>
     public void Restored() => _entries = _bytes = 0;
 
-    /// <summary>If the snapshot is refused, nothing changes. The count starts again and leads to the next attempt.</summary>
+    /// <summary>If the snapshot is refused, nothing changes. The count starts again and leads to the next
+    /// attempt.</summary>
     private async Task CompactAsync(ClusterState state)
     {
         try

@@ -210,7 +210,8 @@ internal sealed partial class NodeLoop : INodeEffects
         _parts.FloatingAddresses.Follow(table);
     }
 
-    /// <summary>Refuses a start if the run table cannot be written or the guard is missing, because nothing would enforce the release. Stops and checks still run.</summary>
+    /// <summary>Refuses a start if the run table cannot be written or the guard is missing, because nothing would
+    /// enforce the release. Stops and checks still run.</summary>
     void IReconcilerEffects.Run(ActionRequest request)
     {
         var whyNot = request.Kind != ActionKind.Start ? null : _tableTrouble ?? _parts.Guard.WhyNot(request.Resource);
@@ -334,8 +335,9 @@ internal sealed partial class NodeLoop : INodeEffects
         _done.Add(result, news);
     }
 
-    /// <summary>Runs once what the crontabs of this node have missed, where <c>catch_up</c> asks for it. A restarted daemon reads old events again.
-    /// <see cref="Resources.Crontabs.CatchUpRecord"/> contains the runs that it has already started, and the check of the lease refuses an outdated token.</summary>
+    /// <summary>Runs once what the crontabs of this node have missed, where <c>catch_up</c> asks for it. A restarted
+    /// daemon reads old events again. <see cref="Resources.Crontabs.CatchUpRecord"/> contains the runs that it has
+    /// already started, and the check of the lease refuses an outdated token.</summary>
     private void MakeUpForMissed(ImmutableArray<AppliedEvent> events)
     {
         foreach (var applied in events)

@@ -9,7 +9,8 @@ internal sealed partial class NodeLoop
     [LoggerMessage(
         2008,
         LogLevel.Warning,
-        "cannot mark the log as one with features of level {Level}: {Reason}; the next start tries again. Do not install an older release here before that"
+        "cannot mark the log as one with features of level {Level}: {Reason}; the next start tries again. "
+            + "Do not install an older release here before that"
     )]
     private partial void LogNotMarked(int level, string reason);
 
@@ -28,7 +29,8 @@ internal sealed partial class NodeLoop
     [LoggerMessage(
         2007,
         LogLevel.Error,
-        "cannot write what runs here to the run directory: {Reason}; this node starts nothing until it can: make room there"
+        "cannot write what runs here to the run directory: {Reason}; this node starts nothing until it can: "
+            + "make room there"
     )]
     private partial void LogRunTableFailed(string reason);
 
@@ -52,7 +54,8 @@ internal sealed partial class NodeLoop
     [LoggerMessage(
         2021,
         LogLevel.Error,
-        "both nodes continued alone: generation {Newer} counts, this node's {Own} does not; until this node released, both may have owned the same resources"
+        "both nodes continued alone: generation {Newer} counts, this node's {Own} does not; until this node released, "
+            + "both may have owned the same resources"
     )]
     private partial void LogLost(string newer, string own);
 

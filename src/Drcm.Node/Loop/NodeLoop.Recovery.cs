@@ -11,11 +11,13 @@ internal sealed partial class NodeLoop
     /// <summary>The datagram that the core is processing.</summary>
     private ReadOnlyMemory<byte> _question;
 
-    /// <summary>An operator confirms that hosts are lost for good; completes when the cluster continues, or cannot.</summary>
+    /// <summary>An operator confirms that hosts are lost for good; completes when the cluster continues, or
+    /// cannot.</summary>
     public Task<CommandAnswer> RecoverAsync(RecoveryOrder order, CancellationToken cancellationToken) =>
         AnswerOfAsync((now, number) => _core.Recover(now, number, order), cancellationToken);
 
-    /// <summary>Answers the datagram that the core is processing. Without one, the question came over the log's port, from a node that this cluster knows.</summary>
+    /// <summary>Answers the datagram that the core is processing. Without one, the question came over the log's port,
+    /// from a node that this cluster knows.</summary>
     void INodeEffects.Refuse(AnswerMessage refusal)
     {
         if (_question.IsEmpty)

@@ -17,10 +17,12 @@ internal sealed partial class NodeLoop
     private PromiseTable? _takingOver;
     private TimeSpan _takeOverTriedAt;
 
-    /// <summary>Completes when this node has given up its history for a newer one: the daemon then has to restart.</summary>
+    /// <summary>Completes when this node has given up its history for a newer one: the daemon then has to
+    /// restart.</summary>
     public Task Superseded => _superseded.Task;
 
-    /// <summary>Directory of the log that this node kept while both nodes continued alone. Its events are not part of the history that counts.</summary>
+    /// <summary>Directory of the log that this node kept while both nodes continued alone. Its events are not part of
+    /// the history that counts.</summary>
     public string? LostHistory { get; private set; }
 
     /// <summary>The core has taken the start time of the sample before this call (T1).</summary>
@@ -46,7 +48,8 @@ internal sealed partial class NodeLoop
         EndIfItFails(SampleAsync(id, question));
     }
 
-    /// <summary>First withdraws the message that the guard would send for this daemon, because it belongs to the generation that ends.</summary>
+    /// <summary>First withdraws the message that the guard would send for this daemon, because it belongs to the
+    /// generation that ends.</summary>
     void INodeEffects.BeginGeneration(PromiseTable promises, Func<ClusterState, ClusterState> first)
     {
         LeaveWord();
@@ -67,8 +70,8 @@ internal sealed partial class NodeLoop
         Post(now => _core.Sampled(now, id, answer));
     }
 
-    /// <summary>Writing the promise file is the deciding step, even if the process or the power fails: before it, the former log is this node's log; after
-    /// it, the new one.</summary>
+    /// <summary>Writing the promise file is the deciding step, even if the process or the power fails: before it, the
+    /// former log is this node's log; after it, the new one.</summary>
     /// <param name="storing">An earlier write of that file, which must not come after it.</param>
     private async Task BeginGenerationAsync(
         Task storing,
@@ -140,8 +143,8 @@ internal sealed partial class NodeLoop
         }
     }
 
-    /// <summary>A single write of the promise file moves the node to the other history, without promises and without a log. The old log stays where it
-    /// is.</summary>
+    /// <summary>A single write of the promise file moves the node to the other history, without promises and without a
+    /// log. The old log stays where it is.</summary>
     private void GiveHistoryUp()
     {
         if (

@@ -50,7 +50,8 @@ internal sealed partial class NodeLoop
         Step(now => _core.Trouble(now, what));
     }
 
-    /// <summary>Marks that this node's log needs the features of a level, so that an older release refuses the log.</summary>
+    /// <summary>Marks that this node's log needs the features of a level, so that an older release refuses the
+    /// log.</summary>
     public void MarkFeatures(int level) =>
         BestEffort.Do(
             () => FeatureMark.Raise(_parts.SpoolDir, _parts.Log.Generation, level),

@@ -13,14 +13,15 @@ using Microsoft.Extensions.Logging;
 
 namespace Drcm.Node.Loop;
 
-/// <summary>The one thread that owns the <see cref="NodeCore"/>. It reads the datagrams, takes other inputs from a bounded queue, steps the core and carries out its effects.
-/// All other threads post to it.</summary>
+/// <summary>The one thread that owns the <see cref="NodeCore"/>. It reads the datagrams, takes other inputs from a
+/// bounded queue, steps the core and carries out its effects. All other threads post to it.</summary>
 internal sealed partial class NodeLoop : IDisposable
 {
     /// <summary>When the queue is full, peer frames are dropped. All other inputs wait for room.</summary>
     private const int QueueMax = 8192;
 
-    /// <summary>Most datagrams that are read from a socket in one step: those of one second in the largest cluster.</summary>
+    /// <summary>Most datagrams that are read from a socket in one step: those of one second in the largest
+    /// cluster.</summary>
     private const int DatagramsMax = 1024;
 
     /// <summary>After this time, other inputs wait for keep-alives and the tick. A burst of entries and results would
@@ -35,7 +36,8 @@ internal sealed partial class NodeLoop : IDisposable
 
     private readonly InputQueue _queue = new(QueueMax);
 
-    /// <summary>Inputs that the loop creates itself while it carries out an effect; bounded by the effects of one step.</summary>
+    /// <summary>Inputs that the loop creates itself while it carries out an effect; bounded by the effects of one
+    /// step.</summary>
     private readonly Queue<Action<TimeSpan>> _own = new();
 
     private readonly DoneActions _done;
@@ -79,8 +81,8 @@ internal sealed partial class NodeLoop : IDisposable
 
     public CollectorPauses Pauses { get; } = new();
 
-    /// <summary>The present projection, for callers that only check whether there is work. On any thread; may lack inputs that were received a moment
-    /// ago.</summary>
+    /// <summary>The present projection, for callers that only check whether there is work. On any thread; may lack
+    /// inputs that were received a moment ago.</summary>
     public ClusterState State => _core is { } core ? core.State : ClusterState.Empty;
 
     public void Start() => _thread.Start();
@@ -94,7 +96,8 @@ internal sealed partial class NodeLoop : IDisposable
     /// <summary>Reports to the core that everything committed before the daemon's start has been read.</summary>
     public void UpToDate() => Post(now => _core.UpToDate(now));
 
-    /// <summary>Reports to the core that this node's cm.cfg was read again. This has no effect before the cluster has its first configuration.</summary>
+    /// <summary>Reports to the core that this node's cm.cfg was read again. This has no effect before the cluster has
+    /// its first configuration.</summary>
     public void ReadOwnFile(string configDigest) =>
         Post(now =>
         {
@@ -102,7 +105,8 @@ internal sealed partial class NodeLoop : IDisposable
                 _core.OwnFile(now, configDigest);
         });
 
-    /// <summary>Submits an operator's command on the leader. Completes when its result is known. If cancelled, the command may still take effect.</summary>
+    /// <summary>Submits an operator's command on the leader. Completes when its result is known. If cancelled, the
+    /// command may still take effect.</summary>
     public Task<CommandAnswer> SubmitAsync(string actor, Command command, CancellationToken cancellationToken) =>
         AnswerOfAsync((now, number) => _core.Submit(now, number, actor, command), cancellationToken);
 
@@ -118,7 +122,8 @@ internal sealed partial class NodeLoop : IDisposable
         return answer.Task.WaitAsync(cancellationToken);
     }
 
-    /// <summary>Submits a command of this node itself on the leader. The result is not needed: the next check finds it in the state, or submits the command again.</summary>
+    /// <summary>Submits a command of this node itself on the leader. The result is not needed: the next check finds it
+    /// in the state, or submits the command again.</summary>
     public async Task ProposeAsync(Command command, CancellationToken cancellationToken)
     {
         try
@@ -217,7 +222,8 @@ internal sealed partial class NodeLoop : IDisposable
     /// <summary>After the end of the loop, inputs are dropped.</summary>
     private void Post(Action<TimeSpan> input) => _queue.Add(input);
 
-    /// <summary>The core would never get the result of work that has thrown. So the daemon ends, and its next run adopts what is running.</summary>
+    /// <summary>The core would never get the result of work that has thrown. So the daemon ends, and its next run
+    /// adopts what is running.</summary>
     private void EndIfItFails(Task work) =>
         _ = work.ContinueWith(
             failed =>
@@ -251,20 +257,23 @@ internal sealed partial class NodeLoop : IDisposable
         }
     }
 
-    /// <summary>Creates the core. The calling thread is the loop's from then on: <see cref="Start"/> does this on a new one.</summary>
+    /// <summary>Creates the core. The calling thread is the loop's from then on: <see cref="Start"/> does this on a new
+    /// one.</summary>
     public void Begin()
     {
         _core = new NodeCore(_parts.Options, _parts.Clock.Now, this);
         Step(TickCore);
     }
 
-    /// <summary>One turn: waits until there is something to do, then takes datagrams, other inputs and the tick. Only on the loop's thread.</summary>
+    /// <summary>One turn: waits until there is something to do, then takes datagrams, other inputs and the tick. Only
+    /// on the loop's thread.</summary>
     public void StepOnce()
     {
         var wait = _core.NextWake - _parts.Clock.Now;
         if (wait > TimeSpan.Zero && _queue.Await() && _parts.Udp.Wait(_queue.Descriptor, Bounded(wait)))
             _queue.Silence();
-        // Waiting messages are read before silence is counted (O20). Their number is limited, so that a flood cannot stop the clock.
+        // Waiting messages are read before silence is counted (O20). Their number is limited, so that a flood cannot
+        // stop the clock.
         _parts.Udp.Receive(DatagramsMax, Receive);
         var turnEnds = _parts.Clock.Now + TurnMax;
         _queue.TakeTurn(Step, () => _parts.Clock.Now < turnEnds);
@@ -318,7 +327,8 @@ internal sealed partial class NodeLoop : IDisposable
             own(_parts.Clock.Now);
     }
 
-    /// <summary>Rounded up to whole milliseconds, the resolution of a wait: a thread that wakes early would only wait again.</summary>
+    /// <summary>Rounded up to whole milliseconds, the resolution of a wait: a thread that wakes early would only wait
+    /// again.</summary>
     private static TimeSpan Bounded(TimeSpan wait) =>
         TimeSpan.FromMilliseconds(Math.Clamp(Math.Ceiling(wait.TotalMilliseconds), 1, 1000));
 }

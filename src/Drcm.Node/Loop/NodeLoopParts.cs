@@ -21,7 +21,8 @@ using Drcm.StateMachine.Nodes;
 namespace Drcm.Node.Loop;
 
 /// <summary>The components that the loop uses.</summary>
-/// <param name="Keys">The keys of the keep-alive messages; their hashes also identify hosts of the DataReel Cluster Manager.</param>
+/// <param name="Keys">The keys of the keep-alive messages; their hashes also identify hosts of the DataReel Cluster
+/// Manager.</param>
 /// <param name="Frames">The second path of the keep-alives, over the log's port.</param>
 internal sealed record NodeLoopParts(
     NodeCoreOptions Options,

@@ -17,7 +17,8 @@ using CommandOrRefusal = (
 
 namespace Drcm.Node.Loop;
 
-/// <summary>Converts requests of the control protocol that change something into commands of the state machine.</summary>
+/// <summary>Converts requests of the control protocol that change something into commands of the state
+/// machine.</summary>
 internal static class OperatorCommands
 {
     /// <summary>Most findings in one answer.</summary>
@@ -152,7 +153,8 @@ internal static class OperatorCommands
             ? Accept(command(default, group))
             : OfSlot(name, slot => command(slot, ""));
 
-    /// <summary>The resource, if the name is <c>kind:nickname</c> without a home node: on all nodes that run it.</summary>
+    /// <summary>The resource, if the name is <c>kind:nickname</c> without a home node: on all nodes that run
+    /// it.</summary>
     private static ResourceId? Everywhere(string? name) =>
         name is not null && !SlotId.TryParse(name, out _) && ResourceId.TryParse(name, out var resource)
             ? resource
@@ -233,12 +235,14 @@ internal static class OperatorCommands
         reason switch
         {
             { Length: > ControlProtocol.ReasonCharsMax } =>
-                $"the reason has {reason.Length} characters; at most {ControlProtocol.ReasonCharsMax} fit into its event",
+                $"the reason has {reason.Length} characters; at most {ControlProtocol.ReasonCharsMax} "
+                    + "fit into its event",
             not null when reason.Any(char.IsControl) => "the reason has control characters; write it as one line",
             _ => null,
         };
 
-    /// <summary>Parses the file again with the leader's rules: the sender may run another release, or may not be drcm at all.</summary>
+    /// <summary>Parses the file again with the leader's rules: the sender may run another release, or may not be drcm
+    /// at all.</summary>
     private static CommandOrRefusal ReadConfiguration(string? text, string? node, LogIndex after = default)
     {
         if (string.IsNullOrEmpty(text))

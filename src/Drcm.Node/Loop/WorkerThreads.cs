@@ -3,8 +3,9 @@ using Drcm.StateMachine.Configuration.Model;
 
 namespace Drcm.Node.Loop;
 
-/// <summary>Sets how many threads of the pool work at once when none of them is blocked: one for each core, or one on a witness. With more than one, the pool wakes another
-/// thread for each piece of work, in case there is more. On a witness there never is more, and these wake-ups were a third of its cost.</summary>
+/// <summary>Sets how many threads of the pool work at once when none of them is blocked: one for each core, or one on a
+/// witness. With more than one, the pool wakes another thread for each piece of work, in case there is more. On a
+/// witness there never is more, and these wake-ups were a third of its cost.</summary>
 internal static class WorkerThreads
 {
     public static void Follow(ClusterDefinition definition, NodeId self)

@@ -9,7 +9,8 @@ namespace Drcm.Node.Startup;
 /// <summary>Creates the parts of a daemon, room by room. Each room gets only those that exist before it.</summary>
 internal static class DaemonAssembly
 {
-    /// <param name="applied">The newest configuration that an earlier run of the daemon has read in the log; null: none.</param>
+    /// <param name="applied">The newest configuration that an earlier run of the daemon has read in the log; null:
+    /// none.</param>
     /// <exception cref="StartupException">A port, a file or the spool cannot be used.</exception>
     public static DaemonParts Assemble(
         NodeIdentity identity,

@@ -23,7 +23,8 @@ internal static class DaemonHost
     /// <summary>Most lines that wait for the journal: more than a takeover of a thousand resources logs.</summary>
     private const int ConsoleLinesMax = 10_000;
 
-    /// <exception cref="StartupException">The daemon cannot start. Exclusive resources that an earlier run left here have been released.</exception>
+    /// <exception cref="StartupException">The daemon cannot start. Exclusive resources that an earlier run left here
+    /// have been released.</exception>
     public static async Task<int> RunAsync(DaemonArguments arguments)
     {
         using var signals = new ServiceSignals();
@@ -106,7 +107,8 @@ internal static class DaemonHost
         return daemon.IsDismissed ? Service.Commands.Dismissal.ExitCode : daemon.ExitCode;
     }
 
-    /// <summary>Always logs to the console, and to the file unless <c>enable_logging</c> is off. Both have the same level of detail.</summary>
+    /// <summary>Always logs to the console, and to the file unless <c>enable_logging</c> is off. Both have the same
+    /// level of detail.</summary>
     /// <returns>The file; null: there is none.</returns>
     private static RotatingFile? AddLogging(
         HostApplicationBuilder builder,
@@ -147,7 +149,8 @@ internal static class DaemonHost
                 o.TimestampFormat = "HH:mm:ss.fff ";
             });
 
-    /// <summary>Checks who may read the key, and whether the original's hash beside it matches. A missing hash is no fault.</summary>
+    /// <summary>Checks who may read the key, and whether the original's hash beside it matches. A missing hash is no
+    /// fault.</summary>
     private static ImmutableArray<Diagnostic> KeyFaults(NodeIdentity identity)
     {
         var key = AuthKeyRules.KeyPathOf(identity.KeyedBy);

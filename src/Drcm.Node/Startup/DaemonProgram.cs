@@ -35,7 +35,8 @@ internal static class DaemonProgram
             // A new host is no node, like one that was removed.
             if (e.InnerException is FileNotFoundException && !Path.Exists(arguments?.ConfigFile))
                 return Dismissal.ExitCode;
-            // systemd restarts the daemon at once, which is right after a crash. A daemon that cannot start needs a person, or space on a disk, so it waits before it ends.
+            // systemd restarts the daemon at once, which is right after a crash. A daemon that cannot start needs a
+            // person, or space on a disk, so it waits before it ends.
             await Task.Delay(RestartPace);
             return 1;
         }

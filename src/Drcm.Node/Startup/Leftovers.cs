@@ -13,8 +13,8 @@ using Microsoft.Extensions.Logging;
 
 namespace Drcm.Node.Startup;
 
-/// <summary>Stops what earlier runs of the daemon left on this node, before a new run or instead of one. Stops need no lease. The caller holds the lock of the run directory,
-/// so no other daemon is running.</summary>
+/// <summary>Stops what earlier runs of the daemon left on this node, before a new run or instead of one. Stops need no
+/// lease. The caller holds the lock of the run directory, so no other daemon is running.</summary>
 internal sealed partial class Leftovers
 {
     private readonly ClusterDefinition _definition;
@@ -47,8 +47,9 @@ internal sealed partial class Leftovers
         _logger = loggers.CreateLogger<Leftovers>();
     }
 
-    /// <summary>A power cut ends addresses and processes, but leaves installed crontabs. After a boot this node owns nothing yet, so they are removed before cron reads them
-    /// (O21). A file that drcm has not written waits for the configuration in force, which may lack its row.</summary>
+    /// <summary>A power cut ends addresses and processes, but leaves installed crontabs. After a boot this node owns
+    /// nothing yet, so they are removed before cron reads them (O21). A file that drcm has not written waits for the
+    /// configuration in force, which may lack its row.</summary>
     public Task SweepCrontabsAsync() =>
         _isSameBoot
             ? Task.CompletedTask
@@ -56,8 +57,8 @@ internal sealed partial class Leftovers
                 _definition.Resources.OfType<CrontabDefinition>().Where(_crontabs.MayBeOwn).Select(SweepAsync)
             );
 
-    /// <summary>A daemon that cannot start cannot keep a lease. So exclusive resources are stopped, and a backup node that takes them over is their only owner. All other resources
-    /// continue to run.</summary>
+    /// <summary>A daemon that cannot start cannot keep a lease. So exclusive resources are stopped, and a backup node
+    /// that takes them over is their only owner. All other resources continue to run.</summary>
     public async Task ReleaseAsync()
     {
         var entries = _runTable.Read().Entries;
@@ -69,7 +70,8 @@ internal sealed partial class Leftovers
         _runTable.Write(new RunTable([.. entries.Where(e => !gone.Contains(e))]));
     }
 
-    /// <summary>The definition with which the resource was started, because cm.cfg may have changed since; null: unknown.</summary>
+    /// <summary>The definition with which the resource was started, because cm.cfg may have changed since; null:
+    /// unknown.</summary>
     private ResourceDefinition? Started(RunEntry entry) =>
         entry.Definition ?? _definition.Resources.FirstOrDefault(r => r.Id == entry.Slot.Resource);
 
@@ -121,7 +123,8 @@ internal sealed partial class Leftovers
     [LoggerMessage(
         2013,
         LogLevel.Critical,
-        "could not release {Resource}, and the daemon cannot start: {Reason}; stop it by hand before another node takes it over"
+        "could not release {Resource}, and the daemon cannot start: {Reason}; stop it by hand before another "
+            + "node takes it over"
     )]
     private partial void LogNotReleased(ResourceId resource, string reason);
 }

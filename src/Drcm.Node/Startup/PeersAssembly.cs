@@ -83,7 +83,8 @@ internal sealed record PeersAssembly(
             "give them to the account that runs drcmd"
         );
 
-    /// <summary>cm.cfg names the first members of a new cluster. Once there is a log, the log defines its members.</summary>
+    /// <summary>cm.cfg names the first members of a new cluster. Once there is a log, the log defines its
+    /// members.</summary>
     private static ClusterLog OpenLog(
         NodeIdentity identity,
         bool knowsPlaces,

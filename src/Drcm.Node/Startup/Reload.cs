@@ -8,7 +8,8 @@ using Microsoft.Extensions.Logging;
 
 namespace Drcm.Node.Startup;
 
-/// <summary>Handles SIGHUP, SIGUSR1 and SIGUSR2: reads and checks cm.cfg again, reopens the log files, changes the log level. Resources keep running.</summary>
+/// <summary>Handles SIGHUP, SIGUSR1 and SIGUSR2: reads and checks cm.cfg again, reopens the log files, changes the log
+/// level. Resources keep running.</summary>
 /// <param name="file">The daemon's own log file; null: there is none.</param>
 internal sealed partial class Reload(
     DaemonArguments arguments,
@@ -76,7 +77,8 @@ internal sealed partial class Reload(
     [LoggerMessage(
         2072,
         LogLevel.Error,
-        "reload failed, {File} has errors; drcmd continues as before. Correct the file before the next restart: drcm config check"
+        "reload failed, {File} has errors; drcmd continues as before. Correct the file before the next restart: "
+            + "drcm config check"
     )]
     private partial void LogUnusable(string file);
 

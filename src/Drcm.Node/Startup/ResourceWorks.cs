@@ -9,7 +9,8 @@ using Drcm.StateMachine.Configuration.Model;
 
 namespace Drcm.Node.Startup;
 
-/// <summary>Creates the object that does a node's own work for a resource, according to its kind. Thread-safe.</summary>
+/// <summary>Creates the object that does a node's own work for a resource, according to its kind.
+/// Thread-safe.</summary>
 internal sealed class ResourceWorks(
     CrontabPlace crontabs,
     AddressHolder addresses,

@@ -4,8 +4,9 @@ using Microsoft.Extensions.Hosting.Systemd;
 
 namespace Drcm.Node.Startup;
 
-/// <summary>Signals to systemd that the node loop is alive (<c>WatchdogSec</c> of the unit). Each signal needs an answer of the loop. So a daemon whose loop hangs is killed and
-/// restarted even while it holds no lease, and therefore has no deadline.</summary>
+/// <summary>Signals to systemd that the node loop is alive (<c>WatchdogSec</c> of the unit). Each signal needs an
+/// answer of the loop. So a daemon whose loop hangs is killed and restarted even while it holds no lease, and therefore
+/// has no deadline.</summary>
 internal sealed class ServiceWatchdog(NodeLoop loop, ISystemdNotifier notifier, TimeProvider time) : BackgroundService
 {
     public const string Variable = "WATCHDOG_USEC";

@@ -6,8 +6,8 @@ using Drcm.StateMachine.Leases.KeepAlive;
 
 namespace Drcm.Node.Startup;
 
-/// <summary>Opens the spool: incarnation, promises, and the directory of the log. If a spool has a log but no promises, the promises were lost, and the node may not vote
-/// (O6).</summary>
+/// <summary>Opens the spool: incarnation, promises, and the directory of the log. If a spool has a log but no promises,
+/// the promises were lost, and the node may not vote (O6).</summary>
 /// <param name="Identity">Identity of this spool (O12), created together with it.</param>
 internal sealed record SpoolOpening(
     Incarnation Incarnation,
@@ -32,8 +32,10 @@ internal sealed record SpoolOpening(
             if (LogGenerations.HasLog(spoolDir))
             {
                 throw new StartupException(
-                    $"{promiseFile.FilePath} is missing, but the log beside it exists: this node's promises as a voter are lost, and it may not vote",
-                    "put the file back; if it is lost, empty this node's spool directory as a whole, and it joins again and copies the log from the other nodes"
+                    $"{promiseFile.FilePath} is missing, but the log beside it exists: this node's promises as a voter "
+                        + "are lost, and it may not vote",
+                    "put the file back; if it is lost, empty this node's spool directory as a whole, and it joins "
+                        + "again and copies the log from the other nodes"
                 );
             }
             promiseFile.Write(PromiseTable.Empty);

@@ -4,7 +4,8 @@ namespace Drcm.StateMachine.Commands;
 
 /// <summary>A step of an incident that has to be reported.</summary>
 /// <param name="Key">Key of the incident: <c>node-down:n1</c>.</param>
-/// <param name="Number">How often the incident has been raised, including this time. The log does not contain this number yet.</param>
+/// <param name="Number">How often the incident has been raised, including this time. The log does not contain this
+/// number yet.</param>
 /// <param name="Since">Wall clock: when the incident began.</param>
 /// <param name="What">A clause, as for the subject of a mail.</param>
 /// <param name="Why">One sentence or two.</param>

@@ -3,7 +3,8 @@ using Drcm.StateMachine.State;
 
 namespace Drcm.StateMachine.Commands;
 
-/// <summary>The time by the clocks of all nodes that are up, so that a wrong clock on one of them does not matter.</summary>
+/// <summary>The time by the clocks of all nodes that are up, so that a wrong clock on one of them does not
+/// matter.</summary>
 internal static class ClusterClock
 {
     /// <summary>The median; of two clocks in the middle, the earlier one. Some seconds late at most, never

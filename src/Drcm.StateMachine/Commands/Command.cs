@@ -13,7 +13,8 @@ public abstract record Command
 }
 
 /// <summary>Puts a configuration into force, given as canonical text.</summary>
-/// <param name="File">The file that an operator applied, word for word; empty: the first configuration, from the nodes' own files.</param>
+/// <param name="File">The file that an operator applied, word for word; empty: the first configuration, from the nodes'
+/// own files.</param>
 public sealed record Configure(string Definition, string File = "") : Command
 {
     /// <summary>The node on which an operator applied it; empty: none.</summary>
@@ -26,12 +27,14 @@ public sealed record Configure(string Definition, string File = "") : Command
     /// <summary>See <see cref="ClusterConfigured.Upgraded"/>. Only <see cref="UseUpgradedCopy"/> sets it.</summary>
     internal UpgradedCopy? Upgraded { get; init; }
 
-    /// <summary>Newest report of each reachable node, including the leader. They show whether all nodes know the features that the configuration needs.</summary>
+    /// <summary>Newest report of each reachable node, including the leader. They show whether all nodes know the
+    /// features that the configuration needs.</summary>
     public ImmutableSortedDictionary<NodeId, HeardReport> Reports { get; init; } =
         ImmutableSortedDictionary<NodeId, HeardReport>.Empty;
 }
 
-/// <summary>Asks which events follow from the leader's view. Sent when the view has changed or time has passed; asking twice does no harm.</summary>
+/// <summary>Asks which events follow from the leader's view. Sent when the view has changed or time has passed; asking
+/// twice does no harm.</summary>
 public sealed record Observe(LeaderView View) : Command;
 
 /// <summary>A wish that may move the primary of a database.</summary>
@@ -39,7 +42,8 @@ public abstract record MovingCommand : WishCommand
 {
     private protected MovingCommand() { }
 
-    /// <summary>Newest report of each reachable node, including the leader. They show which standby of a database can take over.</summary>
+    /// <summary>Newest report of each reachable node, including the leader. They show which standby of a database can
+    /// take over.</summary>
     public ImmutableSortedDictionary<NodeId, HeardReport> Reports { get; init; } =
         ImmutableSortedDictionary<NodeId, HeardReport>.Empty;
 
@@ -59,7 +63,8 @@ public sealed record RequestMove(SlotId Slot, NodeId? Target) : MovingCommand;
 
 public sealed record ClearFailures(SlotId Slot) : Command
 {
-    /// <summary>Nickname of a group, if the command is for all of its members and not for the slot alone; empty: none.</summary>
+    /// <summary>Nickname of a group, if the command is for all of its members and not for the slot alone; empty:
+    /// none.</summary>
     public string Group { get; init; } = "";
 }
 
@@ -118,11 +123,12 @@ public sealed record UseUpgradedCopy(UpgradedCopy Copy, Configure Next) : Comman
 /// <param name="By">A fence agent, or an operator with the reason given.</param>
 public sealed record ConfirmFenced(NodeId Node, string By) : Command
 {
-    /// <summary>Nodes that receive messages from this node now, as far as the leader knows; sorted. Also empty for the report of a fence agent, which the
-    /// leader checks itself.</summary>
+    /// <summary>Nodes that receive messages from this node now, as far as the leader knows; sorted. Also empty for the
+    /// report of a fence agent, which the leader checks itself.</summary>
     public ImmutableArray<NodeId> HeardBy { get; init; } = [];
 
-    /// <summary>Nodes that receive keep-alives of the DataReel Cluster Manager from the node's host now; sorted.</summary>
+    /// <summary>Nodes that receive keep-alives of the DataReel Cluster Manager from the node's host now;
+    /// sorted.</summary>
     public ImmutableArray<NodeId> OriginalHeardBy { get; init; } = [];
 
     /// <summary>The leader continues alone, and uses this confirmation because no arbitrator answers.</summary>
@@ -183,7 +189,8 @@ public sealed record AcceptRowLoss(string Database, NodeId Node) : Command
     public ImmutableArray<NodeId> HeardBy { get; init; } = [];
 }
 
-/// <summary>An operator lets a node use its copy of a DRBD resource, although it lacks writes that only a lost node has.</summary>
+/// <summary>An operator lets a node use its copy of a DRBD resource, although it lacks writes that only a lost node
+/// has.</summary>
 /// <param name="Disk">Name of the DRBD resource.</param>
 public sealed record AcceptLoss(string Disk, NodeId Node) : Command;
 
@@ -211,8 +218,8 @@ public enum DiskNews
 /// <summary>The next step of a rotation of the auth key (O22).</summary>
 /// <param name="Step">The step to enter.</param>
 /// <param name="Fingerprint">SHA-256 of the new key in hex.</param>
-/// <param name="Live">Nodes that must have confirmed the previous step, in addition to those that are up in the log: the leader has just received their
-/// keep-alives.</param>
+/// <param name="Live">Nodes that must have confirmed the previous step, in addition to those that are up in the log:
+/// the leader has just received their keep-alives.</param>
 /// <param name="Confirmed">Nodes that have confirmed it durably.</param>
 public sealed record AdvanceKeyRotation(
     KeyStep Step,
@@ -246,7 +253,8 @@ public sealed record Decision(
     LogStep? LogStep = null
 )
 {
-    /// <summary>A node to be fenced; holds for the state that it was decided on, and only if there are no events to append first.</summary>
+    /// <summary>A node to be fenced; holds for the state that it was decided on, and only if there are no events to
+    /// append first.</summary>
     public FenceStep? FenceStep { get; init; }
 
     /// <summary>What the events of a command mean, for the operator who asked.</summary>

@@ -29,7 +29,8 @@ internal static class CurrentReports
 
     public static bool IsFresh(LeaderView view, NodeState node) => Of(view, node) is { IsFresh: true };
 
-    /// <summary>What owners report about the slots that they are to run. Slots that run as they should are left out.</summary>
+    /// <summary>What owners report about the slots that they are to run. Slots that run as they should are left
+    /// out.</summary>
     public static ImmutableSortedDictionary<SlotId, SlotReport> OfSlots(
         ClusterState state,
         ImmutableSortedDictionary<NodeId, HeardReport> reports

@@ -12,7 +12,8 @@ public enum FenceEnd
     /// <summary>The device was reached, and refused or failed.</summary>
     Failed,
 
-    /// <summary>The device was not asked to do anything: the agent is missing or broken, would release nothing, or cannot connect.</summary>
+    /// <summary>The device was not asked to do anything: the agent is missing or broken, would release nothing, or
+    /// cannot connect.</summary>
     NotReached,
 }
 
@@ -28,7 +29,8 @@ public readonly record struct FenceOutcome(FenceEnd End, string Why)
 /// <param name="Reason">The sentence for people.</param>
 public sealed record FenceStep(NodeId Node, FenceDefinition Agent, string Reason)
 {
-    /// <summary>Slots that can be freed by cutting the node off its shared storage while its host still runs. Empty: a storage agent would not help, so it is not run.</summary>
+    /// <summary>Slots that can be freed by cutting the node off its shared storage while its host still runs. Empty: a
+    /// storage agent would not help, so it is not run.</summary>
     public ImmutableArray<SlotId> OnStorage { get; init; } = [];
 }
 

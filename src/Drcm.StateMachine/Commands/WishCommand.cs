@@ -43,7 +43,8 @@ public sealed record WishEnd(DateTimeOffset At, TimeSpan? Lasts = null)
             : new(RefusalCode.Invalid, $"{TimeOf(Until)} has passed: by the clocks of the nodes, it is {TimeOf(now)}");
     }
 
-    /// <summary><c> until 2026-12-24 18:00:00 UTC</c>, for the middle of a sentence; empty if there is no end.</summary>
+    /// <summary><c> until 2026-12-24 18:00:00 UTC</c>, for the middle of a sentence; empty if there is no
+    /// end.</summary>
     internal static string Clause(DateTimeOffset? until) => until is { } end ? $" until {TimeOf(end)}" : "";
 
     internal static string TimeOf(DateTimeOffset at) => $"{at.UtcDateTime:yyyy-MM-dd HH:mm:ss} UTC";

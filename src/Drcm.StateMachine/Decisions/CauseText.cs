@@ -88,7 +88,8 @@ internal static class CauseText
             or CauseCode.Maintenance => $"{Clause(cause)}: {owner} stops {slots}, then {target} starts {them}",
             CauseCode.Failback => $"{target} can take {cause.Of} home, and it fails back at once: {home}",
             CauseCode.DelayedFailback =>
-                $"{target} has been up for {Words.Seconds(TimeSpan.FromMilliseconds(cause.Amount))}, and {cause.Of} fails back: {home}",
+                $"{target} has been up for {Words.Seconds(TimeSpan.FromMilliseconds(cause.Amount))}, and {cause.Of} "
+                    + $"fails back: {home}",
             CauseCode.Shutdown => $"{owner} is shutting down: it stops {slots}",
             CauseCode.Retired => $"{slots} has left the configuration: {owner} stops it",
             CauseCode.Redefined =>
@@ -97,13 +98,16 @@ internal static class CauseText
             CauseCode.Inactive => $"the configuration makes {owner} inactive: {owner} stops {slots}",
             CauseCode.Witness => $"the configuration makes {owner} a witness: {owner} stops {slots}",
             CauseCode.Original =>
-                $"{target} runs the DataReel Cluster Manager, which starts {slots} without asking: {owner} stops it, so that it never runs twice",
+                $"{target} runs the DataReel Cluster Manager, which starts {slots} without asking: {owner} stops it, "
+                    + "so that it never runs twice",
             CauseCode.FileSystem when cause.Amount > 0 =>
                 $"{slots} uses {cause.Of}, which does not run on {owner}: {owner} stops {them}",
             CauseCode.FileSystem => $"{slots} uses {cause.Of}, which leaves {owner}: {owner} stops it first",
             CauseCode.Needs => $"{slots} needs {cause.Of}, which is about to be stopped: {owner} stops {them} first",
             CauseCode.Stop or CauseCode.Restart =>
-                $"an operator {(cause.Code == CauseCode.Stop ? "wants" : "restarts")} {(cause.Of.Length > 0 ? cause.Of : slots)}{(cause.Code == CauseCode.Stop ? " stopped" : "")}: {owner} stops {(cause.Of.Length > 0 ? $"{slots}, which starts after it" : them)}",
+                $"an operator {(cause.Code == CauseCode.Stop ? "wants" : "restarts")} "
+                    + $"{(cause.Of.Length > 0 ? cause.Of : slots)}{(cause.Code == CauseCode.Stop ? " stopped" : "")}: "
+                    + $"{owner} stops {(cause.Of.Length > 0 ? $"{slots}, which starts after it" : them)}",
             CauseCode.Group =>
                 $"{slots} belongs to {cause.Of}, which is on {target}: {owner} stops it, then {target} starts it",
         };

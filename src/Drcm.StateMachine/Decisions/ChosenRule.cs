@@ -6,8 +6,9 @@ using Drcm.StateMachine.State;
 
 namespace Drcm.StateMachine.Decisions;
 
-/// <summary>Chooses the <see cref="UseRule"/> of a new configuration. A cluster gets the newest rule with its first configuration, or when an operator applies
-/// one and no use ends because of it. An upgrade alone, or an edited cm.cfg, changes no rule.</summary>
+/// <summary>Chooses the <see cref="UseRule"/> of a new configuration. A cluster gets the newest rule with its first
+/// configuration, or when an operator applies one and no use ends because of it. An upgrade alone, or an edited cm.cfg,
+/// changes no rule.</summary>
 internal static class ChosenRule
 {
     /// <param name="isEdited">The configuration comes from an edited cm.cfg, not from an operator's command.</param>

@@ -8,8 +8,8 @@ using Drcm.StateMachine.State;
 
 namespace Drcm.StateMachine.Decisions;
 
-/// <summary>Decides which events come next. Pure and deterministic. The leader appends the answer with the version of the state that it was decided on, and
-/// asks again if that version was stale.</summary>
+/// <summary>Decides which events come next. Pure and deterministic. The leader appends the answer with the version of
+/// the state that it was decided on, and asks again if that version was stale.</summary>
 public static class Decider
 {
     /// <summary>The steps of <see cref="Observe"/>, in order: each works on what the ones before it decided.</summary>

@@ -25,7 +25,8 @@ internal static class EnableFeatures
             var behind = Upgrade.Behind(plan.State, definition, reports, feature.Level);
             plan.Refuse(
                 RefusalCode.NeedsUpgrade,
-                $"{feature.Name} needs a newer drcm on {string.Join(", ", behind)}: upgrade drcm there, or take the node out of the configuration first"
+                $"{feature.Name} needs a newer drcm on {string.Join(", ", behind)}: upgrade drcm there, "
+                    + "or take the node out of the configuration first"
             );
         }
         if (missing.IsEmpty)

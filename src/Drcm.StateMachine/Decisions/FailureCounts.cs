@@ -5,11 +5,12 @@ using Drcm.StateMachine.State;
 
 namespace Drcm.StateMachine.Decisions;
 
-/// <summary>Clears the failures that are counted for each slot and node: when an operator wants it, after some time, or when
-/// a new configuration changes how the resource starts.</summary>
+/// <summary>Clears the failures that are counted for each slot and node: when an operator wants it, after some time, or
+/// when a new configuration changes how the resource starts.</summary>
 internal static class FailureCounts
 {
-    /// <summary>The failures of a slot on each node. A node that was to become the primary of a database and did not serve has failed once.</summary>
+    /// <summary>The failures of a slot on each node. A node that was to become the primary of a database and did not
+    /// serve has failed once.</summary>
     public static ImmutableSortedDictionary<NodeId, int> Of(ClusterState state, SlotState slot)
     {
         var id = slot.Id.Resource;
@@ -69,7 +70,8 @@ internal static class FailureCounts
             {
                 plan.Emit(
                     new FailuresCleared(slot.Id, node),
-                    $"{slot.Id} has changed in the configuration: {Sentences.Failures(count)} on {node} no longer {(count == 1 ? "counts" : "count")}"
+                    $"{slot.Id} has changed in the configuration: {Sentences.Failures(count)} on {node} no longer "
+                        + $"{(count == 1 ? "counts" : "count")}"
                 );
             }
         }
@@ -108,7 +110,8 @@ internal static class FailureCounts
             .ToArray();
         return failed.Length == 0
             ? ""
-            : $", but {Words.List<string>([.. failed.Select(f => f.ToString())])} of its group: drcm resource clear {ShellWords.Quoted(group.Name)}";
+            : $", but {Words.List<string>([.. failed.Select(f => f.ToString())])} of its group: "
+                + $"drcm resource clear {ShellWords.Quoted(group.Name)}";
     }
 
     private static void ClearGroup(Plan plan, string nickname)

@@ -3,11 +3,13 @@ using Drcm.StateMachine.State;
 
 namespace Drcm.StateMachine.Decisions;
 
-/// <summary>The setting <c>needs</c>: a slot starts after the resources that it needs have started on any node, and stops before they are stopped on purpose.
-/// If their owner dies and another node takes them over, the slot is not stopped.</summary>
+/// <summary>The setting <c>needs</c>: a slot starts after the resources that it needs have started on any node, and
+/// stops before they are stopped on purpose. If their owner dies and another node takes them over, the slot is not
+/// stopped.</summary>
 internal static class Needs
 {
-    /// <summary>A resource that the slot needs and that runs nowhere, or is about to be stopped; null: nothing is missing.</summary>
+    /// <summary>A resource that the slot needs and that runs nowhere, or is about to be stopped; null: nothing is
+    /// missing.</summary>
     /// <param name="beside">Slots that move together with this one, and start again with it.</param>
     public static string? Missing(Plan plan, SlotId slot, params ImmutableArray<SlotState> beside)
     {
@@ -25,7 +27,8 @@ internal static class Needs
         return null;
     }
 
-    /// <summary>First stops everything that needs the given slots. A slot that cannot be stopped no longer delays them.</summary>
+    /// <summary>First stops everything that needs the given slots. A slot that cannot be stopped no longer delays
+    /// them.</summary>
     /// <param name="leaving">Slots that are stopped together.</param>
     /// <returns>A slot that has to stop first; null: there is none, so the given slots may be stopped now.</returns>
     public static SlotId? StopUsers(Plan plan, ImmutableArray<SlotState> leaving)

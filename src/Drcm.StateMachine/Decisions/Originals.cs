@@ -6,9 +6,10 @@ using Drcm.StateMachine.State;
 
 namespace Drcm.StateMachine.Decisions;
 
-/// <summary>Hosts that still run the DataReel Cluster Manager. That program knows neither log nor lease: it starts the resources that it is listed for when it
-/// does not reach the others, and it does not recognise drcmd. So no resource that it is listed for may start here. Silence or a closed port proves nothing:
-/// when it is stopped, it closes the port before it stops programs and file systems, and when it is killed, they all continue.</summary>
+/// <summary>Hosts that still run the DataReel Cluster Manager. That program knows neither log nor lease: it starts the
+/// resources that it is listed for when it does not reach the others, and it does not recognise drcmd. So no resource
+/// that it is listed for may start here. Silence or a closed port proves nothing: when it is stopped, it closes the
+/// port before it stops programs and file systems, and when it is killed, they all continue.</summary>
 internal static class Originals
 {
     public static void Run(Plan plan, LeaderView view)
@@ -20,19 +21,23 @@ internal static class Originals
             if (plan.State.Level < FeatureLevel.Second)
             {
                 plan.Refuse(
-                    $"{node.Id} runs the DataReel Cluster Manager, and another node runs a drcm release that cannot handle that: upgrade drcm there first",
+                    $"{node.Id} runs the DataReel Cluster Manager, and another node runs a drcm release that cannot "
+                        + "handle that: upgrade drcm there first",
                     node.Id
                 );
                 continue;
             }
             plan.Emit(
                 new NodeOriginalHeard(node.Id),
-                $"{node.Id} still runs the DataReel Cluster Manager, as seen by {Words.List(HeardBy(view.Reports, node.Id))}: no resource that {node.Id} is listed for starts elsewhere; {Outsider.Original(node.Id).Remedy}"
+                $"{node.Id} still runs the DataReel Cluster Manager, "
+                    + $"as seen by {Words.List(HeardBy(view.Reports, node.Id))}: no resource that {node.Id} is listed "
+                    + $"for starts elsewhere; {Outsider.Original(node.Id).Remedy}"
             );
         }
     }
 
-    /// <summary>A node has received an answer of that program from the given node's host, and no drcmd reports from there.</summary>
+    /// <summary>A node has received an answer of that program from the given node's host, and no drcmd reports from
+    /// there.</summary>
     public static bool IsOne(LeaderView view, NodeState node) =>
         !HeardBy(view.Reports, node.Id).IsEmpty && !CurrentReports.IsFresh(view, node);
 
@@ -40,7 +45,8 @@ internal static class Originals
         [.. reports.Where(r => r.Value.IsFresh && r.Value.Report.Originals.Contains(node)).Select(r => r.Key)];
 
     /// <summary>That program uses the cm.cfg on its own host, whatever the cluster decides.</summary>
-    /// <returns>Why the new file is refused. Null: the nodes that run that program keep every slot that they are listed for.</returns>
+    /// <returns>Why the new file is refused. Null: the nodes that run that program keep every slot that they are listed
+    /// for.</returns>
     public static string? WhyNotUnlisted(ClusterState state, ClusterDefinition next)
     {
         var (before, after) = (Topology.Of(state.Definition!), Topology.Of(next));
@@ -55,7 +61,8 @@ internal static class Originals
                 )
             )
                 continue;
-            return $"{node} still runs the DataReel Cluster Manager, by its own cm.cfg: the new file may not remove it, or take it off the list of a resource; {Outsider.Original(node).Remedy}";
+            return $"{node} still runs the DataReel Cluster Manager, by its own cm.cfg: the new file may not remove it, "
+                + $"or take it off the list of a resource; {Outsider.Original(node).Remedy}";
         }
         return null;
     }

@@ -7,8 +7,8 @@ using Drcm.StateMachine.State.Rules;
 
 namespace Drcm.StateMachine.Decisions;
 
-/// <summary>A decision in the making: every event is applied to a provisional state at once, so that later steps see it and one batch
-/// holds a death together with the takeovers that follow from it.</summary>
+/// <summary>A decision in the making: every event is applied to a provisional state at once, so that later steps see it
+/// and one batch holds a death together with the takeovers that follow from it.</summary>
 internal sealed class Plan(ClusterState state)
 {
     /// <summary>More would not fit a terminal. The last refusal says how many were left out.</summary>
@@ -24,13 +24,15 @@ internal sealed class Plan(ClusterState state)
     private int _refusalsLeftOut;
     private (Board? Of, ImmutableSortedDictionary<NodeId, NodeState>? Nodes, LeaderView? View) _board;
 
-    /// <summary>The state after this plan. Tokens, epochs and rounds are provisional, because the entry may get a greater index.</summary>
+    /// <summary>The state after this plan. Tokens, epochs and rounds are provisional, because the entry may get a
+    /// greater index.</summary>
     public ClusterState State { get; private set; } = state;
 
     /// <summary>The index that the events of this decision get.</summary>
     public LogIndex Index => _index;
 
-    /// <summary>Which node can take which slot. The nodes are judged again only after one of them has changed.</summary>
+    /// <summary>Which node can take which slot. The nodes are judged again only after one of them has
+    /// changed.</summary>
     public Board BoardOf(LeaderView view)
     {
         var isValid =
@@ -52,7 +54,8 @@ internal sealed class Plan(ClusterState state)
     /// <summary>The batch is full: further events wait for the next decision.</summary>
     public bool IsFull => _events.Count >= EventsMax;
 
-    /// <summary>Adds an event if it takes effect. Otherwise it is refused with the reason that Apply gives. An event that some node cannot read is left out.</summary>
+    /// <summary>Adds an event if it takes effect. Otherwise it is refused with the reason that Apply gives. An event
+    /// that some node cannot read is left out.</summary>
     /// <param name="cause">Stored once every node can read it.</param>
     public void Emit(ClusterEvent @event, string reason, Cause? cause = null)
     {
@@ -106,7 +109,8 @@ internal sealed class Plan(ClusterState state)
         )
         {
             Refuse(
-                $"{all} {(names.Length > 1 ? "stay" : "stays")} on {cause.Owner}: {Maintenance.Why(State, maintained.Id)}",
+                $"{all} {(names.Length > 1 ? "stay" : "stays")} on {cause.Owner}: "
+                    + $"{Maintenance.Why(State, maintained.Id)}",
                 [.. slots.Select(s => s.Id)]
             );
             return;
@@ -117,7 +121,8 @@ internal sealed class Plan(ClusterState state)
         )
         {
             Refuse(
-                $"{all} {(names.Length > 1 ? "stay" : "stays")} on {cause.Owner}: {missing} has to run before another node can start {(names.Length > 1 ? "them" : "it")}",
+                $"{all} {(names.Length > 1 ? "stay" : "stays")} on {cause.Owner}: {missing} has to run before another "
+                    + $"node can start {(names.Length > 1 ? "them" : "it")}",
                 [.. slots.Select(s => s.Id)]
             );
             return;
@@ -128,7 +133,8 @@ internal sealed class Plan(ClusterState state)
         if (cause.Code != CauseCode.Original && Needs.StopUsers(this, slots) is { } user)
         {
             Refuse(
-                $"{all} {(names.Length > 1 ? "stay" : "stays")} on {cause.Owner} until {user} is stopped, which needs {(names.Length > 1 ? "them" : "it")}",
+                $"{all} {(names.Length > 1 ? "stay" : "stays")} on {cause.Owner} until {user} is stopped, "
+                    + $"which needs {(names.Length > 1 ? "them" : "it")}",
                 [.. slots.Select(s => s.Id)]
             );
             return;
@@ -155,7 +161,8 @@ internal sealed class Plan(ClusterState state)
 
     public bool IsMoving(string database) => _moving.Contains(database);
 
-    /// <summary>As <see cref="Emit"/>, for an operator's command: the operator receives the reason as the answer.</summary>
+    /// <summary>As <see cref="Emit"/>, for an operator's command: the operator receives the reason as the
+    /// answer.</summary>
     public void EmitTold(ClusterEvent @event, string reason)
     {
         var before = _events.Count;

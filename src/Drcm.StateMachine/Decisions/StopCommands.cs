@@ -76,7 +76,8 @@ internal static class StopCommands
     private static string WhyStopped(SlotId slot, SlotId stopped) =>
         slot == stopped
             ? $"{slot} is stopped by an operator: drcm resource start {ShellWords.Quoted(slot)} starts it"
-            : $"{slot} is stopped with {stopped}, which it starts after and an operator has stopped: drcm resource start {ShellWords.Quoted(stopped)} starts both";
+            : $"{slot} is stopped with {stopped}, which it starts after and an operator has stopped: "
+                + $"drcm resource start {ShellWords.Quoted(stopped)} starts both";
 
     private static void Stop(Plan plan, ImmutableArray<SlotId> slots, string name, SwitchSlot command)
     {
@@ -194,7 +195,8 @@ internal static class StopCommands
             plan.Note(
                 other is null
                     ? $"{name} may run again: the cluster places it"
-                    : $"{name} stays stopped until {other.Id} starts as well: drcm resource start {ShellWords.Quoted(other.Id)}"
+                    : $"{name} stays stopped until {other.Id} starts as well: "
+                        + $"drcm resource start {ShellWords.Quoted(other.Id)}"
             );
     }
 }

@@ -25,9 +25,9 @@ public static class Upgrade
             "this needs a newer release on every node; 'drcm status' shows the release of each"
         );
 
-    /// <summary>Nodes that prevent the cluster from reaching the level, in order. A node that the log does not know yet counts only while it is reachable,
-    /// so that new and growing clusters do not wait. A node that is being removed counts while it is reachable, so that it can still read its
-    /// removal.</summary>
+    /// <summary>Nodes that prevent the cluster from reaching the level, in order. A node that the log does not know yet
+    /// counts only while it is reachable, so that new and growing clusters do not wait. A node that is being removed
+    /// counts while it is reachable, so that it can still read its removal.</summary>
     /// <param name="definition">The configuration in force.</param>
     /// <param name="reports">Newest report of each node, including the asking one.</param>
     public static ImmutableArray<NodeBehind> Behind(
@@ -54,7 +54,8 @@ public static class Upgrade
         return [.. behind.Values];
     }
 
-    /// <summary>Why a leader of an earlier release may not get a command: it does not know the command, or would interpret some rows of the configuration differently.</summary>
+    /// <summary>Why a leader of an earlier release may not get a command: it does not know the command, or would
+    /// interpret some rows of the configuration differently.</summary>
     public static ImmutableArray<string> WhyNotReadBy(
         NodeId leader,
         ClusterState state,
@@ -79,7 +80,8 @@ public static class Upgrade
                 .Missing(FeatureTable.All, read, level)
                 .Concat(CmConfigReader.Missing(configure.File, level))
                 .Select(f =>
-                    $"{f.Name} needs a newer drcm on {new NodeBehind(leader, report?.Release)}, which leads: upgrade drcm there first"
+                    $"{f.Name} needs a newer drcm on {new NodeBehind(leader, report?.Release)}, which leads: "
+                        + "upgrade drcm there first"
                 ),
         ];
     }

@@ -1,6 +1,7 @@
 namespace Drcm.StateMachine.Events;
 
-/// <summary>A step of an incident has to be reported. The event is in the log before the alert is sent, so that no two leaders send the same alert.</summary>
+/// <summary>A step of an incident has to be reported. The event is in the log before the alert is sent, so that no two
+/// leaders send the same alert.</summary>
 /// <param name="Key">Kind and subject: <c>node-down:n1</c>.</param>
 /// <param name="Number">How often this incident has been raised, from 1: each number counts once.</param>
 /// <param name="Since">Wall clock: when the incident began.</param>
@@ -35,7 +36,8 @@ public sealed record AlertSent(string Summary, string Row = "", LogIndex UpTo = 
 public sealed record AlertFailed(string Row, LogIndex UpTo, NodeId By, string Detail, bool IsFinal)
     : ClusterEvent(EventTable.AlertFailed)
 {
-    /// <summary>The receiver refused all further alerts. The row gets none until an operator's test message arrives or the row changes.</summary>
+    /// <summary>The receiver refused all further alerts. The row gets none until an operator's test message arrives or
+    /// the row changes.</summary>
     public bool IsDisabled { get; init; }
 }
 

@@ -3,8 +3,9 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.StateMachine.Events;
 
-/// <summary>Something that happened, as committed in the log. Past tense; never renamed, never reused (CONTRIBUTING.md). Everything else about an event is in
-/// its row of <see cref="EventTable"/>. Apply accepts every event: a stale or meaningless one changes nothing.</summary>
+/// <summary>Something that happened, as committed in the log. Past tense; never renamed, never reused
+/// (CONTRIBUTING.md). Everything else about an event is in its row of <see cref="EventTable"/>. Apply accepts every
+/// event: a stale or meaningless one changes nothing.</summary>
 public abstract record ClusterEvent
 {
     private protected ClusterEvent(EventType type) => Type = type;
@@ -17,8 +18,8 @@ public abstract record ClusterEvent
 /// <param name="File">The operator's file, unchanged, for every node; empty: nodes keep their files.</param>
 public sealed record ClusterConfigured(string Definition, string File = "") : ClusterEvent(EventTable.ClusterConfigured)
 {
-    /// <summary>The node on which an operator applied it; empty: it came from the nodes' own files, or the cluster has an earlier feature
-    /// level.</summary>
+    /// <summary>The node on which an operator applied it; empty: it came from the nodes' own files, or the cluster has
+    /// an earlier feature level.</summary>
     public string On { get; init; } = "";
 
     /// <summary>The data for the new row of a database; null: none. Either both come into force, or neither.</summary>
@@ -35,7 +36,8 @@ public sealed record ClusterConfigured(string Definition, string File = "") : Cl
 
 /// <summary>A daemon introduced itself (O9). Reports of older incarnations are void from here on; a new boot id frees
 /// what the old boot ran.</summary>
-/// <param name="Identity">UUID of its spool (O12); empty: unknown. If it has changed, the promises and votes of the old spool are lost.</param>
+/// <param name="Identity">UUID of its spool (O12); empty: unknown. If it has changed, the promises and votes of the old
+/// spool are lost.</param>
 public sealed record NodeStarted(NodeId Node, Incarnation Incarnation, string BootId, string Identity = "")
     : ClusterEvent(EventTable.NodeStarted)
 {
@@ -49,7 +51,8 @@ public sealed record NodeUp(NodeId Node, Incarnation Incarnation) : ClusterEvent
 /// <summary>A suspicion that did not end in death is over; a new round begins, the epoch stays (O5).</summary>
 public sealed record SuspicionClosed(NodeId Node) : ClusterEvent(EventTable.SuspicionClosed);
 
-/// <summary>A majority of voters has expired the node in <paramref name="Round"/> (O3); all its assignments end.</summary>
+/// <summary>A majority of voters has expired the node in <paramref name="Round"/> (O3); all its assignments
+/// end.</summary>
 public sealed record NodeDown(NodeId Node, LogIndex Round, ImmutableArray<NodeId> ExpiredBy)
     : ClusterEvent(EventTable.NodeDown)
 {
@@ -69,7 +72,8 @@ public sealed record NodeRemained(NodeId Node) : ClusterEvent(EventTable.NodeRem
 
 public sealed record NodeActivated(NodeId Node) : ClusterEvent(EventTable.NodeActivated);
 
-/// <summary>A node whose spool was replaced has left the voters and the log with its former identity. It may join both again with the new one (O12).</summary>
+/// <summary>A node whose spool was replaced has left the voters and the log with its former identity. It may join both
+/// again with the new one (O12).</summary>
 public sealed record NodeJoined(NodeId Node) : ClusterEvent(EventTable.NodeJoined);
 
 public sealed record NodeLeft(NodeId Node) : ClusterEvent(EventTable.NodeLeft);
@@ -80,7 +84,8 @@ public sealed record SlotAssigned(SlotId Slot, NodeId Node) : ClusterEvent(Event
 /// <summary>The owner has to stop the slot and report it.</summary>
 public sealed record SlotRevoked(SlotId Slot, LogIndex Token) : ClusterEvent(EventTable.SlotRevoked);
 
-/// <summary>The release budget of a slot whose owner went down is over: either the resource is stopped there, or the host was reset (O19). Frees the slot.</summary>
+/// <summary>The release budget of a slot whose owner went down is over: either the resource is stopped there, or the
+/// host was reset (O19). Frees the slot.</summary>
 public sealed record SlotReleased(SlotId Slot, LogIndex Token) : ClusterEvent(EventTable.SlotReleased);
 
 public sealed record ResourceStarted(SlotId Slot, LogIndex Token, Incarnation Incarnation)
@@ -94,7 +99,8 @@ public sealed record ResourceRepaired(SlotId Slot, LogIndex Token, Incarnation I
 public sealed record ResourceStopped(SlotId Slot, LogIndex Token, Incarnation Incarnation)
     : ClusterEvent(EventTable.ResourceStopped)
 {
-    /// <summary>For a crontab: the first minute whose jobs its owner has not run, by the owner's clock. Null: the time of this event says that.</summary>
+    /// <summary>For a crontab: the first minute whose jobs its owner has not run, by the owner's clock. Null: the time
+    /// of this event says that.</summary>
     public DateTimeOffset? RunsLeftFrom { get; init; }
 
     /// <summary>How long ago the owner's lease had ended, if the slot was stopped for that.</summary>
@@ -102,7 +108,8 @@ public sealed record ResourceStopped(SlotId Slot, LogIndex Token, Incarnation In
 }
 
 /// <summary>A start or a monitor failed. Never frees a slot.</summary>
-/// <param name="FailureNumber">Counts the failures of this incarnation under this token, from 1: each is counted once.</param>
+/// <param name="FailureNumber">Counts the failures of this incarnation under this token, from 1: each is counted
+/// once.</param>
 /// <param name="Detail">One line for people, at most <see cref="Limits.DetailCharsMax"/>.</param>
 public sealed record ResourceFailed(
     SlotId Slot,
@@ -112,7 +119,8 @@ public sealed record ResourceFailed(
     string Detail
 ) : ClusterEvent(EventTable.ResourceFailed)
 {
-    /// <summary>Another host uses the address. That is no fault of this node, and moving the slot would not help, so the failure does not count towards the threshold.</summary>
+    /// <summary>Another host uses the address. That is no fault of this node, and moving the slot would not help, so
+    /// the failure does not count towards the threshold.</summary>
     public bool IsConflict { get; init; }
 }
 
@@ -173,7 +181,8 @@ public sealed record MaintenanceEntered() : ClusterEvent(EventTable.MaintenanceE
 public sealed record MaintenanceLeft() : ClusterEvent(EventTable.MaintenanceLeft);
 
 /// <summary>A part of the cluster is in maintenance from here on.</summary>
-/// <param name="Name">A node, <c>kind:nickname@home</c> or <c>group:nickname</c>. Everything that moves with it is in maintenance, too.</param>
+/// <param name="Name">A node, <c>kind:nickname@home</c> or <c>group:nickname</c>. Everything that moves with it is in
+/// maintenance, too.</param>
 public sealed record PartMaintenanceEntered(string Name) : ClusterEvent(EventTable.PartMaintenanceEntered)
 {
     /// <summary>When the leader ends it; null: it lasts until an operator ends it.</summary>
@@ -182,10 +191,12 @@ public sealed record PartMaintenanceEntered(string Name) : ClusterEvent(EventTab
 
 public sealed record PartMaintenanceLeft(string Name) : ClusterEvent(EventTable.PartMaintenanceLeft);
 
-/// <summary>The node was fenced and cannot act any more. Frees all slots that it held, including unknown ones.</summary>
+/// <summary>The node was fenced and cannot act any more. Frees all slots that it held, including unknown
+/// ones.</summary>
 public sealed record NodeFenced(NodeId Node, string By) : ClusterEvent(EventTable.NodeFenced);
 
-/// <summary>The owner of an unknown slot was cut off the shared storage that the slot needs. Its host runs on. Frees this slot alone.</summary>
+/// <summary>The owner of an unknown slot was cut off the shared storage that the slot needs. Its host runs on. Frees
+/// this slot alone.</summary>
 /// <param name="By">A fence agent.</param>
 public sealed record SlotCutOff(SlotId Slot, LogIndex Token, string By) : ClusterEvent(EventTable.SlotCutOff);
 
@@ -239,17 +250,20 @@ public sealed record NodeFit(NodeId Node, string What) : ClusterEvent(EventTable
 public sealed record NodeFencingFailed(NodeId Node, string By, int Attempts, string Detail)
     : ClusterEvent(EventTable.NodeFencingFailed);
 
-/// <summary>The host of a node that is not up runs the DataReel Cluster Manager 1.x. That program starts all resources that it is listed for without asking, so
-/// none of them starts elsewhere until the node is up or fenced.</summary>
+/// <summary>The host of a node that is not up runs the DataReel Cluster Manager 1.x. That program starts all resources
+/// that it is listed for without asking, so none of them starts elsewhere until the node is up or fenced.</summary>
 public sealed record NodeOriginalHeard(NodeId Node) : ClusterEvent(EventTable.NodeOriginalHeard);
 
-/// <summary>Both voters of a pair have read the present voters; from here on either may continue alone (T1 to T6).</summary>
+/// <summary>Both voters of a pair have read the present voters; from here on either may continue alone (T1 to
+/// T6).</summary>
 /// <param name="After">Index of the voters that were read.</param>
-/// <param name="ReportedBy">Nodes that have reported an applied index of at least <paramref name="After"/>: both.</param>
+/// <param name="ReportedBy">Nodes that have reported an applied index of at least <paramref name="After"/>:
+/// both.</param>
 public sealed record QuorumSoloArmed(LogIndex After, ImmutableArray<NodeId> ReportedBy)
     : ClusterEvent(EventTable.QuorumSoloArmed);
 
-/// <summary>Neither node of the pair may continue alone any more, because another node is about to vote, or because no arbitrator is configured.</summary>
+/// <summary>Neither node of the pair may continue alone any more, because another node is about to vote, or because no
+/// arbitrator is configured.</summary>
 public sealed record QuorumSoloDisarmed() : ClusterEvent(EventTable.QuorumSoloDisarmed);
 
 /// <summary>The node continues alone, in a generation of its own.</summary>
@@ -259,19 +273,21 @@ public sealed record QuorumSoloEntered(NodeId Node) : ClusterEvent(EventTable.Qu
 /// <param name="Node">The node that was alone.</param>
 public sealed record QuorumSoloLeft(NodeId Node) : ClusterEvent(EventTable.QuorumSoloLeft);
 
-/// <summary>The node that continues alone needs no arbitrator for now: an operator has confirmed that the other node is switched off (T4). Changes nothing in
-/// the state.</summary>
+/// <summary>The node that continues alone needs no arbitrator for now: an operator has confirmed that the other node is
+/// switched off (T4). Changes nothing in the state.</summary>
 /// <param name="Node">The node that is switched off.</param>
 /// <param name="By">An operator, with the reason given.</param>
 public sealed record QuorumSoloConfirmed(NodeId Node, string By) : ClusterEvent(EventTable.QuorumSoloConfirmed);
 
-/// <summary>Both nodes of a pair continued alone, in generations with the same number (T5). This log belongs to the generation that counts.</summary>
+/// <summary>Both nodes of a pair continued alone, in generations with the same number (T5). This log belongs to the
+/// generation that counts.</summary>
 /// <param name="Node">The node whose generation lost.</param>
 /// <param name="Number">Number of both generations.</param>
 /// <param name="By">The run that had started the lost generation.</param>
 public sealed record QuorumConflict(NodeId Node, long Number, Incarnation By) : ClusterEvent(EventTable.QuorumConflict);
 
-/// <summary>An operator continued the cluster without hosts that are lost for good, in a history that the node has started.</summary>
+/// <summary>An operator continued the cluster without hosts that are lost for good, in a history that the node has
+/// started.</summary>
 /// <param name="Lost">Nodes whose spools are refused from here on.</param>
 /// <param name="By">The operator, with the reason given.</param>
 public sealed record ClusterRecovered(NodeId Node, ImmutableArray<NodeId> Lost, string By)
@@ -279,13 +295,15 @@ public sealed record ClusterRecovered(NodeId Node, ImmutableArray<NodeId> Lost, 
 
 /// <summary>From here on, the node counts for leases, expiries and deaths (O11).</summary>
 /// <param name="After">Index of the voters that this was decided on.</param>
-/// <param name="ReportedBy">Nodes that have reported an applied index of at least <paramref name="After"/>: every node that is up.</param>
+/// <param name="ReportedBy">Nodes that have reported an applied index of at least <paramref name="After"/>: every node
+/// that is up.</param>
 public sealed record VoterAdded(NodeId Node, LogIndex After, ImmutableArray<NodeId> ReportedBy)
     : ClusterEvent(EventTable.VoterAdded);
 
 /// <summary>Every node that is up has read the new values of L and D; the former values no longer count.</summary>
 /// <param name="After">Index of the values that were read.</param>
-/// <param name="ReportedBy">Nodes that have reported an applied index of at least <paramref name="After"/>: every node that is up.</param>
+/// <param name="ReportedBy">Nodes that have reported an applied index of at least <paramref name="After"/>: every node
+/// that is up.</param>
 public sealed record TimingSettled(LogIndex After, ImmutableArray<NodeId> ReportedBy)
     : ClusterEvent(EventTable.TimingSettled);
 
@@ -301,7 +319,8 @@ public sealed record VoterRemoved(NodeId Node, LogIndex After, ImmutableArray<No
 public sealed record KeyRotationAdvanced(KeyStep Step, string Fingerprint, ImmutableArray<NodeId> ConfirmedBy)
     : ClusterEvent(EventTable.KeyRotationAdvanced);
 
-/// <summary>Runs of a crontab were due while no node owned it. Its next owner reports them, once for each token.</summary>
+/// <summary>Runs of a crontab were due while no node owned it. Its next owner reports them, once for each
+/// token.</summary>
 /// <param name="From">Wall clock: the former owner had released the crontab by then.</param>
 /// <param name="Until">Wall clock: the minute in which the crontab was installed again.</param>
 /// <param name="Count">Number of missed runs, of all lines together.</param>
@@ -322,29 +341,33 @@ public sealed record CronMissed(
 public sealed record CronInterrupted(SlotId Slot, LogIndex Token, NodeId Node, int Count, string Detail)
     : ClusterEvent(EventTable.CronInterrupted);
 
-/// <summary>Result of <c>catch_up = once</c>: the owner that reported missed runs ran each of their lines once. Reported once for each token.</summary>
+/// <summary>Result of <c>catch_up = once</c>: the owner that reported missed runs ran each of their lines once.
+/// Reported once for each token.</summary>
 /// <param name="Token">Token under which they ran.</param>
 /// <param name="Count">Number of lines that were run; 0: none.</param>
 /// <param name="Detail">Their exit codes, or why none ran; at most <see cref="Limits.DetailCharsMax"/>.</param>
 public sealed record CronCaughtUp(SlotId Slot, LogIndex Token, NodeId Node, int Count, string Detail)
     : ClusterEvent(EventTable.CronCaughtUp);
 
-/// <summary>A node has a complete copy of a directory, up to this push by the owner. Only some pushes are reported: the first one under a token, the first one
-/// after a failure or since that node came up, and the last one before a handover.</summary>
+/// <summary>A node has a complete copy of a directory, up to this push by the owner. Only some pushes are reported: the
+/// first one under a token, the first one after a failure or since that node came up, and the last one before a
+/// handover.</summary>
 /// <param name="Name">Row of <c>[CM_REPLICATION]</c>.</param>
 /// <param name="Slot">The slot whose owner pushed.</param>
 /// <param name="Detail">Amount of data, at most <see cref="Limits.DetailCharsMax"/>.</param>
 public sealed record SyncFinished(string Name, SlotId Slot, LogIndex Token, NodeId From, NodeId To, string Detail)
     : ClusterEvent(EventTable.SyncFinished);
 
-/// <summary>A push failed or was refused; reported again only when the reason changes. The copy there is unchanged.</summary>
+/// <summary>A push failed or was refused; reported again only when the reason changes. The copy there is
+/// unchanged.</summary>
 /// <param name="Name">As in <see cref="SyncFinished"/>.</param>
 /// <param name="Slot">As in <see cref="SyncFinished"/>.</param>
 /// <param name="Detail">Cause and remedy, at most <see cref="Limits.DetailCharsMax"/>.</param>
 public sealed record SyncFailed(string Name, SlotId Slot, LogIndex Token, NodeId From, NodeId To, string Detail)
     : ClusterEvent(EventTable.SyncFailed);
 
-/// <summary>Every configured node knows the features of the level: they are available from here on, and releases that do not know them are refused.</summary>
+/// <summary>Every configured node knows the features of the level: they are available from here on, and releases that
+/// do not know them are refused.</summary>
 /// <param name="Level">See <see cref="FeatureTable"/>.</param>
 public sealed record FeaturesEnabled(int Level) : ClusterEvent(EventTable.FeaturesEnabled);
 

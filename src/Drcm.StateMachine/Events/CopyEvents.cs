@@ -14,7 +14,8 @@ public sealed record DatabaseMoveOrdered(string Database, LogIndex After, NodeId
 public sealed record DatabaseMoveCancelled(string Database, LogIndex After)
     : ClusterEvent(EventTable.DatabaseMoveCancelled);
 
-/// <summary>The last primary of a database is to be replaced: all its nodes end their replication first (rule 4 of docs/internals/postgres.md).</summary>
+/// <summary>The last primary of a database is to be replaced: all its nodes end their replication first (rule 4 of
+/// docs/internals/postgres.md).</summary>
 /// <param name="After">Index of the last promotion.</param>
 public sealed record DatabaseTakeoverBegun(string Database, LogIndex After)
     : ClusterEvent(EventTable.DatabaseTakeoverBegun);
@@ -38,11 +39,13 @@ public sealed record DatabasePromoted(
 public sealed record DatabaseListChanged(string Database, LogIndex After, SyncList List)
     : ClusterEvent(EventTable.DatabaseListChanged);
 
-/// <summary>The copies of the list may replace the primary of a database from here on: they have all its acknowledged rows.</summary>
+/// <summary>The copies of the list may replace the primary of a database from here on: they have all its acknowledged
+/// rows.</summary>
 /// <param name="After">Index of the list.</param>
 public sealed record DatabaseSecured(string Database, LogIndex After) : ClusterEvent(EventTable.DatabaseSecured);
 
-/// <summary>An operator gave up rows of a database that only lost copies have: this copy may replace the last primary.</summary>
+/// <summary>An operator gave up rows of a database that only lost copies have: this copy may replace the last
+/// primary.</summary>
 /// <param name="After">Index of the last promotion.</param>
 /// <param name="Copy">Name of the copy.</param>
 public sealed record DatabaseLossAccepted(string Database, LogIndex After, NodeId Node, string Copy)
@@ -59,14 +62,16 @@ public sealed record DatabaseDataDeleted(string Database, NodeId Node, string Fo
 /// <summary>The copy of a node has a history of its own, and counts for nothing (rule 9). Changes no state.</summary>
 public sealed record DatabaseCopySetAside(string Database, NodeId Node) : ClusterEvent(EventTable.DatabaseCopySetAside);
 
-/// <summary>The DRBD of the slot's owner acknowledges no write without its peer before the log has <see cref="DiskOutdated"/> (docs/drbd.md).</summary>
+/// <summary>The DRBD of the slot's owner acknowledges no write without its peer before the log has
+/// <see cref="DiskOutdated"/> (docs/drbd.md).</summary>
 /// <param name="Disk">Name of the DRBD resource.</param>
 public sealed record DiskGuarded(string Disk, SlotId Slot, LogIndex Token) : ClusterEvent(EventTable.DiskGuarded);
 
 /// <summary>Ends <see cref="DiskGuarded"/>: somebody has changed the options of DRBD.</summary>
 public sealed record DiskUnguarded(string Disk, SlotId Slot, LogIndex Token) : ClusterEvent(EventTable.DiskUnguarded);
 
-/// <summary>A copy of a DRBD resource may lack acknowledged writes from here on. If it is the copy of an owner that is down, the slot is free.</summary>
+/// <summary>A copy of a DRBD resource may lack acknowledged writes from here on. If it is the copy of an owner that is
+/// down, the slot is free.</summary>
 /// <param name="Node">The node that has the copy.</param>
 /// <param name="Slot">File system on the disk.</param>
 public sealed record DiskOutdated(string Disk, NodeId Node, SlotId Slot, LogIndex Token)

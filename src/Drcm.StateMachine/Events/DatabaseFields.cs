@@ -2,7 +2,8 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.StateMachine.Events;
 
-/// <summary>Stored form of what events, states and keep-alives say about databases (<see cref="StoredFields"/>).</summary>
+/// <summary>Stored form of what events, states and keep-alives say about databases
+/// (<see cref="StoredFields"/>).</summary>
 internal static class DatabaseFields
 {
     /// <summary>Stands for null in a field that is never negative.</summary>

@@ -4,8 +4,8 @@ using MessagePack;
 
 namespace Drcm.StateMachine.Events;
 
-/// <summary>The stored form of a canonical text: a string if it is short, otherwise its length and Brotli data. A cluster of ten thousand slots has two
-/// megabytes of text, and one log entry has to hold it.</summary>
+/// <summary>The stored form of a canonical text: a string if it is short, otherwise its length and Brotli data. A
+/// cluster of ten thousand slots has two megabytes of text, and one log entry has to hold it.</summary>
 internal static class DefinitionPacking
 {
     private const int PlainBytesMax = 32 * 1024;

@@ -2,7 +2,8 @@ using Drcm.StateMachine.Configuration.Stored;
 
 namespace Drcm.StateMachine.Events;
 
-/// <summary>Decodes committed configurations. The log, Decide, its provisional state and Apply all decode the same change, so the newest result is kept.</summary>
+/// <summary>Decodes committed configurations. The log, Decide, its provisional state and Apply all decode the same
+/// change, so the newest result is kept.</summary>
 internal static class DefinitionText
 {
     private static volatile Decoded? _newest;
@@ -15,7 +16,8 @@ internal static class DefinitionText
         return decoded.Definition;
     }
 
-    /// <summary>Returns the text unchanged. A node that skipped the configuration of a later release would have another state than the others, without any error.</summary>
+    /// <summary>Returns the text unchanged. A node that skipped the configuration of a later release would have another
+    /// state than the others, without any error.</summary>
     /// <exception cref="CorruptEventException">The text has something that this release does not know.</exception>
     public static string WithoutUnknown(string text) =>
         Decode(text).Problem is { IsOfLaterRelease: true } problem

@@ -28,7 +28,8 @@ public readonly record struct EventAbout(
         return GroupDefinition.NicknameIn(name) is null ? new(new NodeId(name)) : new(Detail: name);
     }
 
-    /// <summary>An incident concerns a slot or a node. Incidents of a row of [CM_ALERTS] or of all voters concern neither.</summary>
+    /// <summary>An incident concerns a slot or a node. Incidents of a row of [CM_ALERTS] or of all voters concern
+    /// neither.</summary>
     internal static EventAbout Incident(string key, string detail)
     {
         var (kind, subject) = IncidentKinds.Split(key);

@@ -3,8 +3,9 @@ using MessagePack;
 
 namespace Drcm.StateMachine.Events;
 
-/// <summary>The stored form of a batch: MessagePack <c>[1, UTC ticks, actor, [[name, [fields], reason, cause], …]]</c>; a cause is there only if the event has
-/// one. A later release may add items at the end of every array; this release skips those that it does not know.</summary>
+/// <summary>The stored form of a batch: MessagePack <c>[1, UTC ticks, actor, [[name, [fields], reason, cause], …]]</c>;
+/// a cause is there only if the event has one. A later release may add items at the end of every array; this release
+/// skips those that it does not know.</summary>
 public static class EventCodec
 {
     private const int FormatVersion = 1;

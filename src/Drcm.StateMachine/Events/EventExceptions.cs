@@ -1,7 +1,7 @@
 namespace Drcm.StateMachine.Events;
 
-/// <summary>The log has something of a later release. The node stops applying entries: if it skipped one, its state would differ from that of other nodes,
-/// without any error.</summary>
+/// <summary>The log has something of a later release. The node stops applying entries: if it skipped one, its state
+/// would differ from that of other nodes, without any error.</summary>
 public sealed class UnknownEventException : Exception
 {
     /// <param name="name">Stored name of an event that is unknown.</param>
@@ -13,7 +13,8 @@ public sealed class UnknownEventException : Exception
     /// <param name="level">The cluster's feature level, greater than <see cref="FeatureLevel.Newest"/>.</param>
     public UnknownEventException(int level)
         : base(
-            $"the cluster has features of level {level}, and this release knows those up to level {FeatureLevel.Newest}: install the release of the other nodes"
+            $"the cluster has features of level {level}, and this release knows those up to level "
+                + $"{FeatureLevel.Newest}: install the release of the other nodes"
         ) => (EventName, Level) = ("features.enabled", level);
 
     /// <summary>Stored name of the event.</summary>

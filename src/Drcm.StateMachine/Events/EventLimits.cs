@@ -1,9 +1,11 @@
 namespace Drcm.StateMachine.Events;
 
-/// <summary>Bounds of the stored form. They are the same for writing and reading, so that everything written can be read back.</summary>
+/// <summary>Bounds of the stored form. They are the same for writing and reading, so that everything written can be
+/// read back.</summary>
 internal static class EventLimits
 {
-    /// <summary>Longest canonical text of a configuration; <see cref="Limits.SlotsMax"/> slots need half of it.</summary>
+    /// <summary>Longest canonical text of a configuration; <see cref="Limits.SlotsMax"/> slots need half of
+    /// it.</summary>
     public const int DefinitionBytesMax = 8 * 1024 * 1024;
 
     /// <summary>The canonical text in packed form: leaves room in one entry of 1 MiB.</summary>
@@ -15,6 +17,7 @@ internal static class EventLimits
     /// <summary>One sentence, and the details it quotes.</summary>
     public const int TextBytesMax = 4096;
 
-    /// <summary>Characters of a reason that a decision writes: <see cref="TextBytesMax"/> with four bytes each.</summary>
+    /// <summary>Characters of a reason that a decision writes: <see cref="TextBytesMax"/> with four bytes
+    /// each.</summary>
     public const int ReasonCharsMax = 1000;
 }

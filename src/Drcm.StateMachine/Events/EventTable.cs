@@ -2,8 +2,9 @@ using System.Collections.Frozen;
 
 namespace Drcm.StateMachine.Events;
 
-/// <summary>Every event, one row each: its stored name, its fields in stored order, what it is about, and the feature level of the first release that knows it.
-/// Rows are added at the end; a name is never changed, removed or reused. Fields are added at an event's end, after <see cref="StoredFields.HasMore"/>.</summary>
+/// <summary>Every event, one row each: its stored name, its fields in stored order, what it is about, and the feature
+/// level of the first release that knows it. Rows are added at the end; a name is never changed, removed or reused.
+/// Fields are added at an event's end, after <see cref="StoredFields.HasMore"/>.</summary>
 internal static class EventTable
 {
     private static readonly List<EventType> Rows = [];

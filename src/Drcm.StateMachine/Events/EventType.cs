@@ -9,7 +9,8 @@ internal abstract class EventType(string name)
 {
     public string Name { get; } = name;
 
-    /// <summary>The first feature level whose releases know the event. In clusters below it, nobody proposes the event.</summary>
+    /// <summary>The first feature level whose releases know the event. In clusters below it, nobody proposes the
+    /// event.</summary>
     public int Level { get; init; } = FeatureLevel.First;
 
     /// <summary>Type of the event's record; for tests.</summary>

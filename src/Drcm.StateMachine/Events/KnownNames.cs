@@ -2,15 +2,17 @@ using System.Buffers.Binary;
 
 namespace Drcm.StateMachine.Events;
 
-/// <summary>Cache of short names that were read before. A million events then do not hold a million copies of a dozen names, and equal names are mostly one
-/// object. Thread-safe: if two threads write to the same place, either name is right.</summary>
+/// <summary>Cache of short names that were read before. A million events then do not hold a million copies of a dozen
+/// names, and equal names are mostly one object. Thread-safe: if two threads write to the same place, either name is
+/// right.</summary>
 internal static class KnownNames
 {
-    /// <summary>Places in the cache: enough for the names of nodes, kinds, events, actors and resources of a large cluster. Two names with the same place
-    /// replace each other.</summary>
+    /// <summary>Places in the cache: enough for the names of nodes, kinds, events, actors and resources of a large
+    /// cluster. Two names with the same place replace each other.</summary>
     private const int Places = 4096;
 
-    /// <summary>Longest name that is kept. Longer ones are rare: incarnations' boot ids, file systems with long sources.</summary>
+    /// <summary>Longest name that is kept. Longer ones are rare: incarnations' boot ids, file systems with long
+    /// sources.</summary>
     private const int BytesMax = 48;
 
     private static readonly string?[] Known = new string?[Places];
@@ -24,7 +26,8 @@ internal static class KnownNames
         if (known is { } former && Ascii.Equals(utf8, former))
             return former;
         var text = TextReading.Strictly(utf8);
-        // Only ASCII is kept, because the comparison above works for ASCII alone. Such a text has as many characters as bytes.
+        // Only ASCII is kept, because the comparison above works for ASCII alone. Such a text has as many characters as
+        // bytes.
         if (text.Length == utf8.Length)
             known = text;
         return text;

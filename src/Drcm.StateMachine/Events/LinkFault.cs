@@ -1,9 +1,11 @@
 namespace Drcm.StateMachine.Events;
 
-/// <summary>Why clients cannot reach the addresses of an interface. Stored as a number: members are added at the end, never reused.</summary>
+/// <summary>Why clients cannot reach the addresses of an interface. Stored as a number: members are added at the end,
+/// never reused.</summary>
 public enum LinkFault
 {
-    /// <summary>The interface has worked for less than 10 s, or failed less than 2 s ago: addresses neither move to it nor leave it.</summary>
+    /// <summary>The interface has worked for less than 10 s, or failed less than 2 s ago: addresses neither move to it
+    /// nor leave it.</summary>
     Unsettled,
 
     NoCarrier,

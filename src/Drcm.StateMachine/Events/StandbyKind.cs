@@ -11,7 +11,8 @@ public enum StandbyKind
     /// <summary>The daemon is shutting down; ends with its next <c>node.started</c>.</summary>
     Shutdown,
 
-    /// <summary>The node has trouble of its own, as with a full disk; ends when it has had none for a while, or with its next <c>node.started</c>.</summary>
+    /// <summary>The node has trouble of its own, as with a full disk; ends when it has had none for a while, or with
+    /// its next <c>node.started</c>.</summary>
     Trouble,
 }
 

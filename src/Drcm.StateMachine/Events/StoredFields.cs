@@ -7,8 +7,9 @@ namespace Drcm.StateMachine.Events;
 /// <param name="value">The value to write; none: the fields are read.</param>
 internal delegate T FieldsOf<T>(ref StoredFields fields, T? value);
 
-/// <summary>Writes or reads the fields of an event or a state in stored order. Each method returns its field, so that one expression (<see cref="EventTable"/>)
-/// works in both directions. While fields are written, the returned values have no meaning.</summary>
+/// <summary>Writes or reads the fields of an event or a state in stored order. Each method returns its field, so that
+/// one expression (<see cref="EventTable"/>) works in both directions. While fields are written, the returned values
+/// have no meaning.</summary>
 internal ref struct StoredFields
 {
     private readonly Direction _direction;
@@ -48,7 +49,8 @@ internal ref struct StoredFields
         return value;
     }
 
-    /// <summary>The damage that an exception of <see cref="MessagePackReader"/> reports; null: it is another exception.</summary>
+    /// <summary>The damage that an exception of <see cref="MessagePackReader"/> reports; null: it is another
+    /// exception.</summary>
     public static string? DamageOf(Exception exception) =>
         exception switch
         {
@@ -60,7 +62,8 @@ internal ref struct StoredFields
             _ => null,
         };
 
-    /// <summary>Skips fields. The reader's own Skip is not used, because nested data must not use up the stack.</summary>
+    /// <summary>Skips fields. The reader's own Skip is not used, because nested data must not use up the
+    /// stack.</summary>
     public static void Skip(ref MessagePackReader reader, long fields)
     {
         for (; fields > 0; fields--)
@@ -80,7 +83,8 @@ internal ref struct StoredFields
         }
     }
 
-    /// <summary>Call this before a field that earlier releases lack. The field is left out as long as it and all fields after it are empty.</summary>
+    /// <summary>Call this before a field that earlier releases lack. The field is left out as long as it and all fields
+    /// after it are empty.</summary>
     public bool HasMore(bool isSet)
     {
         if (_direction != Direction.Count)
@@ -192,7 +196,8 @@ internal ref struct StoredFields
 
     public SlotId Slot(SlotId? slot) => Part(slot.GetValueOrDefault(), static (ref f, s) => f.SlotInPlace(s));
 
-    /// <summary>A slot whose parts are stored as fields of the surrounding array, not as an array of their own.</summary>
+    /// <summary>A slot whose parts are stored as fields of the surrounding array, not as an array of their
+    /// own.</summary>
     public SlotId SlotInPlace(SlotId slot) =>
         new(new ResourceId(Kind(slot.Resource.Kind), Name(slot.Resource.Nickname)), Node(slot.Home));
 

@@ -10,7 +10,8 @@ public readonly record struct CheckResult(ShownText? Why, bool IsEnd = false)
     public static CheckResult Good => default;
 }
 
-/// <summary>Whether one check is good on this node: a single bad look does not make it bad, nor a single good one good again.</summary>
+/// <summary>Whether one check is good on this node: a single bad look does not make it bad, nor a single good one good
+/// again.</summary>
 public sealed class CheckRecord(CheckDefinition check)
 {
     /// <summary>Each new reason is an event in the log. So the time before the next one doubles.</summary>
@@ -36,7 +37,8 @@ public sealed class CheckRecord(CheckDefinition check)
     /// <summary>Why the check is not good; null: it is. The reason is empty until looks have decided.</summary>
     public UnfitReport? Report { get; private set; } = new UnfitReport(check.Name, "");
 
-    /// <summary>The check has failed again and again, so nothing fails back to this node yet; null: it has not.</summary>
+    /// <summary>The check has failed again and again, so nothing fails back to this node yet; null: it has
+    /// not.</summary>
     public UnfitReport? Unsteady { get; private set; }
 
     /// <summary>One of the two newest looks has contradicted <see cref="Report"/>. The second one counts because
@@ -78,7 +80,8 @@ public sealed class CheckRecord(CheckDefinition check)
         return before != (Report, Unsteady);
     }
 
-    /// <summary>The record of the same check after a change of its row: what is known stays, if the row still means the same thing.</summary>
+    /// <summary>The record of the same check after a change of its row: what is known stays, if the row still means the
+    /// same thing.</summary>
     public CheckRecord For(CheckDefinition row) =>
         row.Target != Check.Target ? new CheckRecord(row) : new CheckRecord(row) { Report = Report };
 

@@ -2,7 +2,8 @@ using Drcm.StateMachine.Commands;
 
 namespace Drcm.StateMachine.Nodes;
 
-/// <summary>Commands of operators that wait for the leader. It decides one at a time, and answers when the result is known.</summary>
+/// <summary>Commands of operators that wait for the leader. It decides one at a time, and answers when the result is
+/// known.</summary>
 internal sealed class CommandQueue(INodeEffects effects)
 {
     /// <summary>How often a command is decided again because the state has changed in the meantime.</summary>
@@ -28,10 +29,12 @@ internal sealed class CommandQueue(INodeEffects effects)
             _waiting.AddLast(new Waiting(id, actor, command, 1));
     }
 
-    /// <returns>The decision on the next command that changes something, to be proposed now; null: none waits.</returns>
+    /// <returns>The decision on the next command that changes something, to be proposed now; null: none
+    /// waits.</returns>
     public (Decision Decision, string Actor)? Take(Func<Waiting, Decision> decide)
     {
-        // The answer to the previous proposal may be lost. A new decision is made now, and the result of the old proposal stays unknown.
+        // The answer to the previous proposal may be lost. A new decision is made now, and the result of the old
+        // proposal stays unknown.
         End(ProposalFate.Unknown, LogIndex.None);
         while (_waiting.First is { Value: var next })
         {

@@ -4,10 +4,12 @@ using Drcm.StateMachine.State.Rules;
 
 namespace Drcm.StateMachine.Nodes;
 
-/// <summary>Keeps keep-alives small although the reasons for databases are long: they go to the log one after the other.</summary>
+/// <summary>Keeps keep-alives small although the reasons for databases are long: they go to the log one after the
+/// other.</summary>
 internal static class DatabaseReasons
 {
-    /// <summary>All findings, but only one with its reason. One that the log lacks comes before one whose reason has changed.</summary>
+    /// <summary>All findings, but only one with its reason. One that the log lacks comes before one whose reason has
+    /// changed.</summary>
     /// <param name="known">This node in the log.</param>
     public static ImmutableArray<UnfitReport> ToSend(ImmutableArray<UnfitReport> found, NodeState? known)
     {

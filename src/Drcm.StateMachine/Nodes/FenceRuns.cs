@@ -8,21 +8,22 @@ using Drcm.StateMachine.State.Rules;
 
 namespace Drcm.StateMachine.Nodes;
 
-/// <summary>Runs this node's fence agents, one at a time, with the agent that its configuration names. Only the log records the result: a new leader that finds
-/// no <c>node.fenced</c> there starts over.</summary>
+/// <summary>Runs this node's fence agents, one at a time, with the agent that its configuration names. Only the log
+/// records the result: a new leader that finds no <c>node.fenced</c> there starts over.</summary>
 internal sealed class FenceRuns(LeaseView view, INodeEffects effects, PairCore pair, TimeSpan beganAt)
 {
     private static readonly TimeSpan Hour = TimeSpan.FromHours(1);
 
-    /// <summary>Additional wait of the node with the greater name, so that the two nodes of a pair do not switch each other off at the same time. Longer
-    /// than an agent usually needs.</summary>
+    /// <summary>Additional wait of the node with the greater name, so that the two nodes of a pair do not switch each
+    /// other off at the same time. Longer than an agent usually needs.</summary>
     private static readonly TimeSpan PeerHeadStart = TimeSpan.FromSeconds(10);
 
     private readonly SortedDictionary<NodeId, FailedRuns> _failed = [];
     private readonly Queue<(NodeId Node, TimeSpan At)> _reached = new();
     private FenceStep? _running;
 
-    /// <summary>Since when this node has been fencing the other node of a pair without a majority; null: it is not.</summary>
+    /// <summary>Since when this node has been fencing the other node of a pair without a majority; null: it is
+    /// not.</summary>
     private TimeSpan? _peerFencedFrom;
 
     /// <param name="Count">Number of failures in a row.</param>
@@ -87,7 +88,8 @@ internal sealed class FenceRuns(LeaseView view, INodeEffects effects, PairCore p
     /// <summary>Attempts that are running, or that have failed without a success since.</summary>
     public ImmutableSortedDictionary<NodeId, FenceTries> TriesAt(TimeSpan now)
     {
-        // If the other node of a pair is confirmed as off, earlier failures only determine the pause before the next attempt.
+        // If the other node of a pair is confirmed as off, earlier failures only determine the pause before the next
+        // attempt.
         var failed = _failed.Where(t => !pair.IsConfirmed || t.Key != pair.Peer);
         var tries = failed.ToImmutableSortedDictionary(
             t => t.Key,
@@ -110,11 +112,12 @@ internal sealed class FenceRuns(LeaseView view, INodeEffects effects, PairCore p
         return _reached.CountBy(r => r.Node).ToImmutableSortedDictionary();
     }
 
-    /// <summary>For two nodes without an arbitrator (<c>arbitration_ip = none</c>) that can switch each other off: the success of a fence agent replaces the
-    /// arbitrator (T4). If an arbitrator is configured and does not answer, no node is fenced: this node may be the one that is cut off, while the other node
-    /// serves.</summary>
-    /// <remarks>Runs only when nothing exclusive may run here any more, so that a node that loses the race has released. Also, this run must have worked
-    /// together with the other node, or already continue alone: a node that was fenced and restarts fences nobody.</remarks>
+    /// <summary>For two nodes without an arbitrator (<c>arbitration_ip = none</c>) that can switch each other off: the
+    /// success of a fence agent replaces the arbitrator (T4). If an arbitrator is configured and does not answer, no
+    /// node is fenced: this node may be the one that is cut off, while the other node serves.</summary>
+    /// <remarks>Runs only when nothing exclusive may run here any more, so that a node that loses the race has
+    /// released. Also, this run must have worked together with the other node, or already continue alone: a node that
+    /// was fenced and restarts fences nobody.</remarks>
     /// <param name="isStaying">This node is not leaving, has no trouble, and is not changing its generation.</param>
     public void FencePeer(TimeSpan now, ClusterState state, NodeId peer, bool isStaying)
     {
@@ -142,12 +145,13 @@ internal sealed class FenceRuns(LeaseView view, INodeEffects effects, PairCore p
         if (InLastHour(now).GetValueOrDefault(peer) >= FenceNodes.PerHourMax)
             return;
         var reason =
-            $"no message from {peer} for {Words.Seconds(silentFor)}, and there is no arbitrator: fencing it with {agent.Agent} (off)";
+            $"no message from {peer} for {Words.Seconds(silentFor)}, and there is no arbitrator: "
+                + $"fencing it with {agent.Agent} (off)";
         Begin(new FenceStep(peer, agent, reason), peerFencedFrom: now);
     }
 
-    /// <summary>The host answers although it was reported as off. For a fence agent, this is a failure like any other, and the next attempt
-    /// waits.</summary>
+    /// <summary>The host answers although it was reported as off. For a fence agent, this is a failure like any other,
+    /// and the next attempt waits.</summary>
     public void Contradict(TimeSpan now, NodeId peer)
     {
         Fail(now, peer, $"{peer} answers, although {pair.ConfirmedBy} reports that it is off");
@@ -170,7 +174,8 @@ internal sealed class FenceRuns(LeaseView view, INodeEffects effects, PairCore p
             return null;
         var silence = now - heardAt;
         return silence < view.PaceWith(step.Node) * 2 && !step.Agent.Reboots
-            ? $"the agent reports success, but a message from {step.Node} arrived {silence.TotalMilliseconds:0} ms ago; correct its fence line"
+            ? $"the agent reports success, but a message from {step.Node} arrived {silence.TotalMilliseconds:0} ms "
+                + "ago; correct its fence line"
             : null;
     }
 

@@ -4,7 +4,8 @@ using Drcm.StateMachine.State;
 
 namespace Drcm.StateMachine.Nodes;
 
-/// <summary>Changes this node's generation (T5): the node starts a new one, alone or by an operator's command, or adopts the newer one of another node.</summary>
+/// <summary>Changes this node's generation (T5): the node starts a new one, alone or by an operator's command, or
+/// adopts the newer one of another node.</summary>
 internal sealed class GenerationChange(NodeCoreOptions options, INodeEffects effects, LeaseCore lease)
 {
     /// <summary>Pause before the next try when a generation could not be started.</summary>
@@ -58,7 +59,8 @@ internal sealed class GenerationChange(NodeCoreOptions options, INodeEffects eff
             )
         )
             effects.Note(
-                $"alone from here on, in generation {lease.View.Generation}; resources start after one more check of the network"
+                $"alone from here on, in generation {lease.View.Generation}; resources start after one more "
+                    + "check of the network"
             );
     }
 

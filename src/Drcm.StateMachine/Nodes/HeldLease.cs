@@ -6,7 +6,8 @@ using Drcm.StateMachine.State;
 
 namespace Drcm.StateMachine.Nodes;
 
-/// <summary>The time until which this node may hold exclusive resources, for the guard and the deadline timer. They act if the daemon does not (O16, O17).</summary>
+/// <summary>The time until which this node may hold exclusive resources, for the guard and the deadline timer. They act
+/// if the daemon does not (O16, O17).</summary>
 internal sealed class HeldLease(
     NodeCoreOptions options,
     LeaseView view,
@@ -21,8 +22,8 @@ internal sealed class HeldLease(
     private GuardOrder _order = GuardOrder.None;
     private bool _hasSlots;
 
-    /// <summary>The later end of two leases: this run's own, and the one inherited from the previous incarnation. Resources that the previous incarnation left
-    /// may be kept until then.</summary>
+    /// <summary>The later end of two leases: this run's own, and the one inherited from the previous incarnation.
+    /// Resources that the previous incarnation left may be kept until then.</summary>
     public TimeSpan? End
     {
         get
@@ -35,8 +36,8 @@ internal sealed class HeldLease(
     /// <summary>Ends the lease that was inherited from the previous incarnation.</summary>
     public void EndInherited() => _inheritedEnd = null;
 
-    /// <summary>O8 for the inherited lease: it ends if a voter has expired this node or has it as down. (An old epoch does not end it, because this incarnation
-    /// may still be reading the log.)</summary>
+    /// <summary>O8 for the inherited lease: it ends if a voter has expired this node or has it as down. (An old epoch
+    /// does not end it, because this incarnation may still be reading the log.)</summary>
     public void Hear(AnswerMessage answer)
     {
         if (
@@ -57,7 +58,8 @@ internal sealed class HeldLease(
         effects.LeaseMoved(_announcedEnd);
     }
 
-    /// <summary>Passes the deadline to the guard and the deadline timer. It moves with the lease. If the lease is given up before its end, the deadline is earlier.</summary>
+    /// <summary>Passes the deadline to the guard and the deadline timer. It moves with the lease. If the lease is given
+    /// up before its end, the deadline is earlier.</summary>
     public void GiveOrder(TimeSpan now)
     {
         var deadline = End is { } end ? DeadlineOf(end) : GivenUp(now);
@@ -71,8 +73,8 @@ internal sealed class HeldLease(
         effects.GiveOrder(order);
     }
 
-    /// <summary>A lease that had ended before this run began gets no new release time. If S is longer now, the gate would otherwise reopen an address that
-    /// another node has.</summary>
+    /// <summary>A lease that had ended before this run began gets no new release time. If S is longer now, the gate
+    /// would otherwise reopen an address that another node has.</summary>
     private TimeSpan DeadlineOf(TimeSpan leaseEnd) =>
         leaseEnd <= beganAt ? leaseEnd : ReleaseSchedule.Deadline(leaseEnd, view.Timing.StopBudget);
 

@@ -6,7 +6,8 @@ using Drcm.StateMachine.State;
 
 namespace Drcm.StateMachine.Nodes;
 
-/// <summary>The leader's part of a node: it decides which events come next and appends them, one proposal at a time.</summary>
+/// <summary>The leader's part of a node: it decides which events come next and appends them, one proposal at a
+/// time.</summary>
 internal sealed class Leader(
     NodeCoreOptions options,
     INodeEffects effects,
@@ -17,13 +18,16 @@ internal sealed class Leader(
     Func<Command, Decision> decide
 )
 {
-    /// <summary>A proposal whose fate is unknown is decided again after this long; the expected version keeps it from taking effect twice.</summary>
+    /// <summary>A proposal whose fate is unknown is decided again after this long; the expected version keeps it from
+    /// taking effect twice.</summary>
     private static readonly TimeSpan ProposalTimeout = TimeSpan.FromSeconds(1);
 
-    /// <summary>Pause after a proposal without effect, so that a log engine that refuses proposals does not keep the processor busy.</summary>
+    /// <summary>Pause after a proposal without effect, so that a log engine that refuses proposals does not keep the
+    /// processor busy.</summary>
     private static readonly TimeSpan ProposalPause = TimeSpan.FromMilliseconds(20);
 
-    /// <summary>Pause between two decisions while nothing happens. Some decisions wait for time alone, for example a failback.</summary>
+    /// <summary>Pause between two decisions while nothing happens. Some decisions wait for time alone, for example a
+    /// failback.</summary>
     private static readonly TimeSpan RestTime = TimeSpan.FromSeconds(1);
 
     /// <summary>In a large cluster, news is collected for this long for each node. A decision after each message would
@@ -42,8 +46,8 @@ internal sealed class Leader(
     private TimeSpan _collectsUntil;
     private (LogIndex After, string Actor)? _proposal;
 
-    /// <summary>What this leader's fence agents did, until it is in the log. Decided together with what follows from it, because each entry costs the
-    /// takeover a write to the disks of a majority.</summary>
+    /// <summary>What this leader's fence agents did, until it is in the log. Decided together with what follows from
+    /// it, because each entry costs the takeover a write to the disks of a majority.</summary>
     private readonly List<Command> _fenceReports = [];
 
     /// <summary>How many of them the proposal contains.</summary>
@@ -93,8 +97,10 @@ internal sealed class Leader(
             fencing.Forget(node);
     }
 
-    /// <summary>An entry was committed. Its command is answered now, because the engine's own answer is lost if a new generation of the log begins at the same moment.</summary>
-    /// <param name="after">Version of the projection before the entry. A proposal only takes effect directly after the version that it names.</param>
+    /// <summary>An entry was committed. Its command is answered now, because the engine's own answer is lost if a new
+    /// generation of the log begins at the same moment.</summary>
+    /// <param name="after">Version of the projection before the entry. A proposal only takes effect directly after the
+    /// version that it names.</param>
     public void Committed(LogIndex after, LogIndex index, string actor)
     {
         if (_proposal != (after, actor))
@@ -162,8 +168,9 @@ internal sealed class Leader(
         if (lease.View.IsLarge)
             _collectsUntil = now + (CollectingPerNode * _state.Definition.Nodes.Length);
         var decision = decide(new Observe(View(now)));
-        // Only with a lease: without one there may be another leader, and the node may be back in its log. The agent runs while the node's death is still being
-        // written: a majority has stopped renewing its lease, so nothing can change the decision.
+        // Only with a lease: without one there may be another leader, and the node may be back in its log. The agent
+        // runs while the node's death is still being written: a majority has stopped renewing its lease, so nothing can
+        // change the decision.
         if (decision.FenceStep is { } fence && !fencing.IsRunning && pair.MayStart(now))
             fencing.Begin(fence);
         if (Propose(now, decision, _actor))

@@ -4,11 +4,12 @@ using Drcm.StateMachine.State;
 
 namespace Drcm.StateMachine.Nodes;
 
-/// <summary>How long the conditions have lasted that some decisions wait for. Each leader counts from the moment when it first saw the condition, which is
-/// never before the log contained it.</summary>
+/// <summary>How long the conditions have lasted that some decisions wait for. Each leader counts from the moment when
+/// it first saw the condition, which is never before the log contained it.</summary>
 internal sealed class LeaderClocks
 {
-    /// <summary>Failure counts are forgotten after this long without a new failure (docs/internals/architecture.md, Resources and slots).</summary>
+    /// <summary>Failure counts are forgotten after this long without a new failure (docs/internals/architecture.md,
+    /// Resources and slots).</summary>
     private static readonly TimeSpan FailureExpiry = TimeSpan.FromMinutes(10);
 
     private readonly SortedDictionary<NodeId, TimeSpan> _up = [];
@@ -65,7 +66,8 @@ internal sealed class LeaderClocks
     public ImmutableArray<(SlotId Slot, NodeId Node)> ExpiredFailures(TimeSpan now) =>
         [.. _failures.Where(p => now - p.Value >= FailureExpiry).Select(p => (p.Key.Slot, p.Key.Node))];
 
-    /// <summary>Counts how long interfaces and checks have been good again. The log's state has each of them at most once, which bounds their number.</summary>
+    /// <summary>Counts how long interfaces and checks have been good again. The log's state has each of them at most
+    /// once, which bounds their number.</summary>
     private void FollowMended(TimeSpan now, ClusterState state)
     {
         ImmutableArray<(NodeId Node, string What)> bad =

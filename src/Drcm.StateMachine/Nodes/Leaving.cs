@@ -7,7 +7,8 @@ using Drcm.StateMachine.State.Rules;
 
 namespace Drcm.StateMachine.Nodes;
 
-/// <summary>Orderly shutdown: the node hands over slots that others can take, stops the resources that no setting keeps, and then exits.</summary>
+/// <summary>Orderly shutdown: the node hands over slots that others can take, stops the resources that no setting
+/// keeps, and then exits.</summary>
 internal sealed class Leaving(
     NodeCoreOptions options,
     INodeEffects effects,
@@ -16,13 +17,14 @@ internal sealed class Leaving(
     Reconciler reconciler
 )
 {
-    /// <summary>If no other node takes a slot for this long, in units of D, the node stops its resources itself. Without a lease there is no majority
-    /// either, and one D is enough.</summary>
+    /// <summary>If no other node takes a slot for this long, in units of D, the node stops its resources itself.
+    /// Without a lease there is no majority either, and one D is enough.</summary>
     private const int HandoverTimeout = 4;
 
     private TimeSpan _progressAt;
 
-    /// <summary>Stops that had failed before. Waiting for them would only delay a restart, during which the addresses are down.</summary>
+    /// <summary>Stops that had failed before. Waiting for them would only delay a restart, during which the addresses
+    /// are down.</summary>
     private ImmutableArray<ResourceId> _unstopped = [];
 
     private bool _hasToldStuck;
@@ -87,7 +89,8 @@ internal sealed class Leaving(
         if (!isReleased && !(isStuck && rest < TimeSpan.Zero))
             return;
         _lastVersion ??= state.Version;
-        // If a leader left at once, the other nodes would learn of their new resources only from the next leader, an election later.
+        // If a leader left at once, the other nodes would learn of their new resources only from the next leader, an
+        // election later.
         if (isLeading && !IsReadByOthers(now, _lastVersion.Value) && now - _progressAt <= DeadAfter(state))
             return;
         _isOver = true;

@@ -2,7 +2,8 @@ using Drcm.StateMachine.Commands;
 
 namespace Drcm.StateMachine.Nodes;
 
-/// <summary>The leader's changes of the log's members: one at a time, each decided after the previous one is complete.</summary>
+/// <summary>The leader's changes of the log's members: one at a time, each decided after the previous one is
+/// complete.</summary>
 internal sealed class MemberChanges(INodeEffects effects)
 {
     private static readonly TimeSpan PauseMin = TimeSpan.FromMilliseconds(500);

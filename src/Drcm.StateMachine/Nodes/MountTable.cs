@@ -4,7 +4,8 @@ using Drcm.StateMachine.State;
 
 namespace Drcm.StateMachine.Nodes;
 
-/// <summary>Exclusive file systems that were mounted here without drcm. They are left alone, and the leader lets no other node mount them.</summary>
+/// <summary>Exclusive file systems that were mounted here without drcm. They are left alone, and the leader lets no
+/// other node mount them.</summary>
 /// <param name="isRead">False: this daemon does not look for mounts.</param>
 internal sealed class MountTable(bool isRead, Reconciler reconciler)
 {
@@ -35,7 +36,8 @@ internal sealed class MountTable(bool isRead, Reconciler reconciler)
         _filesystems = [.. mounts.Select(m => m.Filesystem).Distinct()];
     }
 
-    /// <summary>Exclusive file systems that are or may be mounted here. Until the table of mounts has been read for the newest configuration, that is all of them.</summary>
+    /// <summary>Exclusive file systems that are or may be mounted here. Until the table of mounts has been read for the
+    /// newest configuration, that is all of them.</summary>
     public ImmutableArray<ResourceId> Mounted(ClusterState state) =>
         SeenFor >= state.ConfiguredAt || state.Definition is not { } definition
             ? _filesystems

@@ -9,11 +9,12 @@ using Drcm.StateMachine.State.Rules;
 
 namespace Drcm.StateMachine.Nodes;
 
-/// <content>The other inputs. <see cref="Take"/> passes each to the parts that it concerns, and lets all of them act.</content>
+/// <content>The other inputs. <see cref="Take"/> passes each to the parts that it concerns, and lets all of them
+/// act.</content>
 public partial class NodeCore
 {
-    /// <summary>A message that is signed with a key which the cluster has replaced: from a lost host, or a stranger. It may be refused, and has no other
-    /// effect.</summary>
+    /// <summary>A message that is signed with a key which the cluster has replaced: from a lost host, or a stranger. It
+    /// may be refused, and has no other effect.</summary>
     public void ReceiveOfOldKey(TimeSpan now, Message message)
     {
         if (_lease.RefusalOf(now, message, isOfOldKey: true, _leaseOutputs) is { } refusal)
@@ -46,9 +47,9 @@ public partial class NodeCore
             _leader.Follow(now, State);
         });
 
-    /// <summary>A snapshot replaces entries that the log no longer has, and with them the whole projection. The other parts work from the state, not from
-    /// single events. So resources that this node no longer owns are released, and its own introduction counts even if only the snapshot contains it (O9, O10,
-    /// O13).</summary>
+    /// <summary>A snapshot replaces entries that the log no longer has, and with them the whole projection. The other
+    /// parts work from the state, not from single events. So resources that this node no longer owns are released, and
+    /// its own introduction counts even if only the snapshot contains it (O9, O10, O13).</summary>
     /// <param name="state">Changes nothing unless it is newer than <see cref="State"/>.</param>
     public void Restored(TimeSpan now, ClusterState state)
     {
@@ -64,7 +65,8 @@ public partial class NodeCore
         });
     }
 
-    /// <summary>Everything that was committed before this daemon's start has been applied, so the projection is no longer history.</summary>
+    /// <summary>Everything that was committed before this daemon's start has been applied, so the projection is no
+    /// longer history.</summary>
     public void UpToDate(TimeSpan now) => Take(now, () => _file.UpToDate(State));
 
     /// <summary>Another node has answered that the cluster does not have this one at that index (O22). The node
@@ -81,7 +83,8 @@ public partial class NodeCore
         return isNews ? at : null;
     }
 
-    /// <summary>Digest of this node's own cm.cfg, as stored after the newest <see cref="INodeEffects.ConfigurationInForce"/>.</summary>
+    /// <summary>Digest of this node's own cm.cfg, as stored after the newest
+    /// <see cref="INodeEffects.ConfigurationInForce"/>.</summary>
     public void OwnFile(TimeSpan now, string configDigest) => Take(now, () => _file.Kept(State, configDigest));
 
     public void PromiseStored(TimeSpan now, long writeId) => Take(now, () =>
@@ -94,8 +97,10 @@ public partial class NodeCore
 
     public void ActionDone(TimeSpan now, ActionResult result) => ActionsDone(now, [result], []);
 
-    /// <summary>Results of all actions that have ended by now. They are one input, because with hundreds of addresses a separate step for each would take too long.</summary>
-    /// <param name="crontabs">Missed and interrupted runs of crontabs, reported in the same keep-alive as the results.</param>
+    /// <summary>Results of all actions that have ended by now. They are one input, because with hundreds of addresses a
+    /// separate step for each would take too long.</summary>
+    /// <param name="crontabs">Missed and interrupted runs of crontabs, reported in the same keep-alive as the
+    /// results.</param>
     public void ActionsDone(TimeSpan now, IReadOnlyList<ActionResult> results, IReadOnlyList<CrontabReport> crontabs) =>
         Take(now, () =>
         {
@@ -128,7 +133,8 @@ public partial class NodeCore
             Take(now, () => { });
     }
 
-    /// <summary>The daemon has to end (SIGTERM): a planned handover. Ends with <see cref="INodeEffects.Leave"/>.</summary>
+    /// <summary>The daemon has to end (SIGTERM): a planned handover. Ends with
+    /// <see cref="INodeEffects.Leave"/>.</summary>
     /// <param name="isOfHost">The host shuts down as well.</param>
     public void Shutdown(TimeSpan now, bool isOfHost = false)
     {
@@ -137,8 +143,10 @@ public partial class NodeCore
         Take(now, () => _leaving.Begin(now, isOfHost));
     }
 
-    /// <summary>This node has gained or lost leadership. Call it only after everything committed before was passed to <see cref="Committed"/>.</summary>
-    /// <param name="leader">The present leader, if known. It receives this node's reports even if it is no voter.</param>
+    /// <summary>This node has gained or lost leadership. Call it only after everything committed before was passed to
+    /// <see cref="Committed"/>.</summary>
+    /// <param name="leader">The present leader, if known. It receives this node's reports even if it is no
+    /// voter.</param>
     public void LeadershipChanged(TimeSpan now, bool isLeading, NodeId? leader = null)
     {
         _lease.LeaderHint = leader;
@@ -152,7 +160,8 @@ public partial class NodeCore
         Take(now, () => _leader.Submit(id, actor, command));
 
     /// <summary>Result of the newest <see cref="INodeEffects.Propose"/>.</summary>
-    /// <param name="fate">After any result except <see cref="ProposalFate.Committed"/>, the next decision finds out what is in force.</param>
+    /// <param name="fate">After any result except <see cref="ProposalFate.Committed"/>, the next decision finds out
+    /// what is in force.</param>
     public void ProposalEnded(TimeSpan now, ProposalFate fate, LogIndex index) =>
         Take(now, () => _leader.ProposalEnded(now, fate, index));
 
@@ -186,8 +195,8 @@ public partial class NodeCore
                 _fencing.Contradict(now, peer);
         });
 
-    /// <summary>An operator confirms that the other node of the pair is switched off (T4). This replaces the arbitrator until a message from that node
-    /// arrives.</summary>
+    /// <summary>An operator confirms that the other node of the pair is switched off (T4). This replaces the arbitrator
+    /// until a message from that node arrives.</summary>
     /// <returns>Null: done. Otherwise the reason of the refusal.</returns>
     /// <param name="by">The operator and the reason given.</param>
     public string? ConfirmPeerDown(TimeSpan now, NodeId node, string by = "an operator")
@@ -200,19 +209,22 @@ public partial class NodeCore
         if (_lease.View.VoiceAt(node) is { } at && now - at < _lease.View.Timing.DeadAfter)
             return $"{node} is reachable: it may still act; switch it off, then confirm";
         if (_originals.Seen.Contains(node))
-            return $"{node} still runs the DataReel Cluster Manager: stop it there (systemctl stop drcm_server), then confirm";
+            return $"{node} still runs the DataReel Cluster Manager: stop it there (systemctl stop drcm_server), "
+                + "then confirm";
         Take(now, () =>
         {
             _pair.Vouch(by);
             _leader.LookAgain();
             _effects.Note(
-                $"{by} confirmed that {node} is switched off: this node continues alone unless a message from {node} arrives"
+                $"{by} confirmed that {node} is switched off: this node continues alone unless a message "
+                    + $"from {node} arrives"
             );
         });
         return null;
     }
 
-    /// <summary>Recovers the cluster: the remaining nodes continue from this node's log. Ends with <see cref="INodeEffects.Answer"/>.</summary>
+    /// <summary>Recovers the cluster: the remaining nodes continue from this node's log. Ends with
+    /// <see cref="INodeEffects.Answer"/>.</summary>
     public void Recover(TimeSpan now, long id, RecoveryOrder order)
     {
         if (RecoveryRules.Refuse(RecoveryAt(now), order) is { } whyNot)

@@ -28,7 +28,8 @@ public partial class NodeCore
     /// <summary>Lost and remaining nodes, and whether an operator may let the rest continue.</summary>
     public RecoveryOutlook RecoveryAt(TimeSpan now) => _recovery.OutlookAt(now, State, IsRemoved);
 
-    /// <summary>The other node of a pair in which either node may continue alone; null: there is no such pair.</summary>
+    /// <summary>The other node of a pair in which either node may continue alone; null: there is no such
+    /// pair.</summary>
     public NodeId? Peer => _pair.Peer;
 
     /// <summary>Floating addresses that the other node of the pair holds according to the log.</summary>
@@ -66,7 +67,8 @@ public partial class NodeCore
             && spool != known;
     }
 
-    /// <summary>The input of the decisions on this node: complete on the leader, elsewhere only the received reports.</summary>
+    /// <summary>The input of the decisions on this node: complete on the leader, elsewhere only the received
+    /// reports.</summary>
     public LeaderView Seen(TimeSpan now) =>
         IsLeading
             ? _leader.View(now)

@@ -10,9 +10,11 @@ using Drcm.StateMachine.State.Rules;
 
 namespace Drcm.StateMachine.Nodes;
 
-/// <summary>All decisions of one node: the lease core, the projection, the reconciler and, while it leads, the leader's part. Pure and single-threaded: inputs
-/// are method calls, results go to <see cref="INodeEffects"/>, and time is an input. The daemon and the simulator use the same class.</summary>
-/// <remarks>Each concern is a class of its own. An input is passed to the classes that it concerns; then <see cref="Settle"/> lets all of them act.</remarks>
+/// <summary>All decisions of one node: the lease core, the projection, the reconciler and, while it leads, the leader's
+/// part. Pure and single-threaded: inputs are method calls, results go to <see cref="INodeEffects"/>, and time is an
+/// input. The daemon and the simulator use the same class.</summary>
+/// <remarks>Each concern is a class of its own. An input is passed to the classes that it concerns; then
+/// <see cref="Settle"/> lets all of them act.</remarks>
 public partial class NodeCore
 {
     private readonly NodeCoreOptions _options;
@@ -78,7 +80,8 @@ public partial class NodeCore
         _leaving = new Leaving(options, effects, lease, pair, reconciler);
     }
 
-    /// <summary>The projection: the state of the cluster according to the log entries that this node has applied.</summary>
+    /// <summary>The projection: the state of the cluster according to the log entries that this node has
+    /// applied.</summary>
     public ClusterState State { get; private set; } = ClusterState.Empty;
 
     /// <summary>How <see cref="State"/> violates the <see cref="Invariants"/>; null: it does not.</summary>
@@ -95,7 +98,8 @@ public partial class NodeCore
     /// <summary>When <see cref="Tick"/> is due if there is no other input before.</summary>
     public TimeSpan NextWake { get; private set; }
 
-    /// <summary>Call this at least once in every interval, after all waiting messages were passed to <see cref="Receive"/> (O20).</summary>
+    /// <summary>Call this at least once in every interval, after all waiting messages were passed to
+    /// <see cref="Receive"/> (O20).</summary>
     public void Tick(TimeSpan now) => Take(now, () =>
         {
             _pair.Tick(now);
@@ -133,7 +137,8 @@ public partial class NodeCore
             }
         });
 
-    /// <summary>Every input goes through here: what a pause has made unsafe comes before it, and the steps that follow from it come after it.</summary>
+    /// <summary>Every input goes through here: what a pause has made unsafe comes before it, and the steps that follow
+    /// from it come after it.</summary>
     private void Take(TimeSpan now, Action input)
     {
         ReleaseAfterPause(now);
@@ -165,7 +170,8 @@ public partial class NodeCore
         );
     }
 
-    /// <summary>Steps of a node that may continue alone as one of a pair. In any cluster, it also gives way to a newer history.</summary>
+    /// <summary>Steps of a node that may continue alone as one of a pair. In any cluster, it also gives way to a newer
+    /// history.</summary>
     private void StepPair(TimeSpan now)
     {
         _pair.Step(now, IsPeerJoining);
@@ -203,8 +209,8 @@ public partial class NodeCore
 
     private protected virtual Generation? NewerHistory => _lease.View.Histories.Newer;
 
-    /// <summary>A node that has stepped down still leads its own log until it has copied the other one. A promotion there would acknowledge rows that are
-    /// then set aside.</summary>
+    /// <summary>A node that has stepped down still leads its own log until it has copied the other one. A promotion
+    /// there would acknowledge rows that are then set aside.</summary>
     private Decision DecideInOwnHistory(Command command) =>
         NewerHistory is { } newer
             ? new Decision(
@@ -212,7 +218,8 @@ public partial class NodeCore
                 [
                     new Refusal(
                         RefusalCode.NotYet,
-                        $"{newer.Owner} has begun a newer history of the cluster; this node joins it when it reaches {newer.Owner}"
+                        $"{newer.Owner} has begun a newer history of the cluster; this node joins it when it "
+                            + $"reaches {newer.Owner}"
                     ),
                 ]
             )
@@ -251,7 +258,8 @@ public partial class NodeCore
             _generations.TakeOver(newer);
     }
 
-    /// <summary>What keeps this node from continuing alone, including its own plans. Obstacles that may last come first, because people read the result.</summary>
+    /// <summary>What keeps this node from continuing alone, including its own plans. Obstacles that may last come
+    /// first, because people read the result.</summary>
     private SoloObstacle ObstacleAt(TimeSpan now)
     {
         if (_generations.MustWait(now))
@@ -267,8 +275,8 @@ public partial class NodeCore
 
     private void Reconcile(TimeSpan now)
     {
-        // The order is given twice. Before the step: no start begins under an order that is older than its lease. After the step: the order shows whether a
-        // start or monitor of something exclusive is still running.
+        // The order is given twice. Before the step: no start begins under an order that is older than its lease. After
+        // the step: the order shows whether a start or monitor of something exclusive is still running.
         _held.GiveOrder(now);
         var isDiscarded = _lease.View.Histories.IsDiscarded;
         var input = new ReconcilerInput(
@@ -346,14 +354,15 @@ public partial class NodeCore
         _leaseOutputs.Clear();
     }
 
-    /// <summary>O20: after a pause longer than the lease, exclusive resources are released first. The lease has ended by now, and the reconciler acts on that
-    /// before any message that waited during the pause is read.</summary>
+    /// <summary>O20: after a pause longer than the lease, exclusive resources are released first. The lease has ended
+    /// by now, and the reconciler acts on that before any message that waited during the pause is read.</summary>
     private void ReleaseAfterPause(TimeSpan now)
     {
         if (_lastStep is { } last && State.Definition is { } definition && now - last > definition.Timing.Lease)
         {
             _effects.Note(
-                $"paused for {(now - last).TotalSeconds:0.0} s, longer than the lease: releasing exclusive resources first"
+                $"paused for {(now - last).TotalSeconds:0.0} s, longer than the lease: "
+                    + "releasing exclusive resources first"
             );
             Reconcile(now);
         }

@@ -20,8 +20,8 @@ internal static class NodeReports
         && a.Databases.AsSpan().SequenceEqual(b.Databases.AsSpan())
         && a.Disks.AsSpan().SequenceEqual(b.Disks.AsSpan());
 
-    /// <summary>Whether the report has to be sent at once. What the log has, the WAL positions of databases that run and the
-    /// progress of DRBD travel in keep-alives that are due anyway.</summary>
+    /// <summary>Whether the report has to be sent at once. What the log has, the WAL positions of databases that run
+    /// and the progress of DRBD travel in keep-alives that are due anyway.</summary>
     public static bool IsUrgent(NodeReport former, NodeReport report) =>
         !AreEqual(Settled(former) with { Applied = report.Applied }, Settled(report));
 

@@ -38,7 +38,8 @@ public sealed record NodeSnapshot(
     /// <summary>What runs without drcm, also by the reports that this node has received.</summary>
     public Outsiders Outsiders { get; init; } = new(State, LeaderView.Blind);
 
-    /// <summary>Generation of a cluster that was recovered without this node's spool; the first generation means none.</summary>
+    /// <summary>Generation of a cluster that was recovered without this node's spool; the first generation means
+    /// none.</summary>
     public Generation DiscardedIn { get; init; }
 
     /// <summary>Nodes that are refused permanently, and the time since the newest keep-alive of each.</summary>

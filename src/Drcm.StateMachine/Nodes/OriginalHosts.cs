@@ -3,14 +3,15 @@ using Drcm.StateMachine.State;
 
 namespace Drcm.StateMachine.Nodes;
 
-/// <summary>Hosts of the cluster that still run the DataReel Cluster Manager, as this node sees them. The leader puts them into the log (O24).</summary>
+/// <summary>Hosts of the cluster that still run the DataReel Cluster Manager, as this node sees them. The leader puts
+/// them into the log (O24).</summary>
 internal sealed class OriginalHosts(LeaseView view, INodeEffects effects)
 {
     /// <summary>Time between two questions to a silent node.</summary>
     private static readonly TimeSpan AskInterval = TimeSpan.FromSeconds(1);
 
-    /// <summary>How long an answer counts: longer than a few lost questions take. After the old program has stopped, an operator has to wait this long before
-    /// confirming it.</summary>
+    /// <summary>How long an answer counts: longer than a few lost questions take. After the old program has stopped, an
+    /// operator has to wait this long before confirming it.</summary>
     private static readonly TimeSpan Memory = AskInterval * 5;
 
     private readonly SortedDictionary<NodeId, TimeSpan> _heardAt = [];
@@ -24,8 +25,8 @@ internal sealed class OriginalHosts(LeaseView view, INodeEffects effects)
     /// <summary>The node sends messages of drcm, so its host does not run the old program.</summary>
     public void Forget(NodeId node) => _heardAt.Remove(node);
 
-    /// <summary>Asks every node that is not up and sends nothing to this one. Keep-alives of the old program reach this node too, but at times two minutes apart.
-    /// In a large cluster, only voters ask.</summary>
+    /// <summary>Asks every node that is not up and sends nothing to this one. Keep-alives of the old program reach this
+    /// node too, but at times two minutes apart. In a large cluster, only voters ask.</summary>
     public void AskSilentNodes(TimeSpan now, ClusterState state)
     {
         if (now - _askedAt < AskInterval)

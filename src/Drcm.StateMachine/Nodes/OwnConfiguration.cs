@@ -19,7 +19,8 @@ internal sealed class OwnConfiguration(NodeCoreOptions options, INodeEffects eff
     /// <summary>The edited file that was read at the start; null once the file has changed again.</summary>
     public EditedFile? Edited => Digest == options.ConfigDigest ? options.Edited : null;
 
-    /// <summary>Index of the configuration after which the file was edited, for the leader; none: the file was not edited, or another configuration is in force now.</summary>
+    /// <summary>Index of the configuration after which the file was edited, for the leader; none: the file was not
+    /// edited, or another configuration is in force now.</summary>
     public LogIndex EditedAfter(ClusterState state) =>
         Edited is { } edited && edited.After == state.ConfiguredAt ? edited.After : LogIndex.None;
 
@@ -70,13 +71,15 @@ internal sealed class OwnConfiguration(NodeCoreOptions options, INodeEffects eff
         if (ConfigDigest.OfText(state.DefinitionText) == digest)
             return;
         effects.Note(
-            $"cm.cfg of this node differs from the configuration in force since index {state.ConfiguredAt}: this node uses the "
-                + "cluster's; to use a changed file, run 'drcm config apply FILE', or copy it to every node and restart drcm there"
+            $"cm.cfg of this node differs from the configuration in force since index {state.ConfiguredAt}: "
+                + "this node uses the "
+                + "cluster's; to use a changed file, run 'drcm config apply FILE', or copy it to every node and "
+                + "restart drcm there"
         );
     }
 
-    /// <summary>The first configuration, as soon as a majority of the voters that it names have the same file; null: not yet. Every later configuration comes
-    /// from an operator.</summary>
+    /// <summary>The first configuration, as soon as a majority of the voters that it names have the same file; null:
+    /// not yet. Every later configuration comes from an operator.</summary>
     public Configure? ToBeginWith(ImmutableSortedDictionary<NodeId, HeardReport> heard)
     {
         var voters = options.Definition.Nodes.Where(n => n.IsVoter).ToArray();
@@ -89,7 +92,8 @@ internal sealed class OwnConfiguration(NodeCoreOptions options, INodeEffects eff
             : null;
     }
 
-    /// <summary>This node has read the log up to its own start. For a node in the configuration, its introduction in the log shows that as well.</summary>
+    /// <summary>This node has read the log up to its own start. For a node in the configuration, its introduction in
+    /// the log shows that as well.</summary>
     public bool IsUpToDate(ClusterState state) =>
         _isUpToDate || (state.Nodes.TryGetValue(options.Self, out var self) && self.Incarnation == options.Incarnation);
 
@@ -120,7 +124,8 @@ internal sealed class OwnConfiguration(NodeCoreOptions options, INodeEffects eff
             return;
         _isSucceeded = true;
         effects.Note(
-            $"another daemon runs as {options.Self}: incarnation {self.Incarnation} of boot {self.BootId}, with {(self.Identity == options.Identity ? "a copy of this spool" : "another spool")}. "
+            $"another daemon runs as {options.Self}: incarnation {self.Incarnation} of boot {self.BootId}, "
+                + $"with {(self.Identity == options.Identity ? "a copy of this spool" : "another spool")}. "
                 + "This one is refused and does nothing any more; end one of the two"
         );
     }

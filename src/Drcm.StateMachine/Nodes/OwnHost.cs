@@ -6,7 +6,8 @@ using Drcm.StateMachine.State;
 
 namespace Drcm.StateMachine.Nodes;
 
-/// <summary>What the daemon notices on its own host, apart from the results of actions. Reports go in through <see cref="NodeCore.Notice"/>.</summary>
+/// <summary>What the daemon notices on its own host, apart from the results of actions. Reports go in through
+/// <see cref="NodeCore.Notice"/>.</summary>
 public sealed class OwnHost
 {
     private readonly INodeEffects _effects;
@@ -27,7 +28,8 @@ public sealed class OwnHost
         _unfitDisks = options.LooksForMounts ? NotSeen(options) : [];
     }
 
-    /// <summary>Without a guard nothing exclusive is started. What runs is kept meanwhile; this daemon releases it at the end of the lease as always.</summary>
+    /// <summary>Without a guard nothing exclusive is started. What runs is kept meanwhile; this daemon releases it at
+    /// the end of the lease as always.</summary>
     internal bool IsGuarded { get; private set; }
 
     internal MountTable Mounts { get; }
@@ -98,7 +100,8 @@ public sealed class OwnHost
         _unfitDisks = Clipped(unfit);
     }
 
-    /// <summary>All resources that this host could not start, because it lacks something, and all faults of the host.</summary>
+    /// <summary>All resources that this host could not start, because it lacks something, and all faults of the
+    /// host.</summary>
     public void ReadinessSeen(ImmutableArray<UnfitReport> unready) => _readiness.See(Clipped(unready));
 
     /// <summary>The present state of this host's copies of replicated databases.</summary>
@@ -123,7 +126,8 @@ public sealed class OwnHost
     private static ImmutableArray<UnfitReport> Clipped(ImmutableArray<UnfitReport> unfit) =>
         [.. unfit.Select(u => u with { Why = Words.Clip(u.Why, UnfitReport.WhyCharsMax) })];
 
-    /// <summary>Another program or machine interferes with a floating address, on this host or on its network.</summary>
+    /// <summary>Another program or machine interferes with a floating address, on this host or on its
+    /// network.</summary>
     /// <param name="detail">A clause with cause and remedy.</param>
     public void AddressNoticed(TimeSpan now, ResourceId address, AddressTrouble trouble, string detail)
     {

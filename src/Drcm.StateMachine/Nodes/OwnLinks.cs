@@ -8,17 +8,20 @@ namespace Drcm.StateMachine.Nodes;
 /// <param name="Fault">Null: it works.</param>
 public readonly record struct SeenLink(string Link, LinkFault? Fault);
 
-/// <summary>Separates lasting faults of this node's interfaces from short ones. While a fault is new, no address leaves the interface and none comes to it:
-/// when a switch reboots, all nodes lose their links, one a little after the other.</summary>
+/// <summary>Separates lasting faults of this node's interfaces from short ones. While a fault is new, no address leaves
+/// the interface and none comes to it: when a switch reboots, all nodes lose their links, one a little after the
+/// other.</summary>
 internal sealed class OwnLinks
 {
-    /// <summary>How long a fault must last before it counts: longer than a network card needs to negotiate again or to change its MTU.</summary>
+    /// <summary>How long a fault must last before it counts: longer than a network card needs to negotiate again or to
+    /// change its MTU.</summary>
     internal static readonly TimeSpan LostAfter = TimeSpan.FromSeconds(2);
 
     /// <summary>How long a link that was lost must have worked again before addresses move to it.</summary>
     internal static readonly TimeSpan GoodAfter = TimeSpan.FromSeconds(10);
 
-    /// <summary>Upper bound of that time. Each loss soon after the previous one doubles it, for example with a loose cable.</summary>
+    /// <summary>Upper bound of that time. Each loss soon after the previous one doubles it, for example with a loose
+    /// cable.</summary>
     internal static readonly TimeSpan GoodAfterMax = TimeSpan.FromMinutes(5);
 
     private readonly SortedDictionary<string, Link> _links = new(StringComparer.Ordinal);
@@ -89,7 +92,8 @@ internal sealed class OwnLinks
         private TimeSpan _trustedAt = now;
         private TimeSpan _goodAfter = GoodAfter;
 
-        /// <summary>End of the waiting time: when the present fault counts, or when the link is trusted again.</summary>
+        /// <summary>End of the waiting time: when the present fault counts, or when the link is trusted
+        /// again.</summary>
         public TimeSpan ChangesAt =>
             _seen switch
             {

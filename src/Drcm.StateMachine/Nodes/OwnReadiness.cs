@@ -17,7 +17,8 @@ internal sealed class OwnReadiness
     public void See(ImmutableArray<UnfitReport> found) => _found = found;
 
     /// <summary>The findings for the next keep-alive. Only one that the log lacks has its reason with it: a keep-alive
-    /// that grows may be lost on a network with a wrong MTU, and the node would be declared dead for reporting it.</summary>
+    /// that grows may be lost on a network with a wrong MTU, and the node would be declared dead for reporting
+    /// it.</summary>
     /// <param name="known">This node in the log. After a restart, its findings last until the first look.</param>
     /// <param name="runs">What runs here shows that it can.</param>
     public IEnumerable<UnfitReport> Reports(NodeState? known, Func<string, bool> runs)

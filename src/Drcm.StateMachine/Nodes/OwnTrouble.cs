@@ -1,9 +1,11 @@
 namespace Drcm.StateMachine.Nodes;
 
-/// <summary>Trouble of this node: it cannot write its disk, so it cannot keep promises, and other nodes have to run its slots.</summary>
+/// <summary>Trouble of this node: it cannot write its disk, so it cannot keep promises, and other nodes have to run its
+/// slots.</summary>
 internal sealed class OwnTrouble(NodeCoreOptions options, INodeEffects effects)
 {
-    /// <summary>How long a problem must last before it causes a handover: a write that fails once is only tried again.</summary>
+    /// <summary>How long a problem must last before it causes a handover: a write that fails once is only tried
+    /// again.</summary>
     private static readonly TimeSpan LastsMin = TimeSpan.FromSeconds(1);
 
     private TimeSpan? _since;

@@ -20,8 +20,8 @@ public sealed record PeerSight(NodeId Node)
             Faults = Faults.Add(new UnfitReport(new HostFault(kind, Node.Value).ToString(), why)),
         };
 
-    /// <summary>A finding if this node's clock differs from more clocks than it agrees with. So one wrong clock is named
-    /// by its own node alone; of two nodes, both report it.</summary>
+    /// <summary>A finding if this node's clock differs from more clocks than it agrees with. So one wrong clock is
+    /// named by its own node alone; of two nodes, both report it.</summary>
     public static IEnumerable<UnfitReport> OfClock(IReadOnlyList<PeerSight> peers)
     {
         var differing = peers.Where(p => p.Clock is { Differs: true }).OrderBy(p => p.Clock!.Value.Ahead).ToArray();
@@ -31,7 +31,8 @@ public sealed record PeerSight(NodeId Node)
         var ahead = middle.Clock!.Value.Ahead;
         yield return new UnfitReport(
             new HostFault(HostFaultKind.Clock).ToString(),
-            $"it is {Words.Span(ahead.Duration())} {(ahead > TimeSpan.Zero ? "ahead of" : "behind")} the clock of {middle.Node}"
+            $"it is {Words.Span(ahead.Duration())} {(ahead > TimeSpan.Zero ? "ahead of" : "behind")} the "
+                + $"clock of {middle.Node}"
         );
     }
 
@@ -61,7 +62,8 @@ public sealed record PeerSight(NodeId Node)
 /// <param name="Error">The measurement may be wrong by this much, because the answer took time.</param>
 public readonly record struct ClockOffset(TimeSpan Ahead, TimeSpan Error)
 {
-    /// <summary>Hosts that follow a time server differ by milliseconds. Crontabs and the history suffer from seconds.</summary>
+    /// <summary>Hosts that follow a time server differ by milliseconds. Crontabs and the history suffer from
+    /// seconds.</summary>
     private static readonly TimeSpan Tolerated = TimeSpan.FromSeconds(2);
 
     public bool Differs => Ahead.Duration() - Error > Tolerated;

@@ -5,7 +5,8 @@ using Drcm.StateMachine.State;
 
 namespace Drcm.StateMachine.Nodes;
 
-/// <summary>Whether an operator may let the remaining nodes continue without a majority that is lost for good (docs/internals/adr/0011-recovery.md).</summary>
+/// <summary>Whether an operator may let the remaining nodes continue without a majority that is lost for good
+/// (docs/internals/adr/0011-recovery.md).</summary>
 internal sealed class RecoveryRules(
     NodeCoreOptions options,
     LeaseCore lease,
@@ -51,7 +52,8 @@ internal sealed class RecoveryRules(
             return $"{whyNot}; {remedy}";
         return order.Lost.SetEquals(outlook.Lost.Select(l => l.Node))
             ? null
-            : $"you confirmed {Words.List([.. order.Lost])}, but {Words.List([.. outlook.Lost.Select(l => l.Node)])} would be left behind now; check again: drcm cluster recover --dry-run";
+            : $"you confirmed {Words.List([.. order.Lost])}, but {Words.List([.. outlook.Lost.Select(l => l.Node)])} "
+                + "would be left behind now; check again: drcm cluster recover --dry-run";
     }
 
     private (string WhyNot, string Remedy)? WhyNot(
@@ -152,7 +154,8 @@ internal sealed class RecoveryRules(
                 if (expiry.Node != one.Node)
                     return (
                         $"{id} does not count {one.Node} as dead yet",
-                        $"ask again in {Words.Seconds(lease.View.Timing.DeadAfter)}; if that does not change, {id} reaches {one.Node}: repair the network instead"
+                        $"ask again in {Words.Seconds(lease.View.Timing.DeadAfter)}; if that does not change, "
+                            + $"{id} reaches {one.Node}: repair the network instead"
                     );
                 if (expiry.IsHeard)
                     return (

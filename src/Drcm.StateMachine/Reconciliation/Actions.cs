@@ -5,21 +5,24 @@ public enum ActionKind
 {
     Start,
 
-    /// <summary>Stops the resource: kills the processes of its start, runs the script's stop, and checks that the resource is gone.</summary>
+    /// <summary>Stops the resource: kills the processes of its start, runs the script's stop, and checks that the
+    /// resource is gone.</summary>
     Stop,
 
-    /// <summary>Runs <c>watch</c>, <c>ensure_script</c> or the built-in probe. The first two may start the resource, so they count as acquiring actions.</summary>
+    /// <summary>Runs <c>watch</c>, <c>ensure_script</c> or the built-in probe. The first two may start the resource, so
+    /// they count as acquiring actions.</summary>
     Monitor,
 
-    /// <summary>Checks whether the resource is on this node, and never acquires anything. Requested after the daemon's start, and when somebody may have
-    /// started the resource without drcm.</summary>
+    /// <summary>Checks whether the resource is on this node, and never acquires anything. Requested after the daemon's
+    /// start, and when somebody may have started the resource without drcm.</summary>
     Look,
 }
 
 /// <summary>One action to run.</summary>
 /// <param name="Id">Unique within the incarnation. The result contains it as well.</param>
 /// <param name="Slot">The slot for which the action runs; the first one if a resource serves several slots.</param>
-/// <param name="Token">The assignment's fencing token (<c>DRCM_TOKEN</c>); 0 when a resource of an earlier run is stopped or checked.</param>
+/// <param name="Token">The assignment's fencing token (<c>DRCM_TOKEN</c>); 0 when a resource of an earlier run is
+/// stopped or checked.</param>
 /// <param name="Reason">For logs and <c>DRCM_REASON</c>.</param>
 public sealed record ActionRequest(
     long Id,
@@ -30,7 +33,8 @@ public sealed record ActionRequest(
     string Reason
 )
 {
-    /// <summary>Time limit of the script, without any grace after it; null: the resource's own timeout applies.</summary>
+    /// <summary>Time limit of the script, without any grace after it; null: the resource's own timeout
+    /// applies.</summary>
     public TimeSpan? Limit { get; init; }
 
     /// <summary>One node at a time may run the resource, so its stop has to end all of its processes
@@ -38,13 +42,15 @@ public sealed record ActionRequest(
     /// left do not keep other nodes from a start.</summary>
     public bool IsAlone { get; init; }
 
-    /// <summary>For a start: no start or monitor has failed before it. A file system that is already mounted is then accepted as it is.</summary>
+    /// <summary>For a start: no start or monitor has failed before it. A file system that is already mounted is then
+    /// accepted as it is.</summary>
     public bool IsFirstTry { get; init; }
 }
 
 public enum ActionOutcome
 {
-    /// <summary>Start: the resource runs. Stop: it has stopped completely. Monitor: it works. Look: it is on this node.</summary>
+    /// <summary>Start: the resource runs. Stop: it has stopped completely. Monitor: it works. Look: it is on this
+    /// node.</summary>
     Succeeded,
 
     /// <summary>Start, stop, monitor: the script reported a failure. Look: the resource is not on this node.</summary>
@@ -76,12 +82,12 @@ public sealed record ActionResult(long Id, ActionOutcome Outcome, string Detail)
     /// <summary>For a look: false if nothing can show whether the resource is here.</summary>
     public bool IsKnown { get; init; } = true;
 
-    /// <summary>Another attempt on this node will fail too, unless the node or the row changes. If that is true of a start and
-    /// of the stop after it, nothing runs here.</summary>
+    /// <summary>Another attempt on this node will fail too, unless the node or the row changes. If that is true of a
+    /// start and of the stop after it, nothing runs here.</summary>
     public bool IsFinal { get; init; }
 
-    /// <summary>For a failed monitor of an application without <c>ensure_script</c>: whether its program has ended with an error. Null: nobody
-    /// knows.</summary>
+    /// <summary>For a failed monitor of an application without <c>ensure_script</c>: whether its program has ended with
+    /// an error. Null: nobody knows.</summary>
     public bool? IsFault { get; init; }
 
     /// <summary>For a monitor that has succeeded: somebody has edited the template, so a start has to install it
@@ -91,19 +97,21 @@ public sealed record ActionResult(long Id, ActionOutcome Outcome, string Detail)
     /// <summary>For a monitor that has succeeded: the service had crashed, and systemd has restarted it.</summary>
     public bool HasCrashed { get; init; }
 
-    /// <summary>For a start or monitor that has succeeded: why the resource is degraded, or empty if its agent gives no reason.
-    /// Null: it is not degraded.</summary>
+    /// <summary>For a start or monitor that has succeeded: why the resource is degraded, or empty if its agent gives no
+    /// reason. Null: it is not degraded.</summary>
     public string? Degraded { get; init; }
 }
 
-/// <summary>Receives the reconciler's requests in the order in which they must take effect: a run table is on disk before the next action begins.</summary>
+/// <summary>Receives the reconciler's requests in the order in which they must take effect: a run table is on disk
+/// before the next action begins.</summary>
 public interface IReconcilerEffects
 {
     void SaveRunTable(RunTable table);
 
     void Run(ActionRequest request);
 
-    /// <summary>The resource starts here as soon as others run. Whatever takes time and changes nothing can be done now. Its start may also never come.</summary>
+    /// <summary>The resource starts here as soon as others run. Whatever takes time and changes nothing can be done
+    /// now. Its start may also never come.</summary>
     void Prepare(ResourceDefinition resource) { }
 
     /// <summary>Ends a running action at once; its result still comes.</summary>

@@ -3,7 +3,8 @@ using Drcm.StateMachine.Leases.KeepAlive.Reports;
 
 namespace Drcm.StateMachine.Reconciliation;
 
-/// <summary>Trouble that this node has noticed with floating addresses. It is forgotten when it has not been noticed again for a while.</summary>
+/// <summary>Trouble that this node has noticed with floating addresses. It is forgotten when it has not been noticed
+/// again for a while.</summary>
 internal sealed class AddressNotices
 {
     /// <summary>How long trouble is remembered: longer than any program waits between two tries.</summary>
@@ -19,7 +20,8 @@ internal sealed class AddressNotices
 
     public ImmutableArray<AddressReport> Reports { get; private set; } = [];
 
-    /// <summary>Records trouble with an address. If several kinds were noticed lately, only the worst one counts.</summary>
+    /// <summary>Records trouble with an address. If several kinds were noticed lately, only the worst one
+    /// counts.</summary>
     public void Notice(TimeSpan now, ResourceId address, AddressTrouble trouble, string detail)
     {
         if (

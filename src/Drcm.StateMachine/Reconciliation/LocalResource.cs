@@ -7,7 +7,8 @@ internal enum LocalPhase
 {
     Absent,
 
-    /// <summary>A start is running, was interrupted, or has failed and will be repeated: parts of the resource may be here.</summary>
+    /// <summary>A start is running, was interrupted, or has failed and will be repeated: parts of the resource may be
+    /// here.</summary>
     Starting,
 
     Running,
@@ -30,10 +31,12 @@ internal sealed class LocalResource(ResourceId id, ResourceDefinition row, NodeI
     /// <summary>Index of the newest configuration that contains the resource.</summary>
     public LogIndex ConfiguredAt { get; private set; }
 
-    /// <summary>Index of the configuration that added the resource, or added it again. All later ones contain it.</summary>
+    /// <summary>Index of the configuration that added the resource, or added it again. All later ones contain
+    /// it.</summary>
     public LogIndex CameAt { get; private set; }
 
-    /// <summary>The row by which the resource was started, with those changes of newer rows that apply at once. Null: the resource is stopped here.</summary>
+    /// <summary>The row by which the resource was started, with those changes of newer rows that apply at once. Null:
+    /// the resource is stopped here.</summary>
     public ResourceDefinition? Started { get; private set; }
 
     /// <summary>The definition that stops and checks use.</summary>
@@ -49,7 +52,8 @@ internal sealed class LocalResource(ResourceId id, ResourceDefinition row, NodeI
     /// <summary>This node has nothing to do with the resource at present, so steps pass over it.</summary>
     public bool IsAsleep { get; set; }
 
-    /// <summary>Resources that this one uses, mostly file systems, according to the newest configuration that contains it.</summary>
+    /// <summary>Resources that this one uses, mostly file systems, according to the newest configuration that contains
+    /// it.</summary>
     public ImmutableArray<ResourceId> Uses { get; private set; } = FilesystemUses.Named(row);
 
     /// <summary>Members of the same group that start before this one.</summary>
@@ -58,10 +62,12 @@ internal sealed class LocalResource(ResourceId id, ResourceDefinition row, NodeI
     /// <summary>It has to stop before an exclusive resource can be released.</summary>
     public bool UsesExclusive { get; private set; }
 
-    /// <summary>The resource is a member of a group. Then the order of the group applies, not that of the kinds.</summary>
+    /// <summary>The resource is a member of a group. Then the order of the group applies, not that of the
+    /// kinds.</summary>
     public bool IsGrouped { get; private set; }
 
-    /// <summary>An earlier daemon started the resource, and this one has not checked it yet: the guard may have released it in between.</summary>
+    /// <summary>An earlier daemon started the resource, and this one has not checked it yet: the guard may have
+    /// released it in between.</summary>
     public bool IsUnseen { get; set; }
 
     /// <summary>The resource had to stop when a lease ended, but another resource had to stop first.</summary>
@@ -87,19 +93,23 @@ internal sealed class LocalResource(ResourceId id, ResourceDefinition row, NodeI
     /// <summary>Why its agent calls the running resource degraded; null: it does not.</summary>
     public string? Degraded { get; set; }
 
-    /// <summary>The program of an application has ended, and its row does not have it started again. Null: it runs, as far as known.</summary>
+    /// <summary>The program of an application has ended, and its row does not have it started again. Null: it runs, as
+    /// far as known.</summary>
     public Halt? Ended { get; set; }
 
-    /// <summary>The resource is stopped only to be started again under the same token, so the stop does not finish the token.</summary>
+    /// <summary>The resource is stopped only to be started again under the same token, so the stop does not finish the
+    /// token.</summary>
     public bool IsToRestart { get; set; }
 
-    /// <summary>The resource must be stopped before the next start. A program that cannot be checked may still be here, and a second start would run it twice.
-    /// By the OCF standard, an agent also stops what it could not start.</summary>
+    /// <summary>The resource must be stopped before the next start. A program that cannot be checked may still be here,
+    /// and a second start would run it twice. By the OCF standard, an agent also stops what it could not
+    /// start.</summary>
     public bool IsStoppedFirst =>
         Phase == LocalPhase.Starting
         && (!Here.Id.Kind.CanBeSeen() || (FailuresInRow > 0 && Here is ScriptedDefinition { Agent: not null }));
 
-    /// <summary>The slot and token under which the resource was last started. A resource that is found here without a record counts as this node's own.</summary>
+    /// <summary>The slot and token under which the resource was last started. A resource that is found here without a
+    /// record counts as this node's own.</summary>
     public SlotId Slot { get; set; } = new(id, self);
 
     public LogIndex Token { get; set; }
@@ -129,12 +139,14 @@ internal sealed class LocalResource(ResourceId id, ResourceDefinition row, NodeI
     /// <summary>A process of the resource has ended, and no monitor has run since.</summary>
     public bool HasEnded { get; set; }
 
-    /// <summary>Number of times that its processes ended with less than <see cref="Reconciler.EndsSpan"/> between two ends.</summary>
+    /// <summary>Number of times that its processes ended with less than <see cref="Reconciler.EndsSpan"/> between two
+    /// ends.</summary>
     public int EndsInRow { get; set; }
 
     public TimeSpan LastEnd { get; set; }
 
-    /// <summary>Number of removals by other programs with less than <see cref="Reconciler.EndsSpan"/> between two of them.</summary>
+    /// <summary>Number of removals by other programs with less than <see cref="Reconciler.EndsSpan"/> between two of
+    /// them.</summary>
     public int Removals { get; set; }
 
     public TimeSpan LastRemoval { get; set; } = TimeSpan.MinValue / 2;
@@ -146,7 +158,8 @@ internal sealed class LocalResource(ResourceId id, ResourceDefinition row, NodeI
     /// <summary>The node gives the resource up, but it runs on until a slower one has stopped.</summary>
     public bool GoesOn { get; set; }
 
-    /// <summary>The resource must still be checked, after the daemon's start or because somebody may have added it.</summary>
+    /// <summary>The resource must still be checked, after the daemon's start or because somebody may have added
+    /// it.</summary>
     public bool NeedsLook { get; set; }
 
     /// <summary>That check has found the resource. It is not decided yet whether drcm started it.</summary>
@@ -154,10 +167,12 @@ internal sealed class LocalResource(ResourceId id, ResourceDefinition row, NodeI
 
     public bool MayBeHere => Phase != LocalPhase.Absent || NeedsLook || Action is { Kind: not ActionKind.Look };
 
-    /// <summary>According to its newest row, this is a service that only one node at a time runs, and that this node may run.</summary>
+    /// <summary>According to its newest row, this is a service that only one node at a time runs, and that this node
+    /// may run.</summary>
     public bool IsLookedFor { get; private set; }
 
-    /// <summary>This daemon knows whether the resource runs here: the script has reported it, or drcm itself has run the resource here.</summary>
+    /// <summary>This daemon knows whether the resource runs here: the script has reported it, or drcm itself has run
+    /// the resource here.</summary>
     public bool IsAsked { get; private set; }
 
     public TimeSpan NextAsk { get; set; }
@@ -171,7 +186,8 @@ internal sealed class LocalResource(ResourceId id, ResourceDefinition row, NodeI
     /// <summary>Sockets, timers and paths that would start it again, separated by blanks.</summary>
     public string ForeignTriggers { get; set; } = "";
 
-    /// <summary>Such a copy was found, and the log does not have it yet. Until then it is reported, also if it is stopped before there is a leader, as at boot.</summary>
+    /// <summary>Such a copy was found, and the log does not have it yet. Until then it is reported, also if it is
+    /// stopped before there is a leader, as at boot.</summary>
     public bool IsForeignUntold { get; set; }
 
     /// <summary>The resource is in maintenance, or was until now and has not been looked at since.</summary>
@@ -183,16 +199,19 @@ internal sealed class LocalResource(ResourceId id, ResourceDefinition row, NodeI
     /// <summary>Somebody has stopped the resource during the maintenance.</summary>
     public bool IsStoppedByHand { get; set; }
 
-    /// <summary>No monitor has succeeded since the end of a maintenance. Until one succeeds, failures do not count against this node.</summary>
+    /// <summary>No monitor has succeeded since the end of a maintenance. Until one succeeds, failures do not count
+    /// against this node.</summary>
     public bool IsForgiven { get; set; }
 
     /// <summary>The resource had to stop when a lease ended, and the guard may have stopped it.</summary>
     public bool MayBeReleased { get; set; }
 
-    /// <summary>The script or the kernel can show whether the resource is here, and asking them starts nothing.</summary>
+    /// <summary>The script or the kernel can show whether the resource is here, and asking them starts
+    /// nothing.</summary>
     public bool CanBeLookedAt => Id.Kind.CanBeSeen() || Here.AnswersStatus;
 
-    /// <summary>The resource is released when a lease ends, because it is exclusive or uses an exclusive file system.</summary>
+    /// <summary>The resource is released when a lease ends, because it is exclusive or uses an exclusive file
+    /// system.</summary>
     public bool IsLeased { get; private set; } = row.IsExclusive;
 
     private bool _wasLookedFor;
@@ -208,7 +227,8 @@ internal sealed class LocalResource(ResourceId id, ResourceDefinition row, NodeI
 
     /// <summary>Takes the row of a configuration.</summary>
     /// <param name="configuredAt">Index of the configuration.</param>
-    /// <param name="formerAt">Index of the previous configuration; none: this is the first one that this daemon knows.</param>
+    /// <param name="formerAt">Index of the previous configuration; none: this is the first one that this daemon
+    /// knows.</param>
     /// <param name="isInForce">False: the log is still being read, so the row is history.</param>
     public void Follow(ResourceDefinition row, LogIndex configuredAt, LogIndex formerAt, bool isInForce)
     {
@@ -226,8 +246,8 @@ internal sealed class LocalResource(ResourceId id, ResourceDefinition row, NodeI
         BeHere(isInForce ? ChangedRow.WhileRunning(started, row) : started);
     }
 
-    /// <summary>Takes the relations to other resources from a configuration. Not called for a resource that has left the configuration: it keeps its relations
-    /// until it has stopped.</summary>
+    /// <summary>Takes the relations to other resources from a configuration. Not called for a resource that has left
+    /// the configuration: it keeps its relations until it has stopped.</summary>
     public void Relate(Topology topology)
     {
         Uses = topology.Uses.GetValueOrDefault(Id, []);
@@ -249,7 +269,8 @@ internal sealed class LocalResource(ResourceId id, ResourceDefinition row, NodeI
         IsOutdated = started.IsAnotherThan(Row);
     }
 
-    /// <summary>Follows the failures in the log. If they were cleared, for example after a repair, the next try comes at once.</summary>
+    /// <summary>Follows the failures in the log. If they were cleared, for example after a repair, the next try comes
+    /// at once.</summary>
     public void Count(int failures, TimeSpan now)
     {
         if (failures < _counted)

@@ -81,14 +81,15 @@ public partial class Reconciler
         }
     }
 
-    /// <summary>The resource is not stopped yet: another one has to stop first, or it is about to fail back to this node. When a lease ends, addresses and
-    /// crontabs are stopped at once. So they are when the daemon ends in a maintenance, which keeps the others running.</summary>
+    /// <summary>The resource is not stopped yet: another one has to stop first, or it is about to fail back to this
+    /// node. When a lease ends, addresses and crontabs are stopped at once. So they are when the daemon ends in a
+    /// maintenance, which keeps the others running.</summary>
     private bool Stays(LocalResource resource, ReconcilerInput input, bool mustRelease) =>
         !((mustRelease || (input.IsClosing && resource.IsMaintained)) && resource.Id.Kind.IsAlwaysExclusive())
         && (IsNeeded(resource) || AwaitsServer(resource) || ComesBack(resource, input));
 
-    /// <summary>At the end of a lease, a resource that must be released may still have to wait for others. The guard may release it meanwhile. So after a new
-    /// lease it is checked again, or stopped anyway.</summary>
+    /// <summary>At the end of a lease, a resource that must be released may still have to wait for others. The guard
+    /// may release it meanwhile. So after a new lease it is checked again, or stopped anyway.</summary>
     private static void Distrust(LocalResource resource, ReconcilerInput input, bool mustRelease)
     {
         if (!mustRelease)
@@ -100,12 +101,13 @@ public partial class Reconciler
             resource.IsToRelease = true;
     }
 
-    /// <summary>The row now describes another resource, which may replace the running one here. If this node was not assigned the new resource, the leader
-    /// revokes the slot first.</summary>
+    /// <summary>The row now describes another resource, which may replace the running one here. If this node was not
+    /// assigned the new resource, the leader revokes the slot first.</summary>
     private static bool IsToChange(LocalResource resource, SlotState slot) =>
         resource.IsOutdated && resource.Row.IsCoveredBy(slot.HeldIdentity);
 
-    /// <summary>Ends a start or monitor that may no longer run, and a check of a service that is about to be started. A stop always runs to its end.</summary>
+    /// <summary>Ends a start or monitor that may no longer run, and a check of a service that is about to be started. A
+    /// stop always runs to its end.</summary>
     private static void InterruptIfNeeded(
         LocalResource resource,
         bool isUnwanted,
@@ -142,7 +144,8 @@ public partial class Reconciler
             return false;
         if (resource.Row is IpAddressDefinition ip && input.MissingLinks.Contains(ip.Link))
         {
-            // The address starts as soon as its interface exists. Earlier failures were due to the missing interface, so they cause no pause.
+            // The address starts as soon as its interface exists. Earlier failures were due to the missing interface,
+            // so they cause no pause.
             resource.NextTry = input.Now;
             return false;
         }
@@ -166,8 +169,9 @@ public partial class Reconciler
         return !WaitsForEarlierKinds(resource, input, wanted);
     }
 
-    /// <summary>Whether a resource that this node is giving up prevents the start of a new one, because its stop would also stop the new one, or because both
-    /// would run at once. That is the same resource under another name, or a row that has moved to another section.</summary>
+    /// <summary>Whether a resource that this node is giving up prevents the start of a new one, because its stop would
+    /// also stop the new one, or because both would run at once. That is the same resource under another name, or a row
+    /// that has moved to another section.</summary>
     private bool IsInTheWay(LocalResource other, LocalResource resource)
     {
         if (other.Started is not { } former)
@@ -179,8 +183,8 @@ public partial class Reconciler
             && resource.Id.Kind != ResourceKind.Ip;
     }
 
-    /// <summary>Starts and monitors need a lease of this incarnation (O1). For an exclusive resource there must also be a guard, which releases it if the
-    /// daemon is killed or frozen (O16).</summary>
+    /// <summary>Starts and monitors need a lease of this incarnation (O1). For an exclusive resource there must also be
+    /// a guard, which releases it if the daemon is killed or frozen (O16).</summary>
     private protected virtual bool MayAcquire(ResourceDefinition row, ReconcilerInput input) =>
         input is { HoldsLease: true, MayStart: true } && (input.IsGuarded || !row.IsExclusive);
 
@@ -246,8 +250,8 @@ public partial class Reconciler
     private bool IsRestarted(LocalResource resource, ReconcilerInput input) =>
         input.State.Slots.GetValueOrDefault(resource.Slot)?.Stop?.RestartOn == _self;
 
-    /// <summary>Another row that keeps the same thing running on this node, for example a web server that two groups share.
-    /// Null: there is none. Exclusive resources have one owner, whatever rows they have.</summary>
+    /// <summary>Another row that keeps the same thing running on this node, for example a web server that two groups
+    /// share. Null: there is none. Exclusive resources have one owner, whatever rows they have.</summary>
     private ResourceId? OtherRowOf(LocalResource resource) =>
         resource.Here.IsExclusive
             ? null
@@ -281,8 +285,8 @@ public partial class Reconciler
         Begin(resource, ActionKind.Stop, resource.Slot, resource.Token, reason, limit);
     }
 
-    /// <summary>Time limit for the release of an address or a crontab: half of S, because the other half belongs to the guard. Null: other resources have
-    /// budgets of their own (O19).</summary>
+    /// <summary>Time limit for the release of an address or a crontab: half of S, because the other half belongs to the
+    /// guard. Null: other resources have budgets of their own (O19).</summary>
     private TimeSpan? ReleaseLimit(LocalResource resource, ReconcilerInput input) =>
         resource.Id.Kind.IsAlwaysExclusive() && (input.State.Definition ?? _own) is { } definition
             ? definition.Timing.StopBudget / 2
@@ -303,7 +307,8 @@ public partial class Reconciler
         Begin(resource, ActionKind.Monitor, slot.Id, slot.Token, "monitor");
     }
 
-    /// <summary>All addresses of this host are read in one batch, so their monitors are due at the same moments. Other monitors stay spread over the interval.</summary>
+    /// <summary>All addresses of this host are read in one batch, so their monitors are due at the same moments. Other
+    /// monitors stay spread over the interval.</summary>
     private TimeSpan NextMonitorOf(LocalResource resource, ReconcilerInput input)
     {
         var interval = MonitorInterval(resource, input.State);
@@ -321,7 +326,8 @@ public partial class Reconciler
             : TimeSpan.FromMinutes(1);
     }
 
-    /// <summary>Prepares an action. All actions of a step begin at its end, after the run table that contains them was saved.</summary>
+    /// <summary>Prepares an action. All actions of a step begin at its end, after the run table that contains them was
+    /// saved.</summary>
     private void Begin(
         LocalResource resource,
         ActionKind kind,

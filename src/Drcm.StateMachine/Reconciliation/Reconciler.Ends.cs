@@ -7,7 +7,8 @@ public partial class Reconciler
 {
     private static readonly Halt ByHand = new(HaltCause.ByHand, "somebody has stopped it during the maintenance");
 
-    /// <summary>An application without an <c>ensure_script</c> has ended. Its row says whether that is wanted.</summary>
+    /// <summary>An application without an <c>ensure_script</c> has ended. Its row says whether that is
+    /// wanted.</summary>
     private void FinishEnd(
         LocalResource resource,
         ApplicationDefinition application,

@@ -4,11 +4,12 @@ using Drcm.StateMachine.State;
 
 namespace Drcm.StateMachine.Reconciliation;
 
-/// <content>Services that are started here without drcm: by hand, or by systemd at boot. Their scripts are asked for the <c>status</c>, which starts
-/// nothing.</content>
+/// <content>Services that are started here without drcm: by hand, or by systemd at boot. Their scripts are asked for
+/// the <c>status</c>, which starts nothing.</content>
 public partial class Reconciler
 {
-    /// <summary>A service that was started without drcm is noticed after this time at the latest, and before another node takes it over.</summary>
+    /// <summary>A service that was started without drcm is noticed after this time at the latest, and before another
+    /// node takes it over.</summary>
     private static readonly TimeSpan AskInterval = TimeSpan.FromSeconds(30);
 
     /// <summary>Services that run here without drcm; within the bound of a report.</summary>
@@ -20,10 +21,12 @@ public partial class Reconciler
     /// <summary><see cref="Foreign"/> may be incomplete.</summary>
     public bool IsForeignOpen { get; private set; }
 
-    /// <summary>The service is checked for copies that drcm has not started: only one node at a time may run it, and this node is listed for it.</summary>
+    /// <summary>The service is checked for copies that drcm has not started: only one node at a time may run it, and
+    /// this node is listed for it.</summary>
     private bool IsLookedFor(LocalResource resource) => resource.IsLookedFor && resource.ConfiguredAt == _configuredAt;
 
-    /// <summary>Checks a service before its first start, and from time to time while drcm does not run it here.</summary>
+    /// <summary>Checks a service before its first start, and from time to time while drcm does not run it
+    /// here.</summary>
     /// <returns>True: the service is being checked.</returns>
     private bool Ask(LocalResource resource, ReconcilerInput input, bool isWanted)
     {
@@ -60,7 +63,8 @@ public partial class Reconciler
         resource.ForeignTriggers = Words.Clip(result.Triggers);
     }
 
-    /// <summary>Stops a service that was started without drcm, if its row asks for that. It is stopped like a resource that an earlier run has left.</summary>
+    /// <summary>Stops a service that was started without drcm, if its row asks for that. It is stopped like a resource
+    /// that an earlier run has left.</summary>
     private void TakeForeign(LocalResource resource)
     {
         if (resource is not { IsForeign: true, Phase: LocalPhase.Absent, Row.Foreign: ForeignPolicy.Stop })
@@ -70,7 +74,8 @@ public partial class Reconciler
         resource.BeHere(resource.Row);
     }
 
-    /// <summary>If a service leaves its owner, another node takes it over soon. It is checked now, so that the leader knows by then where else it runs.</summary>
+    /// <summary>If a service leaves its owner, another node takes it over soon. It is checked now, so that the leader
+    /// knows by then where else it runs.</summary>
     private void AskBeforeTakeovers(ReconcilerInput input)
     {
         if (!Awake.Any(r => r.IsLookedFor))
@@ -101,7 +106,8 @@ public partial class Reconciler
             )
         );
 
-    /// <summary>The log has the copy, or will never have it: older releases do not know the event, and a copy on the owner's node is none.</summary>
+    /// <summary>The log has the copy, or will never have it: older releases do not know the event, and a copy on the
+    /// owner's node is none.</summary>
     private bool IsForeignTold(ResourceId resource, ClusterState state) =>
         state.Level < FeatureLevel.Second
         || state.Slots.Values.Any(s => s.Id.Resource == resource && (s.Owner == _self || s.Foreign.ContainsKey(_self)));

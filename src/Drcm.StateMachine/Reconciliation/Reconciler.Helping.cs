@@ -3,7 +3,8 @@ namespace Drcm.StateMachine.Reconciliation;
 /// <summary>What an operator can do about a stop that keeps failing.</summary>
 public enum StopHelp
 {
-    /// <summary>Stop the resource by its present row of cm.cfg, because the row by which it was started has a wrong stop command.</summary>
+    /// <summary>Stop the resource by its present row of cm.cfg, because the row by which it was started has a wrong
+    /// stop command.</summary>
     WithNewRow,
 
     /// <summary>The operator has seen that the resource is stopped on this node.</summary>
@@ -41,7 +42,8 @@ public partial class Reconciler
             return null;
         }
         if (!HasNewRow(resource))
-            return $"cm.cfg has no other row for {id} than that of its start; correct its stop command there, and bring it into force with 'drcm config apply FILE'";
+            return $"cm.cfg has no other row for {id} than that of its start; correct its stop command there, "
+                + "and bring it into force with 'drcm config apply FILE'";
         resource.BeHere(resource.Row);
         resource.NextStop = now;
         effects.Note($"{id} is stopped with its new row from here on, as {by} requested");

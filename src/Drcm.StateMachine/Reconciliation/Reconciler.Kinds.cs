@@ -2,11 +2,12 @@ using Drcm.StateMachine.State;
 
 namespace Drcm.StateMachine.Reconciliation;
 
-/// <content>The order of the kinds: a resource starts after those resources of the same home node that are of an earlier kind, also if another
-/// node still has to stop them.</content>
+/// <content>The order of the kinds: a resource starts after those resources of the same home node that are of an
+/// earlier kind, also if another node still has to stop them.</content>
 public partial class Reconciler
 {
-    /// <summary>Results of <see cref="Earlier"/> in this step. A search for each resource would take longer than a lease if there are thousands.</summary>
+    /// <summary>Results of <see cref="Earlier"/> in this step. A search for each resource would take longer than a
+    /// lease if there are thousands.</summary>
     private readonly Dictionary<(ResourceKind Kind, NodeId Home), LocalResource[]> _earlier = [];
 
     /// <summary>Another node is stopping the slot, and it may come to this one.</summary>
@@ -32,8 +33,8 @@ public partial class Reconciler
         {
             if (other.Uses.Contains(resource.Id) || ComingSince(other, resource, wanted) is not { } since)
                 continue;
-            // The wait for a mount has no limit here. The mount ends within its own time limit, and would hide the files of a program that already
-            // works under its directory.
+            // The wait for a mount has no limit here. The mount ends within its own time limit, and would hide the
+            // files of a program that already works under its directory.
             if (other.Id.Kind != ResourceKind.Filesystem)
             {
                 if (input.Now - since >= OrderWaitMax)
@@ -45,7 +46,8 @@ public partial class Reconciler
         return false;
     }
 
-    /// <summary>Resources of that home and of an earlier kind that are to start on this node, or may come to it, and have not failed.</summary>
+    /// <summary>Resources of that home and of an earlier kind that are to start on this node, or may come to it, and
+    /// have not failed.</summary>
     private LocalResource[] Earlier(
         ResourceKind kind,
         NodeId home,
@@ -71,7 +73,8 @@ public partial class Reconciler
         ];
     }
 
-    /// <summary>Since when a resource has been waiting for an earlier one. Null: it does not wait for that one.</summary>
+    /// <summary>Since when a resource has been waiting for an earlier one. Null: it does not wait for that
+    /// one.</summary>
     private static TimeSpan? ComingSince(
         LocalResource other,
         LocalResource resource,
@@ -80,7 +83,8 @@ public partial class Reconciler
     {
         if (wanted.ContainsKey(other.Id))
             return other.WantedSince ?? other.UnwantedSince;
-        // Users of an exclusive file system are known, and wait for it anyway. Its other node may first have to stop a slow database.
+        // Users of an exclusive file system are known, and wait for it anyway. Its other node may first have to stop a
+        // slow database.
         return other.Id.Kind == ResourceKind.Filesystem && (other.Row.IsExclusive || resource.Row.With.Length > 0)
             ? null
             : resource.WantedSince;

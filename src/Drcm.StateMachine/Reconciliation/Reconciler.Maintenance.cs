@@ -3,7 +3,8 @@ using Drcm.StateMachine.State.Rules;
 
 namespace Drcm.StateMachine.Reconciliation;
 
-/// <content>Resources in maintenance. Administrators stop and start them by hand. drcm looks at them, and adopts what it finds afterwards.</content>
+/// <content>Resources in maintenance. Administrators stop and start them by hand. drcm looks at them, and adopts what
+/// it finds afterwards.</content>
 public partial class Reconciler
 {
     /// <summary>Whether this node leaves a resource as it is.</summary>
@@ -113,8 +114,8 @@ public partial class Reconciler
         effects.Note($"{resource.Id} runs: somebody has started it during the maintenance");
     }
 
-    /// <summary>After a maintenance, each of its resources is looked at once more before anything is done. Otherwise a member of a group would be
-    /// stopped because of another one that somebody has just started again.</summary>
+    /// <summary>After a maintenance, each of its resources is looked at once more before anything is done. Otherwise a
+    /// member of a group would be stopped because of another one that somebody has just started again.</summary>
     private void EndMaintenance(ReconcilerInput input, Dictionary<ResourceId, SlotState> wanted)
     {
         foreach (var resource in Awake)

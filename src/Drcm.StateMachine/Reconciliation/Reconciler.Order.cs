@@ -3,8 +3,8 @@ using Drcm.StateMachine.State;
 
 namespace Drcm.StateMachine.Reconciliation;
 
-/// <content>Resources that start after others and stop before them: users of file systems, and members of groups. No time limit replaces that
-/// order. What is particular to file systems follows.</content>
+/// <content>Resources that start after others and stop before them: users of file systems, and members of groups. No
+/// time limit replaces that order. What is particular to file systems follows.</content>
 public partial class Reconciler
 {
     /// <summary>For each resource, those that start after it, or once did.</summary>
@@ -21,7 +21,8 @@ public partial class Reconciler
         }
     }
 
-    /// <summary>Whether all resources that it starts after run here and will stay. A faulty crontab delays no other resource.</summary>
+    /// <summary>Whether all resources that it starts after run here and will stay. A faulty crontab delays no other
+    /// resource.</summary>
     private protected virtual bool HasAllBefore(LocalResource resource, Dictionary<ResourceId, SlotState> wanted) =>
         FirstMissing(resource, wanted) is null;
 
@@ -56,8 +57,8 @@ public partial class Reconciler
         && state.Databases.GetValueOrDefault(id.Nickname) is { AwaitsPrimary: false } database
         && database.Last.Node == _self;
 
-    /// <summary>The resource that keeps this one from starting. If that one waits as well, it is the one at the beginning of the chain.
-    /// Null: this one waits for none.</summary>
+    /// <summary>The resource that keeps this one from starting. If that one waits as well, it is the one at the
+    /// beginning of the chain. Null: this one waits for none.</summary>
     private ResourceId? Awaited(LocalResource resource, Dictionary<ResourceId, SlotState> wanted)
     {
         ResourceId? awaited = null;
@@ -71,7 +72,8 @@ public partial class Reconciler
         return awaited;
     }
 
-    /// <summary>A program may read files of its user before it starts, and these may be on a file system that is still to be mounted.</summary>
+    /// <summary>A program may read files of its user before it starts, and these may be on a file system that is still
+    /// to be mounted.</summary>
     private void PrepareOnce(LocalResource resource, Dictionary<ResourceId, SlotState> wanted)
     {
         var token = wanted[resource.Id].Token;
@@ -88,7 +90,8 @@ public partial class Reconciler
         _next.Add(resource.Row);
     }
 
-    /// <summary>A resource that this one starts after is gone or has to go. So this one stops first, even if the log has not revoked its slot yet.</summary>
+    /// <summary>A resource that this one starts after is gone or has to go. So this one stops first, even if the log
+    /// has not revoked its slot yet.</summary>
     private bool LosesWhatItNeeds(LocalResource resource, Dictionary<ResourceId, SlotState> wanted)
     {
         foreach (var id in resource.Uses.AsSpan())
@@ -104,8 +107,9 @@ public partial class Reconciler
         return false;
     }
 
-    /// <summary>Whether a needed resource is lost, so that its users restart. An address or crontab that is repaired, or taken again under a new lease,
-    /// restarts nothing. Only a new or changed one does, and one that this node gives up, which waits for its users.
+    /// <summary>Whether a needed resource is lost, so that its users restart. An address or crontab that is repaired,
+    /// or taken again under a new lease, restarts nothing. Only a new or changed one does, and one that this node gives
+    /// up, which waits for its users.
     /// </summary>
     private bool IsLost(LocalResource needed, Dictionary<ResourceId, SlotState> wanted) =>
         needed.Id.Kind.IsAlwaysExclusive()
@@ -117,8 +121,8 @@ public partial class Reconciler
                 )
             : !IsSettled(needed.Id, wanted);
 
-    /// <summary>An exclusive resource that it needs is here, and can be released only after this one has stopped. Addresses and crontabs never
-    /// wait.</summary>
+    /// <summary>An exclusive resource that it needs is here, and can be released only after this one has stopped.
+    /// Addresses and crontabs never wait.</summary>
     private bool NeedsExclusive(LocalResource resource) =>
         resource
             .Uses.Concat(resource.Before)
@@ -159,8 +163,8 @@ public partial class Reconciler
     /// <summary>The longest stop timeout among those users of a resource that this node gives up.</summary>
     private readonly Dictionary<ResourceId, TimeSpan> _longestStops = [];
 
-    /// <summary>A file system that moves has to wait for its slowest user, and its users can start elsewhere only after it. So users with a shorter stop timeout
-    /// go on until those with a longer one have stopped.</summary>
+    /// <summary>A file system that moves has to wait for its slowest user, and its users can start elsewhere only after
+    /// it. So users with a shorter stop timeout go on until those with a longer one have stopped.</summary>
     private void LetQuickUsersGoOn(TimeSpan now)
     {
         _longestStops.Clear();
@@ -202,19 +206,20 @@ public partial class Reconciler
         && resource.UnwantedSince is not null
         && IsBoundTo(user, resource);
 
-    /// <summary>Whether a resource has to wait for one that it uses. It does not wait for a file system that is neither exclusive nor in its group, so a dead
-    /// NFS server delays nothing.</summary>
+    /// <summary>Whether a resource has to wait for one that it uses. It does not wait for a file system that is neither
+    /// exclusive nor in its group, so a dead NFS server delays nothing.</summary>
     private static bool IsBoundTo(LocalResource resource, LocalResource used) =>
         used.Id.Kind != ResourceKind.Filesystem || used.Here.IsExclusive || resource.Before.Contains(used.Id);
 
-    /// <summary>A resource that still has to stop because a lease ended is not settled: a resource that starts after it would delay that stop
-    /// indefinitely.</summary>
+    /// <summary>A resource that still has to stop because a lease ended is not settled: a resource that starts after it
+    /// would delay that stop indefinitely.</summary>
     private bool IsSettled(ResourceId id, Dictionary<ResourceId, SlotState> wanted) =>
         _resources.TryGetValue(id, out var resource)
         && resource is { Phase: LocalPhase.Running, IsOutdated: false, IsToRelease: false }
         && wanted.ContainsKey(id);
 
-    /// <summary>How long a node that returns keeps a file system mounted while the other node still has to stop it. After that time, it is unmounted.</summary>
+    /// <summary>How long a node that returns keeps a file system mounted while the other node still has to stop it.
+    /// After that time, it is unmounted.</summary>
     private static readonly TimeSpan ReturnMax = TimeSpan.FromMinutes(1);
 
     /// <summary>drcm has the resource on this node, or may have it.</summary>
@@ -225,8 +230,8 @@ public partial class Reconciler
     private static bool IsOccupied(SlotState slot, ReconcilerInput input) =>
         slot.IsOccupied && !input.Mounted.IsDefault && input.Mounted.Contains(slot.Id.Resource);
 
-    /// <summary>A file system that is mounted without a record by drcm was mounted by somebody else, unless the log has assigned it to this node. It is
-    /// left alone and reported.</summary>
+    /// <summary>A file system that is mounted without a record by drcm was mounted by somebody else, unless the log has
+    /// assigned it to this node. It is left alone and reported.</summary>
     /// <param name="isBarred">The log is still being read.</param>
     private bool IsLeftAlone(LocalResource resource, ReconcilerInput input, bool isBarred)
     {
@@ -251,12 +256,14 @@ public partial class Reconciler
         return false;
     }
 
-    /// <summary>An address that uses a file system. Other addresses start before file systems and stop after them; with this one, both would wait for each other.</summary>
+    /// <summary>An address that uses a file system. Other addresses start before file systems and stop after them; with
+    /// this one, both would wait for each other.</summary>
     private static bool IsAddressOnDisk(LocalResource resource) =>
         resource.Id.Kind == ResourceKind.Ip && !resource.Uses.IsEmpty;
 
-    /// <summary>The file system stays mounted, because it fails back at once: another node took it over while this one, its home, was away, and it was mounted
-    /// here all the time. If it were unmounted and mounted again, a tmpfs would be empty.</summary>
+    /// <summary>The file system stays mounted, because it fails back at once: another node took it over while this one,
+    /// its home, was away, and it was mounted here all the time. If it were unmounted and mounted again, a tmpfs would
+    /// be empty.</summary>
     private bool ComesBack(LocalResource resource, ReconcilerInput input)
     {
         if (

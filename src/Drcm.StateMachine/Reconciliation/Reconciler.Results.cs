@@ -2,15 +2,18 @@ using Drcm.StateMachine.Events;
 
 namespace Drcm.StateMachine.Reconciliation;
 
-/// <content>Results of actions, and what others do to the resources of this node: processes end, and addresses are removed or added.</content>
+/// <content>Results of actions, and what others do to the resources of this node: processes end, and addresses are
+/// removed or added.</content>
 public partial class Reconciler
 {
-    /// <summary>How often in a row a script's monitor must fail before it counts as a failure. The built-in probes are reliable, so their first failure counts.</summary>
+    /// <summary>How often in a row a script's monitor must fail before it counts as a failure. The built-in probes are
+    /// reliable, so their first failure counts.</summary>
     private const int MonitorFailuresMax = 2;
 
     private static readonly TimeSpan MonitorAgain = TimeSpan.FromSeconds(2);
 
-    /// <summary>Handles the result of an action. The result of an action that is not running here is ignored. Call <see cref="Step"/> after it.</summary>
+    /// <summary>Handles the result of an action. The result of an action that is not running here is ignored. Call
+    /// <see cref="Step"/> after it.</summary>
     public void Finish(TimeSpan now, ActionResult result, IReconcilerEffects effects)
     {
         if (
@@ -120,16 +123,19 @@ public partial class Reconciler
         {
             record.Detail = Words.Clip($"stop {Ending(result)}");
             record.IsConflict = false;
-            // The resource cannot start here while a part from an earlier token is left. Past the threshold, another node takes it.
+            // The resource cannot start here while a part from an earlier token is left. Past the threshold, another
+            // node takes it.
             if (record.Token > action.Token && !record.IsFinished)
                 record.Failures++;
         }
         effects.Note(
-            $"could not stop {resource.Id}: {Ending(result)}; it may still run, next try in {Backoff(resource.StopFailures).TotalSeconds:0} s"
+            $"could not stop {resource.Id}: {Ending(result)}; it may still run, "
+                + $"next try in {Backoff(resource.StopFailures).TotalSeconds:0} s"
         );
     }
 
-    /// <param name="how">What shows that the resource is stopped, if that is not the stop itself; empty: the stop shows it.</param>
+    /// <param name="how">What shows that the resource is stopped, if that is not the stop itself; empty: the stop shows
+    /// it.</param>
     private void BeStopped(LocalResource resource, LogIndex token, string how, IReconcilerEffects effects)
     {
         var loss = resource.StoppedFor;
@@ -233,7 +239,8 @@ public partial class Reconciler
             resource.Id,
             AddressTrouble.Added,
             Words.Clip(
-                $"{result.Detail}, not by drcm; only the owner of {resource.Id} may have it there, so it is removed: delete it from the network configuration of this host"
+                $"{result.Detail}, not by drcm; only the owner of {resource.Id} may have it there, so it is removed: "
+                    + "delete it from the network configuration of this host"
             )
         );
     }
@@ -275,7 +282,8 @@ public partial class Reconciler
         effects.Note($"{resource.Id} failed for {action.Slot}: {detail}");
     }
 
-    /// <summary>Pause before the next try. The first two pauses are equal, so that three failures take one second.</summary>
+    /// <summary>Pause before the next try. The first two pauses are equal, so that three failures take one
+    /// second.</summary>
     private static TimeSpan Backoff(int failuresInRow)
     {
         var backoff = BackoffFirst * Math.Pow(2, Math.Clamp(failuresInRow - 2, 0, 10));
@@ -291,15 +299,15 @@ public partial class Reconciler
             ActionOutcome.Killed => "was ended",
         };
 
-    /// <summary>After this many ends in a row, only the regular monitor checks the resource. Otherwise the node would do nothing else if each monitor starts
-    /// the resource and it ends again.</summary>
+    /// <summary>After this many ends in a row, only the regular monitor checks the resource. Otherwise the node would
+    /// do nothing else if each monitor starts the resource and it ends again.</summary>
     private const int EndsMax = 5;
 
     /// <summary>Two ends with more time between them are not related.</summary>
     internal static readonly TimeSpan EndsSpan = TimeSpan.FromMinutes(1);
 
-    /// <summary>A process of a running resource has ended. The monitor is due at once and decides whether that is a failure. If the monitor fails, it is not
-    /// repeated for confirmation. Call <see cref="Step"/> after it.</summary>
+    /// <summary>A process of a running resource has ended. The monitor is due at once and decides whether that is a
+    /// failure. If the monitor fails, it is not repeated for confirmation. Call <see cref="Step"/> after it.</summary>
     public void ProcessEnded(TimeSpan now, ResourceId id)
     {
         if (!_resources.TryGetValue(id, out var resource))
@@ -320,8 +328,9 @@ public partial class Reconciler
             ProcessEnded(now, id);
     }
 
-    /// <summary>The monitor has started the resource again, or has run too early to notice that it is gone. So the next monitor follows soon, as after a start.
-    /// If a process ends while a monitor runs, the next one is due at once.</summary>
+    /// <summary>The monitor has started the resource again, or has run too early to notice that it is gone. So the next
+    /// monitor follows soon, as after a start. If a process ends while a monitor runs, the next one is due at
+    /// once.</summary>
     private static void ConfirmAfterEnd(LocalResource resource, TimeSpan now)
     {
         if (!resource.HasEnded || resource.NextMonitor <= now)
@@ -331,14 +340,15 @@ public partial class Reconciler
             resource.NextMonitor = now + MonitorAgain;
     }
 
-    /// <summary>How many removals in a row are undone at once, if less than <see cref="EndsSpan"/> passes between them. After that the pause grows, so that two
-    /// programs do not fight forever.</summary>
+    /// <summary>How many removals in a row are undone at once, if less than <see cref="EndsSpan"/> passes between them.
+    /// After that the pause grows, so that two programs do not fight forever.</summary>
     private const int QuickRemovalsMax = 3;
 
     /// <summary>Interference with the addresses of this node by other programs and machines.</summary>
     internal AddressNotices Notices { get; } = new();
 
-    /// <summary>Somebody has added a floating address that this node does not own. The next <see cref="Step"/> checks for it and removes it.</summary>
+    /// <summary>Somebody has added a floating address that this node does not own. The next <see cref="Step"/> checks
+    /// for it and removes it.</summary>
     public void AddressAdded(TimeSpan now, ResourceId id, string detail)
     {
         if (
@@ -372,7 +382,9 @@ public partial class Reconciler
             Words.Clip(result.Detail)
         );
         effects.Note(
-            $"{result.Detail}: put back {(pause > TimeSpan.Zero ? $"in {pause.TotalSeconds:0} s, because that happens again and again" : "at once")}"
+            $"{result.Detail}: "
+                + "put back "
+                + $"{(pause > TimeSpan.Zero ? $"in {pause.TotalSeconds:0} s, because that happens again and again" : "at once")}"
         );
     }
 }

@@ -49,7 +49,8 @@ public partial class Reconciler
 
     private protected virtual bool IsFinished(SlotState slot) => Record(slot).IsFinished;
 
-    /// <summary>A revoked slot is finished when its resource is stopped, or continues to run for another slot that has absorbed it.</summary>
+    /// <summary>A revoked slot is finished when its resource is stopped, or continues to run for another slot that has
+    /// absorbed it.</summary>
     private void FinishRevoked(ReconcilerInput input, Dictionary<ResourceId, SlotState> wanted)
     {
         if (!IsIntroduced(input.State))
@@ -97,8 +98,8 @@ public partial class Reconciler
         Reports = reports.ToImmutable();
     }
 
-    /// <summary>A copy that this node still has to stop, while the slot is elsewhere. The leader moves the slot here only if
-    /// no other node can run it.</summary>
+    /// <summary>A copy that this node still has to stop, while the slot is elsewhere. The leader moves the slot here
+    /// only if no other node can run it.</summary>
     private static SlotReport Left(SlotId slot, LocalResource copy) =>
         new(
             slot,
@@ -127,15 +128,17 @@ public partial class Reconciler
 
     private static bool IsToStop(SlotState slot) => slot.Phase is SlotPhase.Revoked or SlotPhase.Releasing;
 
-    /// <summary>One step may create work for the next one. After this many steps with the same inputs, nothing is left to do.</summary>
+    /// <summary>One step may create work for the next one. After this many steps with the same inputs, nothing is left
+    /// to do.</summary>
     private const int StepsUntilQuiet = 3;
 
     /// <summary>Input of the last step; <see cref="_nextStep"/> also belongs to that step.</summary>
     private ReconcilerInput _last;
     private int _sameSteps;
 
-    /// <summary>Nothing has changed since the last step, and no action is due yet. Such steps are left out: an idle node receives fifty messages a second, and
-    /// each of them requests a step. A lease that now ends earlier counts as a change.</summary>
+    /// <summary>Nothing has changed since the last step, and no action is due yet. Such steps are left out: an idle
+    /// node receives fifty messages a second, and each of them requests a step. A lease that now ends earlier counts as
+    /// a change.</summary>
     private bool IsQuiet(ReconcilerInput input)
     {
         var isSame =

@@ -4,17 +4,20 @@ using Drcm.StateMachine.State.Rules;
 
 namespace Drcm.StateMachine.Reconciliation;
 
-/// <summary>Starts and stops resources until this node runs what the log assigns to it. Works from state, never from single events (O10), so a step may be
-/// repeated or left out. Pure: actions go out through <see cref="IReconcilerEffects"/>, results come back through <see cref="Finish"/>.</summary>
-/// <remarks>Rules: nothing starts without a lease, the node's own <c>node.started</c> applied and a token not yet finished (O1, O9, O10). Exclusive resources
-/// stop when the lease ends, whatever the log contains. A token is finished once its resource has been stopped.</remarks>
+/// <summary>Starts and stops resources until this node runs what the log assigns to it. Works from state, never from
+/// single events (O10), so a step may be repeated or left out. Pure: actions go out through
+/// <see cref="IReconcilerEffects"/>, results come back through <see cref="Finish"/>.</summary>
+/// <remarks>Rules: nothing starts without a lease, the node's own <c>node.started</c> applied and a token not yet
+/// finished (O1, O9, O10). Exclusive resources stop when the lease ends, whatever the log contains. A token is finished
+/// once its resource has been stopped.</remarks>
 public partial class Reconciler
 {
-    /// <summary>How long a start waits for earlier kinds of the same home, and a stop for later ones (docs/internals/architecture.md, Resources and slots). After
-    /// that, a slow resource delays no other.</summary>
+    /// <summary>How long a start waits for earlier kinds of the same home, and a stop for later ones
+    /// (docs/internals/architecture.md, Resources and slots). After that, a slow resource delays no other.</summary>
     private static readonly TimeSpan OrderWaitMax = TimeSpan.FromSeconds(5);
 
-    /// <summary>How many tries of a stop a daemon waits for before it exits. With the back-off, the third try comes after one second.</summary>
+    /// <summary>How many tries of a stop a daemon waits for before it exits. With the back-off, the third try comes
+    /// after one second.</summary>
     private const int StopTriesMax = 3;
 
     private static readonly TimeSpan BackoffFirst = TimeSpan.FromSeconds(0.5);
@@ -53,7 +56,8 @@ public partial class Reconciler
     private long _lastActionId;
 
     /// <param name="adopted">Resources that an earlier incarnation of this boot left running.</param>
-    /// <param name="own">The definition in the node's own cm.cfg. It shows how to stop resources that were left running, if the lease ends before the log can be read.</param>
+    /// <param name="own">The definition in the node's own cm.cfg. It shows how to stop resources that were left
+    /// running, if the lease ends before the log can be read.</param>
     public Reconciler(NodeId self, Incarnation incarnation, RunTable adopted, ClusterDefinition? own = null)
     {
         _own = own;
@@ -68,7 +72,8 @@ public partial class Reconciler
     /// <summary>Something exclusive runs here or may run (O5).</summary>
     public bool HoldsExclusive => _adopted.Count > 0 || Awake.Any(r => r.MayBeHere && r.Here.IsExclusive);
 
-    /// <summary>No action runs or waits, and nothing exclusive may run, apart from those of these resources whose stop still fails.</summary>
+    /// <summary>No action runs or waits, and nothing exclusive may run, apart from those of these resources whose stop
+    /// still fails.</summary>
     public bool HasReleasedAllBut(ImmutableArray<ResourceId> unstopped) =>
         _adopted.Count == 0
         && Awake.All(r =>
@@ -79,12 +84,14 @@ public partial class Reconciler
             )
         );
 
-    /// <summary>Something exclusive was started here and has not been stopped, so its next monitor may acquire it again.</summary>
+    /// <summary>Something exclusive was started here and has not been stopped, so its next monitor may acquire it
+    /// again.</summary>
     public bool OwnsExclusive =>
         _adopted.Values.Any(e => e.Definition is not { IsExclusive: false })
         || Awake.Any(r => r.Phase != LocalPhase.Absent && r.Here.IsExclusive);
 
-    /// <summary>A start or monitor of an exclusive resource is running, and may acquire the resource until it ends (O17).</summary>
+    /// <summary>A start or monitor of an exclusive resource is running, and may acquire the resource until it ends
+    /// (O17).</summary>
     public bool HasAcquirer =>
         Awake.Any(r => r.Action is { Kind: ActionKind.Start or ActionKind.Monitor } && r.Here.IsExclusive);
 
@@ -141,7 +148,8 @@ public partial class Reconciler
         PutToSleep(input.State);
     }
 
-    /// <summary>A running resource may have changed. Its monitor is due at once, and decides whether that is a failure. Call <see cref="Step"/> after it.</summary>
+    /// <summary>A running resource may have changed. Its monitor is due at once, and decides whether that is a failure.
+    /// Call <see cref="Step"/> after it.</summary>
     public void LookAgain(TimeSpan now, ResourceId id)
     {
         _sameSteps = 0;
@@ -152,7 +160,8 @@ public partial class Reconciler
     /// <summary>The daemon has asked systemd which rows stand for the same unit.</summary>
     internal void UnitsSeen(UnitNames units) => _units = units;
 
-    /// <summary>The node is still reading old log entries, and must not start or stop anything because of them.</summary>
+    /// <summary>The node is still reading old log entries, and must not start or stop anything because of
+    /// them.</summary>
     private bool IsBarred(ReconcilerInput input) => !input.IsRemoved && !IsIntroduced(input.State);
 
     /// <summary>O9: the projection has applied this incarnation's own introduction.</summary>
@@ -196,7 +205,8 @@ public partial class Reconciler
         return _resources[id] = new LocalResource(id, row, _self);
     }
 
-    /// <summary>Adopts running resources that are not in the present configuration. The run table contains how to stop them.</summary>
+    /// <summary>Adopts running resources that are not in the present configuration. The run table contains how to stop
+    /// them.</summary>
     private void AdoptWhatLeft(ReconcilerInput input)
     {
         foreach (var (id, entry) in _adopted)
@@ -207,7 +217,8 @@ public partial class Reconciler
         _adopted.Clear();
     }
 
-    /// <summary>Adopts running resources by the node's own cm.cfg. A node that has no log on its disk, or cannot read it, still has to release what an earlier run left.</summary>
+    /// <summary>Adopts running resources by the node's own cm.cfg. A node that has no log on its disk, or cannot read
+    /// it, still has to release what an earlier run left.</summary>
     private void AdoptByOwnFile(ReconcilerInput input)
     {
         if (_adopted.Count == 0 || input.HoldsLease)
@@ -238,13 +249,15 @@ public partial class Reconciler
         local.IsForeign = entry.Token == LogIndex.None && local.Id.Kind == ResourceKind.Service;
     }
 
-    /// <summary>The slot keeps running when the daemon exits: the node's settings keep it, and it is not exclusive (O15).</summary>
+    /// <summary>The slot keeps running when the daemon exits: the node's settings keep it, and it is not exclusive
+    /// (O15).</summary>
     private protected virtual bool IsKept(SlotId slot, ClusterState state) =>
         _resources.TryGetValue(slot.Resource, out var resource)
         && resource is { Here.IsExclusive: false, IsGrouped: false }
         && state.Definition?.Nodes.FirstOrDefault(n => n.Id == _self)?.Keeps(slot.Resource.Kind) == true;
 
-    /// <summary>Slots that this node has to run, by resource. If a resource has several, it runs under the first one in slot order.</summary>
+    /// <summary>Slots that this node has to run, by resource. If a resource has several, it runs under the first one in
+    /// slot order.</summary>
     private Dictionary<ResourceId, SlotState> Wanted(ReconcilerInput input)
     {
         var wanted = new Dictionary<ResourceId, SlotState>();

@@ -11,10 +11,12 @@ public sealed record DiskOutlook(string Disk, SlotId Slot, NodeId? Owner, Immuta
     /// <summary>Wall clock of the entry by which the owner runs the file system; null: it does not.</summary>
     public DateTimeOffset? MountedSince { get; init; }
 
-    /// <summary>The node that can continue only after <c>drcm drbd accept-loss</c>, because the newest copy is down; null: there is none.</summary>
+    /// <summary>The node that can continue only after <c>drcm drbd accept-loss</c>, because the newest copy is down;
+    /// null: there is none.</summary>
     public NodeId? Heir { get; init; }
 
-    /// <summary>Both copies were written while they were apart: facts for the choice, and the commands that keep one copy. Null: they were not.</summary>
+    /// <summary>Both copies were written while they were apart: facts for the choice, and the commands that keep one
+    /// copy. Null: they were not.</summary>
     public string? SplitBrain { get; init; }
 }
 
@@ -27,6 +29,7 @@ public sealed record DiskCopy(NodeId Node, DiskReport? Report, bool IsOutdated, 
     /// until they are given up.</summary>
     public bool IsFrozen { get; init; }
 
-    /// <summary>The last report of a node that is down, if it was <c>StandAlone</c> then. A split brain does not end with a host.</summary>
+    /// <summary>The last report of a node that is down, if it was <c>StandAlone</c> then. A split brain does not end
+    /// with a host.</summary>
     public DiskReport? LastAlone { get; init; }
 }

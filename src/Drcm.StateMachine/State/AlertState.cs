@@ -3,8 +3,8 @@ using Drcm.StateMachine.Events;
 namespace Drcm.StateMachine.State;
 
 /// <summary>What the log stores about incidents, so that a new leader sends no alert twice.</summary>
-/// <param name="Incidents">Incidents by key, for example <c>node-down:n1</c>: those that are open, and those whose end has not reached every
-/// recipient.</param>
+/// <param name="Incidents">Incidents by key, for example <c>node-down:n1</c>: those that are open, and those whose end
+/// has not reached every recipient.</param>
 /// <param name="Failing">Rows of [CM_ALERTS] whose newest alert did not arrive, by label.</param>
 /// <param name="Silences">Silences by the name of a node or resource, or by <see cref="Everything"/>.</param>
 public sealed record AlertState(
@@ -21,7 +21,8 @@ public sealed record AlertState(
     /// <summary>The name that silences all alerts.</summary>
     public const string Everything = "all";
 
-    /// <summary>A clock with an earlier time was never set. It must not bring back silences that ended long ago.</summary>
+    /// <summary>A clock with an earlier time was never set. It must not bring back silences that ended long
+    /// ago.</summary>
     private static readonly DateTimeOffset ClockMin = new(2020, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
     public static AlertState Empty { get; } =
@@ -62,7 +63,8 @@ public sealed record AlertState(
 /// <param name="RaisedAt">Index of the newest <c>alert.raised</c>.</param>
 /// <param name="At">Wall clock of that event; a reminder follows some hours later.</param>
 /// <param name="By">The node that has to send the alert.</param>
-/// <param name="Incarnation">Run of <paramref name="By"/> that has to send the alert. A later run does not know of it.</param>
+/// <param name="Incarnation">Run of <paramref name="By"/> that has to send the alert. A later run does not know of
+/// it.</param>
 /// <param name="Owed">Labels of the rows of [CM_ALERTS] that have not received the alert yet, sorted.</param>
 /// <param name="Told">Labels of all rows that received the incident, sorted; they also receive its end.</param>
 public sealed record IncidentRecord(

@@ -3,7 +3,8 @@ using Drcm.StateMachine.State.Rules;
 
 namespace Drcm.StateMachine.State;
 
-/// <summary>Rules that every assignment must meet, even if a leader proposes a wrong one. The decider chooses the best node.</summary>
+/// <summary>Rules that every assignment must meet, even if a leader proposes a wrong one. The decider chooses the best
+/// node.</summary>
 internal static class Assignment
 {
     public static Outcome Assigned(ClusterState state, EventContext context, SlotAssigned e)
@@ -70,8 +71,8 @@ internal static class Assignment
         return null;
     }
 
-    /// <summary>Records that a file system is mounted without drcm. No other node may mount it until the node reports it unmounted, is rebooted or is
-    /// fenced, as after a failed stop.</summary>
+    /// <summary>Records that a file system is mounted without drcm. No other node may mount it until the node reports
+    /// it unmounted, is rebooted or is fenced, as after a failed stop.</summary>
     public static Outcome Occupied(ClusterState state, EventContext context, SlotOccupied e)
     {
         if (state.Definition is not { } definition || !state.Slots.TryGetValue(e.Slot, out var slot))
@@ -101,8 +102,8 @@ internal static class Assignment
         );
     }
 
-    /// <summary>Finds another slot of a resource that is exclusive now, but was not exclusive when that slot was assigned. Such a slot may still run
-    /// although it holds no identity (O14).</summary>
+    /// <summary>Finds another slot of a resource that is exclusive now, but was not exclusive when that slot was
+    /// assigned. Such a slot may still run although it holds no identity (O14).</summary>
     public static SlotId? HeldUnnamed(ClusterState state, SlotTopology topology, SlotId id)
     {
         if (topology.Identity.Length == 0 || id.Resource.Kind.IsAlwaysExclusive())
@@ -141,7 +142,8 @@ internal static class Assignment
             : $"{e.Slot} is {Words.Of(slot.Phase)}; no release is awaited";
     }
 
-    /// <summary>Frees a slot whose owner was cut off from what the slot needs. The owner's host may still run.</summary>
+    /// <summary>Frees a slot whose owner was cut off from what the slot needs. The owner's host may still
+    /// run.</summary>
     public static Outcome CutOff(ClusterState state, EventContext context, SlotCutOff e)
     {
         if (!state.Slots.TryGetValue(e.Slot, out var slot))
@@ -155,8 +157,8 @@ internal static class Assignment
             : $"{slot.Owner} is not down: it reports itself what it stops";
     }
 
-    /// <summary>True if the slot is free. Also true if it is not exclusive and unknown on another node, or if its file system is already mounted on this
-    /// node.</summary>
+    /// <summary>True if the slot is free. Also true if it is not exclusive and unknown on another node, or if its file
+    /// system is already mounted on this node.</summary>
     private static bool IsTakeable(SlotState slot, NodeId node) =>
         slot.Phase == SlotPhase.Free
         || (slot.Phase == SlotPhase.Unknown && slot.HeldIdentity.Length == 0 && slot.Owner != node)

@@ -5,8 +5,8 @@ using Drcm.StateMachine.State.Rules;
 
 namespace Drcm.StateMachine.State;
 
-/// <summary>The state that follows from the log up to <see cref="Version"/>. Immutable. At the same version, it is the same on every node, byte for byte
-/// (<see cref="StateDigest"/>).</summary>
+/// <summary>The state that follows from the log up to <see cref="Version"/>. Immutable. At the same version, it is the
+/// same on every node, byte for byte (<see cref="StateDigest"/>).</summary>
 public sealed record ClusterState
 {
     public static ClusterState Empty { get; } = new();
@@ -22,19 +22,19 @@ public sealed record ClusterState
 
     public LogIndex ConfiguredAt { get; init; }
 
-    /// <summary>The configuration file that an operator applied, word for word. Nodes that were absent then get it from here. Empty while the first
-    /// configuration is in force.</summary>
+    /// <summary>The configuration file that an operator applied, word for word. Nodes that were absent then get it from
+    /// here. Empty while the first configuration is in force.</summary>
     public string ConfigurationFile { get; init; } = "";
 
-    /// <summary>The nodes that count for leases, expiries and deaths (O11). The definition lists the wanted voters; this set follows it, one voter at a
-    /// time.</summary>
+    /// <summary>The nodes that count for leases, expiries and deaths (O11). The definition lists the wanted voters;
+    /// this set follows it, one voter at a time.</summary>
     public ImmutableSortedSet<NodeId> Voters { get; init; } = ImmutableSortedSet<NodeId>.Empty;
 
     /// <summary>Index of the newest change of <see cref="Voters"/>.</summary>
     public LogIndex VotersAt { get; init; }
 
-    /// <summary>The former lease and silence, while some node may still use them. In that time, the shorter lease and the longer silence are in force.
-    /// Null if every node uses <see cref="Definition"/>.</summary>
+    /// <summary>The former lease and silence, while some node may still use them. In that time, the shorter lease and
+    /// the longer silence are in force. Null if every node uses <see cref="Definition"/>.</summary>
     public FormerTiming? FormerTiming { get; init; }
 
     /// <summary>Index of the newest change of the lease and silence that are in force.</summary>
@@ -52,12 +52,13 @@ public sealed record ClusterState
     /// <summary>Who has stopped the whole cluster; null: nobody has.</summary>
     public WishNote? StopNote { get; init; }
 
-    /// <summary>Parts of the cluster that are in maintenance, by name: <c>n1</c>, <c>service:db@n1</c>, <c>group:web</c>. Ask <see cref="Maintenance"/>.</summary>
+    /// <summary>Parts of the cluster that are in maintenance, by name: <c>n1</c>, <c>service:db@n1</c>,
+    /// <c>group:web</c>. Ask <see cref="Maintenance"/>.</summary>
     public ImmutableSortedDictionary<string, WishNote> Maintained { get; init; } =
         ImmutableSortedDictionary.Create<string, WishNote>(StringComparer.Ordinal);
 
-    /// <summary>Level of the features that every node knows (<see cref="FeatureTable"/>). A feature that an older release could not follow is used only
-    /// from its level on.</summary>
+    /// <summary>Level of the features that every node knows (<see cref="FeatureTable"/>). A feature that an older
+    /// release could not follow is used only from its level on.</summary>
     public int Level { get; init; } = FeatureLevel.First;
 
     /// <summary>Null if no rotation of the auth key is in progress.</summary>
@@ -90,7 +91,8 @@ public sealed record ClusterState
     /// <summary>Incidents that were reported to people, and silences; null if there are none.</summary>
     public AlertState? Alerts { get; init; }
 
-    /// <summary>Set when an operator has continued the cluster without hosts that were lost for good; null if that never happened.</summary>
+    /// <summary>Set when an operator has continued the cluster without hosts that were lost for good; null if that
+    /// never happened.</summary>
     public RecoveryState? Recovery { get; init; }
 
     /// <summary>Replicated databases by nickname.</summary>
@@ -101,8 +103,8 @@ public sealed record ClusterState
     public ImmutableSortedDictionary<string, DiskState> Disks { get; init; } =
         ImmutableSortedDictionary.Create<string, DiskState>(StringComparer.Ordinal);
 
-    /// <summary>The slot that holds each physical identity (<see cref="SlotState.HeldIdentity"/>). Derived from <see cref="Slots"/>, not in the
-    /// digest.</summary>
+    /// <summary>The slot that holds each physical identity (<see cref="SlotState.HeldIdentity"/>). Derived from
+    /// <see cref="Slots"/>, not in the digest.</summary>
     public ImmutableSortedDictionary<string, SlotId> Holders { get; init; } =
         ImmutableSortedDictionary.Create<string, SlotId>(StringComparer.Ordinal);
 
@@ -111,23 +113,25 @@ public sealed record ClusterState
 
 /// <summary>State of two nodes that may continue alone (T1 to T6).</summary>
 /// <param name="Generation">The generation in force (T5).</param>
-/// <param name="IsSolo">True while the generation's owner votes alone, and until the other node has fully rejoined. In that time, only the owner's lease
-/// depends on samples.</param>
+/// <param name="IsSolo">True while the generation's owner votes alone, and until the other node has fully rejoined. In
+/// that time, only the owner's lease depends on samples.</param>
 /// <param name="IsTold">True if the log contains the <c>quorum.solo_entered</c> of this generation.</param>
-/// <param name="ArmedAt">Index of the set of voters that both nodes have read. While this set is in force, either node may continue alone. If the index
-/// is none, neither may.</param>
+/// <param name="ArmedAt">Index of the set of voters that both nodes have read. While this set is in force, either node
+/// may continue alone. If the index is none, neither may.</param>
 public sealed record PairState(Generation Generation, bool IsSolo, bool IsTold, LogIndex ArmedAt)
 {
-    /// <summary>The newest generation that was started apart from this one and lost against it (<c>quorum.conflict</c>); the first generation if there
-    /// was none.</summary>
+    /// <summary>The newest generation that was started apart from this one and lost against it
+    /// (<c>quorum.conflict</c>); the first generation if there was none.</summary>
     public Generation Lost { get; init; }
 
-    /// <summary>The owner has begun this generation after an accepted loss, and was alone since the one with this number; 0: it has not.</summary>
+    /// <summary>The owner has begun this generation after an accepted loss, and was alone since the one with this
+    /// number; 0: it has not.</summary>
     public long AloneSince { get; init; }
 
     public static PairState None { get; } = new(default, false, false, LogIndex.None);
 
-    /// <summary>Whether the generation was started apart from this one, has lost against it, and is not recorded yet.</summary>
+    /// <summary>Whether the generation was started apart from this one, has lost against it, and is not recorded
+    /// yet.</summary>
     public bool IsNewLoser(Generation other) =>
         !other.IsFirst
         && other < Generation
@@ -170,7 +174,8 @@ public sealed record NodeState
     /// <summary>Identity of the node's spool at its newest <c>node.started</c> (O12); empty if unknown.</summary>
     public string Identity { get; init; } = "";
 
-    /// <summary>True if the node's spool was replaced. The promises in the former spool are lost. Ends with <c>node.joined</c>.</summary>
+    /// <summary>True if the node's spool was replaced. The promises in the former spool are lost. Ends with
+    /// <c>node.joined</c>.</summary>
     public bool IsReplaced { get; init; }
 
     /// <summary>Index of the newest <c>node.started</c>.</summary>
@@ -187,13 +192,15 @@ public sealed record NodeState
 
     public StandbyKind Standby { get; init; }
 
-    /// <summary>Of <see cref="StandbyKind.Operator"/>: who wants it, and until when; null if that is not known.</summary>
+    /// <summary>Of <see cref="StandbyKind.Operator"/>: who wants it, and until when; null if that is not
+    /// known.</summary>
     public WishNote? StandbyNote { get; init; }
 
     /// <summary>Wall clock of the newest change of <see cref="Status"/>, for people only.</summary>
     public DateTimeOffset Since { get; init; }
 
-    /// <summary>Wall clock time since which the host is known to run the DataReel Cluster Manager; null if it is not known to run it.</summary>
+    /// <summary>Wall clock time since which the host is known to run the DataReel Cluster Manager; null if it is not
+    /// known to run it.</summary>
     public DateTimeOffset? OriginalSince { get; init; }
 
     /// <summary>Interfaces of this node that serve floating addresses and do not work.</summary>
@@ -219,7 +226,8 @@ public sealed record NodeState
     public DateTimeOffset? FailbackWaitsUntil =>
         DelaysFailback && Status == NodeStatus.Up ? Since + Deaths.QuietTime : null;
 
-    /// <summary>The reason in the event that last set <see cref="Status"/>, <see cref="Standby"/> or <see cref="OriginalSince"/>.</summary>
+    /// <summary>The reason in the event that last set <see cref="Status"/>, <see cref="Standby"/> or
+    /// <see cref="OriginalSince"/>.</summary>
     public string Reason { get; init; } = "";
 }
 
@@ -237,15 +245,16 @@ public enum SlotPhase
     /// <summary>The owner has to stop the slot.</summary>
     Revoked,
 
-    /// <summary>A stop failed, or the owner went down and nothing limits how long its release takes. The slot may still run there.</summary>
+    /// <summary>A stop failed, or the owner went down and nothing limits how long its release takes. The slot may still
+    /// run there.</summary>
     Unknown,
 
     /// <summary>The owner went down, and has until the end of the slot's release budget to release it (O19).</summary>
     Releasing,
 }
 
-/// <param name="RestartOn">The node that starts the slot again as soon as it is stopped. If null, the slot stays stopped until an operator starts
-/// it.</param>
+/// <param name="RestartOn">The node that starts the slot again as soon as it is stopped. If null, the slot stays
+/// stopped until an operator starts it.</param>
 public sealed record StopOrder(NodeId? RestartOn);
 
 public sealed record SlotState
@@ -270,17 +279,19 @@ public sealed record SlotState
     /// <summary>Index of the newest <c>slot.assigned</c>; 0: never assigned.</summary>
     public LogIndex Token { get; init; }
 
-    /// <summary>The identity that the owner holds exclusively in the cluster (<see cref="Configuration.Model.ResourceDefinition.Identity"/>). It is fixed at
-    /// assignment, so that a later configuration cannot give it to a second owner (O14). Empty if the slot is free, or if the resource was not
+    /// <summary>The identity that the owner holds exclusively in the cluster
+    /// (<see cref="Configuration.Model.ResourceDefinition.Identity"/>). It is fixed at assignment, so that a later
+    /// configuration cannot give it to a second owner (O14). Empty if the slot is free, or if the resource was not
     /// exclusive.</summary>
     public string HeldIdentity { get; init; } = "";
 
-    /// <summary>R of this slot, if S is not enough (<see cref="ReleaseRules"/>). It is fixed at assignment. A later configuration can only raise it,
-    /// because the owner may use either configuration. Zero if the slot is free, or if S is enough.</summary>
+    /// <summary>R of this slot, if S is not enough (<see cref="ReleaseRules"/>). It is fixed at assignment. A later
+    /// configuration can only raise it, because the owner may use either configuration. Zero if the slot is free, or if
+    /// S is enough.</summary>
     public TimeSpan ReleaseBudget { get; init; }
 
-    /// <summary>True after <c>slot.occupied</c>: the file system is mounted on <see cref="Owner"/>, but not by drcm. Only such a slot is held without a
-    /// release budget.</summary>
+    /// <summary>True after <c>slot.occupied</c>: the file system is mounted on <see cref="Owner"/>, but not by drcm.
+    /// Only such a slot is held without a release budget.</summary>
     public bool IsOccupied =>
         Phase == SlotPhase.Unknown
         && Id.Resource.Kind == ResourceKind.Filesystem
@@ -307,27 +318,31 @@ public sealed record SlotState
     /// no placement depends on it.</summary>
     public bool IsInRepair { get; init; }
 
-    /// <summary>The node that had to release the slot during a maintenance, and gets it back before the end of the maintenance. Null: there is none, or
-    /// it has the slot again.</summary>
+    /// <summary>The node that had to release the slot during a maintenance, and gets it back before the end of the
+    /// maintenance. Null: there is none, or it has the slot again.</summary>
     public NodeId? ReservedFor { get; init; }
 
-    /// <summary>That node is in maintenance and has rebooted, so it gets the slot back only after the maintenance.</summary>
+    /// <summary>That node is in maintenance and has rebooted, so it gets the slot back only after the
+    /// maintenance.</summary>
     public bool IsWithheld { get; init; }
 
     /// <summary>True if the slot has left the configuration. It is removed as soon as it is stopped (O14).</summary>
     public bool IsRetired { get; init; }
 
-    /// <summary>Of a file system that has left the configuration: slots that used it and stay. They stop first, and start again when it is unmounted.</summary>
+    /// <summary>Of a file system that has left the configuration: slots that used it and stay. They stop first, and
+    /// start again when it is unmounted.</summary>
     public ImmutableArray<SlotId> FormerUsers { get; init; } = [];
 
     public ImmutableSortedDictionary<NodeId, int> Failures { get; init; } =
         ImmutableSortedDictionary<NodeId, int>.Empty;
 
-    /// <summary>For each row of <c>[CM_REPLICATION]</c> that follows this slot, the index of the newest report that the home node has a complete copy
-    /// from the present owner. A copy is outdated if the home node has come up again since that report.</summary>
+    /// <summary>For each row of <c>[CM_REPLICATION]</c> that follows this slot, the index of the newest report that the
+    /// home node has a complete copy from the present owner. A copy is outdated if the home node has come up again
+    /// since that report.</summary>
     public ImmutableSortedDictionary<string, LogIndex> HomeCopies { get; init; } = NoCopies;
 
-    /// <summary>Nodes on which the slot's service runs without drcm, each with the wall clock time of its discovery.</summary>
+    /// <summary>Nodes on which the slot's service runs without drcm, each with the wall clock time of its
+    /// discovery.</summary>
     public ImmutableSortedDictionary<NodeId, DateTimeOffset> Foreign { get; init; } =
         ImmutableSortedDictionary<NodeId, DateTimeOffset>.Empty;
 
@@ -345,15 +360,18 @@ public sealed record SlotState
     /// <summary>The newest failure's detail; empty if none since the last clear.</summary>
     public string LastFailure { get; init; } = "";
 
-    /// <summary><see cref="LastFailure"/>; empty if it only states that the owner went down, and the slot is no longer unknown.</summary>
+    /// <summary><see cref="LastFailure"/>; empty if it only states that the owner went down, and the slot is no longer
+    /// unknown.</summary>
     public string OpenFailure => LastFailure == WentDown && Phase != SlotPhase.Unknown ? "" : LastFailure;
 
     /// <summary>Failure of a slot whose owner went down and cannot report.</summary>
     internal const string WentDown = "went down with it, and nothing makes sure that it was stopped";
 
-    /// <summary>Wall clock of the newest change of <see cref="Phase"/> or <see cref="Owner"/>, for people only.</summary>
+    /// <summary>Wall clock of the newest change of <see cref="Phase"/> or <see cref="Owner"/>, for people
+    /// only.</summary>
     public DateTimeOffset Since { get; init; }
 
-    /// <summary>Reason for the present phase and owner: the sentence of the event that assigned, revoked, freed or lost the slot.</summary>
+    /// <summary>Reason for the present phase and owner: the sentence of the event that assigned, revoked, freed or lost
+    /// the slot.</summary>
     public string Reason { get; init; } = "";
 }

@@ -2,7 +2,8 @@ using Drcm.StateMachine.Events;
 
 namespace Drcm.StateMachine.State;
 
-/// <summary>What one event did to the state. A rule returns the next state, or a sentence that says why the event has no effect.</summary>
+/// <summary>What one event did to the state. A rule returns the next state, or a sentence that says why the event has
+/// no effect.</summary>
 /// <param name="Next">Null if the event had no effect.</param>
 /// <param name="WhyNot">Null if it had one.</param>
 internal readonly record struct Outcome(ClusterState? Next, string? WhyNot)

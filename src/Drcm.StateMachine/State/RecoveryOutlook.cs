@@ -16,7 +16,8 @@ public sealed record RecoveryOutlook(
 
 /// <param name="SilentFor">Time since its newest message; null: this run of the daemon has received none.</param>
 /// <param name="DownSince">Wall clock, from the log; null: the log has it as up, or as never started.</param>
-/// <param name="HasNewSpool">It is reachable, with another spool than the log knows: its stored data is lost, and it rejoins by itself.</param>
+/// <param name="HasNewSpool">It is reachable, with another spool than the log knows: its stored data is lost, and it
+/// rejoins by itself.</param>
 public sealed record LostNode(NodeId Node, TimeSpan? SilentFor, DateTimeOffset? DownSince, bool HasNewSpool);
 
 /// <summary>An operator's confirmation that hosts are switched off and will not come back as they were.</summary>

@@ -2,13 +2,14 @@ using Drcm.StateMachine.State.Rules;
 
 namespace Drcm.StateMachine.State;
 
-/// <summary>An operator continued the cluster without hosts that were lost for good (docs/internals/adr/0011-recovery.md).</summary>
+/// <summary>An operator continued the cluster without hosts that were lost for good
+/// (docs/internals/adr/0011-recovery.md).</summary>
 /// <param name="Generation">The history that the newest recovery started.</param>
 /// <param name="At">Wall clock, for people only.</param>
 /// <param name="By">The operator.</param>
 /// <param name="IsTold">True if the log contains the <c>cluster.recovered</c> of this recovery.</param>
-/// <param name="Discarded">Spools of the lost hosts of all recoveries, the newest last; at most <see cref="DiscardedMax"/>. They are refused
-/// permanently.</param>
+/// <param name="Discarded">Spools of the lost hosts of all recoveries, the newest last; at most
+/// <see cref="DiscardedMax"/>. They are refused permanently.</param>
 public sealed record RecoveryState(
     Generation Generation,
     DateTimeOffset At,
@@ -17,7 +18,8 @@ public sealed record RecoveryState(
     ImmutableArray<DiscardedSpool> Discarded
 )
 {
-    /// <summary>Enough for two recoveries of the largest cluster. Beyond that, the oldest spools are forgotten.</summary>
+    /// <summary>Enough for two recoveries of the largest cluster. Beyond that, the oldest spools are
+    /// forgotten.</summary>
     public const int DiscardedMax = Limits.NodesMax * 2;
 
     /// <summary>Lost nodes that have not come back with a new spool yet.</summary>

@@ -4,9 +4,9 @@ using MessagePack;
 
 namespace Drcm.StateMachine.State;
 
-/// <summary>The canonical encoding of a state: sorted, with every field, without derived parts. New fields are added at the end of their array, after
-/// <see cref="StoredFields.HasMore"/> or <see cref="StoredFields.HasValue"/>. While such a field is empty, older nodes of the same cluster have the same
-/// digest.</summary>
+/// <summary>The canonical encoding of a state: sorted, with every field, without derived parts. New fields are added at
+/// the end of their array, after <see cref="StoredFields.HasMore"/> or <see cref="StoredFields.HasValue"/>. While such
+/// a field is empty, older nodes of the same cluster have the same digest.</summary>
 internal static class StateFields
 {
     private const int FormatVersion = 2;
@@ -169,7 +169,8 @@ internal static class StateFields
             IsOfCluster = f.HasMore(note?.IsOfCluster == true) && f.Flag(note?.IsOfCluster == true),
         };
 
-    /// <summary>Writes the node that starts the slot again, nil if there is none, or false if the slot is not stopped.</summary>
+    /// <summary>Writes the node that starts the slot again, nil if there is none, or false if the slot is not
+    /// stopped.</summary>
     private static void WriteStop(ref MessagePackWriter w, StopOrder? stop)
     {
         if (stop is null)

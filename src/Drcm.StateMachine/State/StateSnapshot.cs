@@ -5,8 +5,9 @@ using MessagePack;
 
 namespace Drcm.StateMachine.State;
 
-/// <summary>The stored form of a whole state (O13): MessagePack <c>[1, SHA-256 of the body, body]</c>. The body is the canonical encoding from which the
-/// digest is calculated, so a restored state has the digest that is stored beside it.</summary>
+/// <summary>The stored form of a whole state (O13): MessagePack <c>[1, SHA-256 of the body, body]</c>. The body is the
+/// canonical encoding from which the digest is calculated, so a restored state has the digest that is stored beside
+/// it.</summary>
 public static class StateSnapshot
 {
     private const int FormatVersion = 1;
@@ -27,7 +28,8 @@ public static class StateSnapshot
     }
 
     /// <summary>The state exactly as it was, derived parts included.</summary>
-    /// <exception cref="StateSnapshotException">The data is damaged, comes from a later release, or is not a state.</exception>
+    /// <exception cref="StateSnapshotException">The data is damaged, comes from a later release, or is not a
+    /// state.</exception>
     public static ClusterState Decode(ReadOnlyMemory<byte> stored)
     {
         try
@@ -36,7 +38,8 @@ public static class StateSnapshot
             var body = CheckedBody(ref reader);
             var inside = new MessagePackReader(body);
             var state = StoredFields.Read<ClusterState>(ref inside, StateFields.State);
-            // If this release dropped or reordered a field of a later release, the state would differ from that of the other nodes.
+            // If this release dropped or reordered a field of a later release, the state would differ from that of the
+            // other nodes.
             if (!Body(state).Span.SequenceEqual(body))
                 throw new StateSnapshotException(
                     "it has something that this release does not know: install the release that wrote it"
@@ -105,8 +108,8 @@ public static class StateSnapshot
     }
 }
 
-/// <summary>A stored state cannot be restored: it is damaged, or from a later release. The node stops, because a guess would make its state differ from the
-/// others.</summary>
+/// <summary>A stored state cannot be restored: it is damaged, or from a later release. The node stops, because a guess
+/// would make its state differ from the others.</summary>
 public sealed class StateSnapshotException(string what, Exception? inner = null)
     : Exception($"a snapshot of the state cannot be restored: {what}", inner);
 

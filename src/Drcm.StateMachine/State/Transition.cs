@@ -14,12 +14,14 @@ public sealed record AppliedEvent(ReasonedEvent Event, string? WhyNot)
 /// <param name="State">The next state. Its version is the index of the batch.</param>
 public sealed record Applied(ClusterState State, ImmutableArray<AppliedEvent> Events);
 
-/// <summary>Applies the log to the state. Pure, and it never throws: an event that is outdated, repeated or does not apply changes nothing, and the
-/// result contains the reason. Every node gets the same result, whatever it knew when the event was proposed.</summary>
+/// <summary>Applies the log to the state. Pure, and it never throws: an event that is outdated, repeated or does not
+/// apply changes nothing, and the result contains the reason. Every node gets the same result, whatever it knew when
+/// the event was proposed.</summary>
 public static class Transition
 {
     /// <summary>Applies one committed, effective entry of the log.</summary>
-    /// <param name="index">Greater than <see cref="ClusterState.Version"/>; an entry that is not newer changes nothing.</param>
+    /// <param name="index">Greater than <see cref="ClusterState.Version"/>; an entry that is not newer changes
+    /// nothing.</param>
     public static Applied Apply(ClusterState state, LogIndex index, EventBatch batch)
     {
         if (index <= state.Version)

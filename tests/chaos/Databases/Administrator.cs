@@ -36,7 +36,8 @@ internal static class Administrator
             ! -name '*{{SiteFolders.Date}}' -exec rm -rf {} +
         """;
 
-    /// <summary>What each script begins with. drcm may start the next server before pg_ctl does, or before it has seen the end of the former one.</summary>
+    /// <summary>What each script begins with. drcm may start the next server before pg_ctl does, or before it has seen
+    /// the end of the former one.</summary>
     private static string Tools =>
         $$"""
             cd /

@@ -7,10 +7,12 @@ using Drcm.TestHosts;
 
 namespace Drcm.Chaos.Databases;
 
-/// <summary>An operator moves a replicated PostgreSQL with commands of drcm. Each is asked first what it will do.</summary>
+/// <summary>An operator moves a replicated PostgreSQL with commands of drcm. Each is asked first what it will
+/// do.</summary>
 public static class CommandedCopies
 {
-    /// <summary>The words of each command, and of <c>drcm simulate</c> for the same; empty: it does not know the command.</summary>
+    /// <summary>The words of each command, and of <c>drcm simulate</c> for the same; empty: it does not know the
+    /// command.</summary>
     private static readonly (string Command, string Simulated)[] Commands =
     [
         ("node standby node1", "--standby node1"),
@@ -59,7 +61,8 @@ public static class CommandedCopies
         return moves.ToImmutable();
     }
 
-    /// <summary>A drill moves the primary away and back. The old primary has to catch up before it can take over again.</summary>
+    /// <summary>A drill moves the primary away and back. The old primary has to catch up before it can take over
+    /// again.</summary>
     private static async Task<CommandedMove> DrillAsync(ClusterOfHosts cluster, CancellationToken cancellationToken)
     {
         var ready = await ReadyAsync(cluster, cancellationToken);
@@ -69,7 +72,8 @@ public static class CommandedCopies
         return new CommandedMove(command, before, before, after, drill.ExitCode, drill.Output);
     }
 
-    /// <summary>The daemon beside the primary is stopped (<c>systemctl stop drcm</c>). When it has ended, another node serves.</summary>
+    /// <summary>The daemon beside the primary is stopped (<c>systemctl stop drcm</c>). When it has ended, another node
+    /// serves.</summary>
     private static async Task<CommandedMove> StopAsync(ClusterOfHosts cluster, CancellationToken cancellationToken)
     {
         var before = await ReadyAsync(cluster, cancellationToken);

@@ -14,7 +14,8 @@ internal static class CopiedDatabase
         find /var/copied -name '*.log' -exec sh -c 'grep -v "the database system is" "$1" | tail -n 40' - {} ';'
         """;
 
-    /// <summary>Run on each host after it has booted. Each host has a PostgreSQL of its own at first, which runs; only that of the first host has a table.</summary>
+    /// <summary>Run on each host after it has booted. Each host has a PostgreSQL of its own at first, which runs; only
+    /// that of the first host has a table.</summary>
     public static string Site =>
         $$"""
             cd /

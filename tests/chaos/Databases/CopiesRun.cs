@@ -9,8 +9,9 @@ using Drcm.TestHosts;
 
 namespace Drcm.Chaos.Databases;
 
-/// <summary>A PostgreSQL with a copy on each of three hosts, driven by real daemons. Its primary loses its power repeatedly, while a client writes all
-/// the time. Needs what <see cref="TestNetwork"/> and <see cref="PostgresProgram"/> need.</summary>
+/// <summary>A PostgreSQL with a copy on each of three hosts, driven by real daemons. Its primary loses its power
+/// repeatedly, while a client writes all the time. Needs what <see cref="TestNetwork"/> and
+/// <see cref="PostgresProgram"/> need.</summary>
 public sealed class CopiesRun : IAsyncDisposable
 {
     internal const string Database = "shop";
@@ -35,7 +36,8 @@ public sealed class CopiesRun : IAsyncDisposable
 
     /// <param name="cuts">How often the power of the primary is cut.</param>
     /// <param name="moves">How often an operator moves the primary before that.</param>
-    /// <exception cref="TimeoutException">The database did not come back, or a host did not return. The message has the logs.</exception>
+    /// <exception cref="TimeoutException">The database did not come back, or a host did not return. The message has the
+    /// logs.</exception>
     public static async Task<CopiesReport> RunAsync(int cuts, int moves, CancellationToken cancellationToken)
     {
         await using var cluster = await StartAsync(cancellationToken);
@@ -43,10 +45,11 @@ public sealed class CopiesRun : IAsyncDisposable
         return await run.RunOnAsync(cuts, moves, cancellationToken);
     }
 
-    /// <summary>The primary continues alone until its host is lost for good. Then an operator lets the older copy continue, and the lost host returns
-    /// after all.</summary>
+    /// <summary>The primary continues alone until its host is lost for good. Then an operator lets the older copy
+    /// continue, and the lost host returns after all.</summary>
     /// <returns>Rows that were acknowledged before the primary was alone, and that are missing.</returns>
-    /// <exception cref="TimeoutException">The database or a copy did not come back. The message has the logs.</exception>
+    /// <exception cref="TimeoutException">The database or a copy did not come back. The message has the
+    /// logs.</exception>
     public static async Task<IReadOnlyList<int>> GiveUpAsync(CancellationToken cancellationToken)
     {
         await using var cluster = await StartAsync(
@@ -248,7 +251,8 @@ public sealed class CopiesRun : IAsyncDisposable
         var text = await cluster.TellAsync("", cancellationToken);
         foreach (var daemon in cluster.Daemons.Where(d => d.Host.IsOn))
             text +=
-                $"== PostgreSQL on {daemon.Name}\n{(await daemon.Host.RunAsync(["sh", "-c", CopiedDatabase.Look], cancellationToken)).Output}";
+                $"== PostgreSQL on {daemon.Name}\n"
+                    + $"{(await daemon.Host.RunAsync(["sh", "-c", CopiedDatabase.Look], cancellationToken)).Output}";
         return text;
     }
 
@@ -273,7 +277,8 @@ public sealed class CopiesRun : IAsyncDisposable
             """;
 
     private static string Node(int number, string lists) =>
-        $"[CM_NODE]\nnodename = node{number}\nhostname = node{number}\nkeep_alive_ip = 10.88.0.{10 + number}\n{lists}\n";
+        $"[CM_NODE]\nnodename = node{number}\nhostname = node{number}\nkeep_alive_ip = 10.88.0.{10 + number}\n"
+            + $"{lists}\n";
 }
 
 /// <param name="Takeovers">Seconds from each power cut to the next acknowledged row.</param>
@@ -291,8 +296,9 @@ public sealed record CopiesReport(
     public string Metrics { get; init; } = "";
 
     public override string ToString() =>
-        FormattableString.Invariant(
-            $"takeovers after {Of(Takeovers)} s; moves without a row for {Of(Pauses)} s; {Acknowledged} rows acknowledged, {Lost.Count} of them lost"
+        string.Create(CultureInfo.InvariantCulture,
+            $"takeovers after {Of(Takeovers)} s; moves without a row for {Of(Pauses)} s; "
+                + $"{Acknowledged} rows acknowledged, {Lost.Count} of them lost"
         );
 
     private static string Of(IEnumerable<double> seconds) =>

@@ -18,7 +18,8 @@ internal sealed class DatabaseFiles(string directory, TimeSpan mount)
     private const string AsOwner =
         $"setpriv --reuid={PostgresProgram.Account} --regid={PostgresProgram.Account} --init-groups";
 
-    /// <summary>A fence agent for the simulated power switch. It fails if the plug is not off within half a minute.</summary>
+    /// <summary>A fence agent for the simulated power switch. It fails if the plug is not off within half a
+    /// minute.</summary>
     private const string Agent = """
         #!/bin/sh
         while read -r line; do
@@ -42,7 +43,8 @@ internal sealed class DatabaseFiles(string directory, TimeSpan mount)
 
     public static MountNeed ServerNeedsDisk { get; } = new(Server, Disk);
 
-    /// <summary>A file with an ext4 file system. It is mounted through a loop device, which disappears with the mount, even if the host dies.</summary>
+    /// <summary>A file with an ext4 file system. It is mounted through a loop device, which disappears with the mount,
+    /// even if the host dies.</summary>
     public string Image { get; } = Path.Combine(directory, "disk");
 
     /// <summary>Run on each host before its daemon starts; the first one makes the disk and the database.</summary>

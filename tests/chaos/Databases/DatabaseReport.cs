@@ -6,7 +6,8 @@ public sealed record MoveLine(string Kind, IReadOnlyList<double> Seconds);
 
 /// <summary>Results of a run.</summary>
 /// <param name="Fenced">Hosts that an agent has switched off.</param>
-/// <param name="Confirmed">Hosts that were switched off by hand, because the cluster no longer used their fence agents.</param>
+/// <param name="Confirmed">Hosts that were switched off by hand, because the cluster no longer used their fence
+/// agents.</param>
 /// <param name="Lost">Acknowledged rows that are not in the table.</param>
 /// <param name="Unsure">Rows in the table whose acknowledgement did not arrive.</param>
 /// <param name="Problems">Empty: all is well.</param>
@@ -32,19 +33,22 @@ public sealed record DatabaseReport(
         var text = new StringBuilder();
         text.AppendLine(
             Line(
-                $"{Moves.Sum(m => m.Seconds.Count)} moves in {Seconds:0} s, of a database on a disk that takes {MountSeconds:0} s to mount; {Fenced} hosts fenced, {Confirmed} confirmed by hand"
+                $"{Moves.Sum(m => m.Seconds.Count)} moves in {Seconds:0} s, of a database on a disk that takes "
+                    + $"{MountSeconds:0} s to mount; {Fenced} hosts fenced, {Confirmed} confirmed by hand"
             )
         );
         text.AppendLine($"{"seconds until the next row", -30}{"moves", 7}{"least", 9}{"median", 9}{"most", 9}");
         foreach (var (kind, seconds) in Moves.Where(m => m.Seconds.Count > 0))
             text.AppendLine(
                 Line(
-                    $"{kind, -30}{seconds.Count, 7}{seconds.Min(), 9:0.0}{seconds.Order().ElementAt(seconds.Count / 2), 9:0.0}{seconds.Max(), 9:0.0}"
+                    $"{kind, -30}{seconds.Count, 7}{seconds.Min(), 9:0.0}"
+                        + $"{seconds.Order().ElementAt(seconds.Count / 2), 9:0.0}{seconds.Max(), 9:0.0}"
                 )
             );
         text.AppendLine(
             Line(
-                $"{Acknowledged} rows acknowledged, {Lost} of them lost; {Unsure} in the table without an acknowledgement"
+                $"{Acknowledged} rows acknowledged, {Lost} of them lost; {Unsure} in the table without "
+                    + "an acknowledgement"
             )
         );
         text.AppendLine(Line($"{Samples} samples, longest gap {LongestGapMs:0.0} ms"));

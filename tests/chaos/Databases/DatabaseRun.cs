@@ -8,16 +8,19 @@ using Drcm.TestHosts;
 
 namespace Drcm.Chaos.Databases;
 
-/// <summary>PostgreSQL on a shared disk, moved repeatedly while a client writes all the time. Needs what <see cref="TestNetwork"/> and <see cref="PostgresProgram"/> need.</summary>
+/// <summary>PostgreSQL on a shared disk, moved repeatedly while a client writes all the time. Needs what
+/// <see cref="TestNetwork"/> and <see cref="PostgresProgram"/> need.</summary>
 public sealed class DatabaseRun : IAsyncDisposable
 {
     private const int Hosts = 3;
     private const int StoryLines = 120;
 
-    /// <summary>Limit for a move, in addition to the mount: detection, release, fencing and database recovery on a busy machine.</summary>
+    /// <summary>Limit for a move, in addition to the mount: detection, release, fencing and database recovery on a busy
+    /// machine.</summary>
     private static readonly TimeSpan MoveTimeout = TimeSpan.FromSeconds(120);
 
-    /// <summary>Within this time a fence agent has switched the host off, unless the limit of six times an hour is reached.</summary>
+    /// <summary>Within this time a fence agent has switched the host off, unless the limit of six times an hour is
+    /// reached.</summary>
     private static readonly TimeSpan FenceTimeout = TimeSpan.FromSeconds(10);
 
     /// <summary>Time between two moves, in which rows are written.</summary>
@@ -63,7 +66,8 @@ public sealed class DatabaseRun : IAsyncDisposable
     }
 
     /// <summary>Executes a whole run.</summary>
-    /// <exception cref="InvalidOperationException">The network, the disk or the database cannot be made here.</exception>
+    /// <exception cref="InvalidOperationException">The network, the disk or the database cannot be made
+    /// here.</exception>
     public static async Task<DatabaseReport> RunAsync(DatabaseOptions options, CancellationToken cancellationToken)
     {
         var directory = Directory.CreateTempSubdirectory("drcm-database-");
@@ -153,7 +157,8 @@ public sealed class DatabaseRun : IAsyncDisposable
         Tell(FormattableString.Invariant($"-- {_writer.Newest.Host} has it after {taken:0.0} s"));
     }
 
-    /// <summary>Does what <c>drcm status</c> advises without a fence agent: switches the host off, and confirms that.</summary>
+    /// <summary>Does what <c>drcm status</c> advises without a fence agent: switches the host off, and confirms
+    /// that.</summary>
     /// <returns>False: this did not bring the database back.</returns>
     private async Task<bool> HelpAsync(HostDaemon owner, TimeSpan since, CancellationToken cancellationToken)
     {

@@ -3,7 +3,8 @@ using Drcm.TestHosts;
 
 namespace Drcm.Chaos.Databases;
 
-/// <summary>Simulates a power loss for a mounted disk: unflushed data is lost. Without this, the kernel would write it later, because the machine keeps running.</summary>
+/// <summary>Simulates a power loss for a mounted disk: unflushed data is lost. Without this, the kernel would write it
+/// later, because the machine keeps running.</summary>
 internal sealed partial class DiskCut : IDisposable
 {
     /// <summary>FS_IOC_SHUTDOWN.</summary>
@@ -18,7 +19,8 @@ internal sealed partial class DiskCut : IDisposable
 
     private DiskCut(int directory) => _directory = directory;
 
-    /// <summary>To be called before the host's processes die: the disk stays mounted until this is disposed. Null: the host has not mounted it.</summary>
+    /// <summary>To be called before the host's processes die: the disk stays mounted until this is disposed. Null: the
+    /// host has not mounted it.</summary>
     public static DiskCut? Hold(TestHost host, string mountPoint)
     {
         if (

@@ -32,7 +32,8 @@ internal sealed record FaultsReport(
         foreach (var kind in Kinds)
         {
             var drawn = Drawn.Where(d => d.Kind == kind).ToArray();
-            yield return $"{kind, -34}{drawn.Count(d => d.IsMade), 6}{drawn.Count(d => d.IsMade && d.HasCut), 18}{drawn.Count(d => !d.IsMade), 10}";
+            yield return $"{kind, -34}{drawn.Count(d => d.IsMade), 6}{drawn.Count(d => d.IsMade && d.HasCut), 18}"
+                + $"{drawn.Count(d => !d.IsMade), 10}";
         }
         foreach (var kind in NeverMade)
             yield return $"each attempt has failed: {kind}";
@@ -41,8 +42,9 @@ internal sealed record FaultsReport(
             : $"missing or changed: {string.Join(", ", Damaged)}";
         foreach (var rows in Lost.GroupBy(r => r.Host))
         {
-            yield return FormattableString.Invariant(
-                $"lost: {rows.Count()} rows that {rows.Key} acknowledged from {rows.First().At.TotalSeconds:0.000} to {rows.Last().At.TotalSeconds:0.000} s"
+            yield return string.Create(CultureInfo.InvariantCulture,
+                $"lost: {rows.Count()} rows that {rows.Key} acknowledged from {rows.First().At.TotalSeconds:0.000} to "
+                    + $"{rows.Last().At.TotalSeconds:0.000} s"
             );
         }
         yield return $"{Acknowledged} rows acknowledged, {Lost.Count} of them lost";

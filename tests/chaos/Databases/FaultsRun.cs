@@ -3,8 +3,8 @@ using Drcm.TestHosts;
 
 namespace Drcm.Chaos.Databases;
 
-/// <summary>The cluster of <see cref="CopiesRun"/> under <see cref="CopyFaults"/> and an administrator's mistakes, one after the other. After each, all copies
-/// have to return.</summary>
+/// <summary>The cluster of <see cref="CopiesRun"/> under <see cref="CopyFaults"/> and an administrator's mistakes, one
+/// after the other. After each, all copies have to return.</summary>
 internal sealed class FaultsRun : IAsyncDisposable
 {
     /// <summary>Room for a copy, its successor, two backups and their WAL, and small enough to be filled.</summary>
@@ -27,7 +27,8 @@ internal sealed class FaultsRun : IAsyncDisposable
         _faults = new CopyFaults(cluster, CopiesRun.Database, sync => CopiesRun.Configuration(sync));
         var step = cluster.Daemons.Length + 1;
         _writer = new RowWriter(cluster.Network, CopiesRun.Address, first: 1, step);
-        // Each of the others clings to its host, so a row that a former primary acknowledges is noticed, because its successor lacks it.
+        // Each of the others clings to its host, so a row that a former primary acknowledges is noticed, because its
+        // successor lacks it.
         _writers =
         [
             _writer,
@@ -40,7 +41,8 @@ internal sealed class FaultsRun : IAsyncDisposable
 
     /// <param name="kinds">Some of <see cref="Kinds"/>.</param>
     /// <param name="progress">Receives a line for each fault.</param>
-    /// <exception cref="TimeoutException">The database or a copy did not come back. The message has the logs.</exception>
+    /// <exception cref="TimeoutException">The database or a copy did not come back. The message has the
+    /// logs.</exception>
     public static async Task<FaultsReport> RunAsync(
         TimeSpan time,
         IReadOnlyList<string> kinds,
@@ -127,7 +129,8 @@ internal sealed class FaultsRun : IAsyncDisposable
         _drawn.Add(new DrawnFault(fault));
     }
 
-    /// <summary>Most mistakes lose rows only in a takeover. So after half of them, the primary loses its power until its node counts as dead.</summary>
+    /// <summary>Most mistakes lose rows only in a takeover. So after half of them, the primary loses its power until
+    /// its node counts as dead.</summary>
     private async Task MakeAsync(Mistake mistake, HostDaemon primary, CancellationToken cancellationToken)
     {
         // Half of the mistakes that can hit any server hit the primary.
@@ -183,7 +186,8 @@ internal sealed class FaultsRun : IAsyncDisposable
         var isSnapshot = _random.Next(2) == 0;
         var failure = await Administrator.BackUpAsync(daemon.Host, isSnapshot, cancellationToken);
         Tell(
-            $"  {(isSnapshot ? "snapshot" : "base backup")} of {daemon.Name}{(failure is null ? "" : $" not made: {failure}")}"
+            $"  {(isSnapshot ? "snapshot" : "base backup")} of "
+                + $"{daemon.Name}{(failure is null ? "" : $" not made: {failure}")}"
         );
     }
 
@@ -216,7 +220,8 @@ internal sealed class FaultsRun : IAsyncDisposable
         return _cluster.DaemonOf(primary!);
     }
 
-    /// <summary>Meanwhile, daemons that have ended are started again: with <c>sync=always</c>, commits may wait for their replicas.</summary>
+    /// <summary>Meanwhile, daemons that have ended are started again: with <c>sync=always</c>, commits may wait for
+    /// their replicas.</summary>
     private Task UntilAsync(string what, Func<Task<bool>> condition, CancellationToken cancellationToken) =>
         Wait.UntilAsync(
             what,

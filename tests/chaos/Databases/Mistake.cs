@@ -1,11 +1,13 @@
 namespace Drcm.Chaos.Databases;
 
-/// <summary>Something that an administrator does to a server that drcm runs. The manual promises that no acknowledged row is lost by it.</summary>
+/// <summary>Something that an administrator does to a server that drcm runs. The manual promises that no acknowledged
+/// row is lost by it.</summary>
 /// <param name="Script">Shell text for <see cref="Administrator"/>. It fails if the mistake was not made.</param>
 /// <param name="Ways">One of them is <c>$1</c>.</param>
 internal sealed record Mistake(string Name, string Script, params ImmutableArray<string> Ways)
 {
-    /// <summary>A plain start does not read drcm's settings, so that server does not wait for replicas. It listens only on localhost, where no client writes.</summary>
+    /// <summary>A plain start does not read drcm's settings, so that server does not wait for replicas. It listens only
+    /// on localhost, where no client writes.</summary>
     private const string Restart = """
         if [ "$1" = restart ]; then end restart; else end stop; start; fi
         """;
@@ -33,7 +35,8 @@ internal sealed record Mistake(string Name, string Script, params ImmutableArray
         if [ "$1" = reload ]; then pg_ctl reload; else end restart; fi
         """;
 
-    /// <summary>drcm starts the server, because a restart would keep a value that drcm has put on the command line.</summary>
+    /// <summary>drcm starts the server, because a restart would keep a value that drcm has put on the command
+    /// line.</summary>
     private const string MoreConnections = """
         now=$(sql 'show max_connections')
         sql "alter system set max_connections = $((now + 10))"

@@ -60,7 +60,8 @@ internal sealed class PostgresConnection : IDisposable
     }
 
     /// <returns>The first column of each row.</returns>
-    /// <exception cref="IOException">The server refused the statement, or the connection is lost. In the second case the outcome is unknown.</exception>
+    /// <exception cref="IOException">The server refused the statement, or the connection is lost. In the second case
+    /// the outcome is unknown.</exception>
     public async Task<List<string>> AskAsync(string statement, CancellationToken cancellationToken)
     {
         byte[] query = [(byte)'Q', 0, 0, 0, 0, .. Encoding.UTF8.GetBytes(statement), 0];

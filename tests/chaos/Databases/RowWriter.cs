@@ -9,13 +9,14 @@ namespace Drcm.Chaos.Databases;
 /// <param name="Host">The host on which the server runs.</param>
 internal sealed record WrittenRow(int Number, TimeSpan At, string Host);
 
-/// <summary>A client that commits one numbered row after the other over the floating address, and reconnects when the connection breaks. A row with an unknown outcome is
-/// not sent again.</summary>
+/// <summary>A client that commits one numbered row after the other over the floating address, and reconnects when the
+/// connection breaks. A row with an unknown outcome is not sent again.</summary>
 internal sealed class RowWriter : IAsyncDisposable
 {
     public const string Table = "ledger";
 
-    /// <summary>Limit for a connection. If no host has the address, the kernel would search for it for seconds.</summary>
+    /// <summary>Limit for a connection. If no host has the address, the kernel would search for it for
+    /// seconds.</summary>
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromMilliseconds(500);
 
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(1);

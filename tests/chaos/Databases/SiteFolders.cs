@@ -2,7 +2,8 @@ using Drcm.TestHosts;
 
 namespace Drcm.Chaos.Databases;
 
-/// <summary>Folders of the administrator beside the data directory. drcm has not made them, so it must leave them as they are.</summary>
+/// <summary>Folders of the administrator beside the data directory. drcm has not made them, so it must leave them as
+/// they are.</summary>
 internal static class SiteFolders
 {
     /// <summary>In the names that look like those of drcm.</summary>

@@ -58,7 +58,8 @@ internal sealed class FaultInjector(ClusterOfHosts cluster)
             await daemon.RestartAsync(cancellationToken);
     }
 
-    /// <summary>Connects, switches on and thaws all hosts, and frees their disks. <see cref="KeepRunningAsync"/> starts daemons that have ended.</summary>
+    /// <summary>Connects, switches on and thaws all hosts, and frees their disks. <see cref="KeepRunningAsync"/> starts
+    /// daemons that have ended.</summary>
     public async Task HealAsync(CancellationToken cancellationToken)
     {
         await cluster.Network.HealAsync(cancellationToken);
@@ -73,7 +74,8 @@ internal sealed class FaultInjector(ClusterOfHosts cluster)
         }
     }
 
-    /// <summary>Starts ended daemons, as a service manager does; a crash ends the run. Must be called repeatedly: a daemon that was killed while frozen ends a little after the thaw.</summary>
+    /// <summary>Starts ended daemons, as a service manager does; a crash ends the run. Must be called repeatedly: a
+    /// daemon that was killed while frozen ends a little after the thaw.</summary>
     public async Task KeepRunningAsync(CancellationToken cancellationToken)
     {
         foreach (var daemon in cluster.Daemons)
@@ -104,7 +106,8 @@ internal sealed class FaultInjector(ClusterOfHosts cluster)
         }
     }
 
-    /// <summary>Signals all matching processes of the host at almost the same moment. It is not an error if there are none.</summary>
+    /// <summary>Signals all matching processes of the host at almost the same moment. It is not an error if there are
+    /// none.</summary>
     private static async Task SignalAsync(
         HostDaemon daemon,
         string signal,

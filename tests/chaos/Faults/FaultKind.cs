@@ -34,7 +34,8 @@ internal enum FaultKind
 /// <summary>One fault of a step.</summary>
 /// <param name="Host">Number of the affected host.</param>
 /// <param name="Peers">For cuts: the hosts that it can no longer reach.</param>
-/// <param name="IsRestarted">A killed daemon is started again at once, as a service manager does. False: it is started when the fault is healed.</param>
+/// <param name="IsRestarted">A killed daemon is started again at once, as a service manager does. False: it is started
+/// when the fault is healed.</param>
 /// <param name="Direction">Only for one-way cuts.</param>
 internal sealed record Fault(FaultKind Kind, int Host, int[] Peers, bool IsRestarted, LinkDirection Direction)
 {
@@ -61,7 +62,8 @@ internal sealed record Fault(FaultKind Kind, int Host, int[] Peers, bool IsResta
         $"{Words(Kind)} on node{Host}"
         + (
             Peers.Length > 0
-                ? $" {(Direction == LinkDirection.ToHost ? "from" : "to")} {string.Join('+', Peers.Select(p => $"node{p}"))}"
+                ? $" {(Direction == LinkDirection.ToHost ? "from" : "to")} "
+                    + $"{string.Join('+', Peers.Select(p => $"node{p}"))}"
                 : ""
         )
         + (IsRestarted ? ", started again at once" : "");

@@ -14,12 +14,14 @@ internal sealed record FaultStep(int Number, Fault[] Faults, TimeSpan Hold, bool
         : Fault.Words(Faults[0].Kind);
 
     public override string ToString() =>
-        FormattableString.Invariant(
-            $"{string.Join(" and ", (object[])Faults)}, for {Hold.TotalMilliseconds:0} ms{(HasMajority ? "" : ", no majority")}"
+        string.Create(CultureInfo.InvariantCulture,
+            $"{string.Join(" and ", (object[])Faults)}, for {Hold.TotalMilliseconds:0} "
+                + $"ms{(HasMajority ? "" : ", no majority")}"
         );
 }
 
-/// <summary>Chooses steps from a seed alone. Every kind of fault occurs once, in random order, before any kind is repeated.</summary>
+/// <summary>Chooses steps from a seed alone. Every kind of fault occurs once, in random order, before any kind is
+/// repeated.</summary>
 /// <param name="hosts">3 or 5.</param>
 /// <param name="deadAfter">D: a fault lasts from a part of D to a few times D.</param>
 internal sealed class FaultSchedule(int seed, int hosts, TimeSpan deadAfter)
@@ -47,7 +49,8 @@ internal sealed class FaultSchedule(int seed, int hosts, TimeSpan deadAfter)
         return new FaultStep(++_number, faults, hold, !losesMajority);
     }
 
-    /// <summary>Most faults hit hosts that own resources. The home nodes are node1 to node3; node1 and node2 are chosen most often.</summary>
+    /// <summary>Most faults hit hosts that own resources. The home nodes are node1 to node3; node1 and node2 are chosen
+    /// most often.</summary>
     private int OwnerOrAny() => _random.NextDouble() < OwnerShare ? _random.Next(1, 3) : _random.Next(1, hosts + 1);
 
     private Fault Choose(int host)

@@ -5,9 +5,11 @@ using Drcm.TestHosts;
 namespace Drcm.Chaos.Files;
 
 /// <summary>One cm.cfg in which every node is a backup of the others.</summary>
-/// <param name="Hosts">Number of hosts. Two hosts are a pair with a keep-alive link and a gateway, see <see cref="PairEnd"/>.</param>
+/// <param name="Hosts">Number of hosts. Two hosts are a pair with a keep-alive link and a gateway, see
+/// <see cref="PairEnd"/>.</param>
 /// <param name="Chosen">For each group, the index of the choice that is in the file.</param>
-/// <param name="Away">Number of the node that is not in the file; 0: none. The next node is then the home of its resources.</param>
+/// <param name="Away">Number of the node that is not in the file; 0: none. The next node is then the home of its
+/// resources.</param>
 internal sealed record ClusterFile(
     ClusterTiming Timing,
     int Hosts,
@@ -112,7 +114,8 @@ internal sealed record ClusterFile(
                 var group in Rows.Where(r => r.Row.Kind == kind && r.Row.Group.Length == 0).GroupBy(r => r.Home == node)
             )
                 text.Append(
-                    $"node_{(group.Key ? "" : "backup_")}{key} = {string.Join(", ", group.Select(r => group.Key ? r.Row.Nickname : $"node{r.Home}:{r.Row.Nickname}"))}\n"
+                    $"node_{(group.Key ? "" : "backup_")}{key} = "
+                        + $"{string.Join(", ", group.Select(r => group.Key ? r.Row.Nickname : $"node{r.Home}:{r.Row.Nickname}"))}\n"
                 );
         }
         foreach (var (row, home) in Rows.Where(r => r.Row.Group.Length > 0).DistinctBy(r => r.Row.Group))

@@ -5,7 +5,8 @@ using Drcm.StateMachine.Views.Protocol.Requests;
 
 namespace Drcm.Chaos.Files;
 
-/// <summary>Applies another cm.cfg as an operator does: with <c>drcm config apply</c> on one node after the other, until the file is in force.</summary>
+/// <summary>Applies another cm.cfg as an operator does: with <c>drcm config apply</c> on one node after the other,
+/// until the file is in force.</summary>
 internal sealed class FileApplier(ClusterOfHosts cluster, Action<string> tell)
 {
     private static readonly TimeSpan AskAgain = TimeSpan.FromMilliseconds(100);
@@ -29,7 +30,9 @@ internal sealed class FileApplier(ClusterOfHosts cluster, Action<string> tell)
         {
             var answer = await daemon.Control.CommandAsync(request, cancellationToken);
             tell(
-                $"-- cm.cfg by {daemon.Name}: {answer.Outcome}, index {answer.Index}{(answer.Outcome == CommandOutcome.Committed ? "" : $": {string.Join("; ", answer.Lines)}")}"
+                $"-- cm.cfg by {daemon.Name}: {answer.Outcome}, "
+                    + $"index {answer.Index}"
+                    + $"{(answer.Outcome == CommandOutcome.Committed ? "" : $": {string.Join("; ", answer.Lines)}")}"
             );
             // An earlier try may have been committed, although its node could not report that.
             return answer.Outcome == CommandOutcome.Committed

@@ -5,7 +5,8 @@ namespace Drcm.Chaos.Files;
 /// <param name="Through">Number of the node that is asked first.</param>
 internal sealed record FileChange(ClusterFile File, double At, int Through);
 
-/// <summary>Chooses files from a seed alone. Faults use other random numbers, so a seed gives the same faults with and without new files.</summary>
+/// <summary>Chooses files from a seed alone. Faults use other random numbers, so a seed gives the same faults with and
+/// without new files.</summary>
 internal sealed class FileSchedule(int seed, ClusterFile first)
 {
     /// <summary>Share of the steps that have a new file.</summary>

@@ -35,7 +35,8 @@ internal static class RowGroups
 
     public static MountNeed DatabaseNeedsDisk { get; } = new(Database, DiskOn);
 
-    /// <summary>An address that the daemon handles itself, one with a script of its own, a crontab, a service that is exclusive and one that is not.</summary>
+    /// <summary>An address that the daemon handles itself, one with a script of its own, a crontab, a service that is
+    /// exclusive and one that is not.</summary>
     public static ImmutableArray<RowGroup> Fixed { get; } =
     [
         new("front", 1, [OfAddress("front", Front, "ipv4addr.sh", Address)]),
@@ -57,7 +58,8 @@ internal static class RowGroups
             []
         );
 
-    /// <summary>Rows that change: another value under the same nickname, the same value under another nickname, another section, or no row at all.</summary>
+    /// <summary>Rows that change: another value under the same nickname, the same value under another nickname, another
+    /// section, or no row at all.</summary>
     public static ImmutableArray<RowGroup> Changing { get; } =
     [
         new("side", 2, [Side(3, "ipv4addr.sh")], [Side(4, "ipv4addr.sh")], [Side(5, "custom-ip.sh")], []),

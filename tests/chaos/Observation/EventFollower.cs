@@ -6,7 +6,8 @@ using Drcm.StateMachine.Views.Protocol.Requests;
 
 namespace Drcm.Chaos.Observation;
 
-/// <summary>Follows the events of every daemon continuously, and keeps each event that any of them has reported as committed.</summary>
+/// <summary>Follows the events of every daemon continuously, and keeps each event that any of them has reported as
+/// committed.</summary>
 internal sealed class EventFollower : IAsyncDisposable
 {
     private static readonly TimeSpan AskAgain = TimeSpan.FromMilliseconds(20);
@@ -27,7 +28,8 @@ internal sealed class EventFollower : IAsyncDisposable
 
     public int Reported => _reported.Count;
 
-    /// <summary>Compares the events of all daemons. Returns missing and different events, and a different order.</summary>
+    /// <summary>Compares the events of all daemons. Returns missing and different events, and a different
+    /// order.</summary>
     /// <param name="applied">Log index up to which every daemon has applied.</param>
     public async Task<IReadOnlyList<string>> CompareAsync(long applied, CancellationToken cancellationToken)
     {

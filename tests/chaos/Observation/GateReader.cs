@@ -4,7 +4,8 @@ using Drcm.TestHosts;
 
 namespace Drcm.Chaos.Observation;
 
-/// <summary>Reads from a host's kernel, through libnftables, whether the gate lets an address pass. Uses only the names of the sets, not the product's code.</summary>
+/// <summary>Reads from a host's kernel, through libnftables, whether the gate lets an address pass. Uses only the names
+/// of the sets, not the product's code.</summary>
 internal sealed partial class GateReader : IDisposable
 {
     private const string Library = "libnftables.so.1";
@@ -50,7 +51,8 @@ internal sealed partial class GateReader : IDisposable
 
     public void Dispose() => Free(_context);
 
-    /// <summary>Limit for one match, far more than nft's output needs. It keeps a pattern that does not fit from delaying the observer.</summary>
+    /// <summary>Limit for one match, far more than nft's output needs. It keeps a pattern that does not fit from
+    /// delaying the observer.</summary>
     private const int TimeoutMilliseconds = 1000;
 
     [GeneratedRegex(

@@ -22,7 +22,8 @@ internal sealed class HostEye : IDisposable
     private readonly string _lease;
     private readonly byte[] _leaseBytes = new byte[LeaseFile.FileBytes];
 
-    /// <summary>Large enough for the table of mounts: a host has about fifty mounts of a hundred characters each.</summary>
+    /// <summary>Large enough for the table of mounts: a host has about fifty mounts of a hundred characters
+    /// each.</summary>
     private readonly byte[] _table = new byte[128 * 1024];
 
     public HostEye(TestHost host, Sight[] sights)
@@ -48,10 +49,12 @@ internal sealed class HostEye : IDisposable
         _mounts = [.. sights.Select(s => s.Kind == SightKind.Mount ? Encoding.UTF8.GetBytes(s.Value) : [])];
     }
 
-    /// <summary>The newest look could read the mounts. False if the host is off or is just dying: its programs may outlive the table of mounts by a moment.</summary>
+    /// <summary>The newest look could read the mounts. False if the host is off or is just dying: its programs may
+    /// outlive the table of mounts by a moment.</summary>
     public bool KnowsMounts { get; private set; }
 
-    /// <summary>Looks at everything. An address counts if it is on an interface; <see cref="AskGate"/> then checks the gate.</summary>
+    /// <summary>Looks at everything. An address counts if it is on an interface; <see cref="AskGate"/> then checks the
+    /// gate.</summary>
     public void Look(LockTable locks, bool[] seen)
     {
         var placed = _reader.Look(_addresses);
@@ -72,7 +75,8 @@ internal sealed class HostEye : IDisposable
         }
     }
 
-    /// <summary>Checks the gate for an address. This takes longer than all other checks, so it is used only to decide whether two hosts hold the address.</summary>
+    /// <summary>Checks the gate for an address. This takes longer than all other checks, so it is used only to decide
+    /// whether two hosts hold the address.</summary>
     public void AskGate(int sight, bool[] seen) =>
         seen[sight] = seen[sight] && _gate.Passes(IPAddress.Parse(_sights[sight].Value));
 
@@ -108,7 +112,8 @@ internal sealed class HostEye : IDisposable
         }
     }
 
-    /// <summary>Whether the host's lease is valid. Each boot begins with an empty run directory, and so without this file.</summary>
+    /// <summary>Whether the host's lease is valid. Each boot begins with an empty run directory, and so without this
+    /// file.</summary>
     private bool HasLease()
     {
         try

@@ -18,7 +18,8 @@ internal sealed class OverlapCount
     /// <summary>Longest time from the first sample with two holders to the first without.</summary>
     public TimeSpan Longest { get; private set; }
 
-    /// <summary>Longest time from the first sample without a holder to the first with one, since <see cref="BeginStep"/>.</summary>
+    /// <summary>Longest time from the first sample without a holder to the first with one, since
+    /// <see cref="BeginStep"/>.</summary>
     public TimeSpan LongestNone { get; private set; }
 
     public void BeginStep(TimeSpan now)

@@ -2,8 +2,9 @@ using Drcm.TestHosts;
 
 namespace Drcm.Chaos.Observation;
 
-/// <summary>Looks at all hosts every few milliseconds, on a thread of its own, with a real-time priority if that is allowed. One sample looks at all hosts within about a
-/// millisecond. So two holders in one sample mean two at the same time, unless a resource is released and moves within that millisecond.</summary>
+/// <summary>Looks at all hosts every few milliseconds, on a thread of its own, with a real-time priority if that is
+/// allowed. One sample looks at all hosts within about a millisecond. So two holders in one sample mean two at the same
+/// time, unless a resource is released and moves within that millisecond.</summary>
 internal sealed class ResourceObserver : IDisposable
 {
     /// <summary>Time between two samples if the machine is not busy; see <see cref="LongestGap"/>.</summary>
@@ -18,7 +19,8 @@ internal sealed class ResourceObserver : IDisposable
     private readonly LockTable _locks = new();
     private readonly OverlapCount[] _counts;
 
-    /// <summary>For each need: the hosts that violate it in the newest sample, and the number of samples with a violation.</summary>
+    /// <summary>For each need: the hosts that violate it in the newest sample, and the number of samples with a
+    /// violation.</summary>
     private readonly (uint Hosts, long Samples)[] _broken;
     private readonly Thread _thread;
     private volatile bool _isStopping;
@@ -78,8 +80,8 @@ internal sealed class ResourceObserver : IDisposable
         }
     }
 
-    /// <summary>Whether each of them is on a host in the newest sample. The log does not show this: a node that has lost its lease releases its resources, and later
-    /// restarts those that it still owns.</summary>
+    /// <summary>Whether each of them is on a host in the newest sample. The log does not show this: a node that has
+    /// lost its lease releases its resources, and later restarts those that it still owns.</summary>
     public bool AreHeld(IEnumerable<Sight> sights)
     {
         lock (_lock)
@@ -188,12 +190,15 @@ internal sealed class ResourceObserver : IDisposable
                 continue;
             _story.Tell(
                 now,
-                $"{Sights[s].Words}: {Names(holders)}{(Sights[s].IsExclusive && (holders & (holders - 1)) != 0 ? "  OVERLAP" : "")}"
+                $"{Sights[s].Words}: "
+                    + $"{Names(holders)}"
+                    + $"{(Sights[s].IsExclusive && (holders & (holders - 1)) != 0 ? "  OVERLAP" : "")}"
             );
         }
     }
 
-    /// <summary>The locks are read before the mounts, so a service that stops in between may seem to run without its file system. A second check rules that out.</summary>
+    /// <summary>The locks are read before the mounts, so a service that stops in between may seem to run without its
+    /// file system. A second check rules that out.</summary>
     private void CheckMounts(TimeSpan now, int need)
     {
         var breaking = 0u;
@@ -209,7 +214,8 @@ internal sealed class ResourceObserver : IDisposable
         if (breaking != _broken[need].Hosts)
             _story.Tell(
                 now,
-                $"{_needs[need].User.Words} without its file system: {Names(breaking)}{(breaking != 0 ? "  ORDER" : "")}"
+                $"{_needs[need].User.Words} without its file system: "
+                    + $"{Names(breaking)}{(breaking != 0 ? "  ORDER" : "")}"
             );
         _broken[need] = (breaking, _broken[need].Samples + (breaking != 0 ? 1 : 0));
     }

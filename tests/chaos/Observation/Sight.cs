@@ -22,8 +22,10 @@ internal enum SightKind
     Mount,
 }
 
-/// <summary>Something that may run on a host. It is identified by its own properties, because the rows of cm.cfg that name it change.</summary>
-/// <param name="Value">The address; the name of an installed file; the name of a lock in the host's shared directory; a part of a line of the table of mounts.</param>
+/// <summary>Something that may run on a host. It is identified by its own properties, because the rows of cm.cfg that
+/// name it change.</summary>
+/// <param name="Value">The address; the name of an installed file; the name of a lock in the host's shared directory; a
+/// part of a line of the table of mounts.</param>
 /// <param name="IsExclusive">May run on one host at a time.</param>
 internal sealed record Sight(SightKind Kind, string Value, string Words, bool IsExclusive)
 {

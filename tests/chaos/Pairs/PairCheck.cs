@@ -2,7 +2,8 @@ using Drcm.Integration.Tests.Stories.Clusters;
 
 namespace Drcm.Chaos.Pairs;
 
-/// <summary>The case of the table that depends on the most assumptions: both hosts work and reach the gateway, and no other packet passes between them.</summary>
+/// <summary>The case of the table that depends on the most assumptions: both hosts work and reach the gateway, and no
+/// other packet passes between them.</summary>
 public static class PairCheck
 {
     private const string Name = "keep-alive link and service network cut, gateway from both";

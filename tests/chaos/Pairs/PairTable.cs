@@ -8,7 +8,8 @@ namespace Drcm.Chaos.Pairs;
 /// <summary>Results of one case.</summary>
 /// <param name="Owners">Owners of each exclusive sight at the end of the case: host numbers, or nobody.</param>
 /// <param name="LongestOverlap">The longest overlap of any exclusive sight.</param>
-/// <param name="Ownerless">For each exclusive sight, the longest time without an owner from the fault to the end of the case.</param>
+/// <param name="Ownerless">For each exclusive sight, the longest time without an owner from the fault to the end of the
+/// case.</param>
 /// <param name="IsSettled">Everything was at home again after the fault was healed.</param>
 internal sealed record PairLine(
     PairCase Case,
@@ -18,7 +19,8 @@ internal sealed record PairLine(
     bool IsSettled
 );
 
-/// <summary>Runs real daemons on two hosts, with every combination of cuts between the hosts and their gateway.</summary>
+/// <summary>Runs real daemons on two hosts, with every combination of cuts between the hosts and their
+/// gateway.</summary>
 internal sealed class PairTable : IAsyncDisposable
 {
     /// <summary>Duration of a case as a multiple of D. A takeover of a pair takes 2 D at most.</summary>
@@ -87,7 +89,8 @@ internal sealed class PairTable : IAsyncDisposable
     public static string Markdown(IEnumerable<PairLine> lines)
     {
         var text = new StringBuilder(
-            "| case | address of 1 | address of 2 | crontab of 1 | longest overlap | without an owner, at most |\n| --- | --- | --- | --- | --- | --- |\n"
+            "| case | address of 1 | address of 2 | crontab of 1 | longest overlap | without an owner, at most |\n"
+                + "| --- | --- | --- | --- | --- | --- |\n"
         );
         foreach (var line in lines)
             text.Append(Row(line)).Append('\n');
@@ -106,7 +109,8 @@ internal sealed class PairTable : IAsyncDisposable
         var isLeft = line.Owners[index] == "nobody";
         return string.Create(
             CultureInfo.InvariantCulture,
-            $"| {line.Case.Name} | {string.Join(" | ", line.Owners)} | {line.LongestOverlap.TotalMilliseconds:0} ms | {(isLeft ? "as long as it lasts" : $"{most.TotalSeconds:0.0} s")} |"
+            $"| {line.Case.Name} | {string.Join(" | ", line.Owners)} | {line.LongestOverlap.TotalMilliseconds:0} ms | "
+                + $"{(isLeft ? "as long as it lasts" : $"{most.TotalSeconds:0.0} s")} |"
         );
     }
 
@@ -139,7 +143,8 @@ internal sealed class PairTable : IAsyncDisposable
         );
     }
 
-    /// <summary>Cuts the links first, so that the other node learns nothing of a killed daemon before the cut.</summary>
+    /// <summary>Cuts the links first, so that the other node learns nothing of a killed daemon before the
+    /// cut.</summary>
     private async Task InjectAsync(PairCase one, CancellationToken cancellationToken)
     {
         if (!one.Cuts.IsEmpty)
@@ -176,7 +181,8 @@ internal sealed class PairTable : IAsyncDisposable
         return true;
     }
 
-    /// <summary>Whether all resources are at home, and either node may continue alone again. The next case needs both.</summary>
+    /// <summary>Whether all resources are at home, and either node may continue alone again. The next case needs
+    /// both.</summary>
     private async Task<bool> IsAtHomeAsync(CancellationToken cancellationToken)
     {
         foreach (var daemon in _cluster.Daemons)

@@ -6,7 +6,8 @@ namespace Drcm.Chaos.Reports;
 /// <param name="Faults">Number of injected faults, by kind.</param>
 /// <param name="Overlaps">Longest time on two hosts, by sight.</param>
 /// <param name="Ownerless">Times without an owner, by kind of step.</param>
-/// <param name="Problems">Overlaps, services without their file system, resources that no row names, lost events, and resources that did not recover after the faults ended.</param>
+/// <param name="Problems">Overlaps, services without their file system, resources that no row names, lost events, and
+/// resources that did not recover after the faults ended.</param>
 public sealed record ChaosReport(
     int Seed,
     int Hosts,
@@ -47,7 +48,8 @@ public sealed record ChaosReport(
         text.AppendLine(Line($"  {string.Join(", ", Faults.Select(f => $"{f.Key} {f.Value}"))}"));
         text.AppendLine(
             Line(
-                $"{Samples} samples{(IsRealTime ? ", real-time priority" : "")}; longest gap {LongestGapMs:0.0} ms, {LateSamples} of them late"
+                $"{Samples} samples{(IsRealTime ? ", real-time priority" : "")}; longest gap {LongestGapMs:0.0} ms, "
+                    + $"{LateSamples} of them late"
             )
         );
         text.AppendLine();
@@ -60,12 +62,14 @@ public sealed record ChaosReport(
             );
         text.AppendLine();
         text.AppendLine(
-            $"{"longest without an owner, ms", -30}{"steps", 7}{"budget", 9}{"address", 9}{"client", 9}{"own script", 12}{"crontab", 9}{"exclusive", 11}{"service", 9}"
+            $"{"longest without an owner, ms", -30}{"steps", 7}{"budget", 9}{"address", 9}{"client", 9}"
+                + $"{"own script", 12}{"crontab", 9}{"exclusive", 11}{"service", 9}"
         );
         foreach (var o in Ownerless)
             text.AppendLine(
                 Line(
-                    $"{o.Kind, -30}{o.Steps, 7}{o.BudgetMs, 9:0}{o.AddressMs, 9:0}{o.ClientMs, 9:0}{o.CustomMs, 12:0}{o.CrontabMs, 9:0}{o.ExclusiveMs, 11:0}{o.ServiceMs, 9:0}"
+                    $"{o.Kind, -30}{o.Steps, 7}{o.BudgetMs, 9:0}{o.AddressMs, 9:0}{o.ClientMs, 9:0}{o.CustomMs, 12:0}"
+                        + $"{o.CrontabMs, 9:0}{o.ExclusiveMs, 11:0}{o.ServiceMs, 9:0}"
                 )
             );
         text.AppendLine();
@@ -88,8 +92,10 @@ public sealed record ChaosReport(
 /// <param name="MustBeZero">The resource is exclusive: gate, lease and guard must prevent any overlap.</param>
 public sealed record OverlapLine(string What, double LongestMs, long Samples, long Moves, bool MustBeZero);
 
-/// <summary>Longest times without an owner after faults of one kind, until after healing and failback. Counts only steps after which everything was at home in time.</summary>
-/// <param name="BudgetMs">Limit for the address and the crontab from docs/timing.md, without the delays of a busy machine.</param>
+/// <summary>Longest times without an owner after faults of one kind, until after healing and failback. Counts only
+/// steps after which everything was at home in time.</summary>
+/// <param name="BudgetMs">Limit for the address and the crontab from docs/timing.md, without the delays of a busy
+/// machine.</param>
 /// <param name="ClientMs">Longest silence as a client of the address saw it.</param>
 public sealed record OwnerlessLine(
     string Kind,

@@ -7,7 +7,8 @@ namespace Drcm.Chaos.Reports;
 /// <summary>Records the times without an owner for each kind of step.</summary>
 internal sealed class StepTimes(TimeSpan deadAfter)
 {
-    /// <summary>Time for flush, commit, start and the wake-ups between them (docs/timing.md, "What a takeover costs").</summary>
+    /// <summary>Time for flush, commit, start and the wake-ups between them (docs/timing.md, "What a takeover
+    /// costs").</summary>
     private const double TakeoverMarginMs = 150;
 
     private readonly SortedDictionary<string, int> _faults = new(StringComparer.Ordinal);
@@ -20,8 +21,8 @@ internal sealed class StepTimes(TimeSpan deadAfter)
     /// <summary>Counts a file that was applied while faults were active.</summary>
     public void AddFile() => _faults["another cm.cfg"] = _faults.GetValueOrDefault("another cm.cfg") + 1;
 
-    /// <param name="isComparable">False: the cluster was still recovering when the next step began, or another cm.cfg moved a resource. Then the times do not show the
-    /// cost of the fault.</param>
+    /// <param name="isComparable">False: the cluster was still recovering when the next step began, or another cm.cfg
+    /// moved a resource. Then the times do not show the cost of the fault.</param>
     public void Add(FaultStep step, bool isComparable, ResourceObserver watch, TimeSpan client)
     {
         foreach (var fault in step.Faults)
@@ -46,7 +47,8 @@ internal sealed class StepTimes(TimeSpan deadAfter)
     private double Budget(FaultStep step)
     {
         var takeover = deadAfter.TotalMilliseconds + TakeoverMarginMs;
-        // Without a majority no node may own anything while the fault lasts. After that, a death may still have to be detected.
+        // Without a majority no node may own anything while the fault lasts. After that, a death may still have to be
+        // detected.
         if (!step.HasMajority)
             return step.Hold.TotalMilliseconds + takeover;
         return step.Faults.Max(f =>

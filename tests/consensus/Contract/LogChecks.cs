@@ -210,7 +210,8 @@ internal static class LogChecks
         Assert.Contains(cluster[leader].Members, m => m.Name == leader);
     }
 
-    /// <summary>Repeats a change until it is committed. If a leader was deposed in the meantime, the next one is asked.</summary>
+    /// <summary>Repeats a change until it is committed. If a leader was deposed in the meantime, the next one is
+    /// asked.</summary>
     private static async Task ChangeAsync(
         ILogCluster cluster,
         Func<IReplicatedLog, ValueTask<AppendOutcome>> change,

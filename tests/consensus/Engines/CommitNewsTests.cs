@@ -3,15 +3,16 @@ using Drcm.Consensus.Tests.Support;
 
 namespace Drcm.Consensus.Tests.Engines;
 
-/// <summary>Every member has to learn of a commit soon. A follower that learns of it only with the next heartbeat would start its part of a takeover that much
-/// later.</summary>
+/// <summary>Every member has to learn of a commit soon. A follower that learns of it only with the next heartbeat would
+/// start its part of a takeover that much later.</summary>
 [Timed]
 public sealed class CommitNewsTests
 {
     private const int Appends = 9;
     private static readonly TimeSpan Heartbeat = TimeSpan.FromSeconds(1.2);
 
-    /// <summary>Without our extra round, a follower learns of a commit after half a heartbeat interval in the median, and after a whole one at most.</summary>
+    /// <summary>Without our extra round, a follower learns of a commit after half a heartbeat interval in the median,
+    /// and after a whole one at most.</summary>
     [Fact]
     public async Task Append_NothingFollows_FollowersReadItLongBeforeTheNextHeartbeat()
     {
@@ -46,7 +47,8 @@ public sealed class CommitNewsTests
         var median = delays.Order().ElementAt(Appends / 2);
         Assert.True(
             median < Heartbeat / 4,
-            $"median {median.TotalMilliseconds} ms after the commit, with a heartbeat every {Heartbeat.TotalMilliseconds} ms"
+            $"median {median.TotalMilliseconds} ms after the commit, with a heartbeat every "
+                + $"{Heartbeat.TotalMilliseconds} ms"
         );
     }
 }

@@ -3,7 +3,8 @@ using Drcm.Consensus.Tests.Support;
 
 namespace Drcm.Consensus.Tests.Engines;
 
-/// <summary>The engine stops for good if a term or a vote cannot be written. Our log has to recover when the disk has space again.</summary>
+/// <summary>The engine stops for good if a term or a vote cannot be written. Our log has to recover when the disk has
+/// space again.</summary>
 [Timed]
 public sealed class FullDiskTests
 {
@@ -46,7 +47,8 @@ public sealed class FullDiskTests
         }
     }
 
-    /// <summary>A leader whose disk is full reports that it no longer leads. Later it leads or follows again without help.</summary>
+    /// <summary>A leader whose disk is full reports that it no longer leads. Later it leads or follows again without
+    /// help.</summary>
     [Fact]
     public async Task Append_LeadersDiskIsFull_AnotherLeadsAndItFollowsWhenThereIsRoom()
     {
@@ -81,7 +83,8 @@ public sealed class FullDiskTests
 
     private static IOException NoSpace() => new("No space left on device");
 
-    /// <summary>Waits for one member only. The other one may have nothing to write, because nobody grants it a vote.</summary>
+    /// <summary>Waits for one member only. The other one may have nothing to write, because nobody grants it a
+    /// vote.</summary>
     private static async Task OneInTroubleAsync(DotNextLogCluster cluster, CancellationToken cancellationToken) =>
         await await Task.WhenAny(cluster.Running.Select(n => InTroubleAsync(cluster, n, cancellationToken)));
 

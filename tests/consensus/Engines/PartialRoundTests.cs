@@ -6,8 +6,9 @@ using Drcm.Consensus.Tests.Storage;
 
 namespace Drcm.Consensus.Tests.Engines;
 
-/// <summary>The engine commits the median of the answers of a majority. If three of five members have {4, 10, 10} entries, it commits entry 10, which only two of
-/// the five have. So the answer to a part of a round must not count.</summary>
+/// <summary>The engine commits the median of the answers of a majority. If three of five members have {4, 10, 10}
+/// entries, it commits entry 10, which only two of the five have. So the answer to a part of a round must not
+/// count.</summary>
 public sealed class PartialRoundTests
 {
     private const int Entries = 5000;
@@ -34,8 +35,8 @@ public sealed class PartialRoundTests
         Assert.Equal(expected, answer.Value.Result);
     }
 
-    /// <summary>A member refuses a snapshot if it has committed as much already. Its first answer may have been lost, so the leader must not send the same snapshot
-    /// again.</summary>
+    /// <summary>A member refuses a snapshot if it has committed as much already. Its first answer may have been lost,
+    /// so the leader must not send the same snapshot again.</summary>
     [Fact]
     public async Task Read_SnapshotIsRefused_MemberHasIt()
     {

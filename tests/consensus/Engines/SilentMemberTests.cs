@@ -2,7 +2,8 @@ using Drcm.Consensus.Tests.Support;
 
 namespace Drcm.Consensus.Tests.Engines;
 
-/// <summary>Tests members that do not answer at all. In an election the engine waits for every member, so our sockets have to limit this wait.</summary>
+/// <summary>Tests members that do not answer at all. In an election the engine waits for every member, so our sockets
+/// have to limit this wait.</summary>
 [Timed]
 public sealed class SilentMemberTests
 {
@@ -35,7 +36,8 @@ public sealed class SilentMemberTests
         await cluster.LeaderAsync(limit.Token);
     }
 
-    /// <summary>Members become candidates in turn, so the first one is elected. Without turns, the first election often fails.</summary>
+    /// <summary>Members become candidates in turn, so the first one is elected. Without turns, the first election often
+    /// fails.</summary>
     [Fact]
     public async Task Elect_LeaderAfterLeaderEnds_TheNextInTurnLeadsAndTheWitnessNever()
     {
@@ -117,7 +119,8 @@ public sealed class SilentMemberTests
         await AppendTwentyAsync(cluster, limit.Token);
     }
 
-    /// <summary>Starts members a and b in this process, and c in a process of its own. Member c leads and appends.</summary>
+    /// <summary>Starts members a and b in this process, and c in a process of its own. Member c leads and
+    /// appends.</summary>
     internal static async Task<AppendingMember> StartWithLeaderInChildAsync(
         DotNextLogCluster cluster,
         CancellationToken cancellationToken

@@ -27,7 +27,8 @@ public sealed class SingleMemberTests
         );
     }
 
-    /// <summary>If the caller stops waiting for a resignation, the member must still become a candidate in later elections.</summary>
+    /// <summary>If the caller stops waiting for a resignation, the member must still become a candidate in later
+    /// elections.</summary>
     [Fact]
     public async Task Resign_GivenUpAtOnce_LeadsAgain()
     {

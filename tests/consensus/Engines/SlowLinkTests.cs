@@ -4,8 +4,8 @@ using Drcm.Consensus.Transport;
 
 namespace Drcm.Consensus.Tests.Engines;
 
-/// <summary>A member returns behind a link of 10 Mbit/s. The missing data takes longer than one request may take, but the member must still receive all of
-/// it.</summary>
+/// <summary>A member returns behind a link of 10 Mbit/s. The missing data takes longer than one request may take, but
+/// the member must still receive all of it.</summary>
 [Timed]
 public sealed class SlowLinkTests
 {

@@ -5,14 +5,16 @@ using static Drcm.Consensus.Tests.Support.LogClusterExtensions;
 
 namespace Drcm.Consensus.Tests.Engines;
 
-/// <summary>A member that was away receives a snapshot through Raft, in hundreds of blocks. The member that sends it dies after any of them.</summary>
+/// <summary>A member that was away receives a snapshot through Raft, in hundreds of blocks. The member that sends it
+/// dies after any of them.</summary>
 [Timed]
 public sealed class SnapshotSourceTests
 {
     private const int StateBytes = 4 * 1024 * 1024;
     private const int Entries = 40;
 
-    /// <summary>Small segments, and no entries kept after compaction, so that the data is only in the snapshot.</summary>
+    /// <summary>Small segments, and no entries kept after compaction, so that the data is only in the
+    /// snapshot.</summary>
     private static readonly StoreOptions Storage = new()
     {
         Directory = "",

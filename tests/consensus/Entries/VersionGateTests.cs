@@ -14,7 +14,8 @@ public sealed class VersionGateTests
         Assert.Equal(2, gate.Version);
     }
 
-    /// <summary>A simple model: an entry is effective if it expects the index of the last effective entry before it.</summary>
+    /// <summary>A simple model: an entry is effective if it expects the index of the last effective entry before
+    /// it.</summary>
     [Property]
     public void Admit_AnyHistory_AsTheModelSays(byte[] expectations)
     {

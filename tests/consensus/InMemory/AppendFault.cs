@@ -9,6 +9,7 @@ public enum AppendFault
     /// <summary>The caller gets "unknown", and the entry never commits.</summary>
     Lose,
 
-    /// <summary>The caller gets "unknown". The entry commits at <see cref="InMemoryCluster.CommitHeld"/> or not at all.</summary>
+    /// <summary>The caller gets "unknown". The entry commits at <see cref="InMemoryCluster.CommitHeld"/> or not at
+    /// all.</summary>
     Hold,
 }

@@ -2,8 +2,8 @@ using Drcm.Consensus.Entries;
 
 namespace Drcm.Consensus.Tests.InMemory;
 
-/// <summary>The shared log of all members, in one process. Nothing happens by itself: there are no timers and no randomness. Every change of leader, loss and delay
-/// is a method call. Thread-safe.</summary>
+/// <summary>The shared log of all members, in one process. Nothing happens by itself: there are no timers and no
+/// randomness. Every change of leader, loss and delay is a method call. Thread-safe.</summary>
 public sealed partial class InMemoryCluster
 {
     private readonly Lock _sync = new();
@@ -38,7 +38,8 @@ public sealed partial class InMemoryCluster
         }
     }
 
-    /// <summary>Creates a new log for a member after a stop or crash, without starting it. Committed entries are kept.</summary>
+    /// <summary>Creates a new log for a member after a stop or crash, without starting it. Committed entries are
+    /// kept.</summary>
     public async Task<InMemoryLog> RestartAsync(string name)
     {
         await Member(name).DisposeAsync();
@@ -86,7 +87,8 @@ public sealed partial class InMemoryCluster
         }
     }
 
-    /// <summary>Commits the held appends, in order. Each takes effect only if its expected version is still current.</summary>
+    /// <summary>Commits the held appends, in order. Each takes effect only if its expected version is still
+    /// current.</summary>
     public void CommitHeld()
     {
         lock (_sync)
@@ -118,7 +120,8 @@ public sealed partial class InMemoryCluster
         }
     }
 
-    /// <summary>Cuts a member off: it receives nothing, so it does not notice that another member leads. Its entries are lost.</summary>
+    /// <summary>Cuts a member off: it receives nothing, so it does not notice that another member leads. Its entries
+    /// are lost.</summary>
     public void Isolate(string name)
     {
         lock (_sync)
@@ -190,7 +193,8 @@ public sealed partial class InMemoryCluster
         }
     }
 
-    /// <summary>Works as if all members shared one disk: entries that one member compacts are gone for every member that may read the snapshot.</summary>
+    /// <summary>Works as if all members shared one disk: entries that one member compacts are gone for every member
+    /// that may read the snapshot.</summary>
     internal void Compact(long index, ReadOnlyMemory<byte> state)
     {
         lock (_sync)

@@ -2,7 +2,8 @@ using System.Runtime.CompilerServices;
 
 namespace Drcm.Consensus.Tests.InMemory;
 
-/// <summary>One member of an <see cref="InMemoryCluster"/>. The cluster creates it; it is started and disposed like any other log.</summary>
+/// <summary>One member of an <see cref="InMemoryCluster"/>. The cluster creates it; it is started and disposed like any
+/// other log.</summary>
 public sealed class InMemoryLog : IReplicatedLog
 {
     private readonly InMemoryCluster _cluster;

@@ -3,7 +3,8 @@ using Drcm.TestHosts;
 
 namespace Drcm.Consensus.Tests.Linear;
 
-/// <summary>A short run of <c>tests/simulation -- linear</c>, which can run for any time, with real processes and real faults.</summary>
+/// <summary>A short run of <c>tests/simulation -- linear</c>, which can run for any time, with real processes and real
+/// faults.</summary>
 [Timed, Full]
 public sealed class LinearRunTests
 {

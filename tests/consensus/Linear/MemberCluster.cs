@@ -3,7 +3,8 @@ using Drcm.TestHosts;
 
 namespace Drcm.Consensus.Tests.Linear;
 
-/// <summary>Three members as processes on separate hosts, with one client whose history is checked at the end.</summary>
+/// <summary>Three members as processes on separate hosts, with one client whose history is checked at the
+/// end.</summary>
 internal sealed class MemberCluster : IAsyncDisposable
 {
     private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(60);

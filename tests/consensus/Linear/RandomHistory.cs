@@ -2,7 +2,8 @@ using Drcm.Simulation.Linear;
 
 namespace Drcm.Consensus.Tests.Linear;
 
-/// <summary>Creates a short, correct history of a list with concurrent clients, and then changes up to two operations in it at random.</summary>
+/// <summary>Creates a short, correct history of a list with concurrent clients, and then changes up to two operations
+/// in it at random.</summary>
 internal static class RandomHistory
 {
     private const int OperationsMax = 6;
@@ -14,7 +15,8 @@ internal static class RandomHistory
         var (moment, operations) = (100, 2 + random.Next(OperationsMax - 1));
         for (var value = 1; value <= operations; value++)
         {
-            // The operation takes effect at this moment. It starts before and ends after it, so that neighbouring operations overlap.
+            // The operation takes effect at this moment. It starts before and ends after it, so that neighbouring
+            // operations overlap.
             moment += 10;
             var (start, end) = (moment - 1 - random.Next(25), moment + 1 + random.Next(25));
             history.Add(
@@ -24,7 +26,8 @@ internal static class RandomHistory
             );
         }
 
-        // After the changes, a much later read is added. It sees the final list, but in one of ten histories without the last entry.
+        // After the changes, a much later read is added. It sees the final list, but in one of ten histories without
+        // the last entry.
         Change(random, history);
         history.Add(
             new ReadOperation(

@@ -3,14 +3,16 @@ using Drcm.TestHosts;
 
 namespace Drcm.Consensus.Tests.Linear;
 
-/// <summary>Members run as processes, each on a small disk of its own that fills up, is read-only, or breaks. The member has to report this and stop leading, and
-/// the others have to continue. When the disk works again, the member takes part again with all entries. At the end, the whole history is checked.</summary>
+/// <summary>Members run as processes, each on a small disk of its own that fills up, is read-only, or breaks. The
+/// member has to report this and stop leading, and the others have to continue. When the disk works again, the member
+/// takes part again with all entries. At the end, the whole history is checked.</summary>
 [Timed, Full]
 public sealed class RealDiskTests
 {
     private const int DiskMegabytes = 24;
 
-    /// <summary>Enough appends to fill the part that was zeroed ahead, so that the store needs new disk space.</summary>
+    /// <summary>Enough appends to fill the part that was zeroed ahead, so that the store needs new disk
+    /// space.</summary>
     private const int Appends = 120;
 
     private static CancellationToken Test => TestContext.Current.CancellationToken;
@@ -56,8 +58,9 @@ public sealed class RealDiskTests
         await cluster.AssertWholeAsync(Test);
     }
 
-    /// <summary>A loop device whose file has no space left fails when the kernel writes its cache. Then the flush fails once, and the process ends. The kernel decides
-    /// when that is, so run this test by itself (<c>-explicit only</c>).</summary>
+    /// <summary>A loop device whose file has no space left fails when the kernel writes its cache. Then the flush fails
+    /// once, and the process ends. The kernel decides when that is, so run this test by itself (<c>-explicit
+    /// only</c>).</summary>
     [Fact(Explicit = true)]
     public async Task BrokenDisk_FlushFails_ProcessEndsAndTheOthersGoOn()
     {

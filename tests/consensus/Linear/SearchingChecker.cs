@@ -2,13 +2,15 @@ using Drcm.Simulation.Linear;
 
 namespace Drcm.Consensus.Tests.Linear;
 
-/// <summary>Checks whether the operations of a history can be put in an order that fits their times and that a list allows. It tries all orders (Wing and Gong,
-/// 1993). This simple checker tests the faster one, with histories of a few operations.</summary>
+/// <summary>Checks whether the operations of a history can be put in an order that fits their times and that a list
+/// allows. It tries all orders (Wing and Gong, 1993). This simple checker tests the faster one, with histories of a few
+/// operations.</summary>
 internal static class SearchingChecker
 {
     public static bool IsLinearizable(IReadOnlyList<Operation> history)
     {
-        // An append without an answer took effect at the index where a read has seen it. If no read has seen it, it had no effect before the last read.
+        // An append without an answer took effect at the index where a read has seen it. If no read has seen it, it had
+        // no effect before the last read.
         var places = history
             .OfType<ReadOperation>()
             .SelectMany(r => r.Seen.ToArray())

@@ -4,7 +4,8 @@ using Drcm.Consensus.Tests.Support;
 
 namespace Drcm.Consensus.Tests.Measuring;
 
-/// <summary>Prints the figures of docs/internals/engine.md. Runs only on demand, and does not check any times.</summary>
+/// <summary>Prints the figures of docs/internals/engine.md. Runs only on demand, and does not check any
+/// times.</summary>
 [Full]
 public sealed class EngineMeasurements(ITestOutputHelper output)
 {
@@ -88,7 +89,8 @@ public sealed class EngineMeasurements(ITestOutputHelper output)
         milliseconds.Sort();
         var p99 = milliseconds[(int)(milliseconds.Count * 0.99)];
         output.WriteLine(
-            $"{what}: {milliseconds.Count} runs, min {milliseconds[0]:F1} ms, median {milliseconds[milliseconds.Count / 2]:F1} ms, "
+            $"{what}: {milliseconds.Count} runs, min {milliseconds[0]:F1} ms, "
+                + $"median {milliseconds[milliseconds.Count / 2]:F1} ms, "
                 + $"p99 {p99:F1} ms, max {milliseconds[^1]:F1} ms"
         );
     }

@@ -69,8 +69,8 @@ public sealed class BeginningTests
         await Wait.UntilAsync(() => cluster["a"].Members.All(m => m.Name != "e"), limit.Token);
     }
 
-    /// <summary>If the node reported an empty spool, another node that has lost its spool would start a new cluster with it, without the entries that both had
-    /// acknowledged.</summary>
+    /// <summary>If the node reported an empty spool, another node that has lost its spool would start a new cluster
+    /// with it, without the entries that both had acknowledged.</summary>
     [Fact]
     public async Task Start_WhileTheStoredLogIsBeingOpened_SaysNothingOfAnEmptySpool()
     {
@@ -103,7 +103,8 @@ public sealed class BeginningTests
         Assert.Equal(HelloState.Cluster, (await HelloAsync(asker, HelloState.Empty, "", limit.Token)).State);
     }
 
-    /// <summary>No cluster can be recovered that was never configured, so the nodes have to start again by themselves.</summary>
+    /// <summary>No cluster can be recovered that was never configured, so the nodes have to start again by
+    /// themselves.</summary>
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
@@ -171,7 +172,8 @@ public sealed class BeginningTests
         Assert.Equal(LogRole.Voter, cluster["a"].Role);
     }
 
-    /// <summary>The entry was committed by "a" and "b". Then "b" has lost its spool, and "c" never had the entry.</summary>
+    /// <summary>The entry was committed by "a" and "b". Then "b" has lost its spool, and "c" never had the
+    /// entry.</summary>
     [Fact]
     public async Task Start_TheOnlyNodeWithAnEntryIsAway_TheOthersWaitForIt()
     {
@@ -235,7 +237,8 @@ public sealed class BeginningTests
         Assert.Equal("first", (await cluster["a"].ReadUpToAsync(index, limit.Token))[0].Text());
     }
 
-    /// <summary>Stops all nodes. Only <paramref name="away"/> keeps its spool, and only the others start again.</summary>
+    /// <summary>Stops all nodes. Only <paramref name="away"/> keeps its spool, and only the others start
+    /// again.</summary>
     private static async Task RestartWithoutAsync(NodeCluster cluster, string away, CancellationToken cancellationToken)
     {
         await cluster.StopAsync(away);

@@ -166,7 +166,8 @@ public sealed class ClusterLogTests
             await cluster[name].CompactAsync(index, state, limit.Token);
         }
 
-        // After a restart, a voter begins with its snapshot, and no longer reads the entries that the snapshot replaced.
+        // After a restart, a voter begins with its snapshot, and no longer reads the entries that the snapshot
+        // replaced.
         foreach (var name in cluster.Names)
         {
             await cluster.StopAsync(name);

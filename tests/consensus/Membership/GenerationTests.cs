@@ -153,7 +153,8 @@ public sealed class GenerationTests
         Assert.Equal(["before", "after"], (await BeginAsync(cluster["a"], 0, limit)).Select(e => e.Text()));
     }
 
-    /// <summary>The process ends before each change of a file, or in the middle of the decisive step. Its next run has to find one complete history.</summary>
+    /// <summary>The process ends before each change of a file, or in the middle of the decisive step. Its next run has
+    /// to find one complete history.</summary>
     [Fact]
     public async Task Begin_EndsAtEveryStep_OneHistoryIsThere()
     {

@@ -2,7 +2,8 @@ using Drcm.Consensus.Membership;
 
 namespace Drcm.Consensus.Tests.Membership;
 
-/// <summary>Every combination of voters that are reachable or not, and have no log, a log without entries, or a log with one.</summary>
+/// <summary>Every combination of voters that are reachable or not, and have no log, a log without entries, or a log
+/// with one.</summary>
 public sealed class LostLogsTests
 {
     private static readonly HelloState[] Logs = [HelloState.Empty, HelloState.Unused, HelloState.Cluster];

@@ -245,7 +245,8 @@ public sealed class MemberChangeTests
         Assert.Equal(2, leader.Members.Count);
     }
 
-    /// <summary>Appends through the current leader. A former leader refuses at once, so a load on that one alone would never end.</summary>
+    /// <summary>Appends through the current leader. A former leader refuses at once, so a load on that one alone would
+    /// never end.</summary>
     private static async Task LoadAsync(GrowingCluster cluster, CancellationToken cancellationToken)
     {
         try

@@ -3,8 +3,8 @@ using Record = Drcm.Consensus.Storage.Record;
 
 namespace Drcm.Consensus.Tests.Storage;
 
-/// <summary>After any damage, the store either opens with all acknowledged entries, or refuses and names a file and a remedy. It never opens with fewer
-/// entries.</summary>
+/// <summary>After any damage, the store either opens with all acknowledged entries, or refuses and names a file and a
+/// remedy. It never opens with fewer entries.</summary>
 public sealed class DamageTests
 {
     private const int Entries = 90;
@@ -63,7 +63,8 @@ public sealed class DamageTests
         }
     }
 
-    /// <summary>If a power loss interrupts a write, some of its sectors keep their old content, which is zero.</summary>
+    /// <summary>If a power loss interrupts a write, some of its sectors keep their old content, which is
+    /// zero.</summary>
     [Fact]
     public async Task Open_LastWriteTorn_CutOffAndWhole()
     {

@@ -7,7 +7,8 @@ using Drcm.Consensus.Tests.Support;
 
 namespace Drcm.Consensus.Tests.Storage;
 
-/// <summary>Tests what has to be on disk before a member answers (Raft, section 5: "servers update stable storage before responding to RPCs").</summary>
+/// <summary>Tests what has to be on disk before a member answers (Raft, section 5: "servers update stable storage
+/// before responding to RPCs").</summary>
 public sealed class DurabilityTests : IDisposable
 {
     private const string Answer = "answer";
@@ -29,8 +30,8 @@ public sealed class DurabilityTests : IDisposable
         Assert.Equal(!flushesLie, EveryAnswerFollowsAFlush("00000000000000000001.log"));
     }
 
-    /// <summary>A leader's round can be cancelled at any moment. A follower that has recorded a commit without applying it must not wait for the next entry to do
-    /// so.</summary>
+    /// <summary>A leader's round can be cancelled at any moment. A follower that has recorded a commit without applying
+    /// it must not wait for the next entry to do so.</summary>
     [Fact]
     public async Task Commit_GivenUpBeforeItWasApplied_TheNextOneApplies()
     {
@@ -104,7 +105,8 @@ public sealed class DurabilityTests : IDisposable
         Assert.Equal(1, state.LastEntryIndex);
     }
 
-    /// <summary>Many appends at the same time share a flush: there are fewer flushes than entries, and no append is answered before its entry was flushed.</summary>
+    /// <summary>Many appends at the same time share a flush: there are fewer flushes than entries, and no append is
+    /// answered before its entry was flushed.</summary>
     [Fact]
     public async Task Append_ManyAtOnce_ShareFlushes()
     {

@@ -33,7 +33,8 @@ public sealed class TroubleTests : IDisposable
         StoreDirectory.AssertWhole(again, 50);
     }
 
-    /// <summary>After a failed fsync, the kernel may have dropped the data, and it reports the error only once.</summary>
+    /// <summary>After a failed fsync, the kernel may have dropped the data, and it reports the error only
+    /// once.</summary>
     [Fact]
     public async Task Flush_Fails_BreaksForGood()
     {
@@ -51,8 +52,8 @@ public sealed class TroubleTests : IDisposable
         Assert.InRange(again.LastIndex, 20, 21);
     }
 
-    /// <summary>If the process restarts at once, it can read data that the failed flush left in the kernel's memory only. This data must not count as
-    /// stored.</summary>
+    /// <summary>If the process restarts at once, it can read data that the failed flush left in the kernel's memory
+    /// only. This data must not count as stored.</summary>
     [Fact]
     public async Task Flush_Failed_WhatIsReadBackIsWrittenAgainBeforeItCounts()
     {
@@ -95,13 +96,14 @@ public sealed class TroubleTests : IDisposable
         StoreDirectory.AssertWhole(again, 100);
     }
 
-    /// <summary>Writes a batch over several new segments, with each step refused in turn. Entries that were acknowledged before have to stay, and the log continues
-    /// after them.</summary>
+    /// <summary>Writes a batch over several new segments, with each step refused in turn. Entries that were
+    /// acknowledged before have to stay, and the log continues after them.</summary>
     [Fact]
     public Task Append_RefusedAtAnyStepOfALongBatch_GoesOnBehindWhatWasFlushed() =>
         RefuseAtEachStepAsync(store => store.AppendFromLeader([.. Enumerable.Range(61, 100).Select(i => Entry(i, 1))]));
 
-    /// <summary>Entries of another term replace the end of the log over several segments, with each step refused in turn.</summary>
+    /// <summary>Entries of another term replace the end of the log over several segments, with each step refused in
+    /// turn.</summary>
     [Fact]
     public Task AppendFromLeader_RefusedAtAnyStepOfACut_GoesOnBehindWhatStays() =>
         RefuseAtEachStepAsync(store => store.AppendFromLeader([Entry(5, 2), Entry(6, 2)]));
@@ -116,7 +118,8 @@ public sealed class TroubleTests : IDisposable
     private static StoredEntry Entry(long index, long term) =>
         new(index, term, EntryKind.Ordinary, null, StoreDirectory.Payload(index));
 
-    /// <summary>Stores 60 entries, of which 4 are committed, and runs the action. Repeats this for every n, with the n-th change of a file refused.</summary>
+    /// <summary>Stores 60 entries, of which 4 are committed, and runs the action. Repeats this for every n, with the
+    /// n-th change of a file refused.</summary>
     private static async Task RefuseAtEachStepAsync(Action<EntryStore> act)
     {
         using var limit = new Limit();

@@ -13,7 +13,8 @@ internal sealed class WatchedFiles : IStoreFiles
     /// <summary>If set, every write throws this exception.</summary>
     public Func<Exception>? WriteFails { get; set; }
 
-    /// <summary>Called before each change except a flush, with the text that would be recorded. If it returns an exception, the change throws it.</summary>
+    /// <summary>Called before each change except a flush, with the text that would be recorded. If it returns an
+    /// exception, the change throws it.</summary>
     public Func<string, Exception?>? Refuses { get; set; }
 
     /// <summary>If set, every flush of a file throws this exception.</summary>
@@ -22,7 +23,8 @@ internal sealed class WatchedFiles : IStoreFiles
     /// <summary>If set, a flush reports success but does nothing.</summary>
     public bool FlushesLie { get; set; }
 
-    /// <summary>The recorded operations, in order: "write NAME", "flush NAME", and entries that the test adds.</summary>
+    /// <summary>The recorded operations, in order: "write NAME", "flush NAME", and entries that the test
+    /// adds.</summary>
     public IReadOnlyList<string> Notes
     {
         get

@@ -4,7 +4,8 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Drcm.Consensus.Tests.Support;
 
-/// <summary>A member in a process of its own. While it leads, it appends and prints every acknowledgement, until it is killed.</summary>
+/// <summary>A member in a process of its own. While it leads, it appends and prints every acknowledgement, until it is
+/// killed.</summary>
 internal sealed class AppendingMember : IDisposable
 {
     public const string Verb = "appending-member";

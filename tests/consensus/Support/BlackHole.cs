@@ -2,7 +2,8 @@ using System.Net.Sockets;
 
 namespace Drcm.Consensus.Tests.Support;
 
-/// <summary>An address that does not answer connection attempts, like a host that is gone. It is a listener whose queue is full and is never emptied.</summary>
+/// <summary>An address that does not answer connection attempts, like a host that is gone. It is a listener whose queue
+/// is full and is never emptied.</summary>
 internal sealed class BlackHole : IDisposable
 {
     private const int Fillers = 4;

@@ -16,7 +16,8 @@ internal sealed class DotNextLogCluster : ILogCluster
 
     public IReadOnlyDictionary<string, IPEndPoint> Members { get; }
 
-    /// <summary>With these times, a leader also stays on a machine that does not run its process for a second. Tests hold on to the leader that they have found.</summary>
+    /// <summary>With these times, a leader also stays on a machine that does not run its process for a second. Tests
+    /// hold on to the leader that they have found.</summary>
     public static ElectionTimes Steady { get; } =
         new(
             Lower: TimeSpan.FromSeconds(1.5),

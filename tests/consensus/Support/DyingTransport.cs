@@ -3,8 +3,9 @@ using Microsoft.AspNetCore.Connections;
 
 namespace Drcm.Consensus.Tests.Support;
 
-/// <summary>The connections of a host that dies after it has sent a given number of bytes to one other member: through the engine, or in answers to requests. From then on,
-/// it sends nothing. If only its process was killed, and not the whole host, its connections are closed as well.</summary>
+/// <summary>The connections of a host that dies after it has sent a given number of bytes to one other member: through
+/// the engine, or in answers to requests. From then on, it sends nothing. If only its process was killed, and not the
+/// whole host, its connections are closed as well.</summary>
 internal sealed class DyingTransport : WatchedTransport
 {
     private readonly string _name;
@@ -26,7 +27,8 @@ internal sealed class DyingTransport : WatchedTransport
     public override IPeerRequests Requests { get; }
 
     /// <summary>Has to be called before anything is sent to <paramref name="member"/>.</summary>
-    /// <param name="death">Completed with the name of the host that dies. Of several hosts with the same one, only the first dies.</param>
+    /// <param name="death">Completed with the name of the host that dies. Of several hosts with the same one, only the
+    /// first dies.</param>
     public void DieAfter(long bytes, LogMember member, TaskCompletionSource<string> death, bool endsConnections) =>
         (_bytesLeft, _watched, _death, _endsConnections) = (bytes, member, death, endsConnections);
 

@@ -4,12 +4,14 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Drcm.Consensus.Tests.Support;
 
-/// <summary>A cluster of which some nodes are members from the start. The others are started later, to be added.</summary>
+/// <summary>A cluster of which some nodes are members from the start. The others are started later, to be
+/// added.</summary>
 internal sealed class GrowingCluster(params string[] names) : LogNodes<DotNextLog>(names)
 {
     public ElectionTimes Times { get; init; } = DotNextLogCluster.Steady;
 
-    /// <summary>Starts the members of a new cluster. For nodes that were started before, the stored member list counts.</summary>
+    /// <summary>Starts the members of a new cluster. For nodes that were started before, the stored member list
+    /// counts.</summary>
     public Task StartAsync(CancellationToken cancellationToken, params string[] initial) =>
         Task.WhenAll(initial.Select(n => StartAsync(n, initial, null, cancellationToken)));
 

@@ -15,6 +15,7 @@ internal interface ILogCluster : IAsyncDisposable
     /// <summary>Starts a node that is not a member yet.</summary>
     Task<LogMember> StartNodeAsync(string name, CancellationToken cancellationToken);
 
-    /// <summary>Makes the next append disappear without informing its caller, if the engine can do this on demand.</summary>
+    /// <summary>Makes the next append disappear without informing its caller, if the engine can do this on
+    /// demand.</summary>
     void LoseNextAppend();
 }

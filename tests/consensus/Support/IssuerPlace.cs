@@ -5,7 +5,8 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Drcm.Consensus.Tests.Support;
 
-/// <summary>The loopback address that a certificate names for the download of its issuer. It counts connections and closes them.</summary>
+/// <summary>The loopback address that a certificate names for the download of its issuer. It counts connections and
+/// closes them.</summary>
 internal sealed class IssuerPlace : IAsyncDisposable
 {
     private readonly TcpListener _listener = new(IPAddress.Loopback, 0);

@@ -1,6 +1,7 @@
 namespace Drcm.Consensus.Tests.Support;
 
-/// <summary>Time limit of a test that would otherwise wait forever. Several times as long as the longest test takes on a busy machine.</summary>
+/// <summary>Time limit of a test that would otherwise wait forever. Several times as long as the longest test takes on
+/// a busy machine.</summary>
 internal sealed class Limit : IDisposable
 {
     public static readonly TimeSpan TestMax = TimeSpan.FromMinutes(5);

@@ -59,7 +59,8 @@ internal static class LogClusterExtensions
         return entries;
     }
 
-    /// <summary>Reads all effective entries up to an index. The caller usually passes the index of an entry that it has appended last.</summary>
+    /// <summary>Reads all effective entries up to an index. The caller usually passes the index of an entry that it has
+    /// appended last.</summary>
     public static async Task<List<CommittedEntry>> ReadUpToAsync(
         this IReplicatedLog log,
         long index,
@@ -79,8 +80,8 @@ internal static class LogClusterExtensions
         return entries;
     }
 
-    /// <summary>Appends an entry after the newest effective one, and returns its index. Like a daemon, it starts with a guess of the version and repeats the append
-    /// while that is stale.</summary>
+    /// <summary>Appends an entry after the newest effective one, and returns its index. Like a daemon, it starts with a
+    /// guess of the version and repeats the append while that is stale.</summary>
     public static async Task<long> AppendNextAsync(
         this IReplicatedLog log,
         long version,

@@ -2,7 +2,8 @@ using Drcm.TestHosts;
 
 namespace Drcm.Consensus.Tests.Support;
 
-/// <summary>Nodes in one process, each with its own loopback address and directory. Finds the leader, and asks it for changes of the members.</summary>
+/// <summary>Nodes in one process, each with its own loopback address and directory. Finds the leader, and asks it for
+/// changes of the members.</summary>
 internal abstract class LogNodes<TLog>(IEnumerable<string> names) : IAsyncDisposable
     where TLog : IReplicatedLog
 {

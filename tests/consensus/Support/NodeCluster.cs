@@ -4,7 +4,8 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Drcm.Consensus.Tests.Support;
 
-/// <summary>Nodes with the same log as a daemon. Some are the voters of a new cluster, the others are learners.</summary>
+/// <summary>Nodes with the same log as a daemon. Some are the voters of a new cluster, the others are
+/// learners.</summary>
 internal sealed class NodeCluster(string[] voters, params string[] learners)
     : LogNodes<ClusterLog>([.. voters, .. learners])
 {

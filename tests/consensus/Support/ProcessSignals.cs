@@ -6,7 +6,8 @@ internal static partial class ProcessSignals
 {
     private const int Stop = 19;
 
-    /// <summary>Sends SIGSTOP: the process no longer answers, but the kernel of its host still acknowledges packets.</summary>
+    /// <summary>Sends SIGSTOP: the process no longer answers, but the kernel of its host still acknowledges
+    /// packets.</summary>
     public static void Freeze(int processId)
     {
         if (Kill(processId, Stop) != 0)

@@ -3,10 +3,12 @@ using Drcm.Consensus.Transport;
 
 namespace Drcm.Consensus.Tests.Support;
 
-/// <summary>The link of one member. All its connections together can carry a limited number of bytes per second.</summary>
+/// <summary>The link of one member. All its connections together can carry a limited number of bytes per
+/// second.</summary>
 internal sealed class SlowLink(double bytesPerSecond, IPEndPoint member)
 {
-    /// <summary>Simulates the buffer of the kernel, which keeps the link busy while a sender waits for a processor.</summary>
+    /// <summary>Simulates the buffer of the kernel, which keeps the link busy while a sender waits for a
+    /// processor.</summary>
     private static readonly TimeSpan Buffered = TimeSpan.FromMilliseconds(100);
 
     private readonly IPEndPoint _member = member;

@@ -4,7 +4,8 @@ using Microsoft.AspNetCore.Connections;
 
 namespace Drcm.Consensus.Tests.Support;
 
-/// <summary>The transport of one member, in which a test can drop, delay or change the bytes that the engine sends.</summary>
+/// <summary>The transport of one member, in which a test can drop, delay or change the bytes that the engine
+/// sends.</summary>
 internal abstract class WatchedTransport(ILogTransport inner)
     : ILogTransport,
         IConnectionFactory,
@@ -68,7 +69,8 @@ internal abstract class WatchedTransport(ILogTransport inner)
 
     protected virtual void Opened(ConnectionContext connection) { }
 
-    /// <param name="remote">The member to which this one has connected; null if the other side opened the connection.</param>
+    /// <param name="remote">The member to which this one has connected; null if the other side opened the
+    /// connection.</param>
     protected abstract ValueTask SendAsync(
         Stream target,
         ReadOnlyMemory<byte> bytes,

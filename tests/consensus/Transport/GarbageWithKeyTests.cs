@@ -6,8 +6,9 @@ using static Drcm.Consensus.Tests.Support.LogClusterExtensions;
 
 namespace Drcm.Consensus.Tests.Transport;
 
-/// <summary>Opens many bad connections at once to a working cluster: strangers that send little or nothing, and peers with the right key that send invalid data. The
-/// cluster has to continue to commit. Afterwards, no resources of these connections may be left.</summary>
+/// <summary>Opens many bad connections at once to a working cluster: strangers that send little or nothing, and peers
+/// with the right key that send invalid data. The cluster has to continue to commit. Afterwards, no resources of these
+/// connections may be left.</summary>
 [Timed]
 public sealed class GarbageWithKeyTests
 {
@@ -17,7 +18,8 @@ public sealed class GarbageWithKeyTests
     private const int Appends = 100;
     private const int GarbageBytes = 32 * 1024;
 
-    /// <summary>Number of file descriptors that the members may open for their own connections during the test.</summary>
+    /// <summary>Number of file descriptors that the members may open for their own connections during the
+    /// test.</summary>
     private const int SpareDescriptors = 60;
     private const long SpareBytes = 64 * 1024 * 1024;
 
@@ -75,7 +77,8 @@ public sealed class GarbageWithKeyTests
         Assert.All(cluster.Running, name => Assert.Null(cluster.Log(name).Trouble));
     }
 
-    /// <summary>Connects with the key and a valid preamble, then sends garbage, lengths outside all limits, or half a frame and nothing more.</summary>
+    /// <summary>Connects with the key and a valid preamble, then sends garbage, lengths outside all limits, or half a
+    /// frame and nothing more.</summary>
     private static async Task MisbehaveAsync(IPEndPoint member, byte kind, int how, CancellationToken end)
     {
         try
@@ -100,7 +103,8 @@ public sealed class GarbageWithKeyTests
                         or System.Security.Authentication.AuthenticationException
             )
         {
-            // The connection was refused because there were too many, closed because of its content, or the test is over.
+            // The connection was refused because there were too many, closed because of its content, or the test is
+            // over.
         }
     }
 
@@ -120,7 +124,8 @@ public sealed class GarbageWithKeyTests
                 );
                 return head;
             case 1:
-                // A message type that the engine does not know. With a known type, the random bytes could be a valid message with a very high term.
+                // A message type that the engine does not know. With a known type, the random bytes could be a valid
+                // message with a very high term.
                 random[0] = 0xC0;
                 return random;
             default:

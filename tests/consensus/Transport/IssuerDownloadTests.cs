@@ -7,8 +7,8 @@ using Drcm.Consensus.Transport;
 
 namespace Drcm.Consensus.Tests.Transport;
 
-/// <summary>A stranger's certificate can name an address from which its issuer can be downloaded. By default, the runtime connects there before it asks whether the
-/// certificate is accepted.</summary>
+/// <summary>A stranger's certificate can name an address from which its issuer can be downloaded. By default, the
+/// runtime connects there before it asks whether the certificate is accepted.</summary>
 public sealed class IssuerDownloadTests
 {
     [Theory]

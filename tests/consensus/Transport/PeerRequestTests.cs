@@ -122,7 +122,8 @@ public sealed class PeerRequestTests
         await told.Task.WaitAsync(limit.Token);
     }
 
-    /// <summary>A cancelled request must end as cancelled, however its handshake ends. This happens when a node becomes a voter during a request.</summary>
+    /// <summary>A cancelled request must end as cancelled, however its handshake ends. This happens when a node becomes
+    /// a voter during a request.</summary>
     [Fact]
     public async Task Ask_GivenUpAtTheMomentAtWhichTheHandshakeFails_EndsAsCancelled()
     {

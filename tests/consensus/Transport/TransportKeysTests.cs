@@ -7,7 +7,8 @@ namespace Drcm.Consensus.Tests.Transport;
 
 public sealed class TransportKeysTests
 {
-    /// <summary>Zero and the order of the P-256 group are not valid private keys, but a derivation may return them.</summary>
+    /// <summary>Zero and the order of the P-256 group are not valid private keys, but a derivation may return
+    /// them.</summary>
     [Theory]
     [InlineData("FFFFFFFF00000000FFFFFFFFFFFFFFFFBCE6FAADA7179E84F3B9CAC2FC632551")]
     [InlineData("0000000000000000000000000000000000000000000000000000000000000000")]

@@ -57,7 +57,8 @@ internal sealed class ConfigTarget : FuzzTarget
         "\uFEFF",
     ];
 
-    /// <summary>The limit includes the findings with their lines and positions, and the canonical text, each twice.</summary>
+    /// <summary>The limit includes the findings with their lines and positions, and the canonical text, each
+    /// twice.</summary>
     public override long AllocationMax(int inputBytes) => 32L * 1024 * 1024 + 400L * inputBytes;
 
     public override byte[] Sample(SplitMix64 random) => [.. _texts[random.Below(_texts.Count)]];

@@ -55,7 +55,8 @@ internal sealed class EventBatchTarget : FuzzTarget
     public override IReadOnlyList<string> Splinters { get; } =
     ["node.up", "node.down", "resource.failed", "cluster.configured", "maintenance.left", "alert.sent", "alert.raised"];
 
-    /// <summary>A packed definition may be unpacked up to its size limit. Several of them in one batch need more than a few bytes of input each.</summary>
+    /// <summary>A packed definition may be unpacked up to its size limit. Several of them in one batch need more than a
+    /// few bytes of input each.</summary>
     public override long AllocationMax(int inputBytes) => 64L * 1024 * 1024 + 1000L * inputBytes;
 
     public override byte[] Sample(SplitMix64 random) =>

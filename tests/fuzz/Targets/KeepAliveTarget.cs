@@ -76,7 +76,8 @@ internal sealed class KeepAliveTarget() : FuzzTarget("keep-alive")
         _ = new long[reader.ReadArrayHeader()];
     }
 
-    /// <summary>Returns a message as text. Records that contain arrays compare them by reference, but their texts can be compared.</summary>
+    /// <summary>Returns a message as text. Records that contain arrays compare them by reference, but their texts can
+    /// be compared.</summary>
     private static string Story(Message message) => JsonSerializer.Serialize(message, message.GetType());
 
     private static NodeReport Report(SplitMix64 random, NodeId node, Incarnation incarnation) =>

@@ -5,8 +5,8 @@ using Drcm.Consensus.Storage;
 
 namespace Drcm.Fuzz.Targets;
 
-/// <summary>A complete directory of the log, changed and then opened. Sizes in bytes: number of files 1, then for each file its name (length 1) and its content
-/// (length 4).</summary>
+/// <summary>A complete directory of the log, changed and then opened. Sizes in bytes: number of files 1, then for each
+/// file its name (length 1) and its content (length 4).</summary>
 internal sealed class StoreTarget() : FuzzTarget("store")
 {
     private const int SamplesKept = 300;
@@ -22,7 +22,8 @@ internal sealed class StoreTarget() : FuzzTarget("store")
         KeptEntries = 4,
     };
 
-    /// <summary>Opening a store starts a thread and allocates a few buffers. A snapshot or segment that only claims to be large must not need more.</summary>
+    /// <summary>Opening a store starts a thread and allocates a few buffers. A snapshot or segment that only claims to
+    /// be large must not need more.</summary>
     public override long AllocationMax(int inputBytes) => 4 * 1024 * 1024;
 
     public override byte[] Sample(SplitMix64 random)
@@ -76,8 +77,8 @@ internal sealed class StoreTarget() : FuzzTarget("store")
         return Pack(files);
     }
 
-    /// <summary>Either the store refuses to open, or it keeps its promises: all entries that it reports can be read, new ones can be appended, and all of them are
-    /// there after reopening it.</summary>
+    /// <summary>Either the store refuses to open, or it keeps its promises: all entries that it reports can be read,
+    /// new ones can be appended, and all of them are there after reopening it.</summary>
     public override void Feed(byte[] input)
     {
         var files = Unpack(input);

@@ -69,7 +69,8 @@ public sealed class ApplyTests : IDisposable
 
         Assert.True(result.Exit == 0, result.Errors);
         Assert.Contains(
-            "added to [CM_OPTIONS] on every node: service:web, with=filesystem:a (assumed until now, because both have the same nodes)",
+            "added to [CM_OPTIONS] on every node: service:web, with=filesystem:a (assumed until now, because both "
+                + "have the same nodes)",
             result.Output,
             StringComparison.Ordinal
         );
@@ -117,7 +118,8 @@ public sealed class ApplyTests : IDisposable
             "/bin/sh",
             [
                 "-c",
-                $"echo {answer} | {Terminal} -qec '{RunProgram.Drcm} config apply {_file} --socket {served.Path}' /dev/null",
+                $"echo {answer} | {Terminal} -qec '{RunProgram.Drcm} config apply {_file} --socket "
+                    + $"{served.Path}' /dev/null",
             ],
             Token
         );

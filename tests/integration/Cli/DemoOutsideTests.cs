@@ -5,7 +5,8 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Cli;
 
-/// <summary>The demo with a production configuration. Stand-ins replace everything that the file names: a program that records each call, files, and a loopback port.</summary>
+/// <summary>The demo with a production configuration. Stand-ins replace everything that the file names: a program that
+/// records each call, files, and a loopback port.</summary>
 [Timed]
 public sealed class DemoOutsideTests : IDisposable
 {
@@ -23,8 +24,8 @@ public sealed class DemoOutsideTests : IDisposable
     [Fact]
     public Task Demo_FileWithEveryKey_TouchesNothingOutside() => PlayAsync(EveryKey.Text(Program, _outside.Root, Port));
 
-    /// <summary>In production, the owner of an exclusive application without a watchdog is fenced when it dies, and an alert is sent. The name of this application has characters
-    /// that are special in paths and in a shell.</summary>
+    /// <summary>In production, the owner of an exclusive application without a watchdog is fenced when it dies, and an
+    /// alert is sent. The name of this application has characters that are special in paths and in a shell.</summary>
     [Fact]
     public Task Demo_FileWithFenceAgentsAndAlerts_CallsNeither() =>
         PlayAsync(

@@ -6,12 +6,14 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Cli;
 
-/// <summary>The demo with real daemons. Times depend on the machine, so they are only compared with each other. A daemon that stands still for a second is killed by its guard,
-/// and the demo has failed then, so nothing else runs at the same time.</summary>
+/// <summary>The demo with real daemons. Times depend on the machine, so they are only compared with each other. A
+/// daemon that stands still for a second is killed by its guard, and the demo has failed then, so nothing else runs at
+/// the same time.</summary>
 [Timed]
 public sealed partial class DemoTests : IDisposable
 {
-    /// <summary>Limit for a takeover, as a multiple of D. It allows for a machine that is busy with other work.</summary>
+    /// <summary>Limit for a takeover, as a multiple of D. It allows for a machine that is busy with other
+    /// work.</summary>
     private const double TakeoverPerBound = 20;
 
     private readonly TemporaryDirectory _directory = new();

@@ -2,7 +2,8 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Cli;
 
-/// <summary>Output that cannot be written, or that nobody reads any more, and the message for an invalid number.</summary>
+/// <summary>Output that cannot be written, or that nobody reads any more, and the message for an invalid
+/// number.</summary>
 [Calm]
 public sealed class OutputTests
 {

@@ -11,7 +11,8 @@ internal static class RunProgram
     /// <summary>Path of the drcm that is built with the tests. Its directory also has drcmd.</summary>
     public static string Drcm { get; } = TestPrograms.Cli;
 
-    /// <param name="environment">Variables that are added to those of the test process; null removes a variable.</param>
+    /// <param name="environment">Variables that are added to those of the test process; null removes a
+    /// variable.</param>
     public static async Task<ProgramResult> ToEndAsync(
         string program,
         IEnumerable<string> arguments,

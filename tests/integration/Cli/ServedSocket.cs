@@ -33,7 +33,8 @@ internal sealed class ServedSocket : IAsyncDisposable
         return served;
     }
 
-    /// <summary>Simulates a restart of the daemon: every connection ends, and a new server opens the same socket.</summary>
+    /// <summary>Simulates a restart of the daemon: every connection ends, and a new server opens the same
+    /// socket.</summary>
     public async Task RestartAsync()
     {
         await Server.StopAsync(TestContext.Current.CancellationToken);

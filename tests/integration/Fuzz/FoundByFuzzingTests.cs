@@ -38,7 +38,8 @@ public sealed class FoundByFuzzingTests : IDisposable
         Assert.Contains(Remedies.CopyFromOthers, refusal.Message, StringComparison.Ordinal);
     }
 
-    /// <summary>The MessagePack reader takes this length for a negative one, and throws an exception that it does not document.</summary>
+    /// <summary>The MessagePack reader takes this length for a negative one, and throws an exception that it does not
+    /// document.</summary>
     [Fact]
     public void Decode_TextThatClaimsMoreThanTwoGiB_RefusedAsDocumented()
     {

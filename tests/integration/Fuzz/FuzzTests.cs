@@ -4,7 +4,8 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Fuzz;
 
-/// <summary>A short version of <c>tests/fuzz</c>, which uses a million inputs. The inputs are the same in every run, so that a failure can be repeated.</summary>
+/// <summary>A short version of <c>tests/fuzz</c>, which uses a million inputs. The inputs are the same in every run, so
+/// that a failure can be repeated.</summary>
 public sealed class FuzzTests : IDisposable
 {
     private const long Seed = 1;
@@ -38,7 +39,8 @@ public sealed class FuzzTests : IDisposable
         );
         Assert.True(
             finding is null,
-            $"{finding?.What}\nagain with dotnet run -c Release --project tests/fuzz -- --target {name} --seed {Seed} --from {finding?.Number} --inputs 1"
+            $"{finding?.What}\nagain with dotnet run -c Release --project tests/fuzz -- --target {name} --seed {Seed} "
+                + $"--from {finding?.Number} --inputs 1"
         );
     }
 

@@ -5,7 +5,8 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Stories;
 
-/// <summary>Floating addresses on real kernels: their owner is frozen, another program removes them, or another host has them.</summary>
+/// <summary>Floating addresses on real kernels: their owner is frozen, another program removes them, or another host
+/// has them.</summary>
 [Calm]
 public sealed class AddressStories
 {
@@ -13,7 +14,8 @@ public sealed class AddressStories
 
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
-    /// <summary>Daemon and guard are frozen, and the address is still on its interface. Only the gate blocks it.</summary>
+    /// <summary>Daemon and guard are frozen, and the address is still on its interface. Only the gate blocks
+    /// it.</summary>
     [Timed]
     [Fact]
     public async Task FrozenOwner_KernelGoesOn_AnswersNobodyBeforeAnotherTakesOver()
@@ -37,8 +39,8 @@ public sealed class AddressStories
         Assert.DoesNotContain(asker.Answers, a => a.Host == "node1" && a.ReceivedAt >= first.SentAt);
     }
 
-    /// <summary>Without the gate, the kernel of the frozen host continues to answer, and the story above would fail. The next owner notices
-    /// this and does not take the address.</summary>
+    /// <summary>Without the gate, the kernel of the frozen host continues to answer, and the story above would fail.
+    /// The next owner notices this and does not take the address.</summary>
     [Timed]
     [Fact]
     public async Task FrozenOwner_WithoutTheGate_StillAnswersAndNobodyTakesTheAddress()
@@ -104,8 +106,8 @@ public sealed class AddressStories
         );
     }
 
-    /// <summary>Another program or a person has added the address to another interface. drcm cannot know why, and leaves it there. The floating address works all
-    /// the same, whichever node owns it.</summary>
+    /// <summary>Another program or a person has added the address to another interface. drcm cannot know why, and
+    /// leaves it there. The floating address works all the same, whichever node owns it.</summary>
     [Timed]
     [Fact]
     public async Task AddressOfTheHostOnAnotherInterface_StaysAndStatusNamesIt()
@@ -195,7 +197,8 @@ public sealed class AddressStories
         await cluster.UntilAtHomeAsync(Test);
     }
 
-    /// <summary>A neighbour that has missed every announcement, or knows the hardware address of another host, learns of the owner although nothing moves.</summary>
+    /// <summary>A neighbour that has missed every announcement, or knows the hardware address of another host, learns
+    /// of the owner although nothing moves.</summary>
     [Fact]
     public async Task NeighbourKnowsTheWrongHost_LearnsOfTheOwnerFromThePeriodicAnnouncements()
     {
@@ -228,8 +231,9 @@ public sealed class AddressStories
         );
     }
 
-    /// <summary>Freezes all processes of drcm on the host. The address loses its lifetime, as if a custom script had added it. Otherwise the kernel would remove the address, and
-    /// the test would not show what the gate does.</summary>
+    /// <summary>Freezes all processes of drcm on the host. The address loses its lifetime, as if a custom script had
+    /// added it. Otherwise the kernel would remove the address, and the test would not show what the gate
+    /// does.</summary>
     private static async Task FreezeAsync(HostDaemon daemon)
     {
         daemon.ExpectEnd();

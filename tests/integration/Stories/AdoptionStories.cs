@@ -5,7 +5,8 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Stories;
 
-/// <summary>A daemon that is back before its lease ends, in a cluster whose lease is long enough for that on any machine.</summary>
+/// <summary>A daemon that is back before its lease ends, in a cluster whose lease is long enough for that on any
+/// machine.</summary>
 [Calm]
 public sealed class AdoptionStories
 {

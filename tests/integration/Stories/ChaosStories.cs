@@ -21,7 +21,8 @@ public sealed class ChaosStories
         Assert.NotEqual(0, report.FaultCount);
     }
 
-    /// <summary>Without one of the protections, the same faults put an address on two hosts, and the observer notices it.</summary>
+    /// <summary>Without one of the protections, the same faults put an address on two hosts, and the observer notices
+    /// it.</summary>
     [Theory]
     [InlineData("no-guard")]
     [InlineData("no-gate")]

@@ -23,7 +23,8 @@ public sealed class DaemonStories
         }
     }
 
-    /// <summary>Nobody restarts the daemon. Its guard releases the exclusive resources before a backup node starts them. The other resources continue to run.</summary>
+    /// <summary>Nobody restarts the daemon. Its guard releases the exclusive resources before a backup node starts
+    /// them. The other resources continue to run.</summary>
     [Timed]
     [Fact]
     public async Task DaemonKilled_NeverStartedAgain_TheGuardReleasesBeforeABackupTakesOver()
@@ -43,7 +44,8 @@ public sealed class DaemonStories
         Assert.Equal(0, observer.DoubleSamples);
     }
 
-    /// <summary>A stopped process cannot release its resources. The kernel kills it at its deadline, and the guard releases them. The next daemon reports the reason.</summary>
+    /// <summary>A stopped process cannot release its resources. The kernel kills it at its deadline, and the guard
+    /// releases them. The next daemon reports the reason.</summary>
     [Timed]
     [Fact]
     public async Task DaemonFrozen_TheKernelEndsItAndNobodyHoldsTwice()

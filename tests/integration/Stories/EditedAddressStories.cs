@@ -10,7 +10,8 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Stories;
 
-/// <summary>cm.cfg is edited, copied to all nodes, and read when their daemons restart one after the other. Ports and keep-alive addresses change for all nodes at once.</summary>
+/// <summary>cm.cfg is edited, copied to all nodes, and read when their daemons restart one after the other. Ports and
+/// keep-alive addresses change for all nodes at once.</summary>
 [Calm]
 public sealed class EditedAddressStories
 {
@@ -104,7 +105,8 @@ public sealed class EditedAddressStories
         Assert.Equal(before, ClusterOfHosts.Tokens(after));
     }
 
-    /// <summary>The host got another address while its daemon was stopped, so the old one cannot serve any longer.</summary>
+    /// <summary>The host got another address while its daemon was stopped, so the old one cannot serve any
+    /// longer.</summary>
     [Timed]
     [Fact]
     public async Task HostHasAnotherAddress_IsReachedThereWhenAllNodesHaveReadTheFile()

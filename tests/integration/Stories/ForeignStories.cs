@@ -34,7 +34,8 @@ public sealed class ForeignStories
 
         Assert.Contains(Health.Of(status).Sentences, s =>
             s.StartsWith(
-                $"node3 runs service:db@node2, not started by drcm, so no other node starts it; on node3: {Script("db")} stop",
+                "node3 runs service:db@node2, not started by drcm, so no other node starts it; on node3: "
+                    + $"{Script("db")} stop",
                 StringComparison.Ordinal
             )
         );

@@ -63,7 +63,8 @@ public sealed class GroupStories
             .Text(ClusterTiming.Calm)
             .Replace(
                 "[CM_FILESYSTEMS]\n",
-                $"[CM_GROUPS]\nsite, {string.Join(", ", InOrder)}\n[CM_FILESYSTEMS]\ndisk1, {device}, /var/disk1, /etc/drcm/resources/nfs.sh --type ext4\n",
+                $"[CM_GROUPS]\nsite, {string.Join(", ", InOrder)}\n[CM_FILESYSTEMS]\ndisk1, {device}, /var/disk1, "
+                    + "/etc/drcm/resources/nfs.sh --type ext4\n",
                 StringComparison.Ordinal
             )
             .Replace("node_floating_ip_addrs = front1", "node_groups = site", StringComparison.Ordinal)

@@ -46,7 +46,8 @@ public sealed class GuardStories
         Assert.Equal(ClusterConfiguration.AtHome(2), (await HostView.OfAsync(daemon.Host, Test)).Resources);
     }
 
-    /// <summary>A daemon that has handed over everything may take longer to end than its last lease lasts. Here another program keeps the history locked.</summary>
+    /// <summary>A daemon that has handed over everything may take longer to end than its last lease lasts. Here another
+    /// program keeps the history locked.</summary>
     [Fact]
     public async Task DaemonEndsLaterThanItsLease_EndsInOrderAndIsNotKilled()
     {
@@ -65,7 +66,8 @@ public sealed class GuardStories
         await cluster.RepairAsync(Test);
     }
 
-    /// <summary>Neither the daemon nor the guard can release the address. The kernel blocks it, and whichever of the two starts first removes it.</summary>
+    /// <summary>Neither the daemon nor the guard can release the address. The kernel blocks it, and whichever of the
+    /// two starts first removes it.</summary>
     [Theory]
     [InlineData("guard")]
     [InlineData("daemon")]

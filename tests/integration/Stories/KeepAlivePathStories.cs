@@ -8,7 +8,8 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Stories;
 
-/// <summary>Keep-alive addresses that appear after the start of the daemon, or that are configured after the creation of the cluster.</summary>
+/// <summary>Keep-alive addresses that appear after the start of the daemon, or that are configured after the creation
+/// of the cluster.</summary>
 [Timed]
 public sealed class KeepAlivePathStories
 {
@@ -75,7 +76,8 @@ public sealed class KeepAlivePathStories
     {
         try
         {
-            // The leader may have the command although its answer was lost on the dead path. Then it refuses the next one.
+            // The leader may have the command although its answer was lost on the dead path. Then it refuses the next
+            // one.
             var answer = await daemon.Control.CommandAsync(new MaintenanceOnRequest(), cancellationToken);
             return answer.Outcome is CommandOutcome.Committed or CommandOutcome.Refused;
         }

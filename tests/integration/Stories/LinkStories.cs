@@ -37,7 +37,8 @@ public sealed class LinkStories
         await cluster.Daemons[0].Host.UnplugAsync(Test);
         var status = await cluster.UntilAllAsync("it runs on node2", s => IsOn(s, "node2"), Test);
         Assert.Contains(
-            "eth0 of node1 has no carrier, so its floating addresses run on other nodes; check its cable and its switch port.",
+            "eth0 of node1 has no carrier, so its floating addresses run on other nodes; "
+                + "check its cable and its switch port.",
             Health.Of(status).Sentences
         );
         await cluster.WithinTimeoutAsync(
@@ -88,5 +89,6 @@ public sealed class LinkStories
             """;
 
     private static string Node(int number, string lists) =>
-        $"[CM_NODE]\nnodename = node{number}\nhostname = node{number}\nkeep_alive_ip = {TestNetwork.KeepAliveAddress(number)}\n{lists}\n";
+        $"[CM_NODE]\nnodename = node{number}\nhostname = node{number}\n"
+            + $"keep_alive_ip = {TestNetwork.KeepAliveAddress(number)}\n{lists}\n";
 }

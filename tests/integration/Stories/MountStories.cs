@@ -36,7 +36,8 @@ public sealed class MountStories
             Test
         );
         Assert.Contains(
-            $"node2 has filesystem:disk1 mounted on {Elsewhere}, not by drcm, so no other node mounts it; on node2: umount {Elsewhere}.",
+            $"node2 has filesystem:disk1 mounted on {Elsewhere}, not by drcm, so no other node mounts it; on node2: "
+                + $"umount {Elsewhere}.",
             Health.Of(status).Sentences
         );
 
@@ -78,14 +79,16 @@ public sealed class MountStories
                 HostFiles.WriteScript(
                     host,
                     "systemctl",
-                    "#!/bin/sh\ncase $1 in list-unit-files) echo web1.service enabled ;; show) echo WorkingDirectory=/var/data1/web ;; esac\n"
+                    "#!/bin/sh\ncase $1 in list-unit-files) echo web1.service enabled ;; "
+                        + "show) echo WorkingDirectory=/var/data1/web ;; esac\n"
                 ),
             Test
         );
         await cluster.RepairAsync(Test);
         // Because of this directory, drcm assumes that systemd runs.
         var apply =
-            $"mkdir -p /run/systemd/system; PATH=/etc/drcm/resources:$PATH DOTNET_ROOT={HostDaemon.DotnetRoot} {TestPrograms.Cli} config apply /etc/drcm/cm.cfg";
+            $"mkdir -p /run/systemd/system; PATH=/etc/drcm/resources:$PATH DOTNET_ROOT={HostDaemon.DotnetRoot} "
+                + $"{TestPrograms.Cli} config apply /etc/drcm/cm.cfg";
 
         var applied = await cluster.Daemons[0].Host.RunAsync(["bash", "-euc", apply], Test);
 

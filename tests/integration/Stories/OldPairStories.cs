@@ -7,8 +7,8 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Stories;
 
-/// <summary>The original's two-node example on hosts with the names, addresses and accounts that it names. Only its mount points are changed, because the hosts share their
-/// root directory with this machine.</summary>
+/// <summary>The original's two-node example on hosts with the names, addresses and accounts that it names. Only its
+/// mount points are changed, because the hosts share their root directory with this machine.</summary>
 [Timed]
 public sealed class OldPairStories
 {

@@ -7,8 +7,9 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Stories;
 
-/// <summary>The original's four-node example with everything that it names, under our daemon. Names and addresses are those of the test's hosts. A site's own scripts run its
-/// services and file systems, because these hosts have no systemd and no NFS.</summary>
+/// <summary>The original's four-node example with everything that it names, under our daemon. Names and addresses are
+/// those of the test's hosts. A site's own scripts run its services and file systems, because these hosts have no
+/// systemd and no NFS.</summary>
 [Timed]
 public sealed class OldTreeStories
 {
@@ -52,7 +53,8 @@ public sealed class OldTreeStories
         await cluster.Daemons[2].TerminateAsync(Test);
         var elsewhere = await ServerAsync(cluster.Daemons[2], "cm_stat");
         Assert.Contains(
-            "  cmnode2\tnode2\tUp  \t10.88.0.12\n  cmnode3\tnode3\tDown\t10.88.0.13\n  cmnode4\tnode4\tUp  \t10.88.0.14\n",
+            "  cmnode2\tnode2\tUp  \t10.88.0.12\n  cmnode3\tnode3\tDown\t10.88.0.13\n"
+                + "  cmnode4\tnode4\tUp  \t10.88.0.14\n",
             elsewhere.Output,
             StringComparison.Ordinal
         );

@@ -49,7 +49,8 @@ public sealed class PairStories
         await cluster.NothingHasMovedAsync(ClusterOfHosts.Tokens(before), cluster.Daemons[1], Test);
     }
 
-    /// <summary>The nodes still receive each other's keep-alives through the gateway, so neither takes the other's resources.</summary>
+    /// <summary>The nodes still receive each other's keep-alives through the gateway, so neither takes the other's
+    /// resources.</summary>
     [Fact]
     public async Task CutFromEachOther_BothReachTheGateway_NobodyOwnsTwice()
     {

@@ -39,8 +39,10 @@ public sealed class ReadinessStories
 
         string[] expected =
         [
-            $"{a.Name} cannot connect to {b.Name}: TCP port {definition.TcpPort} of {b.Address} refuses it; open that port",
-            $"datagrams of {b.Name} do not reach {a.Name}: UDP port {definition.UdpPort} of {a.Address} is closed; open",
+            $"{a.Name} cannot connect to {b.Name}: TCP port {definition.TcpPort} of {b.Address} refuses it; "
+                + "open that port",
+            $"datagrams of {b.Name} do not reach {a.Name}: UDP port {definition.UdpPort} of "
+                + $"{a.Address} is closed; open",
             $"large packets of {a.Name} do not reach {leader.Name}: packets of 2000 bytes to {leader.Address} are lost",
             $"another machine has {leader.Address}, the keep_alive_ip of {leader.Name}: 02:00:00:88:00:",
             $"{a.Name} exposes a secret: /etc/drcm/.auth/authkey has mode 0644",
@@ -77,7 +79,8 @@ public sealed class ReadinessStories
         );
         var plan = await DrcmAsync(leader, "config apply --dry-run /etc/drcm/next.cfg");
         Assert.Equal(
-            "  node3 could not take over service:shop: the script /etc/drcm/resources/shop.sh of service:shop is missing or cannot be read",
+            "  node3 could not take over service:shop: the script /etc/drcm/resources/shop.sh of service:shop is "
+                + "missing or cannot be read",
             Assert.Single(plan.Split('\n'), line => line.Contains("could not take over", StringComparison.Ordinal))
         );
     }

@@ -5,7 +5,8 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Stories;
 
-/// <summary>The interface with a floating address gets another name, as by a late udev rule. The keep-alives use another network.</summary>
+/// <summary>The interface with a floating address gets another name, as by a late udev rule. The keep-alives use
+/// another network.</summary>
 [Timed]
 public sealed class RenamedInterfaceStories
 {
@@ -13,7 +14,8 @@ public sealed class RenamedInterfaceStories
 
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
-    /// <summary>The daemon removes the address, or its guard does. If the host also has the address as its own on the loopback interface, that one stays.</summary>
+    /// <summary>The daemon removes the address, or its guard does. If the host also has the address as its own on the
+    /// loopback interface, that one stays.</summary>
     [Theory]
     [InlineData(false, "lo")]
     [InlineData(true)]
@@ -42,7 +44,8 @@ public sealed class RenamedInterfaceStories
 
         await RunAsync(
             owner,
-            $"for i in {string.Join(' ', own)}; do ip addr add {Web}/32 dev $i; done; ip link set eth0 down; ip link set eth0 name lan0; ip link set lan0 up"
+            $"for i in {string.Join(' ', own)}; do ip addr add {Web}/32 dev $i; done; ip link set eth0 down; "
+                + "ip link set eth0 name lan0; ip link set lan0 up"
         );
         if (isDaemonKilled)
             await owner.KillAsync(Test);
@@ -80,5 +83,6 @@ public sealed class RenamedInterfaceStories
             """;
 
     private static string Node(int number, string lists) =>
-        $"[CM_NODE]\nnodename = node{number}\nhostname = node{number}\nkeep_alive_ip = {TestNetwork.KeepAliveAddress(number)}\n{lists}\n";
+        $"[CM_NODE]\nnodename = node{number}\nhostname = node{number}\n"
+            + $"keep_alive_ip = {TestNetwork.KeepAliveAddress(number)}\n{lists}\n";
 }

@@ -6,7 +6,8 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Stories;
 
-/// <summary>Three services whose scripts are broken on their home node, node2, and the effect on other resources.</summary>
+/// <summary>Three services whose scripts are broken on their home node, node2, and the effect on other
+/// resources.</summary>
 [Timed]
 public sealed class ScriptStories
 {
@@ -91,7 +92,8 @@ public sealed class ScriptStories
         Assert.True(moved.Index > failures[^1].Index);
     }
 
-    /// <summary>Checks that all other resources had started before the hanging service had used up its attempts.</summary>
+    /// <summary>Checks that all other resources had started before the hanging service had used up its
+    /// attempts.</summary>
     private static void AssertOthersFirst(IReadOnlyList<EventLine> events)
     {
         var moved = events

@@ -14,7 +14,8 @@ namespace Drcm.Integration.Tests.Stories;
 [Calm]
 public sealed class SlowStopStories
 {
-    /// <summary>The stop of <c>slow</c> lasts until a test writes to this pipe. Meanwhile the unit is deactivating, as in systemd.</summary>
+    /// <summary>The stop of <c>slow</c> lasts until a test writes to this pipe. Meanwhile the unit is deactivating, as
+    /// in systemd.</summary>
     private const string End = "/run/slow.end";
 
     private const string Site = $"""
@@ -48,7 +49,8 @@ public sealed class SlowStopStories
         await OthersMoveFirstAsync(cluster, "node2", "node1");
     }
 
-    /// <summary>The case as written: drcm assumes that all of them use the disk. It cannot move before the slow service has stopped, and until then the others run on.</summary>
+    /// <summary>The case as written: drcm assumes that all of them use the disk. It cannot move before the slow service
+    /// has stopped, and until then the others run on.</summary>
     [Fact]
     public async Task Standby_AllUseOneDisk_TheOthersRunUntilTheSlowServiceHasStopped()
     {
@@ -99,7 +101,8 @@ public sealed class SlowStopStories
     private static bool IsOn(ClusterStatus status, string slot, string node) =>
         status.Slots.Any(s => s.Slot == slot && s.Phase == SlotPhase.Started && s.Owner == node);
 
-    /// <summary>Rows that say that the web server and the application do not use the disk. Without them, they move with it.</summary>
+    /// <summary>Rows that say that the web server and the application do not use the disk. Without them, they move with
+    /// it.</summary>
     private const string Unrelated = "service:web, with=none\napplication:job, with=none\n";
 
     /// <summary>The case with the names of these hosts.</summary>

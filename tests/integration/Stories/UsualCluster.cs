@@ -7,7 +7,8 @@ namespace Drcm.Integration.Tests.Stories;
 /// <summary>The three hosts of <see cref="ClusterConfiguration"/>. Each story gets a cluster of its own.</summary>
 internal static class UsualCluster
 {
-    /// <summary>A new cluster with everything at home. Where no hosts can run, the test is skipped with the reason.</summary>
+    /// <summary>A new cluster with everything at home. Where no hosts can run, the test is skipped with the
+    /// reason.</summary>
     public static async Task<ClusterOfHosts> StartAsync(ClusterTiming timing, CancellationToken cancellationToken)
     {
         Assert.SkipUnless(TestNetwork.IsAvailable, TestNetwork.WhyUnavailable);

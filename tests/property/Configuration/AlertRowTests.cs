@@ -11,12 +11,14 @@ public sealed class AlertRowTests
     [Theory]
     [InlineData("mail, to=root")]
     [InlineData(
-        "mail, to=ops@example.com root, from=drcm@example.com, relay=mail.example.com:587, tls=starttls, user=drcm, password_file=/etc/drcm/.auth/mail"
+        "mail, to=ops@example.com root, from=drcm@example.com, relay=mail.example.com:587, tls=starttls, user=drcm, "
+            + "password_file=/etc/drcm/.auth/mail"
     )]
     [InlineData("mail, to=ops@example.com, relay=[2001:db8::1]:25")]
     [InlineData("text, to=555-555-5555@vtext.com, relay=mail, severity=critical")]
     [InlineData(
-        "webhook, url=https://alerts.example.com/a?b=c, secret_file=/etc/drcm/.auth/webhook, events=node-down not-running"
+        "webhook, url=https://alerts.example.com/a?b=c, secret_file=/etc/drcm/.auth/webhook, "
+            + "events=node-down not-running"
     )]
     [InlineData("exec, name=pager, program=/usr/local/bin/page, only=a ip:web data")]
     public void Read_GoodRow_ComesBackFromItsCanonicalText(string row)

@@ -35,7 +35,8 @@ internal static class Definitions
 
     private static Gen<string> Name => Text.Select(t => $"n{t.Replace(",", "", StringComparison.Ordinal)}e");
 
-    /// <summary>Any text without blanks at its ends. Half of the texts begin with a quote, and half of them end with one.</summary>
+    /// <summary>Any text without blanks at its ends. Half of the texts begin with a quote, and half of them end with
+    /// one.</summary>
     private static Gen<string> Text =>
         from text in Gen.Elements(Letters.ToCharArray()).ArrayOf(12)
         from first in Gen.Elements("", "\"")
@@ -130,7 +131,8 @@ internal static class Definitions
             };
     }
 
-    /// <summary>Each resource has its home on one node and the next node as its backup. The first node is always a voter.</summary>
+    /// <summary>Each resource has its home on one node and the next node as its backup. The first node is always a
+    /// voter.</summary>
     private static ImmutableArray<NodeDefinition> Nodes(
         IList<int> flags,
         ImmutableArray<ResourceDefinition> resources,

@@ -70,12 +70,14 @@ public sealed class DiskTests
     [InlineData(
         "b, /dev/disk/by-uuid/0c1f, /srv//data/, /s",
         "",
-        "filesystem:b is the same thing as filesystem:data on line 3, written in another way (filesystem:UUID=0c1f /srv/data): only one of them runs"
+        "filesystem:b is the same thing as filesystem:data on line 3, written in another way (filesystem:UUID=0c1f "
+            + "/srv/data): only one of them runs"
     )]
     [InlineData(
         "b, -U 0C1F, /srv/b, /s",
         "",
-        "filesystem:b is on the same disk as filesystem:data (UUID=0c1f): if two nodes mount it at the same time, its data is destroyed"
+        "filesystem:b is on the same disk as filesystem:data (UUID=0c1f): if two nodes mount it at the same time, "
+            + "its data is destroyed"
     )]
     [InlineData("b, -U 0C1F, /srv/b, /s", "[CM_GROUPS]\nall, filesystem:data, filesystem:b", null)]
     [InlineData("b, -U 0C1F, /srv/data/b, /s", "", null)]
@@ -98,7 +100,8 @@ public sealed class DiskTests
         Assert.Equal(2, file.Definition!.Resources.Length);
     }
 
-    /// <summary>Earlier releases stored that several nodes may mount the disk. An upgrade does not change that, but the same file does when it is applied.</summary>
+    /// <summary>Earlier releases stored that several nodes may mount the disk. An upgrade does not change that, but the
+    /// same file does when it is applied.</summary>
     [Fact]
     public void Between_DiskWasStoredAsNotExclusive_SaysThatItIsNow()
     {
@@ -121,7 +124,8 @@ public sealed class DiskTests
     )]
     [InlineData(
         "directory=/srv/other",
-        "ocf:heartbeat:Filesystem of filesystem:data gets directory=/srv/other, and drcm looks for what the row has instead"
+        "ocf:heartbeat:Filesystem of filesystem:data gets directory=/srv/other, and drcm looks for what "
+            + "the row has instead"
     )]
     [InlineData("device=-U0c1f directory=/srv/data/", null)]
     public void Check_AgentGetsAnotherDiskThanTheRow_Warns(string parameter, string? expected)

@@ -5,11 +5,12 @@ using Drcm.StateMachine.Configuration.Syntax;
 
 namespace Drcm.Property.Tests.Configuration;
 
-/// <summary>A cm.cfg that uses every key of every section. Values that can refer to something outside of the file refer to a substitute: a program, a directory, or a port on
-/// loopback.</summary>
+/// <summary>A cm.cfg that uses every key of every section. Values that can refer to something outside of the file refer
+/// to a substitute: a program, a directory, or a port on loopback.</summary>
 internal static class EveryKey
 {
-    /// <summary>Keys that are not in <see cref="Known"/> get the first value that the reader accepts, so that a new key is used automatically.</summary>
+    /// <summary>Keys that are not in <see cref="Known"/> get the first value that the reader accepts, so that a new key
+    /// is used automatically.</summary>
     /// <exception cref="InvalidOperationException">No value fits a new key. Add one to <see cref="Known"/>.</exception>
     public static string Text(string program, string directory, int port)
     {
@@ -48,7 +49,8 @@ internal static class EveryKey
         return text;
     }
 
-    /// <summary>Adds a resource of each kind that the demo plays and the text lacks, with its home on alpha and its backup on beta.</summary>
+    /// <summary>Adds a resource of each kind that the demo plays and the text lacks, with its home on alpha and its
+    /// backup on beta.</summary>
     public static string WithEveryKind(string text, StandIn values)
     {
         foreach (
@@ -87,7 +89,8 @@ internal static class EveryKey
                 || l.Values().Any(v => v.Text.StartsWith($"{key}=", StringComparison.Ordinal))
             );
 
-    /// <summary>The text with the key added to the section. If the section consists of rows, there is one text for each row, with the key added to that row.</summary>
+    /// <summary>The text with the key added to the section. If the section consists of rows, there is one text for each
+    /// row, with the key added to that row.</summary>
     private static IEnumerable<string> With(string text, string section, string key, string value)
     {
         if (section is "[CM_SERVER]" or "[CM_NODE]")

@@ -82,14 +82,16 @@ public sealed class FenceTests
         );
     }
 
-    /// <summary>If the agent leaves the host running, other nodes must not start the resources that may still run there.</summary>
+    /// <summary>If the agent leaves the host running, other nodes must not start the resources that may still run
+    /// there.</summary>
     [Theory]
     [InlineData(
         "fence = fence_x",
         "service:web, with=none",
         "cuts off its storage and leaves its host running: after a crash service:web still waits for its reboot"
     )]
-    // The service has the same home and backups as the file system, but that may be chance. Only with= in its row counts.
+    // The service has the same home and backups as the file system, but that may be chance. Only with= in its row
+    // counts.
     [InlineData(
         "fence = fence_x",
         "filesystem:data, exclusive=yes\nservice:web",

@@ -54,7 +54,8 @@ public sealed class FilesystemUseTests
     [InlineData("service:db, with=service:db", "with of service:db names itself")]
     [InlineData(
         "cron:jobs, with=filesystem:disk\nservice:twice, with=filesystem:disk",
-        "service:twice uses filesystem:disk, which one node has at a time, and is at home on several: it runs only beside filesystem:disk"
+        "service:twice uses filesystem:disk, which one node has at a time, and is at home on several: "
+            + "it runs only beside filesystem:disk"
     )]
     public void Read_OddWish_IsFound(string options, string what) =>
         Assert.Contains(what, Read(options).Diagnostics.Select(d => d.What));
@@ -66,7 +67,8 @@ public sealed class FilesystemUseTests
     )]
     [InlineData(
         "filesystem:disk, exclusive=no",
-        "service:db, with=filesystem:disk; service:twice, with=filesystem:disk; cron:jobs, with=filesystem:disk; application:other, with=filesystem:disk"
+        "service:db, with=filesystem:disk; service:twice, with=filesystem:disk; cron:jobs, with=filesystem:disk; "
+            + "application:other, with=filesystem:disk"
     )]
     public void MountWaits_WhoWaitsWithoutUse_GetsARowThatEndsIt(string options, string rows)
     {
@@ -122,7 +124,8 @@ public sealed class FilesystemUseTests
         Assert.Equal(
             [
                 "cron:jobs: taken over when the owner is declared dead",
-                "filesystem:disk, service:db: taken over when the owner was fenced, has rebooted or reports it stopped (self_fence is off)",
+                "filesystem:disk, service:db: taken over when the owner was fenced, has rebooted or reports it stopped "
+                    + "(self_fence is off)",
             ],
             lines
         );

@@ -97,7 +97,8 @@ public sealed class FindingTests
     [InlineData("engine = etcd", "engine is accepted, without effect", "rely on nothing it asks for")]
     [InlineData(
         "cron_guard = 0",
-        "cron_guard is off: cron begins jobs on a node that has lost its lease for as long as the crontab cannot be removed there, and missed runs are not reported",
+        "cron_guard is off: cron begins jobs on a node that has lost its lease for as long as the crontab cannot be "
+            + "removed there, and missed runs are not reported",
         "remove it, unless no shell of a crontab quotes as sh does"
     )]
     [InlineData("debug = 0\ndebug = 1", "debug is given twice (line 2)", "keep one of them; the last one counts")]

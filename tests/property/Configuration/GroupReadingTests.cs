@@ -69,7 +69,8 @@ public sealed class GroupReadingTests
     )]
     [InlineData(
         "pg, service:db, filesystem:data\n[CM_OPTIONS]\nservice:db, with=filesystem:data",
-        "with = filesystem:data would start service:db after filesystem:data, which starts after service:db (group:pg, line 14)"
+        "with = filesystem:data would start service:db after filesystem:data, which starts after service:db "
+            + "(group:pg, line 14)"
     )]
     [InlineData(
         "pg, service:db\n[CM_OPTIONS]\nservice:db, with=service:web\nservice:web, with=service:db",

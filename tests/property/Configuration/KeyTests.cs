@@ -85,7 +85,8 @@ public sealed class KeyTests
         );
     }
 
-    /// <summary>Nodes read the configuration from the log: a key that <see cref="StoredText"/> does not know would stop them.</summary>
+    /// <summary>Nodes read the configuration from the log: a key that <see cref="StoredText"/> does not know would stop
+    /// them.</summary>
     [Fact]
     public void StoredText_OfAFileWithEveryKey_IsThatDefinition()
     {
@@ -127,7 +128,8 @@ public sealed class KeyTests
             .ToArray();
         Assert.True(
             forgotten.Length == 0,
-            $"no key sets {string.Join(", ", forgotten)} of {typeof(TOwner).Name}: add a row to its table in Configuration/Keys"
+            $"no key sets {string.Join(", ", forgotten)} of {typeof(TOwner).Name}: add a row to its table in "
+                + "Configuration/Keys"
         );
 
         TOwner Filled(int value)

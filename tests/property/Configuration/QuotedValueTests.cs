@@ -11,7 +11,8 @@ using Xunit;
 
 namespace Drcm.Property.Tests.Configuration;
 
-/// <summary>A comma inside a value: in a quoted value it is text. In an unquoted value it is reported, because it would shift the columns that follow.</summary>
+/// <summary>A comma inside a value: in a quoted value it is text. In an unquoted value it is reported, because it would
+/// shift the columns that follow.</summary>
 public sealed class QuotedValueTests
 {
     private const string Shop = "shop, root:root, \"/opt/shop/run --ports 80,443\", /opt/shop/halt";
@@ -125,7 +126,8 @@ public sealed class QuotedValueTests
                 options: "\"service:web\", \"start_timeout=7\"",
                 node1: "fence = fence_any, \"passwd=a,b#c\", port=1",
                 node2: "node_backup_services = \"a:web\"",
-                rest: "[CM_ALERTS]\nwebhook, \"url=https://example.com/?for=a,b\", secret_file=/s\n[CM_REPLICATION]\nwww, ip:web, \"/srv/a,b\", copy"
+                rest: "[CM_ALERTS]\nwebhook, \"url=https://example.com/?for=a,b\", secret_file=/s\n[CM_REPLICATION]\n"
+                    + "www, ip:web, \"/srv/a,b\", copy"
             )
         );
         var definition = file.Definition!;
@@ -172,7 +174,8 @@ public sealed class QuotedValueTests
         Assert.Equal(ConfigDigest.Of(file.Definition!), ConfigDigest.Of(shown.Definition!));
     }
 
-    /// <summary>The first release reads its run table with the reader of cm.cfg, which would read <c>443"</c> as the stop program of this row.</summary>
+    /// <summary>The first release reads its run table with the reader of cm.cfg, which would read <c>443"</c> as the
+    /// stop program of this row.</summary>
     [Fact]
     public void RenderResource_WithAComma_IsRefusedByTheFirstRelease()
     {
@@ -219,7 +222,8 @@ public sealed class QuotedValueTests
         var (text, reports) = (CanonicalText.Render(comma), cluster.View().Reports);
 
         Assert.Equal(
-            $"a quoted comma in cm.cfg needs a newer drcm on {older} (1.0): upgrade drcm there, or take the node out of the configuration first",
+            $"a quoted comma in cm.cfg needs a newer drcm on {older} (1.0): upgrade drcm there, or take the node out "
+                + "of the configuration first",
             Assert.Single(Decider.Decide(cluster.State, new Configure(text) { Reports = reports }).Refusals).Sentence
         );
         Assert.Contains(

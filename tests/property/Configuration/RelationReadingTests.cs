@@ -36,12 +36,14 @@ public sealed class RelationReadingTests
         );
     }
 
-    /// <summary>A resource that follows others has to find all of them on one of its nodes while everything is at home.</summary>
+    /// <summary>A resource that follows others has to find all of them on one of its nodes while everything is at
+    /// home.</summary>
     [Theory]
     [InlineData(
         "node_services = web, one",
         "node_services = two",
-        "service:web uses service:one, service:two, which have different homes: it starts only when one node runs all of them"
+        "service:web uses service:one, service:two, which have different homes: "
+            + "it starts only when one node runs all of them"
     )]
     [InlineData(
         "node_services = web",
@@ -87,7 +89,8 @@ public sealed class RelationReadingTests
     )]
     [InlineData(
         "filesystem:data, needs=service:db",
-        "needs = service:db would start filesystem:data after service:db, which starts after filesystem:data (group:pg, line 13)"
+        "needs = service:db would start filesystem:data after service:db, which starts after filesystem:data "
+            + "(group:pg, line 13)"
     )]
     [InlineData(
         "service:db, needs=service:site\nservice:site, with=service:mail\nservice:mail, needs=service:db",
@@ -95,11 +98,13 @@ public sealed class RelationReadingTests
     )]
     [InlineData(
         "service:site, with=service:mail, apart=service:mail",
-        "apart = service:mail would keep service:site from the node of service:mail, and both have to run on one node (line 15)"
+        "apart = service:mail would keep service:site from the node of service:mail, and both have to run on "
+            + "one node (line 15)"
     )]
     [InlineData(
         "service:db, apart=filesystem:data",
-        "apart = filesystem:data would keep service:db from the node of filesystem:data, and both have to run on one node (group:pg, line 13)"
+        "apart = filesystem:data would keep service:db from the node of filesystem:data, and both have to run on one "
+            + "node (group:pg, line 13)"
     )]
     public void Read_WhatContradictsItself_IsAnErrorThatNamesBothLinesAndIsLeftOut(string rows, string what)
     {

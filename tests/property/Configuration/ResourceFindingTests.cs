@@ -124,7 +124,8 @@ public sealed class ResourceFindingTests
     [Theory]
     [InlineData(
         "service:web, exclusive=yes",
-        "service:web is exclusive, and nothing makes sure that a node which is cut off has stopped it: when its owner goes down, its takeover waits for fencing"
+        "service:web is exclusive, and nothing makes sure that a node which is cut off has stopped it: "
+            + "when its owner goes down, its takeover waits for fencing"
     )]
     [InlineData("service:web, prefer=n1", "prefer is accepted, without effect")]
     [InlineData("service:web, strat_timeout=3", "unknown key \"strat_timeout\"")]
@@ -163,7 +164,8 @@ public sealed class ResourceFindingTests
     public void Read_Options_AreTakenOver()
     {
         const string row =
-            "service:web, exclusive=yes, start_timeout=1.5, stop_timeout=2, monitor_timeout=0.25, migration_threshold=7, failback=delay=30, probe=script";
+            "service:web, exclusive=yes, start_timeout=1.5, stop_timeout=2, monitor_timeout=0.25, "
+                + "migration_threshold=7, failback=delay=30, probe=script";
 
         var web = Sample.Good(Sample.Text(options: row)).Resources.Single(r => r.Id.ToString() == "service:web");
 

@@ -4,8 +4,9 @@ using Drcm.StateMachine.Configuration.Model;
 
 namespace Drcm.Property.Tests.Configuration;
 
-/// <summary>All values inside a record, as text. Records compare their arrays by reference, and the text also covers properties that are added later. The rule of a
-/// definition is left out, because it does not come from cm.cfg.</summary>
+/// <summary>All values inside a record, as text. Records compare their arrays by reference, and the text also covers
+/// properties that are added later. The rule of a definition is left out, because it does not come from
+/// cm.cfg.</summary>
 internal static class Structure
 {
     public static string Of(object? value) => string.Concat(Lines("", value));

@@ -11,7 +11,8 @@ public sealed class SyncCopiesTests
     [Theory]
     [InlineData(
         "sync_copies=2",
-        "sync = available: each acknowledged row is on 3 hosts; while fewer than 2 replicas are up, commits continue, and their rows are on fewer hosts"
+        "sync = available: each acknowledged row is on 3 hosts; while fewer than 2 replicas are up, commits continue, "
+            + "and their rows are on fewer hosts"
     )]
     [InlineData(
         "sync_copies=2, sync=always",

@@ -9,7 +9,8 @@ using Xunit;
 
 namespace Drcm.Property.Tests.Configuration;
 
-/// <summary>Which resources belong to a file system although no row says so, in this release and in a cluster that was configured by an earlier one.</summary>
+/// <summary>Which resources belong to a file system although no row says so, in this release and in a cluster that was
+/// configured by an earlier one.</summary>
 public sealed class UseRuleTests
 {
     private const string Nodes = "node_filesystems = disk\nnode_services = db, site, mail\nnode_crontabs = jobs";
@@ -18,7 +19,8 @@ public sealed class UseRuleTests
     [Theory]
     [InlineData(
         "",
-        "service:db->filesystem:disk service:mail->filesystem:disk service:site->filesystem:disk cron:jobs->filesystem:disk"
+        "service:db->filesystem:disk service:mail->filesystem:disk service:site->filesystem:disk "
+            + "cron:jobs->filesystem:disk"
     )]
     [InlineData("pg, filesystem:disk, service:db", "service:db->filesystem:disk")]
     [InlineData(
@@ -51,7 +53,8 @@ public sealed class UseRuleTests
         Assert.Equal(others, string.Join(' ', new[] { "service:db", "service:mail", "service:site" }.Except(users)));
     }
 
-    /// <summary>The log may have a configuration without a rule. It means what it meant to the release that wrote it.</summary>
+    /// <summary>The log may have a configuration without a rule. It means what it meant to the release that wrote
+    /// it.</summary>
     [Fact]
     public void Uses_StoredByAnEarlierRelease_StayAsTheyWere()
     {
@@ -59,7 +62,8 @@ public sealed class UseRuleTests
         var stored = CanonicalText.Render(definition);
 
         Assert.Equal(
-            "service:db->filesystem:disk service:mail->filesystem:disk service:site->filesystem:disk cron:jobs->filesystem:disk",
+            "service:db->filesystem:disk service:mail->filesystem:disk service:site->filesystem:disk "
+                + "cron:jobs->filesystem:disk",
             Written(StoredText.Read(stored))
         );
         Assert.Equal(
@@ -86,14 +90,16 @@ public sealed class UseRuleTests
         Assert.Equal(text, CanonicalText.Under(UseRule.First, stored));
     }
 
-    /// <summary>After an upgrade, the first <c>drcm config apply</c> writes down what belonged together until then.</summary>
+    /// <summary>After an upgrade, the first <c>drcm config apply</c> writes down what belonged together until
+    /// then.</summary>
     [Theory]
     [InlineData(
         "pg, filesystem:disk, service:db",
         "service:mail, with=filesystem:disk; service:site, with=filesystem:disk; cron:jobs, with=filesystem:disk"
     )]
     [InlineData(
-        "pg, filesystem:disk, service:db\n[CM_OPTIONS]\nservice:site, with=service:mail\nservice:mail, with=none\ncron:jobs, with=none",
+        "pg, filesystem:disk, service:db\n[CM_OPTIONS]\nservice:site, with=service:mail\nservice:mail, with=none\n"
+            + "cron:jobs, with=none",
         "service:site, with=filesystem:disk service:mail"
     )]
     [InlineData("pg, service:db, service:site", "service:db, with=filesystem:disk; service:site, with=filesystem:disk")]
@@ -115,7 +121,8 @@ public sealed class UseRuleTests
     /// <summary>What the operator changes in the file ends because of that, and not because of the upgrade.</summary>
     [Theory]
     [InlineData(
-        "pg, filesystem:disk, service:db\n[CM_OPTIONS]\nservice:site, with=none\nservice:mail, with=none\ncron:jobs, with=none"
+        "pg, filesystem:disk, service:db\n[CM_OPTIONS]\nservice:site, with=none\nservice:mail, with=none\n"
+            + "cron:jobs, with=none"
     )]
     [InlineData("pg, filesystem:disk, service:db, service:site, service:mail, cron:jobs")]
     [InlineData(
@@ -187,5 +194,6 @@ public sealed class UseRuleTests
     }
 
     private static string Backup(string list) =>
-        $"{list.Split(" = ")[0].Replace("node_", "node_backup_", StringComparison.Ordinal)} = {string.Join(", ", list.Split(" = ")[1].Split(", ", StringSplitOptions.RemoveEmptyEntries).Select(v => $"a:{v}"))}";
+        $"{list.Split(" = ")[0].Replace("node_", "node_backup_", StringComparison.Ordinal)} = "
+            + $"{string.Join(", ", list.Split(" = ")[1].Split(", ", StringSplitOptions.RemoveEmptyEntries).Select(v => $"a:{v}"))}";
 }

@@ -12,7 +12,8 @@ public sealed class CauseTests
 {
     private static readonly SlotId Slot = new(new ResourceId(ResourceKind.Service, "web"), new NodeId("n1"));
 
-    /// <summary>Causes that earlier releases stored only as a sentence. Later causes have always been stored with their code.</summary>
+    /// <summary>Causes that earlier releases stored only as a sentence. Later causes have always been stored with their
+    /// code.</summary>
     public static TheoryData<CauseCode> Codes() =>
         [.. Enum.GetValues<CauseCode>().Where(c => c <= CauseCode.FileSystem)];
 

@@ -8,7 +8,8 @@ using Xunit;
 
 namespace Drcm.Property.Tests.Decisions;
 
-/// <summary>A host that dies again and again. <c>testdata/statemachine/return</c> has the story with its events.</summary>
+/// <summary>A host that dies again and again. <c>testdata/statemachine/return</c> has the story with its
+/// events.</summary>
 public sealed class FailbackWaitTests
 {
     private static readonly NodeId N1 = new("n1");

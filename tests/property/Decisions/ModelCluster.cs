@@ -13,7 +13,8 @@ internal delegate Applied ApplyRule(ClusterState state, LogIndex index, EventBat
 
 internal delegate Decision DecideRule(ClusterState state, Command command);
 
-/// <summary>A simulated log, its leader and hosts, one decision at a time. Apply and Decide can be replaced by broken variants.</summary>
+/// <summary>A simulated log, its leader and hosts, one decision at a time. Apply and Decide can be replaced by broken
+/// variants.</summary>
 internal sealed class ModelCluster(ApplyRule apply, DecideRule decide)
 {
     private const int RoundsMax = 200;
@@ -65,7 +66,8 @@ internal sealed class ModelCluster(ApplyRule apply, DecideRule decide)
     /// <summary>State of a pair (T1 to T6); null: the simulated release does not know pairs.</summary>
     public ModelPair? Pair { get; set; }
 
-    /// <summary>Number of entries that the Raft engine adds between ours, so that the indexes of our entries are not consecutive.</summary>
+    /// <summary>Number of entries that the Raft engine adds between ours, so that the indexes of our entries are not
+    /// consecutive.</summary>
     public int Hole { get; set; }
 
     /// <summary>The same hosts with another state of the log.</summary>
@@ -117,7 +119,8 @@ internal sealed class ModelCluster(ApplyRule apply, DecideRule decide)
         };
     }
 
-    /// <summary>The node begins a generation (T5): a new log that has this node as its only member and begins with the present state.</summary>
+    /// <summary>The node begins a generation (T5): a new log that has this node as its only member and begins with the
+    /// present state.</summary>
     public void GoAlone(NodeId node)
     {
         State = Pairs.Begin(
@@ -203,7 +206,8 @@ internal sealed class ModelCluster(ApplyRule apply, DecideRule decide)
         return changed;
     }
 
-    /// <summary>Repeats decisions and reactions until nothing changes. Returns the last decision, which has the refusals.</summary>
+    /// <summary>Repeats decisions and reactions until nothing changes. Returns the last decision, which has the
+    /// refusals.</summary>
     public Decision Settle()
     {
         for (var round = 0; round < RoundsMax; round++)

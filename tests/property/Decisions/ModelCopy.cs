@@ -5,7 +5,8 @@ using Drcm.StateMachine.State;
 
 namespace Drcm.Property.Tests.Decisions;
 
-/// <summary>A host's copy of a replicated database. It does at once what the log says, unless the test changes that.</summary>
+/// <summary>A host's copy of a replicated database. It does at once what the log says, unless the test changes
+/// that.</summary>
 internal sealed class ModelCopy(string database, NodeId node)
 {
     private ReplicaReport _last = new(database, $"{node}.1", ReplicaRole.Standby, default);

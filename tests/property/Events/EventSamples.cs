@@ -5,8 +5,8 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.Property.Tests.Events;
 
-/// <summary>One event of every type, with every field filled. Events that the first releases stored are written out, so that no two fields change places. The others are
-/// created by their constructors.</summary>
+/// <summary>One event of every type, with every field filled. Events that the first releases stored are written out, so
+/// that no two fields change places. The others are created by their constructors.</summary>
 internal static class EventSamples
 {
     private static readonly NodeId Node = new("n1");

@@ -33,7 +33,8 @@ public sealed class FeatureTests
 
         Assert.Empty(decision.Events);
         Assert.Equal(
-            "`four` in [CM_NODE] needs a newer drcm on n3 (1.0): upgrade drcm there, or take the node out of the configuration first",
+            "`four` in [CM_NODE] needs a newer drcm on n3 (1.0): upgrade drcm there, or take the node out of the "
+                + "configuration first",
             Assert.Single(decision.Refusals).Sentence
         );
     }
@@ -80,7 +81,8 @@ public sealed class FeatureTests
         );
     }
 
-    /// <summary>An earlier leader would answer that it does not know the command, and the operator would look at the wrong node.</summary>
+    /// <summary>An earlier leader would answer that it does not know the command, and the operator would look at the
+    /// wrong node.</summary>
     [Fact]
     public void WhyNotReadBy_CommandThatAnEarlierLeaderLacks_IsRefusedInItsPlace()
     {
@@ -112,7 +114,8 @@ public sealed class FeatureTests
         Assert.Equal(isRefused, whyNot.Any(why => why.Contains("newer release on every", StringComparison.Ordinal)));
     }
 
-    /// <summary>The first release records a link-local address without its interface. The upgrade must neither restart the address nor lose its owner.</summary>
+    /// <summary>The first release records a link-local address without its interface. The upgrade must neither restart
+    /// the address nor lose its owner.</summary>
     [Fact]
     public void Upgrade_LinkLocalAddressIsHeld_StaysAndIsHeldForItsInterface()
     {
@@ -147,7 +150,8 @@ public sealed class FeatureTests
             cluster.State.Slots.Values.Single(s => s.Id.Resource.Nickname == "lan");
     }
 
-    /// <summary>The second release records a disk as its row has it. The upgrade must neither restart it nor lose its owner, nor mix up two rows for the same disk.</summary>
+    /// <summary>The second release records a disk as its row has it. The upgrade must neither restart it nor lose its
+    /// owner, nor mix up two rows for the same disk.</summary>
     [Fact]
     public void Upgrade_DiskIsHeld_StaysAndIsHeldUnderOneNameForAllSpellings()
     {

@@ -3,11 +3,13 @@ using Xunit;
 
 namespace Drcm.Property.Tests.Nodes;
 
-/// <summary>The whole-cluster simulation notices every missing rule: each one causes a violation within a few runs of its story, or of a seed that is known to cause it. While
-/// the rule is on, the same story causes no violation.</summary>
+/// <summary>The whole-cluster simulation notices every missing rule: each one causes a violation within a few runs of
+/// its story, or of a seed that is known to cause it. While the rule is on, the same story causes no
+/// violation.</summary>
 public sealed class BrokenClusters
 {
-    /// <summary>If there is no violation within this many runs, the rule is not really broken, or nothing checks it.</summary>
+    /// <summary>If there is no violation within this many runs, the rule is not really broken, or nothing checks
+    /// it.</summary>
     private const int RunsMax = 25;
 
     private const int RunsSound = 2;

@@ -4,8 +4,9 @@ using Xunit;
 
 namespace Drcm.Property.Tests.Nodes;
 
-/// <summary>The clock of one host stops while those of the other hosts continue (docs/internals/ownership.md, what is not covered). The host wakes with a lease that looks valid,
-/// although its resources have another owner. In a calm network, the refusals of the other nodes end that.</summary>
+/// <summary>The clock of one host stops while those of the other hosts continue (docs/internals/ownership.md, what is
+/// not covered). The host wakes with a lease that looks valid, although its resources have another owner. In a calm
+/// network, the refusals of the other nodes end that.</summary>
 public sealed class ClockStops
 {
     /// <summary>Longest round trip in the calm network of the simulation.</summary>
@@ -35,7 +36,8 @@ public sealed class ClockStops
         for (ulong seed = 1; seed <= Seeds; seed++)
         {
             var story = ClusterStory.Parse(
-                $"cluster seed={seed} nodes=3 snapshots=0 plain\n+100 lag n2 - 12000\n+100 stop-clock n2 - 4000\n+6000 wait n1 - 1"
+                $"cluster seed={seed} nodes=3 snapshots=0 plain\n+100 lag n2 - 12000\n+100 stop-clock n2 - 4000\n"
+                    + "+6000 wait n1 - 1"
             );
             var run = new ClusterRun(story, rules).Run(mustSettle: false);
             Assert.Equal("", run.Violation);

@@ -6,8 +6,8 @@ using Xunit;
 
 namespace Drcm.Property.Tests.Nodes;
 
-/// <summary>Random clusters, and random histories of faults and operators' commands. A failing history is reduced to a short story, and printed as a file that can be kept in
-/// <c>tests/property/testdata/stories</c>.</summary>
+/// <summary>Random clusters, and random histories of faults and operators' commands. A failing history is reduced to a
+/// short story, and printed as a file that can be kept in <c>tests/property/testdata/stories</c>.</summary>
 public sealed class ClusterProperties
 {
     private const int Histories = 12;
@@ -29,7 +29,8 @@ public sealed class ClusterProperties
     public FsCheck.Property AtMostOneOwnerPerResource_ThenEverySlotOwned() =>
         Prop.ForAll(Stories, story => Violation(story).Length == 0);
 
-    /// <summary>Nodes are upgraded one by one while faults happen. The new features are enabled only after the last one.</summary>
+    /// <summary>Nodes are upgraded one by one while faults happen. The new features are enabled only after the last
+    /// one.</summary>
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
@@ -64,8 +65,8 @@ public sealed class ClusterProperties
         }
     }
 
-    /// <summary>Most hosts are lost for good, and an operator continues the cluster without them. When the lost hosts return in any order, nothing exclusive runs twice. With
-    /// empty spools they join the cluster again.</summary>
+    /// <summary>Most hosts are lost for good, and an operator continues the cluster without them. When the lost hosts
+    /// return in any order, nothing exclusive runs twice. With empty spools they join the cluster again.</summary>
     [Fact]
     public void Recovery_LostHostsReturn_NobodyOwnsTwice()
     {

@@ -41,7 +41,8 @@ public sealed class ClusterStories
         );
     }
 
-    /// <summary>O19: an exclusive application may need time to stop. No other node starts it before that time is over, even if its host has no power.</summary>
+    /// <summary>O19: an exclusive application may need time to stop. No other node starts it before that time is over,
+    /// even if its host has no power.</summary>
     [Fact]
     public void PowerOff_OfTheOwnerOfAnExclusiveApplication_NobodyStartsItBeforeItsReleaseBudgetIsOver()
     {
@@ -83,7 +84,8 @@ public sealed class ClusterStories
         Assert.True(world.IsSettled(), Failure(world));
     }
 
-    /// <summary>O8: a node that was cut off alone has expired all others, and refuses them until a new round begins. With this seed, a refusal arrives before that.</summary>
+    /// <summary>O8: a node that was cut off alone has expired all others, and refuses them until a new round begins.
+    /// With this seed, a refusal arrives before that.</summary>
     [Fact]
     public void CutOffAlone_AndBack_TheOthersKeepWhatTheyRun()
     {
@@ -218,8 +220,9 @@ public sealed class ClusterStories
         );
     }
 
-    /// <summary>As <see cref="StartFails_PastTheThreshold_MovesToTheBackup"/>, but another host has the address, and all nodes detect it. This does not count as a failure of
-    /// any node, and the address starts at home when that host is gone.</summary>
+    /// <summary>As <see cref="StartFails_PastTheThreshold_MovesToTheBackup"/>, but another host has the address, and
+    /// all nodes detect it. This does not count as a failure of any node, and the address starts at home when that host
+    /// is gone.</summary>
     [Fact]
     public void StrangerHasTheAddress_ForMinutes_CountsAgainstNobodyAndStartsAtHomeWhenHeHasGone()
     {
@@ -284,8 +287,8 @@ public sealed class ClusterStories
         Assert.Equal(SlotPhase.Started, world.Truth.Slots[new SlotId(loose, new NodeId("n1"))].Phase);
     }
 
-    /// <summary>A backup runs it. It does not fail back to a node that has not stopped its own copy, whatever happens to the
-    /// daemon there.</summary>
+    /// <summary>A backup runs it. It does not fail back to a node that has not stopped its own copy, whatever happens
+    /// to the daemon there.</summary>
     [Fact]
     public void StopFails_NotExclusive_ReturnsOnlyWhenItIsStoppedAtHome()
     {

@@ -13,7 +13,8 @@ using Xunit;
 
 namespace Drcm.Property.Tests.Nodes;
 
-/// <summary>A node is down and may still run something exclusive. The real cores of three nodes run under virtual time.</summary>
+/// <summary>A node is down and may still run something exclusive. The real cores of three nodes run under virtual
+/// time.</summary>
 public sealed class FencingStories
 {
     private static readonly TimeSpan Soon = TimeSpan.FromSeconds(20);
@@ -32,8 +33,8 @@ public sealed class FencingStories
         Assert.Single(world.Fenced);
     }
 
-    /// <summary>Each entry costs the takeover a write to the disks of a majority. So the agent does not wait for the entry of the node's death, and one entry has both the
-    /// success and the new owner.</summary>
+    /// <summary>Each entry costs the takeover a write to the disks of a majority. So the agent does not wait for the
+    /// entry of the node's death, and one entry has both the success and the new owner.</summary>
     [Fact]
     public void PowerCut_TheTakeoverWaitsForOneEntryAfterTheAgent()
     {
@@ -55,7 +56,8 @@ public sealed class FencingStories
         Assert.Contains(entry, e => e.Event is SlotAssigned assigned && assigned.Slot == App);
     }
 
-    /// <summary>Somebody works on the host, which loses its power. It is fenced only when nobody works on it any more.</summary>
+    /// <summary>Somebody works on the host, which loses its power. It is fenced only when nobody works on it any
+    /// more.</summary>
     [Fact]
     public void PowerCutInMaintenanceOfTheNode_IsFencedAfterwards()
     {
@@ -143,8 +145,8 @@ public sealed class FencingStories
         Assert.True(world.RunUntil(() => world.Fenced.LastOrDefault() == other, Soon), ClusterStories.Failure(world));
     }
 
-    /// <summary>If the management card cannot be reached for a long time, the node is fenced soon after the card returns. Attempts that did not reach the card do not count for
-    /// the limit of an hour.</summary>
+    /// <summary>If the management card cannot be reached for a long time, the node is fenced soon after the card
+    /// returns. Attempts that did not reach the card do not count for the limit of an hour.</summary>
     [Fact]
     public void DeviceUnreachable_TriedOnBeyondTheLimitOfAnHour()
     {
@@ -157,7 +159,8 @@ public sealed class FencingStories
         Assert.True(world.RunUntil(() => AwaitsPrimary(world), TimeSpan.FromMinutes(6)), ClusterStories.Failure(world));
     }
 
-    /// <summary>Status and <c>drcm why</c> show which node is concerned, the number of attempts, and the agent's own message.</summary>
+    /// <summary>Status and <c>drcm why</c> show which node is concerned, the number of attempts, and the agent's own
+    /// message.</summary>
     [Fact]
     public void AgentFails_StatusAndWhySayWhatTheAgentSaid()
     {
@@ -185,7 +188,8 @@ public sealed class FencingStories
         );
     }
 
-    /// <summary>An operator may ask any node, and the leader may have changed, so the failed attempts are read from the log.</summary>
+    /// <summary>An operator may ask any node, and the leader may have changed, so the failed attempts are read from the
+    /// log.</summary>
     [Fact]
     public void AgentFails_NodesThatDoNotLeadKnowItFromTheLog()
     {
@@ -263,7 +267,8 @@ public sealed class FencingStories
         Assert.Empty(world.Fenced);
     }
 
-    /// <summary>A confirmation for a node that still sends messages is probably about the wrong host, so it is refused.</summary>
+    /// <summary>A confirmation for a node that still sends messages is probably about the wrong host, so it is
+    /// refused.</summary>
     [Fact]
     public void OperatorConfirms_RefusedWhileTheNodeIsHeard_ThenTakenOver()
     {
@@ -284,7 +289,8 @@ public sealed class FencingStories
         Assert.True(world.RunUntil(() => AwaitsPrimary(world), Soon), ClusterStories.Failure(world));
     }
 
-    /// <summary>The host keeps running. Another node may mount the disk that the host was cut off from, but must not start its other resources.</summary>
+    /// <summary>The host keeps running. Another node may mount the disk that the host was cut off from, but must not
+    /// start its other resources.</summary>
     [Fact]
     public void AgentOnlyCutsOffStorage_TheFileSystemMovesAndTheApplicationWaits()
     {
@@ -333,7 +339,8 @@ public sealed class FencingStories
                         StringComparison.Ordinal
                     )
                     .Replace("nodename = n3\n", "nodename = n3\nnode_filesystems = disk3\n", StringComparison.Ordinal)
-                + "\n[CM_FILESYSTEMS]\ndisk3, /dev/sdb1, /disk, /x/mount.sh\n[CM_OPTIONS]\nfilesystem:disk3, exclusive=yes\n";
+                + "\n[CM_FILESYSTEMS]\ndisk3, /dev/sdb1, /disk, /x/mount.sh\n[CM_OPTIONS]\n"
+                + "filesystem:disk3, exclusive=yes\n";
         }
         if (fence is not null)
             text = text.Replace("nodename = n3\n", $"nodename = n3\nfence = {fence}\n", StringComparison.Ordinal);

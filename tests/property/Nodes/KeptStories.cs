@@ -53,7 +53,8 @@ public sealed class KeptStories
         Assert.Equal(NodeStatus.Up, world.Truth.Nodes[new NodeId("n1")].Status);
     }
 
-    /// <summary>The daemon is killed before it has stopped the group. A group is on one node, so no part of it may be left behind.</summary>
+    /// <summary>The daemon is killed before it has stopped the group. A group is on one node, so no part of it may be
+    /// left behind.</summary>
     [Fact]
     public void Shutdown_KilledBeforeAGroupHasStopped_TheBackupTakesIt()
     {

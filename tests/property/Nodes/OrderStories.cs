@@ -7,8 +7,8 @@ using Xunit;
 
 namespace Drcm.Property.Tests.Nodes;
 
-/// <summary>The orders of a node to its guard and to its own deadline timer (O16, O17). Every run of the simulation also checks that no action acquires a resource while an
-/// order is wrong.</summary>
+/// <summary>The orders of a node to its guard and to its own deadline timer (O16, O17). Every run of the simulation
+/// also checks that no action acquires a resource while an order is wrong.</summary>
 public sealed class OrderStories
 {
     private static readonly NodeId N1 = new("n1");
@@ -44,7 +44,8 @@ public sealed class OrderStories
         Assert.InRange(host.Order.Deadline!.Value, host.Clock, before!.Value + world.Definition.Timing.Lease);
     }
 
-    /// <summary>The host is so busy that the new daemon does not run again before the lease of its predecessor ends.</summary>
+    /// <summary>The host is so busy that the new daemon does not run again before the lease of its predecessor
+    /// ends.</summary>
     [Fact]
     public void Restart_OwnsNothingExclusiveAndStandsStillUntilTheOldLeaseEnds_IsNotKilled()
     {
@@ -82,7 +83,8 @@ public sealed class OrderStories
         Assert.Equal(1, witness.Life);
     }
 
-    /// <summary>O16: the deadline of a lease that has ended does not move, even if the newest configuration allows more time for a stop.</summary>
+    /// <summary>O16: the deadline of a lease that has ended does not move, even if the newest configuration allows more
+    /// time for a stop.</summary>
     [Fact]
     public void Restart_StopBudgetIsLongerNow_GetsNoAddressBack()
     {

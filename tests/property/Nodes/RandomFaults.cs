@@ -3,8 +3,9 @@ using Xunit;
 
 namespace Drcm.Property.Tests.Nodes;
 
-/// <summary>Some seeds of the whole-cluster simulation: random faults hit the real cores, and every step is checked for safety. Then all faults end, and the cluster must
-/// settle within a time limit. A failure prints its seed. <c>DRCM_SEED=n</c> runs only that seed, and <c>DRCM_SEEDS=n</c> runs more. For many seeds, <c>tests/simulation --
+/// <summary>Some seeds of the whole-cluster simulation: random faults hit the real cores, and every step is checked for
+/// safety. Then all faults end, and the cluster must settle within a time limit. A failure prints its seed.
+/// <c>DRCM_SEED=n</c> runs only that seed, and <c>DRCM_SEEDS=n</c> runs more. For many seeds, <c>tests/simulation --
 /// cluster</c> is faster.</summary>
 public sealed class RandomFaults
 {

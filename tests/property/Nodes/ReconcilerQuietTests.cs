@@ -6,7 +6,8 @@ using Xunit;
 
 namespace Drcm.Property.Tests.Nodes;
 
-/// <summary>The reconciler leaves out steps while nothing happens on its node, and misses nothing because of that.</summary>
+/// <summary>The reconciler leaves out steps while nothing happens on its node, and misses nothing because of
+/// that.</summary>
 public sealed class ReconcilerQuietTests : IReconcilerEffects
 {
     private const string Text = """

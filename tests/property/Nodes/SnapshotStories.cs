@@ -44,8 +44,8 @@ public sealed class SnapshotStories
         Assert.Contains("n2 restores a snapshot", world.Story, StringComparison.Ordinal);
     }
 
-    /// <summary>The log begins with a snapshot in which the resource has left the configuration. The node still has the values in its run table, and stops the resource with
-    /// them.</summary>
+    /// <summary>The log begins with a snapshot in which the resource has left the configuration. The node still has the
+    /// values in its run table, and stops the resource with them.</summary>
     [Fact]
     public void ResourceThatLeftTheConfiguration_DaemonBackByASnapshot_IsStoppedStill()
     {

@@ -5,8 +5,8 @@ using Xunit;
 
 namespace Drcm.Property.Tests.Nodes;
 
-/// <summary>A safety rule that no test switches off may have no effect. Each switch is off in a test or in a broken variant of the simulation, which shows what the rule
-/// prevents.</summary>
+/// <summary>A safety rule that no test switches off may have no effect. Each switch is off in a test or in a broken
+/// variant of the simulation, which shows what the rule prevents.</summary>
 public sealed class SwitchTests
 {
     public static TheoryData<string> Switches =>

@@ -8,13 +8,15 @@ using Xunit;
 
 namespace Drcm.Property.Tests.Nodes;
 
-/// <summary>Voters are added and removed under the real cores (O11, O12), with all rules and with one of them missing.</summary>
+/// <summary>Voters are added and removed under the real cores (O11, O12), with all rules and with one of them
+/// missing.</summary>
 public sealed class VoterStories
 {
     private const ulong SeedsBroken = 40;
     private const ulong SeedsSound = 4;
 
-    /// <summary>Refusals (O8) often prevent a violation in time, so the effect of another rule shows only without them.</summary>
+    /// <summary>Refusals (O8) often prevent a violation in time, so the effect of another rule shows only without
+    /// them.</summary>
     private static readonly ProtocolRules NoRefusals = ProtocolRules.All with { RefusalReleases = false };
 
     private static readonly TimeSpan Soon = TimeSpan.FromSeconds(20);
@@ -57,7 +59,8 @@ public sealed class VoterStories
         Assert.NotEqual(leader, world.Log.Leader);
     }
 
-    /// <summary>A node does not acknowledge its own keep-alives, so a leader that waited for its own acknowledgement would wait forever.</summary>
+    /// <summary>A node does not acknowledge its own keep-alives, so a leader that waited for its own acknowledgement
+    /// would wait forever.</summary>
     [Fact]
     public void Configure_OneMoreThanOneVoter_CountsThoughItLeadsAlready()
     {
@@ -90,7 +93,8 @@ public sealed class VoterStories
         );
     }
 
-    /// <summary>The node first reads log entries from before its removal. Until it has read further, it acts as a voter of a cluster in which it is no member.</summary>
+    /// <summary>The node first reads log entries from before its removal. Until it has read further, it acts as a voter
+    /// of a cluster in which it is no member.</summary>
     [Fact]
     public void Configure_NodeGoneAndBack_ItStartsAnewAndServes()
     {
@@ -132,8 +136,9 @@ public sealed class VoterStories
         );
     }
 
-    /// <summary>n1 owns an address, has read nothing since there were three voters, and reaches only n2. Meanwhile there are five voters: three of them expire n1, while two of
-    /// the former three still grant it a lease. With the rule, the second change of the voters waits until n1 has read the first.</summary>
+    /// <summary>n1 owns an address, has read nothing since there were three voters, and reaches only n2. Meanwhile
+    /// there are five voters: three of them expire n1, while two of the former three still grant it a lease. With the
+    /// rule, the second change of the voters waits until n1 has read the first.</summary>
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
@@ -157,7 +162,8 @@ public sealed class VoterStories
             return world;
         });
 
-    /// <summary>n1 has applied the change to five voters. After a restart, it has read its log only up to the time of three voters.</summary>
+    /// <summary>n1 has applied the change to five voters. After a restart, it has read its log only up to the time of
+    /// three voters.</summary>
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
@@ -182,8 +188,9 @@ public sealed class VoterStories
             return world;
         });
 
-    /// <summary>The configuration has five voters, but the log still has three. The owner n1 reaches only the two new ones. If it counted by the configuration,
-    /// it would have three of five, while two of the three old voters expire it.</summary>
+    /// <summary>The configuration has five voters, but the log still has three. The owner n1 reaches only the two new
+    /// ones. If it counted by the configuration, it would have three of five, while two of the three old voters expire
+    /// it.</summary>
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
@@ -210,7 +217,8 @@ public sealed class VoterStories
             return world;
         });
 
-    /// <summary>The new configuration has a shorter D. The owner n1 has not read it, relies on its old, longer lease, and reaches nobody any more.</summary>
+    /// <summary>The new configuration has a shorter D. The owner n1 has not read it, relies on its old, longer lease,
+    /// and reaches nobody any more.</summary>
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
@@ -287,7 +295,8 @@ public sealed class VoterStories
             Nodes = [.. definition.Nodes.Select(n => n with { Backups = [.. n.Backups.Where(b => b.Home != gone)] })],
         };
 
-    /// <summary>Without the rule, there are two owners within some seeds. With the rule, a few seeds are tried, and there must never be two.</summary>
+    /// <summary>Without the rule, there are two owners within some seeds. With the rule, a few seeds are tried, and
+    /// there must never be two.</summary>
     private static void AssertTwoOwners(bool isBroken, Func<ulong, World> schedule)
     {
         for (ulong seed = 7; seed < 7 + (isBroken ? SeedsBroken : SeedsSound); seed++)

@@ -8,7 +8,8 @@ using Xunit;
 
 namespace Drcm.Property.Tests.Project;
 
-/// <summary>A rehearsal never touches the real world. From a file, it takes only names, homes, backups, policies and the time budget.</summary>
+/// <summary>A rehearsal never touches the real world. From a file, it takes only names, homes, backups, policies and
+/// the time budget.</summary>
 public sealed class RehearsalTests
 {
     private const string Outside = "/outside";

@@ -5,7 +5,8 @@ using Xunit;
 
 namespace Drcm.Property.Tests.Reconciliation;
 
-/// <summary>Resources return to their home node one after the other, because the other node needs different times to stop them.</summary>
+/// <summary>Resources return to their home node one after the other, because the other node needs different times to
+/// stop them.</summary>
 public sealed class ArrivalStories
 {
     private const string Rows = """
@@ -71,7 +72,8 @@ public sealed class ArrivalStories
         Assert.Equal(["httpd"], node.Running);
     }
 
-    /// <summary>An operator wants the file system on a third node, has stopped it, or it has failed here before.</summary>
+    /// <summary>An operator wants the file system on a third node, has stopped it, or it has failed here
+    /// before.</summary>
     [Theory]
     [InlineData("moves")]
     [InlineData("is stopped")]
@@ -92,7 +94,8 @@ public sealed class ArrivalStories
         Assert.Equal(["httpd"], node.Running);
     }
 
-    /// <summary>An exclusive disk may have to wait for a slow database. Only resources that use it wait for it.</summary>
+    /// <summary>An exclusive disk may have to wait for a slow database. Only resources that use it wait for
+    /// it.</summary>
     [Fact]
     public void ExclusiveDiskArrivesLate_OnlyItsUsersWait()
     {

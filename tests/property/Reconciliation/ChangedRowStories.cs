@@ -52,7 +52,8 @@ public sealed class ChangedRowStories
         Assert.Equal([$"start {old}", $"stop {old}", $"start {now}"], node.Done);
     }
 
-    /// <summary>An exclusive resource with a new identity is first revoked by the leader, because the log records the identity that its owner holds.</summary>
+    /// <summary>An exclusive resource with a new identity is first revoked by the leader, because the log records the
+    /// identity that its owner holds.</summary>
     [Fact]
     public void Apply_ExclusiveWithAnotherIdentity_WaitsForTheLeader()
     {
@@ -96,7 +97,8 @@ public sealed class ChangedRowStories
         Assert.Equal(["start nginx", "stop nginx", "start nginx"], node.Done);
     }
 
-    /// <summary>The run table contains the values of the start, so that a later daemon finds them, even one of another release.</summary>
+    /// <summary>The run table contains the values of the start, so that a later daemon finds them, even one of another
+    /// release.</summary>
     [Fact]
     public void Apply_WhileTheDaemonIsDown_TheOldOneIsStoppedByTheNextDaemon()
     {
@@ -123,7 +125,8 @@ public sealed class ChangedRowStories
     {
         var node = new PretendedNode(Nginx);
         node.Apply(
-            "[CM_SERVICES]\nweb, nginx, /mine.sh --fast\n[CM_OPTIONS]\nservice:web, stop_timeout=2, start_timeout=3, migration_threshold=1"
+            "[CM_SERVICES]\nweb, nginx, /mine.sh --fast\n[CM_OPTIONS]\nservice:web, stop_timeout=2, start_timeout=3, "
+                + "migration_threshold=1"
         );
         node.Run();
         Assert.Equal(["start nginx"], node.Done);
@@ -156,7 +159,8 @@ public sealed class ChangedRowStories
         Assert.Empty(node.Table.Entries);
     }
 
-    /// <summary>The resource was started as exclusive, so the other nodes still expect its release at the end of the lease.</summary>
+    /// <summary>The resource was started as exclusive, so the other nodes still expect its release at the end of the
+    /// lease.</summary>
     [Fact]
     public void Apply_NoLongerExclusive_IsReleasedWithTheLeaseAllTheSame()
     {

@@ -9,8 +9,8 @@ using Xunit;
 
 namespace Drcm.Property.Tests.Reconciliation;
 
-/// <summary>What each changed field of a row means for a resource that was started with the former row. Every new column must be listed here, with a decision. For a new option,
-/// its row in the table of keys decides.</summary>
+/// <summary>What each changed field of a row means for a resource that was started with the former row. Every new
+/// column must be listed here, with a decision. For a new option, its row in the table of keys decides.</summary>
 public sealed class ChangedRowTests
 {
     /// <summary>When the new value takes effect.</summary>
@@ -255,7 +255,8 @@ public sealed class ChangedRowTests
             .ToArray();
         Assert.True(
             undecided.Length == 0,
-            $"decide in {nameof(ResourceDefinition.IsAnotherThan)} or {nameof(ChangedRow)}, and say here, what a change of {string.Join(", ", undecided)} means for a running resource"
+            $"decide in {nameof(ResourceDefinition.IsAnotherThan)} or {nameof(ChangedRow)}, and say here, "
+                + $"what a change of {string.Join(", ", undecided)} means for a running resource"
         );
     }
 
@@ -276,7 +277,8 @@ public sealed class ChangedRowTests
         }
     }
 
-    /// <summary>Otherwise a resource would return to a node that cannot run it because somebody has changed its failback.</summary>
+    /// <summary>Otherwise a resource would return to a node that cannot run it because somebody has changed its
+    /// failback.</summary>
     [Fact]
     public void IsAnotherStart_OptionOnlyDecidesWhereItRuns_IsNone()
     {

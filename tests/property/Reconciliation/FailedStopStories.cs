@@ -26,7 +26,8 @@ public sealed class FailedStopStories
         Assert.Equal(["apache2"], node.Running);
     }
 
-    /// <summary>The resource was started with a row whose stop command is wrong. The stop command that cm.cfg has now works.</summary>
+    /// <summary>The resource was started with a row whose stop command is wrong. The stop command that cm.cfg has now
+    /// works.</summary>
     [Fact]
     public void Help_WithNewRow_IsStoppedByTheRowInForce()
     {
@@ -70,7 +71,8 @@ public sealed class FailedStopStories
         Assert.Contains("drcm config apply", node.Help(Web, StopHelp.WithNewRow), StringComparison.Ordinal);
     }
 
-    /// <summary>A node on which a resource cannot be stopped. The row of the resource has changed since its start.</summary>
+    /// <summary>A node on which a resource cannot be stopped. The row of the resource has changed since its
+    /// start.</summary>
     private static PretendedNode Stuck()
     {
         var node = new PretendedNode("[CM_SERVICES]\nweb, nginx, /service.sh")

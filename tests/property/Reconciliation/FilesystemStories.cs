@@ -4,7 +4,8 @@ using Xunit;
 
 namespace Drcm.Property.Tests.Reconciliation;
 
-/// <summary>A database never runs without its file system, and the file system is never unmounted while the database runs.</summary>
+/// <summary>A database never runs without its file system, and the file system is never unmounted while the database
+/// runs.</summary>
 public sealed class FilesystemStories
 {
     private const string Rows = """
@@ -75,7 +76,8 @@ public sealed class FilesystemStories
         Assert.Equal(["nginx"], node.Running);
     }
 
-    /// <summary>The guard has released both resources. The next daemon gets its lease back before it would have unmounted the disk itself.</summary>
+    /// <summary>The guard has released both resources. The next daemon gets its lease back before it would have
+    /// unmounted the disk itself.</summary>
     [Fact]
     public void DaemonKilled_GuardHasUnmounted_TheDatabaseWaitsForTheMount()
     {
@@ -133,7 +135,8 @@ public sealed class FilesystemStories
         Assert.Empty(node.Running);
     }
 
-    /// <summary>The web server cannot start on the next node before the disk is there, and the disk waits for the database.</summary>
+    /// <summary>The web server cannot start on the next node before the disk is there, and the disk waits for the
+    /// database.</summary>
     [Fact]
     public void Stop_UserWithLongStopTimeout_TheOtherUsersGoOnUntilItHasStopped()
     {
@@ -158,7 +161,8 @@ public sealed class FilesystemStories
         Assert.Equal(3, node.Asked);
     }
 
-    /// <summary>The database does not stop. Nothing is gained if the others wait for it, and the daemon could not exit.</summary>
+    /// <summary>The database does not stop. Nothing is gained if the others wait for it, and the daemon could not
+    /// exit.</summary>
     [Fact]
     public void Stop_UserWithLongStopTimeoutCannotBeStopped_TheOtherUsersStop()
     {
@@ -171,7 +175,8 @@ public sealed class FilesystemStories
         Assert.Equal(["/srv/disk", "postgresql"], node.Running);
     }
 
-    /// <summary>The web server leaves the configuration, the disk stays: nothing that the web server could wait for is about to move.</summary>
+    /// <summary>The web server leaves the configuration, the disk stays: nothing that the web server could wait for is
+    /// about to move.</summary>
     [Fact]
     public void Stop_FileSystemStays_NoUserWaitsForAnother()
     {

@@ -37,7 +37,8 @@ public sealed class ForeignStories
     public void ApplicationStartedByHand_IsReportedIfItHasAStatusProgram(string option, bool isReported)
     {
         var node = Elsewhere(
-            $"[CM_APPLICATIONS]\nshop, root:root, /opt/shop, pkill shop\n[CM_OPTIONS]\napplication:shop, exclusive=yes{option}"
+            "[CM_APPLICATIONS]\nshop, root:root, /opt/shop, pkill shop\n[CM_OPTIONS]\n"
+                + $"application:shop, exclusive=yes{option}"
         );
         node.Running.Add("/opt/shop");
         Pass(node);
@@ -61,7 +62,8 @@ public sealed class ForeignStories
         Assert.Empty(node.Foreign);
     }
 
-    /// <summary>At boot, a copy may be stopped before the cluster has a leader. The history has it all the same.</summary>
+    /// <summary>At boot, a copy may be stopped before the cluster has a leader. The history has it all the
+    /// same.</summary>
     [Fact]
     public void IsStoppedBeforeTheLogHasIt_IsReportedUntilThen()
     {
@@ -114,7 +116,8 @@ public sealed class ForeignStories
         Assert.Empty(node.Foreign);
     }
 
-    /// <summary>The service is stopped before drcm starts it for the first time, and before the leader may assume that it runs nowhere.</summary>
+    /// <summary>The service is stopped before drcm starts it for the first time, and before the leader may assume that
+    /// it runs nowhere.</summary>
     [Fact]
     public void DaemonStarts_UnitRunsSinceBoot_IsStoppedAndStartedInOrder()
     {
@@ -130,7 +133,8 @@ public sealed class ForeignStories
         Assert.Empty(node.Foreign);
     }
 
-    /// <summary>Another node is about to take the service over, so this node must report at once that it runs here as well.</summary>
+    /// <summary>Another node is about to take the service over, so this node must report at once that it runs here as
+    /// well.</summary>
     [Fact]
     public void OwnerGoesDown_ServiceWasStartedHereMeanwhile_IsReportedAtOnce()
     {

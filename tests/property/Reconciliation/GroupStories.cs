@@ -6,7 +6,8 @@ using Xunit;
 
 namespace Drcm.Property.Tests.Reconciliation;
 
-/// <summary>Members of a group start one after the other and stop in reverse order, whatever their kinds and however long it takes.</summary>
+/// <summary>Members of a group start one after the other and stop in reverse order, whatever their kinds and however
+/// long it takes.</summary>
 public sealed class GroupStories
 {
     private const string Rows = """
@@ -82,7 +83,8 @@ public sealed class GroupStories
         Assert.Equal(RunPhase.Started, reports[new ResourceId(ResourceKind.Service, "other")].Phase);
     }
 
-    /// <summary>The second service waits only for the first one, and that one for a disk outside of the group.</summary>
+    /// <summary>The second service waits only for the first one, and that one for a disk outside of the
+    /// group.</summary>
     [Fact]
     public void Report_DiskThatAMemberUsesFails_TheMemberAfterItNamesTheDisk()
     {
@@ -113,7 +115,8 @@ public sealed class GroupStories
         );
     }
 
-    /// <summary>After several failures, the pause is long. An operator who has repaired the disk does not wait for its end.</summary>
+    /// <summary>After several failures, the pause is long. An operator who has repaired the disk does not wait for its
+    /// end.</summary>
     [Fact]
     public void ClearFailures_AfterARepair_TheNextTryComesAtOnce()
     {
@@ -188,7 +191,8 @@ public sealed class GroupStories
         Assert.Equal(["/srv/disk", "192.0.2.9/24", "postgresql"], InOrder.Where(node.Running.Contains));
     }
 
-    /// <summary>If an address has two owners, all clients notice it at once, so the address does not wait. The database needs time to stop.</summary>
+    /// <summary>If an address has two owners, all clients notice it at once, so the address does not wait. The database
+    /// needs time to stop.</summary>
     [Fact]
     public void LeaseEnds_AddressAndCrontabGoAtOnce_TheRestInOrder()
     {
@@ -215,8 +219,8 @@ public sealed class GroupStories
         Assert.Equal(["stop 192.0.2.9/24", "stop /jobs", "stop postgresql", "start /srv/disk"], Actions(node));
     }
 
-    /// <summary>A service waits for the disk, which is the next member, and the disk waits for the service after it. Only that last service has stopped by then, and needs a
-    /// new token.</summary>
+    /// <summary>A service waits for the disk, which is the next member, and the disk waits for the service after it.
+    /// Only that last service has stopped by then, and needs a new token.</summary>
     [Fact]
     public void LeaseComesBackWhileAServiceWaitsForADisk_BothStartAgain()
     {

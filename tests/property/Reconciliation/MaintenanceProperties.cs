@@ -4,7 +4,8 @@ using Xunit;
 
 namespace Drcm.Property.Tests.Reconciliation;
 
-/// <summary>Whatever somebody does by hand, a node starts and stops nothing that is in maintenance. Only the end of a lease stops what is exclusive.</summary>
+/// <summary>Whatever somebody does by hand, a node starts and stops nothing that is in maintenance. Only the end of a
+/// lease stops what is exclusive.</summary>
 public sealed class MaintenanceProperties
 {
     private const string Rows = """

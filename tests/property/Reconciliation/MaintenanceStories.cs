@@ -6,7 +6,8 @@ using Xunit;
 
 namespace Drcm.Property.Tests.Reconciliation;
 
-/// <summary>During maintenance, administrators stop and start things by hand. drcm looks at them, and starts, stops and repairs nothing.</summary>
+/// <summary>During maintenance, administrators stop and start things by hand. drcm looks at them, and starts, stops and
+/// repairs nothing.</summary>
 public class MaintenanceStories
 {
     private const string Group = """
@@ -93,7 +94,8 @@ public class MaintenanceStories
     public void ProgramsThatMayStartSomething_AreNotCalled()
     {
         var node = Maintained(
-            "[CM_SERVICES]\nweb, nginx, /service.sh\n[CM_APPLICATIONS]\nshop, root:root, /opt/shop, pkill shop, /opt/ensure"
+            "[CM_SERVICES]\nweb, nginx, /service.sh\n[CM_APPLICATIONS]\n"
+                + "shop, root:root, /opt/shop, pkill shop, /opt/ensure"
         );
         var called = new HashSet<ActionKind>();
         node.Answer = request =>
@@ -229,7 +231,8 @@ public class MaintenanceStories
         Assert.All(node.Reports, r => Assert.Equal(RunPhase.Stopped, r.Phase));
     }
 
-    /// <summary>The lease is away so shortly that the address is still being looked at, and stays. The program before it stays as well.</summary>
+    /// <summary>The lease is away so shortly that the address is still being looked at, and stays. The program before
+    /// it stays as well.</summary>
     [Fact]
     public void LeaseComesBackDuringALook_MembersBeforeTheAddressStay()
     {

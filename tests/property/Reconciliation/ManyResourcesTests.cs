@@ -3,7 +3,8 @@ using Xunit;
 
 namespace Drcm.Property.Tests.Reconciliation;
 
-/// <summary>Writing the run table takes time for each of its entries. With hundreds of resources, one write for each of them would take longer than a lease.</summary>
+/// <summary>Writing the run table takes time for each of its entries. With hundreds of resources, one write for each of
+/// them would take longer than a lease.</summary>
 public sealed class ManyResourcesTests
 {
     private const int Count = 300;
@@ -64,7 +65,8 @@ public sealed class ManyResourcesTests
         Assert.Equal([2, 2, 2], together);
     }
 
-    /// <summary>Before it starts a resource for the first time, a daemon checks whether an earlier run has left it running. This answers all of these checks.</summary>
+    /// <summary>Before it starts a resource for the first time, a daemon checks whether an earlier run has left it
+    /// running. This answers all of these checks.</summary>
     private static void Look(PretendedNode node)
     {
         while (node.Act()) { }

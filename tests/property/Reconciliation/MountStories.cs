@@ -31,7 +31,8 @@ public sealed class MountStories
         Assert.DoesNotContain("stop /srv/disk", node.Done);
     }
 
-    /// <summary>A leader of an older release does not read that the file system is mounted here, and lets another node mount it.</summary>
+    /// <summary>A leader of an older release does not read that the file system is mounted here, and lets another node
+    /// mount it.</summary>
     [Fact]
     public void Found_OlderClusterHasNotGivenItToThisNode_IsUnmounted()
     {

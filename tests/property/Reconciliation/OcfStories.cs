@@ -4,7 +4,8 @@ using Xunit;
 
 namespace Drcm.Property.Tests.Reconciliation;
 
-/// <summary>If an OCF agent fails to start a resource, the resource is stopped before the next attempt, whatever its kind.</summary>
+/// <summary>If an OCF agent fails to start a resource, the resource is stopped before the next attempt, whatever its
+/// kind.</summary>
 public sealed class OcfStories
 {
     private const string Exclusive =
@@ -41,7 +42,8 @@ public sealed class OcfStories
         Assert.Equal(failures, Assert.Single(node.Reports).Failures);
     }
 
-    /// <summary>The program is missing on this node, so the agent refuses both. Another node can run the service.</summary>
+    /// <summary>The program is missing on this node, so the agent refuses both. Another node can run the
+    /// service.</summary>
     [Fact]
     public void StopFails_LikeTheStartBefore_NothingRuns()
     {

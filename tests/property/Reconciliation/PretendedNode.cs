@@ -10,7 +10,8 @@ using Xunit;
 
 namespace Drcm.Property.Tests.Reconciliation;
 
-/// <summary>A reconciler on a simulated host that carries out every action at once. The host keeps a set of running resources, with the values of their start.</summary>
+/// <summary>A reconciler on a simulated host that carries out every action at once. The host keeps a set of running
+/// resources, with the values of their start.</summary>
 internal sealed class PretendedNode : IReconcilerEffects
 {
     public static readonly NodeId Self = new("a");
@@ -46,7 +47,8 @@ internal sealed class PretendedNode : IReconcilerEffects
 
     public bool HasLease { get; set; } = true;
 
-    /// <summary>Running resources, each with the value of its start: <c>nginx</c>, <c>192.0.2.9/24</c>, a program.</summary>
+    /// <summary>Running resources, each with the value of its start: <c>nginx</c>, <c>192.0.2.9/24</c>, a
+    /// program.</summary>
     public SortedSet<string> Running { get; } = new(StringComparer.Ordinal);
 
     /// <summary>The daemon is shutting down.</summary>
@@ -187,7 +189,8 @@ internal sealed class PretendedNode : IReconcilerEffects
         };
     }
 
-    /// <summary>Applies the rows with another nickname for one resource. The log gives its slot to the new name.</summary>
+    /// <summary>Applies the rows with another nickname for one resource. The log gives its slot to the new
+    /// name.</summary>
     public void Rename(ResourceId former, ResourceId present, string rows)
     {
         var slot = State.Slots[new SlotId(former, Self)];
@@ -279,7 +282,8 @@ internal sealed class PretendedNode : IReconcilerEffects
             && Running.Contains(thing);
         if (asked.Kind is ActionKind.Start or ActionKind.Stop)
             Done.Add(
-                $"{(isAdopted ? "adopt" : asked.Kind.ToString().ToLowerInvariant())} {thing}{(outcome == ActionOutcome.Succeeded ? "" : " fails")}"
+                $"{(isAdopted ? "adopt" : asked.Kind.ToString().ToLowerInvariant())} "
+                    + $"{thing}{(outcome == ActionOutcome.Succeeded ? "" : " fails")}"
             );
         if (asked.Kind == ActionKind.Start && outcome == ActionOutcome.Succeeded && !isAdopted)
             Assert.True(Running.Add(thing) || HasSharedThings, $"{thing} is started twice");
@@ -364,7 +368,8 @@ internal sealed class PretendedNode : IReconcilerEffects
         }
         var lists = names.Select(n => $"{ListKey(n.Key)} = {string.Join(", ", n.Value)}");
         var read = CmConfigReader.Read(
-            $"[CM_SERVER]\n{rows}\n[CM_NODE]\nnodename = a\nhostname = a\nkeep_alive_ip = 192.0.2.1\n{string.Join('\n', lists)}\n"
+            $"[CM_SERVER]\n{rows}\n[CM_NODE]\nnodename = a\nhostname = a\nkeep_alive_ip = 192.0.2.1\n"
+                + $"{string.Join('\n', lists)}\n"
         );
         Assert.True(read.Definition is not null, string.Join('\n', read.Diagnostics.Select(d => d.Render("cm.cfg"))));
         return ClusterState.Empty with

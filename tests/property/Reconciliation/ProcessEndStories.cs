@@ -6,7 +6,8 @@ using Xunit;
 
 namespace Drcm.Property.Tests.Reconciliation;
 
-/// <summary>When a process ends, the monitor checks the resource at once. Only the monitor decides whether this is a failure.</summary>
+/// <summary>When a process ends, the monitor checks the resource at once. Only the monitor decides whether this is a
+/// failure.</summary>
 public sealed class ProcessEndStories
 {
     private static readonly ResourceId Web = new(ResourceKind.Service, "web");
@@ -45,7 +46,8 @@ public sealed class ProcessEndStories
         Assert.Equal((1, 1), (_looks, Failures));
     }
 
-    /// <summary>A monitor may be wrong. Unless a process has just ended, one failed check does not count, only a second one.</summary>
+    /// <summary>A monitor may be wrong. Unless a process has just ended, one failed check does not count, only a second
+    /// one.</summary>
     [Fact]
     public void ItWasWell_TheNextFailedLookAloneDoesNotCount()
     {
@@ -60,8 +62,8 @@ public sealed class ProcessEndStories
         Assert.Equal((3, 1), (_looks, Failures));
     }
 
-    /// <summary>A successful check right after the end of a process may be wrong: the monitor may have restarted the service, or not yet noticed its end. So it is repeated
-    /// soon.</summary>
+    /// <summary>A successful check right after the end of a process may be wrong: the monitor may have restarted the
+    /// service, or not yet noticed its end. So it is repeated soon.</summary>
     [Fact]
     public void ItIsWell_IsLookedAtSoonAgain_ThenAsUsual()
     {
@@ -137,7 +139,8 @@ public sealed class ProcessEndStories
         }
         Assert.Equal(["start nginx"], node.Done);
         Assert.Equal(0, Assert.Single(node.Reports).Failures);
-        // Five ends of processes with two checks each, the first regular check after the start, and one regular check a minute.
+        // Five ends of processes with two checks each, the first regular check after the start, and one regular check a
+        // minute.
         Assert.InRange(looks, 0, 11 + (int)(node.Now - began).TotalMinutes);
     }
 

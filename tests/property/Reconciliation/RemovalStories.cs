@@ -5,7 +5,8 @@ using Xunit;
 
 namespace Drcm.Property.Tests.Reconciliation;
 
-/// <summary>Other programs take a floating address away, or put it where it does not belong. The node is healthy, so nothing counts as a failure.</summary>
+/// <summary>Other programs take a floating address away, or put it where it does not belong. The node is healthy, so
+/// nothing counts as a failure.</summary>
 public sealed class RemovalStories
 {
     private const string Thing = "192.0.2.9/24";

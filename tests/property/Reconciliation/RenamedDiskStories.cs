@@ -4,7 +4,8 @@ using Xunit;
 
 namespace Drcm.Property.Tests.Reconciliation;
 
-/// <summary>A disk gets another nickname while a server exports it: nothing is unmounted, and the server continues.</summary>
+/// <summary>A disk gets another nickname while a server exports it: nothing is unmounted, and the server
+/// continues.</summary>
 public sealed class RenamedDiskStories
 {
     private const string Rows = """

@@ -3,7 +3,8 @@ using Xunit;
 
 namespace Drcm.Property.Tests.Reconciliation;
 
-/// <summary>A node never runs two copies of a program. If a start, a monitor or a daemon ended in the middle, whatever it may have left is stopped first.</summary>
+/// <summary>A node never runs two copies of a program. If a start, a monitor or a daemon ended in the middle, whatever
+/// it may have left is stopped first.</summary>
 public sealed class RestartStories
 {
     private const string Tick = "[CM_APPLICATIONS]\ntick, root:root, tick, pkill tick, pgrep tick";
@@ -38,7 +39,8 @@ public sealed class RestartStories
         Assert.Equal(["start tick", "stop tick", "start tick"], node.Done);
     }
 
-    /// <summary>An address exists only once on a node, however often it is started. A stop before the next start would only interrupt clients.</summary>
+    /// <summary>An address exists only once on a node, however often it is started. A stop before the next start would
+    /// only interrupt clients.</summary>
     [Fact]
     public void MonitorFails_OfAnAddress_IsStartedAgainAtOnce()
     {
@@ -62,7 +64,8 @@ public sealed class RestartStories
         Assert.Equal(["stop tick", "start tick"], node.Done.Where(d => d.Contains("tick", StringComparison.Ordinal)));
     }
 
-    /// <summary>A missing script has started nothing. A stop by the same script would only fail too, and prevent a takeover by another node.</summary>
+    /// <summary>A missing script has started nothing. A stop by the same script would only fail too, and prevent a
+    /// takeover by another node.</summary>
     [Fact]
     public void StartCannotBegin_NothingIsLeftToStop()
     {
@@ -73,7 +76,8 @@ public sealed class RestartStories
         Assert.Single(node.Table.Entries);
     }
 
-    /// <summary>Another node may take over at once. If there is none, the start is repeated from time to time, because somebody may have installed what was missing.</summary>
+    /// <summary>Another node may take over at once. If there is none, the start is repeated from time to time, because
+    /// somebody may have installed what was missing.</summary>
     [Fact]
     public void StartCannotSucceedHere_ThresholdIsReachedByOneTry()
     {

@@ -5,8 +5,8 @@ using Xunit;
 
 namespace Drcm.Property.Tests.State;
 
-/// <summary>A check that never fails proves nothing: each broken variant is caught by the checks of <see cref="SafetyProperties"/>
-/// within a bounded number of seeds, by the property that names its rule.</summary>
+/// <summary>A check that never fails proves nothing: each broken variant is caught by the checks of
+/// <see cref="SafetyProperties"/> within a bounded number of seeds, by the property that names its rule.</summary>
 public sealed class BrokenVariantTests(ITestOutputHelper output)
 {
     private const int SeedsMax = 400;

@@ -11,7 +11,8 @@ using Drcm.StateMachine.State.Rules;
 
 namespace Drcm.Property.Tests.State;
 
-/// <summary>Variants of Apply and Decide, each with one rule broken. The checks that pass for the real ones must catch every variant.</summary>
+/// <summary>Variants of Apply and Decide, each with one rule broken. The checks that pass for the real ones must catch
+/// every variant.</summary>
 internal static class BrokenVariants
 {
     /// <summary>The broken variants, each with the property that catches it.</summary>
@@ -220,7 +221,8 @@ internal static class BrokenVariants
             Report = heard.Report with { Applied = state.Version },
         };
 
-    /// <summary>Broken rule: a majority of the voters in the configuration can declare a node dead, instead of a majority of the voters in the log.</summary>
+    /// <summary>Broken rule: a majority of the voters in the configuration can declare a node dead, instead of a
+    /// majority of the voters in the log.</summary>
     private static Applied CountingByTheDefinition(ClusterState state, LogIndex index, EventBatch batch) =>
         OneByOne(state, index, batch, (s, one) =>
         {

@@ -6,8 +6,8 @@ using Drcm.StateMachine.State;
 
 namespace Drcm.Property.Tests.State;
 
-/// <summary>NoMoveWithoutCause: the leader takes a running slot away only for a cause that the state shows, and names it in the reason. The cause concerns the slot, or one that
-/// belongs together with it.</summary>
+/// <summary>NoMoveWithoutCause: the leader takes a running slot away only for a cause that the state shows, and names
+/// it in the reason. The cause concerns the slot, or one that belongs together with it.</summary>
 internal static class Causes
 {
     /// <param name="isHindered">See <see cref="NamedByCause.Check"/>.</param>

@@ -10,7 +10,8 @@ using Drcm.StateMachine.State;
 
 namespace Drcm.Property.Tests.State;
 
-/// <summary>A random history. Its script has three bytes for each step, so that FsCheck can shrink a failing one. Safety is checked at every entry of the log.</summary>
+/// <summary>A random history. Its script has three bytes for each step, so that FsCheck can shrink a failing one.
+/// Safety is checked at every entry of the log.</summary>
 internal sealed class History
 {
     private readonly ModelCluster _cluster;
@@ -50,7 +51,8 @@ internal sealed class History
         return this;
     }
 
-    /// <summary>Everything recovers except for one node, if a majority of voters remains. Then every resource must have an owner.</summary>
+    /// <summary>Everything recovers except for one node, if a majority of voters remains. Then every resource must have
+    /// an owner.</summary>
     public History Heal(int lost)
     {
         if (Violation is not null)
@@ -242,7 +244,8 @@ internal sealed class History
         return null;
     }
 
-    /// <summary>O19, from outside: 30 s for the stop, 12 s for killing and 5 s for the watchdog, minus S, which has passed before the death.</summary>
+    /// <summary>O19, from outside: 30 s for the stop, 12 s for killing and 5 s for the watchdog, minus S, which has
+    /// passed before the death.</summary>
     private string? TooSoon(Decision decision) =>
         decision.Events.Any(e => e.Event is SlotReleased) && _cluster.ReleasingFor < TimeSpan.FromSeconds(47 - 0.477)
             ? $"NoTakeoverBeforeTheReleaseBudget: released {_cluster.ReleasingFor.TotalSeconds} s after the death"

@@ -8,7 +8,8 @@ using Xunit;
 
 namespace Drcm.Property.Tests.State;
 
-/// <summary>O22: while the auth key rotates, every live node accepts the messages of every other one, no matter when each node takes its step.</summary>
+/// <summary>O22: while the auth key rotates, every live node accepts the messages of every other one, no matter when
+/// each node takes its step.</summary>
 public sealed class KeyRotationTests
 {
     private const string New = "new";
@@ -27,7 +28,8 @@ public sealed class KeyRotationTests
         }
     }
 
-    /// <summary>Without the rule, the old key is retired before all nodes have confirmed the new one. The test must notice that.</summary>
+    /// <summary>Without the rule, the old key is retired before all nodes have confirmed the new one. The test must
+    /// notice that.</summary>
     [Fact]
     public void Rotation_RetiredBeforeAllConfirmed_IsCaught()
     {

@@ -5,8 +5,8 @@ using Drcm.StateMachine.State;
 
 namespace Drcm.Property.Tests.State;
 
-/// <summary>A second, deliberately simple record of who may still run what, built from the same log. It relies on Apply for whether an event took effect, and objects if the
-/// event should not have.</summary>
+/// <summary>A second, deliberately simple record of who may still run what, built from the same log. It relies on Apply
+/// for whether an event took effect, and objects if the event should not have.</summary>
 internal sealed class Ledger
 {
     private readonly SortedDictionary<NodeId, Life> _nodes = [];
@@ -70,7 +70,8 @@ internal sealed class Ledger
                     || !cut.IsUnknown
                     || Of(cut.Owner).IsUp
                 )
-                    return $"NoStartBeforeStoppedDeathOrFencing: {e.Slot} was released, and its owner still had its storage";
+                    return $"NoStartBeforeStoppedDeathOrFencing: {e.Slot} was released, and its owner "
+                        + "still had its storage";
                 _held.Remove(e.Slot);
                 return null;
             case SlotOccupied e:
@@ -160,7 +161,8 @@ internal sealed class Ledger
             && !(holding.IsUnknown && holding.Identity.Length == 0)
             && !(holding.IsMounted && holding.Owner == e.Node)
         )
-            return $"NoStartBeforeStoppedDeathOrFencing: {e.Slot} was given to {e.Node} while {holding.Owner} may run it";
+            return $"NoStartBeforeStoppedDeathOrFencing: {e.Slot} was given to {e.Node} while "
+                + $"{holding.Owner} may run it";
         var resource = after.Definition!.Resources.First(r => r.Id == e.Slot.Resource);
         var identity = resource.IsExclusive ? resource.Identity : "";
         var other = _held.FirstOrDefault(h => h.Key != e.Slot && identity.Length > 0 && h.Value.Identity == identity);

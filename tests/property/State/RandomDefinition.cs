@@ -3,7 +3,8 @@ using Drcm.StateMachine.Configuration.Stored;
 
 namespace Drcm.Property.Tests.State;
 
-/// <summary>A random cm.cfg, and a slightly different one: an address has another nickname, and there is one voter less and one group less.</summary>
+/// <summary>A random cm.cfg, and a slightly different one: an address has another nickname, and there is one voter less
+/// and one group less.</summary>
 internal static class RandomDefinition
 {
     private static readonly string[] Failbacks = ["auto", "auto", "manual", "delay=60"];
@@ -58,7 +59,8 @@ internal static class RandomDefinition
                     .Skip(1)
                     .Select(
                         (s, n) =>
-                            $"[CM_NODE]\n{s}{(n == 0 ? $"node_groups = {string.Join(',', names)}" : $"node_backup_groups = {backups}")}\n"
+                            "[CM_NODE]\n"
+                                + $"{s}{(n == 0 ? $"node_groups = {string.Join(',', names)}" : $"node_backup_groups = {backups}")}\n"
                     )
             );
     }

@@ -6,7 +6,8 @@ using Xunit;
 
 namespace Drcm.Property.Tests.State;
 
-/// <summary>Most hosts are lost for good, and an operator continues the cluster with the remaining ones. The real cores run under virtual time.</summary>
+/// <summary>Most hosts are lost for good, and an operator continues the cluster with the remaining ones. The real cores
+/// run under virtual time.</summary>
 public sealed class RecoveryStories
 {
     private static readonly NodeId N1 = new("n1");
@@ -157,7 +158,8 @@ public sealed class RecoveryStories
         );
     }
 
-    /// <summary>Two hosts lost their disks and were reinstalled before the recovery. They are reachable, and run nothing of the old cluster.</summary>
+    /// <summary>Two hosts lost their disks and were reinstalled before the recovery. They are reachable, and run
+    /// nothing of the old cluster.</summary>
     [Fact]
     public void TwoSpoolsLost_HostsInstalledAnew_TheThirdOneBringsThemBack()
     {

@@ -73,7 +73,8 @@ internal sealed class RotationWorld
             {
                 if (!receiver.Accepts.Contains(sender.Sends))
                     Violation ??=
-                        $"at step {State.KeyRotation?.Step}: {to} accepts {string.Join(" ", receiver.Accepts)}, {from} sends {sender.Sends}";
+                        $"at step {State.KeyRotation?.Step}: {to} accepts {string.Join(" ", receiver.Accepts)}, "
+                            + $"{from} sends {sender.Sends}";
             }
         }
     }

@@ -6,8 +6,8 @@ using Xunit;
 
 namespace Drcm.Property.Tests.State;
 
-/// <summary>Rules that hold in every history, over random configurations. The histories contain valid commands, senseless events, and reports of live and dead nodes, some of
-/// them late.</summary>
+/// <summary>Rules that hold in every history, over random configurations. The histories contain valid commands,
+/// senseless events, and reports of live and dead nodes, some of them late.</summary>
 public sealed class SafetyProperties
 {
     private const int Histories = 150;

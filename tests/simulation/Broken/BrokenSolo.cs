@@ -5,7 +5,8 @@ namespace Drcm.Simulation.Broken;
 /// <summary>The samples of a node of a pair that breaks the rules that are off.</summary>
 internal sealed class BrokenSolo(SoloRules rules) : SoloCore
 {
-    /// <summary>Time at which the answers of the current sample were read; null: no sample is being evaluated.</summary>
+    /// <summary>Time at which the answers of the current sample were read; null: no sample is being
+    /// evaluated.</summary>
     private TimeSpan? _readAt;
 
     public override TimeSpan Row => rules.FullSilence || base.Row == TimeSpan.Zero ? base.Row : TimeSpan.MaxValue;

@@ -6,7 +6,8 @@ using Drcm.StateMachine.State;
 
 namespace Drcm.Simulation.Broken;
 
-/// <summary>How events change the state, and how a leader decides: the real functions, or broken ones in their place.</summary>
+/// <summary>How events change the state, and how a leader decides: the real functions, or broken ones in their
+/// place.</summary>
 internal sealed record DecisionRules
 {
     public static DecisionRules All { get; } = new();

@@ -3,7 +3,8 @@ using Drcm.StateMachine.Nodes;
 
 namespace Drcm.Simulation.Broken;
 
-/// <summary>One switch for each rule of leases that prevents two owners: <see cref="BrokenLease"/> ignores the rules that are off.</summary>
+/// <summary>One switch for each rule of leases that prevents two owners: <see cref="BrokenLease"/> ignores the rules
+/// that are off.</summary>
 internal sealed record ProtocolRules
 {
     /// <summary>Every rule is on.</summary>
@@ -12,7 +13,8 @@ internal sealed record ProtocolRules
     /// <summary>O1: a lease needs a majority of the voters. Off: one acknowledgement is enough.</summary>
     public bool MajorityLease { get; init; } = true;
 
-    /// <summary>O1: a lease counts from the send time of the keep-alive; off: from the arrival of the acknowledgement.</summary>
+    /// <summary>O1: a lease counts from the send time of the keep-alive; off: from the arrival of the
+    /// acknowledgement.</summary>
     public bool LeaseFromSendTime { get; init; } = true;
 
     /// <summary>O1: L and S fit into D (docs/timing.md); off: a lease lasts 2 D.</summary>
@@ -21,7 +23,8 @@ internal sealed record ProtocolRules
     /// <summary>O2: a voter does not acknowledge a node that it has expired.</summary>
     public bool ExpiryWithholds { get; init; } = true;
 
-    /// <summary>O2: the newest report of a voter counts, by (incarnation, sequence); off: the report that arrived last.</summary>
+    /// <summary>O2: the newest report of a voter counts, by (incarnation, sequence); off: the report that arrived
+    /// last.</summary>
     public bool NewestReportCounts { get; init; } = true;
 
     /// <summary>O4: a node that is not up in the voter's projection is not acknowledged.</summary>
@@ -39,7 +42,8 @@ internal sealed record ProtocolRules
     /// <summary>O5: the epoch floor is stored before the acknowledgement that needs it.</summary>
     public bool FloorKept { get; init; } = true;
 
-    /// <summary>O5: an expiry ends with <c>node.up</c> or <c>suspicion.closed</c>; off: with <c>node.down</c> as well.</summary>
+    /// <summary>O5: an expiry ends with <c>node.up</c> or <c>suspicion.closed</c>; off: with <c>node.down</c> as
+    /// well.</summary>
     public bool LiftNeedsUp { get; init; } = true;
 
     /// <summary>O6: a restarted voter keeps its promises; off: it starts without any.</summary>
@@ -60,16 +64,20 @@ internal sealed record ProtocolRules
     /// <summary>O9: a new boot is acknowledged only D after the last acknowledgement to the old one.</summary>
     public bool NewBootWaits { get; init; } = true;
 
-    /// <summary>O2, O6: expiries outlive the incarnation that they were made against; off: a new incarnation starts clean.</summary>
+    /// <summary>O2, O6: expiries outlive the incarnation that they were made against; off: a new incarnation starts
+    /// clean.</summary>
     public bool PromisePerNode { get; init; } = true;
 
-    /// <summary>O11: the voters that count for leases and expiries are those that events have set; off: those in the definition.</summary>
+    /// <summary>O11: the voters that count for leases and expiries are those that events have set; off: those in the
+    /// definition.</summary>
     public bool VotersFromLog { get; init; } = true;
 
-    /// <summary>O11: a node stores new voters before it reports that it has applied them; off: a restarted node uses the voters of the entries that it has read so far.</summary>
+    /// <summary>O11: a node stores new voters before it reports that it has applied them; off: a restarted node uses
+    /// the voters of the entries that it has read so far.</summary>
     public bool VotersStoredFirst { get; init; } = true;
 
-    /// <summary>O11: after a change of L or D, the shorter lease and the longer silence apply until every node has read the change. Off: each node applies new values at once.</summary>
+    /// <summary>O11: after a change of L or D, the shorter lease and the longer silence apply until every node has read
+    /// the change. Off: each node applies new values at once.</summary>
     public bool TimingInSteps { get; init; } = true;
 
     /// <summary>O14: a node that is no longer in the configuration is acknowledged until it owns nothing.</summary>

@@ -3,7 +3,8 @@ using Drcm.StateMachine.Reconciliation;
 
 namespace Drcm.Simulation.Broken;
 
-/// <summary>One switch for each rule of the reconciler: <see cref="BrokenReconciler"/> ignores the rules that are off.</summary>
+/// <summary>One switch for each rule of the reconciler: <see cref="BrokenReconciler"/> ignores the rules that are
+/// off.</summary>
 internal sealed record ReconcilerRules
 {
     public static ReconcilerRules All { get; } = new();
@@ -20,10 +21,12 @@ internal sealed record ReconcilerRules
     /// <summary>O15: nothing exclusive is left running when the daemon ends, whatever <c>keep_*</c> says.</summary>
     public bool KeepsNothingExclusive { get; init; } = true;
 
-    /// <summary>O20: after a pause longer than the lease, exclusive resources are released before any queued message is read.</summary>
+    /// <summary>O20: after a pause longer than the lease, exclusive resources are released before any queued message is
+    /// read.</summary>
     public bool ReleasesAfterPause { get; init; } = true;
 
-    /// <summary>O16: nothing exclusive starts, or is monitored by a script that may start it, without a guard.</summary>
+    /// <summary>O16: nothing exclusive starts, or is monitored by a script that may start it, without a
+    /// guard.</summary>
     public bool StartsUnderGuard { get; init; } = true;
 
     /// <summary>O9: nothing starts or stops before the node's own introduction is applied.</summary>

@@ -2,7 +2,8 @@ using Drcm.StateMachine.Leases.Solo;
 
 namespace Drcm.Simulation.Broken;
 
-/// <summary>One switch for each rule of a pair without a witness (T1 to T6): <see cref="BrokenSolo"/> and <see cref="BrokenPair"/> ignore the rules that are off.</summary>
+/// <summary>One switch for each rule of a pair without a witness (T1 to T6): <see cref="BrokenSolo"/> and
+/// <see cref="BrokenPair"/> ignore the rules that are off.</summary>
 internal sealed record SoloRules
 {
     /// <summary>Every rule is on.</summary>
@@ -11,7 +12,8 @@ internal sealed record SoloRules
     /// <summary>T1: a sample needs an answer of the arbitrator.</summary>
     public bool ArbitratorCounts { get; init; } = true;
 
-    /// <summary>T1: a sample does not count for taking over the peer's resources if an address of the peer answered.</summary>
+    /// <summary>T1: a sample does not count for taking over the peer's resources if an address of the peer
+    /// answered.</summary>
     public bool PeerAnswerCounts { get; init; } = true;
 
     /// <summary>T1: any message from the peer invalidates a sample.</summary>
@@ -23,13 +25,15 @@ internal sealed record SoloRules
     /// <summary>T1: silence of the peer's address means nothing until that address has answered once.</summary>
     public bool ProbeIsProven { get; init; } = true;
 
-    /// <summary>T1: only an answer over the network of the arbitrator proves that the peer's address answers there; off: an answer over the cable is enough.</summary>
+    /// <summary>T1: only an answer over the network of the arbitrator proves that the peer's address answers there;
+    /// off: an answer over the cable is enough.</summary>
     public bool ProofIsOfTheWay { get; init; } = true;
 
     /// <summary>T2: a lapsed lease is not renewed by a sample.</summary>
     public bool LapsedStaysLapsed { get; init; } = true;
 
-    /// <summary>T3: a node takes over only after every sample for a full D has allowed it; off: one sample is enough.</summary>
+    /// <summary>T3: a node takes over only after every sample for a full D has allowed it; off: one sample is
+    /// enough.</summary>
     public bool FullSilence { get; init; } = true;
 
     /// <summary>T3: a pause of this node ends its series of samples.</summary>
@@ -47,7 +51,8 @@ internal sealed record SoloRules
     /// <summary>T6: a node that starts alone goes solo only if it was the last one alive.</summary>
     public bool LastAliveOnly { get; init; } = true;
 
-    /// <summary>Rule 8 of docs/internals/postgres.md: the other node may have continued alone while the arbitrator did not answer this one.</summary>
+    /// <summary>Rule 8 of docs/internals/postgres.md: the other node may have continued alone while the arbitrator did
+    /// not answer this one.</summary>
     public bool SilenceIsAGap { get; init; } = true;
 
     /// <summary>Rule 8: … and while this daemon did not run.</summary>

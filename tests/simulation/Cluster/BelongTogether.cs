@@ -5,8 +5,8 @@ using Drcm.StateMachine.Configuration.Model.Uses;
 
 namespace Drcm.Simulation.Cluster;
 
-/// <summary>Which slots belong together, as docs/groups.md and docs/filesystems.md describe it to people. This states the rules a second time, without the code that decides, so
-/// that a mistake there is noticed.</summary>
+/// <summary>Which slots belong together, as docs/groups.md and docs/filesystems.md describe it to people. This states
+/// the rules a second time, without the code that decides, so that a mistake there is noticed.</summary>
 internal sealed class BelongTogether
 {
     private static readonly ConditionalWeakTable<ClusterDefinition, BelongTogether> Known = [];
@@ -33,7 +33,8 @@ internal sealed class BelongTogether
     public static BelongTogether Of(ClusterDefinition definition) =>
         Known.GetValue(definition, d => new BelongTogether(d));
 
-    /// <summary>The slot, and all slots that share its node because one starts after the other, directly or indirectly.</summary>
+    /// <summary>The slot, and all slots that share its node because one starts after the other, directly or
+    /// indirectly.</summary>
     public HashSet<SlotId> All(SlotId slot) =>
         Closure(slot, s => Slots(_after[s.Resource].Concat(_before[s.Resource]), s.Home));
 
@@ -72,7 +73,8 @@ internal sealed class BelongTogether
                     : word.StartsWith($"{directory}/", StringComparison.Ordinal)
             );
 
-    /// <summary>No row says anything, so a program counts as a user of the exclusive disks with its own nodes; but not if it needs something that runs there.</summary>
+    /// <summary>No row says anything, so a program counts as a user of the exclusive disks with its own nodes; but not
+    /// if it needs something that runs there.</summary>
     private bool IsAssumed(ResourceDefinition user, ResourceDefinition used)
     {
         if (!IsBeside(user, used))
@@ -112,7 +114,8 @@ internal sealed class BelongTogether
     private GroupDefinition? GroupOf(ResourceDefinition row) =>
         _definition.Groups.FirstOrDefault(g => g.Members.Contains(row.Id));
 
-    /// <summary>The slots of these resources with the given home; those of a resource that is not at home there: all of its slots.</summary>
+    /// <summary>The slots of these resources with the given home; those of a resource that is not at home there: all of
+    /// its slots.</summary>
     private IEnumerable<SlotId> Slots(IEnumerable<ResourceId> resources, NodeId home) =>
         resources.SelectMany(r =>
             _homes[r].Contains(home) ? [new SlotId(r, home)] : _homes[r].Select(h => new SlotId(r, h))

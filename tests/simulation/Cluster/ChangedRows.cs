@@ -54,7 +54,8 @@ internal static class ChangedRows
         ResourceDefinition changed
     ) => definition with { Resources = definition.Resources.Replace(row, changed) };
 
-    /// <summary>Turns a service into an application, or an application into a service. Other rows stay as they are.</summary>
+    /// <summary>Turns a service into an application, or an application into a service. Other rows stay as they
+    /// are.</summary>
     private static ClusterDefinition Moved(ClusterDefinition definition, ResourceDefinition row)
     {
         ResourceDefinition? moved = row switch

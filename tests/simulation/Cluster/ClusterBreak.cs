@@ -1,7 +1,8 @@
 namespace Drcm.Simulation.Cluster;
 
 /// <summary>One broken variant, and the run that reveals it.</summary>
-/// <param name="Rules">All rules with one of them switched off. If another rule would also prevent the fault, it is off as well (<see cref="Behind"/>).</param>
+/// <param name="Rules">All rules with one of them switched off. If another rule would also prevent the fault, it is off
+/// as well (<see cref="Behind"/>).</param>
 /// <param name="Seed">Tried first, because it is known to show the fault.</param>
 internal sealed record ClusterBreak(WorldRules Rules, ulong Seed = 1)
 {

@@ -17,7 +17,8 @@ internal static class ClusterBreaks
 
     private static WorldRules WithoutCronExec => WorldRules.All with { HasCronExec = false };
 
-    /// <summary>One late acknowledgement is enough for a lease. Otherwise a message that is read before the release would do no harm.</summary>
+    /// <summary>One late acknowledgement is enough for a lease. Otherwise a message that is read before the release
+    /// would do no harm.</summary>
     private static WorldRules EasyLease =>
         WorldRules.All with
         {
@@ -322,7 +323,8 @@ internal static class ClusterBreaks
             },
         };
 
-    /// <summary>Runs the variant's own story, or random stories from its known seed on, until there is a violation.</summary>
+    /// <summary>Runs the variant's own story, or random stories from its known seed on, until there is a
+    /// violation.</summary>
     /// <returns>The first run with a violation; null: there was none.</returns>
     public static ClusterRun? Catch(string name, int runsMax, out int runs)
     {

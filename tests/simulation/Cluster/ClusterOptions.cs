@@ -40,7 +40,8 @@ internal sealed record ClusterOptions
     /// <summary>A majority is lost for good, the rest is recovered, and the lost hosts return.</summary>
     public bool IsRecovered { get; init; }
 
-    /// <summary>The cluster has a replicated database, clients that write to it, and an operator who works on it by hand.</summary>
+    /// <summary>The cluster has a replicated database, clients that write to it, and an operator who works on it by
+    /// hand.</summary>
     public bool HasDatabase { get; init; }
 
     /// <summary>The cluster has a DRBD resource, and a program that writes to it.</summary>
@@ -73,5 +74,9 @@ internal sealed record ClusterOptions
 
     /// <summary>Further options for the command that repeats one seed.</summary>
     public string Again =>
-        $"{(HasDatabase ? " --databases" : "")}{(HasDisk ? " --disks" : "")}{(IsPair ? " --pair" : "")}{(IsUpgraded ? " --upgraded" : "")}{(IsRecovered ? " --recovered" : "")}{(Nodes is { } n ? $" --nodes {n}" : "")}{(Faulty == new ClusterOptions().Faulty ? "" : $" --minutes {Faulty.TotalMinutes}")}{(Break is null ? "" : $" --break {Break}")}";
+        $"{(HasDatabase ? " --databases" : "")}{(HasDisk ? " --disks" : "")}{(IsPair ? " --pair" : "")}"
+            + $"{(IsUpgraded ? " --upgraded" : "")}{(IsRecovered ? " --recovered" : "")}"
+            + $"{(Nodes is { } n ? $" --nodes {n}" : "")}"
+            + $"{(Faulty == new ClusterOptions().Faulty ? "" : $" --minutes {Faulty.TotalMinutes}")}"
+            + $"{(Break is null ? "" : $" --break {Break}")}";
 }

@@ -9,28 +9,32 @@ using Drcm.StateMachine.State.Rules;
 
 namespace Drcm.Simulation.Cluster;
 
-/// <summary>One run: a calm start, the story's faults with safety checked at every step, then everything is healed and every slot must be owned within
-/// a time budget, and stay where it is.</summary>
+/// <summary>One run: a calm start, the story's faults with safety checked at every step, then everything is healed and
+/// every slot must be owned within a time budget, and stay where it is.</summary>
 internal sealed class ClusterRun(ClusterStory story, WorldRules rules)
 {
     private static readonly TimeSpan StartTime = TimeSpan.FromSeconds(4);
     private static readonly TimeSpan CalmTime = TimeSpan.FromSeconds(5);
 
-    /// <summary>Further time for a database: its replicas copy it at the start. After the faults, an operator may have to accept a loss.</summary>
+    /// <summary>Further time for a database: its replicas copy it at the start. After the faults, an operator may have
+    /// to accept a loss.</summary>
     private static readonly TimeSpan DatabaseStartTime = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan DatabaseMax = TimeSpan.FromSeconds(20);
 
-    /// <summary>Time for delays that can follow each other after the faults: up to 30 s until a failed stop or start is tried again, 5 s in which starts wait for earlier kinds,
-    /// 5 s in which stops wait for later kinds, and 4 s for a slow start. The budget also has 4 D (a node is given up as lagging, is silent, and is waited for) and two
+    /// <summary>Time for delays that can follow each other after the faults: up to 30 s until a failed stop or start is
+    /// tried again, 5 s in which starts wait for earlier kinds, 5 s in which stops wait for later kinds, and 4 s for a
+    /// slow start. The budget also has 4 D (a node is given up as lagging, is silent, and is waited for) and two
     /// elections.</summary>
     private static readonly TimeSpan BackoffsMax = TimeSpan.FromSeconds(30 + 5 + 5 + 4);
 
     private static readonly TimeSpan ElectionsMax = TimeSpan.FromSeconds(3);
 
-    /// <summary>Time for a cold start: initdead, then one daemon restarts in the generation of the other node and reads its log.</summary>
+    /// <summary>Time for a cold start: initdead, then one daemon restarts in the generation of the other node and reads
+    /// its log.</summary>
     private static readonly TimeSpan PairMax = TimeSpan.FromSeconds(8);
 
-    /// <summary>Text of the configuration that an operator applies after the upgrade; null: the cluster has no use for newer features.</summary>
+    /// <summary>Text of the configuration that an operator applies after the upgrade; null: the cluster has no use for
+    /// newer features.</summary>
     private readonly string? _newer =
         CanonicalText.Render(story.DefinitionAfterUpgrade) is var text && text != CanonicalText.Render(story.Definition)
             ? text
@@ -91,7 +95,8 @@ internal sealed class ClusterRun(ClusterStory story, WorldRules rules)
             + (World.Hosts.Values.Any(h => h.HasLostLink) ? OwnLinks.GoodAfterMax : TimeSpan.Zero)
             + (World.HasData ? DatabaseMax : TimeSpan.Zero);
         TimeSpan? since = null;
-        // A node may have been given up wrongly just before, which takes up to 2 D to show. So the cluster must stay settled for that long.
+        // A node may have been given up wrongly just before, which takes up to 2 D to show. So the cluster must stay
+        // settled for that long.
         var isSettled = World.RunUntil(
             () =>
                 (since = IsSettled() ? since ?? World.Now : null) is { } at
@@ -139,7 +144,8 @@ internal sealed class ClusterRun(ClusterStory story, WorldRules rules)
         && wanted.SetEquals(World.Log.Members.Keys)
         && World.Hosts.Values.All(h => !World.Log.Members.ContainsKey(h.Id) || World.Log.IsMember(h));
 
-    /// <summary>Undoes the effects of operators and failures as soon as a leader can accept commands, and uses the new features after an upgrade.</summary>
+    /// <summary>Undoes the effects of operators and failures as soon as a leader can accept commands, and uses the new
+    /// features after an upgrade.</summary>
     private void Undo()
     {
         var truth = World.Truth;

@@ -103,22 +103,28 @@ internal sealed class ClusterSimulation(ClusterOptions options)
             Console.WriteLine($"cluster: checked {string.Join(", ", _statements.Select(s => $"{s.Value} '{s.Key}'"))}");
         if (_thawed.Count > 0)
             Console.WriteLine(
-                $"cluster: not covered, and seen with seeds {string.Join(", ", _thawed)}: a replaced host with frozen writes meets a peer without a disk, and writes to its old copy"
+                $"cluster: not covered, and seen with seeds {string.Join(", ", _thawed)}: a replaced host with frozen "
+                    + "writes meets a peer without a disk, and writes to its old copy"
             );
         if (options.HasDirectory)
             Console.WriteLine($"cluster: {_files.Writes} writes, {_files.Pushes} pushes, {_files.Kept} set aside");
         if (options.HasDisk)
             Console.WriteLine(
-                $"cluster: {_disks.Writes} acknowledged writes, {_disks.Losses} announced losses; not covered: {_disks.InWindow} losses between a detach and its entry in the log"
+                $"cluster: {_disks.Writes} acknowledged writes, {_disks.Losses} announced losses; not covered: "
+                    + $"{_disks.InWindow} losses between a detach and its entry in the log"
             );
         if (options.HasDatabase)
             Console.WriteLine(
-                $"cluster: {_databases.Rows} acknowledged rows, {_databases.Promotions} promotions, {_databases.Losses} announced losses, {_databases.GivenUp} databases without a copy that can continue"
+                $"cluster: {_databases.Rows} acknowledged rows, {_databases.Promotions} promotions, "
+                    + $"{_databases.Losses} announced losses, {_databases.GivenUp} databases without a copy "
+                    + "that can continue"
             );
         Console.WriteLine(
             string.Create(
                 CultureInfo.InvariantCulture,
-                $"cluster: {_runs} runs, seeds {options.First} to {options.Last}, {_failed.Count} with violations, settled within {_settledMax.TotalSeconds:0.0} s, {_virtual.TotalHours:0.0} virtual hours in {elapsed.TotalSeconds:0} s, {hoursPerSecond:0.00} per second"
+                $"cluster: {_runs} runs, seeds {options.First} to {options.Last}, {_failed.Count} with violations, "
+                    + $"settled within {_settledMax.TotalSeconds:0.0} s, {_virtual.TotalHours:0.0} virtual hours in "
+                    + $"{elapsed.TotalSeconds:0} s, {hoursPerSecond:0.00} per second"
             )
         );
     }

@@ -7,13 +7,14 @@ using Drcm.StateMachine.Configuration.Model;
 
 namespace Drcm.Simulation.Cluster;
 
-/// <summary>A whole run as text: the cluster, its seed, and the faults. The same text always gives the same run.</summary>
+/// <summary>A whole run as text: the cluster, its seed, and the faults. The same text always gives the same
+/// run.</summary>
 /// <param name="Seed">For the cluster, its clocks, and all random behaviour of a calm network and calm scripts.</param>
 /// <param name="Nodes">Number of nodes.</param>
 /// <param name="Snapshots">Percentage of starts and of lagging reads that get a snapshot.</param>
 /// <param name="IsUpgraded">Every node begins with an earlier release, and each is upgraded at some time.</param>
-/// <param name="Shape">Name of a fixed cluster, one of <see cref="Shapes"/>. Empty: the seed determines the cluster. "pair": the same, for two nodes that may continue
-/// alone.</param>
+/// <param name="Shape">Name of a fixed cluster, one of <see cref="Shapes"/>. Empty: the seed determines the cluster.
+/// "pair": the same, for two nodes that may continue alone.</param>
 internal sealed record ClusterStory(
     ulong Seed,
     int Nodes,
@@ -69,7 +70,8 @@ internal sealed record ClusterStory(
 
     private const string Migrated = "migrated";
 
-    /// <summary>Every host begins with the DataReel Cluster Manager, and the steps upgrade one after the other.</summary>
+    /// <summary>Every host begins with the DataReel Cluster Manager, and the steps upgrade one after the
+    /// other.</summary>
     public bool IsMigrated { get; init; }
 
     /// <summary>Feature level of the earlier release: hosts are upgraded from it, and downgraded to it.</summary>
@@ -88,7 +90,8 @@ internal sealed record ClusterStory(
     /// <param name="nodes">Null: the seed determines the number.</param>
     /// <param name="faulty">How long faults are injected.</param>
     /// <param name="isPair">Two nodes without a witness, of which one may continue alone.</param>
-    /// <param name="isUpgraded">See <see cref="IsUpgraded"/>. Nodes are upgraded in random order between the faults, and sometimes downgraded.</param>
+    /// <param name="isUpgraded">See <see cref="IsUpgraded"/>. Nodes are upgraded in random order between the faults,
+    /// and sometimes downgraded.</param>
     public static ClusterStory Of(ulong seed, int? nodes, TimeSpan faulty, bool isPair = false, bool isUpgraded = false)
     {
         if (isPair)
@@ -123,8 +126,8 @@ internal sealed record ClusterStory(
         );
     }
 
-    /// <summary>Faults that only every eighth story has: pulled service cables, or bad checks. They use random numbers of their own, so that all other
-    /// stories stay as they were.</summary>
+    /// <summary>Faults that only every eighth story has: pulled service cables, or bad checks. They use random numbers
+    /// of their own, so that all other stories stay as they were.</summary>
     private static void AddFaults(List<FaultStep> steps, NodeId[] names, string verb, SplitMix64 random)
     {
         for (var i = 1 + random.Below(4); i > 0; i--)
@@ -163,16 +166,19 @@ internal sealed record ClusterStory(
     /// <summary>Mostly small clusters: they are the most common, and more faults hit the same owner.</summary>
     private static readonly int[] Sizes = [3, 3, 3, 3, 4, 4, 5, 5, 5, 6, 7, 9];
 
-    /// <summary>The configuration that the cluster begins with. The release that every host begins with knows all of it.</summary>
+    /// <summary>The configuration that the cluster begins with. The release that every host begins with knows all of
+    /// it.</summary>
     public ClusterDefinition Definition => Of(IsUpgraded ? EarlierLevel : FeatureLevel.Newest);
 
-    /// <summary>The same configuration with the features of the newest release. An operator applies it after the upgrade.</summary>
+    /// <summary>The same configuration with the features of the newest release. An operator applies it after the
+    /// upgrade.</summary>
     public ClusterDefinition DefinitionAfterUpgrade => Of(FeatureLevel.Newest);
 
     public override string ToString()
     {
         var text = new StringBuilder(
-            $"cluster seed={Seed} nodes={Nodes} snapshots={Snapshots}{(Shape.Length > 0 ? $" {Shape}" : "")}{(IsUpgraded ? $" {Upgraded}" : "")}{(IsMigrated ? $" {Migrated}" : "")}\n"
+            $"cluster seed={Seed} nodes={Nodes} snapshots={Snapshots}{(Shape.Length > 0 ? $" {Shape}" : "")}"
+                + $"{(IsUpgraded ? $" {Upgraded}" : "")}{(IsMigrated ? $" {Migrated}" : "")}\n"
         );
         if (EarlierLevel != FeatureLevel.First)
             text.Insert(text.Length - 1, $" {From}{EarlierLevel}");
@@ -237,7 +243,8 @@ internal sealed record ClusterStory(
         throw new FormatException("a story begins with a line like 'cluster seed=7 nodes=3 snapshots=0'");
     }
 
-    /// <summary>Shorter versions of this story, the shortest first. When a step is removed, the next step keeps its time.</summary>
+    /// <summary>Shorter versions of this story, the shortest first. When a step is removed, the next step keeps its
+    /// time.</summary>
     public IEnumerable<ClusterStory> Smaller()
     {
         for (var size = Steps.Count / 2; size > 0; size /= 2)

@@ -15,7 +15,8 @@ internal sealed record FaultStep(TimeSpan After, string Verb, NodeId Node, IRead
     public TimeSpan Duration => TimeSpan.FromMilliseconds(Number);
 
     public override string ToString() =>
-        $"+{After.TotalMilliseconds:0} {Verb} {Node} {(Others.Count == 0 ? NoOthers : string.Join(',', Others))} {Number}";
+        $"+{After.TotalMilliseconds:0} {Verb} {Node} {(Others.Count == 0 ? NoOthers : string.Join(',', Others))} "
+            + $"{Number}";
 
     /// <exception cref="FormatException">The line is invalid; the message contains it.</exception>
     public static FaultStep Parse(string line)
@@ -32,7 +33,8 @@ internal sealed record FaultStep(TimeSpan After, string Verb, NodeId Node, IRead
             return new FaultStep(TimeSpan.FromMilliseconds(milliseconds), verb, new NodeId(node), with, value);
         }
         throw new FormatException(
-            $"'{line}' is no step of a story; one looks like '+450 cut n1 n2,n3 3000', with one of the verbs {string.Join(' ', FaultVerbs.All.Keys)}"
+            $"'{line}' is no step of a story; one looks like '+450 cut n1 n2,n3 3000', with one of the verbs "
+                + $"{string.Join(' ', FaultVerbs.All.Keys)}"
         );
     }
 }

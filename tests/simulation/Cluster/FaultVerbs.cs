@@ -7,7 +7,8 @@ using Drcm.StateMachine.Reconciliation;
 
 namespace Drcm.Simulation.Cluster;
 
-/// <summary>Everything that can happen to a cluster, by name. The weight is how often it happens in about a thousand steps.</summary>
+/// <summary>Everything that can happen to a cluster, by name. The weight is how often it happens in about a thousand
+/// steps.</summary>
 internal static class FaultVerbs
 {
     public static SortedDictionary<
@@ -131,7 +132,8 @@ internal static class FaultVerbs
             ["accept-disk-loss"] = (0, 1, (w, h, _) => w.Drbd?.Operator.AcceptLoss(h)),
         };
 
-    /// <summary>Faults of the connections between two nodes that may continue alone. Half of the steps of such a cluster are chosen from these.</summary>
+    /// <summary>Faults of the connections between two nodes that may continue alone. Half of the steps of such a
+    /// cluster are chosen from these.</summary>
     private static readonly (string Verb, int Weight)[] PairWeights =
     [
         ("isolate", 30),
@@ -213,7 +215,8 @@ internal static class FaultVerbs
             Ask(world, new ConfirmFenced(host.Id, "operator test"));
     }
 
-    /// <summary>Spools are lost one at a time, and only while the remaining members are a majority: no log survives more than that.</summary>
+    /// <summary>Spools are lost one at a time, and only while the remaining members are a majority: no log survives
+    /// more than that.</summary>
     private static void Wipe(World world, WorldHost host, FaultStep step)
     {
         var isWhole = world.Hosts.Values.All(h => !world.Log.Members.ContainsKey(h.Id) || world.Log.IsMember(h));
@@ -258,7 +261,8 @@ internal static class FaultVerbs
         host.Disk.SlowUntil = world.Now + (step.Duration * 3);
     }
 
-    /// <summary>On this host, actions of one kind fail for the resources whose home is one of the step's other nodes.</summary>
+    /// <summary>On this host, actions of one kind fail for the resources whose home is one of the step's other
+    /// nodes.</summary>
     private static void Trouble(World world, WorldHost host, FaultStep step, ActionKind kind)
     {
         foreach (var node in world.Definition.Nodes.Where(n => step.Others.Contains(n.Id)))
@@ -288,7 +292,8 @@ internal static class FaultVerbs
             each.Edit(definition, step.Duration);
     }
 
-    /// <summary>Applies a configuration with other voters, another timing or one resource less, depending on the step's number.</summary>
+    /// <summary>Applies a configuration with other voters, another timing or one resource less, depending on the step's
+    /// number.</summary>
     private static void Apply(World world, WorldHost host, FaultStep step)
     {
         var definition = world.Definition;

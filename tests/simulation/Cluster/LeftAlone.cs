@@ -4,9 +4,9 @@ using Drcm.StateMachine.State;
 
 namespace Drcm.Simulation.Cluster;
 
-/// <summary>Checks that a decision neither starts, stops nor moves what is in maintenance. Only a node that had to release something gets it back, and a
-/// move that has begun is finished. What moves with a named
-/// part is found by <see cref="BelongTogether"/>, without the code that decides.</summary>
+/// <summary>Checks that a decision neither starts, stops nor moves what is in maintenance. Only a node that had to
+/// release something gets it back, and a move that has begun is finished. What moves with a named part is found by
+/// <see cref="BelongTogether"/>, without the code that decides.</summary>
 internal static class LeftAlone
 {
     /// <returns>The violation; null: there is none.</returns>

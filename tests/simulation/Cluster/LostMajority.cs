@@ -4,14 +4,15 @@ using Drcm.StateMachine.State;
 
 namespace Drcm.Simulation.Cluster;
 
-/// <summary>Most hosts are lost for good, and an operator continues the cluster with the rest. Then lost hosts return with their old spools: together or one by one, before
-/// or after the auth key was rotated.</summary>
+/// <summary>Most hosts are lost for good, and an operator continues the cluster with the rest. Then lost hosts return
+/// with their old spools: together or one by one, before or after the auth key was rotated.</summary>
 internal static class LostMajority
 {
     /// <summary>How often the operator tries to recover the cluster.</summary>
     private const int Tries = 6;
 
-    /// <summary>Faults of hosts that return. The other hosts have no faults then, because a returned majority is refused only while it reaches one of them.</summary>
+    /// <summary>Faults of hosts that return. The other hosts have no faults then, because a returned majority is
+    /// refused only while it reaches one of them.</summary>
     private static readonly (string Verb, int NumberMax)[] OfReturned =
     [
         ("kill-daemon", 1500),
@@ -60,7 +61,8 @@ internal static class LostMajority
         return steps;
     }
 
-    /// <summary>An operator recovers the cluster, but only if he has seen that every host that would be left behind is off. He uses the host with the newest log.</summary>
+    /// <summary>An operator recovers the cluster, but only if he has seen that every host that would be left behind is
+    /// off. He uses the host with the newest log.</summary>
     public static void Recover(World world, WorldHost host, FaultStep step)
     {
         if (
@@ -80,9 +82,8 @@ internal static class LostMajority
         );
     }
 
-    /// <summary>Lets a lost host return with an empty spool, or with its old one if the cluster was not recovered. Before a recovery no node can join, so an erased spool
-    /// would be one
-    /// more loss.</summary>
+    /// <summary>Lets a lost host return with an empty spool, or with its old one if the cluster was not recovered.
+    /// Before a recovery no node can join, so an erased spool would be one more loss.</summary>
     public static void Replace(World world, WorldHost host, FaultStep step)
     {
         if (world.Truth.Recovery is null)

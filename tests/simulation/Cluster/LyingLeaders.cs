@@ -10,7 +10,8 @@ namespace Drcm.Simulation.Cluster;
 /// <summary>Leaders that make wrong decisions, or invent the evidence for them.</summary>
 internal static class LyingLeaders
 {
-    /// <summary>Broken: declares a node dead that the leader itself has expired, whatever the other voters report.</summary>
+    /// <summary>Broken: declares a node dead that the leader itself has expired, whatever the other voters
+    /// report.</summary>
     public static DecisionRules DeclaresDeathAlone { get; } =
         DecisionRules.All with
         {

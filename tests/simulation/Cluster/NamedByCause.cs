@@ -5,8 +5,9 @@ using Drcm.StateMachine.State;
 
 namespace Drcm.Simulation.Cluster;
 
-/// <summary>Checks that a decision changes only what its cause names: the slot that an operator moves, that has failed, or whose node stands by, and the slots that belong
-/// together with it by the configuration (<see cref="BelongTogether"/>).</summary>
+/// <summary>Checks that a decision changes only what its cause names: the slot that an operator moves, that has failed,
+/// or whose node stands by, and the slots that belong together with it by the configuration
+/// (<see cref="BelongTogether"/>).</summary>
 internal sealed class NamedByCause
 {
     private readonly ClusterState _before;
@@ -19,7 +20,8 @@ internal sealed class NamedByCause
         (_before, _after, _together, _isHindered) = (before, after, BelongTogether.Of(after.Definition!), isHindered);
 
     /// <param name="events">Of one entry of the log, which led from one state to the other.</param>
-    /// <param name="isHindered">Whether a node should not run a resource for a reason that only its reports show, not the log.</param>
+    /// <param name="isHindered">Whether a node should not run a resource for a reason that only its reports show, not
+    /// the log.</param>
     /// <returns>The violation; null: there is none.</returns>
     public static string? Check(
         ClusterState before,
@@ -46,7 +48,8 @@ internal sealed class NamedByCause
                 return $"{e.Slot} is stopped because of {cause.Code}, which does not concern it: {entry.Reason}";
             case SlotAssigned e
                 when e.Node != e.Slot.Home && !_together.All(e.Slot).Any(s => KeepsFromHome(s, e.Slot.Home, e.Node)):
-                return $"{e.Slot} is given to {e.Node}, and nothing that belongs to it prevents its home: {entry.Reason}";
+                return $"{e.Slot} is given to {e.Node}, and nothing that belongs to it prevents its home: "
+                    + $"{entry.Reason}";
             case SlotAssigned e:
                 _given.Add(e.Slot);
                 return null;

@@ -5,8 +5,8 @@ using Drcm.StateMachine.State;
 
 namespace Drcm.Simulation.Cluster;
 
-/// <summary>Checks <c>needs</c> in the log: no resource is assigned before everything that it needs has started, and none that runs is revoked before the resources that
-/// need it.</summary>
+/// <summary>Checks <c>needs</c> in the log: no resource is assigned before everything that it needs has started, and
+/// none that runs is revoked before the resources that need it.</summary>
 internal static class NeededFirst
 {
     /// <returns>The violation; null: there is none.</returns>

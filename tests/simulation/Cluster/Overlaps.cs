@@ -4,8 +4,9 @@ using Drcm.StateMachine.State;
 
 namespace Drcm.Simulation.Cluster;
 
-/// <summary>Checks that exclusive resources are active on one host at most. This holds for the thing itself, and for its nickname, which may have named another thing before.
-/// Some overlaps are documented as not preventable. They are listed by reason, and are violations only if they last longer than documented.</summary>
+/// <summary>Checks that exclusive resources are active on one host at most. This holds for the thing itself, and for
+/// its nickname, which may have named another thing before. Some overlaps are documented as not preventable. They are
+/// listed by reason, and are violations only if they last longer than documented.</summary>
 internal sealed class Overlaps(World world)
 {
     private readonly SortedDictionary<string, TimeSpan> _open = new(StringComparer.Ordinal);
@@ -40,7 +41,8 @@ internal sealed class Overlaps(World world)
             CheckGroup(group, hosts);
     }
 
-    /// <summary>All exclusive members of a group must be active on one host. After a change of the configuration, they may need some time for that.</summary>
+    /// <summary>All exclusive members of a group must be active on one host. After a change of the configuration, they
+    /// may need some time for that.</summary>
     private void CheckGroup(GroupDefinition group, WorldHost[] hosts)
     {
         if (
@@ -80,7 +82,8 @@ internal sealed class Overlaps(World world)
         if (excuse is null)
         {
             world.Fail(
-                $"{key} is active on {string.Join(" and ", hosts.Where(h => ActiveOn(h, key) is not null).Select(h => h.Id))}"
+                $"{key} is active on "
+                    + $"{string.Join(" and ", hosts.Where(h => ActiveOn(h, key) is not null).Select(h => h.Id))}"
             );
             return;
         }

@@ -3,19 +3,23 @@ using Drcm.StateMachine.Configuration.Model;
 
 namespace Drcm.Simulation.Cluster;
 
-/// <summary>A random cluster of a given size: voters, a learner or a witness; resources of all kinds with their homes and backups.</summary>
+/// <summary>A random cluster of a given size: voters, a learner or a witness; resources of all kinds with their homes
+/// and backups.</summary>
 internal static class RandomCluster
 {
     /// <summary>Enough slots for every case to occur, few enough for thousands of runs.</summary>
     private const int SlotsMax = 12;
 
-    /// <summary>Percentage of clusters in which one node has several groups and single resources (<see cref="SideBySide"/>).</summary>
+    /// <summary>Percentage of clusters in which one node has several groups and single resources
+    /// (<see cref="SideBySide"/>).</summary>
     private const int CrowdedShare = 35;
 
-    /// <summary>Keep-alive interval in milliseconds, and how many intervals make D. The default costs the most time, so most runs use fewer keep-alives.</summary>
+    /// <summary>Keep-alive interval in milliseconds, and how many intervals make D. The default costs the most time, so
+    /// most runs use fewer keep-alives.</summary>
     private static readonly (int Interval, int Count)[] Timings = [(100, 15), (300, 5), (250, 6), (250, 4), (375, 4)];
 
-    /// <summary>How a host ends that still runs something exclusive. With "off", most nodes have a fence agent, which switches them off or resets them.</summary>
+    /// <summary>How a host ends that still runs something exclusive. With "off", most nodes have a fence agent, which
+    /// switches them off or resets them.</summary>
     private static readonly string[] SelfFences = ["watchdog", "watchdog", "sysrq", "off", "off"];
 
     private static readonly string[] Fences =
@@ -26,7 +30,8 @@ internal static class RandomCluster
         "fence = fence_test, delay=2\n",
     ];
 
-    /// <summary>Rows of the kinds that occur, in the order of <see cref="ResourceKind"/>. Another kind would change what each seed stands for.</summary>
+    /// <summary>Rows of the kinds that occur, in the order of <see cref="ResourceKind"/>. Another kind would change
+    /// what each seed stands for.</summary>
     private static readonly Func<string, int, string>[] Rows =
     [
         (name, number) => $"{name}, 10.0.1.{1 + number}, 24, eth0, /x/ip.sh",
@@ -91,7 +96,8 @@ internal static class RandomCluster
         }
         var (interval, count) = Timings[random.Below(Timings.Length)];
         var text = new StringBuilder(
-            $"[CM_SERVER]\nudpport = 53897\ntcpport = 53897\ninitdead = 3\nself_fence = {selfFence}\nkeep_alive_interval_ms = {interval}\ndead_node_count = {count}\n"
+            $"[CM_SERVER]\nudpport = 53897\ntcpport = 53897\ninitdead = 3\nself_fence = {selfFence}\n"
+                + $"keep_alive_interval_ms = {interval}\ndead_node_count = {count}\n"
         );
         foreach (var (kind, list) in rows)
             text.Append($"[{KindLayout.Of(kind).Section}]\n{string.Join('\n', list)}\n");
@@ -104,7 +110,8 @@ internal static class RandomCluster
             : cluster;
     }
 
-    /// <summary>Random numbers for a feature that was added later. Each has numbers of its own, so that clusters without it stay as they were.</summary>
+    /// <summary>Random numbers for a feature that was added later. Each has numbers of its own, so that clusters
+    /// without it stay as they were.</summary>
     private static SplitMix64 RandomFor(List<(ResourceKind Kind, string Name, int Home)> homes, int feature) =>
         new((ulong)(string.Join(' ', homes).Sum(c => (long)c * c) + feature));
 
@@ -154,7 +161,9 @@ internal static class RandomCluster
             var other = names[random.Below(i)];
             // Resources on the same file system must share a node, so only addresses, which use none, may get "apart".
             rows.Append(
-                $"{names[i]}, {(other.StartsWith("ip:", StringComparison.Ordinal) && random.Below(2) > 0 ? "apart" : "needs")}={other}\n"
+                $"{names[i]}, "
+                    + $"{(other.StartsWith("ip:", StringComparison.Ordinal) && random.Below(2) > 0 ? "apart" : "needs")}"
+                    + $"={other}\n"
             );
         }
         return rows.ToString();

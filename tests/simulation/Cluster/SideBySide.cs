@@ -3,7 +3,8 @@ using Drcm.StateMachine.Configuration.Model;
 
 namespace Drcm.Simulation.Cluster;
 
-/// <summary>Several groups with a disk each, and single resources, all with one home node and the same backups. Only their rows say what belongs together.</summary>
+/// <summary>Several groups with a disk each, and single resources, all with one home node and the same backups. Only
+/// their rows say what belongs together.</summary>
 internal sealed class SideBySide
 {
     private readonly SortedDictionary<ResourceKind, string> _rows = [];
@@ -39,7 +40,8 @@ internal sealed class SideBySide
         _groupNames += $",side{number}";
     }
 
-    /// <summary>A single disk whose user is known by its <c>with</c> or by a path. The service beside them must say that it uses no disk.</summary>
+    /// <summary>A single disk whose user is known by its <c>with</c> or by a path. The service beside them must say
+    /// that it uses no disk.</summary>
     private void AddDiskWithUser(SplitMix64 random)
     {
         AddDisk("own");
@@ -104,7 +106,8 @@ internal sealed class SideBySide
         foreach (var node in cluster.Nodes)
         {
             text.Append(
-                $"[CM_NODE]\nnodename = {node.Id}\nhostname = {node.Hostname}\nkeep_alive_ip = {node.KeepAliveAddresses[0]}\n"
+                $"[CM_NODE]\nnodename = {node.Id}\nhostname = {node.Hostname}\n"
+                    + $"keep_alive_ip = {node.KeepAliveAddresses[0]}\n"
             );
             if (node.IsWitness)
                 text.Append("witness = 1\n");

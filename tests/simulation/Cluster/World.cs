@@ -13,14 +13,16 @@ using Drcm.StateMachine.State;
 
 namespace Drcm.Simulation.Cluster;
 
-/// <summary>A whole cluster under one seed and virtual time. Node cores and guards are real; network, log, disks, processes and kernels are simulated.
-/// The log is assumed correct: one committed sequence, of which each node has applied a prefix.</summary>
+/// <summary>A whole cluster under one seed and virtual time. Node cores and guards are real; network, log, disks,
+/// processes and kernels are simulated. The log is assumed correct: one committed sequence, of which each node has
+/// applied a prefix.</summary>
 internal sealed class World
 {
     /// <summary>Step of the virtual time, short compared with S.</summary>
     public static readonly TimeSpan Step = TimeSpan.FromMilliseconds(5);
 
-    /// <summary>How long a node remembers its own trouble. A real daemon remembers it longer, which would only make runs longer.</summary>
+    /// <summary>How long a node remembers its own trouble. A real daemon remembers it longer, which would only make
+    /// runs longer.</summary>
     public static readonly TimeSpan TroubleMemory = TimeSpan.FromSeconds(2);
 
     private const int StoryLines = 160;
@@ -36,7 +38,8 @@ internal sealed class World
     private bool _isHealed;
 
     /// <param name="level">Feature level of the release that every host begins with.</param>
-    /// <exception cref="ArgumentException">That release does not know a feature of the configuration, so no cluster could begin with both.</exception>
+    /// <exception cref="ArgumentException">That release does not know a feature of the configuration, so no cluster
+    /// could begin with both.</exception>
     public World(ulong seed, ClusterDefinition definition, WorldRules rules, int level = FeatureLevel.Newest)
     {
         if (
@@ -95,7 +98,8 @@ internal sealed class World
     /// <summary>The cluster has two nodes that may continue alone.</summary>
     public bool IsPair => !Definition.ArbitrationAddresses.IsEmpty || Definition.IsFenced;
 
-    /// <summary>The keep-alives of a pair use only a cable between the two nodes. The gateway is on another network.</summary>
+    /// <summary>The keep-alives of a pair use only a cable between the two nodes. The gateway is on another
+    /// network.</summary>
     public bool HasOnlyCable =>
         IsPair
         && Definition.Nodes.All(n =>
@@ -130,7 +134,8 @@ internal sealed class World
 
     public TimeSpan Now { get; private set; }
 
-    /// <summary>Delay after a commit until the leader informs the other nodes. Zero: they read the entry soon, with or without a leader.</summary>
+    /// <summary>Delay after a commit until the leader informs the other nodes. Zero: they read the entry soon, with or
+    /// without a leader.</summary>
     public TimeSpan Heartbeat { get; set; }
 
     /// <summary>First violation seen; empty: none.</summary>
@@ -220,7 +225,8 @@ internal sealed class World
         return condition();
     }
 
-    /// <summary>Every slot that a node can run is started on such a node, at home if its home can run it. The others are free.</summary>
+    /// <summary>Every slot that a node can run is started on such a node, at home if its home can run it. The others
+    /// are free.</summary>
     public bool IsSettled()
     {
         if (Truth.Definition is not { } definition)
@@ -260,7 +266,8 @@ internal sealed class World
 
     public WorldLog LogOf(Generation generation) => _logs.First(l => l.Generation == generation);
 
-    /// <summary>Begins a generation. T6: a node whose daemon started after a newer generation had begun must not ignore that generation.</summary>
+    /// <summary>Begins a generation. T6: a node whose daemon started after a newer generation had begun must not ignore
+    /// that generation.</summary>
     public WorldLog Begin(WorldHost owner, Generation generation, Func<ClusterState, ClusterState> first)
     {
         var before = HasData && LosesMajority ? owner.StateOnDisk : owner.Log.State;

@@ -12,7 +12,8 @@ internal static class WorldCluster
     /// <summary>Prefix of the addresses on a cable between two nodes.</summary>
     public const string Cable = "10.9.0.";
 
-    /// <summary>Every node has a floating address, a crontab, an exclusive application and a plain service of its own; all others back them up.</summary>
+    /// <summary>Every node has a floating address, a crontab, an exclusive application and a plain service of its own;
+    /// all others back them up.</summary>
     public static ClusterDefinition Of(int nodes)
     {
         var text = new StringBuilder(
@@ -32,10 +33,12 @@ internal static class WorldCluster
         for (var n = 1; n <= nodes; n++)
         {
             text.Append(
-                $"[CM_NODE]\nnodename = n{n}\nhostname = h{n}\nkeep_alive_ip = 10.0.0.{n}\nkeep_services = 1\nkeep_applications = 1\n"
+                $"[CM_NODE]\nnodename = n{n}\nhostname = h{n}\nkeep_alive_ip = 10.0.0.{n}\nkeep_services = 1\n"
+                    + "keep_applications = 1\n"
             );
             text.Append(
-                $"node_floating_ip_addrs = ip{n}\nnode_crontabs = cron{n}\nnode_applications = app{n}\nnode_services = web\n"
+                $"node_floating_ip_addrs = ip{n}\nnode_crontabs = cron{n}\nnode_applications = app{n}\n"
+                    + "node_services = web\n"
             );
             text.Append($"node_backup_floating_ip_addrs = {Others(nodes, n, "ip{0}")}\n");
             text.Append($"node_backup_crontabs = {Others(nodes, n, "cron{0}")}\n");
@@ -44,7 +47,8 @@ internal static class WorldCluster
         return Read(text.ToString());
     }
 
-    /// <summary>The same cluster with fence agents in place of a watchdog. They free resources whose release may take time.</summary>
+    /// <summary>The same cluster with fence agents in place of a watchdog. They free resources whose release may take
+    /// time.</summary>
     public static ClusterDefinition Fenced(int nodes) =>
         Read(CanonicalText.Render(WithAgents(Of(nodes) with { SelfFence = SelfFence.Off })));
 
@@ -88,7 +92,8 @@ internal static class WorldCluster
     /// <summary>The last node is a witness.</summary>
     public static ClusterDefinition Witnessed(int nodes) =>
         Read(
-            $"{CanonicalText.Render(Of(nodes - 1))}\n[CM_NODE]\nnodename = n{nodes}\nhostname = h{nodes}\nkeep_alive_ip = 10.0.0.{nodes}\nwitness = 1\n"
+            $"{CanonicalText.Render(Of(nodes - 1))}\n[CM_NODE]\nnodename = n{nodes}\nhostname = h{nodes}\n"
+                + $"keep_alive_ip = 10.0.0.{nodes}\nwitness = 1\n"
         );
 
     public static ClusterDefinition WithoutWitness(ClusterDefinition definition) =>

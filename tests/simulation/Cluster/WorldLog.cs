@@ -10,8 +10,8 @@ using Drcm.StateMachine.State;
 
 namespace Drcm.Simulation.Cluster;
 
-/// <summary>Model of the log's contract: there is one leader at a time, which a majority reaches; an append takes effect only on the version that it expects, and its answer
-/// may get lost; readers lag.</summary>
+/// <summary>Model of the log's contract: there is one leader at a time, which a majority reaches; an append takes
+/// effect only on the version that it expects, and its answer may get lost; readers lag.</summary>
 internal sealed class WorldLog
 {
     private readonly World _world;
@@ -49,7 +49,8 @@ internal sealed class WorldLog
 
     public TimeSpan OpenedAt { get; }
 
-    /// <summary>The state that the generation begins with; null: this is the first generation, which begins with nothing.</summary>
+    /// <summary>The state that the generation begins with; null: this is the first generation, which begins with
+    /// nothing.</summary>
     public ClusterState? Base { get; }
 
     public ClusterState State { get; private set; } = ClusterState.Empty;
@@ -71,7 +72,8 @@ internal sealed class WorldLog
 
     public (LogIndex Index, EventBatch Batch) this[int place] => _entries[place];
 
-    /// <summary>The state that a snapshot of the first <paramref name="count"/> entries restores, with the real codec.</summary>
+    /// <summary>The state that a snapshot of the first <paramref name="count"/> entries restores, with the real
+    /// codec.</summary>
     public ClusterState Restored(int count) => StateSnapshot.Decode(StateSnapshot.Encode(_states[count - 1]));
 
     public ClusterState StateAt(int count) => _states[count - 1];
@@ -92,7 +94,8 @@ internal sealed class WorldLog
             )
         );
 
-    /// <summary>Whether the node knows that the entry is committed. The leader knows this at once, the others a heartbeat later.</summary>
+    /// <summary>Whether the node knows that the entry is committed. The leader knows this at once, the others a
+    /// heartbeat later.</summary>
     public bool IsTold(NodeId node, int place) =>
         node == _leader
         || _world.Heartbeat == TimeSpan.Zero
@@ -190,7 +193,8 @@ internal sealed class WorldLog
     private bool AreLinked(WorldHost one, WorldHost other) =>
         one.Key == other.Key && !_world.Network.IsCut(one.Id, other.Id) && !_world.Network.IsCut(other.Id, one.Id);
 
-    /// <summary>A host is a member only with the spool with which it was added: a wiped spool has lost its vote.</summary>
+    /// <summary>A host is a member only with the spool with which it was added: a wiped spool has lost its
+    /// vote.</summary>
     public bool IsMember(WorldHost host) =>
         Has(host) && _members.TryGetValue(host.Id, out var identity) && identity == host.Identity;
 
@@ -304,7 +308,8 @@ internal sealed class WorldLog
             _world.Fail(wrong);
     }
 
-    /// <summary>The group of a database goes where the newest rows are, which the log does not show. The check knows no disks.</summary>
+    /// <summary>The group of a database goes where the newest rows are, which the log does not show. The check knows no
+    /// disks.</summary>
     private string? CheckCauses(ClusterState before, EventBatch batch) =>
         !_world.HasData
             ? NamedByCause.Check(before, State, batch.Events, (node, resource) =>

@@ -3,7 +3,8 @@ using Drcm.StateMachine.Leases.KeepAlive;
 
 namespace Drcm.Simulation.Cluster;
 
-/// <summary>Datagrams between the hosts. Each direction can be cut separately. Datagrams may be lost, duplicated, late or out of order.</summary>
+/// <summary>Datagrams between the hosts. Each direction can be cut separately. Datagrams may be lost, duplicated, late
+/// or out of order.</summary>
 internal sealed class WorldNetwork(World world)
 {
     private readonly Dictionary<(NodeId From, NodeId To), TimeSpan> _cuts = [];
@@ -28,7 +29,8 @@ internal sealed class WorldNetwork(World world)
             _wire.Enqueue((word.To, word, world.Hosts[from].Key), (world.Now, _order++));
     }
 
-    /// <param name="key">Number of the auth key with which the message is signed; null: the sender's current key.</param>
+    /// <param name="key">Number of the auth key with which the message is signed; null: the sender's current
+    /// key.</param>
     public void Send(NodeId from, NodeId to, Message message, int? key = null)
     {
         if (message is AnswerMessage { Kind: AnswerKind.Released } said)
@@ -48,8 +50,9 @@ internal sealed class WorldNetwork(World world)
         }
     }
 
-    /// <summary>The nodes of a pair have two connections: the cable between them, to which cuts apply, and the service network with the gateway. Keep-alives and the log use the
-    /// service network only if <c>keep_alive_ip</c> has an address there.</summary>
+    /// <summary>The nodes of a pair have two connections: the cable between them, to which cuts apply, and the service
+    /// network with the gateway. Keep-alives and the log use the service network only if <c>keep_alive_ip</c> has an
+    /// address there.</summary>
     public bool IsCut(NodeId from, NodeId to) =>
         IsCableCut(from, to) && !(world.IsPair && !world.HasOnlyCable && HasServiceOut(from) && HasServiceIn(to));
 
@@ -61,8 +64,8 @@ internal sealed class WorldNetwork(World world)
     public bool ReachesByCable(NodeId node, NodeId other) =>
         Answers(other) && !IsCableCut(node, other) && !IsCableCut(other, node) && Passes() && Passes();
 
-    /// <summary>Whether a probe of the other node over the service network is answered. A host answers there for all of its addresses, unless its kernel is configured not
-    /// to.</summary>
+    /// <summary>Whether a probe of the other node over the service network is answered. A host answers there for all of
+    /// its addresses, unless its kernel is configured not to.</summary>
     public bool ReachesByService(NodeId node, NodeId other) =>
         Answers(other)
         && (world.Rules.AnswersForCable || !world.HasOnlyCable)
@@ -73,7 +76,8 @@ internal sealed class WorldNetwork(World world)
         && Passes()
         && Passes();
 
-    /// <summary>Asks a host, which answers only if it runs the DataReel Cluster Manager. Uses no random numbers, so that runs of other clusters stay as they were.</summary>
+    /// <summary>Asks a host, which answers only if it runs the DataReel Cluster Manager. Uses no random numbers, so
+    /// that runs of other clusters stay as they were.</summary>
     public void AskOriginal(NodeId from, NodeId to)
     {
         if (

@@ -27,13 +27,16 @@ internal sealed record WorldRules
     /// <summary>Null: what the nodes say is not compared with the world.</summary>
     public StatementRules? Statements { get; init; }
 
-    /// <summary>Returns the state of a node that has read a snapshot, from its state before and the state in the log. Only broken variants change the latter.</summary>
+    /// <summary>Returns the state of a node that has read a snapshot, from its state before and the state in the log.
+    /// Only broken variants change the latter.</summary>
     public Func<ClusterState, ClusterState, ClusterState> Snapshot { get; init; } = (_, restored) => restored;
 
-    /// <summary>Returns the first state of a generation, from the state before and the one that the node has made. Only broken variants change the latter.</summary>
+    /// <summary>Returns the first state of a generation, from the state before and the one that the node has made. Only
+    /// broken variants change the latter.</summary>
     public Func<ClusterState, ClusterState, ClusterState> FirstState { get; init; } = (_, first) => first;
 
-    /// <summary>Rule 9 of a replicated database. Off: a timeline also counts if somebody has begun it by hand.</summary>
+    /// <summary>Rule 9 of a replicated database. Off: a timeline also counts if somebody has begun it by
+    /// hand.</summary>
     public bool ChecksOrigin { get; init; } = true;
 
     /// <summary>A host that a recovery has left behind stops its database. Off: only what needs a lease.</summary>
@@ -51,10 +54,12 @@ internal sealed record WorldRules
     /// <summary>Rule 8 of databases. Off: an accepted loss begins no generation.</summary>
     public bool RenewsGenerationAfterLoss { get; init; } = true;
 
-    /// <summary>Rule 8 of databases. Off: a node that has learned of a newer history goes on deciding in its own.</summary>
+    /// <summary>Rule 8 of databases. Off: a node that has learned of a newer history goes on deciding in its
+    /// own.</summary>
     public bool DecidesNothingAfterSteppingDown { get; init; } = true;
 
-    /// <summary>O26. Returns whether a node sends a report about a DRBD resource. Only broken variants leave one out.</summary>
+    /// <summary>O26. Returns whether a node sends a report about a DRBD resource. Only broken variants leave one
+    /// out.</summary>
     public Func<NodeId, ReportDisk, bool> TellsOfDisk { get; init; } = (_, _) => true;
 
     /// <summary>O26. Off: if DRBD is busy, the former look counts again.</summary>
@@ -81,13 +86,15 @@ internal sealed record WorldRules
     /// <summary>O19. Off: fence agents report success and do nothing.</summary>
     public bool AgentsAreTrue { get; init; } = true;
 
-    /// <summary>T1. A host answers probes on the service network for its address on the cable as well. Off: it does not (arp_ignore = 1), or no probe is sent there.</summary>
+    /// <summary>T1. A host answers probes on the service network for its address on the cable as well. Off: it does not
+    /// (arp_ignore = 1), or no probe is sent there.</summary>
     public bool AnswersForCable { get; init; } = true;
 
     /// <summary>T4. Off: a guard reports that its daemon is dead and holds nothing, whatever the daemon does.</summary>
     public bool GuardSpeaksForTheDeadAlone { get; init; } = true;
 
-    /// <summary>Unfinished actions on a resource end before the next one begins. Off: they run at the same time.</summary>
+    /// <summary>Unfinished actions on a resource end before the next one begins. Off: they run at the same
+    /// time.</summary>
     public bool EndsUnfinished { get; init; } = true;
 
     /// <summary>Time is the host's monotonic clock. Off: its wall clock, which somebody may set.</summary>

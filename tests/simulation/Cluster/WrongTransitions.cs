@@ -13,7 +13,8 @@ namespace Drcm.Simulation.Cluster;
 /// <summary>Changes of the state that ignore one rule, on every node alike.</summary>
 internal static class WrongTransitions
 {
-    /// <summary>Broken O19: the death of a node frees all of its resources at once, even those that need time to be released.</summary>
+    /// <summary>Broken O19: the death of a node frees all of its resources at once, even those that need time to be
+    /// released.</summary>
     public static DecisionRules FreesAtDeath { get; } =
         DecisionRules.All with
         {
@@ -48,7 +49,8 @@ internal static class WrongTransitions
     public static DecisionRules ForgetNeeds { get; } =
         new() { Decide = (state, command) => Decider.Decide(Unneeded(state), command) };
 
-    /// <summary>Broken: a service counts as a user of every exclusive disk with the same nodes, which ties the groups of these disks together.</summary>
+    /// <summary>Broken: a service counts as a user of every exclusive disk with the same nodes, which ties the groups
+    /// of these disks together.</summary>
     public static DecisionRules TieNeighbours { get; } =
         new() { Decide = (state, command) => Decider.Decide(Tied(state), command) };
 
@@ -123,7 +125,8 @@ internal static class WrongTransitions
             }
             : state;
 
-    /// <summary>Broken O14: a resource that leaves the configuration is forgotten at once, even if it still runs.</summary>
+    /// <summary>Broken O14: a resource that leaves the configuration is forgotten at once, even if it still
+    /// runs.</summary>
     public static DecisionRules RemovesAtOnce { get; } =
         DecisionRules.All with
         {

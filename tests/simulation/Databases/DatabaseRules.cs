@@ -60,7 +60,8 @@ internal sealed record DatabaseRules
     /// <summary>Rule 7: S and the list name copies of the data, not nodes.</summary>
     public bool Copies { get; init; } = true;
 
-    /// <summary>Rule 7: a copy counts once, although the primary has not noticed yet that its former connection is broken.</summary>
+    /// <summary>Rule 7: a copy counts once, although the primary has not noticed yet that its former connection is
+    /// broken.</summary>
     public bool Slots { get; init; } = true;
 
     /// <summary>Rule 7: after an operator has given up rows, copies of the former history are replaced.</summary>
@@ -79,10 +80,12 @@ internal sealed record DatabaseRules
     /// before.</summary>
     public bool Watch { get; init; } = true;
 
-    /// <summary>Rule 8: … and otherwise, nobody is promoted before both have answered, whichever history counts when they meet.</summary>
+    /// <summary>Rule 8: … and otherwise, nobody is promoted before both have answered, whichever history counts when
+    /// they meet.</summary>
     public bool Doubt { get; init; } = true;
 
-    /// <summary>A replica whose WAL has left the history does not connect under its name, and no promotion names it.</summary>
+    /// <summary>A replica whose WAL has left the history does not connect under its name, and no promotion names
+    /// it.</summary>
     public bool Lineage { get; init; } = true;
 
     /// <summary>Rule 2: with <c>sync=always</c>, a database begins with a list that lets no commit end.</summary>

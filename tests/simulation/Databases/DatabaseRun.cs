@@ -2,8 +2,8 @@ using Drcm.StateMachine;
 
 namespace Drcm.Simulation.Databases;
 
-/// <summary>One seed: random steps, each with a weight of its own that changes now and then. So a node may be frozen, cut off or slow for
-/// a while. Then all faults end, and a primary has to acknowledge rows.</summary>
+/// <summary>One seed: random steps, each with a weight of its own that changes now and then. So a node may be frozen,
+/// cut off or slow for a while. Then all faults end, and a primary has to acknowledge rows.</summary>
 internal sealed class DatabaseRun
 {
     /// <summary>From this seed on, some have a remote copy, restores or upgrades. Those before keep their meaning.

@@ -5,15 +5,16 @@ using Drcm.StateMachine.Replicas.Databases.Takeovers;
 
 namespace Drcm.Simulation.Databases;
 
-/// <summary>A database on several nodes, its clients, and the log. Steps come in a random order, so messages, flushes and decisions may
-/// take any time.</summary>
+/// <summary>A database on several nodes, its clients, and the log. Steps come in a random order, so messages, flushes
+/// and decisions may take any time.</summary>
 internal sealed class DatabaseWorld
 {
     private const int StoryLines = 60;
 
     private readonly Queue<string> _story = [];
 
-    /// <summary>Promotions before the newest one that has lost rows on purpose. Its history may repeat their timelines.</summary>
+    /// <summary>Promotions before the newest one that has lost rows on purpose. Its history may repeat their
+    /// timelines.</summary>
     private int _givenUp;
 
     /// <summary>The newest accepted loss that clients have seen.</summary>

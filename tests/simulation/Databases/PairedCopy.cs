@@ -4,7 +4,8 @@ using Drcm.StateMachine.Replicas.Databases;
 
 namespace Drcm.Simulation.Databases;
 
-/// <summary>One of two nodes without a witness, with its copy and its log. It does at once what its log demands.</summary>
+/// <summary>One of two nodes without a witness, with its copy and its log. It does at once what its log
+/// demands.</summary>
 internal sealed class PairedCopy(int number, DatabaseRules rules)
 {
     private LogIndex _used;

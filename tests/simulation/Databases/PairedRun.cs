@@ -5,8 +5,8 @@ using Drcm.StateMachine.Replicas.Databases.Takeovers;
 
 namespace Drcm.Simulation.Databases;
 
-/// <summary>A database on two nodes without a witness, whose link and hosts fail at random. While the nodes cannot reach each other, the
-/// router answers one of them at a time.</summary>
+/// <summary>A database on two nodes without a witness, whose link and hosts fail at random. While the nodes cannot
+/// reach each other, the router answers one of them at a time.</summary>
 internal sealed class PairedRun
 {
     private const int Steps = 300;

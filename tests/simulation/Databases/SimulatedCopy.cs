@@ -65,7 +65,8 @@ internal sealed class SimulatedCopy(DatabaseWorld world, int number)
         _applied = world.Log.Newest;
     }
 
-    /// <summary>Somebody restores an old backup. drcmd notices that WAL is missing, and gives the copy another name.</summary>
+    /// <summary>Somebody restores an old backup. drcmd notices that WAL is missing, and gives the copy another
+    /// name.</summary>
     public void Restore()
     {
         if (Role is ReplicaRole.Primary or ReplicaRole.Promoting)

@@ -193,8 +193,8 @@ internal sealed class SimulatedLeader(DatabaseWorld world, int needed, bool isAl
         return true;
     }
 
-    /// <summary>The promotion with the true end of the WAL. A leader that does not compare WAL with the history names all known
-    /// copies.</summary>
+    /// <summary>The promotion with the true end of the WAL. A leader that does not compare WAL with the history names
+    /// all known copies.</summary>
     private DatabasePromoted Promotion(DatabasePromoted e, DatabaseState database, DatabaseView view)
     {
         e = e with { From = view.Of(e.Node)!.End };

@@ -68,8 +68,8 @@ internal sealed class SimulatedServer(SplitMix64 random, Timelines timelines)
 
     public void Flush() => (Wal, Tail) = (Wal + Tail, "");
 
-    /// <summary>The next record arrives, and the replica reports what it has flushed. PostgreSQL does that even if its WAL has left the
-    /// history of the primary.</summary>
+    /// <summary>The next record arrives, and the replica reports what it has flushed. PostgreSQL does that even if its
+    /// WAL has left the history of the primary.</summary>
     /// <param name="copy">Its <c>application_name</c>.</param>
     public void Receive(string copy)
     {

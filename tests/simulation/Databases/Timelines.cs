@@ -2,7 +2,8 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.Simulation.Databases;
 
-/// <summary>The timeline of each promotion. WAL is a text with one character for each record: the promotion that wrote it.</summary>
+/// <summary>The timeline of each promotion. WAL is a text with one character for each record: the promotion that wrote
+/// it.</summary>
 internal sealed class Timelines
 {
     /// <summary>The data that all copies begin with.</summary>
@@ -17,7 +18,8 @@ internal sealed class Timelines
 
     public int Of(string wal) => Of(wal[^1]);
 
-    /// <summary>The first record of a new timeline. PostgreSQL gives it the number after the one that it has followed.</summary>
+    /// <summary>The first record of a new timeline. PostgreSQL gives it the number after the one that it has
+    /// followed.</summary>
     public char Begin(string wal)
     {
         _promoted.Add(Of(wal) + 1);

@@ -5,7 +5,8 @@ internal static class DiskBreaks
 {
     private const ulong SeedsMax = 5_000;
 
-    /// <summary>The first seed that is known to lose a write without the index. That is rare, so the search begins there.</summary>
+    /// <summary>The first seed that is known to lose a write without the index. That is rare, so the search begins
+    /// there.</summary>
     private const ulong SeedOfIndex = 1091;
 
     public static SortedDictionary<string, DiskRules> All { get; } =

@@ -1,6 +1,7 @@
 namespace Drcm.Simulation.Disks;
 
-/// <summary>The parts of the protocol of docs/drbd.md. Each is off in one broken variant, which must lose a write.</summary>
+/// <summary>The parts of the protocol of docs/drbd.md. Each is off in one broken variant, which must lose a
+/// write.</summary>
 internal sealed record DiskRules
 {
     public static DiskRules All { get; } = new();

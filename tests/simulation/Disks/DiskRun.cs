@@ -1,6 +1,7 @@
 namespace Drcm.Simulation.Disks;
 
-/// <summary>One seed: random steps, each with a weight of its own that changes now and then. Then all faults end, and a host has to write.</summary>
+/// <summary>One seed: random steps, each with a weight of its own that changes now and then. Then all faults end, and a
+/// host has to write.</summary>
 internal sealed class DiskRun
 {
     private const int Steps = 3000;

@@ -2,9 +2,11 @@ using Drcm.StateMachine.Replicas.Drbd;
 
 namespace Drcm.Simulation.Disks;
 
-/// <summary>One copy of a resource, and what the DRBD of its host does with it (<c>fencing resource-and-stonith</c>, protocol C). The caller decides when.</summary>
+/// <summary>One copy of a resource, and what the DRBD of its host does with it (<c>fencing resource-and-stonith</c>,
+/// protocol C). The caller decides when.</summary>
 /// <param name="hasLink">Whether packets pass between the hosts.</param>
-/// <param name="marksCopies">False: DRBD forgets an interrupted resynchronisation, so only the log protects that copy.</param>
+/// <param name="marksCopies">False: DRBD forgets an interrupted resynchronisation, so only the log protects that
+/// copy.</param>
 internal sealed class DrbdKernel(Func<bool> hasLink, bool marksCopies)
 {
     public const string Outdated = "Outdated";
@@ -69,7 +71,8 @@ internal sealed class DrbdKernel(Func<bool> hasLink, bool marksCopies)
     /// <summary>Writes wait for the peer or for the handler, and so does an unmount.</summary>
     public bool IsBlocked => IsConnected ? !Reaches : !IsAlone && IsWhole;
 
-    /// <summary>DRBD cannot make the copies equal without losing writes, or without changing the data under a primary.</summary>
+    /// <summary>DRBD cannot make the copies equal without losing writes, or without changing the data under a
+    /// primary.</summary>
     private bool IsInConflict => (IsPrimary && Peer.IsPrimary) || Refuses || Peer.Refuses;
 
     private bool Refuses =>
@@ -131,7 +134,8 @@ internal sealed class DrbdKernel(Func<bool> hasLink, bool marksCopies)
         Disconnect();
     }
 
-    /// <summary><c>drbdadm down</c> on a secondary. DRBD marks the copy itself, and the primary continues without its handler.</summary>
+    /// <summary><c>drbdadm down</c> on a secondary. DRBD marks the copy itself, and the primary continues without its
+    /// handler.</summary>
     /// <returns>False: DRBD refuses.</returns>
     public bool Stop()
     {

@@ -4,8 +4,8 @@ using Drcm.StateMachine.State;
 
 namespace Drcm.Simulation.Disks;
 
-/// <summary>A disk on two nodes without a witness, whose link and hosts fail at random. While the nodes cannot reach each other, the router answers one of
-/// them at a time.</summary>
+/// <summary>A disk on two nodes without a witness, whose link and hosts fail at random. While the nodes cannot reach
+/// each other, the router answers one of them at a time.</summary>
 internal sealed class PairedDisks
 {
     private const int Steps = 300;

@@ -5,8 +5,8 @@ using Drcm.StateMachine.State;
 
 namespace Drcm.Simulation.Disks;
 
-/// <summary>A host with its copy, the DRBD of its kernel, and the part of drcmd that answers it. It acts late, or never: the lease and the guard do not help
-/// here.</summary>
+/// <summary>A host with its copy, the DRBD of its kernel, and the part of drcmd that answers it. It acts late, or
+/// never: the lease and the guard do not help here.</summary>
 internal sealed class SimulatedDisk(DiskWorld world, int number)
 {
     private int _applied = world.Log.Newest;
@@ -177,7 +177,8 @@ internal sealed class SimulatedDisk(DiskWorld world, int number)
         world.Log.Append(new NodeUp(Node, new Incarnation(_run)));
     }
 
-    /// <summary>DRBD freezes writes without the peer, which the log has to know before it frees the file system.</summary>
+    /// <summary>DRBD freezes writes without the peer, which the log has to know before it frees the file
+    /// system.</summary>
     public void Guard()
     {
         if (Kernel.IsUp && IsOwner)

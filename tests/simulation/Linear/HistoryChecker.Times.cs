@@ -1,7 +1,8 @@
 namespace Drcm.Simulation.Linear;
 
-/// <summary>Checks, for the known order of the appends, that each operation can have taken effect between its start and its end. Each append gets its earliest
-/// possible time. Any other choice only delays later appends, so if the earliest times do not fit, no others do.</summary>
+/// <summary>Checks, for the known order of the appends, that each operation can have taken effect between its start and
+/// its end. Each append gets its earliest possible time. Any other choice only delays later appends, so if the earliest
+/// times do not fit, no others do.</summary>
 internal sealed partial class HistoryChecker
 {
     private void CheckTimes()
@@ -49,8 +50,9 @@ internal sealed partial class HistoryChecker
         }
     }
 
-    /// <summary>An append can be refused with an older version than it expected. Then the refusal was decided before the expected version took effect, or after the
-    /// successor of that version did. If the second case is impossible, the expected version took effect after the start of the refused append.</summary>
+    /// <summary>An append can be refused with an older version than it expected. Then the refusal was decided before
+    /// the expected version took effect, or after the successor of that version did. If the second case is impossible,
+    /// the expected version took effect after the start of the refused append.</summary>
     private bool ForceStale((long Time, Operation? Cause)[] bounds, (long Time, Operation? Cause)[] times)
     {
         var isForced = false;

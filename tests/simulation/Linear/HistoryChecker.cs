@@ -3,9 +3,10 @@ using Drcm.Consensus;
 
 namespace Drcm.Simulation.Linear;
 
-/// <summary>Decides exactly whether a history of appends and reads of whole lists is linearizable, in linear time. Values are unique, so the longest read gives the
-/// only possible order of the appends, and no search is needed. The history must contain a read that began after every acknowledged append had ended. Without it,
-/// a lost append could pass as one that took effect after all reads.</summary>
+/// <summary>Decides exactly whether a history of appends and reads of whole lists is linearizable, in linear time.
+/// Values are unique, so the longest read gives the only possible order of the appends, and no search is needed. The
+/// history must contain a read that began after every acknowledged append had ended. Without it, a lost append could
+/// pass as one that took effect after all reads.</summary>
 internal sealed partial class HistoryChecker
 {
     private const int ViolationsMax = 20;
@@ -70,7 +71,8 @@ internal sealed partial class HistoryChecker
         _order = _reads.MaxBy(r => r.Seen.Length)!.Seen;
     }
 
-    /// <summary>Checks the longest list: indexes rise, each value was proposed and occurs once, and each entry follows the version that its append expected.</summary>
+    /// <summary>Checks the longest list: indexes rise, each value was proposed and occurs once, and each entry follows
+    /// the version that its append expected.</summary>
     private void CheckOrder()
     {
         var seen = new HashSet<long>();

@@ -2,8 +2,8 @@ using Drcm.Consensus;
 
 namespace Drcm.Simulation.Linear;
 
-/// <summary>A client for scripts: appends entries one after the other, each with the first member that accepts it, and prints that member.
-/// Arguments: number of entries, then the members' sockets.</summary>
+/// <summary>A client for scripts: appends entries one after the other, each with the first member that accepts it, and
+/// prints that member. Arguments: number of entries, then the members' sockets.</summary>
 internal static class LinearAsk
 {
     public const string Verb = "linear-ask";

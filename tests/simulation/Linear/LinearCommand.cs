@@ -50,7 +50,8 @@ internal static class LinearCommand
         return await LinearProof.RunAsync(seed, runs, members, TimeSpan.FromSeconds(seconds), breakName, json);
     }
 
-    /// <summary>All broken variants but the disk that ignores flushes: that one shows only at a loss of power, which cannot happen to a process alone.</summary>
+    /// <summary>All broken variants but the disk that ignores flushes: that one shows only at a loss of power, which
+    /// cannot happen to a process alone.</summary>
     private static IEnumerable<string> Names => Breaks.All.Keys.Where(n => n != Breaks.FlushesLie);
 
     private static bool TryRead(string text, out int number) =>

@@ -8,8 +8,9 @@ using Drcm.Simulation.Log;
 
 namespace Drcm.Simulation.Linear;
 
-/// <summary>One member of the log in a process of its own. Clients use a Unix socket, so that faults of the network do not affect their requests.
-/// Arguments: name, directory, socket, break or "none", then NAME=ADDRESS of all members.</summary>
+/// <summary>One member of the log in a process of its own. Clients use a Unix socket, so that faults of the network do
+/// not affect their requests. Arguments: name, directory, socket, break or "none", then NAME=ADDRESS of all
+/// members.</summary>
 internal static class LinearMember
 {
     public const string Verb = "linear-member";
@@ -131,7 +132,8 @@ internal static class LinearMember
         return answer;
     }
 
-    /// <summary>Entries that can be read now, without waiting. After a barrier, these include everything that was committed before it.</summary>
+    /// <summary>Entries that can be read now, without waiting. After a barrier, these include everything that was
+    /// committed before it.</summary>
     /// <returns>IsAnew: a snapshot replaced the entries that the client had read before.</returns>
     private static async Task<(List<Entry> Entries, bool IsAnew)> ListAsync(IReplicatedLog log, long afterIndex)
     {

@@ -67,7 +67,11 @@ internal static class LinearProof
                 ? JsonSerializer.Serialize(summary)
                 : string.Create(
                     CultureInfo.InvariantCulture,
-                    $"linear: {summary.runs} runs of {members} processes, {summary.operations} operations ({summary.reads} reads, appends: {summary.committed} committed, {summary.stale} stale, {summary.rejected} rejected, {summary.unknown} unknown), {faults.Values.Sum()} faults ({string.Join(", ", faults.OrderBy(f => f.Key, StringComparer.Ordinal).Select(f => $"{f.Key} {f.Value}"))}), {summary.violations} violations, {summary.seconds} s"
+                    $"linear: {summary.runs} runs of {members} processes, {summary.operations} operations "
+                        + $"({summary.reads} reads, appends: {summary.committed} committed, {summary.stale} stale, "
+                        + $"{summary.rejected} rejected, {summary.unknown} unknown), {faults.Values.Sum()} faults "
+                        + $"({string.Join(", ", faults.OrderBy(f => f.Key, StringComparer.Ordinal).Select(f => $"{f.Key} {f.Value}"))}"
+                        + $"), {summary.violations} violations, {summary.seconds} s"
                 )
         );
         return summary.violations == 0 ? 0 : 1;
@@ -78,7 +82,8 @@ internal static class LinearProof
         Console.WriteLine(
             string.Create(
                 CultureInfo.InvariantCulture,
-                $"seed {seed}: {run.Recorder.History.Count} operations, {run.Recorder.Faults.Values.Sum()} faults, {run.Violations.Count} violations"
+                $"seed {seed}: {run.Recorder.History.Count} operations, {run.Recorder.Faults.Values.Sum()} faults, "
+                    + $"{run.Violations.Count} violations"
             )
         );
         if (run.Violations.Count > 0)

@@ -2,13 +2,15 @@ using Drcm.TestHosts;
 
 namespace Drcm.Simulation.Linear;
 
-/// <summary>One run: fresh members as processes on hosts of their own, clients, faults, repair, and the check of the history.</summary>
+/// <summary>One run: fresh members as processes on hosts of their own, clients, faults, repair, and the check of the
+/// history.</summary>
 internal sealed class LinearRun(TestNetwork network, int seed, TimeSpan duration, string breakName)
 {
     private const int Clients = 10;
     private const int DiskMegabytes = 64;
 
-    /// <summary>Limit for the first progress after everything is repaired; about forty times the expected time.</summary>
+    /// <summary>Limit for the first progress after everything is repaired; about forty times the expected
+    /// time.</summary>
     private static readonly TimeSpan ProgressMax = TimeSpan.FromSeconds(60);
 
     /// <summary>Time that the last fault and its repair may need after the end of the run.</summary>
@@ -74,7 +76,8 @@ internal sealed class LinearRun(TestNetwork network, int seed, TimeSpan duration
         }
     }
 
-    /// <summary>Waits until an append is acknowledged and every member has it. The checker needs these last reads.</summary>
+    /// <summary>Waits until an append is acknowledged and every member has it. The checker needs these last
+    /// reads.</summary>
     private async Task<bool> ProgressAsync(string when, CancellationToken cancellationToken)
     {
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);

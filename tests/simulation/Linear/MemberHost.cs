@@ -3,14 +3,16 @@ using Drcm.TestHosts;
 
 namespace Drcm.Simulation.Linear;
 
-/// <summary>A host with one member and a small disk of its own, a tmpfs. The disk is kept when the member ends, and lost with the host.</summary>
+/// <summary>A host with one member and a small disk of its own, a tmpfs. The disk is kept when the member ends, and
+/// lost with the host.</summary>
 internal sealed class MemberHost(TestHost host) : IDisposable
 {
     private const int SigKill = 9;
     private const int SigContinue = 18;
     private const int SigStop = 19;
 
-    /// <summary>The nsenter process may have been stopped again just after it was continued, so the signal is repeated.</summary>
+    /// <summary>The nsenter process may have been stopped again just after it was continued, so the signal is
+    /// repeated.</summary>
     private static readonly TimeSpan KillAgain = TimeSpan.FromMilliseconds(100);
     private HostProcess? _process;
     private readonly SemaphoreSlim _changing = new(1, 1);
@@ -56,18 +58,21 @@ internal sealed class MemberHost(TestHost host) : IDisposable
         );
     }
 
-    /// <summary>A disk whose device can break: ext4 on a loop device, whose file lies on a tmpfs and has holes.</summary>
+    /// <summary>A disk whose device can break: ext4 on a loop device, whose file lies on a tmpfs and has
+    /// holes.</summary>
     public async Task MountLoopAsync(int megabytes, CancellationToken cancellationToken)
     {
         Directory.CreateDirectory(Disk);
         Directory.CreateDirectory(Device);
         await MustAsync(
-            $"mount -t tmpfs -o size={megabytes}m tmpfs {Device} && truncate -s {2 * megabytes}M {Device}/image && mkfs.ext4 -q -O ^has_journal {Device}/image && mount -o loop {Device}/image {Disk}",
+            $"mount -t tmpfs -o size={megabytes}m tmpfs {Device} && truncate -s {2 * megabytes}M {Device}/image && "
+                + $"mkfs.ext4 -q -O ^has_journal {Device}/image && mount -o loop {Device}/image {Disk}",
             cancellationToken
         );
     }
 
-    /// <summary>Fills the tmpfs below the loop device. Writes to blocks that were never used before then fail, as soon as the kernel writes them back.</summary>
+    /// <summary>Fills the tmpfs below the loop device. Writes to blocks that were never used before then fail, as soon
+    /// as the kernel writes them back.</summary>
     public Task BreakLoopAsync(CancellationToken cancellationToken) =>
         host.RunAsync(["bash", "-c", $"cat /dev/zero >{Device}/ballast 2>/dev/null"], cancellationToken);
 
@@ -81,8 +86,8 @@ internal sealed class MemberHost(TestHost host) : IDisposable
     public Task RemountAsync(bool isReadOnly, CancellationToken cancellationToken) =>
         MustAsync($"mount -o remount,{(isReadOnly ? "ro" : "rw")} {Disk}", cancellationToken);
 
-    /// <summary>Starts the member with a slightly higher priority (needs root), so that a build on the same machine does not make it look dead. Does nothing while a
-    /// member runs.</summary>
+    /// <summary>Starts the member with a slightly higher priority (needs root), so that a build on the same machine
+    /// does not make it look dead. Does nothing while a member runs.</summary>
     public async Task StartAsync(IEnumerable<MemberHost> members, string breakName, CancellationToken cancellationToken)
     {
         await _changing.WaitAsync(cancellationToken);

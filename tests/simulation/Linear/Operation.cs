@@ -5,10 +5,12 @@ namespace Drcm.Simulation.Linear;
 /// <summary>One entry of the log: its index and the value that its proposer chose.</summary>
 internal readonly record struct Entry(long Index, long Value);
 
-/// <summary>One operation of a client: asked at <see cref="Start"/>, answered at <see cref="End"/>, in ticks of one monotonic clock.</summary>
+/// <summary>One operation of a client: asked at <see cref="Start"/>, answered at <see cref="End"/>, in ticks of one
+/// monotonic clock.</summary>
 internal abstract record Operation(long Start, long End)
 {
-    /// <summary>End of an operation without an answer, or with an uncertain one. It may take effect at any time after its start.</summary>
+    /// <summary>End of an operation without an answer, or with an uncertain one. It may take effect at any time after
+    /// its start.</summary>
     public const long Never = long.MaxValue;
 }
 
@@ -22,7 +24,8 @@ internal sealed record AppendOperation(long Start, long End, long Value, long Ex
     public long Deadline => Status == AppendStatus.Unknown ? Never : End;
 
     public override string ToString() =>
-        $"append {Value} (version {(Expected == LogVersion.Any ? "any" : Expected)}; {Status} {Index}; {Start} to {(End == Never ? "?" : End)})";
+        $"append {Value} (version {(Expected == LogVersion.Any ? "any" : Expected)}; {Status} {Index}; "
+            + $"{Start} to {(End == Never ? "?" : End)})";
 }
 
 /// <param name="Seen">The whole list, as the member had it.</param>

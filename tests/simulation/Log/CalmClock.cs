@@ -2,8 +2,8 @@ using System.Diagnostics;
 
 namespace Drcm.Simulation.Log;
 
-/// <summary>Measures time in which this process had no long pause. The members' timeouts are real time: on a busy machine, a correct cluster may
-/// hold elections without end.</summary>
+/// <summary>Measures time in which this process had no long pause. The members' timeouts are real time: on a busy
+/// machine, a correct cluster may hold elections without end.</summary>
 internal sealed class CalmClock
 {
     private static readonly TimeSpan Beat = TimeSpan.FromMilliseconds(5);
@@ -17,8 +17,9 @@ internal sealed class CalmClock
 
     private CalmClock() => _ = Task.Run(BeatAsync);
 
-    /// <summary>Time without a pause of the process since <paramref name="start"/> (a <see cref="Stopwatch"/> timestamp). An overdue beat counts as a pause, because the caller
-    /// may run first after the process stood still.</summary>
+    /// <summary>Time without a pause of the process since <paramref name="start"/> (a <see cref="Stopwatch"/>
+    /// timestamp). An overdue beat counts as a pause, because the caller may run first after the process stood
+    /// still.</summary>
     public static TimeSpan CalmSince(long start) =>
         Stopwatch.GetElapsedTime(Volatile.Read(ref One._beat)) > BeatMax
             ? TimeSpan.Zero

@@ -3,7 +3,8 @@ using Drcm.Consensus.Engines.DotNext;
 
 namespace Drcm.Simulation.Log;
 
-/// <summary>The private state of a member's engine as text, for the one case where nothing else explains it: a calm cluster without a leader.</summary>
+/// <summary>The private state of a member's engine as text, for the one case where nothing else explains it: a calm
+/// cluster without a leader.</summary>
 internal static class EngineState
 {
     private const BindingFlags OwnFields =

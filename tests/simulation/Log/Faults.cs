@@ -98,7 +98,8 @@ internal sealed class Faults(
         }
     }
 
-    /// <summary>Ends the process of a member: nothing that it still does reaches the disk or the other members.</summary>
+    /// <summary>Ends the process of a member: nothing that it still does reaches the disk or the other
+    /// members.</summary>
     private void End(SimMember member, bool losesPower)
     {
         if (losesPower)

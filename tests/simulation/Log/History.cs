@@ -3,7 +3,8 @@ using Drcm.Consensus;
 
 namespace Drcm.Simulation.Log;
 
-/// <summary>Requests, answers and reads of one run, with the checks for them. Some violations are recorded at once; the rest is checked at the end.</summary>
+/// <summary>Requests, answers and reads of one run, with the checks for them. Some violations are recorded at once; the
+/// rest is checked at the end.</summary>
 internal sealed class History
 {
     private const int NotesMax = 4000;
@@ -125,7 +126,8 @@ internal sealed class History
                 if (seen.Payload != payload || seen.Before != before)
                 {
                     _violations.Add(
-                        $"{member} saw '{payload}' at {index} behind {before}, {seen.Member} saw '{seen.Payload}' behind {seen.Before}"
+                        $"{member} saw '{payload}' at {index} behind {before}, {seen.Member} saw '{seen.Payload}' "
+                            + $"behind {seen.Before}"
                     );
                 }
             }
@@ -153,7 +155,8 @@ internal sealed class History
                 case { Status: AppendStatus.Committed } committed
                     when found.Count == 0 || found[0].Index != committed.Index:
                     Violate(
-                        $"'{payload}' was acknowledged at {committed.Index}, but is {(found.Count == 0 ? "lost" : $"at {found[0].Index}")}"
+                        $"'{payload}' was acknowledged at {committed.Index}, "
+                            + $"but is {(found.Count == 0 ? "lost" : $"at {found[0].Index}")}"
                     );
                     break;
                 case { Status: AppendStatus.Stale or AppendStatus.Rejected } refused when found.Count > 0:
@@ -170,7 +173,8 @@ internal sealed class History
             )
             {
                 Violate(
-                    $"'{payload}' was decided on version {append.ExpectedVersion}, but took effect behind {found[0].Before}"
+                    $"'{payload}' was decided on version {append.ExpectedVersion}, but took effect behind "
+                        + $"{found[0].Before}"
                 );
             }
         }

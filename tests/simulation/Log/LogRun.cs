@@ -3,8 +3,8 @@ using Drcm.Consensus;
 
 namespace Drcm.Simulation.Log;
 
-/// <summary>One cluster, its faults and its clients, from one seed. The order of the faults comes from the seed; threads and timers are real, so a run is
-/// not repeated exactly.</summary>
+/// <summary>One cluster, its faults and its clients, from one seed. The order of the faults comes from the seed;
+/// threads and timers are real, so a run is not repeated exactly.</summary>
 /// <param name="changesMembers">Members lose their disks and are replaced.</param>
 internal sealed class LogRun(
     int seed,
@@ -19,7 +19,8 @@ internal sealed class LogRun(
     private static readonly TimeSpan ChaosTime = TimeSpan.FromMilliseconds(900);
     private static readonly TimeSpan ProposalMax = TimeSpan.FromMilliseconds(400);
 
-    /// <summary>After all faults are repaired, there must be progress within this time without a pause of the process: enough for thirty elections.</summary>
+    /// <summary>After all faults are repaired, there must be progress within this time without a pause of the process:
+    /// enough for thirty elections.</summary>
     private static readonly TimeSpan CalmMax = TimeSpan.FromSeconds(4);
 
     /// <summary>If the machine is too busy to provide that time within this limit, the run is inconclusive.</summary>
@@ -125,7 +126,8 @@ internal sealed class LogRun(
             );
             _members.ForEach(m => History.Note(EngineState.Of(m)));
             History.Violate(
-                $"no progress in {CalmMax.TotalSeconds} s of calm after everything was mended; {string.Join("; ", states)}"
+                $"no progress in {CalmMax.TotalSeconds} s of calm after everything was mended; "
+                    + $"{string.Join("; ", states)}"
             );
         }
     }
@@ -225,7 +227,8 @@ internal sealed class LogRun(
                     if (!next.IsCompleted)
                     {
                         History.Violate(
-                            $"{member.Name} read past a barrier and did not have entry {acknowledged}, acknowledged before"
+                            $"{member.Name} read past a barrier and did not have entry {acknowledged}, "
+                                + "acknowledged before"
                         );
                     }
 

@@ -63,7 +63,9 @@ internal static class LogSimulation
             Console.WriteLine(
                 string.Create(
                     CultureInfo.InvariantCulture,
-                    $"log: {runs} runs of {members} members, seeds {first} to {last}, {acknowledged} appends acknowledged, {terms} terms, {changes} changes of the members, {failed.Count} with violations, {inconclusive} on too busy a machine to tell progress, {seconds:0} s"
+                    $"log: {runs} runs of {members} members, seeds {first} to {last}, {acknowledged} appends "
+                        + $"acknowledged, {terms} terms, {changes} changes of the members, {failed.Count} with "
+                        + $"violations, {inconclusive} on too busy a machine to tell progress, {seconds:0} s"
                 )
             );
         }
@@ -96,7 +98,8 @@ internal static class LogSimulation
         return missed == 0 ? 0 : 1;
     }
 
-    /// <summary>Executes several runs at a time, and reports them one by one. No run starts after a violation.</summary>
+    /// <summary>Executes several runs at a time, and reports them one by one. No run starts after a
+    /// violation.</summary>
     private static async Task RunUntilCaughtAsync(
         int first,
         int last,

@@ -2,8 +2,9 @@ using Drcm.Consensus;
 
 namespace Drcm.Simulation.Log;
 
-/// <summary>Replaces members one after the other: a member loses its disk, is removed, returns with an empty disk, and is added again, while everything else continues.
-/// Each call does one step. The leader may still be working on that step when the call returns.</summary>
+/// <summary>Replaces members one after the other: a member loses its disk, is removed, returns with an empty disk, and
+/// is added again, while everything else continues. Each call does one step. The leader may still be working on that
+/// step when the call returns.</summary>
 /// <param name="forgets">Broken variant: the member returns with an empty disk as if nothing had happened.</param>
 internal sealed class MemberChanges(
     Random random,
@@ -63,8 +64,8 @@ internal sealed class MemberChanges(
     }
 
     /// <summary>Adds every missing member again: a change whose outcome is unknown may have left one out.</summary>
-    /// <param name="commit">Commits an entry, so that the leader's list of members counts: a change that is only in its log is committed with the entry, and a deposed leader
-    /// is not asked.</param>
+    /// <param name="commit">Commits an entry, so that the leader's list of members counts: a change that is only in its
+    /// log is committed with the entry, and a deposed leader is not asked.</param>
     public async Task CompleteAsync(Func<CancellationToken, Task> commit, CancellationToken cancellationToken)
     {
         await _changing;

@@ -4,7 +4,8 @@ using Microsoft.AspNetCore.Http.Features;
 
 namespace Drcm.Simulation.Log;
 
-/// <summary>One end of a connection in memory. Two pumps carry bytes between the ends, at the pace of the links.</summary>
+/// <summary>One end of a connection in memory. Two pumps carry bytes between the ends, at the pace of the
+/// links.</summary>
 internal sealed class SimConnection : ConnectionContext
 {
     private readonly CancellationTokenSource _closed;

@@ -2,8 +2,8 @@ using Drcm.Consensus.Storage;
 
 namespace Drcm.Simulation.Log;
 
-/// <summary>A member's disk in memory. Unflushed data survives the end of the process. After a power loss, only some of its
-/// sectors are left, and only some of the file names that were not flushed with their directory.</summary>
+/// <summary>A member's disk in memory. Unflushed data survives the end of the process. After a power loss, only some of
+/// its sectors are left, and only some of the file names that were not flushed with their directory.</summary>
 internal sealed class SimDisk(Random random)
 {
     private const int SectorBytes = 512;
@@ -79,7 +79,8 @@ internal sealed class SimDisk(Random random)
         }
     }
 
-    /// <summary>The disk for the process that starts now. When that process has ended, nothing that it still does reaches the disk.</summary>
+    /// <summary>The disk for the process that starts now. When that process has ended, nothing that it still does
+    /// reaches the disk.</summary>
     public IStoreFiles BeginProcess()
     {
         lock (_sync)
@@ -310,7 +311,8 @@ internal sealed class SimDisk(Random random)
 
                 data.Write(buffer, offset);
                 disk.Tell(
-                    $"write {System.IO.Path.GetFileName(path)} {offset}+{buffer.Length} {(buffer.Length >= 40 ? Convert.ToHexString(buffer[..40]) : "")} in life {life}"
+                    $"write {System.IO.Path.GetFileName(path)} {offset}+{buffer.Length} "
+                        + $"{(buffer.Length >= 40 ? Convert.ToHexString(buffer[..40]) : "")} in life {life}"
                 );
             }
         }

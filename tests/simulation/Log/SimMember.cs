@@ -6,7 +6,8 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Drcm.Simulation.Log;
 
-/// <summary>One member. Its disk survives restarts of its log. The entries that it reads are compared with those that the others read.</summary>
+/// <summary>One member. Its disk survives restarts of its log. The entries that it reads are compared with those that
+/// the others read.</summary>
 internal sealed class SimMember(
     string name,
     SimNetwork network,
@@ -16,7 +17,8 @@ internal sealed class SimMember(
     Func<IReplicatedLog, IReplicatedLog> wrap
 ) : IAsyncDisposable
 {
-    /// <summary>Between the payloads in a snapshot. The state of the simulated machine is the list of all payloads so far.</summary>
+    /// <summary>Between the payloads in a snapshot. The state of the simulated machine is the list of all payloads so
+    /// far.</summary>
     private const char Separator = '\n';
     private static readonly TransportKeys Keys = new(new byte[TransportKeys.SeedBytes]);
     private static readonly ElectionTimes Times = new(Ms(90), Ms(150), Ms(20), Ms(70), Ms(40));

@@ -2,8 +2,8 @@ using System.Collections.Concurrent;
 
 namespace Drcm.Simulation.Log;
 
-/// <summary>A network in memory: every direction between two members has a delay of its own and may be cut. A cut holds bytes back, as TCP would, until it
-/// is mended or the connection is given up.</summary>
+/// <summary>A network in memory: every direction between two members has a delay of its own and may be cut. A cut holds
+/// bytes back, as TCP would, until it is mended or the connection is given up.</summary>
 internal sealed class SimNetwork
 {
     private readonly ConcurrentDictionary<(string From, string To), Link> _links = new();

@@ -79,7 +79,8 @@ internal static class AuthCommand
         Console.WriteLine(
             asJson
                 ? JsonSerializer.Serialize(report, AuthJson.Default.AuthReport)
-                : $"{path} written, fingerprint {report.Fingerprint}\nCopy it to every other node: scp -rp {AuthKeyRules.DirectoryOf(configPath)} NODE:{Path.GetDirectoryName(configPath)}/"
+                : $"{path} written, fingerprint {report.Fingerprint}\nCopy it to every other node: "
+                    + $"scp -rp {AuthKeyRules.DirectoryOf(configPath)} NODE:{Path.GetDirectoryName(configPath)}/"
         );
         return ExitCodes.Success;
     }
@@ -109,5 +110,6 @@ internal static class AuthCommand
     }
 
     private static string Text(AuthReport report) =>
-        $"path         {report.Path}\nmode         {report.Mode}\nbytes        {report.Bytes}\nfingerprint  {report.Fingerprint}";
+        $"path         {report.Path}\nmode         {report.Mode}\nbytes        {report.Bytes}\n"
+            + $"fingerprint  {report.Fingerprint}";
 }

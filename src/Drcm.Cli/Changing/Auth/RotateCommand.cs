@@ -22,8 +22,10 @@ internal static class RotateCommand
         };
         var command = new Command(
             "rotate",
-            "replace the auth key on all live nodes while the cluster runs. All nodes first accept the new key, then send it, "
-                + "then refuse the old one; each step waits for every live node. Copy the new key file by hand to nodes that are down"
+            "replace the auth key on all live nodes while the cluster runs. All nodes first accept the new "
+                + "key, then send it, "
+                + "then refuse the old one; each step waits for every live node. Copy the new key file by hand to "
+                + "nodes that are down"
         )
         {
             timeout,
@@ -82,7 +84,8 @@ internal static class RotateCommand
         foreach (var node in leftOut)
         {
             Console.Error.WriteLine(
-                $"drcm: {node} was down and does not have the new key: copy .auth/authkey to it from a node that is up (scp -p), then start drcmd there"
+                $"drcm: {node} was down and does not have the new key: copy .auth/authkey to it from a node that is up "
+                    + "(scp -p), then start drcmd there"
             );
         }
         return ExitCodes.Success;
@@ -110,7 +113,8 @@ internal static class RotateCommand
         if (asJson)
             Console.Out.WriteLine(JsonSerializer.Serialize(progress, ControlJson.Default.KeyProgress));
         Console.Error.WriteLine(
-            $"drcm: not complete after {timeout.TotalSeconds:0} s; it continues by itself, and drcm auth rotate shows its progress"
+            $"drcm: not complete after {timeout.TotalSeconds:0} s; it continues by itself, and drcm auth rotate "
+                + "shows its progress"
         );
         foreach (var waiting in progress.WaitingFor)
             Console.Error.WriteLine($"drcm: it waits for {waiting}");

@@ -65,7 +65,8 @@ internal static class BashScript
         return script.Append(Tail).ToString();
     }
 
-    /// <summary>Completes the value of an option. If the value can be any text, nothing is offered, because options and commands are not values.</summary>
+    /// <summary>Completes the value of an option. If the value can be any text, nothing is offered, because options and
+    /// commands are not values.</summary>
     private static void AddOptionValues(StringBuilder script, CommandTree.Entry entry)
     {
         foreach (var kind in entry.Options.Where(o => CommandTree.ValueName(o) is not null).GroupBy(ValueKinds.Of))
@@ -82,14 +83,16 @@ internal static class BashScript
     {
         var options = string.Join(' ', entry.Options.SelectMany(CommandTree.Spellings).Append("--help"));
         script.Append(
-            $"        '{entry.Path}')\n            if [[ $cur == -* ]]; then _drcm_offer words \"$cur\" '{options}'; return; fi\n"
+            $"        '{entry.Path}')\n            if [[ $cur == -* ]]; then _drcm_offer words \"$cur\" '{options}'; "
+                + "return; fi\n"
         );
         var commands = string.Join(' ', entry.Subcommands.Select(c => c.Name));
         if (commands.Length > 0)
             script.Append($"            if ((place == 0)); then _drcm_offer words \"$cur\" '{commands}'; fi\n");
         for (var place = 0; place < entry.Command.Arguments.Count; place++)
             script.Append(
-                $"            if ((place == {place})); then _drcm_offer {ValueKinds.Word(ValueKinds.At(entry.Command, place))} \"$cur\"; fi\n"
+                $"            if ((place == {place})); "
+                    + $"then _drcm_offer {ValueKinds.Word(ValueKinds.At(entry.Command, place))} \"$cur\"; fi\n"
             );
         script.Append("            ;;\n");
     }

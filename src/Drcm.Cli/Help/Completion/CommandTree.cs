@@ -1,6 +1,7 @@
 namespace Drcm.Cli.Help.Completion;
 
-/// <summary>The commands for completions and the manual page. Each has its full name, in the order of its family. Hidden commands are left out.</summary>
+/// <summary>The commands for completions and the manual page. Each has its full name, in the order of its family.
+/// Hidden commands are left out.</summary>
 internal static class CommandTree
 {
     /// <param name="Path">All words of the command, beginning with <c>drcm</c>.</param>

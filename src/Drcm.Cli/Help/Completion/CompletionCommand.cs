@@ -3,8 +3,8 @@ using Drcm.Cli.Configuration.Agents;
 
 namespace Drcm.Cli.Help.Completion;
 
-/// <summary><c>drcm completion</c>: scripts for shells, generated from the same command tree that parses a command line, and the names that such a script asks
-/// for.</summary>
+/// <summary><c>drcm completion</c>: scripts for shells, generated from the same command tree that parses a command
+/// line, and the names that such a script asks for.</summary>
 internal static class CompletionCommand
 {
     public const string Name = "completion";
@@ -46,7 +46,8 @@ internal static class CompletionCommand
         return command;
     }
 
-    /// <summary>Called whenever the user asks for a completion. If cm.cfg cannot be read, it prints neither names nor a message.</summary>
+    /// <summary>Called whenever the user asks for a completion. If cm.cfg cannot be read, it prints neither names nor a
+    /// message.</summary>
     private static Command Names(string name, string description, Func<ClusterDefinition, IEnumerable<string>> names)
     {
         var config = CommonOptions.Config();

@@ -13,7 +13,8 @@ internal enum ValueKind
     Agent,
 }
 
-/// <summary>Derives the kind of a value from its placeholder in the help text. There are few placeholders, and each has one meaning.</summary>
+/// <summary>Derives the kind of a value from its placeholder in the help text. There are few placeholders, and each has
+/// one meaning.</summary>
 internal static class ValueKinds
 {
     public static ValueKind Of(Option option) =>

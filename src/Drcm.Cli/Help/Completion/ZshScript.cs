@@ -43,12 +43,14 @@ internal static class ZshScript
         script.Append("    local curcontext=$curcontext state line\n    _arguments -C");
         AddOptions(script, entry);
         script.Append(
-            " \\\n        '1:command:->command' '*::argument:->argument'\n    case $state in\n        command)\n            local -a commands=(\n"
+            " \\\n        '1:command:->command' '*::argument:->argument'\n    case $state in\n        command)\n"
+                + "            local -a commands=(\n"
         );
         foreach (var command in commands)
             script.Append($"                {Quoted($"{command.Name}:{command.Description}")}\n");
         script.Append(
-            "            )\n            _describe command commands ;;\n        argument)\n            case $line[1] in\n"
+            "            )\n            _describe command commands ;;\n        argument)\n"
+                + "            case $line[1] in\n"
         );
         foreach (var command in commands)
             script.Append($"                {command.Name}) {Name($"{entry.Path} {command.Name}")} ;;\n");

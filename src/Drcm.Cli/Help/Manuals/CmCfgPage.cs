@@ -14,14 +14,18 @@ internal static class CmCfgPage
             .Text("cm.cfg - nodes and resources of a drcm cluster")
             .Section("DESCRIPTION")
             .Text(
-                "One file, the same on every node, by default /etc/drcm/cm.cfg. drcm config check reports every problem with line and remedy; drcm config apply applies a "
+                "One file, the same on every node, by default /etc/drcm/cm.cfg. drcm config check reports every "
+                    + "problem with line and remedy; drcm config apply applies a "
                     + "changed file to a running cluster. A file of the DataReel Cluster Manager 1.41 works unchanged."
             )
             .Paragraph(
-                "A line is a [SECTION], a \"key = value\", or in sections of resources a row of values, separated by commas. A # begins a comment; write \\# for the character itself. "
+                "A line is a [SECTION], a \"key = value\", or in sections of resources a row of values, separated by "
+                    + "commas. A # begins a comment; write \\# for the character itself. "
                     + "The file is UTF-8; a comment that is not is read as Windows-1252, and written back as UTF-8. "
-                    + "Write a value with a comma in double quotes, and a double quote in it twice, as in CSV. In a row of key=value, the quotes enclose both: \"key=a,b\". "
-                    + "Blanks at the ends of a value are ignored. Single quotes, and quotes around a part of a value, are part of the value: a command passes them to its shell. "
+                    + "Write a value with a comma in double quotes, and a double quote in it twice, as in CSV. "
+                    + "In a row of key=value, the quotes enclose both: \"key=a,b\". "
+                    + "Blanks at the ends of a value are ignored. Single quotes, and quotes around a part of a value, "
+                    + "are part of the value: a command passes them to its shell. "
                     + "Flags may be written as 1 and 0, true and false, or yes and no."
             )
             .Section("EXAMPLE")

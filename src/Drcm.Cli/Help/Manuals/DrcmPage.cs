@@ -14,8 +14,10 @@ internal static class DrcmPage
             .Text("drcm COMMAND [OPTION]...")
             .Section("DESCRIPTION")
             .Text(
-                "drcmd(8) keeps a group of servers available when some of them fail. drcm asks the daemon of this node over its control socket. Commands that change something are "
-                    + "forwarded to the leader. config check, config template and demo need no daemon; log and audit read this node's disk."
+                "drcmd(8) keeps a group of servers available when some of them fail. drcm asks the daemon of this node "
+                    + "over its control socket. Commands that change something are "
+                    + "forwarded to the leader. config check, config template and demo need no daemon; "
+                    + "log and audit read this node's disk."
             )
             .Section("COMMANDS");
         foreach (var entry in CommandTree.Of(root).Skip(1).Where(e => !e.Subcommands.Any() || e.Options.Any()))

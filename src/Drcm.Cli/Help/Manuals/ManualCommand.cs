@@ -1,6 +1,7 @@
 namespace Drcm.Cli.Help.Manuals;
 
-/// <summary><c>drcm manual</c>: prints the manual pages that are generated from the program. A package installs them.</summary>
+/// <summary><c>drcm manual</c>: prints the manual pages that are generated from the program. A package installs
+/// them.</summary>
 internal static class ManualCommand
 {
     /// <param name="root">Called only when the page is requested, because the command tree is complete then.</param>

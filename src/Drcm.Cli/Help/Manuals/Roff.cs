@@ -35,7 +35,8 @@ internal sealed class Roff
         return this;
     }
 
-    /// <summary>A dot or an apostrophe at the beginning of a line would start a macro, and a bare hyphen would become a dash.</summary>
+    /// <summary>A dot or an apostrophe at the beginning of a line would start a macro, and a bare hyphen would become a
+    /// dash.</summary>
     private static string Escape(string text)
     {
         var escaped = text.Replace("\\", "\\e", StringComparison.Ordinal)

@@ -6,7 +6,8 @@ using Drcm.StateMachine.Configuration.HostChecks;
 
 namespace Drcm.Cli.Migration.Import;
 
-/// <summary><c>drcm import drcm</c>: checks the <c>/etc/drcm</c> of the original, and reports what changes. It writes nothing, because drcm uses the directory as it is.</summary>
+/// <summary><c>drcm import drcm</c>: checks the <c>/etc/drcm</c> of the original, and reports what changes. It writes
+/// nothing, because drcm uses the directory as it is.</summary>
 internal static class ExistingCommand
 {
     public static Command Create()

@@ -12,13 +12,15 @@ using static Drcm.Cli.Migration.Import.Common.SourceFile;
 
 namespace Drcm.Cli.Migration.Import;
 
-/// <summary><c>drcm import</c>: creates a first cm.cfg from the files of another cluster manager, or explains what an existing <c>/etc/drcm</c> means now.</summary>
+/// <summary><c>drcm import</c>: creates a first cm.cfg from the files of another cluster manager, or explains what an
+/// existing <c>/etc/drcm</c> means now.</summary>
 internal static class ImportCommand
 {
     public static Command Create() =>
         CommandAction.Family(
             "import",
-            "a cm.cfg from the files of Pacemaker, keepalived, heartbeat, drbd-reactor, Patroni, repmgr or pg_auto_failover; what an existing /etc/drcm means now",
+            "a cm.cfg from the files of Pacemaker, keepalived, heartbeat, drbd-reactor, Patroni, "
+                + "repmgr or pg_auto_failover; what an existing /etc/drcm means now",
             Heartbeat(),
             Keepalived(),
             Pacemaker(),
@@ -121,7 +123,8 @@ internal static class ImportCommand
         var file = new Argument<string>("FILE") { Description = "output of pcs config, or of cibadmin --query" };
         return new Command(
             "pacemaker",
-            "from the output of pcs config, or the cluster information base: groups, resources, constraints, fence devices; says what has no counterpart"
+            "from the output of pcs config, or the cluster information base: groups, resources, constraints, "
+                + "fence devices; says what has no counterpart"
         )
         {
             file,
@@ -150,12 +153,14 @@ internal static class ImportCommand
         var files = new Argument<string[]>("FILE")
         {
             Description =
-                "the promoters, such as /etc/drbd-reactor.d/*.toml; on another host also the output of drbdadm dump-xml",
+                "the promoters, such as /etc/drbd-reactor.d/*.toml; on another host also the output "
+                    + "of drbdadm dump-xml",
             Arity = ArgumentArity.OneOrMore,
         };
         return new Command(
             "drbd-reactor",
-            "from the promoters of drbd-reactor: file systems on DRBD, and what starts after them; says what has no counterpart"
+            "from the promoters of drbd-reactor: file systems on DRBD, and what starts after them; "
+                + "says what has no counterpart"
         )
         {
             files,
@@ -187,7 +192,8 @@ internal static class ImportCommand
     {
         var files = new Argument<string[]>("FILE") { Description = description, Arity = ArgumentArity.OneOrMore };
         var what =
-            $"from the files of {manager.Name}: the nodes of a PostgreSQL with its replicas, and the steps that keep their data";
+            $"from the files of {manager.Name}: the nodes of a PostgreSQL with its replicas, and the steps "
+                + "that keep their data";
         return new Command(name, what) { files }.Importing(
             (parsed, hosts) =>
             {
@@ -211,7 +217,8 @@ internal static class ImportCommand
     }
 
     /// <summary>Adds the options that all imports share, and an action that prints or writes the new cm.cfg.</summary>
-    /// <param name="import">Receives the path of the hosts file. Returns the cluster, and the origin for the head of the file.</param>
+    /// <param name="import">Receives the path of the hosts file. Returns the cluster, and the origin for the head of
+    /// the file.</param>
     private static Command Importing(
         this Command command,
         Func<ParseResult, string, (ImportedCluster Cluster, string Origin)> import
@@ -245,7 +252,8 @@ internal static class ImportCommand
         return equals > 0 ? (argument[..equals], argument[(equals + 1)..]) : (new LinuxHost().Hostname, argument);
     }
 
-    /// <summary>Writes the new cm.cfg to standard output or to <paramref name="output"/>, and the report about it to standard error.</summary>
+    /// <summary>Writes the new cm.cfg to standard output or to <paramref name="output"/>, and the report about it to
+    /// standard error.</summary>
     /// <returns>0: nothing is left to do by hand; 2: something is.</returns>
     private static int Finish(ImportedCluster cluster, string origin, string? output, bool asJson)
     {

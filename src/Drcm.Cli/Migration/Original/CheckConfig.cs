@@ -25,7 +25,8 @@ internal static class CheckConfig
         return isGood ? ExitCodes.Success : ExitCodes.Failed;
     }
 
-    /// <summary><c>printcfg</c>: prints the settings in the format of the check. The original prints nothing unless it is verbose.</summary>
+    /// <summary><c>printcfg</c>: prints the settings in the format of the check. The original prints nothing unless it
+    /// is verbose.</summary>
     public static int Print(string path, TextWriter output, TextWriter errors)
     {
         if (!ConfigFiles.TryText(path, out var text, out var problem))
@@ -69,7 +70,8 @@ internal static class CheckConfig
     private static string Stamped(OriginalFile file, IEnumerable<string> lines)
     {
         var stamp =
-            $"{ServerTexts.Time(DateTimeOffset.Now)} {file.Server.GetValueOrDefault("service_name", ServerProgram.Name)}: ";
+            $"{ServerTexts.Time(DateTimeOffset.Now)} "
+                + $"{file.Server.GetValueOrDefault("service_name", ServerProgram.Name)}: ";
         return string.Concat(lines.Select(l => $"{stamp}{l}\n"));
     }
 
@@ -85,14 +87,16 @@ internal static class CheckConfig
                 $"{ServerTexts.Time(DateTimeOffset.Now)} {ServerProgram.Name}: Building default config file {path}"
             );
             Console.Out.WriteLine(
-                $"{ServerTexts.Time(DateTimeOffset.Now)} {ServerProgram.Name}: INFO - edit it, then check it with the same command"
+                $"{ServerTexts.Time(DateTimeOffset.Now)} {ServerProgram.Name}: INFO - edit it, then check it "
+                    + "with the same command"
             );
             return ExitCodes.Success;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             Console.Error.WriteLine(
-                $"{ServerProgram.Name}: ERROR - {path} does not exist and cannot be written: {e.Message}; make its directory, or name another with --config-file"
+                $"{ServerProgram.Name}: ERROR - {path} does not exist and cannot be written: {e.Message}; "
+                    + "make its directory, or name another with --config-file"
             );
             return ExitCodes.Failed;
         }

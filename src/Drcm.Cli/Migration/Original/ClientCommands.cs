@@ -43,7 +43,8 @@ internal sealed class ClientCommands(ServerArguments arguments, TextWriter outpu
                 return ExitCodes.Success;
             default:
                 await errors.WriteLineAsync(
-                    $"{ServerProgram.Name}: ERROR - there is no command {words}; the commands are cm_stat, rstats, ping, printcfg and help"
+                    $"{ServerProgram.Name}: ERROR - there is no command {words}; the commands are cm_stat, rstats, "
+                        + "ping, printcfg and help"
                 );
                 return ExitCodes.Failed;
         }

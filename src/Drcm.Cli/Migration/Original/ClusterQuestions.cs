@@ -5,14 +5,15 @@ using Drcm.Cli.Shell.Programs;
 
 namespace Drcm.Cli.Migration.Original;
 
-/// <summary>Asks the daemon of this host. If none runs here, asks all other nodes over the log's port, as the original's client did. So a node whose daemon was stopped can still
-/// show the cluster.</summary>
+/// <summary>Asks the daemon of this host. If none runs here, asks all other nodes over the log's port, as the
+/// original's client did. So a node whose daemon was stopped can still show the cluster.</summary>
 internal sealed class ClusterQuestions(ServerArguments arguments, TextWriter errors)
 {
     /// <summary>All nodes are asked at the same time, each for at most 10 s.</summary>
     private static readonly TimeSpan AskTimeout = TimeSpan.FromSeconds(20);
 
-    /// <returns>The view, and whether any daemon answered. If none did, all nodes of the configuration are shown as down.</returns>
+    /// <returns>The view, and whether any daemon answered. If none did, all nodes of the configuration are shown as
+    /// down.</returns>
     /// <exception cref="ControlException">There is no configuration, or this user may not ask any node.</exception>
     public async Task<(ClusterView View, bool IsAnswered)> ViewAsync(CancellationToken cancellationToken)
     {

@@ -2,8 +2,10 @@ using Drcm.StateMachine.State;
 
 namespace Drcm.Cli.Migration.Original;
 
-/// <summary>A cluster as the original showed it: nodes that are up or down, and the resources that run on each node that is up.</summary>
-/// <param name="Nodes">All nodes of the file, in its order. The original also lists those with <c>node_is_active = 0</c>.</param>
+/// <summary>A cluster as the original showed it: nodes that are up or down, and the resources that run on each node
+/// that is up.</summary>
+/// <param name="Nodes">All nodes of the file, in its order. The original also lists those with <c>node_is_active =
+/// 0</c>.</param>
 /// <param name="Loaded">Running resources, one for each slot; only those on nodes that are up.</param>
 /// <param name="Resources">All resources that have a home node, running or not.</param>
 internal sealed record ClusterView(
@@ -13,7 +15,8 @@ internal sealed record ClusterView(
     ImmutableArray<ResourceId> Resources
 )
 {
-    /// <summary>The view of one daemon. Without a quorum, its log may be old, and exclusive resources do not run.</summary>
+    /// <summary>The view of one daemon. Without a quorum, its log may be old, and exclusive resources do not
+    /// run.</summary>
     public static ClusterView Of(ClusterStatus status)
     {
         ImmutableArray<ViewedNode> nodes =
@@ -90,7 +93,8 @@ internal sealed record ClusterView(
 /// <param name="IsActive">False: <c>node_is_active = 0</c>. Nobody expects the daemon of such a node to run.</param>
 internal sealed record ViewedNode(string Name, string Hostname, string Address, bool IsUp, bool IsActive)
 {
-    /// <summary>Whether a name means this node: nodename, address or hostname. <c>localhost</c> and its addresses mean the node of this host.</summary>
+    /// <summary>Whether a name means this node: nodename, address or hostname. <c>localhost</c> and its addresses mean
+    /// the node of this host.</summary>
     public bool IsCalled(string name, string hostname) =>
         name == Name
         || name == Address

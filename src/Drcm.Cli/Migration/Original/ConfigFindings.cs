@@ -2,8 +2,8 @@ using Drcm.StateMachine.Configuration.Reading;
 
 namespace Drcm.Cli.Migration.Original;
 
-/// <summary>Findings of <c>--check-config</c>. First those of the original, in its words and order. Then all findings of <c>drcm config check</c>, with line and
-/// remedy. Each line begins with ERROR, WARNING or INFO.</summary>
+/// <summary>Findings of <c>--check-config</c>. First those of the original, in its words and order. Then all findings
+/// of <c>drcm config check</c>, with line and remedy. Each line begins with ERROR, WARNING or INFO.</summary>
 internal static class ConfigFindings
 {
     /// <summary>If D is at least this long, users of the original get a remark.</summary>
@@ -51,7 +51,8 @@ internal static class ConfigFindings
                 finding.Line == 0
                     ? ""
                     : string.Create(CultureInfo.InvariantCulture, $"{path}:{finding.Line}:{finding.Column}: ");
-            yield return $"{(finding.Severity == Severity.Error ? "ERROR" : "WARNING")} - {place}{finding.What}; {finding.Remedy}";
+            yield return $"{(finding.Severity == Severity.Error ? "ERROR" : "WARNING")} - {place}{finding.What}; "
+                + $"{finding.Remedy}";
         }
         foreach (var reason in Unneeded(file))
             yield return $"INFO - no longer needed: {reason}";
@@ -90,7 +91,8 @@ internal static class ConfigFindings
             yield return $"INFO - {row.Values[0]} applciation user: {account[0]} group:{account[1]}";
             yield return $"INFO - {row.Values[0]} applciation has start program: {row.Values[2]}";
             yield return $"INFO - {row.Values[0]} applciation has stop program: {row.Values[3]}";
-            yield return $"INFO - {row.Values[0]} applciation has ensure script: {(row.Values.Length > 4 ? row.Values[4] : "")}";
+            yield return $"INFO - {row.Values[0]} applciation has ensure script: "
+                + $"{(row.Values.Length > 4 ? row.Values[4] : "")}";
         }
         yield return rows.Count == 0
             ? "INFO - No applications installed"
@@ -105,20 +107,23 @@ internal static class ConfigFindings
         {
             var known = file.Nicknames(kind);
             foreach (var node in file.Nodes.Where(n => Entries(n, kind.HomeKey).Any(e => !known.Contains(e))))
-                yield return $"ERROR - {node.GetValueOrDefault("nodename", "")} node has {kind.ListWord} not listed in global resource";
+                yield return $"ERROR - {node.GetValueOrDefault("nodename", "")} node has {kind.ListWord} not listed "
+                    + "in global resource";
             foreach (
                 var node in file.Nodes.Where(n =>
                     Entries(n, kind.BackupKey)
                         .Any(e => !known.Contains(e[(e.IndexOf(':', StringComparison.Ordinal) + 1)..].Trim()))
                 )
             )
-                yield return $"ERROR - {node.GetValueOrDefault("nodename", "")} node has backup {kind.ListWord} not listed in global resource";
+                yield return $"ERROR - {node.GetValueOrDefault("nodename", "")} node has backup {kind.ListWord} not listed "
+                    + "in global resource";
             foreach (
                 var node in file.Nodes.Where(n =>
                     Entries(n, kind.BackupKey).Any(e => !e.Contains(':', StringComparison.Ordinal))
                 )
             )
-                yield return $"ERROR - {node.GetValueOrDefault("nodename", "")} backup {kind.Adding} with no backup nodename, bad nodename:nickname format";
+                yield return $"ERROR - {node.GetValueOrDefault("nodename", "")} backup {kind.Adding} with no backup nodename, "
+                    + "bad nodename:nickname format";
         }
     }
 

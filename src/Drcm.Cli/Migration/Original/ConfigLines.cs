@@ -1,6 +1,7 @@
 namespace Drcm.Cli.Migration.Original;
 
-/// <summary>What the original prints about a configuration: lines while it reads the file, and the resulting settings (<c>printcfg</c>).</summary>
+/// <summary>What the original prints about a configuration: lines while it reads the file, and the resulting settings
+/// (<c>printcfg</c>).</summary>
 internal static class ConfigLines
 {
     public static IEnumerable<string> Reading(OriginalFile file)
@@ -30,7 +31,8 @@ internal static class ConfigLines
         }
     }
 
-    /// <summary>From <c>DR Cluster Manager Global Config</c> to the last node. Logging, debug and verbose have the values that the original's check sets for itself.</summary>
+    /// <summary>From <c>DR Cluster Manager Global Config</c> to the last node. Logging, debug and verbose have the
+    /// values that the original's check sets for itself.</summary>
     public static IEnumerable<string> Settings(OriginalFile file) => Global(file).Concat(file.Nodes.SelectMany(Node));
 
     private static IEnumerable<string> Global(OriginalFile file)
@@ -89,7 +91,8 @@ internal static class ConfigLines
                 ResourceKind.Filesystem,
             }.Select(KindLayout.Of)
         )
-            yield return $"{kind.CheckKey} = {OriginalFile.Digits(Text(kind.CheckKey), (int)kind.CheckInterval.TotalSeconds)} seconds";
+            yield return $"{kind.CheckKey} = {OriginalFile.Digits(Text(kind.CheckKey), (int)kind.CheckInterval.TotalSeconds)} "
+                + "seconds";
         foreach (var kind in OriginalFile.Kinds)
         {
             yield return $"{kind.HomeKey} = {List(Text(kind.HomeKey))}";

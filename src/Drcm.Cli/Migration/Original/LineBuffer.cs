@@ -1,6 +1,7 @@
 namespace Drcm.Cli.Migration.Original;
 
-/// <summary>The line that is being typed, and earlier lines. Arrow keys move within the line and between lines. Does not use the terminal itself.</summary>
+/// <summary>The line that is being typed, and earlier lines. Arrow keys move within the line and between lines. Does
+/// not use the terminal itself.</summary>
 internal sealed class LineBuffer
 {
     /// <summary>Number of earlier lines that are kept.</summary>

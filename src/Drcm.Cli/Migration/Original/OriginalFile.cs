@@ -2,7 +2,8 @@ using Drcm.StateMachine.Configuration.Reading;
 
 namespace Drcm.Cli.Migration.Original;
 
-/// <summary>The text of cm.cfg, for output in the original's format. Rows and lists are unchanged, even if they are wrong.</summary>
+/// <summary>The text of cm.cfg, for output in the original's format. Rows and lists are unchanged, even if they are
+/// wrong.</summary>
 internal sealed class OriginalFile
 {
     /// <summary>The kinds in the order in which the original lists them.</summary>

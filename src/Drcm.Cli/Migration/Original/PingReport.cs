@@ -1,6 +1,7 @@
 namespace Drcm.Cli.Migration.Original;
 
-/// <summary><c>ping</c> in the original's words. One difference is intended: it fails if any active node does not answer.</summary>
+/// <summary><c>ping</c> in the original's words. One difference is intended: it fails if any active node does not
+/// answer.</summary>
 internal static class PingReport
 {
     /// <param name="name">The node as the user named it; null: the whole cluster.</param>

@@ -1,6 +1,7 @@
 namespace Drcm.Cli.Migration.Original;
 
-/// <summary><c>rstats</c>: one line for each resource of each node, <c>kind:nickname,start time</c>. A resource that runs for another node begins with <c>backup_</c>.</summary>
+/// <summary><c>rstats</c>: one line for each resource of each node, <c>kind:nickname,start time</c>. A resource that
+/// runs for another node begins with <c>backup_</c>.</summary>
 internal static class RawStats
 {
     /// <summary>The order in which the original starts resources that start within the same second.</summary>
@@ -33,7 +34,8 @@ internal static class RawStats
             )
             {
                 text.Append(
-                    $"{(owned.IsBackup ? "backup_" : "")}{owned.Id.Kind.Word()}:{owned.Id.Nickname},{ServerTexts.Time(owned.Since)}\n"
+                    $"{(owned.IsBackup ? "backup_" : "")}{owned.Id.Kind.Word()}:{owned.Id.Nickname}"
+                        + $",{ServerTexts.Time(owned.Since)}\n"
                 );
             }
             text.Append($"rstats {at} end\n");

@@ -2,7 +2,8 @@ using Drcm.Cli.Shell.Output;
 
 namespace Drcm.Cli.Migration.Original;
 
-/// <summary>The console of <c>drcm_server --client</c>: a prompt and a history on a terminal, one command a line from a pipe.</summary>
+/// <summary>The console of <c>drcm_server --client</c>: a prompt and a history on a terminal, one command a line from a
+/// pipe.</summary>
 internal sealed class ServerConsole(ClientCommands commands, TextWriter output)
 {
     private readonly LineBuffer _line = new();

@@ -3,15 +3,18 @@ using Drcm.Cli.Watching;
 
 namespace Drcm.Cli.Migration.Original;
 
-/// <summary>drcm when it is called as <c>drcm_server</c>: the command line, the output formats and the exit codes of the DataReel Cluster Manager 1.41.</summary>
+/// <summary>drcm when it is called as <c>drcm_server</c>: the command line, the output formats and the exit codes of
+/// the DataReel Cluster Manager 1.41.</summary>
 internal static class ServerProgram
 {
     public const string Name = "drcm_server";
 
-    /// <summary>Name of the daemon in process lists. Both <c>pidof drcm_server</c> and <c>pidof drcmd</c> find it.</summary>
+    /// <summary>Name of the daemon in process lists. Both <c>pidof drcm_server</c> and <c>pidof drcmd</c> find
+    /// it.</summary>
     private const string DaemonTitle = $"drcmd: /usr/sbin/{Name}";
 
-    /// <summary>Whether the program was called as <c>drcm_server</c>. Only the name counts, not how drcm was installed.</summary>
+    /// <summary>Whether the program was called as <c>drcm_server</c>. Only the name counts, not how drcm was
+    /// installed.</summary>
     public static bool IsCalled => Path.GetFileName(CalledName()) == Name;
 
     public static async Task<int> RunAsync(string[] words)

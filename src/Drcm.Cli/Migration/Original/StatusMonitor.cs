@@ -1,6 +1,7 @@
 namespace Drcm.Cli.Migration.Original;
 
-/// <summary><c>cm_stat</c> in the original's format. People search this output with grep, so its spellings, tabs and blank lines must not change.</summary>
+/// <summary><c>cm_stat</c> in the original's format. People search this output with grep, so its spellings, tabs and
+/// blank lines must not change.</summary>
 internal static class StatusMonitor
 {
     private static readonly (ResourceKind Kind, string Label, string Plural)[] Kinds =
@@ -83,7 +84,8 @@ internal static class StatusMonitor
                 {
                     var status = owned.IsBackup ? "OK-Backup" : "OK-Normal";
                     text.Append(
-                        $"   {label}:\t{owned.Id.Nickname}\t{node.Hostname}\t{status}\t{ServerTexts.Time(owned.Since)}\n     Resouce: {owned.Description}\n"
+                        $"   {label}:\t{owned.Id.Nickname}\t{node.Hostname}\t{status}\t{ServerTexts.Time(owned.Since)}"
+                            + $"\n     Resouce: {owned.Description}\n"
                     );
                 }
             }

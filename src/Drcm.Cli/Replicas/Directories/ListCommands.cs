@@ -1,7 +1,7 @@
 namespace Drcm.Cli.Replicas.Directories;
 
-/// <summary><c>drcm sync begin</c> and <c>end</c>: a script of <c>file_system_sync</c> asks whether it may push, and reports that its push is complete. Answers are lines
-/// <c>key=value</c>.</summary>
+/// <summary><c>drcm sync begin</c> and <c>end</c>: a script of <c>file_system_sync</c> asks whether it may push, and
+/// reports that its push is complete. Answers are lines <c>key=value</c>.</summary>
 internal static class ListCommands
 {
     public static Command Begin() =>

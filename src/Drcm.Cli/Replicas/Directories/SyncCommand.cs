@@ -4,7 +4,8 @@ using Drcm.StateMachine.Views.Text;
 
 namespace Drcm.Cli.Replicas.Directories;
 
-/// <summary><c>drcm sync</c>: replicated directories, and permission to push for the scripts in <c>file_system_sync</c>.</summary>
+/// <summary><c>drcm sync</c>: replicated directories, and permission to push for the scripts in
+/// <c>file_system_sync</c>.</summary>
 internal static class SyncCommand
 {
     public static Command Create() =>

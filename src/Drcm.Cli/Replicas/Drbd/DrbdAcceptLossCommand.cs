@@ -2,7 +2,8 @@ using Drcm.Cli.Shell.Acting;
 
 namespace Drcm.Cli.Replicas.Drbd;
 
-/// <summary><c>drcm drbd accept-loss</c>: a node continues although only a lost host has the newest writes. Asks on a terminal.</summary>
+/// <summary><c>drcm drbd accept-loss</c>: a node continues although only a lost host has the newest writes. Asks on a
+/// terminal.</summary>
 internal static class DrbdAcceptLossCommand
 {
     /// <summary>The word that confirms the command.</summary>
@@ -34,7 +35,8 @@ internal static class DrbdAcceptLossCommand
             return;
         Confirmation.Ask(
             "drbd accept-loss",
-            $"{string.Join('\n', answer.Notes.Select(n => $"{n}."))}\nIf the other host returns with its disk, the copies are in a split brain.",
+            $"{string.Join('\n', answer.Notes.Select(n => $"{n}."))}\nIf the other host returns with its disk, "
+                + "the copies are in a split brain.",
             Word,
             "that you give up those writes",
             ""

@@ -28,7 +28,8 @@ internal sealed class DrbdInit(ControlClient client, DrbdSetup asked, TextWriter
         if (problems.Length == 0 && hosts[0].Version != hosts[1].Version)
             problems =
             [
-                $"{hosts[0].Node} has DRBD {hosts[0].Version}, and {hosts[1].Node} has DRBD {hosts[1].Version}; install the same version",
+                $"{hosts[0].Node} has DRBD {hosts[0].Version}, and {hosts[1].Node} has DRBD {hosts[1].Version}; "
+                    + "install the same version",
             ];
         if (problems.Length > 0)
             throw new ControlException($"refused: {string.Join("\ndrcm: refused: ", problems)}", "", ExitCodes.Failed);
@@ -43,7 +44,8 @@ internal sealed class DrbdInit(ControlClient client, DrbdSetup asked, TextWriter
         return (setup, [.. Lines(setup, hosts)]);
     }
 
-    /// <exception cref="ControlException">It failed. If nothing was written to the disk yet, both hosts are as before.</exception>
+    /// <exception cref="ControlException">It failed. If nothing was written to the disk yet, both hosts are as
+    /// before.</exception>
     public async Task RunAsync(DrbdSetup setup, CancellationToken cancellationToken)
     {
         var (first, second) = (setup.Hosts[0].Node, setup.Hosts[1].Node);
@@ -68,8 +70,10 @@ internal sealed class DrbdInit(ControlClient client, DrbdSetup asked, TextWriter
             + $"{one.Disk} of {one.Node} and {other.Disk} of {other.Node}.";
         yield return "Both disks are overwritten. wipefs finds no data on them, but anything that it does not "
             + "recognise is lost.";
-        yield return $"{one.Node} gets an {setup.Type} file system on it, and DRBD copies the whole disk to {other.Node}.";
-        yield return $"DRBD uses TCP port {setup.Port} between {one.Address} and {other.Address}; a firewall has to let it pass.";
+        yield return $"{one.Node} gets an {setup.Type} file system on it, and DRBD copies the whole "
+            + $"disk to {other.Node}.";
+        yield return $"DRBD uses TCP port {setup.Port} between {one.Address} and {other.Address}; "
+            + "a firewall has to let it pass.";
         yield return $"Both hosts start DRBD at boot, and get {setup.File}:";
         yield return setup.Text.TrimEnd();
     }

@@ -3,15 +3,16 @@ using Drcm.StateMachine.Configuration.HostChecks.Drbd;
 
 namespace Drcm.Cli.Replicas.Drbd;
 
-/// <summary><c>drcm drbd init</c>: two empty disks become a DRBD resource with a file system. Shows the plan, asks, and then shows the progress of the first
-/// synchronisation.</summary>
+/// <summary><c>drcm drbd init</c>: two empty disks become a DRBD resource with a file system. Shows the plan, asks, and
+/// then shows the progress of the first synchronisation.</summary>
 internal static class DrbdInitCommand
 {
     /// <summary>The word that confirms the command.</summary>
     private const string Word = "init";
 
     private const string Explanation =
-        "make a new DRBD resource of two empty disks: writes its file on both hosts, and begins to synchronise them. Existing resources need no init";
+        "make a new DRBD resource of two empty disks: writes its file on both hosts, and begins to synchronise them. "
+            + "Existing resources need no init";
 
     public static Command Create()
     {
@@ -19,7 +20,8 @@ internal static class DrbdInitCommand
         var disk = new Option<string>("--disk")
         {
             Description =
-                "the empty disk, partition or logical volume; if the hosts have different names for it, both with a comma",
+                "the empty disk, partition or logical volume; if the hosts have different names for it, "
+                    + "both with a comma",
             HelpName = "PATH",
         };
         var nodes = new Option<string>("--nodes")

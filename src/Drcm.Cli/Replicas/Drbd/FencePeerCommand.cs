@@ -5,11 +5,13 @@ using RefusalCodes = Drcm.StateMachine.Commands.RefusalCodes;
 
 namespace Drcm.Cli.Replicas.Drbd;
 
-/// <summary><c>drcm drbd fence-peer</c>: the handler that DRBD calls when a primary has lost its peer, and before a host without its peer becomes primary. DRBD
-/// names resource and peer in the environment. It continues only after exit code 4.</summary>
+/// <summary><c>drcm drbd fence-peer</c>: the handler that DRBD calls when a primary has lost its peer, and before a
+/// host without its peer becomes primary. DRBD names resource and peer in the environment. It continues only after exit
+/// code 4.</summary>
 internal static class FencePeerCommand
 {
-    /// <summary>DRBD: the peer's copy is outdated. After 5, DRBD would write on as well, so that code never occurs.</summary>
+    /// <summary>DRBD: the peer's copy is outdated. After 5, DRBD would write on as well, so that code never
+    /// occurs.</summary>
     private const int Outdated = 4;
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);

@@ -2,15 +2,16 @@ using Drcm.Cli.Shell.Acting;
 
 namespace Drcm.Cli.Replicas.Postgres;
 
-/// <summary><c>drcm postgres accept-loss</c>: a node continues although only a lost host has the newest rows. Shows what is lost, and
-/// asks.</summary>
+/// <summary><c>drcm postgres accept-loss</c>: a node continues although only a lost host has the newest rows. Shows
+/// what is lost, and asks.</summary>
 internal static class PostgresAcceptLossCommand
 {
     /// <summary>The word that confirms the command.</summary>
     private const string Word = "lost";
 
     private const string Explanation =
-        "let a replica take over although only the last primary has the newest rows, because that host is lost for good and switched off. "
+        "let a replica take over although only the last primary has the newest rows, because that host is lost for "
+            + "good and switched off. "
         + "The rows that the replica lacks are lost, and all other nodes copy its data";
 
     public static Command Create()
@@ -39,7 +40,8 @@ internal static class PostgresAcceptLossCommand
             return;
         Confirmation.Ask(
             "postgres accept-loss",
-            $"{string.Join('\n', answer.Notes.Select(n => $"{n}."))}\nIf the last primary still runs, it can still acknowledge rows, and they are lost, too.",
+            $"{string.Join('\n', answer.Notes.Select(n => $"{n}."))}\nIf the last primary still runs, it can still "
+                + "acknowledge rows, and they are lost, too.",
             Word,
             "that its host is switched off and lost for good, or is the one that continues",
             "see it with --dry-run, then give --yes"

@@ -5,15 +5,16 @@ using Drcm.StateMachine.Views.Protocol.Postgres;
 
 namespace Drcm.Cli.Replicas.Postgres;
 
-/// <summary><c>drcm postgres init</c>: a replicated database begins with the data of this node. Shows what follows, asks, and then shows the
-/// progress of the copies.</summary>
+/// <summary><c>drcm postgres init</c>: a replicated database begins with the data of this node. Shows what follows,
+/// asks, and then shows the progress of the copies.</summary>
 internal static class PostgresInitCommand
 {
     /// <summary>The word that confirms the command.</summary>
     private const string Word = "init";
 
     private const string Explanation =
-        "begin a database with the PostgreSQL of this node. Run it on the node that has the data: PostgreSQL restarts there once, "
+        "begin a database with the PostgreSQL of this node. Run it on the node that has the data: "
+            + "PostgreSQL restarts there once, "
         + "and the other nodes copy the data by themselves";
 
     public static Command Create()
@@ -53,7 +54,8 @@ internal static class PostgresInitCommand
                     return ExitCodes.Success;
                 Console.Error.WriteLine($"drcm: {plan.Database} did not get a primary on {plan.Node}: {why}");
                 Console.Error.WriteLine(
-                    "drcm: the nodes put everything back, and try to start PostgreSQL as before. CHECK THAT IT RUNS: the same cause may keep it down."
+                    "drcm: the nodes put everything back, and try to start PostgreSQL as before. CHECK THAT IT RUNS: "
+                        + "the same cause may keep it down."
                 );
                 Console.Error.WriteLine(
                     "drcm: correct the cause, start PostgreSQL if it is down, and repeat the command."

@@ -48,7 +48,8 @@ internal static class PostgresJobCommands
     public static Command Reload() =>
         Create(
                 DatabaseJobs.Reload,
-                "check the settings on each node, the replicas first, and have PostgreSQL read them. Ends at the first fault"
+                "check the settings on each node, the replicas first, and have PostgreSQL read them. "
+                    + "Ends at the first fault"
             )
             .Asking(
                 (parsed, client, stop) =>

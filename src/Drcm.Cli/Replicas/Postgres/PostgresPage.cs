@@ -73,12 +73,14 @@ internal static class PostgresPage
             : awaited.Length == 0 ? "a replica that is missing"
             : line.Needed == awaited.Length ? string.Join(" and ", awaited)
             : $"{line.Needed} of {string.Join(", ", awaited)}";
-        return $"Commits wait for {whom}{(line.IsListInForce ? "" : ", as soon as PostgreSQL has that setting")} ({Choice(line)}).\n"
+        return $"Commits wait for {whom}{(line.IsListInForce ? "" : ", as soon as PostgreSQL has that setting")} "
+            + $"({Choice(line)}).\n"
             + $"{DatabaseFindings.Takeover(line)}\n";
     }
 
     private static string Choice(DatabaseLine line) =>
-        $"sync = {(line.Sync == SyncMode.Always ? "always" : "available")}{(line.SyncCopies > 1 ? $", sync_copies = {line.SyncCopies}" : "")}";
+        $"sync = {(line.Sync == SyncMode.Always ? "always" : "available")}"
+            + $"{(line.SyncCopies > 1 ? $", sync_copies = {line.SyncCopies}" : "")}";
 
     private static TableModel Copies(DatabaseLine line) =>
         new(

@@ -12,7 +12,8 @@ internal static class PostgresPlanText
         yield return $"PostgreSQL on {plan.Node} restarts once, which ends all sessions. "
             + $"It gets new values for {string.Join(", ", plan.Restarts)}; your files stay as they are.";
         if (plan.Unit.Length > 0)
-            yield return $"From then on, only drcm starts PostgreSQL: {plan.Unit} is masked (to undo that: systemctl unmask {plan.Unit}).";
+            yield return $"From then on, only drcm starts PostgreSQL: {plan.Unit} is masked (to undo that: "
+                + $"systemctl unmask {plan.Unit}).";
         foreach (var other in plan.Others)
             yield return Of(other);
         foreach (var warning in plan.Warnings)
@@ -31,13 +32,15 @@ internal static class PostgresPlanText
         {
             { IsSilent: true } => $"{host.Node} does not answer. When it returns, it copies the data. "
                 + "If it has other data, the status says what to do. "
-                + "If it has had the primary since this node, start it first: it has NEWER ROWS, and its replicas would lose them too.",
+                + "If it has had the primary since this node, start it first: it has NEWER ROWS, and its replicas "
+                + "would lose them too.",
             { IsReplica: true } => $"{host.Node} is a replica of this database already, and copies nothing.",
             { WasPrimary: true } => $"{host.Node} HAD A PRIMARY of this database, so it may have NEWER ROWS "
                 + $"in {host.Directory}. They are replaced, and set aside until you remove them. "
                 + $"To continue with them, run this command on {host.Node} instead.",
             { HasUserData: true } =>
-                $"{host.Node} copies the data. It has OTHER DATABASES ({DatabaseFindings.Size(host.Bytes)}) in {host.Directory}: "
+                $"{host.Node} copies the data. It has OTHER DATABASES ({DatabaseFindings.Size(host.Bytes)}) in "
+                    + $"{host.Directory}: "
                     + "they are replaced, and set aside until you remove them.",
             { Directory.Length: > 0 } =>
                 $"{host.Node} copies the data, which replaces the empty PostgreSQL in {host.Directory}.",

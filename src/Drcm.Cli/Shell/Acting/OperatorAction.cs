@@ -5,7 +5,8 @@ using Drcm.StateMachine.Nodes;
 
 namespace Drcm.Cli.Shell.Acting;
 
-/// <summary>Common code of all commands that change something: sends one request, and prints the result as the leader reports it.</summary>
+/// <summary>Common code of all commands that change something: sends one request, and prints the result as the leader
+/// reports it.</summary>
 internal static class OperatorAction
 {
     /// <param name="request">Creates the request from the arguments; may ask the daemon first.</param>
@@ -28,8 +29,10 @@ internal static class OperatorAction
     public static Command Changing(this Command command, Func<ParseResult, ControlRequest> request) =>
         command.Changing((parsed, _, _) => Task.FromResult(request(parsed)));
 
-    /// <summary>For a command that may stop, start or move resources. With <c>--dry-run</c>, it only shows what would happen.</summary>
-    /// <param name="request">As for <see cref="Changing(Command, Func{ParseResult, ControlClient, CancellationToken, Task{ControlRequest}})"/>.</param>
+    /// <summary>For a command that may stop, start or move resources. With <c>--dry-run</c>, it only shows what would
+    /// happen.</summary>
+    /// <param name="request">As for
+    /// <see cref="Changing(Command, Func{ParseResult, ControlClient, CancellationToken, Task{ControlRequest}})"/>.</param>
     public static Command Moving(
         this Command command,
         Func<ParseResult, ControlClient, CancellationToken, Task<ControlRequest>> request

@@ -5,8 +5,8 @@ using Drcm.StateMachine.State;
 
 namespace Drcm.Cli.Shell.Acting;
 
-/// <summary><c>--wait</c>: the command returns when it has taken effect, or when it is clear that it cannot. What has to
-/// happen comes from the forecast of the command.</summary>
+/// <summary><c>--wait</c>: the command returns when it has taken effect, or when it is clear that it cannot. What has
+/// to happen comes from the forecast of the command.</summary>
 internal sealed class Waiting
 {
     /// <summary>Nothing changes any more after this time, so nothing will: longer than the pause after a failed
@@ -167,7 +167,8 @@ internal sealed class Waiting
         }
     }
 
-    /// <summary>Before a node has read the command, it reports that everything runs, also what it will restart.</summary>
+    /// <summary>Before a node has read the command, it reports that everything runs, also what it will
+    /// restart.</summary>
     private bool IsKnown(ClusterStatus status, long index) =>
         status.Cluster.Applied >= index
         && status.Nodes.Where(n => _goals.Any(g => g.Node == n.Name)).All(n => n.Applied >= index);

@@ -34,7 +34,8 @@ internal static class CommandAction
     public static void SetBody(this Command command, Func<ParseResult, int> body) =>
         command.SetBody((parsed, _) => Task.FromResult(body(parsed)));
 
-    /// <summary>Runs a command's action. Turns an exception that is meant for people into a message and an exit code.</summary>
+    /// <summary>Runs a command's action. Turns an exception that is meant for people into a message and an exit
+    /// code.</summary>
     public static void SetBody(this Command command, Func<ParseResult, CancellationToken, Task<int>> body) =>
         command.SetAction(
             async (parsed, cancellationToken) =>

@@ -3,7 +3,8 @@ using Drcm.StateMachine.Configuration.Reading;
 
 namespace Drcm.Cli.Shell.Connection;
 
-/// <summary>Options that select the daemon for a command: a socket, a run directory, or a cm.cfg that contains one.</summary>
+/// <summary>Options that select the daemon for a command: a socket, a run directory, or a cm.cfg that contains
+/// one.</summary>
 /// <param name="hasConfig">False: <c>--config</c> has another meaning for the command.</param>
 internal sealed class SocketArguments(bool hasConfig = true)
 {

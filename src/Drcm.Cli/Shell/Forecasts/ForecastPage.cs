@@ -101,7 +101,8 @@ internal static class ForecastPage
             yield return $"{nameOf(down.Slot)} stays down: {down.Why}";
         var gaps = answer.Outages.Where(o => o.LastsMs is not null).GroupBy(o => o.Slot, StringComparer.Ordinal);
         foreach (var slot in gaps.OrderByDescending(g => g.Max(o => o.LastsMs)))
-            yield return $"{nameOf(slot.Key)} is away for {string.Join(", then for ", slot.OrderBy(o => o.BeginsMs).Select(Length))}";
+            yield return $"{nameOf(slot.Key)} is away for "
+                + $"{string.Join(", then for ", slot.OrderBy(o => o.BeginsMs).Select(Length))}";
     }
 
     private static string Length(ForecastOutageLine gap) =>
@@ -157,7 +158,8 @@ internal static class ForecastPage
             output.WriteLine($"and {count - LinesMax} more; --json has all of them");
     }
 
-    /// <summary>Names for sentences about what does not run. If several nodes run a resource, the others go on serving.</summary>
+    /// <summary>Names for sentences about what does not run. If several nodes run a resource, the others go on
+    /// serving.</summary>
     private static Func<string, string> Names(ForecastAnswer answer)
     {
         var running = answer

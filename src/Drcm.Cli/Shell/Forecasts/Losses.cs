@@ -28,8 +28,8 @@ internal static class Losses
                 ),
         ];
 
-    /// <summary>The node that a cluster misses most when everything runs at home, and what its loss does; empty: no loss
-    /// stops anything, or the cluster is too large to look at each. A forecast assumes an arbitrator that answers,
+    /// <summary>The node that a cluster misses most when everything runs at home, and what its loss does; empty: no
+    /// loss stops anything, or the cluster is too large to look at each. A forecast assumes an arbitrator that answers,
     /// so it is empty also for a pair whose host has none.</summary>
     public static string Worst(ClusterDefinition definition, IHostFacts host)
     {

@@ -3,8 +3,8 @@ using Spectre.Console.Rendering;
 
 namespace Drcm.Cli.Shell.Output;
 
-/// <summary>A page on the terminal's alternate screen that is redrawn regularly. Only changed lines are written, to avoid flicker. The former content of the terminal
-/// returns afterwards. Lines that do not fit are cut off.</summary>
+/// <summary>A page on the terminal's alternate screen that is redrawn regularly. Only changed lines are written, to
+/// avoid flicker. The former content of the terminal returns afterwards. Lines that do not fit are cut off.</summary>
 internal sealed class LivePicture : IDisposable
 {
     private const string Enter = "\e[?1049h\e[?25l\e[?7l";

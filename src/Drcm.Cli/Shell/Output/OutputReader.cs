@@ -2,12 +2,14 @@ using System.Runtime.InteropServices;
 
 namespace Drcm.Cli.Shell.Output;
 
-/// <summary>Detects that the reader of standard output has closed it, as <c>grep -m1</c> does. .NET would ignore that and continue to write.</summary>
+/// <summary>Detects that the reader of standard output has closed it, as <c>grep -m1</c> does. .NET would ignore that
+/// and continue to write.</summary>
 internal static partial class OutputReader
 {
     private const int StandardOutput = 1;
 
-    /// <summary>Runs a body that does not end by itself, and cancels it when the reader has closed the output.</summary>
+    /// <summary>Runs a body that does not end by itself, and cancels it when the reader has closed the
+    /// output.</summary>
     public static async Task<int> WhileThereAsync(
         Func<CancellationToken, Task<int>> body,
         CancellationToken cancellationToken

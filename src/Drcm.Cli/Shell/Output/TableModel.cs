@@ -61,7 +61,8 @@ internal static class TerminalTable
     /// <summary>Columns that may take several lines.</summary>
     private static readonly string[] LongTexts = ["WHAT", "WHY", "WHY NOT"];
 
-    /// <summary>The same in a table without long texts. Spectre leaves out columns if the terminal is too narrow for what may not be wrapped.</summary>
+    /// <summary>The same in a table without long texts. Spectre leaves out columns if the terminal is too narrow for
+    /// what may not be wrapped.</summary>
     private static readonly string[] ShortTexts = ["RESOURCE", "STATUS", "ROLE"];
 
     public static Table Render(TableModel table)

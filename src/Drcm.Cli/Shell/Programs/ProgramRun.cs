@@ -3,10 +3,12 @@ using System.Diagnostics;
 namespace Drcm.Cli.Shell.Programs;
 
 /// <summary>Result of running a program.</summary>
-/// <param name="Exit">Exit code; null: the program did not end in time, and was killed with all processes that it had started.</param>
+/// <param name="Exit">Exit code; null: the program did not end in time, and was killed with all processes that it had
+/// started.</param>
 internal sealed record ProgramRun(int? Exit, string Output, string Errors)
 {
-    /// <summary>Enough for the status of a large cluster from each of its nodes. Output after that is dropped, because a program may print without end.</summary>
+    /// <summary>Enough for the status of a large cluster from each of its nodes. Output after that is dropped, because
+    /// a program may print without end.</summary>
     private const int CharsMax = 64 * 1024 * 1024;
 
     /// <exception cref="System.ComponentModel.Win32Exception">The program cannot be started.</exception>

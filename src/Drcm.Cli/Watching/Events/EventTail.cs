@@ -3,14 +3,16 @@ using Drcm.StateMachine.Views.History;
 
 namespace Drcm.Cli.Watching.Events;
 
-/// <summary>Events of a daemon, each once and in order, even if the daemon restarts: after a lost connection, the request continues where the events stopped.</summary>
+/// <summary>Events of a daemon, each once and in order, even if the daemon restarts: after a lost connection, the
+/// request continues where the events stopped.</summary>
 /// <param name="onLost">Called once for each lost connection.</param>
 internal sealed class EventTail(ControlClient client, Action<ControlException> onLost)
 {
     /// <summary>Pause between two attempts to reach the daemon again.</summary>
     public TimeSpan Pace { get; init; } = TimeSpan.FromSeconds(1);
 
-    /// <exception cref="ControlException">The daemon refused the request. Or it is unreachable, and either events are not followed or it was never reached.</exception>
+    /// <exception cref="ControlException">The daemon refused the request. Or it is unreachable, and either events are
+    /// not followed or it was never reached.</exception>
     public async IAsyncEnumerable<EventLine> ReadAsync(
         EventsRequest request,
         [EnumeratorCancellation] CancellationToken cancellationToken

@@ -4,7 +4,8 @@ using Drcm.StateMachine.Views.Status.Findings;
 
 namespace Drcm.Cli.Watching.Status;
 
-/// <summary>The copies of replicated databases in <c>drcm status</c>: who is primary, and who could take over.</summary>
+/// <summary>The copies of replicated databases in <c>drcm status</c>: who is primary, and who could take
+/// over.</summary>
 internal static class DatabaseTable
 {
     public static TableModel Of(ClusterStatus status) =>

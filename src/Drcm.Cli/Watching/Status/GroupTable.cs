@@ -4,7 +4,8 @@ using Drcm.StateMachine.Views.Text;
 
 namespace Drcm.Cli.Watching.Status;
 
-/// <summary>The rows of a group in the table of resources: one for the group, then its members in start order.</summary>
+/// <summary>The rows of a group in the table of resources: one for the group, then its members in start
+/// order.</summary>
 internal static class GroupTable
 {
     public static IEnumerable<Cell[]> Rows(string group, ClusterStatus status)

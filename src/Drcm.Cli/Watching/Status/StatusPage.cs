@@ -9,7 +9,8 @@ namespace Drcm.Cli.Watching.Status;
 /// <summary>The whole status for a pipe or a terminal: a summary, problems and remedies, then the tables.</summary>
 internal static class StatusPage
 {
-    /// <summary>Columns that the whole page needs. A narrower terminal shows less, so that no words are broken.</summary>
+    /// <summary>Columns that the whole page needs. A narrower terminal shows less, so that no words are
+    /// broken.</summary>
     private const int WidthForEverything = 130;
 
     /// <summary>If the terminal is narrower, the tables have no reasons. <c>drcm why</c> shows them.</summary>

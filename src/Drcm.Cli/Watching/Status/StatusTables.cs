@@ -68,10 +68,12 @@ internal static class StatusTables
         };
     }
 
-    /// <summary>The one change that helps most; empty if there is none, or if there is a problem to solve first.</summary>
+    /// <summary>The one change that helps most; empty if there is none, or if there is a problem to solve
+    /// first.</summary>
     public static string Advice(ClusterStatus status) =>
         status.Survival is { HelpsMost.Length: > 0 } survival && Health.Of(status).Level == HealthLevel.Good
-            ? $"What helps most: {survival.HelpsMost}; drcm config check lists what this cluster survives and what it does not"
+            ? $"What helps most: {survival.HelpsMost}; drcm config check lists what this cluster survives "
+                + "and what it does not"
             : "";
 
     private static string Margin(PairLine pair, VoterMargin margin) =>
@@ -79,11 +81,13 @@ internal static class StatusTables
         {
             (false, true) when margin.MayFail == 0 && !pair.LacksRouter => "no other one may fail now",
             (true, _) when pair.Arbitrators.Length == 0 =>
-                $"{pair.Owner} continues alone (generation {pair.Generation}), and must not fail before the other node is back",
+                $"{pair.Owner} continues alone (generation {pair.Generation}), and must not fail before the "
+                    + "other node is back",
             (_, true) when pair.Arbitrators.Length == 0 =>
                 "one node may fail: the surviving node switches it off with its fence agent and continues alone",
             (true, _) =>
-                $"{pair.Owner} continues alone (generation {pair.Generation}) while it reaches {pair.Arbitrators}; it must not fail before the other node is back",
+                $"{pair.Owner} continues alone (generation {pair.Generation}) while it reaches {pair.Arbitrators}; "
+                    + "it must not fail before the other node is back",
             (_, true) when pair.LacksRouter =>
                 "no host may fail: this one has no default gateway to ask; set arbitration_ip, or add a witness",
             (_, true) => $"one host may fail: the surviving node continues alone while it reaches {pair.Arbitrators}",
@@ -97,7 +101,9 @@ internal static class StatusTables
             .SelectMany(node =>
                 node.Paths.Where(path => !path.IsAlive)
                     .Select(path =>
-                        $"The path {path.From} - {path.To} to {node.Name} is DEAD: nothing was received over it{(path.HeardMs is { } ms ? string.Create(CultureInfo.InvariantCulture, $" for {ms / 1000:0.0} s") : "")}; {node.Name} is reachable over another path"
+                        $"The path {path.From} - {path.To} to {node.Name} is DEAD: nothing was received over "
+                            + $"it{(path.HeardMs is { } ms ? string.Create(CultureInfo.InvariantCulture, $" for {ms / 1000:0.0} s") : "")}"
+                            + $"; {node.Name} is reachable over another path"
                     )
             );
 

@@ -4,7 +4,8 @@ using Spectre.Console.Rendering;
 
 namespace Drcm.Cli.Watching.Status;
 
-/// <summary><c>drcm status --watch</c> on a terminal, until q or Ctrl-C. If the daemon stops answering, a line above its last answer says so.</summary>
+/// <summary><c>drcm status --watch</c> on a terminal, until q or Ctrl-C. If the daemon stops answering, a line above
+/// its last answer says so.</summary>
 internal static class StatusWatch
 {
     /// <summary>Interval of the questions to the daemon: as fast as a person can follow.</summary>

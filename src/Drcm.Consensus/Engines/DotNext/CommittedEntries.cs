@@ -5,8 +5,9 @@ using Drcm.Consensus.Storage;
 
 namespace Drcm.Consensus.Engines.DotNext;
 
-/// <summary>Processes committed entries in order. After every start, it begins with the newest snapshot. It decides which entries take effect, completes the
-/// proposals of this member and wakes readers. Payloads are not kept; readers take them from the log.</summary>
+/// <summary>Processes committed entries in order. After every start, it begins with the newest snapshot. It decides
+/// which entries take effect, completes the proposals of this member and wakes readers. Payloads are not kept; readers
+/// take them from the log.</summary>
 internal sealed class CommittedEntries(string directory)
 {
     private readonly VersionGate _gate = new();
@@ -51,7 +52,8 @@ internal sealed class CommittedEntries(string directory)
     /// <summary>Entries up to this index are only available as a snapshot.</summary>
     public long BaseIndex => Volatile.Read(ref _baseIndex);
 
-    /// <exception cref="LogDamagedException">This release does not know the format of the entry. Nothing more is applied.</exception>
+    /// <exception cref="LogDamagedException">This release does not know the format of the entry. Nothing more is
+    /// applied.</exception>
     public void Apply(in StoredEntry entry)
     {
         if (entry.Kind == EntryKind.Configuration || entry.Payload.IsEmpty)
@@ -68,7 +70,8 @@ internal sealed class CommittedEntries(string directory)
         Apply(entry.Index, header);
     }
 
-    /// <summary>Restarts the count from a snapshot, which stands for the effective entry at <paramref name="index"/>.</summary>
+    /// <summary>Restarts the count from a snapshot, which stands for the effective entry at
+    /// <paramref name="index"/>.</summary>
     public void Restore(long index)
     {
         _gate.Restore(index);
@@ -125,11 +128,13 @@ internal sealed class CommittedEntries(string directory)
     public static string StaleReason(long expected, long actual) =>
         $"decided on version {expected}, but version {actual} came first";
 
-    /// <summary>The engine can no longer write or apply. From here on, every reader and every append fails with this exception.</summary>
+    /// <summary>The engine can no longer write or apply. From here on, every reader and every append fails with this
+    /// exception.</summary>
     public LogDamagedException Fail(Exception cause) =>
         Stop(
             new LogDamagedException(
-                $"{directory}: the log can no longer be written ({cause.Message}); check the disk for free space and errors, then start the daemon again",
+                $"{directory}: the log can no longer be written ({cause.Message}); check the disk for free space and "
+                    + "errors, then start the daemon again",
                 cause
             )
         );
@@ -138,15 +143,18 @@ internal sealed class CommittedEntries(string directory)
     public void Contradict(long index) =>
         Stop(
             new LogDamagedException(
-                $"{directory}: entry {index} is committed, but the other nodes have another one: they lost their spools and started a new cluster without this node. "
-                    + "To join it, stop drcmd, move the spool directory away and start drcmd again. To keep this node's history, do that on the other nodes"
+                $"{directory}: entry {index} is committed, but the other nodes have another one: "
+                    + "they lost their spools and started a new cluster without this node. "
+                    + "To join it, stop drcmd, move the spool directory away and start drcmd again. "
+                    + "To keep this node's history, do that on the other nodes"
             )
         );
 
     private LogDamagedException Stop(long index) =>
         Stop(
             new LogDamagedException(
-                $"{directory}: entry {index} has a format that this release does not know; start the release that wrote it, "
+                $"{directory}: entry {index} has a format that this release does not know; "
+                    + "start the release that wrote it, "
                     + "or move the spool directory away and let this node copy the log from the others"
             )
         );

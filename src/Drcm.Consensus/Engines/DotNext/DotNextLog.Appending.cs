@@ -8,7 +8,8 @@ public sealed partial class DotNextLog
 {
     /// <inheritdoc/>
     /// <exception cref="OperationCanceledException">The token was cancelled. The entry may still commit.</exception>
-    /// <exception cref="LogDamagedException">A committed entry could not be decoded; nothing more is appended.</exception>
+    /// <exception cref="LogDamagedException">A committed entry could not be decoded; nothing more is
+    /// appended.</exception>
     public async ValueTask<AppendOutcome> AppendAsync(
         long expectedVersion,
         ReadOnlyMemory<byte> payload,
@@ -64,7 +65,8 @@ public sealed partial class DotNextLog
             return Rejected($"{_options.ProposalsMax} appends are under way already");
         }
 
-        // Versions only grow. So if a version is older than the applied entries, it stays stale. For a newer version, the log decides.
+        // Versions only grow. So if a version is older than the applied entries, it stays stale. For a newer version,
+        // the log decides.
         var version = _committed.Version;
         return expectedVersion != LogVersion.Any && expectedVersion < version
             ? new(AppendStatus.Stale, version, CommittedEntries.StaleReason(expectedVersion, version))

@@ -4,14 +4,16 @@ using DotNext.Net.Cluster.Consensus.Raft;
 
 namespace Drcm.Consensus.Engines.DotNext;
 
-/// <summary>The read barrier. On a follower, the engine's own barrier trusts a leader that may have been deposed. This one first makes the leader confirm its
-/// leadership with a round of heartbeats. Questions and answers are sent as frames between members.</summary>
+/// <summary>The read barrier. On a follower, the engine's own barrier trusts a leader that may have been deposed. This
+/// one first makes the leader confirm its leadership with a round of heartbeats. Questions and answers are sent as
+/// frames between members.</summary>
 public sealed partial class DotNextLog
 {
     private const byte BarrierQuestion = 1;
     private const byte BarrierAnswer = 2;
 
-    /// <summary>Number of questions of other members that are answered at the same time. Further ones get no answer, and are repeated.</summary>
+    /// <summary>Number of questions of other members that are answered at the same time. Further ones get no answer,
+    /// and are repeated.</summary>
     private const int BarrierAnswersMax = 64;
 
     /// <summary>A question without an answer is repeated after this time, because frames can be lost.</summary>
@@ -43,8 +45,8 @@ public sealed partial class DotNextLog
         }
     }
 
-    /// <summary>Pauses before the next attempt if no leader is known or the engine refuses. Without a majority, or while this log is being stopped, the engine may
-    /// refuse at once every time.</summary>
+    /// <summary>Pauses before the next attempt if no leader is known or the engine refuses. Without a majority, or
+    /// while this log is being stopped, the engine may refuse at once every time.</summary>
     private static async ValueTask<long?> NobodyAsync(Task change, CancellationToken cancellationToken)
     {
         await Task.WhenAny(change, Task.Delay(BarrierRetry, cancellationToken));
@@ -52,7 +54,8 @@ public sealed partial class DotNextLog
         return null;
     }
 
-    /// <summary>On the leader: returns an index that covers everything committed before the call. Returns null if this member does not lead.</summary>
+    /// <summary>On the leader: returns an index that covers everything committed before the call. Returns null if this
+    /// member does not lead.</summary>
     internal async ValueTask<long?> ConfirmAsync(CancellationToken cancellationToken)
     {
         var before = Leadership;

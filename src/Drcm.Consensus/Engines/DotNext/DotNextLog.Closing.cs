@@ -11,7 +11,8 @@ public sealed partial class DotNextLog
     /// <summary>The kernel closes the sockets of a process one after the other.</summary>
     private static readonly TimeSpan ClosingTime = TimeSpan.FromMilliseconds(5);
 
-    /// <summary>A leader that is being stopped on a busy host may keep its port for a moment. It is asked again at the next looks.</summary>
+    /// <summary>A leader that is being stopped on a busy host may keep its port for a moment. It is asked again at the
+    /// next looks.</summary>
     private const int ProbesMax = 3;
 
     /// <summary>Members that have answered this one since their last connection to it has closed.</summary>

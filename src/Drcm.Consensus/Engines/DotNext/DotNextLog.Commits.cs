@@ -1,10 +1,11 @@
 namespace Drcm.Consensus.Engines.DotNext;
 
-/// <content>Informs the other members of a commit. They learn of it in the next round, which would be a heartbeat later if no further entry is appended.</content>
+/// <content>Informs the other members of a commit. They learn of it in the next round, which would be a heartbeat later
+/// if no further entry is appended.</content>
 public sealed partial class DotNextLog
 {
-    /// <summary>If a caller appends one entry after another, this is long enough for its next entry. The round for that entry then also carries the commit
-    /// index.</summary>
+    /// <summary>If a caller appends one entry after another, this is long enough for its next entry. The round for that
+    /// entry then also carries the commit index.</summary>
     private static readonly TimeSpan NextProposal = TimeSpan.FromMilliseconds(1);
 
     private int _isTelling;

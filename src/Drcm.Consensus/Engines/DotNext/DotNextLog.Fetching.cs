@@ -4,7 +4,8 @@ using Drcm.Consensus.Transport.Messages;
 
 namespace Drcm.Consensus.Engines.DotNext;
 
-/// <content>Fetches snapshots in parts if a slow link cannot carry them within one request of the engine. Heartbeats continue meanwhile.</content>
+/// <content>Fetches snapshots in parts if a slow link cannot carry them within one request of the engine. Heartbeats
+/// continue meanwhile.</content>
 public sealed partial class DotNextLog
 {
     /// <summary>A heartbeat on the same link waits for at most one part: 50 ms at 10 Mbit/s.</summary>
@@ -95,7 +96,8 @@ public sealed partial class DotNextLog
         );
     }
 
-    /// <summary>The file is cached while memory allows, so that the snapshot is not copied again for each part.</summary>
+    /// <summary>The file is cached while memory allows, so that the snapshot is not copied again for each
+    /// part.</summary>
     private byte[] FileOf(StoredSnapshot snapshot)
     {
         lock (_fetchSync)

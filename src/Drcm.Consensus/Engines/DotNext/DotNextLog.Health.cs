@@ -9,7 +9,8 @@ public sealed partial class DotNextLog
     /// <summary>Number of entries that are read at a time to find the first one of a caller.</summary>
     private const int LookEntries = 64;
 
-    /// <summary>Why this member does not take part now: its disk refuses writes. Null if there is no problem. The member recovers by itself.</summary>
+    /// <summary>Why this member does not take part now: its disk refuses writes. Null if there is no problem. The
+    /// member recovers by itself.</summary>
     public string? Trouble => _store?.Trouble;
 
     /// <summary>Current positions in the log. Thread-safe.</summary>
@@ -20,7 +21,8 @@ public sealed partial class DotNextLog
     internal (long Term, long Index) Tip =>
         _store is { LastIndex: var last } store ? (store.TermAt(last), last) : default;
 
-    /// <summary>Whether the log has an entry of a caller, committed or not, or a snapshot. Leaders write further entries of their own.</summary>
+    /// <summary>Whether the log has an entry of a caller, committed or not, or a snapshot. Leaders write further
+    /// entries of their own.</summary>
     internal bool HasEntries
     {
         get
@@ -55,7 +57,8 @@ public sealed partial class DotNextLog
         }
     }
 
-    /// <summary>Whether the other members have started a new cluster, and this log has no entry that they could miss.</summary>
+    /// <summary>Whether the other members have started a new cluster, and this log has no entry that they could
+    /// miss.</summary>
     internal bool IsObsolete { get; private set; }
 
     /// <summary>Called on any thread when <see cref="Trouble"/> changes; must not block.</summary>
@@ -82,8 +85,8 @@ public sealed partial class DotNextLog
         }
     }
 
-    /// <summary>A leader has another entry at the index of a committed one. That can only happen if the other members have lost their spools and started a new
-    /// cluster.</summary>
+    /// <summary>A leader has another entry at the index of a committed one. That can only happen if the other members
+    /// have lost their spools and started a new cluster.</summary>
     private void OnContradicted(long index)
     {
         if (HasEntries)

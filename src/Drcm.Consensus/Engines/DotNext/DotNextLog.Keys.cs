@@ -7,7 +7,8 @@ public sealed partial class DotNextLog
 
     private void RenewConnections(object? sender, EventArgs e) => _renewing = RenewConnectionsAsync(_renewing);
 
-    /// <summary>Replaces one connection after the other, because a leader steps down if it misses the answers of a majority in one round.</summary>
+    /// <summary>Replaces one connection after the other, because a leader steps down if it misses the answers of a
+    /// majority in one round.</summary>
     private async Task RenewConnectionsAsync(Task former)
     {
         await former;

@@ -23,8 +23,8 @@ public sealed partial class DotNextLog
         }
     }
 
-    /// <summary>Waits until this member is elected, then commits a barrier of the new term. Only then is everything before it committed and applied here, so only
-    /// then does this member report itself as leader.</summary>
+    /// <summary>Waits until this member is elected, then commits a barrier of the new term. Only then is everything
+    /// before it committed and applied here, so only then does this member report itself as leader.</summary>
     private async Task LeadAsync()
     {
         while (!_stop.IsCancellationRequested)
@@ -77,8 +77,9 @@ public sealed partial class DotNextLog
         }
     }
 
-    /// <summary>In its first round, a new leader only finds out where the logs of the others end. The second round sends them its first entry, and would start a
-    /// heartbeat later. This method runs between the engine's change of state and the first round, so the round that it forces is the second one.</summary>
+    /// <summary>In its first round, a new leader only finds out where the logs of the others end. The second round
+    /// sends them its first entry, and would start a heartbeat later. This method runs between the engine's change of
+    /// state and the first round, so the round that it forces is the second one.</summary>
     private void OnLeaderChanged(RaftClusterMember? leader)
     {
         if (leader is { IsRemote: false })
@@ -115,8 +116,8 @@ public sealed partial class DotNextLog
         }
     }
 
-    /// <summary>After a step-down, the engine still names this member until another leader appears. So its own name counts only together with the
-    /// leadership token.</summary>
+    /// <summary>After a step-down, the engine still names this member until another leader appears. So its own name
+    /// counts only together with the leadership token.</summary>
     private Leadership Observe()
     {
         if (_committed.Fault is null && Trouble is null && _own is { Token.IsCancellationRequested: false } own)

@@ -164,7 +164,8 @@ public sealed partial class DotNextLog
         return null;
     }
 
-    /// <summary>The engine sends the missing entries to a new node in a few rounds without a pause. If these are not enough, the next attempt continues.</summary>
+    /// <summary>The engine sends the missing entries to a new node in a few rounds without a pause. If these are not
+    /// enough, the next attempt continues.</summary>
     private async ValueTask<AppendOutcome> JoinAsync(LogMember member, CancellationToken cancellationToken)
     {
         var before = _members!.InForce.Index;

@@ -11,7 +11,8 @@ public sealed partial class DotNextLog
     private const int BatchBytesMax = 1024 * 1024;
 
     /// <inheritdoc/>
-    /// <exception cref="LogDamagedException">A committed entry could not be decoded, or the log can no longer be written.</exception>
+    /// <exception cref="LogDamagedException">A committed entry could not be decoded, or the log can no longer be
+    /// written.</exception>
     /// <exception cref="ObjectDisposedException">The log was stopped.</exception>
     public async IAsyncEnumerable<CommittedEntry> ReadCommittedAsync(
         long afterIndex,
@@ -46,7 +47,8 @@ public sealed partial class DotNextLog
         }
     }
 
-    /// <summary>Completes when further entries may have been applied. Take it before <see cref="ReadApplied"/>.</summary>
+    /// <summary>Completes when further entries may have been applied. Take it before
+    /// <see cref="ReadApplied"/>.</summary>
     internal Task NextAdvance => _committed.NextAdvance;
 
     /// <summary>The same as <see cref="ReadCommittedAsync"/>, but it ends where that would wait.</summary>
@@ -95,7 +97,8 @@ public sealed partial class DotNextLog
         return stored[^1].Index;
     }
 
-    /// <summary>Waits for a task. Reports a stop of the log as its disposal, and a cancelled token of the caller as cancellation.</summary>
+    /// <summary>Waits for a task. Reports a stop of the log as its disposal, and a cancelled token of the caller as
+    /// cancellation.</summary>
     private async ValueTask WaitAsync(Task task, CancellationToken either)
     {
         try

@@ -1,8 +1,9 @@
 namespace Drcm.Consensus.Engines.DotNext;
 
-/// <summary>Controls whether this member may become a candidate: not while its disk refuses writes, nor after it has resigned. The engine ignores calls for this if
-/// its state changes at the same moment. It also stops taking part in elections if a takeover of leadership fails. So the wanted state is compared with the actual
-/// one regularly.</summary>
+/// <summary>Controls whether this member may become a candidate: not while its disk refuses writes, nor after it has
+/// resigned. The engine ignores calls for this if its state changes at the same moment. It also stops taking part in
+/// elections if a takeover of leadership fails. So the wanted state is compared with the actual one
+/// regularly.</summary>
 public sealed partial class DotNextLog
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(2);
@@ -13,8 +14,9 @@ public sealed partial class DotNextLog
     private bool StandsBy => Trouble is not null || _isResigning;
 
     /// <inheritdoc/>
-    /// <remarks>A leader that only steps down would be elected again, because its own timer starts first. So it still votes, but does not become a
-    /// candidate until another member leads, or for two election timeouts if there is no leader.</remarks>
+    /// <remarks>A leader that only steps down would be elected again, because its own timer starts first. So it still
+    /// votes, but does not become a candidate until another member leads, or for two election timeouts if there is no
+    /// leader.</remarks>
     public async ValueTask ResignAsync(CancellationToken cancellationToken)
     {
         if (_engine is not { } engine || !Leadership.IsSelf)
@@ -29,15 +31,17 @@ public sealed partial class DotNextLog
         }
         finally
         {
-            // This also has to run if the caller has stopped waiting. Otherwise this member would never become a candidate again.
+            // This also has to run if the caller has stopped waiting. Otherwise this member would never become a
+            // candidate again.
             _standingChanged.Raise();
             _resigning = StandAgainAsync(_options.Times.Upper * 2);
         }
     }
 
-    /// <summary>In the engine, a member grants its vote only after its own election timeout has passed, and by then it would become a candidate itself. So
-    /// all members have the same timeout, and after it each waits for its turn. The first one is elected unless another member has a longer log. A
-    /// heartbeat that was only late ends the wait.</summary>
+    /// <summary>In the engine, a member grants its vote only after its own election timeout has passed, and by then it
+    /// would become a candidate itself. So all members have the same timeout, and after it each waits for its turn. The
+    /// first one is elected unless another member has a longer log. A heartbeat that was only late ends the
+    /// wait.</summary>
     private async Task TakeTurnAsync()
     {
         if (IsOnlyMember)
@@ -53,7 +57,8 @@ public sealed partial class DotNextLog
         }
     }
 
-    /// <summary>With an empty log, the engine does not ask for a turn. So members wait for their turn before they take part in elections.</summary>
+    /// <summary>With an empty log, the engine does not ask for a turn. So members wait for their turn before they take
+    /// part in elections.</summary>
     private void TakeFirstTurn()
     {
         if (_options.TurnOf(_members!.InForce.List) is > 0 and var turn)

@@ -7,8 +7,9 @@ using Microsoft.Extensions.Logging;
 
 namespace Drcm.Consensus.Engines.DotNext;
 
-/// <summary>The replicated log, based on the Raft implementation of DotNext.Net.Cluster. Start it once, dispose it once. <see cref="Peers"/> can be used from the
-/// start of the log to its disposal; set its <see cref="IPeerChannel.Received"/> before the start.</summary>
+/// <summary>The replicated log, based on the Raft implementation of DotNext.Net.Cluster. Start it once, dispose it
+/// once. <see cref="Peers"/> can be used from the start of the log to its disposal; set its
+/// <see cref="IPeerChannel.Received"/> before the start.</summary>
 public sealed partial class DotNextLog : IReplicatedLog
 {
     private readonly DotNextLogOptions _options;
@@ -28,7 +29,8 @@ public sealed partial class DotNextLog : IReplicatedLog
     private bool _isStarted;
     private int _isDisposed;
 
-    /// <exception cref="ArgumentException">The options contradict each other; the message names every problem.</exception>
+    /// <exception cref="ArgumentException">The options contradict each other; the message names every
+    /// problem.</exception>
     public DotNextLog(DotNextLogOptions options, ILogger logger)
     {
         options.Validate();
@@ -52,7 +54,8 @@ public sealed partial class DotNextLog : IReplicatedLog
     /// <summary>Peers that were refused because they use another key or another protocol.</summary>
     public RefusedPeers RefusedPeers { get; } = new();
 
-    /// <summary>Called on any thread when the member list in the log has changed, committed or not; must not block.</summary>
+    /// <summary>Called on any thread when the member list in the log has changed, committed or not; must not
+    /// block.</summary>
     internal Action? MembersChanged { get; set; }
 
     public Leadership Leadership => _leadership.Current;
@@ -78,7 +81,8 @@ public sealed partial class DotNextLog : IReplicatedLog
         await StartEngineAsync(cancellationToken);
     }
 
-    /// <summary>Order: accept no new connections, stop the engine, release its connections, end the readers, and only then unmap the files.</summary>
+    /// <summary>Order: accept no new connections, stop the engine, release its connections, end the readers, and only
+    /// then unmap the files.</summary>
     public async ValueTask DisposeAsync()
     {
         if (Interlocked.Exchange(ref _isDisposed, 1) != 0)
@@ -134,13 +138,15 @@ public sealed partial class DotNextLog : IReplicatedLog
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or FlushFailedException)
         {
             throw new LogDamagedException(
-                $"{directory}: the stored log cannot be opened ({e.Message}); make sure that no other drcmd uses it, and check the disk",
+                $"{directory}: the stored log cannot be opened ({e.Message}); make sure that no other drcmd uses it, "
+                    + "and check the disk",
                 e
             );
         }
     }
 
-    /// <summary>Reads or creates the file with the initial members. It is the first file of a store, so if other files exist without it, it was lost.</summary>
+    /// <summary>Reads or creates the file with the initial members. It is the first file of a store, so if other files
+    /// exist without it, it was lost.</summary>
     private MembersFile OpenMembers(string directory)
     {
         if (MembersFile.Read(_options.Files, directory) is { } members)
@@ -151,7 +157,8 @@ public sealed partial class DotNextLog : IReplicatedLog
         if (_options.Files.Exists(Path.Combine(directory, VoteFile.Name)))
         {
             throw new LogDamagedException(
-                $"{Path.Combine(directory, MembersFile.Name)}: is missing, so the first members of the log are unknown; {Remedies.CopyFromOthers}"
+                $"{Path.Combine(directory, MembersFile.Name)}: is missing, so the first members of the log are "
+                    + $"unknown; {Remedies.CopyFromOthers}"
             );
         }
 
@@ -168,7 +175,8 @@ public sealed partial class DotNextLog : IReplicatedLog
         ConnectPeers();
         if (IsOnlyMember)
         {
-            // The engine lets the only member of a log lead without an election, in term 0. A new term for each start keeps terms distinguishable.
+            // The engine lets the only member of a log lead without an election, in term 0. A new term for each start
+            // keeps terms distinguishable.
             var self = ClusterMemberId.FromEndPoint(_options.Members[_options.Self]);
             await ((IPersistentState)_log!).IncrementTermAsync(self, _stop.Token);
         }

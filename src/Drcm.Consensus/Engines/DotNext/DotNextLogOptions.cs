@@ -6,21 +6,25 @@ namespace Drcm.Consensus.Engines.DotNext;
 /// <summary>Settings of one member.</summary>
 public record DotNextLogOptions : TransportOptions
 {
-    /// <summary>Returns the current address of another member, by its name. Null: use the address in the log's member list.</summary>
+    /// <summary>Returns the current address of another member, by its name. Null: use the address in the log's member
+    /// list.</summary>
     internal Func<string, IPEndPoint?>? PlaceOf { get; init; }
 
-    /// <summary>Set if a leader is about to add this node. Its new store ignores member lists in the log up to this index. The node neither votes nor becomes a
-    /// candidate until a later list contains it.</summary>
+    /// <summary>Set if a leader is about to add this node. Its new store ignores member lists in the log up to this
+    /// index. The node neither votes nor becomes a candidate until a later list contains it.</summary>
     public long? JoinFloor { get; init; }
 
-    /// <summary>Term with which a new log begins. It has to be greater than the terms of every earlier log of the same members: entries of two logs differ only by
-    /// their terms, and a member that returns with an earlier log must not lead.</summary>
+    /// <summary>Term with which a new log begins. It has to be greater than the terms of every earlier log of the same
+    /// members: entries of two logs differ only by their terms, and a member that returns with an earlier log must not
+    /// lead.</summary>
     public long FirstTerm { get; init; }
 
-    /// <summary>The member's spool directory. The log is in its subdirectory <see cref="LogGeneration.Directory"/>.</summary>
+    /// <summary>The member's spool directory. The log is in its subdirectory
+    /// <see cref="LogGeneration.Directory"/>.</summary>
     public required string Directory { get; init; }
 
-    /// <summary>Members that lead only when no other member can. Their machines are slow, and every entry starts at the leader.</summary>
+    /// <summary>Members that lead only when no other member can. Their machines are slow, and every entry starts at the
+    /// leader.</summary>
     public IReadOnlySet<string> Witnesses { get; init; } = new HashSet<string>();
 
     /// <summary>Number of appends that may be running at the same time; further ones are rejected.</summary>
@@ -69,7 +73,8 @@ public record DotNextLogOptions : TransportOptions
     /// <summary>Delay between the candidacies of two consecutive members.</summary>
     internal TimeSpan TurnLength(MemberList members) => (Times.Upper - Times.Lower) / Math.Max(1, members.Count);
 
-    /// <summary>Position of this member in the order of candidacies, from 0. Members are sorted by name, with witnesses last.</summary>
+    /// <summary>Position of this member in the order of candidacies, from 0. Members are sorted by name, with witnesses
+    /// last.</summary>
     internal int TurnOf(MemberList members) =>
         members
             .Members.Select(m => m.Name)

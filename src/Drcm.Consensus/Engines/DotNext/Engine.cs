@@ -10,10 +10,12 @@ namespace Drcm.Consensus.Engines.DotNext;
 /// <summary>The Raft engine, configured with our members, times and transport.</summary>
 internal sealed class Engine(RaftCluster.NodeConfiguration configuration) : RaftCluster(configuration)
 {
-    /// <summary>Number of replication rounds that may be pending for one slow member before it counts as unavailable.</summary>
+    /// <summary>Number of replication rounds that may be pending for one slow member before it counts as
+    /// unavailable.</summary>
     private const int ReplicationLagMax = 16;
 
-    /// <summary>Random part of the members' timeouts, as a fraction of a turn. It separates two members that became candidates at the same time.</summary>
+    /// <summary>Random part of the members' timeouts, as a fraction of a turn. It separates two members that became
+    /// candidates at the same time.</summary>
     private const double ScatteredPart = 0.25;
 
     public static Engine Create(
@@ -85,7 +87,8 @@ internal sealed class Engine(RaftCluster.NodeConfiguration configuration) : Raft
         }
     }
 
-    /// <summary>Acts as if the leader had been silent for a whole election timeout. This holds for one election.</summary>
+    /// <summary>Acts as if the leader had been silent for a whole election timeout. This holds for one
+    /// election.</summary>
     /// <param name="mayStand">False: this member only votes.</param>
     public async Task GiveUpLeaderAsync(bool mayStand, CancellationToken cancellationToken)
     {

@@ -34,8 +34,8 @@ internal readonly struct EngineEntry : IRaftLogEntry
 
     public long? Length => _entry.Payload.Length;
 
-    /// <summary>Creates an entry that offers a snapshot instead of containing it. The member then fetches the snapshot in parts, while heartbeats
-    /// continue.</summary>
+    /// <summary>Creates an entry that offers a snapshot instead of containing it. The member then fetches the snapshot
+    /// in parts, while heartbeats continue.</summary>
     public static EngineEntry Offer(StoredSnapshot snapshot) => new(snapshot, OfferBytes);
 
     public static bool IsOffer(ReadOnlyMemory<byte> payload) => payload.Span.SequenceEqual(OfferBytes);

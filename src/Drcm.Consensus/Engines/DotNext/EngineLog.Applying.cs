@@ -12,11 +12,13 @@ internal sealed partial class EngineLog
     private volatile bool _offersSnapshots;
     private (CancellationToken Token, Func<Task> Turn)? _standing;
 
-    /// <summary>Sets a callback that is awaited after the election timeout, before this member asks the others to agree to an election. At that moment, the engine
-    /// reads the term of its newest entry with <paramref name="token"/>, which it uses for no other read.</summary>
+    /// <summary>Sets a callback that is awaited after the election timeout, before this member asks the others to agree
+    /// to an election. At that moment, the engine reads the term of its newest entry with <paramref name="token"/>,
+    /// which it uses for no other read.</summary>
     public void BeforeStanding(Func<Task> turn, CancellationToken token) => _standing = (token, turn);
 
-    /// <summary>May return fewer entries than requested: the engine then continues after the last one it received.</summary>
+    /// <summary>May return fewer entries than requested: the engine then continues after the last one it
+    /// received.</summary>
     async ValueTask<TResult> IAuditTrail<IRaftLogEntry>.ReadAsync<TResult>(
         ILogEntryConsumer<IRaftLogEntry, TResult> reader,
         long startIndex,
@@ -44,7 +46,8 @@ internal sealed partial class EngineLog
             );
         }
 
-        // The engine uses one reader object for each member as long as this member leads. For a joining member, it uses a new one for each attempt.
+        // The engine uses one reader object for each member as long as this member leads. For a joining member, it uses
+        // a new one for each attempt.
         var pace = _paces.GetValue(reader, _ => new(RequestTime, BatchBytesMax, _offersSnapshots));
         List<StoredEntry> entries = [];
         if (
@@ -107,8 +110,8 @@ internal sealed partial class EngineLog
     private static bool IsRejected<TResult>(TResult result) =>
         result is Result<ReplicationStatus> { Value.Result: HeartbeatResult.Rejected };
 
-    /// <summary>If a member refuses a snapshot of the current term, it has already committed at least as much. This counts as success, because the engine would
-    /// otherwise send the same snapshot again and again.</summary>
+    /// <summary>If a member refuses a snapshot of the current term, it has already committed at least as much. This
+    /// counts as success, because the engine would otherwise send the same snapshot again and again.</summary>
     private TResult HasSnapshot<TResult>(TResult result) =>
         result is Result<ReplicationStatus> { Value.Result: HeartbeatResult.Rejected } answer
         && answer.Term <= _store.Term
@@ -121,9 +124,10 @@ internal sealed partial class EngineLog
                     }
             : result;
 
-    /// <summary>To find out what a majority has, the engine takes the median of the answers that form its majority. With four or more members, this is only correct
-    /// if each of these members received everything that the round should send. So a member that received only a part, or a snapshot, does not count for the
-    /// majority in this round.</summary>
+    /// <summary>To find out what a majority has, the engine takes the median of the answers that form its majority.
+    /// With four or more members, this is only correct if each of these members received everything that the round
+    /// should send. So a member that received only a part, or a snapshot, does not count for the majority in this
+    /// round.</summary>
     private static TResult Uncounted<TResult>(TResult result) =>
         result is Result<ReplicationStatus> { Value.Result: HeartbeatResult.ReplicatedWithLeaderTerm } answer
             ? (TResult)

@@ -6,8 +6,9 @@ using Drcm.Consensus.Storage;
 
 namespace Drcm.Consensus.Engines.DotNext;
 
-/// <content>Stores terms, votes, and the entries that a leader writes itself. If storing a term or a vote throws an exception, the engine stops for good. If writing
-/// the first entry of a new leader does, the member stays a candidate. So these methods wait while the disk refuses writes.</content>
+/// <content>Stores terms, votes, and the entries that a leader writes itself. If storing a term or a vote throws an
+/// exception, the engine stops for good. If writing the first entry of a new leader does, the member stays a candidate.
+/// So these methods wait while the disk refuses writes.</content>
 internal sealed partial class EngineLog
 {
     async ValueTask<long> IPersistentState.IncrementTermAsync(ClusterMemberId member, CancellationToken token)
@@ -23,7 +24,8 @@ internal sealed partial class EngineLog
     ValueTask IPersistentState.UpdateVotedForAsync(ClusterMemberId member, CancellationToken token) =>
         SaveVoteAsync(_store.Term, BytesOf(member), token);
 
-    /// <summary>Appends the leader's own entry. It is flushed while the others are asked, because a commit has to wait for both.</summary>
+    /// <summary>Appends the leader's own entry. It is flushed while the others are asked, because a commit has to wait
+    /// for both.</summary>
     async ValueTask<long> IAuditTrail<IRaftLogEntry>.AppendAsync<TEntry>(TEntry entry, CancellationToken token)
     {
         while (true)
@@ -70,7 +72,8 @@ internal sealed partial class EngineLog
         }
     }
 
-    /// <summary>The engine calls this method under its lock for changes of state. Until it returns, the member neither votes nor follows a leader.</summary>
+    /// <summary>The engine calls this method under its lock for changes of state. Until it returns, the member neither
+    /// votes nor follows a leader.</summary>
     private async ValueTask SaveVoteAsync(long term, byte[]? votedFor, CancellationToken token)
     {
         while (true)

@@ -7,8 +7,9 @@ using Drcm.Consensus.Storage;
 
 namespace Drcm.Consensus.Engines.DotNext;
 
-/// <summary>Connects our <see cref="EntryStore"/> to the engine, in place of the engine's own log (docs/internals/adr/0004). The engine's interface has one member that only
-/// the engine can implement. So this class derives from the engine's log, which stays empty in a directory of its own, and implements everything else
+/// <summary>Connects our <see cref="EntryStore"/> to the engine, in place of the engine's own log
+/// (docs/internals/adr/0004). The engine's interface has one member that only the engine can implement. So this class
+/// derives from the engine's log, which stays empty in a directory of its own, and implements everything else
 /// itself.</summary>
 internal sealed partial class EngineLog : WriteAheadLog, IPersistentState, IAuditTrail<IRaftLogEntry>
 {
@@ -47,19 +48,22 @@ internal sealed partial class EngineLog : WriteAheadLog, IPersistentState, IAudi
     /// <summary>How long the engine waits for a member's answer.</summary>
     public TimeSpan RequestTime { get; init; } = ElectionTimes.Default.Request;
 
-    /// <summary>Called when the leader offers a snapshot. The argument is its index; the snapshot has to be fetched in parts.</summary>
+    /// <summary>Called when the leader offers a snapshot. The argument is its index; the snapshot has to be fetched in
+    /// parts.</summary>
     public Action<long>? SnapshotOffered { get; set; }
 
     /// <summary>Called with the index of a committed entry if a leader has another entry there.</summary>
     public Action<long>? Contradicted { get; set; }
 
-    /// <summary>Called when a member received only a part of the available entries, so that another round should follow at once.</summary>
+    /// <summary>Called when a member received only a part of the available entries, so that another round should follow
+    /// at once.</summary>
     public Action? MoreToSend { get; set; }
 
     /// <summary>Called when the commit index has grown.</summary>
     public Action? CommitMoved { get; set; }
 
-    /// <summary>Whether the log contains uncommitted entries. If this member leads, another round will then follow.</summary>
+    /// <summary>Whether the log contains uncommitted entries. If this member leads, another round will then
+    /// follow.</summary>
     public bool HasUncommitted => _store.LastIndex > _store.CommitIndex;
 
     public new long LastEntryIndex => _store.LastIndex;
@@ -81,7 +85,8 @@ internal sealed partial class EngineLog : WriteAheadLog, IPersistentState, IAudi
     bool IPersistentState.IsVotedFor(in ClusterMemberId id) =>
         _store.VotedFor is not { } vote || BytesOf(id).AsSpan().SequenceEqual(vote);
 
-    /// <summary>Appends a leader's entries. They are on stable storage before the member answers (Raft, section 5).</summary>
+    /// <summary>Appends a leader's entries. They are on stable storage before the member answers (Raft, section
+    /// 5).</summary>
     async ValueTask IAuditTrail<IRaftLogEntry>.AppendAsync<TEntry>(
         ILogEntryProducer<TEntry> entries,
         long startIndex,
@@ -159,7 +164,8 @@ internal sealed partial class EngineLog : WriteAheadLog, IPersistentState, IAudi
         }
     }
 
-    /// <summary>The base class calls this method, and then <see cref="Dispose(bool)"/> like a finalizer. So the store must be closed here.</summary>
+    /// <summary>The base class calls this method, and then <see cref="Dispose(bool)"/> like a finalizer. So the store
+    /// must be closed here.</summary>
     protected override ValueTask DisposeAsyncCore()
     {
         _store.Dispose();

@@ -3,9 +3,10 @@ using Microsoft.Extensions.Logging;
 
 namespace Drcm.Consensus.Engines.DotNext;
 
-/// <summary>Lowers the level of the engine's log messages: <see cref="DotNextLog"/> reports what an operator needs, while the engine repeats every failed request as
-/// a warning. Errors of the engine become warnings. All other messages become Debug, and so do errors of connections that end, which is normal when a peer restarts
-/// or packets are lost.</summary>
+/// <summary>Lowers the level of the engine's log messages: <see cref="DotNextLog"/> reports what an operator needs,
+/// while the engine repeats every failed request as a warning. Errors of the engine become warnings. All other messages
+/// become Debug, and so do errors of connections that end, which is normal when a peer restarts or packets are
+/// lost.</summary>
 internal sealed class EngineLoggerFactory(ILogger target) : ILoggerFactory, ILogger
 {
     public ILogger CreateLogger(string categoryName) => this;

@@ -4,10 +4,12 @@ using Drcm.Consensus.Storage;
 
 namespace Drcm.Consensus.Engines.DotNext;
 
-/// <summary>Gives the engine its members: the newest list in the log, committed or not (Raft dissertation, section 4.1: a server uses the latest configuration in
-/// its log), or the initial list if the log has none. The engine's own classes for this use a list only after it has been applied. A member that restarts before
-/// that could use a list that is two changes old, and a majority of that list need not overlap with a majority of the newest one.</summary>
-/// <param name="placeOf">Returns the current address of a member if it has changed since the list was written; otherwise null.</param>
+/// <summary>Gives the engine its members: the newest list in the log, committed or not (Raft dissertation, section 4.1:
+/// a server uses the latest configuration in its log), or the initial list if the log has none. The engine's own
+/// classes for this use a list only after it has been applied. A member that restarts before that could use a list that
+/// is two changes old, and a majority of that list need not overlap with a majority of the newest one.</summary>
+/// <param name="placeOf">Returns the current address of a member if it has changed since the list was written;
+/// otherwise null.</param>
 internal sealed class EngineMembers(MembersFile file, EntryStore store, Func<string, IPEndPoint?> placeOf)
     : IClusterConfigurationStorage<EndPoint>
 {
@@ -40,7 +42,8 @@ internal sealed class EngineMembers(MembersFile file, EntryStore store, Func<str
     /// <summary>The newest list known to be committed.</summary>
     public MemberList Committed => Read(file, placeOf, store.ListAt(store.CommitIndex)).List;
 
-    /// <summary>Whether the node was a member, and a committed list no longer contains it. An empty initial list does not count.</summary>
+    /// <summary>Whether the node was a member, and a committed list no longer contains it. An empty initial list does
+    /// not count.</summary>
     public bool IsTakenOut(string name)
     {
         var (index, list) = Read(file, placeOf, store.ListAt(store.CommitIndex));
@@ -53,7 +56,8 @@ internal sealed class EngineMembers(MembersFile file, EntryStore store, Func<str
 
     public bool WasMember(string name) => file.Initial.Find(name) is not null || store.HasListWith(name, file.Floor);
 
-    /// <summary>The member that is being added. The engine knows only its address, so its name is taken from here.</summary>
+    /// <summary>The member that is being added. The engine knows only its address, so its name is taken from
+    /// here.</summary>
     public LogMember? Candidate
     {
         get => Volatile.Read(ref _candidate);
@@ -85,8 +89,8 @@ internal sealed class EngineMembers(MembersFile file, EntryStore store, Func<str
     public ValueTask<IClusterConfiguration<EndPoint>> LoadConfigurationAsync(CancellationToken token = default) =>
         ValueTask.FromResult<IClusterConfiguration<EndPoint>>(ForEngine(InForce.List));
 
-    /// <summary>The engine sends this list together with a snapshot. Our snapshots already contain the list for their index, and the present list may be newer. So
-    /// this one is empty.</summary>
+    /// <summary>The engine sends this list together with a snapshot. Our snapshots already contain the list for their
+    /// index, and the present list may be newer. So this one is empty.</summary>
     ValueTask<(IDataTransferObject Configuration, long Version)> IClusterConfigurationStorage.LoadConfigurationAsync(
         CancellationToken token
     ) => ValueTask.FromResult<(IDataTransferObject, long)>((new EngineConfiguration(this, MemberList.Empty), 0));
@@ -113,7 +117,8 @@ internal sealed class EngineMembers(MembersFile file, EntryStore store, Func<str
         : stored.Index <= file.Floor ? (stored.Index, MemberList.Empty)
         : MemberList.Read(stored.Bytes.Span) is { } list ? (stored.Index, Placed(list, placeOf))
         : throw new LogDamagedException(
-            $"entry {stored.Index} is a list of members that this release does not know; start the release that wrote it"
+            $"entry {stored.Index} is a list of members that this release does not know; "
+                + "start the release that wrote it"
         );
 
     private static MemberList Placed(MemberList list, Func<string, IPEndPoint?> placeOf) =>

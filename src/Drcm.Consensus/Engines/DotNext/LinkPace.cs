@@ -2,14 +2,15 @@ using System.Diagnostics;
 
 namespace Drcm.Consensus.Engines.DotNext;
 
-/// <summary>Sizes the batches for one member, so that a slow link carries each within part of the request time. The engine cancels longer requests, and heartbeats
-/// wait until a batch has been sent.</summary>
+/// <summary>Sizes the batches for one member, so that a slow link carries each within part of the request time. The
+/// engine cancels longer requests, and heartbeats wait until a batch has been sent.</summary>
 /// <param name="requestTime">The engine cancels a request after this time.</param>
 /// <param name="bytesMax">Batch size for the fastest link.</param>
 /// <param name="offersSnapshot">Initial value of <see cref="OffersSnapshot"/>.</param>
 internal sealed class LinkPace(TimeSpan requestTime, int bytesMax, bool offersSnapshot)
 {
-    /// <summary>Size of the first batch. A link of 10 Mbit/s needs 26 ms for it, less than the shortest request time.</summary>
+    /// <summary>Size of the first batch. A link of 10 Mbit/s needs 26 ms for it, less than the shortest request
+    /// time.</summary>
     private const int BytesFirst = 32 * 1024;
 
     private const int BytesMin = 4 * 1024;
@@ -33,7 +34,8 @@ internal sealed class LinkPace(TimeSpan requestTime, int bytesMax, bool offersSn
         return SendAsync(request, isAnswered => Learn(bytes, Stopwatch.GetElapsedTime(since), isAnswered));
     }
 
-    /// <summary>After a failure, alternates between the whole snapshot and an offer, because an older release does not know offers.</summary>
+    /// <summary>After a failure, alternates between the whole snapshot and an offer, because an older release does not
+    /// know offers.</summary>
     public ValueTask<TResult> SendSnapshotAsync<TResult>(ValueTask<TResult> request) => SendAsync(request, isAnswered =>
         {
             AwaitsSnapshot = OffersSnapshot && isAnswered;
@@ -55,7 +57,8 @@ internal sealed class LinkPace(TimeSpan requestTime, int bytesMax, bool offersSn
         }
     }
 
-    /// <summary>Adapts the batch size to the link. Small batches are ignored, because their time does not depend on the link.</summary>
+    /// <summary>Adapts the batch size to the link. Small batches are ignored, because their time does not depend on the
+    /// link.</summary>
     private void Learn(int bytes, TimeSpan time, bool isAnswered)
     {
         if (!isAnswered)

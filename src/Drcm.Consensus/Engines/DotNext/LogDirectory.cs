@@ -1,7 +1,7 @@
 namespace Drcm.Consensus.Engines.DotNext;
 
-/// <summary>The directory of one log, <c>raft/</c> for the first generation. It is created with mode 0700, and contains a file that names the format of the
-/// log.</summary>
+/// <summary>The directory of one log, <c>raft/</c> for the first generation. It is created with mode 0700, and contains
+/// a file that names the format of the log.</summary>
 internal static class LogDirectory
 {
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
@@ -9,7 +9,8 @@ internal static class LogDirectory
     public static string PathIn(string parent, string name) => Path.GetFullPath(Path.Combine(parent, name));
 
     /// <returns>The full path of the directory.</returns>
-    /// <exception cref="LogDamagedException">The directory cannot be created, or its log has another format.</exception>
+    /// <exception cref="LogDamagedException">The directory cannot be created, or its log has another
+    /// format.</exception>
     public static string Prepare(string parent, string name)
     {
         var path = PathIn(parent, name);
@@ -50,7 +51,8 @@ internal static class LogDirectory
         if (File.ReadAllText(file) is var found && LogFormat.LevelOf(found) is null)
         {
             throw new LogDamagedException(
-                $"{file}: says '{found.Trim()}', this release reads '{LogFormat.Plain.Trim()}'; start the release that wrote it, "
+                $"{file}: says '{found.Trim()}', this release reads '{LogFormat.Plain.Trim()}'; "
+                    + "start the release that wrote it, "
                     + "or move the spool directory away and let this node copy the log from the others"
             );
         }

@@ -4,8 +4,9 @@ using Drcm.Consensus.Storage;
 
 namespace Drcm.Consensus.Transport.Messages;
 
-/// <summary>A voter's answer to a learner (sizes in bytes): format 1, term 8, length of the leader's name 1 (0: none known), name, committed up to 8, list length 2,
-/// list. Then either a part of a snapshot (1; index 8, term 8, total 8, offset 8, bytes) or entries (0; each: index 8, term 8, length 4, payload).</summary>
+/// <summary>A voter's answer to a learner (sizes in bytes): format 1, term 8, length of the leader's name 1 (0: none
+/// known), name, committed up to 8, list length 2, list. Then either a part of a snapshot (1; index 8, term 8, total 8,
+/// offset 8, bytes) or entries (0; each: index 8, term 8, length 4, payload).</summary>
 /// <param name="UpTo">Newest index that the voter itself can read.</param>
 /// <param name="Snapshot">Null if the answer contains entries, or nothing new.</param>
 internal sealed record FollowAnswer(

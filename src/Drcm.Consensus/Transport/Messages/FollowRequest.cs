@@ -2,8 +2,10 @@ using System.Buffers.Binary;
 
 namespace Drcm.Consensus.Transport.Messages;
 
-/// <summary>A learner's request for the entries after an index (sizes in bytes): after 8, snapshot index 8, offset 8.</summary>
-/// <param name="After">Index of the last entry that the learner has; <see cref="NothingYet"/> asks only for the present position.</param>
+/// <summary>A learner's request for the entries after an index (sizes in bytes): after 8, snapshot index 8, offset
+/// 8.</summary>
+/// <param name="After">Index of the last entry that the learner has; <see cref="NothingYet"/> asks only for the present
+/// position.</param>
 /// <param name="SnapshotIndex">Index of a snapshot of which the learner already has a part; 0 if there is none.</param>
 /// <param name="Offset">Offset at which the next part of that snapshot begins.</param>
 internal readonly record struct FollowRequest(long After, long SnapshotIndex, long Offset)

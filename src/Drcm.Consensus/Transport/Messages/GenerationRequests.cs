@@ -1,11 +1,12 @@
 namespace Drcm.Consensus.Transport.Messages;
 
-/// <summary>Requests that are only useful between nodes of one generation. In the first generation they are sent unchanged. In a later one they have another kind,
-/// and the body starts with the name of the generation (length 1 byte, UTF-8). A node of another generation refuses the request and names its own
-/// generation.</summary>
+/// <summary>Requests that are only useful between nodes of one generation. In the first generation they are sent
+/// unchanged. In a later one they have another kind, and the body starts with the name of the generation (length 1
+/// byte, UTF-8). A node of another generation refuses the request and names its own generation.</summary>
 internal sealed class GenerationRequests(IPeerRequests requests, Func<LogGeneration> generation) : IPeerRequests
 {
-    /// <summary>Added to the kind of a request in later generations. Both kinds are below 16, in the range that is reserved for the log.</summary>
+    /// <summary>Added to the kind of a request in later generations. Both kinds are below 16, in the range that is
+    /// reserved for the log.</summary>
     public const byte LaterKinds = 8;
 
     public ValueTask<ReadOnlyMemory<byte>> AskAsync(

@@ -3,8 +3,9 @@ using Drcm.Consensus.Storage;
 
 namespace Drcm.Consensus.Transport.Messages;
 
-/// <summary>The leader's request to a node to become a voter (sizes in bytes): floor 8, future member list. When the node can receive entries, it answers with the
-/// last index of its log (8). The leader repeats the request while the node receives the missing entries.</summary>
+/// <summary>The leader's request to a node to become a voter (sizes in bytes): floor 8, future member list. When the
+/// node can receive entries, it answers with the last index of its log (8). The leader repeats the request while the
+/// node receives the missing entries.</summary>
 internal sealed record JoinRequest(long Floor, MemberList Members)
 {
     public byte[] ToBytes()

@@ -9,8 +9,8 @@ internal sealed class SnapshotInParts
 
     public int Offset { get; private set; }
 
-    /// <returns>The complete snapshot after its last part, otherwise null. If a part does not continue the previous one, all parts are dropped, and the next request
-    /// starts again.</returns>
+    /// <returns>The complete snapshot after its last part, otherwise null. If a part does not continue the previous
+    /// one, all parts are dropped, and the next request starts again.</returns>
     public CommittedEntry? Add(SnapshotPart part)
     {
         if (part.Offset == 0)

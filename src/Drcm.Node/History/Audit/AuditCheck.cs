@@ -9,8 +9,8 @@ using Microsoft.Data.Sqlite;
 
 namespace Drcm.Node.History.Audit;
 
-/// <summary>Checks audit.db against the log: projects the log again and compares every row. Rows from before the first entry of the log cannot be checked. Rows
-/// that were open at that point are compared with the snapshot.</summary>
+/// <summary>Checks audit.db against the log: projects the log again and compares every row. Rows from before the first
+/// entry of the log cannot be checked. Rows that were open at that point are compared with the snapshot.</summary>
 internal sealed class AuditCheck(string path)
 {
     /// <summary>Most differences that are listed. If there are more, the list ends with a note.</summary>
@@ -28,7 +28,8 @@ internal sealed class AuditCheck(string path)
     private int _findingsLeftOut;
 
     /// <summary>Reads audit.db as it is at one moment, and the log up to the same entry.</summary>
-    /// <param name="entries">The log from its beginning: the snapshot first, if there is one; only as many are taken as are needed.</param>
+    /// <param name="entries">The log from its beginning: the snapshot first, if there is one; only as many are taken as
+    /// are needed.</param>
     /// <param name="live">The projection of the running daemon; null: no daemon runs.</param>
     /// <exception cref="SqliteException">The file cannot be read.</exception>
     /// <exception cref="AuditDamagedException">The rows of the file cannot be understood.</exception>
@@ -75,11 +76,13 @@ internal sealed class AuditCheck(string path)
         }
         if (!isLive)
             Find(
-                $"a replay of the log gives another state than the daemon has at entry {live!.Version}: stop the daemon and run drcm log verify"
+                $"a replay of the log gives another state than the daemon has at entry {live!.Version}: "
+                    + "stop the daemon and run drcm log verify"
             );
         if (begin > applied)
             return Answer(
-                $"the history ends at entry {applied}, and the log begins after {begin}: nothing is left to compare; the gap is recorded when the daemon continues"
+                $"the history ends at entry {applied}, and the log begins after {begin}: nothing is left to compare; "
+                    + "the gap is recorded when the daemon continues"
             );
         if (trail is null)
             Begin(database, state, begin);
@@ -97,7 +100,8 @@ internal sealed class AuditCheck(string path)
         );
     }
 
-    /// <summary>Copies the rows that were open where the log begins, and returns the trail that continues from there.</summary>
+    /// <summary>Copies the rows that were open where the log begins, and returns the trail that continues from
+    /// there.</summary>
     private AuditTrail Begin(AuditDatabase database, ClusterState state, LogIndex begin)
     {
         database.Execute(
@@ -127,7 +131,8 @@ internal sealed class AuditCheck(string path)
             Find($"{table}: the history has {row}, and the log does not");
 
         string Except(string from, string other) =>
-            $"select * from (select * from {from}.{table} where {live} except select * from {other}.{table} where {live}) limit {FindingsMax + 1}";
+            $"select * from (select * from {from}.{table} where {live} except select * from {other}.{table} where "
+                + $"{live}) limit {FindingsMax + 1}";
     }
 
     private void Find(string finding)

@@ -2,8 +2,9 @@ using Microsoft.Data.Sqlite;
 
 namespace Drcm.Node.History.Audit;
 
-/// <summary>audit.db, opened by its only writer. Each transaction contains rows and the index up to which they reach, so that a crash neither loses nor repeats an entry.
-/// Commits are not flushed one by one: after a loss of power the newest transactions may be missing, and their entries are read from the log again.</summary>
+/// <summary>audit.db, opened by its only writer. Each transaction contains rows and the index up to which they reach,
+/// so that a crash neither loses nor repeats an entry. Commits are not flushed one by one: after a loss of power the
+/// newest transactions may be missing, and their entries are read from the log again.</summary>
 internal sealed class AuditDatabase : IDisposable
 {
     /// <summary>Tables that a file of an earlier release lacks.</summary>
@@ -20,22 +21,25 @@ internal sealed class AuditDatabase : IDisposable
     /// <summary>How long to wait for another program's transaction on the file.</summary>
     private const int BusyMilliseconds = 5000;
 
-    /// <summary>Room for the pages that a full transaction changes, so that none is written twice. SQLite allocates it only when it is needed.</summary>
+    /// <summary>Room for the pages that a full transaction changes, so that none is written twice. SQLite allocates it
+    /// only when it is needed.</summary>
     private const int CacheKibibytes = 8192;
 
     /// <summary>The write-ahead log is cut to this size after a reader has let it grow.</summary>
     private const int WalBytesKept = 16 * 1024 * 1024;
 
-    /// <summary>Rows come in order and are read in ranges. With this size, there are half as many pages to write and to find as with SQLite's default.</summary>
+    /// <summary>Rows come in order and are read in ranges. With this size, there are half as many pages to write and to
+    /// find as with SQLite's default.</summary>
     private const int PageBytes = 8192;
 
-    /// <summary>Pages in the write-ahead log before they are copied into the file: as many as the log may keep. SQLite's default is a quarter of this, and flushes each page more
-    /// often.</summary>
+    /// <summary>Pages in the write-ahead log before they are copied into the file: as many as the log may keep.
+    /// SQLite's default is a quarter of this, and flushes each page more often.</summary>
     private const int CheckpointPages = WalBytesKept / PageBytes;
 
     private readonly Statement _setMeta;
 
-    /// <summary>Each connection has one user at a time, so SQLite need not lock every call. This can be set only before the first use of SQLite.</summary>
+    /// <summary>Each connection has one user at a time, so SQLite need not lock every call. This can be set only before
+    /// the first use of SQLite.</summary>
     static AuditDatabase()
     {
         SQLitePCL.Batteries_V2.Init();
@@ -82,8 +86,10 @@ internal sealed class AuditDatabase : IDisposable
         {
             connection.Open();
             connection.Execute(
-                $"pragma busy_timeout = {BusyMilliseconds}; pragma page_size = {PageBytes}; pragma journal_mode = wal; pragma synchronous = normal; "
-                    + $"pragma journal_size_limit = {WalBytesKept}; pragma cache_size = -{CacheKibibytes}; pragma wal_autocheckpoint = {CheckpointPages}; pragma trusted_schema = off"
+                $"pragma busy_timeout = {BusyMilliseconds}; pragma page_size = {PageBytes}; pragma journal_mode = wal; "
+                    + "pragma synchronous = normal; "
+                    + $"pragma journal_size_limit = {WalBytesKept}; pragma cache_size = -{CacheKibibytes}; "
+                    + $"pragma wal_autocheckpoint = {CheckpointPages}; pragma trusted_schema = off"
             );
             Prepare(connection, path);
             return new AuditDatabase(connection);

@@ -8,8 +8,9 @@ using Microsoft.Data.Sqlite;
 
 namespace Drcm.Node.History.Audit;
 
-/// <summary>Writes committed entries to audit.db. Receives them from the beginning of the log and skips those that are already written. Each transaction contains rows and
-/// the index up to which they reach. Entries that the log no longer has are recorded as a gap. Single-threaded.</summary>
+/// <summary>Writes committed entries to audit.db. Receives them from the beginning of the log and skips those that are
+/// already written. Each transaction contains rows and the index up to which they reach. Entries that the log no longer
+/// has are recorded as a gap. Single-threaded.</summary>
 internal sealed class AuditProjector : IDisposable
 {
     public const string AppliedKey = "applied_index";
@@ -148,7 +149,8 @@ internal sealed class AuditProjector : IDisposable
         if (_trail is null)
         {
             throw new AuditDamagedException(
-                $"rows are stored up to entry {Applied}; this node's log goes on at {entry.Index} and does not have that one"
+                $"rows are stored up to entry {Applied}; this node's log goes on at {entry.Index} and does "
+                    + "not have that one"
             );
         }
         if (entry.Index <= Applied.Value)

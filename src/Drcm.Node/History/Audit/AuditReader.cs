@@ -2,7 +2,8 @@ using Drcm.Consensus;
 
 namespace Drcm.Node.History.Audit;
 
-/// <summary>Reads the committed log for a thread that may block. Returns the entries that are there now, and signals when there are more.</summary>
+/// <summary>Reads the committed log for a thread that may block. Returns the entries that are there now, and signals
+/// when there are more.</summary>
 internal sealed class AuditReader : IDisposable
 {
     private readonly IAsyncEnumerator<CommittedEntry> _entries;
@@ -39,7 +40,8 @@ internal sealed class AuditReader : IDisposable
         return true;
     }
 
-    /// <summary>As <see cref="TryNext(out CommittedEntry)"/>, but gives the log time to answer: the log of a learner asks another node.</summary>
+    /// <summary>As <see cref="TryNext(out CommittedEntry)"/>, but gives the log time to answer: the log of a learner
+    /// asks another node.</summary>
     public bool TryNext(TimeSpan timeout, CancellationToken cancellationToken, out CommittedEntry entry)
     {
         if (TryNext(out entry))

@@ -1,8 +1,9 @@
 namespace Drcm.Node.History.Audit;
 
-/// <summary>Deletes the oldest rows: by age, and when the file exceeds its size limit. The order of the log decides which rows are oldest. The clocks of
-/// several leaders stamped them, and one wrong clock must neither keep a row nor delete its neighbours: stamps before <see cref="HistoryClock.Earliest"/> or in the
-/// future are ignored. SQLite reuses freed pages; the file itself does not shrink.</summary>
+/// <summary>Deletes the oldest rows: by age, and when the file exceeds its size limit. The order of the log decides
+/// which rows are oldest. The clocks of several leaders stamped them, and one wrong clock must neither keep a row nor
+/// delete its neighbours: stamps before <see cref="HistoryClock.Earliest"/> or in the future are ignored. SQLite reuses
+/// freed pages; the file itself does not shrink.</summary>
 internal static class AuditRetention
 {
     public const string PrunedKey = "pruned_up_to";
@@ -10,7 +11,8 @@ internal static class AuditRetention
     /// <summary>Most events of one transaction, which keeps it short.</summary>
     private const int EventsPerStep = 10_000;
 
-    /// <summary>Share of the file that is deleted when it is too large, so that a small file keeps most of its content.</summary>
+    /// <summary>Share of the file that is deleted when it is too large, so that a small file keeps most of its
+    /// content.</summary>
     private const int SharePerStep = 10;
 
     /// <summary>Most steps of one call; the next call continues.</summary>
@@ -52,7 +54,8 @@ internal static class AuditRetention
 
     public static long UsedBytes(AuditDatabase database) =>
         database.Connection.Number(
-            "select (p.page_count - f.freelist_count) * s.page_size from pragma_page_count p, pragma_freelist_count f, pragma_page_size s"
+            "select (p.page_count - f.freelist_count) * s.page_size from pragma_page_count p, pragma_freelist_count f, "
+                + "pragma_page_size s"
         ) ?? 0;
 
     /// <summary>Time stamp of the newest event that has a credible one; null: there is none.</summary>
@@ -62,20 +65,23 @@ internal static class AuditRetention
             ? DateTimeOffset.FromUnixTimeMilliseconds(at)
             : null;
 
-    /// <summary>Index of the last old entry before the first young one, at most <paramref name="bound"/>; null: there is none.</summary>
+    /// <summary>Index of the last old entry before the first young one, at most <paramref name="bound"/>; null: there
+    /// is none.</summary>
     private static long? LastOld(AuditDatabase database, long cutoff, long latest, long bound)
     {
         var young = database.Connection.Number(
-            $"select id from event_rows where id < ({bound} + 1) * 2048 and at_ms between {cutoff} and {latest} order by id limit 1"
+            $"select id from event_rows where id < ({bound} + 1) * 2048 and at_ms between {cutoff} and {latest} "
+                + "order by id limit 1"
         )
             ?? (bound + 1) * AuditSchema.OrdinalsPerEntry;
         return database.Connection.Number(
-            $"select id / 2048 from event_rows where id < {young} and at_ms between {Earliest} and {cutoff - 1} order by id desc limit 1"
+            $"select id / 2048 from event_rows where id < {young} and at_ms between {Earliest} and {cutoff - 1} order "
+                + "by id desc limit 1"
         );
     }
 
-    /// <summary>Deletes the events up to the index, and the intervals that had ended by then. Other intervals stay, however long they last, and get a copy of their reason if
-    /// its event is deleted.</summary>
+    /// <summary>Deletes the events up to the index, and the intervals that had ended by then. Other intervals stay,
+    /// however long they last, and get a copy of their reason if its event is deleted.</summary>
     private static int Drop(AuditDatabase database, long upTo, long latest)
     {
         database.Begin();

@@ -2,8 +2,8 @@ using Drcm.StateMachine;
 
 namespace Drcm.Node.History.Audit;
 
-/// <summary>Removes the rows of all entries after an index, so that they can be written again. Older rows stay, because the log no longer has their
-/// entries.</summary>
+/// <summary>Removes the rows of all entries after an index, so that they can be written again. Older rows stay, because
+/// the log no longer has their entries.</summary>
 internal static class AuditRewind
 {
     /// <param name="to">Index before the oldest entry that the log still has.</param>

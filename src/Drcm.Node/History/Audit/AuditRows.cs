@@ -5,18 +5,21 @@ using Drcm.StateMachine.Views.History;
 
 namespace Drcm.Node.History.Audit;
 
-/// <summary>Writes rows into the tables of <see cref="AuditSchema"/>, within the caller's transaction. Keeps the rows of ownership and outages that the transaction has begun:
-/// most of them start and end within it, so each is written once, when it ends, and not three times. Single-threaded.</summary>
+/// <summary>Writes rows into the tables of <see cref="AuditSchema"/>, within the caller's transaction. Keeps the rows
+/// of ownership and outages that the transaction has begun: most of them start and end within it, so each is written
+/// once, when it ends, and not three times. Single-threaded.</summary>
 internal sealed class AuditRows(AuditDatabase database) : IAuditRows, IDisposable
 {
     private readonly StoredNames _names = new(database);
     private readonly Statement _event = New(
         database,
-        "insert into event_rows (id, term, at_ms, actor, event, node, slot, token, detail, reason, is_effective) values (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11)"
+        "insert into event_rows (id, term, at_ms, actor, event, node, slot, token, detail, reason, is_effective) "
+            + "values (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11)"
     );
     private readonly Statement _node = New(
         database,
-        "insert or replace into node_intervals (node, from_idx, from_ms, status, standby, why) values (?1, ?2, ?3, ?4, ?5, ?6)"
+        "insert or replace into node_intervals (node, from_idx, from_ms, status, standby, why) values (?1, "
+            + "?2, ?3, ?4, ?5, ?6)"
     );
     private readonly Statement _nodeEnded = New(
         database,
@@ -28,11 +31,13 @@ internal sealed class AuditRows(AuditDatabase database) : IAuditRows, IDisposabl
     );
     private readonly Statement _run = New(
         database,
-        "insert into script_runs (at_ms, resource, action, token, exit_code, outcome, duration_ms, output) values (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8)"
+        "insert into script_runs (at_ms, resource, action, token, exit_code, outcome, duration_ms, output) values (?1, "
+            + "?2, ?3, ?4, ?5, ?6, ?7, ?8)"
     );
     private readonly Statement _ownership = New(
         database,
-        "insert or replace into ownership_rows (slot, token, owner, kind, cause, why, from_ms, started_ms, until_idx, until_ms, until_cause) "
+        "insert or replace into ownership_rows (slot, token, owner, kind, cause, why, from_ms, started_ms, until_idx, "
+            + "until_ms, until_cause) "
             + "values (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11)"
     );
     private readonly Statement _ownershipStarted = New(
@@ -45,7 +50,8 @@ internal sealed class AuditRows(AuditDatabase database) : IAuditRows, IDisposabl
     );
     private readonly Statement _outage = New(
         database,
-        "insert or replace into outage_rows (slot, from_idx, from_ms, silence_ms, cause, why, until_idx, until_ms, owner) values (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9)"
+        "insert or replace into outage_rows (slot, from_idx, from_ms, silence_ms, cause, why, until_idx, until_ms, "
+            + "owner) values (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9)"
     );
     private readonly Statement _outageEnded = New(
         database,
@@ -83,7 +89,8 @@ internal sealed class AuditRows(AuditDatabase database) : IAuditRows, IDisposabl
 
     private sealed record Lost(AuditMoment From, TimeSpan Silence, AuditCause Cause, AuditSentence Why);
 
-    /// <summary>Rows since the last <see cref="TakeCount"/>, whether they are in the tables yet or wait for <see cref="Flush"/>.</summary>
+    /// <summary>Rows since the last <see cref="TakeCount"/>, whether they are in the tables yet or wait for
+    /// <see cref="Flush"/>.</summary>
     public int Count { get; private set; }
 
     public int TakeCount()
@@ -93,7 +100,8 @@ internal sealed class AuditRows(AuditDatabase database) : IAuditRows, IDisposabl
         return count;
     }
 
-    /// <summary>Writes the intervals that have begun and not ended. Call before the end of the transaction, and before the tables are read.</summary>
+    /// <summary>Writes the intervals that have begun and not ended. Call before the end of the transaction, and before
+    /// the tables are read.</summary>
     public void Flush()
     {
         foreach (var (slot, row) in _owned)
@@ -281,7 +289,8 @@ internal sealed class AuditRows(AuditDatabase database) : IAuditRows, IDisposabl
         Count++;
     }
 
-    /// <summary>Compares references, not texts. That costs nothing, and if it misses an equal text, the text is only stored twice.</summary>
+    /// <summary>Compares references, not texts. That costs nothing, and if it misses an equal text, the text is only
+    /// stored twice.</summary>
     private AuditSentence Sentence(string why) =>
         ReferenceEquals(why, _newestReason) ? new(_newest, null) : new(0, why);
 

@@ -1,6 +1,7 @@
 namespace Drcm.Node.History.Audit;
 
-/// <summary>The tables of audit.db, as described in docs/internals/audit-tables.md. Columns are added with a new version, never renamed.</summary>
+/// <summary>The tables of audit.db, as described in docs/internals/audit-tables.md. Columns are added with a new
+/// version, never renamed.</summary>
 internal static class AuditSchema
 {
     /// <summary>Stored as <c>user_version</c>. A file with another version is set aside.</summary>
@@ -9,13 +10,14 @@ internal static class AuditSchema
     /// <summary>"drcm" in the header of the file, so that <c>file audit.db</c> recognises it.</summary>
     public const int ApplicationId = 0x6472_636D;
 
-    /// <summary>Numbers that the key of the events reserves for each entry; above <see cref="StateMachine.Limits.EventsPerBatchMax"/>.
-    /// A single ascending number is the fastest key.</summary>
+    /// <summary>Numbers that the key of the events reserves for each entry; above
+    /// <see cref="StateMachine.Limits.EventsPerBatchMax"/>. A single ascending number is the fastest key.</summary>
     public const int OrdinalsPerEntry = 2048;
 
-    /// <summary>People read the views <c>events</c>, <c>ownership</c> and <c>outages</c>. The tables below them store each name and each sentence once,
-    /// which reduces the written data to a third. <c>why</c> is the <c>id</c> of the event that has the reason, or a text of its own.
-    /// The index <c>events_at</c> leads from a time to an entry; other rows are found by their entry.</summary>
+    /// <summary>People read the views <c>events</c>, <c>ownership</c> and <c>outages</c>. The tables below them store
+    /// each name and each sentence once, which reduces the written data to a third. <c>why</c> is the <c>id</c> of the
+    /// event that has the reason, or a text of its own. The index <c>events_at</c> leads from a time to an entry; other
+    /// rows are found by their entry.</summary>
     public const string Text = """
         create table meta (key text primary key, value) without rowid;
 

@@ -12,14 +12,15 @@ internal sealed partial class AuditWriter
     /// <summary>Limit for rebuilding the rows of a whole log. A working disk needs seconds.</summary>
     private static readonly TimeSpan RebuildTimeout = TimeSpan.FromMinutes(1);
 
-    /// <summary>Work for the thread between two transactions. It returns true if the file has to be reopened and the log read from its beginning.</summary>
+    /// <summary>Work for the thread between two transactions. It returns true if the file has to be reopened and the
+    /// log read from its beginning.</summary>
     private readonly ConcurrentQueue<(
         Func<AuditDatabase, AuditProjector, bool> Run,
         TaskCompletionSource Done
     )> _requests = new();
 
-    /// <summary>Completes when the history has reached this index, so that a crash after a compaction leaves no gap. Also completes at a time limit, because the daemon must
-    /// not wait for a disk that hangs.</summary>
+    /// <summary>Completes when the history has reached this index, so that a crash after a compaction leaves no gap.
+    /// Also completes at a time limit, because the daemon must not wait for a disk that hangs.</summary>
     public Task ReachAsync(LogIndex index) => ReachAsync(index, _options.ReachTimeout);
 
     /// <summary>Compares the stored rows with the log as it is now.</summary>
@@ -62,7 +63,8 @@ internal sealed partial class AuditWriter
             return new AuditAnswer(
                 false,
                 [
-                    $"{_options.Path} cannot be rebuilt: {e.Message}; a damaged file is set aside and rebuilt automatically",
+                    $"{_options.Path} cannot be rebuilt: {e.Message}; a damaged file is set aside and "
+                        + "rebuilt automatically",
                 ]
             );
         }
@@ -71,7 +73,8 @@ internal sealed partial class AuditWriter
             return new AuditAnswer(
                 false,
                 [
-                    $"the log gave no entry within {_options.FirstEntryTimeout.TotalSeconds} s, so the history was not rebuilt and is unchanged. Check the quorum with drcm status, then try again",
+                    $"the log gave no entry within {_options.FirstEntryTimeout.TotalSeconds} s, so the history was not "
+                        + "rebuilt and is unchanged. Check the quorum with drcm status, then try again",
                 ]
             );
         }
@@ -84,7 +87,8 @@ internal sealed partial class AuditWriter
         bool Rewind(AuditDatabase database, AuditProjector projector)
         {
             using var reader = new AuditReader(_log, _news);
-            // Only rows whose entries the log still has may be deleted. Without the first entry of the log, they are unknown, and no row is deleted.
+            // Only rows whose entries the log still has may be deleted. Without the first entry of the log, they are
+            // unknown, and no row is deleted.
             isRead = reader.TryNext(_options.FirstEntryTimeout, _stopping.Token, out var first);
             if (!isRead)
                 return false;

@@ -10,11 +10,13 @@ using Microsoft.Extensions.Logging;
 
 namespace Drcm.Node.History.Audit;
 
-/// <summary>Writes the committed log to audit.db, on a thread of its own with its own log reader. The rest of the daemon never waits for it, and no decision
-/// reads the file. A slow or full disk only delays it; a damaged file is set aside and rebuilt.</summary>
+/// <summary>Writes the committed log to audit.db, on a thread of its own with its own log reader. The rest of the
+/// daemon never waits for it, and no decision reads the file. A slow or full disk only delays it; a damaged file is set
+/// aside and rebuilt.</summary>
 internal sealed partial class AuditWriter : IDisposable
 {
-    /// <summary>Longest wait for the open transaction when the daemon ends: a disk that hangs must not keep it from ending.</summary>
+    /// <summary>Longest wait for the open transaction when the daemon ends: a disk that hangs must not keep it from
+    /// ending.</summary>
     private static readonly TimeSpan EndTimeout = TimeSpan.FromSeconds(3);
 
     private readonly IReplicatedLog _log;
@@ -52,7 +54,8 @@ internal sealed partial class AuditWriter : IDisposable
     /// <summary>Starts the thread. The log must have been started.</summary>
     public void Start() => _thread.Start();
 
-    /// <summary>Records a script that has ended. Successful <c>watch</c> and <c>status</c> calls are left out: there are thousands a day. Any thread; never waits.</summary>
+    /// <summary>Records a script that has ended. Successful <c>watch</c> and <c>status</c> calls are left out: there
+    /// are thousands a day. Any thread; never waits.</summary>
     public void Ran(ScriptCall call, ScriptResult result)
     {
         if (call.Action is ScriptAction.Watch or ScriptAction.Status && result.Succeeded)
@@ -111,7 +114,8 @@ internal sealed partial class AuditWriter : IDisposable
         }
     }
 
-    /// <summary>Runs from the opening of the file until an error, the end of the daemon, or a request to reopen the file.</summary>
+    /// <summary>Runs from the opening of the file until an error, the end of the daemon, or a request to reopen the
+    /// file.</summary>
     private void RunSession()
     {
         using var database = AuditDatabase.Open(_options.Path);
@@ -152,7 +156,8 @@ internal sealed partial class AuditWriter : IDisposable
         }
     }
 
-    /// <summary>Reads everything that is committed now with a second reader, because the waiting reader learns of new entries slightly late.</summary>
+    /// <summary>Reads everything that is committed now with a second reader, because the waiting reader learns of new
+    /// entries slightly late.</summary>
     private void TakeRest(AuditDatabase database, AuditProjector projector)
     {
         using var reader = new AuditReader(_log, _news, projector.Applied.Value);
@@ -188,7 +193,8 @@ internal sealed partial class AuditWriter : IDisposable
             LogPruned(pruned);
     }
 
-    /// <summary>Call after <see cref="Dispose"/>. Sets the file aside, because it contains a history that no longer counts. The next run begins a new file.</summary>
+    /// <summary>Call after <see cref="Dispose"/>. Sets the file aside, because it contains a history that no longer
+    /// counts. The next run begins a new file.</summary>
     public void SetAsideAs(string history) =>
         BestEffort.Do(
             () =>
@@ -214,7 +220,8 @@ internal sealed partial class AuditWriter : IDisposable
         _stopping.Token.WaitHandle.WaitOne(_options.RetryPause);
     }
 
-    private static bool IsDamage(SqliteException e) => e.SqliteErrorCode is 11 or 19 or 26; // SQLITE_CORRUPT, SQLITE_CONSTRAINT (an entry is there already), SQLITE_NOTADB
+    // SQLITE_CORRUPT, SQLITE_CONSTRAINT (an entry is there already), SQLITE_NOTADB
+    private static bool IsDamage(SqliteException e) => e.SqliteErrorCode is 11 or 19 or 26;
 
     [LoggerMessage(
         2340,
@@ -257,7 +264,8 @@ internal sealed partial class AuditWriter : IDisposable
     [LoggerMessage(
         2347,
         LogLevel.Warning,
-        "{Count} runs of scripts are missing in the audit history: the file could not be written, and at most {Max} runs are kept meanwhile"
+        "{Count} runs of scripts are missing in the audit history: the file could not be written, and at most {Max} "
+            + "runs are kept meanwhile"
     )]
     private partial void LogRunsLost(long count, int max);
 

@@ -1,8 +1,9 @@
 namespace Drcm.Node.History.Audit;
 
-/// <summary>The clock by which the history ages. A wall clock may jump by years, or start in 1970. This clock follows it forwards, at no more than twice the speed of the
-/// monotonic clock: if a wrong time lasts an hour, it costs two hours of the oldest history. After a long time without the daemon, the history is longer than configured
-/// until this clock has caught up.</summary>
+/// <summary>The clock by which the history ages. A wall clock may jump by years, or start in 1970. This clock follows
+/// it forwards, at no more than twice the speed of the monotonic clock: if a wrong time lasts an hour, it costs two
+/// hours of the oldest history. After a long time without the daemon, the history is longer than configured until this
+/// clock has caught up.</summary>
 internal static class HistoryClock
 {
     /// <summary>Key in <c>meta</c> of the newest value, in milliseconds since 1970.</summary>
@@ -14,7 +15,8 @@ internal static class HistoryClock
     public const int SpeedMax = 2;
 
     /// <param name="wall">Current time by the wall clock.</param>
-    /// <param name="elapsed">Time since the last call in this process, by the monotonic clock; zero for the first call.</param>
+    /// <param name="elapsed">Time since the last call in this process, by the monotonic clock; zero for the first
+    /// call.</param>
     public static DateTimeOffset Advance(AuditDatabase database, DateTimeOffset wall, TimeSpan elapsed)
     {
         var stored = database.Number(Key);

@@ -2,7 +2,8 @@ using Microsoft.Data.Sqlite;
 
 namespace Drcm.Node.History.Audit;
 
-/// <summary>A prepared statement with parameters by position: <c>?1</c>, <c>?2</c>, … Set every parameter before each run. Single-threaded.</summary>
+/// <summary>A prepared statement with parameters by position: <c>?1</c>, <c>?2</c>, … Set every parameter before each
+/// run. Single-threaded.</summary>
 internal sealed class Statement : IDisposable
 {
     private readonly SqliteCommand _command;

@@ -2,7 +2,8 @@ using Drcm.StateMachine;
 
 namespace Drcm.Node.History.Audit;
 
-/// <summary>The numbers that the table <c>names</c> gives to actors, events, nodes and slots. Single-threaded.</summary>
+/// <summary>The numbers that the table <c>names</c> gives to actors, events, nodes and slots.
+/// Single-threaded.</summary>
 internal sealed class StoredNames(AuditDatabase database) : IDisposable
 {
     /// <summary>Enough names for a large cluster. If there are more, they are looked up again.</summary>

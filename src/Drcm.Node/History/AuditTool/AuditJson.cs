@@ -7,7 +7,8 @@ namespace Drcm.Node.History.AuditTool;
 /// <summary>What <c>drcm audit --format json</c> prints.</summary>
 /// <param name="Applied">Newest entry of the log that the history has.</param>
 /// <param name="PrunedUpTo">Events up to this entry were deleted; 0: none.</param>
-/// <param name="SetAside">Logs of histories that this node has left (after both nodes of a pair had continued alone).</param>
+/// <param name="SetAside">Logs of histories that this node has left (after both nodes of a pair had continued
+/// alone).</param>
 internal sealed record AuditJsonReport(
     DateTimeOffset Since,
     DateTimeOffset Until,

@@ -6,7 +6,8 @@ using Microsoft.Data.Sqlite;
 
 namespace Drcm.Node.History.AuditTool;
 
-/// <summary><c>drcmd audit …</c>, which <c>drcm audit …</c> runs: reads this node's audit.db, beside a running daemon or without one.</summary>
+/// <summary><c>drcmd audit …</c>, which <c>drcm audit …</c> runs: reads this node's audit.db, beside a running daemon
+/// or without one.</summary>
 internal static class AuditProgram
 {
     private const int Done = 0;
@@ -59,7 +60,8 @@ internal static class AuditProgram
         return code;
     }
 
-    /// <param name="isKept">This account may not read the spool, so the daemon makes the report. Its control socket is also open to the cluster group.</param>
+    /// <param name="isKept">This account may not read the spool, so the daemon makes the report. Its control socket is
+    /// also open to the cluster group.</param>
     private static async Task<int> ReportAsync(AuditArguments arguments, AuditPlace place, bool isKept)
     {
         await using var output = Output(arguments);
@@ -96,7 +98,8 @@ internal static class AuditProgram
         return answer.IsSound ? Done : Failed;
     }
 
-    /// <returns>IsKept: this account may not read the file, and cannot see whether it exists. WhyNot: why the file cannot be read; null: it can.</returns>
+    /// <returns>IsKept: this account may not read the file, and cannot see whether it exists. WhyNot: why the file
+    /// cannot be read; null: it can.</returns>
     private static (bool IsKept, string? WhyNot) TryOpen(AuditPlace place)
     {
         try
@@ -117,7 +120,8 @@ internal static class AuditProgram
         {
             return (
                 false,
-                $"there is no {place.Path}; the daemon creates it shortly after its start. Give another spool with --spool or -c"
+                $"there is no {place.Path}; the daemon creates it shortly after its start. "
+                    + "Give another spool with --spool or -c"
             );
         }
     }

@@ -11,7 +11,8 @@ internal sealed class AuditQueries : IDisposable
 {
     private const int CannotOpen = 14;
 
-    /// <summary>How far the clock of this node, which stamps runs of scripts, may be ahead of the leader's, which stamps events.</summary>
+    /// <summary>How far the clock of this node, which stamps runs of scripts, may be ahead of the leader's, which
+    /// stamps events.</summary>
     private static readonly TimeSpan ClockError = TimeSpan.FromMinutes(1);
 
     /// <summary>How long after a failure the start that repaired it is looked for.</summary>
@@ -33,7 +34,8 @@ internal sealed class AuditQueries : IDisposable
             return history;
         history.Dispose();
         throw new AuditDamagedException(
-            $"{path} has tables of version {version}; this release reads {AuditSchema.Version}: use the drcm of the release that wrote it"
+            $"{path} has tables of version {version}; this release reads {AuditSchema.Version}: "
+                + "use the drcm of the release that wrote it"
         );
     }
 
@@ -82,7 +84,8 @@ internal sealed class AuditQueries : IDisposable
     /// <summary>Failures and repairs in the entries between two indexes, in the order of the log.</summary>
     public IEnumerable<FailureRow> Failures(long after, long upTo) =>
         _connection.Rows(
-            "select s.name, e.token, e.id / 2048, e.at_ms, coalesce(e.detail, ''), e.reason, k.name = 'resource.repaired' "
+            "select s.name, e.token, e.id / 2048, e.at_ms, coalesce(e.detail, ''), e.reason, "
+                + "k.name = 'resource.repaired' "
                 + "from event_rows e cross join names s on s.id = e.slot cross join names k on k.id = e.event "
                 + "where e.id >= ($1 + 1) * 2048 and e.id < ($2 + 1) * 2048 "
                 + "and e.event in (select id from names where name in ('resource.failed', 'resource.repaired')) "
@@ -135,7 +138,8 @@ internal sealed class AuditQueries : IDisposable
     /// <summary>The events of a part of the history, in the order of the log.</summary>
     public IEnumerable<EventLine> Events(AuditSpan span) =>
         _connection.Rows(
-            "select idx, ordinal, term, at_ms, actor, event, node, resource, slot, token, detail, reason, is_effective from events "
+            "select idx, ordinal, term, at_ms, actor, event, node, resource, slot, token, detail, reason, "
+                + "is_effective from events "
                 + "where id >= ($1 + 1) * 2048 and id < ($2 + 1) * 2048 order by id",
             r => new EventLine(
                 r.GetInt64(0),
@@ -174,7 +178,8 @@ internal sealed class AuditQueries : IDisposable
     /// <summary>Assignments made in that time, in the order of the log.</summary>
     public IEnumerable<OwnershipRow> Ownership(string slot, AuditSpan span) =>
         _connection.Rows(
-            $"{OwnershipRow.Columns} where slot = $1 and token > $2 and token <= $3 and from_ms between $4 and $5 order by token",
+            $"{OwnershipRow.Columns} where slot = $1 and token > $2 and token <= $3 and from_ms between $4 and "
+                + "$5 order by token",
             OwnershipRow.Of,
             slot,
             span.After,
@@ -183,7 +188,8 @@ internal sealed class AuditQueries : IDisposable
             Milliseconds(span.Until)
         );
 
-    /// <summary>Assignments that were in force in that time, at least in part, the newest first. Includes those whose events have been deleted.</summary>
+    /// <summary>Assignments that were in force in that time, at least in part, the newest first. Includes those whose
+    /// events have been deleted.</summary>
     public IEnumerable<OwnershipRow> Owners(string slot, DateTimeOffset since, DateTimeOffset until) =>
         _connection
             .Rows(
@@ -270,7 +276,8 @@ internal sealed class AuditQueries : IDisposable
         var ends = _connection
             .Rows(
                 "select idx, at_ms from events where id >= ($1 + 1) * 2048 and id < ($2 + 1) * 2048 and is_effective "
-                    + "and ((event = 'resource.unknown' and slot = $3) or (event = 'node.down' and node = $4)) order by id limit 1",
+                    + "and ((event = 'resource.unknown' and slot = $3) or (event = 'node.down' and node = $4)) "
+                    + "order by id limit 1",
                 r => (Index: r.GetInt64(0), At: Time(r.GetInt64(1))),
                 row.FromIndex,
                 former.UntilIndex ?? Applied,
@@ -286,7 +293,8 @@ internal sealed class AuditQueries : IDisposable
         if (row.UntilIndex <= end.Index)
             return null;
         var script = _connection.Number(
-            "select min(at_ms - duration_ms) from script_runs where at_ms between $1 and $2 and resource = $3 and action = 'stop' and token = $4",
+            "select min(at_ms - duration_ms) from script_runs where at_ms between $1 and $2 and resource = $3 and "
+                + "action = 'stop' and token = $4",
             Milliseconds(row.From),
             Milliseconds(end.At + ClockError),
             row.Slot[..row.Slot.LastIndexOf('@')],
@@ -310,8 +318,10 @@ internal sealed class AuditQueries : IDisposable
             ? row
             : _connection
                 .Rows(
-                    "select idx, at_ms from events e where id >= ($1 + 1) * 2048 and id < $2 * 2048 and event = 'resource.stopped' "
-                        + "and is_effective and exists (select 1 from needs n where n.subject = e.slot and n.slot = $3) order by id desc limit 1",
+                    "select idx, at_ms from events e where id >= ($1 + 1) * 2048 and id < $2 * 2048 and event = "
+                        + "'resource.stopped' "
+                        + "and is_effective and exists (select 1 from needs n where n.subject = e.slot and n.slot = "
+                        + "$3) order by id desc limit 1",
                     r => row with { FromIndex = r.GetInt64(0), From = Time(r.GetInt64(1)) },
                     row.FromIndex,
                     before,
@@ -366,7 +376,8 @@ internal sealed class AuditQueries : IDisposable
         return Time(owned.Concat(lost).Min());
     }
 
-    /// <summary>When a slot left the configuration; null: it has not. A configured slot has an owner, or an outage that has not ended.</summary>
+    /// <summary>When a slot left the configuration; null: it has not. A configured slot has an owner, or an outage that
+    /// has not ended.</summary>
     public DateTimeOffset? LastSeen(string slot)
     {
         var (owned, lost) = (NewestOwnership(slot, long.MaxValue), NewestOutage(slot, long.MaxValue));
@@ -379,16 +390,18 @@ internal sealed class AuditQueries : IDisposable
 
     public void Dispose() => _connection.Dispose();
 
-    /// <summary>Takes one step for each name instead of one for each row, because the tables have a thousand rows for each slot.</summary>
+    /// <summary>Takes one step for each name instead of one for each row, because the tables have a thousand rows for
+    /// each slot.</summary>
     private IEnumerable<string> Distinct(string table, string key) =>
         _connection.Rows(
-            $"with recursive k(name) as (select min({key}) from {table} union all select (select min({key}) from {table} where {key} > k.name) from k where k.name is not null) "
+            $"with recursive k(name) as (select min({key}) from {table} union all select (select min({key}) from "
+                + $"{table} where {key} > k.name) from k where k.name is not null) "
                 + "select name from k where name is not null",
             r => r.GetString(0)
         );
 
-    /// <summary>A user who may read the file but not write in its directory can open it only while no other program has it open. When the daemon ends, it
-    /// writes everything into this file.</summary>
+    /// <summary>A user who may read the file but not write in its directory can open it only while no other program has
+    /// it open. When the daemon ends, it writes everything into this file.</summary>
     private static SqliteConnection Connect(string path)
     {
         try
@@ -431,8 +444,8 @@ internal sealed class AuditQueries : IDisposable
     private static long Milliseconds(DateTimeOffset at) => at.ToUnixTimeMilliseconds();
 }
 
-/// <summary>A part of the history, by time and by entries. The order of the log decides, because the time stamps come from the clocks of several
-/// leaders.</summary>
+/// <summary>A part of the history, by time and by entries. The order of the log decides, because the time stamps come
+/// from the clocks of several leaders.</summary>
 /// <param name="After">The newest entry before this part.</param>
 /// <param name="UpTo">The newest entry of this part.</param>
 /// <param name="Before">As <paramref name="UpTo"/>, but includes a gap that follows it.</param>

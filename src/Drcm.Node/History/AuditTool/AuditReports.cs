@@ -8,7 +8,8 @@ internal static class AuditReports
     /// <param name="path">Path of audit.db.</param>
     /// <exception cref="IOException">A file beside audit.db cannot be read.</exception>
     /// <exception cref="UsageException">The history knows no such resource or node.</exception>
-    /// <exception cref="Microsoft.Data.Sqlite.SqliteException">The file is damaged, or this user may not read it.</exception>
+    /// <exception cref="Microsoft.Data.Sqlite.SqliteException">The file is damaged, or this user may not read
+    /// it.</exception>
     /// <exception cref="Audit.AuditDamagedException">The file belongs to another release.</exception>
     public static void Print(string path, AuditArguments arguments, TextWriter output)
     {

@@ -11,7 +11,8 @@ internal sealed record AuditSummary(
     ImmutableArray<FlappingLine> Flapping
 )
 {
-    /// <summary>A slot flaps if it has more assignments than this within <see cref="FlappingSpan"/>. A takeover and its failback are two.</summary>
+    /// <summary>A slot flaps if it has more assignments than this within <see cref="FlappingSpan"/>. A takeover and its
+    /// failback are two.</summary>
     public const int MovesMax = 4;
 
     public static readonly TimeSpan FlappingSpan = TimeSpan.FromHours(1);
@@ -100,7 +101,8 @@ internal sealed record AuditSummary(
 
     private static bool IsDatabase(string slot) => SlotId.TryParse(slot, out var id) && id.Resource.Kind.IsDatabase();
 
-    /// <summary>The outage that an assignment may have ended: the newest one that did not begin later. Searched in halves, because there are thousands in a year.</summary>
+    /// <summary>The outage that an assignment may have ended: the newest one that did not begin later. Searched in
+    /// halves, because there are thousands in a year.</summary>
     private static OutageRow? Before(OutageRow[] outages, long token)
     {
         var (low, high) = (0, outages.Length);
@@ -186,7 +188,8 @@ internal sealed record AvailabilityLine(
 
 /// <summary>One assignment.</summary>
 /// <param name="Kind"><c>start</c>, <c>takeover</c> or <c>failback</c>.</param>
-/// <param name="Seconds">From the beginning of the outage, silence included, until the resource was started; null: it never started.</param>
+/// <param name="Seconds">From the beginning of the outage, silence included, until the resource was started; null: it
+/// never started.</param>
 internal sealed record TakeoverLine(
     DateTimeOffset At,
     long Index,
@@ -211,7 +214,8 @@ internal sealed record TakeoverLine(
         );
 }
 
-/// <param name="From">Beginning of the outage; after a death, the earliest time at which the owner may have failed.</param>
+/// <param name="From">Beginning of the outage; after a death, the earliest time at which the owner may have
+/// failed.</param>
 /// <param name="Until">Null: the outage has not ended.</param>
 /// <param name="Seconds">Length of the outage, silence included.</param>
 /// <param name="SilenceSeconds">The part of the outage before its event was committed.</param>
@@ -289,7 +293,8 @@ internal sealed record FlappingLine(string Slot, int Moves, DateTimeOffset From,
             // "stopped": it has only followed what it needs.
             "first_start" or "operator" or "standby" or "shutdown" or "configuration" or "failback" or "stopped" =>
                 false,
-            // An address for reading makes way for a new primary. If a fault has caused that, the database's move counts.
+            // An address for reading makes way for a new primary. If a fault has caused that, the database's move
+            // counts.
             "check" => !promotions.Any(at => (row.From - at).Duration() <= Noticing),
             _ => true,
         };

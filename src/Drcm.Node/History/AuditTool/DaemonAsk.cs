@@ -6,8 +6,8 @@ using Drcm.StateMachine.Views.Protocol.Requests;
 
 namespace Drcm.Node.History.AuditTool;
 
-/// <summary>Asks the running daemon about its own history. Only the daemon may read its log while it writes to it, and this user may not be allowed to read the
-/// spool.</summary>
+/// <summary>Asks the running daemon about its own history. Only the daemon may read its log while it writes to it, and
+/// this user may not be allowed to read the spool.</summary>
 internal static class DaemonAsk
 {
     /// <exception cref="ControlException">The daemon does not answer, or refuses.</exception>

@@ -6,7 +6,8 @@ using Drcm.StateMachine.Views.Protocol.Requests;
 
 namespace Drcm.Node.History.AuditTool;
 
-/// <summary><c>drcm audit verify</c> and <c>rebuild</c>: by the running daemon, or offline on a stopped node's files.</summary>
+/// <summary><c>drcm audit verify</c> and <c>rebuild</c>: by the running daemon, or offline on a stopped node's
+/// files.</summary>
 internal static class Maintenance
 {
     public static async Task<AuditAnswer> RunAsync(string verb, AuditPlace place)

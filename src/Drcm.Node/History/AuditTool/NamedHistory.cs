@@ -47,7 +47,8 @@ internal static class NamedHistory
         catch (Microsoft.Data.Sqlite.SqliteException e)
         {
             throw new IOException(
-                $"the history in {path} is damaged ({e.Message.TrimEnd('.')}); copy the report again, or make a new one",
+                $"the history in {path} is damaged ({e.Message.TrimEnd('.')}); copy the report again, "
+                    + "or make a new one",
                 e
             );
         }

@@ -3,7 +3,8 @@ namespace Drcm.Node.History.AuditTool;
 /// <summary><c>drcm audit --owners</c>: the owners of each resource, and from when to when.</summary>
 internal static class OwnersReport
 {
-    /// <summary>Most rows in one answer, the newest ones. They cover weeks of a large cluster, and a page can still draw them.</summary>
+    /// <summary>Most rows in one answer, the newest ones. They cover weeks of a large cluster, and a page can still
+    /// draw them.</summary>
     private const int RowsMax = 10_000;
 
     public static void Print(AuditQueries history, AuditQuestion question, AuditArguments arguments, TextWriter output)

@@ -2,7 +2,8 @@ using System.Threading.Channels;
 
 namespace Drcm.Node.History.AuditTool;
 
-/// <summary>Passes a text on in pieces and blocks while the reader is slower. Use only on a thread that may block.</summary>
+/// <summary>Passes a text on in pieces and blocks while the reader is slower. Use only on a thread that may
+/// block.</summary>
 internal sealed class PieceWriter(ChannelWriter<string> pieces, CancellationToken left) : TextWriter
 {
     private const int PieceChars = 16 * 1024;

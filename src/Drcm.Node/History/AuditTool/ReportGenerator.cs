@@ -6,13 +6,14 @@ using Microsoft.Data.Sqlite;
 
 namespace Drcm.Node.History.AuditTool;
 
-/// <summary>Reports for users who may use the control socket but not read the spool. Each report has its own thread, is produced as fast as the client reads
-/// it, and ends when the client leaves.</summary>
+/// <summary>Reports for users who may use the control socket but not read the spool. Each report has its own thread, is
+/// produced as fast as the client reads it, and ends when the client leaves.</summary>
 /// <param name="path">Path of audit.db.</param>
 /// <param name="configFile">The cm.cfg of this node, for the members of groups.</param>
 internal sealed class ReportGenerator(string path, string configFile, TimeProvider wallClock)
 {
-    /// <summary>Most reports at the same time. Each reads the file, and may hold a thread for as long as its reader is slow.</summary>
+    /// <summary>Most reports at the same time. Each reads the file, and may hold a thread for as long as its reader is
+    /// slow.</summary>
     public const int ReportsMax = 2;
 
     /// <summary>Most pieces that wait for a reader; one has 16 KiB.</summary>
@@ -20,8 +21,10 @@ internal sealed class ReportGenerator(string path, string configFile, TimeProvid
 
     private int _open;
 
-    /// <param name="words">The arguments of <c>drcm audit</c>, without verbs and without the location of the history.</param>
-    /// <exception cref="UsageException">The arguments are wrong, or name something that is not in the history.</exception>
+    /// <param name="words">The arguments of <c>drcm audit</c>, without verbs and without the location of the
+    /// history.</param>
+    /// <exception cref="UsageException">The arguments are wrong, or name something that is not in the
+    /// history.</exception>
     /// <exception cref="IOException">The history cannot be read now.</exception>
     public async IAsyncEnumerable<string> ReadAsync(
         string[] words,

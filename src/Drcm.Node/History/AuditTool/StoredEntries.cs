@@ -9,7 +9,8 @@ namespace Drcm.Node.History.AuditTool;
 /// <summary>The log of a stopped node, as its daemon would read it: the snapshot, then the effective entries.</summary>
 internal static class StoredEntries
 {
-    /// <param name="upTo">Entries up to here are known to be committed, even if the stored commit index is lower.</param>
+    /// <param name="upTo">Entries up to here are known to be committed, even if the stored commit index is
+    /// lower.</param>
     /// <exception cref="UsageException">There is no log, or it is damaged.</exception>
     public static IReadOnlyList<CommittedEntry> Read(string spoolDir, long upTo)
     {

@@ -74,9 +74,11 @@ internal static class TimelineReport
     public static IEnumerable<string> Holes(AuditQueries history, AuditQuestion question)
     {
         foreach (var gap in history.Gaps().Where(g => g.Noticed >= question.Since))
-            yield return $"Gap: entries {gap.From} to {gap.To} are missing here ({gap.Why}); noticed {Stamp(gap.Noticed)}.";
+            yield return $"Gap: entries {gap.From} to {gap.To} are missing here ({gap.Why}); "
+                + $"noticed {Stamp(gap.Noticed)}.";
         if (history.PrunedUpTo is > 0 and var pruned && history.IndexAt(question.Since) == 0)
-            yield return $"Events up to entry {pruned} were deleted (audit_days_to_keep, max_audit_size): the list begins after them.";
+            yield return $"Events up to entry {pruned} were deleted (audit_days_to_keep, max_audit_size): "
+                + "the list begins after them.";
     }
 
     public static string Stamp(DateTimeOffset at) =>

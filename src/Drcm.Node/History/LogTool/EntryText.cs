@@ -8,7 +8,8 @@ namespace Drcm.Node.History.LogTool;
 /// <summary>One stored entry for people: its events as <c>drcm events</c> prints them.</summary>
 internal static class EntryText
 {
-    /// <summary>Bytes that are printed in hex of a payload without events. A longer payload is cut, and its size is added.</summary>
+    /// <summary>Bytes that are printed in hex of a payload without events. A longer payload is cut, and its size is
+    /// added.</summary>
     private const int HexBytesMax = 32;
 
     /// <summary>Why the daemon could not use a payload; null when it could.</summary>

@@ -48,13 +48,15 @@ internal static class LogProgram
         if (held is null && arguments.Verb == "verify")
         {
             Console.Error.WriteLine(
-                $"drcm log: a drcmd runs on {place.SpoolDir}: what it writes at this moment would look damaged; stop it first, or use drcm log inspect"
+                $"drcm log: a drcmd runs on {place.SpoolDir}: what it writes at this moment would look damaged; "
+                    + "stop it first, or use drcm log inspect"
             );
             return Failed;
         }
         if (held is null)
             Console.Error.WriteLine(
-                $"drcm log: a drcmd runs on {place.SpoolDir}: this shows the moment, and its newest entries may be half written"
+                $"drcm log: a drcmd runs on {place.SpoolDir}: this shows the moment, and its newest entries "
+                    + "may be half written"
             );
         var report = log.Verify(EntryText.WhyMisread);
         using var output = Console.OpenStandardOutput();
@@ -68,7 +70,8 @@ internal static class LogProgram
         else
             output.Write(
                 Encoding.UTF8.GetBytes(
-                    $"{ReportText.Heading(report, place)}\n\n{ReportText.Files(report)}\n{ReportText.Findings(report)}{ReportText.Verdict(report)}\n"
+                    $"{ReportText.Heading(report, place)}\n\n{ReportText.Files(report)}\n"
+                        + $"{ReportText.Findings(report)}{ReportText.Verdict(report)}\n"
                 )
             );
         return report.IsSound ? Sound : Failed;

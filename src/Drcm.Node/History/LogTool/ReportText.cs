@@ -14,7 +14,8 @@ internal static class ReportText
             ? $"snapshot of entry {s.Index} (term {s.Term}, {s.StateBytes} bytes)"
             : "no snapshot";
         return $"Log in {report.Directory}\n"
-            + $"term {report.Term}, vote for {place.Vote(report)}; {snapshot}; {entries}, acknowledged to {report.FlushedIndex}, committed to {report.CommitIndex}";
+            + $"term {report.Term}, vote for {place.Vote(report)}; {snapshot}; {entries}, acknowledged to "
+            + $"{report.FlushedIndex}, committed to {report.CommitIndex}";
     }
 
     public static string Files(LogReport report) =>
@@ -57,8 +58,10 @@ internal static class ReportText
         var bytes = report.Files.Sum(f => f.Bytes);
         var refused = report.Findings.Count(f => f.Kind == FindingKind.Refused);
         return refused > 0
-            ? $"REFUSED: {refused} {(refused == 1 ? "fault" : "faults")} in {report.Files.Length} files, {bytes} bytes read. A daemon does not open this log."
-            : $"Sound: {report.Files.Length} files, {bytes} bytes read. A daemon opens this log with everything that was acknowledged.";
+            ? $"REFUSED: {refused} {(refused == 1 ? "fault" : "faults")} in {report.Files.Length} files, {bytes} bytes "
+                + "read. A daemon does not open this log."
+            : $"Sound: {report.Files.Length} files, {bytes} bytes read. A daemon opens this log with everything that "
+                + "was acknowledged.";
     }
 
     private static string Span(long? from, long? to) =>

@@ -3,7 +3,8 @@ using Drcm.Node.Spool.Storage;
 
 namespace Drcm.Node.History.LogTool;
 
-/// <summary>A log in the spool that belongs to a history which the node has left (T5). Its uncommitted entries exist nowhere else.</summary>
+/// <summary>A log in the spool that belongs to a history which the node has left (T5). Its uncommitted entries exist
+/// nowhere else.</summary>
 /// <param name="Name">Name of its directory, as in <c>drcm log inspect --log</c>.</param>
 /// <param name="LastIndex">Below <paramref name="FirstIndex"/>: it has no entries.</param>
 /// <param name="Uncommitted">Entries with events that are not known to be committed; null: the log is damaged.</param>

@@ -6,8 +6,8 @@ using Drcm.StateMachine.Views.History;
 
 namespace Drcm.Node.History.Metrics;
 
-/// <summary>Counts committed events, and the takeovers and failbacks that result from them. Events from before this daemon's start are not counted. Written on the
-/// loop's thread, read on any.</summary>
+/// <summary>Counts committed events, and the takeovers and failbacks that result from them. Events from before this
+/// daemon's start are not counted. Written on the loop's thread, read on any.</summary>
 internal sealed class EventMeter(NodeId self)
 {
     private readonly long[] _events = new long[EventNames.All.Length];
@@ -70,7 +70,8 @@ internal sealed class EventMeter(NodeId self)
             return _outages.Read(MonotonicClock.Now);
     }
 
-    /// <summary>All event names, including those with a count of zero: a monitoring system sees the first increase only if it has seen the zero.</summary>
+    /// <summary>All event names, including those with a count of zero: a monitoring system sees the first increase only
+    /// if it has seen the zero.</summary>
     public IEnumerable<(string Name, long Count)> Events() =>
         EventNames.All.Select((e, i) => (e, Interlocked.Read(ref _events[i])));
 

@@ -2,8 +2,8 @@ using System.Diagnostics.Metrics;
 
 namespace Drcm.Node.History.Metrics;
 
-/// <summary>Instruments with one series for each thing, of which there may be ten or ten thousand. When there are too many, the instruments are recreated under
-/// the same names with twice the capacity.</summary>
+/// <summary>Instruments with one series for each thing, of which there may be ten or ten thousand. When there are too
+/// many, the instruments are recreated under the same names with twice the capacity.</summary>
 internal sealed class GrowingMeter : IDisposable
 {
     private const int SeriesAtFirst = 128;

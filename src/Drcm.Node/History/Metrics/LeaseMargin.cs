@@ -1,10 +1,11 @@
 namespace Drcm.Node.History.Metrics;
 
-/// <summary>How close the lease recently came to its end: the least time that was left when it was renewed. Only for the loop's thread.</summary>
+/// <summary>How close the lease recently came to its end: the least time that was left when it was renewed. Only for
+/// the loop's thread.</summary>
 internal sealed class LeaseMargin
 {
-    /// <summary>The reported minimum covers the current and the previous span of this length. A reader that asks once in each span misses nothing, and
-    /// several readers do not disturb each other.</summary>
+    /// <summary>The reported minimum covers the current and the previous span of this length. A reader that asks once
+    /// in each span misses nothing, and several readers do not disturb each other.</summary>
     private static readonly TimeSpan Span = TimeSpan.FromSeconds(30);
 
     private TimeSpan? _end;

@@ -7,8 +7,8 @@ using Drcm.StateMachine.Views.History;
 
 namespace Drcm.Node.History.Metrics;
 
-/// <summary>Values that are measured when something happens. Costs almost nothing if no program collects them; all other metrics are read at a
-/// scrape.</summary>
+/// <summary>Values that are measured when something happens. Costs almost nothing if no program collects them; all
+/// other metrics are read at a scrape.</summary>
 internal static class NodeMeters
 {
     public const string Name = "Drcm.Node";
@@ -16,7 +16,8 @@ internal static class NodeMeters
     /// <summary>In seconds: from fast settings on a quiet network to a slow script.</summary>
     private static readonly double[] Buckets = [0.05, 0.1, 0.25, 0.5, 1, 1.5, 2, 3, 5, 10, 30, 60, 120];
 
-    /// <summary>In seconds: an address is put on its interface in milliseconds, an application may take a minute to start.</summary>
+    /// <summary>In seconds: an address is put on its interface in milliseconds, an application may take a minute to
+    /// start.</summary>
     private static readonly double[] ActionBuckets = [0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60];
 
     private static readonly Meter Meter = new(Name);
@@ -30,7 +31,8 @@ internal static class NodeMeters
     private static readonly Histogram<double> Takeover = Histogram(
         "drcm_takeover_duration",
         Buckets,
-        "From the loss or stop of a slot's owner to its start on a backup node. A dead owner counts as lost from its newest keep-alive."
+        "From the loss or stop of a slot's owner to its start on a backup node. A dead owner counts as lost from its "
+            + "newest keep-alive."
     );
 
     private static readonly Histogram<double> Failback = Histogram(

@@ -13,7 +13,8 @@ internal sealed record AppliedEntry(LogIndex Index, Term Term, EventBatch Batch,
         Events.Select((e, ordinal) => EventLines.Of(Index, ordinal, Term, Batch, e.Event, e.IsEffective));
 
     /// <summary>The state that a snapshot of the log holds.</summary>
-    /// <exception cref="StateSnapshotException">The snapshot is damaged, of a later release, or of another index than its entry.</exception>
+    /// <exception cref="StateSnapshotException">The snapshot is damaged, of a later release, or of another index than
+    /// its entry.</exception>
     public static ClusterState Restore(CommittedEntry entry)
     {
         var state = StateSnapshot.Decode(entry.Payload);
@@ -22,7 +23,8 @@ internal sealed record AppliedEntry(LogIndex Index, Term Term, EventBatch Batch,
             : throw new StateSnapshotException($"it is of index {state.Version} and stands at {entry.Index}");
     }
 
-    /// <summary>Applies the next entry of the log to a state. A snapshot replaces the state, and the returned entry is null.</summary>
+    /// <summary>Applies the next entry of the log to a state. A snapshot replaces the state, and the returned entry is
+    /// null.</summary>
     /// <exception cref="CorruptEventException">The entry cannot be read.</exception>
     /// <exception cref="UnknownEventException">The entry is of a later release.</exception>
     /// <exception cref="StateSnapshotException">The entry is a snapshot that cannot be read.</exception>

@@ -6,13 +6,15 @@ using Drcm.StateMachine.Views.Alerts;
 
 namespace Drcm.Node.History.Observation;
 
-/// <summary>The newest applied entries, for readers that follow them. Older entries are read from the log again.</summary>
+/// <summary>The newest applied entries, for readers that follow them. Older entries are read from the log
+/// again.</summary>
 internal sealed class EventHistory
 {
     /// <summary>Entries kept in memory; a reader that falls further behind has to read the log.</summary>
     public const int EntriesMax = 4096;
 
-    /// <summary>Events kept in memory, or those of the newest entry: one entry may move thousands of resources.</summary>
+    /// <summary>Events kept in memory, or those of the newest entry: one entry may move thousands of
+    /// resources.</summary>
     public const int EventsMax = 8192;
 
     private readonly Lock _lock = new();
@@ -46,7 +48,8 @@ internal sealed class EventHistory
     /// <summary>Entries up to this index are no longer in memory.</summary>
     public LogIndex DroppedUpTo { get; private set; }
 
-    /// <summary>Events up to this index are neither in memory nor in the log any more; a snapshot contains their result.</summary>
+    /// <summary>Events up to this index are neither in memory nor in the log any more; a snapshot contains their
+    /// result.</summary>
     public LogIndex BeginsAfter
     {
         get
@@ -56,7 +59,8 @@ internal sealed class EventHistory
         }
     }
 
-    /// <summary>A snapshot has replaced the projection. The entries in memory are dropped, because the events before the snapshot are missing. On the loop's thread.</summary>
+    /// <summary>A snapshot has replaced the projection. The entries in memory are dropped, because the events before
+    /// the snapshot are missing. On the loop's thread.</summary>
     public void Restored(ClusterState state)
     {
         lock (_lock)

@@ -14,7 +14,8 @@ namespace Drcm.Node.History.Observation;
 /// <summary>A node's view of the cluster as the control protocol shows it.</summary>
 internal static class StatusReport
 {
-    /// <param name="doAgentsEndHosts">False: the fence agent of the other node is known to be missing, or to leave its host running.</param>
+    /// <param name="doAgentsEndHosts">False: the fence agent of the other node is known to be missing, or to leave its
+    /// host running.</param>
     public static ClusterStatus Of(
         NodeIdentity identity,
         NodeSnapshot seen,

@@ -2,16 +2,17 @@ using System.Runtime.InteropServices;
 
 namespace Drcm.Node.Host.Clock;
 
-/// <summary>The time that leases are counted in: CLOCK_MONOTONIC_RAW, which no time daemon slews, plus the time spent in suspend (the
-/// difference of CLOCK_BOOTTIME and CLOCK_MONOTONIC), so that a suspended host sees its lease run out (docs/internals/ownership.md).
-/// The same for every process of one boot. Source: clock_gettime(2).</summary>
+/// <summary>The time that leases are counted in: CLOCK_MONOTONIC_RAW, which no time daemon slews, plus the time spent
+/// in suspend (the difference of CLOCK_BOOTTIME and CLOCK_MONOTONIC), so that a suspended host sees its lease run out
+/// (docs/internals/ownership.md). The same for every process of one boot. Source: clock_gettime(2).</summary>
 internal static partial class MonotonicClock
 {
     private const int ClockMonotonic = 1;
     private const int ClockMonotonicRaw = 4;
     private const int ClockBoottime = 7;
 
-    /// <summary>Shortest difference that counts as a suspend. The two clocks are read microseconds apart; a real suspend lasts for milliseconds and more.</summary>
+    /// <summary>Shortest difference that counts as a suspend. The two clocks are read microseconds apart; a real
+    /// suspend lasts for milliseconds and more.</summary>
     private static readonly long SuspendTicksLeast = TimeSpan.FromMilliseconds(10).Ticks;
 
     private static long _suspendedTicks = Suspended.Ticks;

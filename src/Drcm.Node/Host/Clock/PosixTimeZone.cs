@@ -3,7 +3,8 @@ using System.Text.RegularExpressions;
 
 namespace Drcm.Node.Host.Clock;
 
-/// <summary>Makes <c>TZ=CET-1CEST</c> work as it does for <c>date</c>. Without this, .NET accepts only the name of a file in TZ. Compiled into both programs.</summary>
+/// <summary>Makes <c>TZ=CET-1CEST</c> work as it does for <c>date</c>. Without this, .NET accepts only the name of a
+/// file in TZ. Compiled into both programs.</summary>
 internal static partial class PosixTimeZone
 {
     private const string Variable = "TZ";
@@ -39,7 +40,8 @@ internal static partial class PosixTimeZone
         }
     }
 
-    /// <summary>A file in the format of tzfile(5), with the text as its rule; null: the text is not a time zone.</summary>
+    /// <summary>A file in the format of tzfile(5), with the text as its rule; null: the text is not a time
+    /// zone.</summary>
     private static byte[]? FileOf(string zone)
     {
         var parts = Pattern().Match(zone);
@@ -83,7 +85,9 @@ internal static partial class PosixTimeZone
     }
 
     [GeneratedRegex(
-        @"^(?<name>[A-Za-z]{3,}|<[A-Za-z0-9+-]{3,}>)(?<sign>[+-]?)(?<hours>\d{1,2})(:(?<minutes>\d\d)(:(?<seconds>\d\d))?)?((?<summer>[A-Za-z]{3,}|<[A-Za-z0-9+-]{3,}>)[^,\s]*(?<rule>,\S+)?)?$",
+        @"^(?<name>[A-Za-z]{3,}|"
+            + @"<[A-Za-z0-9+-]{3,}>)(?<sign>[+-]?)(?<hours>\d{1,2})(:(?<minutes>\d\d)(:(?<seconds>\d\d))?)?((?<summer>[A-Za-z]{3,}|"
+            + @"<[A-Za-z0-9+-]{3,}>)[^,\s]*(?<rule>,\S+)?)?$",
         RegexOptions.ExplicitCapture,
         matchTimeoutMilliseconds: 1000
     )]

@@ -3,11 +3,12 @@ using Drcm.Node.Host.Native;
 
 namespace Drcm.Node.Host.Files;
 
-/// <summary>Replaces small files so that after a power cut either the old or the new content is there, complete. Writes a temporary file, flushes it, renames it, and flushes the
-/// directory.</summary>
+/// <summary>Replaces small files so that after a power cut either the old or the new content is there, complete. Writes
+/// a temporary file, flushes it, renames it, and flushes the directory.</summary>
 internal static partial class DurableFile
 {
-    /// <param name="prepare">Receives the path of the new file before it is renamed; null: only its owner may read the file.</param>
+    /// <param name="prepare">Receives the path of the new file before it is renamed; null: only its owner may read the
+    /// file.</param>
     /// <exception cref="IOException">Not stored; the old content is still in place.</exception>
     public static void Replace(string path, ReadOnlySpan<byte> content, Action<string>? prepare = null)
     {

@@ -6,7 +6,8 @@ namespace Drcm.Node.Host.Files;
 
 /// <summary>What the kernel knows about a file, whatever its name is.</summary>
 /// <param name="Device">Number of its file system, until the next boot.</param>
-/// <param name="Birth">Nanoseconds since 1970; 0: the file system does not store it. A new file often gets the inode of a deleted one.</param>
+/// <param name="Birth">Nanoseconds since 1970; 0: the file system does not store it. A new file often gets the inode of
+/// a deleted one.</param>
 internal sealed partial record FileFacts(uint User, ulong Device, ulong Inode, long Birth)
 {
     private const int CurrentDirectory = -100;

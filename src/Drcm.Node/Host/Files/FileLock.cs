@@ -4,7 +4,8 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Drcm.Node.Host.Files;
 
-/// <summary>Locks of flock(2), which end with the process. Compatible with <see cref="FileShare.None"/>, which earlier releases used.</summary>
+/// <summary>Locks of flock(2), which end with the process. Compatible with <see cref="FileShare.None"/>, which earlier
+/// releases used.</summary>
 internal static partial class FileLock
 {
     private const int Exclusive = 2;

@@ -1,6 +1,7 @@
 namespace Drcm.Node.Host.Files;
 
-/// <summary>Replaces small files of the run directory, which is empty after a boot. A reader finds either the old or the new text, complete.</summary>
+/// <summary>Replaces small files of the run directory, which is empty after a boot. A reader finds either the old or
+/// the new text, complete.</summary>
 internal static class RunFile
 {
     public static void Replace(string path, string text)

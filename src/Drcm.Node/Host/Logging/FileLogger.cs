@@ -2,7 +2,8 @@ using Microsoft.Extensions.Logging;
 
 namespace Drcm.Node.Host.Logging;
 
-/// <summary>Writes the daemon's log to <c>log_dir</c>. Each line has the UTC time, the level and the text. The host's filters select the lines.</summary>
+/// <summary>Writes the daemon's log to <c>log_dir</c>. Each line has the UTC time, the level and the text. The host's
+/// filters select the lines.</summary>
 internal sealed class FileLoggerProvider(RotatingFile file, LogWriter writer, TimeProvider time) : ILoggerProvider
 {
     public ILogger CreateLogger(string categoryName) => new FileLogger(file.Append, writer, time);

@@ -3,8 +3,9 @@ using Microsoft.Extensions.Logging;
 
 namespace Drcm.Node.Host.Logging;
 
-/// <summary>The meaning of <c>log_level</c>, <c>debug</c> and <c>debug_level</c>, 0 to 5. 0: warnings and errors. From 1: also what the cluster does. From 2: also what it
-/// ignored or refused, and why. From 4: also the messages of the log's engine.</summary>
+/// <summary>The meaning of <c>log_level</c>, <c>debug</c> and <c>debug_level</c>, 0 to 5. 0: warnings and errors. From
+/// 1: also what the cluster does. From 2: also what it ignored or refused, and why. From 4: also the messages of the
+/// log's engine.</summary>
 internal static class LogDetail
 {
     /// <summary>Category of the logger that the log's engine writes to.</summary>

@@ -1,7 +1,8 @@
 namespace Drcm.Node.Host.Logging;
 
-/// <summary>A log file of limited size. Above <c>max_log_size</c> it is renamed to <c>file.1</c>, the former <c>file.1</c> to <c>file.2</c>, and so on; at most
-/// <c>num_logs_to_keep</c> old files are kept. Thread-safe within one process. A full or broken disk never stops the caller: failed writes are counted.</summary>
+/// <summary>A log file of limited size. Above <c>max_log_size</c> it is renamed to <c>file.1</c>, the former
+/// <c>file.1</c> to <c>file.2</c>, and so on; at most <c>num_logs_to_keep</c> old files are kept. Thread-safe within
+/// one process. A full or broken disk never stops the caller: failed writes are counted.</summary>
 internal sealed class RotatingFile : IDisposable
 {
     private readonly Lock _lock = new();
@@ -11,7 +12,8 @@ internal sealed class RotatingFile : IDisposable
     private FileStream? _stream;
     private bool _isClosed;
 
-    /// <param name="path">Created at the first write, with mode 0640 less the umask. An older log that every user may read gets that mode too.</param>
+    /// <param name="path">Created at the first write, with mode 0640 less the umask. An older log that every user may
+    /// read gets that mode too.</param>
     /// <param name="bytesMax">Size above which the file is rotated before the next write.</param>
     /// <param name="keep">Number of old files to keep. With 0, the file is truncated instead of renamed.</param>
     public RotatingFile(string path, long bytesMax, int keep)
@@ -54,7 +56,8 @@ internal sealed class RotatingFile : IDisposable
         }
     }
 
-    /// <summary>Renames the present file to <c>file.1</c>. If the disk refuses that, the same file is continued.</summary>
+    /// <summary>Renames the present file to <c>file.1</c>. If the disk refuses that, the same file is
+    /// continued.</summary>
     public void BeginAnew()
     {
         lock (_lock)

@@ -2,8 +2,8 @@ using System.Runtime.InteropServices;
 
 namespace Drcm.Node.Host.Memory;
 
-/// <summary>Most of the program runs only at the start or rarely, but stays in memory until the kernel learns that it is
-/// not needed. That is half of a daemon's resident memory.</summary>
+/// <summary>Most of the program runs only at the start or rarely, but stays in memory until the kernel learns that it
+/// is not needed. That is half of a daemon's resident memory.</summary>
 internal static partial class ProgramPages
 {
     private const string Mappings = "/proc/self/smaps";
@@ -23,8 +23,9 @@ internal static partial class ProgramPages
         });
     }
 
-    /// <summary>Parts of memory that are read-only and unchanged since they were loaded, so that the kernel can read them from the file again. For libraries, only their code:
-    /// other parts may still change while a library is loaded.</summary>
+    /// <summary>Parts of memory that are read-only and unchanged since they were loaded, so that the kernel can read
+    /// them from the file again. For libraries, only their code: other parts may still change while a library is
+    /// loaded.</summary>
     internal static IReadOnlyList<(nuint Start, nuint Length)> Unchanged(IEnumerable<string> smaps, string program)
     {
         var found = new List<(nuint, nuint)>();

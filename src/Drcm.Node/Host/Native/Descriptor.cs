@@ -2,7 +2,8 @@ using System.Runtime.InteropServices;
 
 namespace Drcm.Node.Host.Native;
 
-/// <summary>Owns a file descriptor and closes it exactly once: a second <see cref="SafeHandle.Dispose()"/> cannot close a file that has got the same number since.</summary>
+/// <summary>Owns a file descriptor and closes it exactly once: a second <see cref="SafeHandle.Dispose()"/> cannot close
+/// a file that has got the same number since.</summary>
 internal sealed class Descriptor : SafeHandle
 {
     /// <summary>For system calls that return a descriptor.</summary>
@@ -22,7 +23,8 @@ internal sealed class Descriptor : SafeHandle
     /// <summary>System calls return an int: the upper half of the register means nothing.</summary>
     private int Number => (int)handle;
 
-    /// <summary>Wakes the thread that polls this event descriptor or FIFO. Without effect after <see cref="SafeHandle.Dispose()"/>.</summary>
+    /// <summary>Wakes the thread that polls this event descriptor or FIFO. Without effect after
+    /// <see cref="SafeHandle.Dispose()"/>.</summary>
     public unsafe void Ring()
     {
         try

@@ -2,9 +2,10 @@ using System.Runtime.InteropServices;
 
 namespace Drcm.Node.Host.Native;
 
-/// <summary>A kernel timer that ends this process with SIGKILL, without running any of its code (O17). So a stopped process is killed on time as well. An exec deletes the
-/// timer.</summary>
-/// <remarks>Source: timer_create(2). Uses CLOCK_BOOTTIME, which counts the time that the host sleeps, as the lease does. Not thread-safe: one owner.</remarks>
+/// <summary>A kernel timer that ends this process with SIGKILL, without running any of its code (O17). So a stopped
+/// process is killed on time as well. An exec deletes the timer.</summary>
+/// <remarks>Source: timer_create(2). Uses CLOCK_BOOTTIME, which counts the time that the host sleeps, as the lease
+/// does. Not thread-safe: one owner.</remarks>
 internal sealed unsafe class KillTimer : IDisposable
 {
     /// <summary>struct sigevent: 64 bytes; the signal is its third word, the kind of notice its fourth.</summary>

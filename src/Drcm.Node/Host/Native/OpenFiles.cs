@@ -1,11 +1,13 @@
 namespace Drcm.Node.Host.Native;
 
-/// <summary>Finds processes by the files that they have open, in <c>/proc</c> alone: nothing here touches the files, which may be on a dead server.</summary>
+/// <summary>Finds processes by the files that they have open, in <c>/proc</c> alone: nothing here touches the files,
+/// which may be on a dead server.</summary>
 internal static class OpenFiles
 {
     private const string Processes = "/proc";
 
-    /// <summary>A process with a file open in the directory or below it, as <c>postgres (pid 123)</c>; null: none is seen.</summary>
+    /// <summary>A process with a file open in the directory or below it, as <c>postgres (pid 123)</c>; null: none is
+    /// seen.</summary>
     public static string? Below(string directory)
     {
         var inside = directory.TrimEnd('/') + "/";
@@ -14,7 +16,8 @@ internal static class OpenFiles
         );
     }
 
-    /// <summary>A process with a file open on the mount, which need not be attached to any directory any more.</summary>
+    /// <summary>A process with a file open on the mount, which need not be attached to any directory any
+    /// more.</summary>
     /// <param name="mountId">The first field of <c>/proc/self/mountinfo</c>.</param>
     public static string? On(string mountId)
     {
@@ -38,7 +41,8 @@ internal static class OpenFiles
         return sockets.Count == 0 ? null : Find(process => Links(process, "fd").Any(sockets.Contains));
     }
 
-    /// <summary>The oldest of the processes. Its workers, and a program that it is just starting, have the same files open, and may have lower numbers.</summary>
+    /// <summary>The oldest of the processes. Its workers, and a program that it is just starting, have the same files
+    /// open, and may have lower numbers.</summary>
     private static string? Find(Func<string, bool> matches)
     {
         var found = ProcessStat
@@ -52,14 +56,16 @@ internal static class OpenFiles
             : null;
     }
 
-    /// <summary>Whether the process sees the same mounts as this one. In a container, the same path is another directory.</summary>
+    /// <summary>Whether the process sees the same mounts as this one. In a container, the same path is another
+    /// directory.</summary>
     private static bool HasOwnMounts(string process) =>
         Link(Path.Combine(process, "ns/mnt")) == Link($"{Processes}/self/ns/mnt");
 
     private static IEnumerable<string> Links(string process, string directory) =>
         Entries(process, directory).Select(Link).OfType<string>();
 
-    /// <summary>A process that ends during this check, or belongs to another user, counts as having no open files.</summary>
+    /// <summary>A process that ends during this check, or belongs to another user, counts as having no open
+    /// files.</summary>
     private static string[] Entries(string process, string directory) =>
         BestEffort.Read(() => Directory.GetFileSystemEntries(Path.Combine(process, directory)), []);
 

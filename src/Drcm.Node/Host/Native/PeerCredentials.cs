@@ -3,7 +3,8 @@ using System.Runtime.InteropServices;
 
 namespace Drcm.Node.Host.Native;
 
-/// <summary>The process at the other end of a UNIX socket, as the kernel reports it (unix(7): SO_PEERCRED, SO_PEERGROUPS).</summary>
+/// <summary>The process at the other end of a UNIX socket, as the kernel reports it (unix(7): SO_PEERCRED,
+/// SO_PEERGROUPS).</summary>
 internal readonly record struct PeerCredentials(uint UserId, uint GroupId, uint[] Groups)
 {
     private const int SolSocket = 1;
@@ -36,12 +37,14 @@ internal readonly record struct PeerCredentials(uint UserId, uint GroupId, uint[
         );
     }
 
-    /// <summary>Whether the process may control the daemon. Root, the daemon's own user and members of <paramref name="group"/> may.</summary>
+    /// <summary>Whether the process may control the daemon. Root, the daemon's own user and members of
+    /// <paramref name="group"/> may.</summary>
     public bool MayControl(uint? group) =>
         UserId == 0
         || UserId == Posix.EffectiveUser()
         || (group is { } gid && (GroupId == gid || Groups.Contains(gid)));
 
-    /// <summary>Gives a file to a group. If that is not allowed, the file keeps the daemon's own group, which is the stricter choice.</summary>
+    /// <summary>Gives a file to a group. If that is not allowed, the file keeps the daemon's own group, which is the
+    /// stricter choice.</summary>
     public static void GiveTo(string path, uint group) => _ = Posix.ChangeOwner(path, Unchanged, group);
 }

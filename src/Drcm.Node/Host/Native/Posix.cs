@@ -104,7 +104,8 @@ internal static unsafe partial class Posix
     [LibraryImport("libc", EntryPoint = "write", SetLastError = true)]
     internal static partial nint Write(Descriptor descriptor, byte* buffer, nuint count);
 
-    /// <summary>Only for a descriptor that never leaves the method which opened it. All others belong to a <see cref="Descriptor"/>.</summary>
+    /// <summary>Only for a descriptor that never leaves the method which opened it. All others belong to a
+    /// <see cref="Descriptor"/>.</summary>
     [LibraryImport("libc", EntryPoint = "close", SetLastError = true)]
     internal static partial int Close(int descriptor);
 

@@ -15,7 +15,8 @@ internal readonly record struct ProcessExit(int Code)
 
     private const int SignalBase = 128;
 
-    /// <summary>Signals by which people and other programs end a process on purpose: SIGHUP, SIGINT, SIGPIPE, SIGTERM. systemd.service(5) has the same.</summary>
+    /// <summary>Signals by which people and other programs end a process on purpose: SIGHUP, SIGINT, SIGPIPE, SIGTERM.
+    /// systemd.service(5) has the same.</summary>
     private static readonly int[] Requests = [1, 2, 13, 15];
 
     /// <summary>The kernel knows the exit code when the parent has taken it. Most parents do that at once.</summary>

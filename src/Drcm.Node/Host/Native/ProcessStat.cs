@@ -2,8 +2,10 @@ using System.Buffers.Text;
 
 namespace Drcm.Node.Host.Native;
 
-/// <summary>Content of <c>/proc/PID/stat</c> of one process. Reading it allocates nothing, because the guard reads it too.</summary>
-/// <param name="StartTime">In clock ticks since boot: distinguishes processes that had the same number at different times.</param>
+/// <summary>Content of <c>/proc/PID/stat</c> of one process. Reading it allocates nothing, because the guard reads it
+/// too.</summary>
+/// <param name="StartTime">In clock ticks since boot: distinguishes processes that had the same number at different
+/// times.</param>
 internal readonly record struct ProcessStat(
     int Id,
     char State,
@@ -22,7 +24,8 @@ internal readonly record struct ProcessStat(
     /// <summary>Processor time in clock ticks, with that of the children that have ended.</summary>
     public long Ticks { get; init; }
 
-    /// <summary>A zombie is dead, unless it is only the first thread of a process whose other threads still run.</summary>
+    /// <summary>A zombie is dead, unless it is only the first thread of a process whose other threads still
+    /// run.</summary>
     public bool IsAlive => State is not ('Z' or 'X' or 'x') || Threads > 1;
 
     /// <returns>Null: there is no such process.</returns>

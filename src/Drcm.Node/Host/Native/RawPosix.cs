@@ -2,8 +2,9 @@ using System.Runtime.InteropServices;
 
 namespace Drcm.Node.Host.Native;
 
-/// <summary>System calls that take only pointers and numbers. The runtime allocates nothing for them, so the guard can use them. Each returns -1 on failure, as in C.
-/// The method that opens a descriptor here also closes it (<see cref="Posix.Close"/>); a descriptor that lives longer is a <see cref="Descriptor"/>.</summary>
+/// <summary>System calls that take only pointers and numbers. The runtime allocates nothing for them, so the guard can
+/// use them. Each returns -1 on failure, as in C. The method that opens a descriptor here also closes it
+/// (<see cref="Posix.Close"/>); a descriptor that lives longer is a <see cref="Descriptor"/>.</summary>
 internal static unsafe partial class RawPosix
 {
     internal const int ClockBoottime = 7;
@@ -18,14 +19,16 @@ internal static unsafe partial class RawPosix
     private const int SetGroupsNumberArm64 = 159;
     private const nint Unchanged = -1;
 
-    /// <summary>More than any libc needs for one of the opaque structures of posix_spawn (glibc: 336, 80 and 128 bytes).</summary>
+    /// <summary>More than any libc needs for one of the opaque structures of posix_spawn (glibc: 336, 80 and 128
+    /// bytes).</summary>
     internal const int OpaqueBytes = 1024;
 
     private const short SetSigDef = 0x04;
     private const short SetSigMask = 0x08;
     private const short SetSid = 0x80;
 
-    /// <summary>Sets the attributes of a child that has its own session and process group, and no ignored or blocked signals.</summary>
+    /// <summary>Sets the attributes of a child that has its own session and process group, and no ignored or blocked
+    /// signals.</summary>
     internal static void AttributesOfSession(byte* attributes)
     {
         var signals = stackalloc byte[OpaqueBytes];
@@ -53,7 +56,8 @@ internal static unsafe partial class RawPosix
             0
         );
 
-    /// <summary>Changes the effective user of the calling thread alone. The function of libc would change all threads.</summary>
+    /// <summary>Changes the effective user of the calling thread alone. The function of libc would change all
+    /// threads.</summary>
     internal static int SetThreadUser(uint user) =>
         (int)SystemCall(
             RuntimeInformation.ProcessArchitecture == Architecture.X64 ? SetUserNumber : SetUserNumberArm64,

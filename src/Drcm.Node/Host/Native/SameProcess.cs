@@ -2,8 +2,9 @@ using System.Runtime.InteropServices;
 
 namespace Drcm.Node.Host.Native;
 
-/// <summary>Restarts the program in its own process, with the same arguments, environment and process ID, so that the service manager does not notice an end. Files,
-/// sockets, timers and threads of the former run are gone, as after a crash.</summary>
+/// <summary>Restarts the program in its own process, with the same arguments, environment and process ID, so that the
+/// service manager does not notice an end. Files, sockets, timers and threads of the former run are gone, as after a
+/// crash.</summary>
 internal static unsafe partial class SameProcess
 {
     /// <summary>Does not return if it succeeds.</summary>

@@ -10,7 +10,8 @@ internal sealed unsafe class WakeUp : IDisposable
     /// <summary>Ends the present wait, or the next one.</summary>
     public void Ring() => _call.Ring();
 
-    /// <summary>Waits until one of the sockets can be read, until <see cref="Ring"/>, or until the time is over.</summary>
+    /// <summary>Waits until one of the sockets can be read, until <see cref="Ring"/>, or until the time is
+    /// over.</summary>
     /// <param name="time">Null: no limit.</param>
     /// <param name="sockets">At most a few, because they are copied to the stack.</param>
     public void Wait(TimeSpan? time, params ReadOnlySpan<SafeHandle> sockets)

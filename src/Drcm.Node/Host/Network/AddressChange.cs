@@ -7,8 +7,8 @@ internal readonly record struct AddressChange
 
     public PlacedAddress Address { get; }
 
-    /// <summary>Time after which the kernel removes the address unless it is refreshed, in whole seconds, rounded up. The removal happens 0.01 to 1 s later than requested. Null:
-    /// no limit.</summary>
+    /// <summary>Time after which the kernel removes the address unless it is refreshed, in whole seconds, rounded up.
+    /// The removal happens 0.01 to 1 s later than requested. Null: no limit.</summary>
     public TimeSpan? Lifetime { get; private init; }
 
     public bool IsRemoval { get; private init; }
@@ -20,8 +20,9 @@ internal readonly record struct AddressChange
     public static AddressChange Add(PlacedAddress address, TimeSpan? lifetime) =>
         new(address) { Lifetime = lifetime, Flags = NetlinkRequest.Create | NetlinkRequest.Exclusive };
 
-    /// <summary>Renews the lifetime of the address. If an IPv4 address does not exist, the kernel *creates* it. So the caller checks first, and no other thread of
-    /// this process may remove the address between that check and this request.</summary>
+    /// <summary>Renews the lifetime of the address. If an IPv4 address does not exist, the kernel *creates* it. So the
+    /// caller checks first, and no other thread of this process may remove the address between that check and this
+    /// request.</summary>
     public static AddressChange Refresh(PlacedAddress address, TimeSpan? lifetime) =>
         new(address) { Lifetime = lifetime, Flags = NetlinkRequest.Replace };
 

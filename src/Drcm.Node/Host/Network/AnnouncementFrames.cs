@@ -3,7 +3,8 @@ using System.Net.Sockets;
 
 namespace Drcm.Node.Host.Network;
 
-/// <summary>Ethernet frames that announce the new place of an address to the neighbours, or ask them whether an address is in use, and the reading of answers.</summary>
+/// <summary>Ethernet frames that announce the new place of an address to the neighbours, or ask them whether an address
+/// is in use, and the reading of answers.</summary>
 internal static class AnnouncementFrames
 {
     internal const int MacBytes = 6;
@@ -15,7 +16,8 @@ internal static class AnnouncementFrames
     private const int IpV6Bytes = 40;
     private const byte NextHeaderIcmp = 58;
 
-    /// <summary>Neighbours accept the frame only with this value, which shows that no router has forwarded it (RFC 4861, 7.1.2).</summary>
+    /// <summary>Neighbours accept the frame only with this value, which shows that no router has forwarded it (RFC
+    /// 4861, 7.1.2).</summary>
     private const byte HopLimit = 255;
 
     private const byte NeighborAdvertisement = 136;
@@ -29,15 +31,17 @@ internal static class AnnouncementFrames
     private static readonly byte[] AllNodesMac = [0x33, 0x33, 0, 0, 0, 1];
     private static readonly byte[] AllNodes = IPAddress.Parse("ff02::1").GetAddressBytes();
 
-    /// <summary>The frames that announce <paramref name="address"/>. For IPv4: the announcement of RFC 5227, and the same as a reply, because some switches and hosts heed
-    /// only one of them. For IPv6: an unsolicited advertisement. Linux takes a reply for an announcement only if its target is the sender's own hardware address; it ignores
-    /// any other reply for a second after the last change.</summary>
+    /// <summary>The frames that announce <paramref name="address"/>. For IPv4: the announcement of RFC 5227, and the
+    /// same as a reply, because some switches and hosts heed only one of them. For IPv6: an unsolicited advertisement.
+    /// Linux takes a reply for an announcement only if its target is the sender's own hardware address; it ignores any
+    /// other reply for a second after the last change.</summary>
     internal static byte[][] For(IPAddress address, ReadOnlySpan<byte> mac) =>
         address.AddressFamily == AddressFamily.InterNetworkV6
             ? [Advertisement(address, mac)]
             : [Arp(address, mac, operation: 1), Arp(address, mac, operation: 2)];
 
-    /// <summary>An ARP probe, or a solicitation from the unspecified address. Neither changes the caches of the neighbours.</summary>
+    /// <summary>An ARP probe, or a solicitation from the unspecified address. Neither changes the caches of the
+    /// neighbours.</summary>
     internal static byte[] Question(IPAddress address, ReadOnlySpan<byte> mac)
     {
         if (address.AddressFamily == AddressFamily.InterNetworkV6)
@@ -48,7 +52,8 @@ internal static class AnnouncementFrames
         return frame;
     }
 
-    /// <summary>An ARP request. Its sender is an address of this host, or none (0.0.0.0), and the answer is sent to that address.</summary>
+    /// <summary>An ARP request. Its sender is an address of this host, or none (0.0.0.0), and the answer is sent to
+    /// that address.</summary>
     internal static byte[] Question(IPAddress address, ReadOnlySpan<byte> mac, IPAddress from)
     {
         var frame = Arp(address, mac, operation: 1);
@@ -56,7 +61,9 @@ internal static class AnnouncementFrames
         return frame;
     }
 
-    /// <summary>Whether the frame is the ARP answer to <see cref="Question(IPAddress, ReadOnlySpan{byte}, IPAddress)"/>: sent to this interface and that sender.</summary>
+    /// <summary>Whether the frame is the ARP answer to
+    /// <see cref="Question(IPAddress, ReadOnlySpan{byte}, IPAddress)"/>: sent to this interface and that
+    /// sender.</summary>
     internal static bool Answers(IPAddress address, ReadOnlySpan<byte> mac, IPAddress from, ReadOnlySpan<byte> frame)
     {
         if (
@@ -77,11 +84,13 @@ internal static class AnnouncementFrames
     /// <summary>Hardware address of the sender of an ARP packet.</summary>
     internal static ReadOnlySpan<byte> SenderOf(ReadOnlySpan<byte> frame) => frame.Slice(EthernetBytes + 8, MacBytes);
 
-    /// <summary>Hardware address of the sender, if the frame states that the sender has the address; else empty.</summary>
+    /// <summary>Hardware address of the sender, if the frame states that the sender has the address; else
+    /// empty.</summary>
     internal static ReadOnlySpan<byte> AnswerFor(IPAddress address, ReadOnlySpan<byte> frame) =>
         address.Equals(Claimed(frame, out var mac)) ? mac : default;
 
-    /// <summary>The address that the sender claims: the sender's address in an ARP packet, the target of an advertisement. Null: none.</summary>
+    /// <summary>The address that the sender claims: the sender's address in an ARP packet, the target of an
+    /// advertisement. Null: none.</summary>
     internal static IPAddress? Claimed(ReadOnlySpan<byte> frame, out ReadOnlySpan<byte> mac)
     {
         mac = default;

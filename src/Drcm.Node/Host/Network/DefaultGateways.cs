@@ -2,10 +2,12 @@ using Drcm.StateMachine.Configuration.Model;
 
 namespace Drcm.Node.Host.Network;
 
-/// <summary>This host's present default gateways. The table is read again when the kernel reports that a link or a default route has changed. Not thread-safe.</summary>
+/// <summary>This host's present default gateways. The table is read again when the kernel reports that a link or a
+/// default route has changed. Not thread-safe.</summary>
 internal sealed class DefaultGateways : IDisposable
 {
-    /// <summary>RTMGRP_LINK, RTMGRP_IPV4_ROUTE, RTMGRP_IPV6_ROUTE. Links are needed because the kernel does not report the IPv4 routes that disappear with a link.</summary>
+    /// <summary>RTMGRP_LINK, RTMGRP_IPV4_ROUTE, RTMGRP_IPV6_ROUTE. Links are needed because the kernel does not report
+    /// the IPv4 routes that disappear with a link.</summary>
     private const uint Groups = 0x1 | 0x40 | 0x400;
 
     private const ushort LinkMessageMax = 17;
@@ -52,7 +54,8 @@ internal sealed class DefaultGateways : IDisposable
         }
     }
 
-    /// <summary>Whether a report concerns a link or a default route. Other routes are ignored, because those of a large table may change all the time.</summary>
+    /// <summary>Whether a report concerns a link or a default route. Other routes are ignored, because those of a large
+    /// table may change all the time.</summary>
     private static bool IsNews(ReadOnlySpan<byte> rest)
     {
         while (NetlinkSocket.Next(ref rest, out var message))
@@ -76,7 +79,8 @@ internal sealed class DefaultGateways : IDisposable
         return found.ToImmutable();
     }
 
-    /// <summary>Reads the file for the network namespace of this thread, because tests run threads in the namespaces of simulated hosts.</summary>
+    /// <summary>Reads the file for the network namespace of this thread, because tests run threads in the namespaces of
+    /// simulated hosts.</summary>
     private static string? Text(string path) =>
         BestEffort.Read(
             () => File.ReadAllText(path.Replace("/proc/net/", "/proc/thread-self/net/", StringComparison.Ordinal)),

@@ -3,7 +3,8 @@ using System.Net.Sockets;
 
 namespace Drcm.Node.Host.Network;
 
-/// <summary>An echo request of ICMP (RFC 792) or ICMPv6 (RFC 4443, 4.1) with a nonce that identifies its answer.</summary>
+/// <summary>An echo request of ICMP (RFC 792) or ICMPv6 (RFC 4443, 4.1) with a nonce that identifies its
+/// answer.</summary>
 internal static class EchoPacket
 {
     public const int NonceBytes = 16;

@@ -4,12 +4,14 @@ using System.Security.Cryptography;
 
 namespace Drcm.Node.Host.Network;
 
-/// <summary>Sends echo requests to addresses of one family. Lives for one sample: late answers to an earlier sample go to another socket, or carry another nonce.</summary>
-/// <remarks>Uses a ping socket if the kernel allows it (<c>net.ipv4.ping_group_range</c>, icmp(7)), because that receives only its own answers. Otherwise a raw socket
-/// (CAP_NET_RAW).</remarks>
+/// <summary>Sends echo requests to addresses of one family. Lives for one sample: late answers to an earlier sample go
+/// to another socket, or carry another nonce.</summary>
+/// <remarks>Uses a ping socket if the kernel allows it (<c>net.ipv4.ping_group_range</c>, icmp(7)), because that
+/// receives only its own answers. Otherwise a raw socket (CAP_NET_RAW).</remarks>
 internal sealed class EchoSocket : IDisposable
 {
-    /// <summary>Buffer size for packets that a raw socket receives while it waits, including those of other programs.</summary>
+    /// <summary>Buffer size for packets that a raw socket receives while it waits, including those of other
+    /// programs.</summary>
     private const int PacketBytesMax = 2048;
 
     /// <summary>Most packets that are read at once. During a flood, the rest waits for the next call.</summary>
@@ -70,7 +72,8 @@ internal sealed class EchoSocket : IDisposable
         }
     }
 
-    /// <summary>Reads all packets that have arrived, and calls <paramref name="answered"/> for each address that answered its own question.</summary>
+    /// <summary>Reads all packets that have arrived, and calls <paramref name="answered"/> for each address that
+    /// answered its own question.</summary>
     public void Read(Action<IPAddress> answered)
     {
         for (var packets = 0; packets < PacketsMax; packets++)

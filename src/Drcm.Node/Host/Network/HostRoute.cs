@@ -2,8 +2,8 @@ using System.Runtime.InteropServices;
 
 namespace Drcm.Node.Host.Network;
 
-/// <summary>A route that an administrator, a network manager or DHCP has set. It is kept as the kernel describes it (rtnetlink(7)), so that it can be added again unchanged.
-/// Two routes are equal if their descriptions are.</summary>
+/// <summary>A route that an administrator, a network manager or DHCP has set. It is kept as the kernel describes it
+/// (rtnetlink(7)), so that it can be added again unchanged. Two routes are equal if their descriptions are.</summary>
 internal readonly struct HostRoute : IEquatable<HostRoute>
 {
     private const ushort NewRoute = 24;
@@ -25,7 +25,8 @@ internal readonly struct HostRoute : IEquatable<HostRoute>
     private const ushort AttributeSource = 7;
     private const ushort AttributeCacheInfo = 12;
 
-    /// <summary>A host with more routes is a router. Its routing daemon restores its routes, and reading a large table would delay the release of addresses.</summary>
+    /// <summary>A host with more routes is a router. Its routing daemon restores its routes, and reading a large table
+    /// would delay the release of addresses.</summary>
     private const int EntriesMax = 20_000;
 
     private readonly byte[] _body;
@@ -38,7 +39,8 @@ internal readonly struct HostRoute : IEquatable<HostRoute>
     public HostRoute WithoutSource => new(Copy(_body, AttributeSource));
 
     /// <summary>The routes of this host.</summary>
-    /// <exception cref="IOException">The kernel did not answer, or there are more than <see cref="EntriesMax"/>.</exception>
+    /// <exception cref="IOException">The kernel did not answer, or there are more than
+    /// <see cref="EntriesMax"/>.</exception>
     public static HashSet<HostRoute> List()
     {
         using var socket = NetlinkSocket.Open();
@@ -63,7 +65,8 @@ internal readonly struct HostRoute : IEquatable<HostRoute>
         ];
     }
 
-    /// <param name="isReplacing">True: replaces a route to the same destination. False: an existing route stays, and the result is EEXIST.</param>
+    /// <param name="isReplacing">True: replaces a route to the same destination. False: an existing route stays, and
+    /// the result is EEXIST.</param>
     /// <exception cref="IOException">The kernel did not answer.</exception>
     public RouteResult Add(NetlinkSocket socket, bool isReplacing)
     {
@@ -111,7 +114,8 @@ internal readonly struct HostRoute : IEquatable<HostRoute>
         return text.ToString();
     }
 
-    /// <summary>Whether somebody has set the route: RTPROT_UNSPEC, BOOT, STATIC and DHCP. The kernel and routing daemons restore their own routes.</summary>
+    /// <summary>Whether somebody has set the route: RTPROT_UNSPEC, BOOT, STATIC and DHCP. The kernel and routing
+    /// daemons restore their own routes.</summary>
     private static bool IsSet(ReadOnlySpan<byte> message) =>
         message[5] is 0 or 3 or 4 or 16
         && message[4] != LocalTable

@@ -16,7 +16,8 @@ internal readonly record struct InterfaceAddress(string Interface, IPAddress Add
 
     public ScopedAddress Scoped => Address.IsIPv6LinkLocal ? new ScopedAddress(Address, Interface) : Address;
 
-    /// <summary>Whether the address is on an interface of the row. An equal address on another interface belongs to the host.</summary>
+    /// <summary>Whether the address is on an interface of the row. An equal address on another interface belongs to the
+    /// host.</summary>
     public bool IsOn(IpAddressDefinition ip)
     {
         var link = Link;
@@ -29,8 +30,8 @@ internal readonly record struct InterfaceAddress(string Interface, IPAddress Add
     public PlacedAddress Placed => new(Link, Address, PrefixLength);
 }
 
-/// <summary>Reads all addresses of this network namespace with two questions to the kernel (RTM_GETADDR). This takes well below a millisecond, and needs neither a
-/// process nor /sys, which may show another namespace.</summary>
+/// <summary>Reads all addresses of this network namespace with two questions to the kernel (RTM_GETADDR). This takes
+/// well below a millisecond, and needs neither a process nor /sys, which may show another namespace.</summary>
 internal static unsafe partial class NetlinkAddresses
 {
     internal const ushort NewAddress = 20;
@@ -99,8 +100,8 @@ internal static unsafe partial class NetlinkAddresses
         };
     }
 
-    /// <summary>The name under which the kernel reports an interface, because a row may contain one of its other names. The name of a missing interface is returned as it
-    /// is.</summary>
+    /// <summary>The name under which the kernel reports an interface, because a row may contain one of its other names.
+    /// The name of a missing interface is returned as it is.</summary>
     internal static string NameOf(string device) => IndexOf(device) is > 0 and var index ? NameOfLink(index) : device;
 
     /// <summary>Name of an interface of this namespace; <c>interface INDEX</c> if it is unknown.</summary>

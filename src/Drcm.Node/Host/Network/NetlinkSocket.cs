@@ -4,13 +4,14 @@ using Drcm.Node.Host.Native;
 
 namespace Drcm.Node.Host.Network;
 
-/// <summary>A connection to the kernel over netlink(7), in the network namespace of the thread that opens it. Allocates nothing once it is open.
-/// Not thread-safe.</summary>
+/// <summary>A connection to the kernel over netlink(7), in the network namespace of the thread that opens it. Allocates
+/// nothing once it is open. Not thread-safe.</summary>
 internal sealed unsafe class NetlinkSocket : IDisposable
 {
     internal const int HeaderBytes = 16;
 
-    /// <summary>Most requests in one call. The usual receive buffer (208 KiB) holds this many acknowledgements, even if each contains a refused request.</summary>
+    /// <summary>Most requests in one call. The usual receive buffer (208 KiB) holds this many acknowledgements, even if
+    /// each contains a refused request.</summary>
     internal const int RequestsMax = 100;
 
     /// <summary>Receive buffer for reports of changes: enough when a thousand addresses change at once.</summary>
@@ -92,7 +93,8 @@ internal sealed unsafe class NetlinkSocket : IDisposable
     }
 
     /// <summary>Waits for the next piece: one or more messages.</summary>
-    /// <exception cref="IOException">There was no answer or, on a socket with groups, messages were lost: the caller has to read everything again.</exception>
+    /// <exception cref="IOException">There was no answer or, on a socket with groups, messages were lost: the caller
+    /// has to read everything again.</exception>
     internal ReadOnlySpan<byte> Receive()
     {
         while (true)
@@ -137,8 +139,10 @@ internal sealed unsafe class NetlinkSocket : IDisposable
         return errors[0];
     }
 
-    /// <summary>Sends requests that each ask for an acknowledgement, in one call. If the kernel refuses one, it still carries out the others.</summary>
-    /// <param name="errors">One result for each request, at most <see cref="RequestsMax"/>: 0, or the errno of the refusal.</param>
+    /// <summary>Sends requests that each ask for an acknowledgement, in one call. If the kernel refuses one, it still
+    /// carries out the others.</summary>
+    /// <param name="errors">One result for each request, at most <see cref="RequestsMax"/>: 0, or the errno of the
+    /// refusal.</param>
     /// <exception cref="IOException">The kernel did not answer.</exception>
     internal void AskAll(Span<byte> requests, Span<int> errors)
     {
@@ -156,7 +160,8 @@ internal sealed unsafe class NetlinkSocket : IDisposable
         }
     }
 
-    /// <summary>Reads a whole table. If the table changes meanwhile, entries may be missing, so it is read again.</summary>
+    /// <summary>Reads a whole table. If the table changes meanwhile, entries may be missing, so it is read
+    /// again.</summary>
     /// <param name="type">Type of the messages to read; others are ignored.</param>
     /// <param name="read">Returns the entry of a message; null: the message has none.</param>
     /// <exception cref="IOException">The kernel refuses, or did not answer.</exception>
@@ -164,8 +169,8 @@ internal sealed unsafe class NetlinkSocket : IDisposable
         where T : struct
     {
         var found = Unmarked(request, type, read);
-        // The kernel notes a removal a moment after it is done. If that moment is between two pieces, the entry at their
-        // border is missing in an answer without a mark. In the next answer, another entry is at that border.
+        // The kernel notes a removal a moment after it is done. If that moment is between two pieces, the entry at
+        // their border is missing in an answer without a mark. In the next answer, another entry is at that border.
         return found.Count <= EntriesOfOnePiece ? found : [.. found.Union(Unmarked(request, type, read))];
     }
 

@@ -12,7 +12,8 @@ internal enum PacketProtocol : ushort
     IpV6 = 0x86dd,
 }
 
-/// <summary>Sends and receives whole Ethernet frames on one interface, outside of the kernel's filters. Needs CAP_NET_RAW.</summary>
+/// <summary>Sends and receives whole Ethernet frames on one interface, outside of the kernel's filters. Needs
+/// CAP_NET_RAW.</summary>
 internal sealed unsafe class PacketSocket : IDisposable
 {
     private const int FamilyPacket = 17;
@@ -32,7 +33,8 @@ internal sealed unsafe class PacketSocket : IDisposable
 
     private PacketSocket(Descriptor socket, int index, byte[] mac) => (_socket, _index, Mac) = (socket, index, mac);
 
-    /// <summary>Whether this process may open a packet socket. Tested once, because a process that was refused stays refused.</summary>
+    /// <summary>Whether this process may open a packet socket. Tested once, because a process that was refused stays
+    /// refused.</summary>
     internal static bool IsAllowed { get; } = Try();
 
     /// <summary>Hardware address of the interface.</summary>
@@ -139,7 +141,8 @@ internal sealed unsafe class PacketSocket : IDisposable
         return request.Slice(NameBytes + 2, AnnouncementFrames.MacBytes).ToArray();
     }
 
-    /// <summary>Opens a socket that receives ARP frames or neighbour advertisements, but not those that this host sends. The socket cannot send.</summary>
+    /// <summary>Opens a socket that receives ARP frames or neighbour advertisements, but not those that this host
+    /// sends. The socket cannot send.</summary>
     /// <exception cref="IOException">This process may not open such a socket.</exception>
     internal static PacketSocket Hear(PacketProtocol protocol)
     {

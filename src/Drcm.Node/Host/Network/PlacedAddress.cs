@@ -14,7 +14,8 @@ internal readonly record struct PlacedAddress(uint Link, IPAddress Address, int 
     /// <summary>For IPv4 only, such as <c>eth0:1</c>; empty: the name of the interface.</summary>
     public string Label { get; init; } = "";
 
-    /// <summary>False if the interface has another address of the same network: an IPv6 route to the network would expire together with this address.</summary>
+    /// <summary>False if the interface has another address of the same network: an IPv6 route to the network would
+    /// expire together with this address.</summary>
     public bool HasPrefixRoute { get; init; } = true;
 
     public ScopedAddress Scoped =>

@@ -2,8 +2,9 @@ using System.Net.Sockets;
 
 namespace Drcm.Node.Host.Network;
 
-/// <summary>Adds addresses to interfaces and removes them (rtnetlink(7), RTM_NEWADDR and RTM_DELADDR), in the network namespace of the thread that opens the
-/// socket. A change takes about 20 µs and needs no process. Not thread-safe.</summary>
+/// <summary>Adds addresses to interfaces and removes them (rtnetlink(7), RTM_NEWADDR and RTM_DELADDR), in the network
+/// namespace of the thread that opens the socket. A change takes about 20 µs and needs no process. Not
+/// thread-safe.</summary>
 internal sealed class RouteSocket : IDisposable
 {
     private const ushort NewLink = 16;
@@ -21,7 +22,8 @@ internal sealed class RouteSocket : IDisposable
     private const ushort AttributeCacheInfo = 6;
     private const ushort AttributeFlags = 8;
 
-    /// <summary>No duplicate address detection: drcm has already asked the neighbours before it adds a floating address.</summary>
+    /// <summary>No duplicate address detection: drcm has already asked the neighbours before it adds a floating
+    /// address.</summary>
     private const uint NoDetection = 0x02;
 
     private const uint NoPrefixRoute = 0x200;
@@ -31,7 +33,8 @@ internal sealed class RouteSocket : IDisposable
 
     private readonly NetlinkSocket _socket = NetlinkSocket.Open();
 
-    /// <summary>Sends many changes in few calls, in this order. If the kernel refuses one, it still carries out the others.</summary>
+    /// <summary>Sends many changes in few calls, in this order. If the kernel refuses one, it still carries out the
+    /// others.</summary>
     /// <returns>The result of each change.</returns>
     /// <exception cref="IOException">The kernel did not answer; some of the changes may be done.</exception>
     internal RouteResult[] Change(IReadOnlyList<AddressChange> changes)
@@ -121,7 +124,8 @@ internal sealed class RouteSocket : IDisposable
         }
         small.Clear();
         var seconds = change.Lifetime is { } time ? (uint)Math.Max(1, Math.Ceiling(time.TotalSeconds)) : uint.MaxValue;
-        // The address is deprecated from the beginning, so that the host prefers an address of its own for outgoing connections (RFC 6724, rule 3). IPv4 has no such state.
+        // The address is deprecated from the beginning, so that the host prefers an address of its own for outgoing
+        // connections (RFC 6724, rule 3). IPv4 has no such state.
         if (isIpV4)
             BitConverter.TryWriteBytes(small, seconds);
         BitConverter.TryWriteBytes(small[4..], seconds);

@@ -3,12 +3,14 @@ using Drcm.StateMachine.Configuration.Model;
 namespace Drcm.Node.Host.Network;
 
 /// <summary>An address that exists once on this host, or once on each interface.</summary>
-/// <param name="Zone">Name of the interface to which the address is limited, as link-local addresses always are; empty: not limited.</param>
+/// <param name="Zone">Name of the interface to which the address is limited, as link-local addresses always are; empty:
+/// not limited.</param>
 internal readonly record struct ScopedAddress(IPAddress Address, string Zone)
 {
     public static implicit operator ScopedAddress(IPAddress address) => new(address, "");
 
-    /// <summary>The address of a row in the form of <see cref="InterfaceAddress.Scoped"/>: a link-local address once for each interface of the row.</summary>
+    /// <summary>The address of a row in the form of <see cref="InterfaceAddress.Scoped"/>: a link-local address once
+    /// for each interface of the row.</summary>
     public static ImmutableArray<ScopedAddress> Of(IpAddressDefinition ip) =>
         !IPAddress.TryParse(ip.Address, out var address) ? []
         : address.IsIPv6LinkLocal ? OnEach(address, ip)

@@ -12,22 +12,25 @@ internal static class BuiltInScript
     /// <summary>Marks scripts that drcm runs, and whose result the daemon can check.</summary>
     private const string CheckedMark = "# drcm-checked: ";
 
-    /// <summary>Marks scripts that can stop a service while the host shuts down and systemd waits with its own stop.</summary>
+    /// <summary>Marks scripts that can stop a service while the host shuts down and systemd waits with its own
+    /// stop.</summary>
     private const string ShutdownMark = "# drcm-shutdown: ";
 
     /// <summary>The mark must be within this part of the file.</summary>
     private const int BytesMax = 1024;
 
-    /// <summary>Whether the daemon does the work of this script itself. The word after the mark is the kind of the resource: <c>cron</c>, <c>ip</c>.</summary>
+    /// <summary>Whether the daemon does the work of this script itself. The word after the mark is the kind of the
+    /// resource: <c>cron</c>, <c>ip</c>.</summary>
     internal static bool Is(ScriptedDefinition resource) =>
         IsAutoAddress(resource) || HasLine(resource, line => line == Mark + resource.Id.Kind.Word());
 
-    /// <summary>Whether systemd may leave the service to its script when the host shuts down. The stop of any other script would wait for systemd, and systemd for it.</summary>
+    /// <summary>Whether systemd may leave the service to its script when the host shuts down. The stop of any other
+    /// script would wait for systemd, and systemd for it.</summary>
     internal static bool StopsAtShutdown(ServiceDefinition service) =>
         HasLine(service, line => line.StartsWith(ShutdownMark, StringComparison.Ordinal));
 
-    /// <summary>Whether the script is one of the site's own, written for the DataReel Cluster Manager. Its exit code shows whether the resource has started, even if the daemon
-    /// sees no sign of it.</summary>
+    /// <summary>Whether the script is one of the site's own, written for the DataReel Cluster Manager. Its exit code
+    /// shows whether the resource has started, even if the daemon sees no sign of it.</summary>
     internal static bool IsCustom(ResourceDefinition resource) =>
         resource is ScriptedDefinition { Agent: null, Probe: ProbeKind.BuiltIn } scripted
         && !IsAutoAddress(scripted)

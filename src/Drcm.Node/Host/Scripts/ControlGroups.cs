@@ -2,8 +2,9 @@ using Drcm.Node.Host.Native;
 
 namespace Drcm.Node.Host.Scripts;
 
-/// <summary>A control group for all processes that an action starts. A program that becomes a daemon leaves its process group and session, but not its control group, so the group
-/// shows whether anything still runs. If the daemon may not create control groups (no cgroup v2, not root), there are none, and an empty answer proves nothing.</summary>
+/// <summary>A control group for all processes that an action starts. A program that becomes a daemon leaves its process
+/// group and session, but not its control group, so the group shows whether anything still runs. If the daemon may not
+/// create control groups (no cgroup v2, not root), there are none, and an empty answer proves nothing.</summary>
 internal static class ControlGroups
 {
     private const string Prefix = "drcm-";
@@ -19,7 +20,8 @@ internal static class ControlGroups
     /// <summary>Whether the daemon may create control groups.</summary>
     internal static bool AreThere => Root.Length > 0 && Posix.Access(Root, Posix.MayWrite) == 0;
 
-    /// <summary>Puts a process into its control group. Call it while the process is held back, because processes that it has already started stay outside.</summary>
+    /// <summary>Puts a process into its control group. Call it while the process is held back, because processes that
+    /// it has already started stay outside.</summary>
     internal static void Hold(ProcessGroup group)
     {
         if (Root.Length == 0)
@@ -64,7 +66,8 @@ internal static class ControlGroups
 
     private static string PathOf(ProcessGroup group) => Path.Combine(Root, $"{Prefix}{group.Id}-{group.StartTime}");
 
-    /// <summary>The kernel removes the files of the directory together with it. It refuses while a process is still in the group.</summary>
+    /// <summary>The kernel removes the files of the directory together with it. It refuses while a process is still in
+    /// the group.</summary>
     private static void Remove(string path) =>
         BestEffort.Do(() =>
         {

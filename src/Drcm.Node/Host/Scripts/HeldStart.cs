@@ -3,17 +3,20 @@ using Drcm.Node.Host.Native;
 
 namespace Drcm.Node.Host.Scripts;
 
-/// <summary>A script that begins only when the daemon releases it. By then, the guard knows its process group, which it may have to kill. If the daemon dies before that, the
-/// script ends without having begun. So no process acquires a resource without being known (O17).</summary>
+/// <summary>A script that begins only when the daemon releases it. By then, the guard knows its process group, which it
+/// may have to kill. If the daemon dies before that, the script ends without having begun. So no process acquires a
+/// resource without being known (O17).</summary>
 internal sealed unsafe class HeldStart : IDisposable
 {
     /// <summary>Descriptor from which the shell reads while it waits. It is closed before the script begins.</summary>
     internal const int Gate = 3;
 
-    /// <summary>If the pipe ends without a line, the daemon is gone. Before the script begins, the shell removes the variables that it has added, and the daemon's protection from
-    /// the out-of-memory killer, which children inherit (proc(5), oom_score_adj).</summary>
+    /// <summary>If the pipe ends without a line, the daemon is gone. Before the script begins, the shell removes the
+    /// variables that it has added, and the daemon's protection from the out-of-memory killer, which children inherit
+    /// (proc(5), oom_score_adj).</summary>
     private const string Text =
-        "read -r go <&3 || exit 125; exec 3<&-; unset go PWD OLDPWD SHLVL; { echo 0 >/proc/self/oom_score_adj; } 2>/dev/null; exec \"$0\" \"$@\"";
+        "read -r go <&3 || exit 125; exec 3<&-; unset go PWD OLDPWD SHLVL; { echo 0 >/proc/self/oom_score_adj; "
+            + "} 2>/dev/null; exec \"$0\" \"$@\"";
 
     private readonly Descriptor _ours;
 

@@ -3,7 +3,8 @@ using Drcm.Node.Host.Native;
 
 namespace Drcm.Node.Host.Scripts;
 
-/// <summary>Input of a script on stdin. It is written completely before the script starts, so that neither the daemon nor the script has to wait.</summary>
+/// <summary>Input of a script on stdin. It is written completely before the script starts, so that neither the daemon
+/// nor the script has to wait.</summary>
 internal sealed unsafe class InputPipe : IDisposable
 {
     /// <summary>A pipe holds 64 KiB by default, and at least one page.</summary>

@@ -32,7 +32,9 @@ internal sealed record LaunchPlan(
             ? (new LaunchPlan(path, call.Words, ScriptEnvironment.Of(call, Daemon()), "/", null), null)
             : (
                 null,
-                $"script not found: {call.Words[0]}; install it or correct {(call.Resource == default ? "its row" : $"the row of {call.Resource}")} in cm.cfg"
+                $"script not found: {call.Words[0]}; "
+                    + $"install it or correct {(call.Resource == default ? "its row" : $"the row of {call.Resource}")} "
+                    + "in cm.cfg"
             );
     }
 
@@ -45,7 +47,8 @@ internal sealed record LaunchPlan(
         if (!Accounts.TryFindUser(runAs.User, out var account))
             return (
                 null,
-                $"unknown user {runAs.User}; create the account on this node or correct the row of {call.Resource} in cm.cfg"
+                $"unknown user {runAs.User}; create the account on this node or correct the row of "
+                    + $"{call.Resource} in cm.cfg"
             );
         var group = account.Group;
         if (runAs.Group.Length > 0 && !Accounts.TryFindGroup(runAs.Group, out group))
@@ -70,12 +73,14 @@ internal sealed record LaunchPlan(
             ? ThroughSetpriv(call, account, group, shell, environment)
             : (
                 null,
-                $"only root can run {call.Resource} as {runAs.User}:{runAs.Group}; start drcmd as root or as that user and group"
+                $"only root can run {call.Resource} as {runAs.User}:{runAs.Group}; start drcmd as root or as "
+                    + "that user and group"
             );
     }
 
-    /// <summary>setpriv and env replace themselves with the program that follows. So it is one process from first to last, and stays in our session and in the group that we kill.
-    /// The directory is changed after the user, because root may not enter a home on a file server that squashes root.</summary>
+    /// <summary>setpriv and env replace themselves with the program that follows. So it is one process from first to
+    /// last, and stays in our session and in the group that we kill. The directory is changed after the user, because
+    /// root may not enter a home on a file server that squashes root.</summary>
     private static (LaunchPlan? Plan, string? Problem) ThroughSetpriv(
         ScriptCall call,
         Account account,
@@ -112,7 +117,8 @@ internal sealed record LaunchPlan(
             ? account
             : new Account("root", Root, Root, "/root", "/bin/sh");
 
-    /// <summary>Finds a program by its path, or in the standard directories of scripts; null: this host does not have it.</summary>
+    /// <summary>Finds a program by its path, or in the standard directories of scripts; null: this host does not have
+    /// it.</summary>
     public static string? Find(string program)
     {
         if (program.Contains('/', StringComparison.Ordinal))

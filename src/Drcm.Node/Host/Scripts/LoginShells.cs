@@ -5,11 +5,13 @@ using Drcm.StateMachine.Configuration.Model;
 
 namespace Drcm.Node.Host.Scripts;
 
-/// <summary>Runs the login profile of an application's user once for each start of the application, because a profile may take seconds. Later shells of the application restore what the
-/// profile has set: environment, limits, functions, directory. Applications that start at the same time share one run. Thread-safe.</summary>
+/// <summary>Runs the login profile of an application's user once for each start of the application, because a profile
+/// may take seconds. Later shells of the application restore what the profile has set: environment, limits, functions,
+/// directory. Applications that start at the same time share one run. Thread-safe.</summary>
 internal sealed class LoginShells(NodeId self, ScriptRunner runner)
 {
-    /// <summary>After this time, the shell of the application runs the profile itself, and its own time limit applies.</summary>
+    /// <summary>After this time, the shell of the application runs the profile itself, and its own time limit
+    /// applies.</summary>
     public static readonly TimeSpan ProfileMax = TimeSpan.FromSeconds(30);
 
     private const string Variable = "DRCM_PROFILE_";
@@ -26,7 +28,8 @@ internal sealed class LoginShells(NodeId self, ScriptRunner runner)
     private readonly Dictionary<RunAs, Task> _newest = [];
     private readonly Dictionary<RunAs, Task<string?>> _next = [];
 
-    /// <summary>Returns the call with the state after the profile, so that its shell does not run the profile. If that state cannot be restored, the call stays as it is.</summary>
+    /// <summary>Returns the call with the state after the profile, so that its shell does not run the profile. If that
+    /// state cannot be restored, the call stays as it is.</summary>
     public async Task<ScriptCall> PrepareAsync(ScriptCall call, CancellationToken cancellationToken)
     {
         if (call.RunAs is not { } account)
@@ -61,7 +64,8 @@ internal sealed class LoginShells(NodeId self, ScriptRunner runner)
         _ = PrepareAsync(call, CancellationToken.None);
     }
 
-    /// <summary>Call it before a start, because the profile may have changed. What was read shortly before for this start is kept.</summary>
+    /// <summary>Call it before a start, because the profile may have changed. What was read shortly before for this
+    /// start is kept.</summary>
     public void Forget(ResourceId resource)
     {
         if (!_readAt.TryRemove(resource, out var at) || MonotonicClock.Now - at > ProfileMax)
@@ -78,7 +82,8 @@ internal sealed class LoginShells(NodeId self, ScriptRunner runner)
             Environment = [.. call.Environment, .. names.Zip(parts, (name, part) => $"{name}={part}")],
             Words =
             [
-                $"eval \"{string.Concat(names.Select(n => $"${n}"))}\" 2>/dev/null; unset {string.Join(' ', names)}\n{call.Words[0]}",
+                $"eval \"{string.Concat(names.Select(n => $"${n}"))}\" 2>/dev/null; unset {string.Join(' ', names)}\n"
+                    + $"{call.Words[0]}",
             ],
         };
     }
@@ -94,7 +99,8 @@ internal sealed class LoginShells(NodeId self, ScriptRunner runner)
         }
     }
 
-    /// <summary>Joins a run that has not begun yet, so that every change of the profile before this call counts.</summary>
+    /// <summary>Joins a run that has not begun yet, so that every change of the profile before this call
+    /// counts.</summary>
     private Task<string?> ReadAsync(RunAs account)
     {
         lock (_lock)

@@ -4,8 +4,9 @@ using Drcm.Node.Host.Scripts.Native;
 
 namespace Drcm.Node.Host.Scripts;
 
-/// <summary>Receives the output of a script. Background programs may keep the writing end open: after the run, <see cref="OutputSink"/> reads their output. The writing end is also
-/// open for reading, so that no program gets SIGPIPE in between.</summary>
+/// <summary>Receives the output of a script. Background programs may keep the writing end open: after the run,
+/// <see cref="OutputSink"/> reads their output. The writing end is also open for reading, so that no program gets
+/// SIGPIPE in between.</summary>
 internal sealed unsafe class OutputPipe : IDisposable
 {
     private const int ChunkBytes = 16 * 1024;
@@ -40,7 +41,8 @@ internal sealed unsafe class OutputPipe : IDisposable
         return new OutputPipe(ours, both);
     }
 
-    /// <summary>Reads what has been written until now, at most <paramref name="bytesMax"/>, so that a script with endless output cannot delay the daemon.</summary>
+    /// <summary>Reads what has been written until now, at most <paramref name="bytesMax"/>, so that a script with
+    /// endless output cannot delay the daemon.</summary>
     internal void Drain(ScriptOutput output, int bytesMax)
     {
         var buffer = stackalloc byte[ChunkBytes];

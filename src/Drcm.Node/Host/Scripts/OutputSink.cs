@@ -3,8 +3,9 @@ using Drcm.Node.Host.Scripts.Native;
 
 namespace Drcm.Node.Host.Scripts;
 
-/// <summary>Discards the output that a background program writes after its start command has returned. A separate process does that, because the program must continue when the
-/// daemon ends. That process ends with the last process that can write.</summary>
+/// <summary>Discards the output that a background program writes after its start command has returned. A separate
+/// process does that, because the program must continue when the daemon ends. That process ends with the last process
+/// that can write.</summary>
 internal static class OutputSink
 {
     private const string Program = "/bin/cat";

@@ -4,8 +4,8 @@ using Drcm.Node.Host.Native;
 
 namespace Drcm.Node.Host.Scripts;
 
-/// <summary>Signals and checks process groups that this or an earlier run of the daemon started. If the kernel has reused a group's number, the group counts as
-/// empty and is never signalled.</summary>
+/// <summary>Signals and checks process groups that this or an earlier run of the daemon started. If the kernel has
+/// reused a group's number, the group counts as empty and is never signalled.</summary>
 internal static class ProcessGroups
 {
     /// <summary>Interval of the checks while waiting for a group to become empty. Each check reads /proc.</summary>
@@ -31,14 +31,16 @@ internal static class ProcessGroups
         return !ProcessStat.All().Any(p => IsMember(p, group));
     }
 
-    /// <summary>The leader had its own session. So if a foreign group has the same number, its session or start time differs.</summary>
+    /// <summary>The leader had its own session. So if a foreign group has the same number, its session or start time
+    /// differs.</summary>
     internal static bool IsMember(ProcessStat process, ProcessGroup group) =>
         process.Group == group.Id
         && process.Session == group.Id
         && process.StartTime >= group.StartTime
         && process.IsAlive;
 
-    /// <summary>Kills what the members have started in other groups, as <c>su</c> and <c>timeout</c> do. Only the parents show that, so it comes before their end.</summary>
+    /// <summary>Kills what the members have started in other groups, as <c>su</c> and <c>timeout</c> do. Only the
+    /// parents show that, so it comes before their end.</summary>
     internal static void KillOffspring(ProcessGroup group)
     {
         ProcessStat[] all = [.. ProcessStat.All().Where(p => p.StartTime >= group.StartTime)];
@@ -54,8 +56,9 @@ internal static class ProcessGroups
     internal static bool IsLed(ProcessGroup group) =>
         ProcessStat.Of(group.Id) is { IsAlive: true } leader && leader.StartTime == group.StartTime;
 
-    /// <summary>Sends SIGTERM, and after <paramref name="grace"/> SIGKILL, to all processes that are left. True when the group is empty; false if processes
-    /// remain <paramref name="limit"/> after SIGKILL (uninterruptible sleep).</summary>
+    /// <summary>Sends SIGTERM, and after <paramref name="grace"/> SIGKILL, to all processes that are left. True when
+    /// the group is empty; false if processes remain <paramref name="limit"/> after SIGKILL (uninterruptible
+    /// sleep).</summary>
     internal static async Task<bool> KillAndWaitEmptyAsync(
         ProcessGroup group,
         TimeSpan grace,

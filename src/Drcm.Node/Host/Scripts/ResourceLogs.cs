@@ -4,8 +4,8 @@ using Drcm.StateMachine.Configuration.Model;
 
 namespace Drcm.Node.Host.Scripts;
 
-/// <summary>One log for each kind of resource in <c>log_dir</c>. It contains the action, the result and the output of each script (docs/scripts.md, How scripts are run).
-/// Thread-safe.</summary>
+/// <summary>One log for each kind of resource in <c>log_dir</c>. It contains the action, the result and the output of
+/// each script (docs/scripts.md, How scripts are run). Thread-safe.</summary>
 internal sealed class ResourceLogs : IDisposable
 {
     private readonly TimeProvider _time;

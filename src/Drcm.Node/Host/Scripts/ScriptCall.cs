@@ -3,7 +3,8 @@ using Drcm.StateMachine.Configuration.Model;
 
 namespace Drcm.Node.Host.Scripts;
 
-/// <summary>The node, token and reason of a call. Exported to the script (docs/scripts.md, How scripts are run).</summary>
+/// <summary>The node, token and reason of a call. Exported to the script (docs/scripts.md, How scripts are
+/// run).</summary>
 /// <param name="Node">Exported as <c>DRCM_NODE</c>.</param>
 /// <param name="Token">Log index of the assignment, exported as <c>DRCM_TOKEN</c>.</param>
 /// <param name="Reason">One sentence, exported as <c>DRCM_REASON</c>.</param>
@@ -13,7 +14,8 @@ internal sealed record ScriptContext(NodeId Node, LogIndex Token, string Reason)
     public bool IsAlone { get; init; }
 }
 
-/// <summary>All that is needed for one run of a script. Created by <see cref="ResourceCalls"/>, run by <see cref="ScriptRunner"/>.</summary>
+/// <summary>All that is needed for one run of a script. Created by <see cref="ResourceCalls"/>, run by
+/// <see cref="ScriptRunner"/>.</summary>
 internal sealed record ScriptCall
 {
     /// <summary>Default: the call belongs to no resource (a fence agent).</summary>
@@ -29,7 +31,8 @@ internal sealed record ScriptCall
     /// <summary>For applications: account in whose login shell the command runs.</summary>
     public RunAs? RunAs { get; init; }
 
-    /// <summary>The command itself sets up what the login profile of <see cref="RunAs"/> would, so the profile is not run.</summary>
+    /// <summary>The command itself sets up what the login profile of <see cref="RunAs"/> would, so the profile is not
+    /// run.</summary>
     public bool HasProfile { get; init; }
 
     /// <summary>Bytes of the output that are kept. Earlier output is dropped.</summary>
@@ -53,20 +56,23 @@ internal sealed record ScriptCall
     /// <summary>Why this call cannot run at all, which the runner returns as its result; null: it can run.</summary>
     public string? Problem { get; init; }
 
-    /// <summary>The script may acquire an exclusive resource (O17). It begins only when <see cref="OnStarted"/> has returned, and not at all if the daemon
-    /// ends before. If cancelled, it is killed at once, because another node may own the resource by then.</summary>
+    /// <summary>The script may acquire an exclusive resource (O17). It begins only when <see cref="OnStarted"/> has
+    /// returned, and not at all if the daemon ends before. If cancelled, it is killed at once, because another node may
+    /// own the resource by then.</summary>
     public bool IsAcquirer { get; init; }
 
-    /// <summary>The script begins only after <see cref="OnStarted"/> has returned, as for every script that acquires a resource. If the daemon ends at this
-    /// moment, its successor and the guard know of the script.</summary>
+    /// <summary>The script begins only after <see cref="OnStarted"/> has returned, as for every script that acquires a
+    /// resource. If the daemon ends at this moment, its successor and the guard know of the script.</summary>
     public bool IsHeld { get; init; }
 
-    /// <summary>The pipe of its output breaks when the daemon ends. For a program that runs without end, and watches that pipe.</summary>
+    /// <summary>The pipe of its output breaks when the daemon ends. For a program that runs without end, and watches
+    /// that pipe.</summary>
     public bool EndsWithDaemon { get; init; }
 
     /// <summary>Receives the output while the script runs, on the runner's thread. Must not block.</summary>
     public Action<string>? OnOutput { get; init; }
 
-    /// <summary>Called once, on the runner's thread, when the process exists and before the runner checks whether it has ended. Must not block.</summary>
+    /// <summary>Called once, on the runner's thread, when the process exists and before the runner checks whether it
+    /// has ended. Must not block.</summary>
     public Action<ProcessGroup>? OnStarted { get; init; }
 }

@@ -4,7 +4,8 @@ using Drcm.StateMachine.Configuration.Model;
 
 namespace Drcm.Node.Host.Scripts;
 
-/// <summary>The complete environment of a script: nothing is inherited from the daemon (docs/scripts.md, How scripts are run).</summary>
+/// <summary>The complete environment of a script: nothing is inherited from the daemon (docs/scripts.md, How scripts
+/// are run).</summary>
 internal static class ScriptEnvironment
 {
     internal const string StandardPath = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";

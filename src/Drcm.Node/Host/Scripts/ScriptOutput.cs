@@ -5,7 +5,8 @@ namespace Drcm.Node.Host.Scripts;
 /// <param name="heard">Receives each part as it comes.</param>
 internal sealed class ScriptOutput(int max = ScriptOutput.BytesMax, Action<string>? heard = null)
 {
-    /// <summary>Default number of bytes that are kept for <c>resource.failed</c> and the log of the kind (docs/scripts.md, How scripts are run).</summary>
+    /// <summary>Default number of bytes that are kept for <c>resource.failed</c> and the log of the kind
+    /// (docs/scripts.md, How scripts are run).</summary>
     internal const int BytesMax = 64 * 1024;
 
     private static readonly byte[] Cut = "[earlier output left out]\n"u8.ToArray();

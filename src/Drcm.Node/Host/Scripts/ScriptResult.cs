@@ -5,17 +5,22 @@ using Drcm.StateMachine.Configuration.Syntax;
 namespace Drcm.Node.Host.Scripts;
 
 /// <summary>Result of one run.</summary>
-/// <param name="ExitCode">Exit code of the direct child, 128 + signal if a signal ended it; null if the child never started or did not die.</param>
+/// <param name="ExitCode">Exit code of the direct child, 128 + signal if a signal ended it; null if the child never
+/// started or did not die.</param>
 /// <param name="TimedOut">The timeout passed, and the group was killed.</param>
-/// <param name="Killed">The runner sent SIGTERM to the group, because of a timeout or because the caller cancelled.</param>
-/// <param name="Output">stdout and stderr in the order written, at most the last <see cref="ScriptOutput.BytesMax"/>; or why the script never started.</param>
-/// <param name="Elapsed">Monotonic time from the call until the direct child ended and, if killed, its group was empty.</param>
+/// <param name="Killed">The runner sent SIGTERM to the group, because of a timeout or because the caller
+/// cancelled.</param>
+/// <param name="Output">stdout and stderr in the order written, at most the last <see cref="ScriptOutput.BytesMax"/>;
+/// or why the script never started.</param>
+/// <param name="Elapsed">Monotonic time from the call until the direct child ended and, if killed, its group was
+/// empty.</param>
 internal sealed record ScriptResult(int? ExitCode, bool TimedOut, bool Killed, string Output, TimeSpan Elapsed)
 {
     /// <summary>True: a process existed. False: this call never ran anything, so it changed nothing.</summary>
     public bool HasStarted { get; init; } = true;
 
-    /// <summary>False only if processes of the group did not die after a kill. The state of the resource is then unknown.</summary>
+    /// <summary>False only if processes of the group did not die after a kill. The state of the resource is then
+    /// unknown.</summary>
     public bool IsGroupEmptyAfterKill { get; init; } = true;
 
     /// <summary>Meaning of the exit code in the standard that the script follows; empty: only that it failed.</summary>
@@ -24,7 +29,8 @@ internal sealed record ScriptResult(int? ExitCode, bool TimedOut, bool Killed, s
     /// <summary>Another run on this host would fail as well.</summary>
     public bool IsFinal { get; init; }
 
-    /// <summary>Why the resource is degraded although it runs, in the words of its agent; null: it is not degraded.</summary>
+    /// <summary>Why the resource is degraded although it runs, in the words of its agent; null: it is not
+    /// degraded.</summary>
     public ShownText? Degraded { get; init; }
 
     /// <summary>Words and variables of the call, whose secrets the output may quote.</summary>

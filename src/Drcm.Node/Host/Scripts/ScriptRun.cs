@@ -6,7 +6,8 @@ using Drcm.StateMachine.Configuration.Model;
 
 namespace Drcm.Node.Host.Scripts;
 
-/// <summary>One run of a script: starts it, waits, reads its output, and kills it if necessary. Synchronous, on the runner's thread.</summary>
+/// <summary>One run of a script: starts it, waits, reads its output, and kills it if necessary. Synchronous, on the
+/// runner's thread.</summary>
 internal sealed unsafe class ScriptRun(ScriptCall call, ScriptRunnerOptions options) : IDisposable
 {
     /// <summary>Interval of the checks if the kernel has no descriptor for a process.</summary>
@@ -102,7 +103,8 @@ internal sealed unsafe class ScriptRun(ScriptCall call, ScriptRunnerOptions opti
         );
     }
 
-    /// <summary>Checks first whether the file can be executed: otherwise the shell would report the failure in its own words.</summary>
+    /// <summary>Checks first whether the file can be executed: otherwise the shell would report the failure in its own
+    /// words.</summary>
     private int StartHeld(LaunchPlan plan, Descriptor? input, out int pid)
     {
         pid = 0;
@@ -163,7 +165,8 @@ internal sealed unsafe class ScriptRun(ScriptCall call, ScriptRunnerOptions opti
             {
                 break;
             }
-            // Repeated in every round, because a member that forks while the signal is sent leaves a child that did not receive it.
+            // Repeated in every round, because a member that forks while the signal is sent leaves a child that did not
+            // receive it.
             if (phase == Phase.Killing)
                 _ = Posix.Kill(-group.Id, Posix.SigKill);
         }

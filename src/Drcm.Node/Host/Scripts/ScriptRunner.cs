@@ -3,8 +3,9 @@ using Drcm.StateMachine.Configuration.Syntax;
 
 namespace Drcm.Node.Host.Scripts;
 
-/// <summary>Runs scripts, each on its own thread. So a slow script delays no other, and none waits for a thread pool that is busy in a crisis. The caller limits how many run at
-/// the same time: at most one action for each slot. Thread-safe.</summary>
+/// <summary>Runs scripts, each on its own thread. So a slow script delays no other, and none waits for a thread pool
+/// that is busy in a crisis. The caller limits how many run at the same time: at most one action for each slot.
+/// Thread-safe.</summary>
 internal sealed class ScriptRunner(ScriptRunnerOptions? options = null)
 {
     /// <summary>Enough for the loop of a run. The default would reserve megabytes for each script.</summary>
@@ -12,8 +13,9 @@ internal sealed class ScriptRunner(ScriptRunnerOptions? options = null)
 
     private readonly ScriptRunnerOptions _options = options ?? new ScriptRunnerOptions();
 
-    /// <summary>Runs a script to its end, and never throws because of the script. Cancelling kills the process group as a timeout does. Even then, the task completes only when
-    /// the group is empty or its processes do not die, and the result shows which.</summary>
+    /// <summary>Runs a script to its end, and never throws because of the script. Cancelling kills the process group as
+    /// a timeout does. Even then, the task completes only when the group is empty or its processes do not die, and the
+    /// result shows which.</summary>
     public Task<ScriptResult> RunAsync(ScriptCall call, CancellationToken cancellationToken)
     {
         var completion = new TaskCompletionSource<ScriptResult>(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -52,9 +54,11 @@ internal sealed class ScriptRunner(ScriptRunnerOptions? options = null)
 /// <summary>Time limits for killing a script.</summary>
 internal sealed record ScriptRunnerOptions
 {
-    /// <summary>Time between SIGTERM and SIGKILL. Default 2 s: long enough to remove a lock file, and short compared with the takeover of slow kinds.</summary>
+    /// <summary>Time between SIGTERM and SIGKILL. Default 2 s: long enough to remove a lock file, and short compared
+    /// with the takeover of slow kinds.</summary>
     public TimeSpan Grace { get; init; } = TimeSpan.FromSeconds(2);
 
-    /// <summary>Time after SIGKILL until a process that does not die is reported. Default 2 s: only uninterruptible sleep lasts longer.</summary>
+    /// <summary>Time after SIGKILL until a process that does not die is reported. Default 2 s: only uninterruptible
+    /// sleep lasts longer.</summary>
     public TimeSpan DeathLimit { get; init; } = TimeSpan.FromSeconds(2);
 }

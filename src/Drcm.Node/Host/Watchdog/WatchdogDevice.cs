@@ -5,19 +5,21 @@ using Drcm.StateMachine.Configuration.Model;
 
 namespace Drcm.Node.Host.Watchdog;
 
-/// <summary>A watchdog device of Linux. As soon as it is open, the host resets unless the watchdog is fed. Only an orderly close stops it; if this process ends in any other way,
-/// the host resets. Allocates nothing except when it opens the device.</summary>
+/// <summary>A watchdog device of Linux. As soon as it is open, the host resets unless the watchdog is fed. Only an
+/// orderly close stops it; if this process ends in any other way, the host resets. Allocates nothing except when it
+/// opens the device.</summary>
 /// <param name="driver">Answers for the device.</param>
-#pragma warning disable CA1001 // The caller decides how it is closed; a device that is not closed explicitly must stay open.
+// The caller decides how it is closed; a device that is not closed explicitly must stay open.
+#pragma warning disable CA1001
 internal sealed unsafe class WatchdogDevice(WatchdogDriver driver)
 #pragma warning restore CA1001
 {
-    /// <summary>Pause before a refused driver is opened again. If nothing can stop the driver, these attempts keep the host running: the kernel feeds the watchdog when its device
-    /// is closed.</summary>
+    /// <summary>Pause before a refused driver is opened again. If nothing can stop the driver, these attempts keep the
+    /// host running: the kernel feeds the watchdog when its device is closed.</summary>
     private static readonly TimeSpan RefusalPause = TimeSpan.FromSeconds(1);
 
-    /// <summary>Longest timeout of a driver that is accepted. If it is longer than requested, feeding has to end earlier by the difference, and there must be time for
-    /// that.</summary>
+    /// <summary>Longest timeout of a driver that is accepted. If it is longer than requested, feeding has to end
+    /// earlier by the difference, and there must be time for that.</summary>
     private static readonly TimeSpan TimeoutMax = ReleaseRules.WatchdogTimeout + (ReleaseRules.KillTime / 2);
 
     /// <summary>Short enough for several feeds within the timeout. More of them would have no use.</summary>
@@ -36,9 +38,11 @@ internal sealed unsafe class WatchdogDevice(WatchdogDriver driver)
     public TimeSpan Excess =>
         Timeout > ReleaseRules.WatchdogTimeout ? Timeout - ReleaseRules.WatchdogTimeout : TimeSpan.Zero;
 
-    /// <summary>Opens the watchdog and sets its timeout. From now on, the host resets unless the watchdog is fed.</summary>
+    /// <summary>Opens the watchdog and sets its timeout. From now on, the host resets unless the watchdog is
+    /// fed.</summary>
     /// <param name="path">Path of the device. It is not created if it is missing.</param>
-    /// <returns>0, or the error: the device is missing, in use by another program (EBUSY), or refused for a reason in <see cref="Words"/>.</returns>
+    /// <returns>0, or the error: the device is missing, in use by another program (EBUSY), or refused for a reason in
+    /// <see cref="Words"/>.</returns>
     public int Open(byte* path)
     {
         if (_refused.Error != 0 && Environment.TickCount64 - _refused.At < RefusalPause.TotalMilliseconds)
@@ -76,7 +80,8 @@ internal sealed unsafe class WatchdogDevice(WatchdogDriver driver)
         return Timeout > TimeSpan.Zero && Timeout <= TimeoutMax ? 0 : Posix.Erange;
     }
 
-    /// <summary>Feeds the watchdog, so that the host does not reset. Must be called several times within the timeout.</summary>
+    /// <summary>Feeds the watchdog, so that the host does not reset. Must be called several times within the
+    /// timeout.</summary>
     public void Feed(TimeSpan now)
     {
         if (_device is null || (_fedAt != TimeSpan.MinValue && now - _fedAt < FeedInterval))
@@ -86,8 +91,8 @@ internal sealed unsafe class WatchdogDevice(WatchdogDriver driver)
             _fedAt = now;
     }
 
-    /// <param name="isInOrder">True: this node holds nothing, and the watchdog is stopped if its driver allows that. False: the host resets unless another process opens and feeds
-    /// the watchdog in time.</param>
+    /// <param name="isInOrder">True: this node holds nothing, and the watchdog is stopped if its driver allows that.
+    /// False: the host resets unless another process opens and feeds the watchdog in time.</param>
     public void Close(bool isInOrder)
     {
         if (_device is null)

@@ -6,7 +6,8 @@ using Drcm.StateMachine.Configuration.Model;
 
 namespace Drcm.Node.Peers.Datagrams;
 
-/// <summary>Ports and addresses change for all nodes at once. A node that has read an edited cm.cfg keeps the former ones until the cluster uses the new ones.</summary>
+/// <summary>Ports and addresses change for all nodes at once. A node that has read an edited cm.cfg keeps the former
+/// ones until the cluster uses the new ones.</summary>
 internal static class ChosenPlaces
 {
     /// <summary>Longest wait for an answer, over the network that the nodes use anyway.</summary>

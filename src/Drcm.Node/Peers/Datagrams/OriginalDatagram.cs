@@ -19,8 +19,9 @@ internal enum OriginalCommand : uint
     Statistics = 4,
 }
 
-/// <summary>The datagrams of the DataReel Cluster Manager up to 1.41, which uses the same port as drcmd. Each has 56 bytes: four little-endian words (a mark, an unused
-/// one, the size of what may follow, the command), then the SHA-1 of the auth key as 40 hexadecimal digits in clear text.</summary>
+/// <summary>The datagrams of the DataReel Cluster Manager up to 1.41, which uses the same port as drcmd. Each has 56
+/// bytes: four little-endian words (a mark, an unused one, the size of what may follow, the command), then the SHA-1 of
+/// the auth key as 40 hexadecimal digits in clear text.</summary>
 internal static class OriginalDatagram
 {
     public const int Bytes = 56;

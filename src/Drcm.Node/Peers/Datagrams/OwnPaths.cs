@@ -6,7 +6,8 @@ using Microsoft.Extensions.Logging;
 
 namespace Drcm.Node.Peers.Datagrams;
 
-/// <summary>The addresses at which this node receives messages. Further ones follow the configuration in force. The main one stays, because it identifies the node.</summary>
+/// <summary>The addresses at which this node receives messages. Further ones follow the configuration in force. The
+/// main one stays, because it identifies the node.</summary>
 /// <param name="isBound">True: each address has its own socket. False: one socket receives everything.</param>
 internal sealed partial class OwnPaths(
     NodeId self,

@@ -5,19 +5,20 @@ using Drcm.StateMachine.Leases.KeepAlive;
 
 namespace Drcm.Node.Peers.Datagrams;
 
-/// <summary>Finds out which paths between two nodes work. Each message is sent over every pair of their addresses. The first copy counts; the others only show that their path
-/// works. Any thread.</summary>
+/// <summary>Finds out which paths between two nodes work. Each message is sent over every pair of their addresses. The
+/// first copy counts; the others only show that their path works. Any thread.</summary>
 internal sealed class PathMonitor
 {
-    /// <summary>Number of newest messages of a node that are remembered. The core rejects later copies as replays.</summary>
+    /// <summary>Number of newest messages of a node that are remembered. The core rejects later copies as
+    /// replays.</summary>
     private const int RememberedMax = 32;
 
     private readonly ConcurrentDictionary<NodeId, Recent> _recent = new();
     private readonly ConcurrentDictionary<NetworkPath, long> _heardAt = new();
 
     /// <summary>Records that a message with a valid signature arrived over a path of the cluster.</summary>
-    /// <returns>False: the message has already arrived over another path. Two copies over the same path are not noticed here; the core counts them as
-    /// replays.</returns>
+    /// <returns>False: the message has already arrived over another path. Two copies over the same path are not noticed
+    /// here; the core counts them as replays.</returns>
     public bool IsFirst(Message message, NetworkPath path)
     {
         _heardAt[path] = MonotonicClock.Now.Ticks;

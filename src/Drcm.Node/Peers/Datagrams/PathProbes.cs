@@ -27,7 +27,8 @@ internal sealed class PathProbes
         _expected[node] = new Expected(token);
     }
 
-    /// <summary>Size of the largest probe with that token; 0: none has arrived; null: the token is not expected.</summary>
+    /// <summary>Size of the largest probe with that token; 0: none has arrived; null: the token is not
+    /// expected.</summary>
     public int? Largest(string node, Guid token) =>
         _expected.TryGetValue(node, out var known) && known.Token == token ? known.Largest : null;
 

@@ -5,8 +5,9 @@ using Drcm.StateMachine.State;
 
 namespace Drcm.Node.Peers.Datagrams;
 
-/// <summary>The addresses of the other nodes: from this node's own cm.cfg until the log can be read, then from the configuration in force. A node that leaves the cluster
-/// keeps its addresses here until the log no longer contains it.</summary>
+/// <summary>The addresses of the other nodes: from this node's own cm.cfg until the log can be read, then from the
+/// configuration in force. A node that leaves the cluster keeps its addresses here until the log no longer contains
+/// it.</summary>
 internal sealed class PeerAddresses
 {
     private readonly NodeId _self;
@@ -15,8 +16,10 @@ internal sealed class PeerAddresses
     private Dictionary<NodeId, NodeAddresses> _known;
     private bool _isOfCluster;
 
-    /// <param name="isOfCluster">True: as far as this node knows, the cluster uses these places. False: they come only from its own cm.cfg.</param>
-    /// <param name="edited">This node's cm.cfg, if it was edited after the configuration of that index; null: it was not.</param>
+    /// <param name="isOfCluster">True: as far as this node knows, the cluster uses these places. False: they come only
+    /// from its own cm.cfg.</param>
+    /// <param name="edited">This node's cm.cfg, if it was edited after the configuration of that index; null: it was
+    /// not.</param>
     /// <param name="changed">Receives all addresses except those of this node.</param>
     public PeerAddresses(
         NodeId self,
@@ -44,7 +47,8 @@ internal sealed class PeerAddresses
     public Func<NodeId, NodeDefinition?> Former { get; init; } = _ => null;
 
     /// <summary>Applies the definition of a new state. Call on the loop's thread.</summary>
-    /// <returns>False: ports or addresses have changed. The new ones count from the next start, so that the other nodes can still learn of them over the former ones.</returns>
+    /// <returns>False: ports or addresses have changed. The new ones count from the next start, so that the other nodes
+    /// can still learn of them over the former ones.</returns>
     public bool Follow(ClusterState state)
     {
         if (_isOfCluster && !NodePlaces.AreSame(Places, state.Definition!))

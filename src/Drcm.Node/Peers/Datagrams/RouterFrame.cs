@@ -3,7 +3,8 @@ using Drcm.Node.Host.Network;
 
 namespace Drcm.Node.Peers.Datagrams;
 
-/// <summary>A UDP datagram over IPv4 (RFC 768, RFC 791) in an Ethernet frame that is sent to a router, whatever its IP destination is.</summary>
+/// <summary>A UDP datagram over IPv4 (RFC 768, RFC 791) in an Ethernet frame that is sent to a router, whatever its IP
+/// destination is.</summary>
 internal static class RouterFrame
 {
     private const int EthernetBytes = 14;

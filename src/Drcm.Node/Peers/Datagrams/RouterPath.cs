@@ -3,14 +3,16 @@ using Drcm.Node.Host.Network;
 
 namespace Drcm.Node.Peers.Datagrams;
 
-/// <summary>A further path between two nodes that do not reach each other directly: through the router that both use as an arbitrator. If the router forwards the frames,
-/// both nodes learn that the other is running, and neither takes the other's resources over. Used only on the loop's thread.</summary>
+/// <summary>A further path between two nodes that do not reach each other directly: through the router that both use as
+/// an arbitrator. If the router forwards the frames, both nodes learn that the other is running, and neither takes the
+/// other's resources over. Used only on the loop's thread.</summary>
 /// <param name="ways">Returns the arbitrators on segments of this host.</param>
 internal sealed class RouterPath(Func<ImmutableArray<RouterWay>> ways) : IDisposable
 {
     private readonly Dictionary<uint, PacketSocket> _sockets = [];
 
-    /// <summary>Sends a datagram once to each address of the peer that is on the segment of a router. A datagram that cannot be sent is lost.</summary>
+    /// <summary>Sends a datagram once to each address of the peer that is on the segment of a router. A datagram that
+    /// cannot be sent is lost.</summary>
     public void Send(IReadOnlyList<IPEndPoint> peer, ReadOnlySpan<byte> datagram)
     {
         if (datagram.Length > RouterFrame.DatagramBytesMax)

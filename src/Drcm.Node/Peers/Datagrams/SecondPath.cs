@@ -9,19 +9,23 @@ internal enum SecondPathReason : byte
     /// <summary>The receiver's datagrams do not arrive at this node.</summary>
     Unheard = 1,
 
-    /// <summary>The receiver has reported that this node's datagrams do not arrive there. A message with this reason does not make the receiver use the path as well:
-    /// two healthy nodes would otherwise answer each other indefinitely.</summary>
+    /// <summary>The receiver has reported that this node's datagrams do not arrive there. A message with this reason
+    /// does not make the receiver use the path as well: two healthy nodes would otherwise answer each other
+    /// indefinitely.</summary>
     Asked = 2,
 }
 
-/// <summary>Decides when to use the log's TCP port as well (O2): if a peer's datagrams do not arrive here, or if the peer uses this path because the datagrams of this
-/// node do not arrive there. In a healthy network, each message is sent once. Times are from one monotonic clock. Thread-safe.</summary>
+/// <summary>Decides when to use the log's TCP port as well (O2): if a peer's datagrams do not arrive here, or if the
+/// peer uses this path because the datagrams of this node do not arrive there. In a healthy network, each message is
+/// sent once. Times are from one monotonic clock. Thread-safe.</summary>
 internal sealed class SecondPath
 {
-    /// <summary>A peer counts as unreachable over UDP after this many keep-alive intervals without a datagram; far below D.</summary>
+    /// <summary>A peer counts as unreachable over UDP after this many keep-alive intervals without a datagram; far
+    /// below D.</summary>
     private const int PacesOfSilence = 2;
 
-    /// <summary>How long this node also uses the path after a peer has asked for it, as a multiple of the silence above. It outlasts short changes there.</summary>
+    /// <summary>How long this node also uses the path after a peer has asked for it, as a multiple of the silence
+    /// above. It outlasts short changes there.</summary>
     private const int EchoSilences = 4;
 
     private readonly ConcurrentDictionary<NodeId, TimeSpan> _datagramAt = new();
@@ -48,7 +52,8 @@ internal sealed class SecondPath
     public SecondPathReason? WhyFrame(TimeSpan now, NodeId peer, TimeSpan pace) =>
         Why(_frameAt, now, peer, pace, hadTime: now - _unansweredSince.GetOrAdd(peer, now) >= pace / 2);
 
-    /// <summary>Why to use <see cref="RouterPath"/> as well, for the same two reasons; null: the datagram is enough.</summary>
+    /// <summary>Why to use <see cref="RouterPath"/> as well, for the same two reasons; null: the datagram is
+    /// enough.</summary>
     public SecondPathReason? WhyRouter(TimeSpan now, NodeId peer, TimeSpan pace) =>
         Why(_routerAt, now, peer, pace, hadTime: true);
 
@@ -72,7 +77,8 @@ internal sealed class SecondPath
     )
     {
         var span = pace * PacesOfSilence;
-        // Silence counts from the first message to the peer. Otherwise each start would open a connection to each voter.
+        // Silence counts from the first message to the peer. Otherwise each start would open a connection to each
+        // voter.
         if (now - _datagramAt.GetOrAdd(peer, now) > span && hadTime)
             return SecondPathReason.Unheard;
         return Within(heard, peer, now, span * EchoSilences) ? SecondPathReason.Asked : null;

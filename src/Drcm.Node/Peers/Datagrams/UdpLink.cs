@@ -7,8 +7,8 @@ using Drcm.StateMachine;
 
 namespace Drcm.Node.Peers.Datagrams;
 
-/// <summary>The UDP sockets of the keep-alive: one for each own address, or one for all. The node's loop waits for them and reads them itself, so that no other thread
-/// has to wake for an acknowledgement.</summary>
+/// <summary>The UDP sockets of the keep-alive: one for each own address, or one for all. The node's loop waits for them
+/// and reads them itself, so that no other thread has to wake for an acknowledgement.</summary>
 /// <remarks>No SO_REUSEADDR: it would hide a port in use.</remarks>
 internal sealed class UdpLink : IDatagramLink, IDisposable
 {
@@ -17,7 +17,8 @@ internal sealed class UdpLink : IDatagramLink, IDisposable
     /// <summary>A second of keep-alives from 100 nodes fits into the kernel's queue.</summary>
     private const int KernelQueueBytes = 4 * 1024 * 1024;
 
-    /// <summary>Limit for cached sender addresses: more than any cluster has, so that only strangers exceed it.</summary>
+    /// <summary>Limit for cached sender addresses: more than any cluster has, so that only strangers exceed
+    /// it.</summary>
     private const int SendersMax = 1024;
 
     private volatile Listener[] _listeners = [];
@@ -27,7 +28,8 @@ internal sealed class UdpLink : IDatagramLink, IDisposable
     private long _unsent;
     private (Socket By, IPEndPoint To)? _sender;
 
-    /// <param name="own">One of these addresses has to be on this host. The others are used as soon as they are on it too.</param>
+    /// <param name="own">One of these addresses has to be on this host. The others are used as soon as they are on it
+    /// too.</param>
     /// <param name="hasLease">The lease of the previous daemon still lasts. So the address has just worked, and a
     /// network manager may have removed it only for a moment.</param>
     /// <exception cref="StartupException">An address cannot be bound.</exception>
@@ -67,7 +69,8 @@ internal sealed class UdpLink : IDatagramLink, IDisposable
             );
     }
 
-    /// <summary>Datagrams that the kernel did not accept, for example because a link is down or a route is missing.</summary>
+    /// <summary>Datagrams that the kernel did not accept, for example because a link is down or a route is
+    /// missing.</summary>
     public long Unsent => Interlocked.Read(ref _unsent);
 
     public PathMonitor Paths { get; } = new();
@@ -126,8 +129,8 @@ internal sealed class UdpLink : IDatagramLink, IDisposable
     public IReadOnlyList<IPEndPoint> EndPointsOf(NodeId peer) =>
         _peers.TryGetValue(peer, out var endPoints) ? endPoints : [];
 
-    /// <summary>The paths to a peer, one for each of its addresses, with the time since something arrived over each. The own address of a path is the one that the kernel would
-    /// send from, if this node listens there.</summary>
+    /// <summary>The paths to a peer, one for each of its addresses, with the time since something arrived over each.
+    /// The own address of a path is the one that the kernel would send from, if this node listens there.</summary>
     public IReadOnlyList<(NetworkPath Path, TimeSpan? HeardAgo)> PathsTo(NodeId peer)
     {
         if (!_peers.TryGetValue(peer, out var endPoints))
@@ -181,7 +184,8 @@ internal sealed class UdpLink : IDatagramLink, IDisposable
         }
     }
 
-    /// <summary>The main address at which this node listens in that family, which may be "any"; null: it has none.</summary>
+    /// <summary>The main address at which this node listens in that family, which may be "any"; null: it has
+    /// none.</summary>
     public IPAddress? OwnAddress(AddressFamily family) =>
         Array.Find(_listeners, l => l.Own.AddressFamily == family)?.Own.Address;
 
@@ -270,7 +274,8 @@ internal sealed class UdpLink : IDatagramLink, IDisposable
                 count = (int)Posix.ReceiveFrom(Handle, to, (nuint)buffer.Length, Posix.DoNotWait, from, &size);
             if (count >= 0)
                 _from.Size = (int)size;
-            // A datagram with a wrong checksum, or a peer's ICMP answer to an earlier one (port unreachable), is not an error of this socket.
+            // A datagram with a wrong checksum, or a peer's ICMP answer to an earlier one (port unreachable), is not an
+            // error of this socket.
             sender = count >= 0 ? Sender() : null;
             return count >= 0 || Marshal.GetLastPInvokeError() != Posix.Eagain;
         }

@@ -6,15 +6,17 @@ using Drcm.StateMachine.Leases.Solo;
 
 namespace Drcm.Node.Peers.Solo;
 
-/// <summary>Takes one sample of the network (rule T1 of the ownership protocol): does an arbitrator answer, and does the other node of the pair? It sends echo requests and, on the
-/// host's own segments, also ARP requests and neighbour solicitations. Only one sample runs at a time; a further one waits for it.</summary>
+/// <summary>Takes one sample of the network (rule T1 of the ownership protocol): does an arbitrator answer, and does
+/// the other node of the pair? It sends echo requests and, on the host's own segments, also ARP requests and neighbour
+/// solicitations. Only one sample runs at a time; a further one waits for it.</summary>
 internal sealed class ArbitrationProbe : IDisposable
 {
-    /// <summary>Part of the time limit in which answers are awaited. The rest is left to the caller, so that the next sample begins in time.</summary>
+    /// <summary>Part of the time limit in which answers are awaited. The rest is left to the caller, so that the next
+    /// sample begins in time.</summary>
     private const double AnswerPart = 0.75;
 
-    /// <summary>If the questions went out later than this part of the time limit, the sample counts for nothing: an address that answers more slowly than another one would look
-    /// dead.</summary>
+    /// <summary>If the questions went out later than this part of the time limit, the sample counts for nothing: an
+    /// address that answers more slowly than another one would look dead.</summary>
     private const double LatePart = 0.25;
 
     private readonly Lock _lock = new();
@@ -29,10 +31,11 @@ internal sealed class ArbitrationProbe : IDisposable
         private set => ImmutableInterlocked.InterlockedExchange(ref _routers, value);
     }
 
-    /// <summary>Asks all addresses at the same moment. Accepts only answers to these questions, not late answers to an earlier sample. Runs on its own thread, because it waits in
-    /// the kernel and must not wait for a busy thread pool.</summary>
-    /// <returns>As soon as all have answered, at the latest after <see cref="SampleQuestion.Timeout"/>. An address that could not be asked counts as not answering. Throws only if
-    /// cancelled.</returns>
+    /// <summary>Asks all addresses at the same moment. Accepts only answers to these questions, not late answers to an
+    /// earlier sample. Runs on its own thread, because it waits in the kernel and must not wait for a busy thread
+    /// pool.</summary>
+    /// <returns>As soon as all have answered, at the latest after <see cref="SampleQuestion.Timeout"/>. An address that
+    /// could not be asked counts as not answering. Throws only if cancelled.</returns>
     public Task<SampleAnswer> AskAsync(SampleQuestion question, CancellationToken cancellationToken) =>
         Task.Factory.StartNew(
             () => Ask(question, cancellationToken),
@@ -85,7 +88,8 @@ internal sealed class ArbitrationProbe : IDisposable
             do
             {
                 cancellationToken.ThrowIfCancellationRequested();
-                // Reads once more after the end, because answers may have arrived while the kernel did not let this thread run.
+                // Reads once more after the end, because answers may have arrived while the kernel did not let this
+                // thread run.
                 isLast = !Wait(echoes, until - MonotonicClock.Now);
                 foreach (var echo in echoes)
                     echo.Read(sum.Answered);
@@ -100,8 +104,9 @@ internal sealed class ArbitrationProbe : IDisposable
         }
     }
 
-    /// <summary>Also asks for the other node on the segments on which the arbitrators are reached, even if no keep-alives use them. Otherwise two nodes whose
-    /// keep-alives use only a direct cable would declare each other dead when that cable is unplugged.</summary>
+    /// <summary>Also asks for the other node on the segments on which the arbitrators are reached, even if no
+    /// keep-alives use them. Otherwise two nodes whose keep-alives use only a direct cable would declare each other
+    /// dead when that cable is unplugged.</summary>
     private void AskOnTheWay(
         IPAddress[] arbitrators,
         Dictionary<IPAddress, FoundRoute?> routes,

@@ -6,13 +6,17 @@ using Drcm.Node.Peers.Datagrams;
 
 namespace Drcm.Node.Peers.Solo;
 
-/// <summary>Asks addresses on this host's own segments by ARP and neighbour solicitation, which a filter for pings does not block. Not thread-safe.</summary>
-/// <remarks>ARP has no nonce. Instead, the queue is emptied before each question, and questions alternate between this host's address and none as their sender.
-/// Answers repeat the sender, so an answer to the previous sample is recognised. Neighbour solicitations have no such mark. They are used only for the other
-/// node, where a late answer can make it look alive but never dead. Sockets stay open, because closing one takes the kernel some milliseconds.</remarks>
+/// <summary>Asks addresses on this host's own segments by ARP and neighbour solicitation, which a filter for pings does
+/// not block. Not thread-safe.</summary>
+/// <remarks>ARP has no nonce. Instead, the queue is emptied before each question, and questions alternate between this
+/// host's address and none as their sender. Answers repeat the sender, so an answer to the previous sample is
+/// recognised. Neighbour solicitations have no such mark. They are used only for the other node, where a late answer
+/// can make it look alive but never dead. Sockets stay open, because closing one takes the kernel some
+/// milliseconds.</remarks>
 internal sealed class NeighbourQuestions : IDisposable
 {
-    /// <summary>Most frames that are dropped before a question. If a segment sends faster than they are read, its answers are not recognised.</summary>
+    /// <summary>Most frames that are dropped before a question. If a segment sends faster than they are read, its
+    /// answers are not recognised.</summary>
     private const int WaitingFramesMax = 4096;
 
     private readonly Dictionary<(uint Link, PacketProtocol Protocol), PacketSocket> _sockets = [];
@@ -22,7 +26,8 @@ internal sealed class NeighbourQuestions : IDisposable
     private readonly byte[] _buffer = new byte[PacketSocket.FrameBytesMax];
     private bool _isFromOwn;
 
-    /// <param name="Router">Null: the routing table shows that the address is on the segment. Otherwise, the router on whose segment the address is asked.</param>
+    /// <param name="Router">Null: the routing table shows that the address is on the segment. Otherwise, the router on
+    /// whose segment the address is asked.</param>
     private readonly record struct Question(
         PacketSocket Socket,
         uint Link,
@@ -51,18 +56,19 @@ internal sealed class NeighbourQuestions : IDisposable
         }
     }
 
-    /// <summary>For IPv6, only the other node is asked. Does nothing if the address is beyond a router, its link is not Ethernet, or this process lacks
-    /// permission.</summary>
+    /// <summary>For IPv6, only the other node is asked. Does nothing if the address is beyond a router, its link is not
+    /// Ethernet, or this process lacks permission.</summary>
     /// <returns>True: the question was sent.</returns>
     public bool Ask(IPAddress address, FoundRoute route) => route.IsOnLink && Ask(address, route, router: null);
 
-    /// <summary>Asks on the segment of a router for an address that this host's routing table has, or may have, on another segment. This works because a host answers on each of
-    /// its interfaces for all of its addresses (arp_ignore = 0). An answer of the router itself does not count, because it may answer for all addresses that it forwards to (proxy
-    /// ARP).</summary>
+    /// <summary>Asks on the segment of a router for an address that this host's routing table has, or may have, on
+    /// another segment. This works because a host answers on each of its interfaces for all of its addresses
+    /// (arp_ignore = 0). An answer of the router itself does not count, because it may answer for all addresses that it
+    /// forwards to (proxy ARP).</summary>
     public void AskBeside(IPAddress router, FoundRoute route, IPAddress address) => Ask(address, route, router);
 
-    /// <summary>Reads all frames that have arrived. Calls <paramref name="answered"/> for each address that answered its own question, with the link on which the answer
-    /// came.</summary>
+    /// <summary>Reads all frames that have arrived. Calls <paramref name="answered"/> for each address that answered
+    /// its own question, with the link on which the answer came.</summary>
     public void Read(Action<IPAddress, uint> answered)
     {
         foreach (var socket in _asked.Select(a => a.Socket).Distinct().ToArray())

@@ -12,9 +12,11 @@ internal sealed record SampleQuestion(
     TimeSpan Timeout
 )
 {
-    /// <summary>All addresses of the cluster, including the floating ones. A gateway among them is no arbitrator (T1).</summary>
+    /// <summary>All addresses of the cluster, including the floating ones. A gateway among them is no arbitrator
+    /// (T1).</summary>
     public ImmutableArray<IPAddress> Cluster { get; init; } = [];
 
-    /// <summary>Floating addresses that the other node holds according to the log. If one of them answers, that node still has it.</summary>
+    /// <summary>Floating addresses that the other node holds according to the log. If one of them answers, that node
+    /// still has it.</summary>
     public ImmutableArray<IPAddress> Held { get; init; } = [];
 }

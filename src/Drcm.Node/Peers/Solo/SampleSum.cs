@@ -19,7 +19,8 @@ internal sealed class SampleSum(
     /// <summary>All answers have arrived.</summary>
     public bool IsComplete => Answer is { ArbitratorAnswered: true, PeerAnswered: true, IsProof: true };
 
-    /// <summary>Counts the answer to an echo request. It came back on the link on which the address is reached.</summary>
+    /// <summary>Counts the answer to an echo request. It came back on the link on which the address is
+    /// reached.</summary>
     public void Answered(IPAddress address) => Answered(address, routes[address]?.Link ?? 0);
 
     public void Answered(IPAddress address, uint link)
@@ -30,7 +31,8 @@ internal sealed class SampleSum(
         Answer = new SampleAnswer(
             Answer.ArbitratorAnswered || arbitrators.Contains(address),
             Answer.PeerAnswered || isPeer || question.Held.Contains(address),
-            // The other node must have answered on the links of all arbitrators, because any of them may be the only working link later.
+            // The other node must have answered on the links of all arbitrators, because any of them may be the only
+            // working link later.
             _ways.Length > 0
                 && _ways.All(_peerOn.Contains)
         );

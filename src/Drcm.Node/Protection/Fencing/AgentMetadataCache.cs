@@ -6,7 +6,8 @@ using Drcm.StateMachine.Configuration.Model.Fencing;
 
 namespace Drcm.Node.Protection.Fencing;
 
-/// <summary>Metadata of the fence agents on this host. Each agent is asked once, and again when its program has changed or the last answer had a problem. Thread-safe.</summary>
+/// <summary>Metadata of the fence agents on this host. Each agent is asked once, and again when its program has changed
+/// or the last answer had a problem. Thread-safe.</summary>
 internal sealed class AgentMetadataCache(NodeId self, ScriptRunner runner)
 {
     /// <summary>For a status page, an agent with a problem is asked at most once in this time.</summary>
@@ -23,7 +24,8 @@ internal sealed class AgentMetadataCache(NodeId self, ScriptRunner runner)
     }
 
     /// <param name="agent">Name or path.</param>
-    /// <param name="isNeeded">True: a node is about to be fenced, so an agent that could not be used is asked again at once.</param>
+    /// <param name="isNeeded">True: a node is about to be fenced, so an agent that could not be used is asked again at
+    /// once.</param>
     /// <returns>Ends within <see cref="AgentMetadata.Timeout"/>, and never throws.</returns>
     public Task<AgentMetadata> AskAsync(string agent, bool isNeeded)
     {

@@ -6,15 +6,16 @@ using Drcm.StateMachine.Configuration.Model.Fencing;
 
 namespace Drcm.Node.Protection.Fencing;
 
-/// <summary>Runs fence agents by their convention (ClusterLabs' FenceAgentAPI): options and action as lines on stdin, exit 0 for success. For the action
-/// <c>status</c>, exit 0 means on and 2 means off.</summary>
+/// <summary>Runs fence agents by their convention (ClusterLabs' FenceAgentAPI): options and action as lines on stdin,
+/// exit 0 for success. For the action <c>status</c>, exit 0 means on and 2 means off.</summary>
 internal sealed class FenceAgents(NodeId self, ScriptRunner runner)
 {
     private const int StatusOff = 2;
 
     private readonly AgentMetadataCache _metadata = new(self, runner);
 
-    /// <summary>Asks the agents of a new configuration for their metadata, so that it is there when a node has to be fenced.</summary>
+    /// <summary>Asks the agents of a new configuration for their metadata, so that it is there when a node has to be
+    /// fenced.</summary>
     public void Follow(ClusterDefinition definition) => _ = Means(definition);
 
     /// <summary>How this host would fence the others, as far as their agents have answered.</summary>
@@ -27,7 +28,8 @@ internal sealed class FenceAgents(NodeId self, ScriptRunner runner)
             select new FenceMeans(node.Id, node.Fence!, answer),
         ];
 
-    /// <summary>Switches a node off, reboots it, or cuts it off its storage if that releases something. Does not throw if the agent fails or cannot be used.</summary>
+    /// <summary>Switches a node off, reboots it, or cuts it off its storage if that releases something. Does not throw
+    /// if the agent fails or cannot be used.</summary>
     public async Task<FenceOutcome> FenceAsync(FenceStep step, CancellationToken cancellationToken)
     {
         var metadata = await _metadata.AskAsync(step.Agent.Agent, isNeeded: true);
@@ -37,7 +39,8 @@ internal sealed class FenceAgents(NodeId self, ScriptRunner runner)
             return NotReached($"{step.Agent.Agent} stops nothing that runs on {step.Node}");
         if (facts.Reach == FenceReach.Storage && step.OnStorage.IsEmpty)
             return NotReached(
-                $"{step.Agent.Agent} only cuts {step.Node} off its storage, which releases none of these resources: its host still runs"
+                $"{step.Agent.Agent} only cuts {step.Node} off its storage, which releases none of these resources: "
+                    + "its host still runs"
             );
         step = step with { Agent = AsyncOptions.LeftOut(step.Agent, facts) };
         var action = step.Agent.Reboots ? "reboot" : "off";
@@ -62,7 +65,8 @@ internal sealed class FenceAgents(NodeId self, ScriptRunner runner)
         return facts.Reach == FenceReach.Storage ? FenceOutcome.StorageCut : FenceOutcome.Ended;
     }
 
-    /// <summary>Call after a failure. Its exit code is the same whether the device refused or never answered, so this asks the agent once more.</summary>
+    /// <summary>Call after a failure. Its exit code is the same whether the device refused or never answered, so this
+    /// asks the agent once more.</summary>
     private async Task<bool> IsReachedAsync(FenceStep step, AgentFacts facts, CancellationToken cancellationToken) =>
         (
             await RunAsync(

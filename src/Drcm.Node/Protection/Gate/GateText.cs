@@ -5,16 +5,20 @@ using Drcm.Node.Host.Network;
 namespace Drcm.Node.Protection.Gate;
 
 /// <summary>The kernel gate as commands of nft.</summary>
-/// <remarks>A gated address passes while it is in an open set and the elements of <c>lease</c> have not timed out in the kernel. A renewal therefore changes three elements,
-/// however many addresses there are. Only packets of addresses on this host are dropped, so a router of the cluster's network still forwards packets for the other nodes.
-/// ARP announcements of other hosts are let in: their sender is the gated address itself. Neighbour discovery is matched by its target, at offset 8 of the message. nft has
-/// no name for this field, so the set contains numbers.
-/// An address that is limited to an interface is matched together with the interface. The source of an advertisement for it is the address itself. For IPv4, only ARP is
-/// gated for such an address: the host may have the same address as its own, and then the kernel does not report on which interface a packet finds it. To send from its
-/// own address, the host may still ask for neighbours, but without naming the address, because they would otherwise believe that it is here.</remarks>
+/// <remarks>A gated address passes while it is in an open set and the elements of <c>lease</c> have not timed out in
+/// the kernel. A renewal therefore changes three elements, however many addresses there are. Only packets of addresses
+/// on this host are dropped, so a router of the cluster's network still forwards packets for the other nodes. ARP
+/// announcements of other hosts are let in: their sender is the gated address itself. Neighbour discovery is matched by
+/// its target, at offset 8 of the message. nft has no name for this field, so the set contains numbers. An address that
+/// is limited to an interface is matched together with the interface. The source of an advertisement for it is the
+/// address itself. For IPv4, only ARP is gated for such an address: the host may have the same address as its own, and
+/// then the kernel does not report on which interface a packet finds it. To send from its own address, the host may
+/// still ask for neighbours, but without naming the address, because they would otherwise believe that it is
+/// here.</remarks>
 internal static class GateText
 {
-    /// <summary>Each daemon on a kernel has its own tables. Their name contains a digest of the run directory, which no other daemon uses.</summary>
+    /// <summary>Each daemon on a kernel has its own tables. Their name contains a digest of the run directory, which no
+    /// other daemon uses.</summary>
     internal static string TableName(string node, string runDir)
     {
         var digest = SHA256.HashData(Encoding.UTF8.GetBytes(runDir));
@@ -149,7 +153,8 @@ internal static class GateText
         AppendElements(text, table, "open", "opentarget6", order.Open);
     }
 
-    /// <summary>Opens the gate for this time. The set is emptied and filled in one transaction, because adding an existing element would not restart its timeout.</summary>
+    /// <summary>Opens the gate for this time. The set is emptied and filled in one transaction, because adding an
+    /// existing element would not restart its timeout.</summary>
     internal static void AppendLease(StringBuilder text, string table, TimeSpan time)
     {
         text.Append(CultureInfo.InvariantCulture, $"flush set inet {table} lease\nflush set arp {table} lease\n");
@@ -172,7 +177,8 @@ internal static class GateText
             text.Append(CultureInfo.InvariantCulture, $"add table {family} {table}\ndelete table {family} {table}\n");
     }
 
-    /// <summary>Uses one command for each set, because the library needs much longer for one command per address.</summary>
+    /// <summary>Uses one command for each set, because the library needs much longer for one command per
+    /// address.</summary>
     private static void AppendElements(
         StringBuilder text,
         string table,
@@ -213,7 +219,8 @@ internal static class GateText
             );
             text.Append(
                 CultureInfo.InvariantCulture,
-                $"add element {(family.Key == AddressFamily.InterNetwork ? "arp" : "inet")} {table} zone{set}{(family.Key == AddressFamily.InterNetwork ? 4 : 6)} {{ {elements} }}\n"
+                $"add element {(family.Key == AddressFamily.InterNetwork ? "arp" : "inet")} {table} "
+                    + $"zone{set}{(family.Key == AddressFamily.InterNetwork ? 4 : 6)} {{ {elements} }}\n"
             );
         }
     }

@@ -6,7 +6,8 @@ using Microsoft.Extensions.Logging;
 namespace Drcm.Node.Protection.Gate;
 
 /// <summary>The state that the gate should have.</summary>
-/// <param name="Gated">Floating addresses that this node may own. They pass only while they are open. Those with a zone are gated only on that interface.</param>
+/// <param name="Gated">Floating addresses that this node may own. They pass only while they are open. Those with a zone
+/// are gated only on that interface.</param>
 /// <param name="Open">Addresses that this node holds or is about to add.</param>
 /// <param name="Until">When the gate closes, by <see cref="MonotonicClock"/>; null: nothing passes.</param>
 internal sealed record GateOrder(
@@ -27,24 +28,31 @@ internal sealed record GateOrder(
         Open.IsEmpty && other.Open.IsEmpty && Until is null == other.Until is null && Gated.SequenceEqual(other.Gated);
 }
 
-/// <summary>The kernel gate (O18): floating addresses pass only while an element in a set of nftables has not timed out, and each renewal of the lease moves that moment.
-/// The gate closes even if no process runs any more. A separate thread carries out the newest order, because other users of nftables may hold the kernel's lock for a while.
-/// A late renewal only closes the gate early. Renewals continue while a <see cref="TableWriter"/> repairs the tables.</summary>
+/// <summary>The kernel gate (O18): floating addresses pass only while an element in a set of nftables has not timed
+/// out, and each renewal of the lease moves that moment. The gate closes even if no process runs any more. A separate
+/// thread carries out the newest order, because other users of nftables may hold the kernel's lock for a while. A late
+/// renewal only closes the gate early. Renewals continue while a <see cref="TableWriter"/> repairs the
+/// tables.</summary>
 internal sealed partial class KernelGate : IDisposable
 {
-    /// <summary>Time between two orders that let nothing pass. The second one has an effect only if somebody has changed the kernel's ruleset.</summary>
+    /// <summary>Time between two orders that let nothing pass. The second one has an effect only if somebody has
+    /// changed the kernel's ruleset.</summary>
     private static readonly TimeSpan ClosedInterval = TimeSpan.FromSeconds(1);
 
-    /// <summary>How much later than ordered the gate may close. Normally, a change takes less than a millisecond.</summary>
+    /// <summary>How much later than ordered the gate may close. Normally, a change takes less than a
+    /// millisecond.</summary>
     private static readonly TimeSpan Tolerance = TimeSpan.FromMilliseconds(5);
 
-    /// <summary>Least time between two repairs. A firewall may change all the time, and the gate cannot tell which table it was.</summary>
+    /// <summary>Least time between two repairs. A firewall may change all the time, and the gate cannot tell which
+    /// table it was.</summary>
     private static readonly TimeSpan RepairInterval = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>Longest time without a look at the ruleset. With the default timing, the orders of an owner come more often.</summary>
+    /// <summary>Longest time without a look at the ruleset. With the default timing, the orders of an owner come more
+    /// often.</summary>
     private static readonly TimeSpan CheckInterval = TimeSpan.FromMilliseconds(900);
 
-    /// <summary>The tables of thousands of addresses take long. Their repairs get one part in so many of the time.</summary>
+    /// <summary>The tables of thousands of addresses take long. Their repairs get one part in so many of the
+    /// time.</summary>
     private const int RepairShare = 20;
 
     /// <summary>Longest time between two repairs, even after one that has hung.</summary>
@@ -91,7 +99,8 @@ internal sealed partial class KernelGate : IDisposable
     /// <summary>Why the gate is not in force; null: it is. On any thread.</summary>
     public string? Problem => _lastProblem;
 
-    /// <summary>Whether the kernel blocks this address when the lease has ended, even if this process does not run. On any thread.</summary>
+    /// <summary>Whether the kernel blocks this address when the lease has ended, even if this process does not run. On
+    /// any thread.</summary>
     public bool Covers(ScopedAddress address) => _covered.Contains(address);
 
     /// <summary>Called before each use of libnftables, on the thread that uses it. Tests block there.</summary>

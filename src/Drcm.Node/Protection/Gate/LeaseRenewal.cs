@@ -3,8 +3,9 @@ using Drcm.Node.Host.Network;
 
 namespace Drcm.Node.Protection.Gate;
 
-/// <summary>Renews the lease of the kernel gate with messages of its own (linux/netfilter/nf_tables.h). Before each command, libnftables reads the kernel's ruleset, so that the
-/// renewal would take three times as long. One thread only.</summary>
+/// <summary>Renews the lease of the kernel gate with messages of its own (linux/netfilter/nf_tables.h). Before each
+/// command, libnftables reads the kernel's ruleset, so that the renewal would take three times as long. One thread
+/// only.</summary>
 internal sealed class LeaseRenewal(string table) : IDisposable
 {
     internal const int NetlinkNetfilter = 12;
@@ -69,7 +70,8 @@ internal sealed class LeaseRenewal(string table) : IDisposable
         _socket = null;
     }
 
-    /// <summary>The kernel confirms each change after the transaction. It reports an error also for the batch itself.</summary>
+    /// <summary>The kernel confirms each change after the transaction. It reports an error also for the batch
+    /// itself.</summary>
     private bool AreDone(uint first, int changes)
     {
         while (changes > 0)

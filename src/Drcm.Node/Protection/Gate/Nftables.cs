@@ -3,8 +3,8 @@ using Drcm.Node.Host.Native;
 
 namespace Drcm.Node.Protection.Gate;
 
-/// <summary>libnftables(3): runs commands of nft inside this process, in the network namespace of the thread that opens it. A process for each command would cost 20 ms.
-/// One thread only.</summary>
+/// <summary>libnftables(3): runs commands of nft inside this process, in the network namespace of the thread that opens
+/// it. A process for each command would cost 20 ms. One thread only.</summary>
 internal sealed unsafe partial class Nftables : IDisposable
 {
     private const string Library = "libnftables.so.1";

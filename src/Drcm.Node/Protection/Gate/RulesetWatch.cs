@@ -3,8 +3,9 @@ using Drcm.Node.Host.Network;
 
 namespace Drcm.Node.Protection.Gate;
 
-/// <summary>Notices that another program has changed nftables. A saved ruleset brings the gate's tables back under their names, with the addresses of
-/// that time. The kernel counts all transactions, so each one that is not the gate's shows. One thread only.</summary>
+/// <summary>Notices that another program has changed nftables. A saved ruleset brings the gate's tables back under
+/// their names, with the addresses of that time. The kernel counts all transactions, so each one that is not the gate's
+/// shows. One thread only.</summary>
 internal sealed class RulesetWatch : IDisposable
 {
     private const ushort NewGeneration = (LeaseRenewal.Tables << 8) | 15;

@@ -4,8 +4,9 @@ using Drcm.Node.Host.Network;
 
 namespace Drcm.Node.Protection.Guarding;
 
-/// <summary>Removes all addresses of the table from the interfaces of their rows: lists the addresses once, deletes those of the table, and lists them again to check.
-/// Allocates memory only in its constructor. Source: rtnetlink(7).</summary>
+/// <summary>Removes all addresses of the table from the interfaces of their rows: lists the addresses once, deletes
+/// those of the table, and lists them again to check. Allocates memory only in its constructor. Source:
+/// rtnetlink(7).</summary>
 internal sealed unsafe class AddressRemoval(GuardTable table)
 {
     private const int FamilyNetlink = 16;
@@ -38,7 +39,8 @@ internal sealed unsafe class AddressRemoval(GuardTable table)
     private readonly Holder[] _holders = new Holder[HoldersMax];
     private readonly bool[] _isHere = new bool[GuardTable.EntriesMax];
 
-    /// <summary>Hash table: the first entry of each place, and the next entry with the same place. Numbers start at 1; 0: none.</summary>
+    /// <summary>Hash table: the first entry of each place, and the next entry with the same place. Numbers start at 1;
+    /// 0: none.</summary>
     private readonly int[] _first = new int[PlacesMax];
     private readonly int[] _next = new int[GuardTable.EntriesMax];
     private int _holderCount;
@@ -54,7 +56,8 @@ internal sealed unsafe class AddressRemoval(GuardTable table)
         public byte PrefixLength;
     }
 
-    /// <summary>Whether, after the last <see cref="Remove"/>, no interface of the entry's row has its address.</summary>
+    /// <summary>Whether, after the last <see cref="Remove"/>, no interface of the entry's row has its
+    /// address.</summary>
     public bool IsGone(int entry) => !_isHere[entry];
 
     public void Remove()
@@ -135,7 +138,8 @@ internal sealed unsafe class AddressRemoval(GuardTable table)
         }
     }
 
-    /// <summary>On a point-to-point link ADDRESS is the peer; LOCAL, where present, is the host's own address.</summary>
+    /// <summary>On a point-to-point link ADDRESS is the peer; LOCAL, where present, is the host's own
+    /// address.</summary>
     private void Note(ReadOnlySpan<byte> message)
     {
         ReadOnlySpan<byte> address = default;

@@ -2,7 +2,8 @@ using Drcm.Node.Host.Native;
 
 namespace Drcm.Node.Protection.Guarding;
 
-/// <summary>A process that is followed by a descriptor. The kernel reports its end there, and does not reuse its number before that. Allocates only for a new one.</summary>
+/// <summary>A process that is followed by a descriptor. The kernel reports its end there, and does not reuse its number
+/// before that. Allocates only for a new one.</summary>
 internal sealed class FollowedProcess : IDisposable
 {
     private (int Id, long Start) _of;
@@ -10,7 +11,8 @@ internal sealed class FollowedProcess : IDisposable
     /// <summary>Readable once the process has ended. Null: there is none; invalid before Linux 5.3.</summary>
     public Descriptor? Descriptor { get; private set; }
 
-    /// <summary>Looks up the number of a process only once. After that, the process counts as running until its descriptor reports the end.</summary>
+    /// <summary>Looks up the number of a process only once. After that, the process counts as running until its
+    /// descriptor reports the end.</summary>
     public bool IsThere(int id, long start)
     {
         if (Descriptor is null || _of != (id, start))

@@ -3,8 +3,8 @@ using Drcm.Node.Host.Native;
 
 namespace Drcm.Node.Protection.Guarding;
 
-/// <summary>Kills the processes and process groups that the table names. If the kernel has reused a number for another process, that process is left alone.
-/// Allocates nothing.</summary>
+/// <summary>Kills the processes and process groups that the table names. If the kernel has reused a number for another
+/// process, that process is left alone. Allocates nothing.</summary>
 internal static unsafe class GroupKiller
 {
     private const int BufferBytes = 32 * 1024;
@@ -26,7 +26,8 @@ internal static unsafe class GroupKiller
         }
         else
         {
-            // Checked again while the descriptor is open, because an open descriptor cannot refer to another process later.
+            // Checked again while the descriptor is open, because an open descriptor cannot refer to another process
+            // later.
             if (IsSame(id, startTime))
                 _ = RawPosix.PidFdSignal(process, Posix.SigKill);
             _ = Posix.Close(process);
@@ -34,7 +35,8 @@ internal static unsafe class GroupKiller
         return !IsSame(id, startTime);
     }
 
-    /// <summary>Sends SIGKILL to the group of a script that is still running, identified by its first process.</summary>
+    /// <summary>Sends SIGKILL to the group of a script that is still running, identified by its first
+    /// process.</summary>
     /// <returns>Whether the script has ended.</returns>
     public static bool EndIfLed(int id, long startTime)
     {
@@ -62,7 +64,8 @@ internal static unsafe class GroupKiller
     public static bool IsSame(int id, long startTime) =>
         id > 0 && ProcessStat.Of(id) is { IsAlive: true } look && look.StartTime == startTime;
 
-    /// <summary>The first process of the group led its own session. A foreign group with a reused number therefore differs in its session or start time.</summary>
+    /// <summary>The first process of the group led its own session. A foreign group with a reused number therefore
+    /// differs in its session or start time.</summary>
     private static bool HasMember(int id, long startTime)
     {
         var path = stackalloc byte[8];

@@ -29,10 +29,12 @@ internal sealed unsafe class GuardEffects(
         set => (field, _hasRemoved) = (value, false);
     }
 
-    /// <summary>The daemon has acknowledged and is running. It runs the stop scripts itself, and a second run of the same script at that time could do harm.</summary>
+    /// <summary>The daemon has acknowledged and is running. It runs the stop scripts itself, and a second run of the
+    /// same script at that time could do harm.</summary>
     public bool LeavesScripts { get; set; }
 
-    /// <summary>Call for each new deadline. Ends running stop scripts, and lets processes that are killed at the new deadline be logged again.</summary>
+    /// <summary>Call for each new deadline. Ends running stop scripts, and lets processes that are killed at the new
+    /// deadline be logged again.</summary>
     public void Renew()
     {
         _isKillSaid = _isEndSaid = false;
@@ -63,7 +65,8 @@ internal sealed unsafe class GuardEffects(
         return areGone;
     }
 
-    /// <summary>The guard's own steps come first, because they take no time. Processes that a start left running are killed after the stop script, as the daemon does it.</summary>
+    /// <summary>The guard's own steps come first, because they take no time. Processes that a start left running are
+    /// killed after the stop script, as the daemon does it.</summary>
     public bool Release(int entry)
     {
         ref var it = ref table[entry];

@@ -2,8 +2,8 @@ using System.Runtime.InteropServices;
 
 namespace Drcm.Node.Protection.Guarding;
 
-/// <summary>The first page of the shared memory, <c>&lt;run-dir&gt;/guard</c>. Each word has one writer and is read and written whole. Times are ticks of
-/// <see cref="Host.Clock.MonotonicClock"/>; 0 means none.</summary>
+/// <summary>The first page of the shared memory, <c>&lt;run-dir&gt;/guard</c>. Each word has one writer and is read and
+/// written whole. Times are ticks of <see cref="Host.Clock.MonotonicClock"/>; 0 means none.</summary>
 [StructLayout(LayoutKind.Sequential)]
 internal unsafe struct GuardHeader
 {
@@ -33,19 +33,22 @@ internal unsafe struct GuardHeader
     public long DaemonId;
     public long DaemonStart;
 
-    /// <summary>The deadline, shifted left by one bit. The lowest bit is 1 if the daemon has acknowledged. A single word, so that a reader never sees half of an order.</summary>
+    /// <summary>The deadline, shifted left by one bit. The lowest bit is 1 if the daemon has acknowledged. A single
+    /// word, so that a reader never sees half of an order.</summary>
     public long Order;
 
     /// <summary>When the daemon's loop was last seen to run.</summary>
     public long DaemonBeat;
 
-    /// <summary>L, in ticks: after this time of silence, the guard treats the daemon as frozen, and the daemon the guard.</summary>
+    /// <summary>L, in ticks: after this time of silence, the guard treats the daemon as frozen, and the daemon the
+    /// guard.</summary>
     public long Lease;
 
     /// <summary>1: the daemon ended in order.</summary>
     public long HasLeft;
 
-    /// <summary>S, in ticks: the longest value since the boot, so that resources started under a longer one are still released in time.</summary>
+    /// <summary>S, in ticks: the longest value since the boot, so that resources started under a longer one are still
+    /// released in time.</summary>
     public long StopBudget;
 
     /// <summary><see cref="StateMachine.Configuration.Model.SelfFence"/>, as a number.</summary>
@@ -54,10 +57,12 @@ internal unsafe struct GuardHeader
     /// <summary>The device in UTF-8, terminated by a zero byte.</summary>
     public fixed byte WatchdogPath[WatchdogPathBytes];
 
-    /// <summary>Number of the newest table. Odd and even numbers have separate places, so that a daemon that dies while it writes a table leaves the old one intact.</summary>
+    /// <summary>Number of the newest table. Odd and even numbers have separate places, so that a daemon that dies while
+    /// it writes a table leaves the old one intact.</summary>
     public long TableNumber;
 
-    /// <summary>Number of the message that the guard sends for a dead daemon: odd while it is being written; 0: there is none.</summary>
+    /// <summary>Number of the message that the guard sends for a dead daemon: odd while it is being written; 0: there
+    /// is none.</summary>
     public long WordNumber;
     public long WordLength;
     public long WordTargets;
@@ -82,10 +87,12 @@ internal unsafe struct GuardHeader
     public long ReleasedAt;
     public long DaemonKills;
 
-    /// <summary><see cref="FenceReady"/>; negative: the errno that prevents it; 0: it is not requested, or not checked yet.</summary>
+    /// <summary><see cref="FenceReady"/>; negative: the errno that prevents it; 0: it is not requested, or not checked
+    /// yet.</summary>
     public long FenceState;
 
-    /// <summary><see cref="StateMachine.Views.Status.Privileges"/> that the host has refused to the guard, as a number; 0 also from a guard that does not report them.</summary>
+    /// <summary><see cref="StateMachine.Views.Status.Privileges"/> that the host has refused to the guard, as a number;
+    /// 0 also from a guard that does not report them.</summary>
     public long Refused;
 
     /// <summary>When the newest daemon ended; 0: it has not, or the guard does not know.</summary>

@@ -10,8 +10,9 @@ using Drcm.StateMachine.Views.Status;
 
 namespace Drcm.Node.Protection.Guarding;
 
-/// <summary>The daemon's side of the guard. It writes into shared memory what has to be released and by when. It also sets a kernel timer that kills the daemon at the
-/// deadline, unless the daemon has acknowledged (O16, O17). An order is in force when the call returns.</summary>
+/// <summary>The daemon's side of the guard. It writes into shared memory what has to be released and by when. It also
+/// sets a kernel timer that kills the daemon at the deadline, unless the daemon has acknowledged (O16, O17). An order
+/// is in force when the call returns.</summary>
 internal sealed unsafe class GuardLink : IDisposable
 {
     private readonly Lock _lock = new();
@@ -27,7 +28,8 @@ internal sealed unsafe class GuardLink : IDisposable
     private volatile bool _isWitness;
     private volatile bool _isAnythingListed;
 
-    /// <param name="adopted">Resources that an earlier daemon left. They are listed before anything else happens.</param>
+    /// <param name="adopted">Resources that an earlier daemon left. They are listed before anything else
+    /// happens.</param>
     /// <exception cref="StartupException">The shared memory cannot be created in the run directory.</exception>
     public GuardLink(
         string runDir,
@@ -62,13 +64,16 @@ internal sealed unsafe class GuardLink : IDisposable
 
     public GuardMemory Memory => _memory;
 
-    /// <summary>How long the previous daemon had not run when it was killed: <see cref="GuardMemory.StoodStillFor"/>.</summary>
+    /// <summary>How long the previous daemon had not run when it was killed:
+    /// <see cref="GuardMemory.StoodStillFor"/>.</summary>
     public TimeSpan FormerStoodStillFor { get; }
 
-    /// <summary>L: after this time of silence, the guard treats the daemon as frozen, and the daemon the guard.</summary>
+    /// <summary>L: after this time of silence, the guard treats the daemon as frozen, and the daemon the
+    /// guard.</summary>
     public TimeSpan Lease => new(Volatile.Read(ref _memory.Header->Lease));
 
-    /// <summary>Whether the last table fitted into the memory. Resources of a table that does not fit are not guarded.</summary>
+    /// <summary>Whether the last table fitted into the memory. Resources of a table that does not fit are not
+    /// guarded.</summary>
     public bool IsTableComplete { get; private set; }
 
     /// <summary>Whether this node may have something to release. A witness normally has nothing.</summary>
@@ -131,10 +136,12 @@ internal sealed unsafe class GuardLink : IDisposable
     public void Give(GuardOrder order)
     {
         var before = _memory.Order;
-        // The timer moves with each renewal. The stop budget covers the error that a slewed clock can cause in the remaining time.
+        // The timer moves with each renewal. The stop budget covers the error that a slewed clock can cause in the
+        // remaining time.
         _timer.Set(order.IsAcknowledged ? null : order.Deadline - MonotonicClock.Now);
         _memory.Write(order);
-        // The guard checks by itself when the deadline that it knows has come. Only an earlier deadline, or the end of a release, cannot wait for that.
+        // The guard checks by itself when the deadline that it knows has come. Only an earlier deadline, or the end of
+        // a release, cannot wait for that.
         if (order.Deadline < before.Deadline || (before.IsAcknowledged && !order.IsAcknowledged))
             _wake.Ring();
     }
@@ -148,15 +155,16 @@ internal sealed unsafe class GuardLink : IDisposable
         WriteTable();
     }
 
-    /// <summary>Leaves the message that the guard sends when this daemon is dead and nothing exclusive is left; empty: none. Call only on the loop's thread.</summary>
+    /// <summary>Leaves the message that the guard sends when this daemon is dead and nothing exclusive is left; empty:
+    /// none. Call only on the loop's thread.</summary>
     public void LeaveWord(ReadOnlySpan<byte> word, IReadOnlyList<System.Net.IPEndPoint> to) =>
         _memory.WriteWord(word, to);
 
     /// <summary>Records that the loop is running.</summary>
     public void Beat(TimeSpan now) => Volatile.Write(ref _memory.Header->DaemonBeat, now.Ticks);
 
-    /// <summary>Call when the loop has ended, and the program ends in order or restarts in this process. Nothing acquires resources from then on, so the deadline may pass
-    /// without killing the process.</summary>
+    /// <summary>Call when the loop has ended, and the program ends in order or restarts in this process. Nothing
+    /// acquires resources from then on, so the deadline may pass without killing the process.</summary>
     public void Acknowledge() => Give(_memory.Order with { IsAcknowledged = true });
 
     /// <summary>Call when the daemon ends in order. If nothing is left to release, its guard ends as well.</summary>
@@ -173,7 +181,8 @@ internal sealed unsafe class GuardLink : IDisposable
         _memory.Dispose();
     }
 
-    /// <summary>Acknowledges the order of the earlier daemon first. Its deadline may have passed, but nothing in this daemon acquires resources yet.</summary>
+    /// <summary>Acknowledges the order of the earlier daemon first. Its deadline may have passed, but nothing in this
+    /// daemon acquires resources yet.</summary>
     private void Attach(string watchdog)
     {
         _memory.Write(_memory.Order with { IsAcknowledged = true });
@@ -200,7 +209,8 @@ internal sealed unsafe class GuardLink : IDisposable
             _isAnythingListed = entries.Count > 0;
             if (IsTableComplete)
                 _memory.Write(table);
-            // Other nodes may take resources over because they rely on self_fence here. It is therefore turned off only when nothing is listed any more.
+            // Other nodes may take resources over because they rely on self_fence here. It is therefore turned off only
+            // when nothing is listed any more.
             if (_selfFence != SelfFence.Off || entries.Count == 0)
                 Volatile.Write(ref _memory.Header->SelfFence, (long)_selfFence);
         }

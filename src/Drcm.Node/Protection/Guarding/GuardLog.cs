@@ -4,15 +4,16 @@ using Drcm.Node.Host.Native;
 
 namespace Drcm.Node.Protection.Guarding;
 
-/// <summary>Writes the lines of the guard to its stderr: the unit's journal, or <c>guard.log</c> in the run directory if the daemon started it. Neither allocates memory
-/// nor waits.</summary>
+/// <summary>Writes the lines of the guard to its stderr: the unit's journal, or <c>guard.log</c> in the run directory
+/// if the daemon started it. Neither allocates memory nor waits.</summary>
 /// <param name="descriptor">File descriptor that receives the lines.</param>
 internal sealed unsafe class GuardLog(int descriptor = GuardLog.StandardError) : IDisposable
 {
     private const int StandardError = 2;
     private const int LineBytesMax = 1024;
 
-    /// <summary>Most bytes that one guard writes. A resource that cannot be released is logged again and again, and a run directory is small.</summary>
+    /// <summary>Most bytes that one guard writes. A resource that cannot be released is logged again and again, and a
+    /// run directory is small.</summary>
     private const int BytesMax = 1024 * 1024;
 
     private byte* _line = (byte*)NativeMemory.AllocZeroed(LineBytesMax);

@@ -4,8 +4,9 @@ using Drcm.StateMachine.Leases.Guarding;
 
 namespace Drcm.Node.Protection.Guarding;
 
-/// <summary>The guard's only thread. It sleeps until the known deadline, checks whether the deadline has moved, and carries out the decisions of the guard's core. It is woken
-/// by a byte in a FIFO when the daemon has a new table or brings the deadline forward, and by the end of the daemon. Allocates nothing, except for a new daemon.</summary>
+/// <summary>The guard's only thread. It sleeps until the known deadline, checks whether the deadline has moved, and
+/// carries out the decisions of the guard's core. It is woken by a byte in a FIFO when the daemon has a new table or
+/// brings the deadline forward, and by the end of the daemon. Allocates nothing, except for a new daemon.</summary>
 internal sealed unsafe class GuardLoop : IDisposable
 {
     /// <summary>Name of the FIFO in the run directory. A byte in it wakes the guard.</summary>
@@ -19,7 +20,8 @@ internal sealed unsafe class GuardLoop : IDisposable
     private const uint LinkCount = 4;
     private const int LinkCountPlace = 16;
 
-    /// <summary>Shortest interval between heartbeats: about a quarter of the shortest silence that counts as frozen (<see cref="GuardSupervisor"/>).</summary>
+    /// <summary>Shortest interval between heartbeats: about a quarter of the shortest silence that counts as frozen
+    /// (<see cref="GuardSupervisor"/>).</summary>
     private static readonly TimeSpan BeatLeast = TimeSpan.FromMilliseconds(60);
     private static readonly TimeSpan BeatMax = TimeSpan.FromSeconds(1);
 
@@ -64,7 +66,8 @@ internal sealed unsafe class GuardLoop : IDisposable
             );
     }
 
-    /// <summary>Runs until it is stopped, the run directory is gone, or the daemon has ended in order and left nothing.</summary>
+    /// <summary>Runs until it is stopped, the run directory is gone, or the daemon has ended in order and left
+    /// nothing.</summary>
     public void Run()
     {
         while (!_isEnding && !IsOver())
@@ -196,7 +199,8 @@ internal sealed unsafe class GuardLoop : IDisposable
 
     private bool IsOver()
     {
-        // The guard's own file no longer has a name: the run directory was removed, and a new file there belongs to another program.
+        // The guard's own file no longer has a name: the run directory was removed, and a new file there belongs to
+        // another program.
         var answer = stackalloc byte[BufferBytes];
         *answer = 0;
         if (
@@ -204,7 +208,8 @@ internal sealed unsafe class GuardLoop : IDisposable
             && System.Runtime.CompilerServices.Unsafe.ReadUnaligned<int>(answer + LinkCountPlace) == 0
         )
             return true;
-        // The guard first has to send its message often enough. Without it, the other node of a pair assumes that a host with a silent daemon may still run something.
+        // The guard first has to send its message often enough. Without it, the other node of a pair assumes that a
+        // host with a silent daemon may still run something.
         return !_stays
             && Volatile.Read(ref _memory.Header->HasLeft) != 0
             && _memory.TableNumber == _loaded

@@ -5,13 +5,14 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Drcm.Node.Protection.Guarding;
 
-/// <summary>Memory that the daemon and the guard share: a mapped file in the run directory, which outlives both of them. It contains the header, and two places for the
-/// table of resources to release.</summary>
+/// <summary>Memory that the daemon and the guard share: a mapped file in the run directory, which outlives both of
+/// them. It contains the header, and two places for the table of resources to release.</summary>
 internal sealed unsafe class GuardMemory : IDisposable
 {
     public const string FileName = "guard";
 
-    /// <summary>A table: a thousand entries with their scripts' words and environments. Pages that are never written cost nothing.</summary>
+    /// <summary>A table: a thousand entries with their scripts' words and environments. Pages that are never written
+    /// cost nothing.</summary>
     public const int TableBytesMax = 1024 * 1024;
 
     /// <summary>Largest difference between the times that the timer and the two processes measure.</summary>
@@ -29,7 +30,8 @@ internal sealed unsafe class GuardMemory : IDisposable
     /// <exception cref="IOException">The file cannot be created in the run directory.</exception>
     public GuardMemory(string runDir, string bootId)
     {
-        // The guard and the daemon may open the file at the same time. The first one initialises it, and the second one waits.
+        // The guard and the daemon may open the file at the same time. The first one initialises it, and the second one
+        // waits.
         _handle = FileLock.Wait(Path.Combine(runDir, FileName));
         RandomAccess.SetLength(_handle, FileBytes);
         _file = MemoryMappedFile.CreateFromFile(
@@ -60,8 +62,8 @@ internal sealed unsafe class GuardMemory : IDisposable
         }
     }
 
-    /// <summary>How long the newest daemon had not run when it was killed at its deadline, by its own timer or by the guard. Zero: it lives, it ended in another way, or its end
-    /// was not recorded.</summary>
+    /// <summary>How long the newest daemon had not run when it was killed at its deadline, by its own timer or by the
+    /// guard. Zero: it lives, it ended in another way, or its end was not recorded.</summary>
     public TimeSpan StoodStillFor
     {
         get
@@ -79,14 +81,16 @@ internal sealed unsafe class GuardMemory : IDisposable
 
     public long TableNumber => Volatile.Read(ref Header->TableNumber);
 
-    /// <summary>An order without a deadline keeps that of an earlier daemon, because the resources that the earlier daemon left still have to be released by then.</summary>
+    /// <summary>An order without a deadline keeps that of an earlier daemon, because the resources that the earlier
+    /// daemon left still have to be released by then.</summary>
     public void Write(GuardOrder order)
     {
         var ticks = order.Deadline is { } deadline ? deadline.Ticks : Header->Order >> 1;
         Volatile.Write(ref Header->Order, (ticks << 1) | (order.IsAcknowledged ? 1L : 0L));
     }
 
-    /// <summary>Sets the message that the guard sends when the daemon is dead and nothing is left. If it is empty, too long, or for too many addresses, none is sent.</summary>
+    /// <summary>Sets the message that the guard sends when the daemon is dead and nothing is left. If it is empty, too
+    /// long, or for too many addresses, none is sent.</summary>
     public void WriteWord(ReadOnlySpan<byte> word, IReadOnlyList<System.Net.IPEndPoint> to)
     {
         var header = Header;

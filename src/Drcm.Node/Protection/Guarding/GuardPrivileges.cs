@@ -4,14 +4,15 @@ using Drcm.StateMachine.Views.Status;
 
 namespace Drcm.Node.Protection.Guarding;
 
-/// <summary>Keeps the guard running when the host is short of memory or processor time: locked memory, a real-time priority, and protection from the
-/// out-of-memory killer. Each is applied if the host allows it.</summary>
+/// <summary>Keeps the guard running when the host is short of memory or processor time: locked memory, a real-time
+/// priority, and protection from the out-of-memory killer. Each is applied if the host allows it.</summary>
 internal static unsafe class GuardPrivileges
 {
     private const int LockCurrent = 1;
     private const int LockFuture = 2;
 
-    /// <summary>Locks only pages that were used: the runtime reserves hundreds of megabytes that it never uses.</summary>
+    /// <summary>Locks only pages that were used: the runtime reserves hundreds of megabytes that it never
+    /// uses.</summary>
     private const int LockOnFault = 4;
 
     /// <summary>SCHED_RR, which child processes do not inherit.</summary>
@@ -49,7 +50,8 @@ internal static unsafe class GuardPrivileges
         }
     }
 
-    /// <summary>Unlocks the memory. Call before mapped files are closed, because the kernel refuses to flush locked pages.</summary>
+    /// <summary>Unlocks the memory. Call before mapped files are closed, because the kernel refuses to flush locked
+    /// pages.</summary>
     public static void GiveMemoryBack() => _ = RawPosix.UnlockMemory();
 
     private static string Why() => Marshal.GetPInvokeErrorMessage(Marshal.GetLastPInvokeError());

@@ -61,7 +61,8 @@ internal static unsafe class GuardProcess
             "name the run_dir of cm.cfg with --run-dir, and run it as the account of drcmd"
         );
 
-    /// <summary>Writes the heartbeat before the process id, so that a reader that sees the id also sees the guard alive.</summary>
+    /// <summary>Writes the heartbeat before the process id, so that a reader that sees the id also sees the guard
+    /// alive.</summary>
     private static void Introduce(GuardMemory memory, Privileges refused)
     {
         Volatile.Write(ref memory.Header->Refused, (long)refused);

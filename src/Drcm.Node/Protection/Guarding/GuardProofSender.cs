@@ -2,15 +2,17 @@ using Drcm.Node.Host.Native;
 
 namespace Drcm.Node.Protection.Guarding;
 
-/// <summary>Reports for a dead daemon that nothing exclusive is left on this host (O16, T4). The daemon has signed this datagram and left it in the shared memory, together
-/// with the addresses that it goes to. Allocates nothing after its construction.</summary>
+/// <summary>Reports for a dead daemon that nothing exclusive is left on this host (O16, T4). The daemon has signed this
+/// datagram and left it in the shared memory, together with the addresses that it goes to. Allocates nothing after its
+/// construction.</summary>
 internal sealed unsafe class GuardProofSender(GuardMemory memory, GuardLog log) : IDisposable
 {
     private const int FamilyV4 = 2;
     private const int FamilyV6 = 10;
     private const int Datagram = 2;
 
-    /// <summary>Number of repetitions. If half of the packets are lost, all of them are lost only once in a thousand times.</summary>
+    /// <summary>Number of repetitions. If half of the packets are lost, all of them are lost only once in a thousand
+    /// times.</summary>
     private const int TimesLeast = 10;
 
     private readonly byte[] _word = new byte[GuardHeader.WordBytesMax];

@@ -5,7 +5,8 @@ using Drcm.Node.Host.Scripts.Native;
 
 namespace Drcm.Node.Protection.Guarding;
 
-/// <summary>Starts a guard that outlives the daemon: in its own session, without the daemon's descriptors. Its lines go to <c>guard.log</c> in the run directory.</summary>
+/// <summary>Starts a guard that outlives the daemon: in its own session, without the daemon's descriptors. Its lines go
+/// to <c>guard.log</c> in the run directory.</summary>
 internal static class GuardStarter
 {
     /// <summary>Size above which a new log is begun. A long-running guard writes little.</summary>
@@ -13,7 +14,8 @@ internal static class GuardStarter
 
     private const uint OwnerAndGroup = 0x1a0;
 
-    /// <summary>Settings of the .NET runtime for the guard, which allocates nothing and therefore needs little memory.</summary>
+    /// <summary>Settings of the .NET runtime for the guard, which allocates nothing and therefore needs little
+    /// memory.</summary>
     private static readonly string[] Settings = ["DOTNET_GCHeapHardLimit=0x2000000", "DOTNET_EnableDiagnostics=0"];
 
     /// <summary>The program whose command <c>guard</c> is the guard.</summary>

@@ -5,19 +5,22 @@ using Microsoft.Extensions.Logging;
 
 namespace Drcm.Node.Protection.Guarding;
 
-/// <summary>Makes sure that a guard is running: finds the living one or starts one, replaces a killed guard at once and a frozen one after L, and reports
-/// whether the node is guarded. Runs on its own thread.</summary>
+/// <summary>Makes sure that a guard is running: finds the living one or starts one, replaces a killed guard at once and
+/// a frozen one after L, and reports whether the node is guarded. Runs on its own thread.</summary>
 internal sealed unsafe partial class GuardSupervisor : IDisposable
 {
-    /// <summary>Environment variable that decides how the guard is started: by this daemon, or with <see cref="External"/> by its own systemd unit.</summary>
+    /// <summary>Environment variable that decides how the guard is started: by this daemon, or with
+    /// <see cref="External"/> by its own systemd unit.</summary>
     public const string Variable = "DRCM_GUARD";
 
     public const string External = "external";
 
-    /// <summary>Time for a guard to start on a busy host. After that, an error is logged, and the start is tried again.</summary>
+    /// <summary>Time for a guard to start on a busy host. After that, an error is logged, and the start is tried
+    /// again.</summary>
     private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(10);
 
-    /// <summary>A guard that is not allowed a real-time priority may be late by this much without being frozen.</summary>
+    /// <summary>A guard that is not allowed a real-time priority may be late by this much without being
+    /// frozen.</summary>
     private static readonly TimeSpan SilenceLeast = TimeSpan.FromMilliseconds(250);
 
     private static readonly TimeSpan StartLookInterval = TimeSpan.FromMilliseconds(5);
@@ -153,7 +156,8 @@ internal sealed unsafe partial class GuardSupervisor : IDisposable
             _changed(_status.IsGuarded, problem ?? $"guarded by process {_guard}");
     }
 
-    /// <summary>Logs why there was no daemon, if nothing else reports it, and what the guard did in the meantime.</summary>
+    /// <summary>Logs why there was no daemon, if nothing else reports it, and what the guard did in the
+    /// meantime.</summary>
     private void TellOfThePast()
     {
         var header = _link.Memory.Header;
@@ -206,7 +210,8 @@ internal sealed unsafe partial class GuardSupervisor : IDisposable
     [LoggerMessage(
         2305,
         LogLevel.Error,
-        "the previous drcmd was killed at its deadline: it had not run for {Seconds:0.#} s, so its host was overloaded or frozen. Find out what kept the processors busy, or raise dead_node_count"
+        "the previous drcmd was killed at its deadline: it had not run for {Seconds:0.#} s, so its host was overloaded "
+            + "or frozen. Find out what kept the processors busy, or raise dead_node_count"
     )]
     private partial void LogKilledAtDeadline(double seconds);
 }

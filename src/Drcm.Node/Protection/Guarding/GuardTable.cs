@@ -3,11 +3,12 @@ using System.Runtime.InteropServices;
 
 namespace Drcm.Node.Protection.Guarding;
 
-/// <summary>The guard's own copy of the table of resources to release. It does not depend on the daemon's memory. Loading and reading allocate nothing. Pointers are valid
-/// until the next load.</summary>
+/// <summary>The guard's own copy of the table of resources to release. It does not depend on the daemon's memory.
+/// Loading and reading allocate nothing. Pointers are valid until the next load.</summary>
 internal sealed unsafe class GuardTable : IDisposable
 {
-    /// <summary>Most exclusive resources on one node at a time: twice as many as the addresses that one node is tested with.</summary>
+    /// <summary>Most exclusive resources on one node at a time: twice as many as the addresses that one node is tested
+    /// with.</summary>
     public const int EntriesMax = 2048;
 
     /// <summary>Length and number of entries.</summary>
@@ -62,7 +63,8 @@ internal sealed unsafe class GuardTable : IDisposable
 
     public ref Entry this[int place] => ref _entries[place];
 
-    /// <summary>Copies the newest table. Returns false if the table was rewritten in the meantime; the caller then tries again.</summary>
+    /// <summary>Copies the newest table. Returns false if the table was rewritten in the meantime; the caller then
+    /// tries again.</summary>
     public bool TryLoad(GuardMemory memory, long number)
     {
         var source = memory.Table(number);

@@ -2,8 +2,8 @@ using System.Buffers.Binary;
 
 namespace Drcm.Node.Protection.Guarding;
 
-/// <summary>Writes a table in the form that <see cref="GuardTable"/> reads: numbers little-endian, strings in UTF-8 with a final zero, so that the guard can
-/// pass them to the kernel without a copy.</summary>
+/// <summary>Writes a table in the form that <see cref="GuardTable"/> reads: numbers little-endian, strings in UTF-8
+/// with a final zero, so that the guard can pass them to the kernel without a copy.</summary>
 internal sealed class GuardTableWriter
 {
     private readonly byte[] _bytes = new byte[GuardMemory.TableBytesMax];

@@ -2,8 +2,8 @@ using Drcm.Node.Host.Native;
 
 namespace Drcm.Node.Protection.Guarding;
 
-/// <summary>The daemon's end of the FIFO that wakes the guard. If it has no reader, there is no guard to wake; if it is full, the guard is awake
-/// already.</summary>
+/// <summary>The daemon's end of the FIFO that wakes the guard. If it has no reader, there is no guard to wake; if it is
+/// full, the guard is awake already.</summary>
 internal sealed unsafe class GuardWake(string runDir) : IDisposable
 {
     private readonly Lock _lock = new();

@@ -9,7 +9,8 @@ using Drcm.StateMachine.Leases.Guarding;
 
 namespace Drcm.Node.Protection.Guarding;
 
-/// <summary>Compiles and binds at the start the code that is needed at the deadline, so that neither the compiler nor a disk can delay it then.</summary>
+/// <summary>Compiles and binds at the start the code that is needed at the deadline, so that neither the compiler nor a
+/// disk can delay it then.</summary>
 internal static unsafe class GuardWarming
 {
     private static readonly Type[] Types =
@@ -75,7 +76,8 @@ internal static unsafe class GuardWarming
         Marshal.PrelinkAll(typeof(Posix));
     }
 
-    /// <summary>Runs the code paths without an effect: the addresses of an empty table, a process that cannot exist.</summary>
+    /// <summary>Runs the code paths without an effect: the addresses of an empty table, a process that cannot
+    /// exist.</summary>
     private static void Rehearse()
     {
         using (var nothing = new GuardTable())

@@ -4,8 +4,9 @@ using Drcm.StateMachine.Configuration.Model;
 
 namespace Drcm.Node.Protection.Guarding;
 
-/// <summary><c>self_fence</c> on this host, for the guard (O19). Prepares the mode that the daemon asks for, keeps the host running while nothing is overdue, and resets it when
-/// something is. Allocates nothing after its construction, except when it opens a watchdog.</summary>
+/// <summary><c>self_fence</c> on this host, for the guard (O19). Prepares the mode that the daemon asks for, keeps the
+/// host running while nothing is overdue, and resets it when something is. Allocates nothing after its construction,
+/// except when it opens a watchdog.</summary>
 internal sealed unsafe class HostFence(GuardMemory memory, GuardLog log, WatchdogDevice device, SysrqTrigger sysrq)
     : IDisposable
 {
@@ -16,13 +17,14 @@ internal sealed unsafe class HostFence(GuardMemory memory, GuardLog log, Watchdo
     public static HostFence OfThisHost(GuardMemory memory, GuardLog log) =>
         new(memory, log, new WatchdogDevice(new WatchdogDriver()), new SysrqTrigger("/proc"));
 
-    /// <summary>Time that the current mode needs to reset the host, beyond what the log allows for. It is taken from the time limit of each entry.</summary>
+    /// <summary>Time that the current mode needs to reset the host, beyond what the log allows for. It is taken from
+    /// the time limit of each entry.</summary>
     public TimeSpan Excess => device.Excess;
 
     public bool IsOn => _kind != SelfFence.Off;
 
-    /// <summary>Applies the <c>self_fence</c> mode that the daemon has set. A mode that cannot be prepared is tried again, and logged when the reason
-    /// changes.</summary>
+    /// <summary>Applies the <c>self_fence</c> mode that the daemon has set. A mode that cannot be prepared is tried
+    /// again, and logged when the reason changes.</summary>
     /// <returns>Whether limits have to be set again.</returns>
     public bool Follow()
     {
@@ -63,7 +65,8 @@ internal sealed unsafe class HostFence(GuardMemory memory, GuardLog log, Watchdo
             sysrq.Reset();
     }
 
-    /// <param name="isNothingHeld">False: the watchdog continues, and resets this host unless the next guard feeds it in time.</param>
+    /// <param name="isNothingHeld">False: the watchdog continues, and resets this host unless the next guard feeds it
+    /// in time.</param>
     public void Leave(bool isNothingHeld)
     {
         if (device.IsOpen && !isNothingHeld)

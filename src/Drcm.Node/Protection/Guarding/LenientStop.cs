@@ -4,8 +4,9 @@ using Drcm.StateMachine.Configuration.Model;
 
 namespace Drcm.Node.Protection.Guarding;
 
-/// <summary>The stop script as the guard runs it. A stop that fails because nothing runs any more counts as done, by the same rules as in the daemon (docs/scripts.md). The
-/// guard knows only exit codes, so a shell around the script applies the rules.</summary>
+/// <summary>The stop script as the guard runs it. A stop that fails because nothing runs any more counts as done, by
+/// the same rules as in the daemon (docs/scripts.md). The guard knows only exit codes, so a shell around the script
+/// applies the rules.</summary>
 internal static class LenientStop
 {
     private const string Shell = "/bin/sh";
@@ -24,8 +25,8 @@ internal static class LenientStop
             "$0" "$@" {action} && exit; "$0" "$@" {status.Arguments[^1]}; [ $? -eq {status.NotActive} ]
             """;
 
-    /// <summary>The guard kills the process groups itself. A process that is in one of the control groups, but has left the process groups, still counts as
-    /// running.</summary>
+    /// <summary>The guard kills the process groups itself. A process that is in one of the control groups, but has left
+    /// the process groups, still counts as running.</summary>
     private static string HomesDecide(IReadOnlyList<ProcessGroup> homes) =>
         $$"""
             "$0" "$@" && exit

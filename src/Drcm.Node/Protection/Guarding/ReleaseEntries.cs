@@ -6,14 +6,15 @@ using Drcm.StateMachine.Reconciliation;
 
 namespace Drcm.Node.Protection.Guarding;
 
-/// <summary>Makes the guard's table from the run table: how to release each exclusive resource that may be on this node. Programs and accounts are looked up now, not at the
-/// deadline.</summary>
+/// <summary>Makes the guard's table from the run table: how to release each exclusive resource that may be on this
+/// node. Programs and accounts are looked up now, not at the deadline.</summary>
 /// <param name="interfaces">Null: interfaces keep their names.</param>
 internal sealed class ReleaseEntries(NodeId self, StartedGroups groups, InterfaceRecord? interfaces = null)
 {
     private const string Reason = "the lease is over: released by the guard";
 
-    /// <summary>Entries that are made once for each definition and token; as many as there are entries in the run table.</summary>
+    /// <summary>Entries that are made once for each definition and token; as many as there are entries in the run
+    /// table.</summary>
     private readonly Dictionary<
         ResourceId,
         (ResourceDefinition Definition, LogIndex Token, ReleaseEntry Entry)
@@ -22,7 +23,8 @@ internal sealed class ReleaseEntries(NodeId self, StartedGroups groups, Interfac
     /// <summary>Longest time until the users of a file system have stopped, so that it can be unmounted.</summary>
     public Func<ResourceId, TimeSpan> UsersTime { get; set; } = _ => TimeSpan.Zero;
 
-    /// <summary>Whether a resource uses an exclusive file system, which cannot be unmounted before the resource has stopped.</summary>
+    /// <summary>Whether a resource uses an exclusive file system, which cannot be unmounted before the resource has
+    /// stopped.</summary>
     public Func<ResourceId, bool> IsInTheWay { get; set; } = _ => false;
 
     public IReadOnlyList<ReleaseEntry> Of(RunTable table)
@@ -56,7 +58,8 @@ internal sealed class ReleaseEntries(NodeId self, StartedGroups groups, Interfac
         return entries;
     }
 
-    /// <summary>A script that cannot be run here is left out. The guard's own steps and the process groups remain.</summary>
+    /// <summary>A script that cannot be run here is left out. The guard's own steps and the process groups
+    /// remain.</summary>
     private ReleaseEntry Make(ResourceDefinition definition, LogIndex token)
     {
         var entry = new ReleaseEntry(definition.Id, [])

@@ -15,21 +15,25 @@ internal sealed record ReleaseEntry(ResourceId Resource, ImmutableArray<ProcessG
     /// host. Empty: all interfaces but lo.</summary>
     public ImmutableArray<string> Interfaces { get; init; } = [];
 
-    /// <summary>The same interfaces by the kernel's numbers, because their names may have changed since the address was added.</summary>
+    /// <summary>The same interfaces by the kernel's numbers, because their names may have changed since the address was
+    /// added.</summary>
     public ImmutableArray<uint> Links { get; init; } = [];
 
     /// <summary>Files to be removed.</summary>
     public ImmutableArray<string> Files { get; init; } = [];
 
-    /// <summary>The stop script, ready to be started; null: there is none, or the guard's own steps are enough.</summary>
+    /// <summary>The stop script, ready to be started; null: there is none, or the guard's own steps are
+    /// enough.</summary>
     public LaunchPlan? Script { get; init; }
 
     /// <summary>Time limit of the script. After that, its process group is killed.</summary>
     public TimeSpan Timeout { get; init; }
 
-    /// <summary>How long after the end of the lease the resource may still be here, if <c>self_fence</c> is on. After that, the host is reset. Zero: no limit.</summary>
+    /// <summary>How long after the end of the lease the resource may still be here, if <c>self_fence</c> is on. After
+    /// that, the host is reset. Zero: no limit.</summary>
     public TimeSpan Limit { get; init; }
 
-    /// <summary>How long after the end of the lease the resources that have to stop before this one may need for that.</summary>
+    /// <summary>How long after the end of the lease the resources that have to stop before this one may need for
+    /// that.</summary>
     public TimeSpan UsersTime { get; init; }
 }

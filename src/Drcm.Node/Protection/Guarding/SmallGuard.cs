@@ -3,8 +3,8 @@ using Drcm.Node.Host.Native;
 
 namespace Drcm.Node.Protection.Guarding;
 
-/// <summary>Packages have a second build of this program, <c>guard/drcmd</c>, from which the compiler has removed all but
-/// the guard. The whole program would fill 15 MB of locked memory with tables that only the daemon needs.</summary>
+/// <summary>Packages have a second build of this program, <c>guard/drcmd</c>, from which the compiler has removed all
+/// but the guard. The whole program would fill 15 MB of locked memory with tables that only the daemon needs.</summary>
 internal static class SmallGuard
 {
     private const string Switch = "Drcm.GuardAlone";

@@ -3,8 +3,9 @@ using Drcm.Node.Host.Native;
 
 namespace Drcm.Node.Protection.Guarding;
 
-/// <summary>The stop scripts that the guard runs. Each runs at most once at a time, in its own session. It is killed after its timeout, and repeated after a pause if it failed.
-/// Uses memory that was prepared when the table was loaded; allocates nothing.</summary>
+/// <summary>The stop scripts that the guard runs. Each runs at most once at a time, in its own session. It is killed
+/// after its timeout, and repeated after a pause if it failed. Uses memory that was prepared when the table was loaded;
+/// allocates nothing.</summary>
 internal sealed unsafe class StopScripts : IDisposable
 {
     private const int WaitNoHang = 1;

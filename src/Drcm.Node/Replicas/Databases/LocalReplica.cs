@@ -8,7 +8,8 @@ using Drcm.StateMachine.Replicas.Databases;
 
 namespace Drcm.Node.Replicas.Databases;
 
-/// <summary>This node's copy of one database: passes the orders of the log to its driver, and looks at the result.</summary>
+/// <summary>This node's copy of one database: passes the orders of the log to its driver, and looks at the
+/// result.</summary>
 internal sealed class LocalReplica : IAsyncDisposable
 {
     /// <summary>The steps of a takeover announce themselves. More looks would only slow them down.</summary>
@@ -131,7 +132,8 @@ internal sealed class LocalReplica : IAsyncDisposable
         set => _isStopWanted = value;
     }
 
-    /// <summary>The primary stops with its role: after what needs it, and before what it needs. The replicas receive its last WAL.</summary>
+    /// <summary>The primary stops with its role: after what needs it, and before what it needs. The replicas receive
+    /// its last WAL.</summary>
     private bool StopsFirst => IsStopWanted && !HasRole && !_isMaintained && _database?.Last.Node == _self;
 
     /// <param name="database">Its record in the log; null: it has not begun, and its server is left as it is.</param>
@@ -316,7 +318,8 @@ internal sealed class LocalReplica : IAsyncDisposable
     private async Task<IReplicaDriver> DriverAsync()
     {
         var isMaintained = _isMaintained;
-        // The administrator may have moved the data, or changed the port before the beginning. Or the log has withdrawn the database.
+        // The administrator may have moved the data, or changed the port before the beginning. Or the log has withdrawn
+        // the database.
         if (
             _driver is { } idle
             && !isMaintained
@@ -337,7 +340,8 @@ internal sealed class LocalReplica : IAsyncDisposable
         return await _servers.OpenAsync(Row, () => _database is not null, isMaintained, Moves, LookAgain, _end.Token);
     }
 
-    /// <summary>The host shuts down, and would otherwise kill the server, after it has failed to unmount its disk.</summary>
+    /// <summary>The host shuts down, and would otherwise kill the server, after it has failed to unmount its
+    /// disk.</summary>
     /// <exception cref="OperationCanceledException">The server is still stopping.</exception>
     public async Task ShutDownAsync(CancellationToken cancellationToken)
     {

@@ -7,8 +7,8 @@ using Drcm.StateMachine.State.Rules;
 
 namespace Drcm.Node.Replicas.Databases;
 
-/// <summary>This node's copies of replicated databases. Each does what the log orders, and is reported after each change.
-/// Thread-safe.</summary>
+/// <summary>This node's copies of replicated databases. Each does what the log orders, and is reported after each
+/// change. Thread-safe.</summary>
 internal sealed class LocalReplicas(NodeId self, Incarnation incarnation) : IAsyncDisposable
 {
     /// <summary>The unit of the daemon has 100 s to stop.</summary>
@@ -37,7 +37,8 @@ internal sealed class LocalReplicas(NodeId self, Incarnation incarnation) : IAsy
     /// <summary>Receives all copies, and why some cannot do what the log orders.</summary>
     public Action<ImmutableArray<ReplicaReport>, ImmutableArray<UnfitReport>>? Changed { get; set; }
 
-    /// <summary>Receives the main process of each running server, whose end has to be told to <see cref="LookAgain"/>.</summary>
+    /// <summary>Receives the main process of each running server, whose end has to be told to
+    /// <see cref="LookAgain"/>.</summary>
     public Action<ResourceId, int>? Running { get; set; }
 
     /// <summary>Receives what an administrator should know.</summary>
@@ -89,7 +90,8 @@ internal sealed class LocalReplicas(NodeId self, Incarnation incarnation) : IAsy
         Follow(state);
     }
 
-    /// <summary>The cluster was recovered without this host: no server of drcm may serve clients here. The data stay. Returns at once.</summary>
+    /// <summary>The cluster was recovered without this host: no server of drcm may serve clients here. The data stay.
+    /// Returns at once.</summary>
     public void Discard(IEnumerable<DatabaseDefinition> rows)
     {
         lock (_lock)
@@ -223,7 +225,8 @@ internal sealed class LocalReplicas(NodeId self, Incarnation incarnation) : IAsy
         }
     }
 
-    /// <summary>The receiver may wait for the thread that calls <see cref="Follow"/>, so it is not called under that lock.</summary>
+    /// <summary>The receiver may wait for the thread that calls <see cref="Follow"/>, so it is not called under that
+    /// lock.</summary>
     private void Tell()
     {
         lock (_telling)

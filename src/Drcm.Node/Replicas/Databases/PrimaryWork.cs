@@ -5,8 +5,8 @@ using Drcm.StateMachine.Configuration.Model;
 
 namespace Drcm.Node.Replicas.Databases;
 
-/// <summary>The role of the primary as a resource. The log promotes and ends a primary (docs/internals/postgres.md); the resource only
-/// follows, so that its group is where the primary is.</summary>
+/// <summary>The role of the primary as a resource. The log promotes and ends a primary (docs/internals/postgres.md);
+/// the resource only follows, so that its group is where the primary is.</summary>
 /// <param name="copies">Null: this program drives no databases.</param>
 internal sealed class PrimaryWork(DatabaseDefinition row, LocalReplicas? copies) : ResourceWork(row)
 {
@@ -25,8 +25,8 @@ internal sealed class PrimaryWork(DatabaseDefinition row, LocalReplicas? copies)
         return Probe();
     }
 
-    /// <summary>A start waits for the promotion. A stop waits only for a server that an operator stops: an old primary acknowledges
-    /// nothing that the next one lacks.</summary>
+    /// <summary>A start waits for the promotion. A stop waits only for a server that an operator stops: an old primary
+    /// acknowledges nothing that the next one lacks.</summary>
     public override async Task<WorkStep> ActAsync(
         ScriptAction action,
         LogIndex token,

@@ -5,7 +5,8 @@ using Drcm.StateMachine.Replicas.Directories;
 
 namespace Drcm.Node.Replicas.Directories;
 
-/// <summary>Which owners' changes the copies of this node contain: one small file for each copy in <c>spool_dir/copies</c>, flushed before it counts. Thread-safe.</summary>
+/// <summary>Which owners' changes the copies of this node contain: one small file for each copy in
+/// <c>spool_dir/copies</c>, flushed before it counts. Thread-safe.</summary>
 internal sealed class CopyHistory(string spoolDir)
 {
     public const string DirectoryName = "copies";
@@ -29,7 +30,8 @@ internal sealed class CopyHistory(string spoolDir)
 
     public static string KeyOf(CopyName name) => name.IsList ? ListPrefix + name.Name : $"row-{name.Name}";
 
-    /// <exception cref="IOException">The file is damaged or cannot be read. Then no push to or from this copy is allowed.</exception>
+    /// <exception cref="IOException">The file is damaged or cannot be read. Then no push to or from this copy is
+    /// allowed.</exception>
     /// <exception cref="UnauthorizedAccessException">As above.</exception>
     public CopyLineage Of(CopyName name)
     {
@@ -57,7 +59,8 @@ internal sealed class CopyHistory(string spoolDir)
         }
     }
 
-    /// <summary>Records that the copy is complete and has the history of its source, or that an operator gave up the changes of other owners.</summary>
+    /// <summary>Records that the copy is complete and has the history of its source, or that an operator gave up the
+    /// changes of other owners.</summary>
     /// <exception cref="IOException">The record is not on disk.</exception>
     /// <exception cref="UnauthorizedAccessException">The record is not on disk.</exception>
     public void Became(CopyName name, CopyLineage lineage)
@@ -83,7 +86,8 @@ internal sealed class CopyHistory(string spoolDir)
     }
 }
 
-/// <summary>Identifies replicated data: a row of <c>[CM_REPLICATION]</c>, or a list of the scripts (<c>testfs</c>).</summary>
+/// <summary>Identifies replicated data: a row of <c>[CM_REPLICATION]</c>, or a list of the scripts
+/// (<c>testfs</c>).</summary>
 internal sealed record CopyName(string Name, bool IsList)
 {
     /// <summary>The command with which an operator overwrites the changes that only the other node has.</summary>

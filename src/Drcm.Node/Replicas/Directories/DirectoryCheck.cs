@@ -4,8 +4,8 @@ using Drcm.StateMachine.Configuration.Model;
 
 namespace Drcm.Node.Replicas.Directories;
 
-/// <summary>Checks whether a directory can be the source or the target of a push. A missing mount looks like an empty directory, and pushing that would empty the other
-/// side.</summary>
+/// <summary>Checks whether a directory can be the source or the target of a push. A missing mount looks like an empty
+/// directory, and pushing that would empty the other side.</summary>
 internal static class DirectoryCheck
 {
     public static string? WhyNotSource(ReplicationDefinition row)
@@ -16,7 +16,8 @@ internal static class DirectoryCheck
         {
             return !DirectoryLook.IsEmpty(row.Directory)
                 ? null
-                : $"{row.Directory} is empty, and is not pushed because that could empty the other copies; mount it, or create a file in it";
+                : $"{row.Directory} is empty, and is not pushed because that could empty the other copies; "
+                    + "mount it, or create a file in it";
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

@@ -6,8 +6,8 @@ using Drcm.StateMachine.Configuration.Model;
 
 namespace Drcm.Node.Replicas.Directories;
 
-/// <summary>Runs the script of a list as cron does, as the user whose crontab contains it. The script belongs to a resource that moves, and ends with that resource
-/// (O17).</summary>
+/// <summary>Runs the script of a list as cron does, as the user whose crontab contains it. The script belongs to a
+/// resource that moves, and ends with that resource (O17).</summary>
 internal sealed class ListScripts(
     NodeId self,
     string configurationDirectory,

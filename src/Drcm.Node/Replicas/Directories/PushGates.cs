@@ -4,9 +4,10 @@ using Drcm.Node.Host.Scripts.Native;
 
 namespace Drcm.Node.Replicas.Directories;
 
-/// <summary>Lock files by which all pushes can be found and ended. Each push keeps one open on both nodes, from its first process to its last, and holds flock(1) on it
-/// so that only one push runs at a time. A gate is opened for one token. When the gate is closed, processes that still have its file open are killed, and later
-/// processes do not find the file.</summary>
+/// <summary>Lock files by which all pushes can be found and ended. Each push keeps one open on both nodes, from its
+/// first process to its last, and holds flock(1) on it so that only one push runs at a time. A gate is opened for one
+/// token. When the gate is closed, processes that still have its file open are killed, and later processes do not find
+/// the file.</summary>
 internal sealed class PushGates(string runDir, string clusterGroup)
 {
     /// <summary>Time that rsync has to store what has arrived. After it, rsync is killed.</summary>
@@ -64,7 +65,8 @@ internal sealed class PushGates(string runDir, string clusterGroup)
             )
             {
                 var path = Path.Combine(token, "lock");
-                // Kept open here, so that /proc shows its name until all processes have ended. Not opened as a stream of the runtime, because that would need the lock.
+                // Kept open here, so that /proc shows its name until all processes have ended. Not opened as a stream
+                // of the runtime, because that would need the lock.
                 if (Posix.Open(path, Posix.CloseOnExec, 0) is { IsInvalid: false } file)
                     closed.Add(file);
 #pragma warning disable RS0030 // Lock files in run_dir.
@@ -122,7 +124,8 @@ internal sealed class PushGates(string runDir, string clusterGroup)
         return found;
     }
 
-    /// <summary>Whether a process has the lock file open. The kernel also shows names of deleted files, and each name contains a token that is never reused.</summary>
+    /// <summary>Whether a process has the lock file open. The kernel also shows names of deleted files, and each name
+    /// contains a token that is never reused.</summary>
     private static bool Has(string process, string name) =>
         BestEffort.Read(
             () =>

@@ -33,7 +33,8 @@ internal sealed record PeerQuestion(
     bool IsNewList = false
 );
 
-/// <param name="WhyNot">The reason for a refusal, one sentence; empty: the push may begin, or its end was recorded.</param>
+/// <param name="WhyNot">The reason for a refusal, one sentence; empty: the push may begin, or its end was
+/// recorded.</param>
 /// <param name="Lock">Lock file that the receiving rsync has to hold.</param>
 /// <param name="IsJudged">The node has decided whether files are set aside. False before feature level 5.</param>
 /// <param name="Aside">Folder that keeps what the push replaces; empty: nothing has to be kept, or was.</param>

@@ -8,8 +8,8 @@ using Drcm.StateMachine.State;
 
 namespace Drcm.Node.Replicas.Directories;
 
-/// <summary>The receiving side of pushes. It allows a push according to its own projection and the lineage of its own copy, and records a complete one. Also sends these questions
-/// to other nodes.</summary>
+/// <summary>The receiving side of pushes. It allows a push according to its own projection and the lineage of its own
+/// copy, and records a complete one. Also sends these questions to other nodes.</summary>
 internal sealed class PushReceiver
 {
     private static readonly PeerCall<PeerQuestion, PeerAnswer> Call = new(

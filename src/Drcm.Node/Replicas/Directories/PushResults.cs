@@ -4,7 +4,8 @@ using Drcm.StateMachine.Configuration.Model;
 
 namespace Drcm.Node.Replicas.Directories;
 
-/// <summary>Results of this node's pushes: the newest to each node, counters for the metrics, and which results the log does not have yet. Thread-safe.</summary>
+/// <summary>Results of this node's pushes: the newest to each node, counters for the metrics, and which results the log
+/// does not have yet. Thread-safe.</summary>
 internal sealed class PushResults
 {
     private readonly ConcurrentDictionary<(string Name, NodeId To), PushResult> _newest = new();
@@ -30,8 +31,9 @@ internal sealed class PushResults
     public void Untell(string name, NodeId to) => _told.TryRemove((name, to), out _);
 
     /// <param name="epoch">Epoch of the receiving node.</param>
-    /// <returns>Whether the push is reported to the log: the first complete one under a token, after a failure, or since the other node came up; a failure
-    /// with a new reason; a new warning; and the last one of a handover.</returns>
+    /// <returns>Whether the push is reported to the log: the first complete one under a token, after a failure, or
+    /// since the other node came up; a failure with a new reason; a new warning; and the last one of a
+    /// handover.</returns>
     public bool Add(ReplicationDefinition row, PushResult result, PushOptions options, LogIndex epoch)
     {
         var key = (row.Name, result.To);

@@ -6,8 +6,9 @@ using Drcm.StateMachine.Configuration.Model;
 
 namespace Drcm.Node.Replicas.Directories;
 
-/// <summary>Pushes one row to one node: asks that node for permission, runs rsync, and reports the end to that node. The rsync belongs to the resource that the row follows:
-/// the stop of that resource, the end of the lease and the guard end it (O17).</summary>
+/// <summary>Pushes one row to one node: asks that node for permission, runs rsync, and reports the end to that node.
+/// The rsync belongs to the resource that the row follows: the stop of that resource, the end of the lease and the
+/// guard end it (O17).</summary>
 internal sealed class Pusher(
     NodeId self,
     CopyHistory copies,
@@ -18,7 +19,8 @@ internal sealed class Pusher(
     TimeProvider time
 )
 {
-    /// <param name="cancellationToken">Cancelled: this node may not push any longer, and rsync is killed at once.</param>
+    /// <param name="cancellationToken">Cancelled: this node may not push any longer, and rsync is killed at
+    /// once.</param>
     public async Task<PushResult> RunAsync(
         ReplicationDefinition row,
         NodeDefinition to,
@@ -149,6 +151,7 @@ internal sealed class Pusher(
         }
         return row.KeyFile.Length == 0 || File.Exists(row.KeyFile)
             ? null
-            : $"the key {row.KeyFile} does not exist; create it with ssh-keygen, and add its public key to authorized_keys of {row.User} on the other nodes";
+            : $"the key {row.KeyFile} does not exist; create it with ssh-keygen, and add its public key to "
+                + $"authorized_keys of {row.User} on the other nodes";
     }
 }

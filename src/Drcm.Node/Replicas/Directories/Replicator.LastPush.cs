@@ -7,14 +7,16 @@ using Microsoft.Extensions.Logging;
 
 namespace Drcm.Node.Replicas.Directories;
 
-/// <content>When a pair moves a service in an orderly way, the scripts of its replication lists push once more, after the service has stopped here and before
-/// it starts there. Cron alone would push too late: the newest changes would stay on this node, and the other node could not push over them.</content>
+/// <content>When a pair moves a service in an orderly way, the scripts of its replication lists push once more, after
+/// the service has stopped here and before it starts there. Cron alone would push too late: the newest changes would
+/// stay on this node, and the other node could not push over them.</content>
 internal sealed partial class Replicator
 {
     /// <summary>The service is stopped during this time. As long as the default <c>handover</c> of a row.</summary>
     private static readonly TimeSpan LastPushMax = TimeSpan.FromSeconds(60);
 
-    /// <summary>Time for all resources that move to stop. A stop may first wait five seconds for later kinds. A resource that takes longer is pushed while it stops.</summary>
+    /// <summary>Time for all resources that move to stop. A stop may first wait five seconds for later kinds. A
+    /// resource that takes longer is pushed while it stops.</summary>
     private static readonly TimeSpan StopsMax = TimeSpan.FromSeconds(15);
 
     private static readonly TimeSpan StopsLookInterval = TimeSpan.FromMilliseconds(50);
@@ -22,7 +24,8 @@ internal sealed partial class Replicator
     private readonly Lock _lastPushesLock = new();
     private readonly Dictionary<NodePair, LastPush> _lastPushes = [];
 
-    /// <summary>A failed push delays nothing: if pushes of the next owner would lose changes, they are refused.</summary>
+    /// <summary>A failed push delays nothing: if pushes of the next owner would lose changes, they are
+    /// refused.</summary>
     private async Task HandOverListsAsync(ClusterState state, ResourceId stopped, CancellationToken cancellationToken)
     {
         foreach (var pair in _lists.Values.Select(l => l.Pair).Distinct())

@@ -8,8 +8,9 @@ using Drcm.StateMachine.Views.Status;
 
 namespace Drcm.Node.Replicas.Directories;
 
-/// <content>The lists of the scripts in <c>file_system_sync</c>. The scripts push by themselves, but only if this node allows it. The same rules as for rows apply. A list follows
-/// all exclusive resources whose home is the primary node and whose backup is the backup node.</content>
+/// <content>The lists of the scripts in <c>file_system_sync</c>. The scripts push by themselves, but only if this node
+/// allows it. The same rules as for rows apply. A list follows all exclusive resources whose home is the primary node
+/// and whose backup is the backup node.</content>
 internal sealed partial class Replicator
 {
     /// <summary>Most lists that scripts may ask for; further ones are refused.</summary>
@@ -17,7 +18,8 @@ internal sealed partial class Replicator
 
     private readonly ConcurrentDictionary<string, ListUse> _lists = new(StringComparer.Ordinal);
 
-    /// <summary>Updates the record of each list whose resources this node owns, and ends the pushes of all other lists.</summary>
+    /// <summary>Updates the record of each list whose resources this node owns, and ends the pushes of all other
+    /// lists.</summary>
     private async Task LookAtListsAsync(ClusterState state, CancellationToken cancellationToken)
     {
         foreach (var (list, use) in _lists)
@@ -199,7 +201,8 @@ internal sealed partial class Replicator
         static ControlAnswer Unknown(string name, string variable) =>
             ControlAnswer.Refused(
                 $"{variable} is '{name}', which is not a node of this cluster",
-                $"set {variable[..^2]}KEEPALIVE_IP in my_cluster_info.sh to the keep_alive_ip, hostname or nodename of that node",
+                $"set {variable[..^2]}KEEPALIVE_IP in my_cluster_info.sh to the keep_alive_ip, "
+                    + "hostname or nodename of that node",
                 UsageCode
             );
     }

@@ -9,7 +9,8 @@ namespace Drcm.Node.Replicas.Directories;
 /// <content>What happens before the followed resource starts here, and when it stops in an orderly way.</content>
 internal sealed partial class Replicator
 {
-    /// <summary>If this returns an empty string, no push to this node is running any more, and the disk has the new owner of the copy.</summary>
+    /// <summary>If this returns an empty string, no push to this node is running any more, and the disk has the new
+    /// owner of the copy.</summary>
     /// <returns>Why the resource may not start; null: it may.</returns>
     public async Task<string?> BeforeStartAsync(ActionRequest request, CancellationToken cancellationToken)
     {
@@ -38,7 +39,8 @@ internal sealed partial class Replicator
         return null;
     }
 
-    /// <summary>Pushes once more while the lease lasts. A failed push delays nothing: if pushes of the next owner would lose changes, they are refused.</summary>
+    /// <summary>Pushes once more while the lease lasts. A failed push delays nothing: if pushes of the next owner would
+    /// lose changes, they are refused.</summary>
     public async Task HandOverAsync(ActionRequest request, CancellationToken cancellationToken)
     {
         // A stop with a limit is a release: there is no time for a push, and the right to push ends soon.

@@ -12,11 +12,13 @@ using Microsoft.Extensions.Logging;
 
 namespace Drcm.Node.Replicas.Directories;
 
-/// <summary>Pushes replicated directories while this node owns the resources that they follow: on their schedule, at a handover, and when an operator asks. Only one push of a
-/// row runs at a time. Each push ends with the lease, to the millisecond, and with the ownership. Thread-safe.</summary>
+/// <summary>Pushes replicated directories while this node owns the resources that they follow: on their schedule, at a
+/// handover, and when an operator asks. Only one push of a row runs at a time. Each push ends with the lease, to the
+/// millisecond, and with the ownership. Thread-safe.</summary>
 internal sealed partial class Replicator : IReplicatedDirectories, IDisposable
 {
-    /// <summary>Interval of the checks for pushes that are due. The end of the lease and the stop of the resource end a push without waiting for a check.</summary>
+    /// <summary>Interval of the checks for pushes that are due. The end of the lease and the stop of the resource end a
+    /// push without waiting for a check.</summary>
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
 
     /// <summary>Interval of the checks while there is nothing to replicate.</summary>
@@ -84,7 +86,8 @@ internal sealed partial class Replicator : IReplicatedDirectories, IDisposable
                 if (IsIdle())
                     continue;
                 var state = await _look().WaitAsync(cancellationToken);
-                // Awaited, so that an unexpected exception ends the daemon visibly instead of silently stopping all pushes.
+                // Awaited, so that an unexpected exception ends the daemon visibly instead of silently stopping all
+                // pushes.
                 var ended = due.FindAll(t => t.IsCompleted);
                 due.RemoveAll(ended.Contains);
                 await Task.WhenAll(ended);
@@ -107,7 +110,8 @@ internal sealed partial class Replicator : IReplicatedDirectories, IDisposable
         _meter.Dispose();
     }
 
-    /// <summary>Records what this node owns, starts pushes that are due, and ends those that this node may no longer run.</summary>
+    /// <summary>Records what this node owns, starts pushes that are due, and ends those that this node may no longer
+    /// run.</summary>
     private void Advance(
         ClusterState state,
         ReplicationDefinition row,

@@ -16,7 +16,8 @@ internal sealed class RowState
     /// <summary>One push of a row at a time.</summary>
     public SemaphoreSlim Busy { get; } = new(1, 1);
 
-    /// <summary>Whether the schedule requires a push now. A node that has just come up gets one at once, because it may need it to take its resources home.</summary>
+    /// <summary>Whether the schedule requires a push now. A node that has just come up gets one at once, because it may
+    /// need it to take its resources home.</summary>
     public bool IsDue(ReplicationDefinition row, NodeId to, LogIndex token, LogIndex epoch)
     {
         if (!_turns.TryGetValue(to, out var last) || last.Token != token || last.Epoch != epoch)

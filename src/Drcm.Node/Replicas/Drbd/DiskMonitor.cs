@@ -9,11 +9,12 @@ using Drcm.StateMachine.State;
 
 namespace Drcm.Node.Replicas.Drbd;
 
-/// <summary>Watches the DRBD resources of this node's file systems: reports copies that nobody may use, and tells the leader what
-/// <see cref="DiskWatch"/> finds.</summary>
+/// <summary>Watches the DRBD resources of this node's file systems: reports copies that nobody may use, and tells the
+/// leader what <see cref="DiskWatch"/> finds.</summary>
 internal sealed class DiskMonitor(NodeId self, DrbdPrograms programs)
 {
-    /// <summary>Periodic looks from one reading of a guarded resource's options to the next. DRBD has no event for their change.</summary>
+    /// <summary>Periodic looks from one reading of a guarded resource's options to the next. DRBD has no event for
+    /// their change.</summary>
     private const int GuardLooks = 10;
 
     /// <summary>How long a look waits for the leader's answer to its report.</summary>
@@ -31,7 +32,8 @@ internal sealed class DiskMonitor(NodeId self, DrbdPrograms programs)
 
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
-    /// <summary>Time between two looks without an event of DRBD. They repeat reports, follow the log, and find what the events have missed.</summary>
+    /// <summary>Time between two looks without an event of DRBD. They repeat reports, follow the log, and find what the
+    /// events have missed.</summary>
     public TimeSpan Interval { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>Returns the present projection.</summary>
@@ -46,7 +48,8 @@ internal sealed class DiskMonitor(NodeId self, DrbdPrograms programs)
     /// <summary>Receives all copies on this node, and those that nobody may use, after each change.</summary>
     public Action<ImmutableArray<DiskReport>, ImmutableArray<UnfitReport>>? Changed { get; set; }
 
-    /// <summary>A command works on the resource. This node does not get its file system until <see cref="Release"/>.</summary>
+    /// <summary>A command works on the resource. This node does not get its file system until
+    /// <see cref="Release"/>.</summary>
     /// <param name="why">A clause for the status.</param>
     /// <returns>False: another command does.</returns>
     public bool TryHold(string disk, string why) => _held.TryAdd(disk, why);

@@ -1,6 +1,7 @@
 namespace Drcm.Node.Replicas.Drbd;
 
-/// <summary>Follows the events of DRBD resources, to learn at once that something has changed. Nobody reads the events: a look at the whole state follows.</summary>
+/// <summary>Follows the events of DRBD resources, to learn at once that something has changed. Nobody reads the events:
+/// a look at the whole state follows.</summary>
 internal sealed class DrbdEvents(DrbdPrograms programs) : IAsyncDisposable
 {
     private volatile TaskCompletionSource _next = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -8,7 +9,8 @@ internal sealed class DrbdEvents(DrbdPrograms programs) : IAsyncDisposable
     private ImmutableArray<string> _disks = [];
     private Task[] _followers = [];
 
-    /// <summary>Ends with the first event after this call. Call it before a look, so that no change during the look is missed.</summary>
+    /// <summary>Ends with the first event after this call. Call it before a look, so that no change during the look is
+    /// missed.</summary>
     public Task NextAsync()
     {
         if (_next.Task.IsCompleted)
@@ -16,8 +18,10 @@ internal sealed class DrbdEvents(DrbdPrograms programs) : IAsyncDisposable
         return _next.Task;
     }
 
-    /// <param name="disks">The resources that are up. A follower gets no events after the module was unloaded, so it ends when its resource is down.</param>
-    /// <param name="mayRetry">Followers that have failed start again. Their error counts as an event, so this must not be true after each one.</param>
+    /// <param name="disks">The resources that are up. A follower gets no events after the module was unloaded, so it
+    /// ends when its resource is down.</param>
+    /// <param name="mayRetry">Followers that have failed start again. Their error counts as an event, so this must not
+    /// be true after each one.</param>
     public async Task FollowAsync(ImmutableArray<string> disks, bool mayRetry)
     {
         if (disks.SequenceEqual(_disks) && !(mayRetry && _followers.Any(f => f.IsCompleted)))

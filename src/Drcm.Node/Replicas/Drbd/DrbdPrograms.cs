@@ -14,7 +14,8 @@ internal sealed class DrbdPrograms(NodeId self, ScriptRunner runner)
     /// <summary>Without its peer, DRBD calls the handler before a promotion.</summary>
     private static readonly TimeSpan RoleLimit = TimeSpan.FromMinutes(1);
 
-    /// <summary>A follower is replaced after this time, in case the module was loaded again between two looks.</summary>
+    /// <summary>A follower is replaced after this time, in case the module was loaded again between two
+    /// looks.</summary>
     private static readonly TimeSpan FollowLimit = TimeSpan.FromMinutes(1);
 
     /// <summary>Folder of the programs, with a slash at its end; empty: they are found in the path.</summary>
@@ -26,7 +27,8 @@ internal sealed class DrbdPrograms(NodeId self, ScriptRunner runner)
     public static string LoadedVersion() =>
         BestEffort.Read(() => File.ReadAllText("/proc/drbd"), "").Replace("version: ", "", StringComparison.Ordinal);
 
-    /// <summary>Whether DRBD asks drcm before it writes alone. The handler is in the file, and the other options count as the kernel has them.</summary>
+    /// <summary>Whether DRBD asks drcm before it writes alone. The handler is in the file, and the other options count
+    /// as the kernel has them.</summary>
     /// <returns>Null: DRBD cannot tell now.</returns>
     public async Task<bool?> IsGuardedAsync(string resource, CancellationToken cancellationToken) =>
         DrbdFile.Read(await RunAsync([$"{Folder}drbdadm", "-d", "dump-xml", resource], cancellationToken)) switch
@@ -55,7 +57,8 @@ internal sealed class DrbdPrograms(NodeId self, ScriptRunner runner)
             isRenewed = (await runner.RunAsync(call, cancellationToken)).TimedOut;
     }
 
-    /// <summary>Lets frozen writes continue without the peer. <c>drbdsetup</c> reads no file, so a typing error does not stop it.</summary>
+    /// <summary>Lets frozen writes continue without the peer. <c>drbdsetup</c> reads no file, so a typing error does
+    /// not stop it.</summary>
     public async Task ResumeAsync(DrbdState seen, CancellationToken cancellationToken)
     {
         foreach (var minor in seen.Minors)

@@ -157,7 +157,8 @@ internal sealed class OrderRunner
         _upkeep.Archive.NoteStop();
     }
 
-    /// <summary>Without drcm's settings, the data counts as that of others. It may change before the node copies the database again.</summary>
+    /// <summary>Without drcm's settings, the data counts as that of others. It may change before the node copies the
+    /// database again.</summary>
     private async Task LeaveAsync(CancellationToken cancellationToken)
     {
         _state.ClearCheckResult();

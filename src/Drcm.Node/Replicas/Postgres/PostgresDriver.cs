@@ -191,10 +191,11 @@ internal sealed class PostgresDriver : IReplicaDriver
         // A mistake in the program ends the daemon. Otherwise nobody would look after the copy any more.
         if (_running.IsFaulted)
             await _running;
-        // The memory is read first, because a promotion is in the progress before it is in the memory. Read the other way
-        // round, a promotion could look like a stopped primary.
+        // The memory is read first, because a promotion is in the progress before it is in the memory. Read the other
+        // way round, a promotion could look like a stopped primary.
         var before = _context.Memory.Stored;
-        // The name comes after the progress: what is said of a former copy must not count for its successor, nor the reverse.
+        // The name comes after the progress: what is said of a former copy must not count for its successor, nor the
+        // reverse.
         var progress = _state.Progress;
         var copy = _context.Memory.Stored.Name;
         var server = _server.Running is { } running && running.IsOwn(_context.Files) ? running : null;
@@ -249,7 +250,8 @@ internal sealed class PostgresDriver : IReplicaDriver
         await _watch.DisposeAsync();
     }
 
-    /// <summary>The node tries nothing more meanwhile, so that the log does not withdraw a database that serves.</summary>
+    /// <summary>The node tries nothing more meanwhile, so that the log does not withdraw a database that
+    /// serves.</summary>
     private bool HasGivenUp => _hasFailedToBegin && _context.MayGiveUp();
 
     private string? WhyHung =>
@@ -348,7 +350,8 @@ internal sealed class PostgresDriver : IReplicaDriver
         _hasSampledReplica = true;
     }
 
-    /// <summary>A replica has ended by itself, somebody has promoted it, or somebody has started a stopped server.</summary>
+    /// <summary>A replica has ended by itself, somebody has promoted it, or somebody has started a stopped
+    /// server.</summary>
     private bool IsUndone(ReplicaOrder order) =>
         order is StayStopped
             ? !_hold.IsOn && _server.Running is not null

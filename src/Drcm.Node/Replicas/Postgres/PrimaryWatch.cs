@@ -107,7 +107,8 @@ internal sealed class PrimaryWatch : IPrimaryWatch
             {
                 _notice(
                     $"the primary of PostgreSQL (process {server}) is stopped: this node has no lease, and too few "
-                        + "replicas confirm its commits, so another node may have taken over. It returns by itself when "
+                        + "replicas confirm its commits, so another node may have taken over. "
+                        + "It returns by itself when "
                         + "this node reaches the cluster again"
                 );
                 await UntilEndedAsync(place, end);

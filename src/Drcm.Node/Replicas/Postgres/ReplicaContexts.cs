@@ -14,8 +14,8 @@ namespace Drcm.Node.Replicas.Postgres;
 
 /// <summary>Describes the copies that this node has of the databases in <c>[CM_POSTGRES]</c>.</summary>
 /// <param name="spool">Keeps what must not be forgotten about each copy.</param>
-/// <param name="configured">The present configuration. It is read at each use, so that a copy need not be described again when it
-/// changes, unless its own row does.</param>
+/// <param name="configured">The present configuration. It is read at each use, so that a copy need not be described
+/// again when it changes, unless its own row does.</param>
 /// <param name="notice">Receives what an administrator should know.</param>
 internal sealed class ReplicaContexts(
     NodeId self,
@@ -40,7 +40,8 @@ internal sealed class ReplicaContexts(
     /// <summary>That of the daemon.</summary>
     public DataSafety Safety { get; init; } = new(spool);
 
-    /// <summary>Whether the database has begun on another node, so that this node needs no data of its own, and is not in maintenance.</summary>
+    /// <summary>Whether the database has begun on another node, so that this node needs no data of its own, and is not
+    /// in maintenance.</summary>
     public Func<string, bool> IsCopied { get; init; } = _ => false;
 
     /// <inheritdoc cref="ReplicaContext.IsDown"/>
@@ -56,10 +57,10 @@ internal sealed class ReplicaContexts(
 
     public Action<string, string> SetAside { get; init; } = (_, _) => { };
 
-    /// <summary>Finds the PostgreSQL of the row on this node. Changes nothing there, but creates one if it is missing and the first copy
-    /// will replace it.</summary>
-    /// <exception cref="DatabaseException">There is none, or this node cannot run it. The message says what to do. It may be
-    /// repeated.</exception>
+    /// <summary>Finds the PostgreSQL of the row on this node. Changes nothing there, but creates one if it is missing
+    /// and the first copy will replace it.</summary>
+    /// <exception cref="DatabaseException">There is none, or this node cannot run it. The message says what to do. It
+    /// may be repeated.</exception>
     /// <exception cref="IOException">The spool refuses.</exception>
     public async Task<ReplicaContext> FindAsync(PostgresDefinition row, CancellationToken cancellationToken)
     {
@@ -160,7 +161,8 @@ internal sealed class ReplicaContexts(
     private PostgresDefinition Present(PostgresDefinition row) =>
         configured().Resources.OfType<PostgresDefinition>().FirstOrDefault(r => r.Id == row.Id) ?? row;
 
-    /// <summary>All copies of a database have the same port, because clients reach each of them through one address.</summary>
+    /// <summary>All copies of a database have the same port, because clients reach each of them through one
+    /// address.</summary>
     private PrimaryAddress AddressOf(NodeId node, PostgresDefinition row, int port)
     {
         foreach (var known in configured().Nodes)

@@ -7,8 +7,8 @@ namespace Drcm.Node.Resources.Actions;
 /// <content>Applications without an <c>ensure_script</c>.</content>
 internal sealed partial class ActionExecutor
 {
-    /// <summary>Whether the application has ended. Its <c>status_program</c> shows that, or else the processes that its start has left. If it left none, as
-    /// after <c>docker start</c>, nothing shows it.</summary>
+    /// <summary>Whether the application has ended. Its <c>status_program</c> shows that, or else the processes that its
+    /// start has left. If it left none, as after <c>docker start</c>, nothing shows it.</summary>
     private async Task<ActionResult> SeeEndAsync(
         ActionRequest request,
         ApplicationDefinition application,

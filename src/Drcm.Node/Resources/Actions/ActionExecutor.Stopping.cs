@@ -8,7 +8,8 @@ namespace Drcm.Node.Resources.Actions;
 /// <content>Stopping a resource, and checking that it has stopped.</content>
 internal sealed partial class ActionExecutor
 {
-    /// <summary>After the stop script: how long remaining processes of the start have to end by themselves, and then to die after they are killed.</summary>
+    /// <summary>After the stop script: how long remaining processes of the start have to end by themselves, and then to
+    /// die after they are killed.</summary>
     private static readonly TimeSpan LeftoverGrace = TimeSpan.FromSeconds(2);
 
     private static readonly TimeSpan LeftoverLimit = TimeSpan.FromSeconds(2);
@@ -23,7 +24,8 @@ internal sealed partial class ActionExecutor
         CancellationToken cancellationToken
     )
     {
-        // Directories that follow a file system are pushed while it is still mounted; all others after the resource has stopped.
+        // Directories that follow a file system are pushed while it is still mounted; all others after the resource has
+        // stopped.
         var isBefore = request.Resource is FilesystemDefinition;
         if (isBefore && Replicated is not null)
             await Replicated.HandOverAsync(request, killed);
@@ -54,15 +56,17 @@ internal sealed partial class ActionExecutor
         return judged with { IsFinal = judged.IsFinal && IsNothingLeft(request, left) };
     }
 
-    /// <summary>Whether the starts have left no process. A daemon that left its process group is still in the control group. Without
-    /// control groups, only the exit codes of an OCF agent are reliable enough.</summary>
+    /// <summary>Whether the starts have left no process. A daemon that left its process group is still in the control
+    /// group. Without control groups, only the exit codes of an OCF agent are reliable enough.</summary>
     private static bool IsNothingLeft(ActionRequest request, IReadOnlyList<ProcessGroup> left) =>
         left.All(ControlGroups.IsEmpty)
         && (ControlGroups.AreThere || request.Resource is ScriptedDefinition { Agent: not null });
 
-    /// <summary>The visible state of the resource counts more than the exit code of its stop. A stop command may also fail because nothing runs any more, as <c>pkill</c> does.
-    /// An application has therefore stopped when the groups in which it lived are empty. If it left no process there, as after <c>docker start</c>, it may run elsewhere.
-    /// Only <c>status</c> is called to find out: <c>watch</c> and <c>ensure_script</c> may start the resource.</summary>
+    /// <summary>The visible state of the resource counts more than the exit code of its stop. A stop command may also
+    /// fail because nothing runs any more, as <c>pkill</c> does. An application has therefore stopped when the groups
+    /// in which it lived are empty. If it left no process there, as after <c>docker start</c>, it may run elsewhere.
+    /// Only <c>status</c> is called to find out: <c>watch</c> and <c>ensure_script</c> may start the
+    /// resource.</summary>
     private async Task<ActionResult> JudgeAsync(
         ActionRequest request,
         ActionResult result,

@@ -11,8 +11,8 @@ using Microsoft.Extensions.Logging;
 
 namespace Drcm.Node.Resources.Actions;
 
-/// <summary>Carries out the reconciler's actions with scripts, probes and announcements. Thread-safe; the reconciler runs at most one action
-/// for each resource at a time.</summary>
+/// <summary>Carries out the reconciler's actions with scripts, probes and announcements. Thread-safe; the reconciler
+/// runs at most one action for each resource at a time.</summary>
 /// <param name="workOf">What this node does itself for a resource, besides running its script.</param>
 /// <param name="turn">Length of a turn in <see cref="ScriptTurns"/>; null: the default.</param>
 internal sealed partial class ActionExecutor(
@@ -30,7 +30,8 @@ internal sealed partial class ActionExecutor(
     /// <summary>For addresses and crontabs, so that their takeover never waits for services and applications.</summary>
     private readonly ScriptTurns _quickTurns = new(runner, turn ?? ScriptTurns.Turn);
 
-    /// <summary>For status calls of services that drcm does not run here. The daemon checks all of them when it starts.</summary>
+    /// <summary>For status calls of services that drcm does not run here. The daemon checks all of them when it
+    /// starts.</summary>
     private readonly ScriptTurns _patientTurns = new(runner, turn ?? ScriptTurns.Turn);
 
     private readonly OcfAgents _agents = new(self, runner);
@@ -95,7 +96,8 @@ internal sealed partial class ActionExecutor(
     /// <summary>Null: the end of a process is noticed by the next monitor.</summary>
     public ExitMonitor<ResourceId>? Exits { get; set; }
 
-    /// <summary>Asks the OCF agents of a new configuration for their metadata, so that no start has to wait for it.</summary>
+    /// <summary>Asks the OCF agents of a new configuration for their metadata, so that no start has to wait for
+    /// it.</summary>
     public void Follow(ClusterDefinition definition)
     {
         _agents.Follow(definition);
@@ -251,8 +253,8 @@ internal sealed partial class ActionExecutor(
             : new ActionResult(request.Id, ActionOutcome.Failed, seen.Why);
     }
 
-    /// <summary>A resource that drcm can see counts as present unless it is absent. A service counts as running only if its script reports that, because not every script
-    /// knows <c>status</c>.</summary>
+    /// <summary>A resource that drcm can see counts as present unless it is absent. A service counts as running only if
+    /// its script reports that, because not every script knows <c>status</c>.</summary>
     private async Task<ActionResult> ProbeAsync(ActionRequest request, CancellationToken cancellationToken)
     {
         if (!request.Resource.Id.Kind.CanBeSeen())
@@ -326,8 +328,8 @@ internal sealed partial class ActionExecutor(
             ControlGroups.Hold(group);
     }
 
-    /// <summary>Starts to follow the main processes before the result is reported, so that any later end is noticed. Services without a monitor are not
-    /// followed.</summary>
+    /// <summary>Starts to follow the main processes before the result is reported, so that any later end is noticed.
+    /// Services without a monitor are not followed.</summary>
     private async Task FollowAsync(ActionRequest request, CancellationToken cancellationToken)
     {
         var resource = request.Resource;
@@ -336,7 +338,8 @@ internal sealed partial class ActionExecutor(
             return;
         if (!hasMonitor && resource is not ApplicationDefinition)
             return;
-        // If nothing is found now, for example because systemd is slow to answer, the search is repeated after the next monitor.
+        // If nothing is found now, for example because systemd is slow to answer, the search is repeated after the next
+        // monitor.
         if (await _main.OfAsync(resource, Context(request), cancellationToken) is { Count: > 0 } processes)
             Exits.Follow(resource.Id, processes, isAsked: !hasMonitor);
     }

@@ -7,7 +7,8 @@ using Drcm.StateMachine.Configuration.Model;
 
 namespace Drcm.Node.Resources.Actions;
 
-/// <summary>Rules for resource scripts that the site has written: a start counts by its exit code, and a resource that was visible once has to stay visible. Thread-safe.</summary>
+/// <summary>Rules for resource scripts that the site has written: a start counts by its exit code, and a resource that
+/// was visible once has to stay visible. Thread-safe.</summary>
 /// <param name="look">Checks whether a resource is on this node.</param>
 internal sealed class CustomScripts(Func<ResourceDefinition, ProbeResult> look)
 {
@@ -19,7 +20,8 @@ internal sealed class CustomScripts(Func<ResourceDefinition, ProbeResult> look)
 
     public void Follow(ClusterDefinition definition) => _topology = Topology.Of(definition);
 
-    /// <summary>Whether the resource counts as running. After a restart of the daemon, a resource that is not visible is started once more.</summary>
+    /// <summary>Whether the resource counts as running. After a restart of the daemon, a resource that is not visible
+    /// is started once more.</summary>
     /// <param name="isStart">Its script has just reported success; otherwise this is a monitor.</param>
     public bool IsHere(ResourceDefinition resource, ProbeResult seen, bool isStart)
     {
@@ -33,8 +35,8 @@ internal sealed class CustomScripts(Func<ResourceDefinition, ProbeResult> look)
         return _unseen.ContainsKey(resource.Id);
     }
 
-    /// <summary>A script of the site may report success before its file system is mounted. A resource that uses the file system would then write into the empty
-    /// directory.</summary>
+    /// <summary>A script of the site may report success before its file system is mounted. A resource that uses the
+    /// file system would then write into the empty directory.</summary>
     /// <returns>Why the resource cannot start; null: it can.</returns>
     public async Task<string?> AwaitFilesystemsAsync(ResourceDefinition resource, CancellationToken cancellationToken)
     {

@@ -2,15 +2,18 @@ using Drcm.Node.Host.Native;
 
 namespace Drcm.Node.Resources.Actions;
 
-/// <summary>Notices at once when a process ends: one thread waits for a descriptor of each (pidfd_open(2), Linux 5.3). Thread-safe.</summary>
+/// <summary>Notices at once when a process ends: one thread waits for a descriptor of each (pidfd_open(2), Linux 5.3).
+/// Thread-safe.</summary>
 /// <typeparam name="T">What the processes belong to, for example a resource.</typeparam>
 internal sealed class ExitMonitor<T> : IDisposable
     where T : notnull
 {
-    /// <summary>Most processes that are followed at once. More would take too many of the descriptors that the daemon needs. The regular monitor handles the rest.</summary>
+    /// <summary>Most processes that are followed at once. More would take too many of the descriptors that the daemon
+    /// needs. The regular monitor handles the rest.</summary>
     private const int ProcessesMax = 4096;
 
-    /// <summary>Most ended processes of a resource whose exit codes are kept. An application that replaces its processes has more; the first ones count.</summary>
+    /// <summary>Most ended processes of a resource whose exit codes are kept. An application that replaces its
+    /// processes has more; the first ones count.</summary>
     private const int EndedMax = 64;
 
     private readonly Lock _lock = new();
@@ -22,7 +25,8 @@ internal sealed class ExitMonitor<T> : IDisposable
     private Thread? _thread;
     private volatile bool _isEnding;
 
-    /// <summary>Called once for each <see cref="Follow"/>, when the first of the followed processes ends; not called after <see cref="Forget"/>.</summary>
+    /// <summary>Called once for each <see cref="Follow"/>, when the first of the followed processes ends; not called
+    /// after <see cref="Forget"/>.</summary>
     public Action<T>? Ended { get; set; }
 
     /// <summary>True while the processes of the resource are followed and none has ended.</summary>
@@ -63,8 +67,8 @@ internal sealed class ExitMonitor<T> : IDisposable
         _wake.Ring();
     }
 
-    /// <summary>Whether one of the processes that have ended since the start of the resource has failed, and how the last one ended, as a clause.
-    /// Null: nobody knows.</summary>
+    /// <summary>Whether one of the processes that have ended since the start of the resource has failed, and how the
+    /// last one ended, as a clause. Null: nobody knows.</summary>
     public async Task<(bool? HasFailed, string How)> HasFailedAsync(T resource, CancellationToken cancellationToken)
     {
         Descriptor[] ended;

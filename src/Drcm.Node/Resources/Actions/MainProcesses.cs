@@ -33,8 +33,8 @@ internal sealed class MainProcesses(NodeId self, StartedGroups groups, ScriptRun
                 ).Output
         );
 
-    /// <summary>The processes that the start of the resource has left running, without their children. If it left none, the main process of the systemd unit.
-    /// Empty: the end of the resource cannot be noticed.</summary>
+    /// <summary>The processes that the start of the resource has left running, without their children. If it left none,
+    /// the main process of the systemd unit. Empty: the end of the resource cannot be noticed.</summary>
     public async Task<IReadOnlyCollection<int>> OfAsync(
         ResourceDefinition resource,
         ScriptContext context,

@@ -6,10 +6,12 @@ using Drcm.StateMachine.Configuration.Model.Ocf;
 
 namespace Drcm.Node.Resources.Actions;
 
-/// <summary>The metadata of the OCF agents on this host. Each agent is asked once, and again if its program has changed or it did not answer. Thread-safe.</summary>
+/// <summary>The metadata of the OCF agents on this host. Each agent is asked once, and again if its program has changed
+/// or it did not answer. Thread-safe.</summary>
 internal sealed class OcfAgents(NodeId self, ScriptRunner runner)
 {
-    /// <summary>Directory in which agents keep state about their resources. systemd creates it at boot; on other hosts drcm has to.</summary>
+    /// <summary>Directory in which agents keep state about their resources. systemd creates it at boot; on other hosts
+    /// drcm has to.</summary>
     private const string StateDirectory = "/run/resource-agents";
 
     private const UnixFileMode StateMode =
@@ -38,7 +40,8 @@ internal sealed class OcfAgents(NodeId self, ScriptRunner runner)
             ? OcfCheck.NeedsPromotion(agent)
             : null;
 
-    /// <summary>The timeout that the agent advises, if no option sets one; null: the timeout of the row applies.</summary>
+    /// <summary>The timeout that the agent advises, if no option sets one; null: the timeout of the row
+    /// applies.</summary>
     public async Task<TimeSpan?> TimeoutAsync(ResourceDefinition resource, ScriptAction action)
     {
         var limit = action switch

@@ -6,7 +6,8 @@ using Drcm.StateMachine.Reconciliation;
 
 namespace Drcm.Node.Resources.Actions;
 
-/// <summary>What a node does itself for a resource, besides running its script. Services and applications use this class as it is; other kinds override what they need.</summary>
+/// <summary>What a node does itself for a resource, besides running its script. Services and applications use this
+/// class as it is; other kinds override what they need.</summary>
 internal class ResourceWork(ResourceDefinition resource)
 {
     /// <summary>Checks whether the resource is on this node. Changes nothing, and takes well below 5 ms.</summary>
@@ -19,7 +20,8 @@ internal class ResourceWork(ResourceDefinition resource)
     /// <summary>Why the resource may not start; null: it may.</summary>
     public virtual string? WhyNotStart() => null;
 
-    /// <summary>The resource starts here soon. Begins what its start would have to wait for, and changes nothing.</summary>
+    /// <summary>The resource starts here soon. Begins what its start would have to wait for, and changes
+    /// nothing.</summary>
     public virtual void Prepare() { }
 
     /// <summary>Before the first start: why the resource counts as started already, so that a start would do harm.

@@ -4,13 +4,14 @@ using Drcm.StateMachine.Configuration.Model;
 
 namespace Drcm.Node.Resources.Actions;
 
-/// <summary>When a host shuts down, systemd stops all services at once, while drcm still hands its resources over. A unit without a process prevents that: systemd stops it
-/// after the daemon and before the services.</summary>
+/// <summary>When a host shuts down, systemd stops all services at once, while drcm still hands its resources over. A
+/// unit without a process prevents that: systemd stops it after the daemon and before the services.</summary>
 /// <param name="ownUnit">The systemd unit in which this daemon runs; empty: none.</param>
 /// <param name="run">Runs a command. Does not throw if it fails.</param>
 internal sealed class ShutdownOrder(NodeId self, string ownUnit, Func<ImmutableArray<string>, Task> run)
 {
-    /// <summary>The unit of the package. A daemon in any other unit, as in tests, changes nothing on the host.</summary>
+    /// <summary>The unit of the package. A daemon in any other unit, as in tests, changes nothing on the
+    /// host.</summary>
     public const string PackagedUnit = "drcm.service";
 
     private const string Unit = "drcm-resources.service";
@@ -79,7 +80,8 @@ internal sealed class ShutdownOrder(NodeId self, string ownUnit, Func<ImmutableA
         ]);
     }
 
-    /// <summary>Full name of the unit that systemctl means by a name; null: there is no such unit, and the site's script knows what the name means.</summary>
+    /// <summary>Full name of the unit that systemctl means by a name; null: there is no such unit, and the site's
+    /// script knows what the name means.</summary>
     private static string? UnitOf(string name)
     {
         if (!name.All(c => char.IsAsciiLetterOrDigit(c) || UnitCharacters.Contains(c, StringComparison.Ordinal)))

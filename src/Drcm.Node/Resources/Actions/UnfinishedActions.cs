@@ -4,7 +4,8 @@ using Drcm.StateMachine.Reconciliation;
 
 namespace Drcm.Node.Resources.Actions;
 
-/// <summary>Makes sure that an earlier action on a resource has ended before the next one begins. A daemon that was killed leaves its scripts running.</summary>
+/// <summary>Makes sure that an earlier action on a resource has ended before the next one begins. A daemon that was
+/// killed leaves its scripts running.</summary>
 internal sealed class UnfinishedActions(StartedGroups groups)
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
@@ -13,8 +14,8 @@ internal sealed class UnfinishedActions(StartedGroups groups)
 
     private static readonly TimeSpan DeathLimit = TimeSpan.FromSeconds(2);
 
-    /// <summary>An earlier stop may end by itself within its time limit, and so may an earlier monitor if the next action is a monitor. Everything else is killed, because
-    /// its result is no longer needed.</summary>
+    /// <summary>An earlier stop may end by itself within its time limit, and so may an earlier monitor if the next
+    /// action is a monitor. Everything else is killed, because its result is no longer needed.</summary>
     /// <returns>Why the next action may not begin; null: it may.</returns>
     public async Task<string?> EndAsync(ActionRequest next, CancellationToken cancellationToken)
     {
@@ -38,7 +39,8 @@ internal sealed class UnfinishedActions(StartedGroups groups)
                     CancellationToken.None
                 )
             )
-                return $"an earlier {unfinished.Work.ToString().ToLowerInvariant()} of it is still at work, and process group {unfinished.Group.Id} does not die";
+                return $"an earlier {unfinished.Work.ToString().ToLowerInvariant()} of it is still at work, "
+                    + $"and process group {unfinished.Group.Id} does not die";
         }
         return null;
     }

@@ -11,8 +11,9 @@ using Drcm.StateMachine.Configuration.Model;
 
 namespace Drcm.Node.Resources.Addresses;
 
-/// <summary>Adds floating addresses to their interfaces and removes them, in place of <c>ipv4addr.sh</c>. Each check and the changes that follow from it are one turn of
-/// <see cref="AddressTurns"/>, so that renewing a lifetime cannot restore an address that a stop has removed. Thread-safe.</summary>
+/// <summary>Adds floating addresses to their interfaces and removes them, in place of <c>ipv4addr.sh</c>. Each check
+/// and the changes that follow from it are one turn of <see cref="AddressTurns"/>, so that renewing a lifetime cannot
+/// restore an address that a stop has removed. Thread-safe.</summary>
 internal sealed class AddressHolder
 {
     private const string EndedBefore = "ended before it was put there";
@@ -51,7 +52,8 @@ internal sealed class AddressHolder
         set => Interlocked.Exchange(ref _leaseEndTicks, value?.Ticks ?? 0);
     }
 
-    /// <summary>Whether the kernel gate covers an address, which then needs no lifetime. Each renewal of a lifetime would wake every program that watches addresses.</summary>
+    /// <summary>Whether the kernel gate covers an address, which then needs no lifetime. Each renewal of a lifetime
+    /// would wake every program that watches addresses.</summary>
     public Func<ScopedAddress, bool> IsGated { get; set; } = _ => false;
 
     /// <inheritdoc cref="AddressTurns.RoutesLost"/>
@@ -85,7 +87,8 @@ internal sealed class AddressHolder
             ? asked.Answer
             : Probe.AskAsync(link.Name, place.Address, cancellationToken);
 
-    /// <summary>Adds the address. Asks the neighbours first whether another host uses it, unless this host has it already.</summary>
+    /// <summary>Adds the address. Asks the neighbours first whether another host uses it, unless this host has it
+    /// already.</summary>
     public async Task<WorkStep> StartAsync(IpAddressDefinition ip, CancellationToken cancellationToken)
     {
         try
@@ -111,7 +114,8 @@ internal sealed class AddressHolder
         }
     }
 
-    /// <summary>Removes the address from the interfaces of its row, also if they were renamed. An equal address on another interface belongs to the host.</summary>
+    /// <summary>Removes the address from the interfaces of its row, also if they were renamed. An equal address on
+    /// another interface belongs to the host.</summary>
     /// <returns>Null: the address is on none of them. Otherwise the reason why it still is.</returns>
     public async Task<string?> StopAsync(IpAddressDefinition ip)
     {
@@ -158,7 +162,8 @@ internal sealed class AddressHolder
         }
     }
 
-    /// <summary>An address whose interface was renamed still works there. If another interface has the name now, the address has to move to that one.</summary>
+    /// <summary>An address whose interface was renamed still works there. If another interface has the name now, the
+    /// address has to move to that one.</summary>
     private static ProbeResult ProbeIn(AddressTurn turn, IpAddressDefinition ip)
     {
         InterfaceAddress[] places = [.. turn.Of(ip)];
@@ -171,7 +176,8 @@ internal sealed class AddressHolder
             : IpAddressProbe.Of(ip, named.Length > 0 ? named : places);
     }
 
-    /// <summary>The row for the stop of a custom script, with the present name of an interface that was renamed.</summary>
+    /// <summary>The row for the stop of a custom script, with the present name of an interface that was
+    /// renamed.</summary>
     public async Task<IpAddressDefinition> AsNamedNowAsync(IpAddressDefinition ip)
     {
         try
@@ -189,15 +195,18 @@ internal sealed class AddressHolder
         }
     }
 
-    /// <summary>Whether an address of this host is the floating one of the row. Otherwise it belongs to the host.</summary>
+    /// <summary>Whether an address of this host is the floating one of the row. Otherwise it belongs to the
+    /// host.</summary>
     public bool IsOf(IpAddressDefinition ip, InterfaceAddress address) =>
         address.IsOn(ip) || (address.Link != 0 && LinksOf(ip).Contains(address.Link));
 
-    /// <summary>Whether at least one of these addresses has a lifetime that must be renewed or removed, or needs one.</summary>
+    /// <summary>Whether at least one of these addresses has a lifetime that must be renewed or removed, or needs
+    /// one.</summary>
     public bool IsToRefresh(IReadOnlyCollection<ScopedAddress> addresses) =>
         _hasLifetimes || addresses.Any(a => !IsGated(a));
 
-    /// <summary>Renews the lifetimes of the addresses on this host, until a little after the end of the lease. Does not add missing ones.</summary>
+    /// <summary>Renews the lifetimes of the addresses on this host, until a little after the end of the lease. Does not
+    /// add missing ones.</summary>
     /// <exception cref="IOException">The task fails with it if the kernel did not answer.</exception>
     public Task RefreshAsync(IReadOnlyCollection<IpAddressDefinition> rows) =>
         _turns.TakeAsync<bool>(turn =>
@@ -242,7 +251,8 @@ internal sealed class AddressHolder
             return () => true;
         });
 
-    /// <returns>The place for the address, and the answer of the neighbours. They are not asked for an address on loopback or one that is already here.</returns>
+    /// <returns>The place for the address, and the answer of the neighbours. They are not asked for an address on
+    /// loopback or one that is already here.</returns>
     private Func<(PlacedAddress? Place, Task<byte[]?> Answer, string? Problem)> Plan(
         AddressTurn turn,
         IpAddressDefinition ip,
@@ -281,7 +291,8 @@ internal sealed class AddressHolder
         var isHere = false;
         foreach (var held in turn.Of(ip))
         {
-            // An earlier run left the address on another interface of the row, or with another prefix length. The kernel would answer on both.
+            // An earlier run left the address on another interface of the row, or with another prefix length. The
+            // kernel would answer on both.
             if (held.Link != place.Link || held.IsDuplicate || held.PrefixLength != place.PrefixLength)
                 Remove(turn, held, _ => { });
             else
@@ -311,7 +322,8 @@ internal sealed class AddressHolder
             return _own.Take(gone);
     }
 
-    /// <summary>Call when notifications were lost or have just started: removals before this point will not be reported.</summary>
+    /// <summary>Call when notifications were lost or have just started: removals before this point will not be
+    /// reported.</summary>
     public void ForgetOwn()
     {
         lock (_lock)
@@ -346,7 +358,8 @@ internal sealed class AddressHolder
         return rest + TimingRules.LifetimeReserve;
     }
 
-    /// <summary>If the interface has a permanent address in the same network, the route to that network belongs to the permanent address, not to the floating one.</summary>
+    /// <summary>If the interface has a permanent address in the same network, the route to that network belongs to the
+    /// permanent address, not to the floating one.</summary>
     private PlacedAddress WithoutSharedRoute(PlacedAddress place, List<InterfaceAddress> all)
     {
         if (place.Address.AddressFamily != AddressFamily.InterNetworkV6)

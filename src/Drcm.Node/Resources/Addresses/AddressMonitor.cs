@@ -7,11 +7,13 @@ using Microsoft.Extensions.Logging;
 
 namespace Drcm.Node.Resources.Addresses;
 
-/// <summary>A thread that renews the lifetimes of the addresses that this node holds, and learns from the kernel when an address is removed or an interface renamed
-/// (rtnetlink(7), RTMGRP_LINK, RTMGRP_IPV4_IFADDR and RTMGRP_IPV6_IFADDR).</summary>
+/// <summary>A thread that renews the lifetimes of the addresses that this node holds, and learns from the kernel when
+/// an address is removed or an interface renamed (rtnetlink(7), RTMGRP_LINK, RTMGRP_IPV4_IFADDR and
+/// RTMGRP_IPV6_IFADDR).</summary>
 internal sealed partial class AddressMonitor : IDisposable
 {
-    /// <summary>Time between two renewals. Lifetimes are whole seconds, with a reserve as long as this interval.</summary>
+    /// <summary>Time between two renewals. Lifetimes are whole seconds, with a reserve as long as this
+    /// interval.</summary>
     internal static readonly TimeSpan RefreshInterval = TimeSpan.FromMilliseconds(500);
 
     private const uint Groups = 0x1 | 0x10 | 0x100;
@@ -36,8 +38,10 @@ internal sealed partial class AddressMonitor : IDisposable
     private volatile bool _isToList = true;
     private volatile bool _isEnding;
 
-    /// <param name="removed">Called for each address that left an interface and was not removed by <paramref name="holder"/>. If the kernel dropped reports, called for each
-    /// held address that is missing on this host, without an interface, because its start may still be running. On the monitor's thread, or that of <see cref="CatchUp"/>.</param>
+    /// <param name="removed">Called for each address that left an interface and was not removed by
+    /// <paramref name="holder"/>. If the kernel dropped reports, called for each held address that is missing on this
+    /// host, without an interface, because its start may still be running. On the monitor's thread, or that of
+    /// <see cref="CatchUp"/>.</param>
     public AddressMonitor(AddressHolder holder, Action<InterfaceAddress> removed, ILogger<AddressMonitor> logger)
     {
         (_holder, _removed, _logger) = (holder, removed, logger);
@@ -49,10 +53,12 @@ internal sealed partial class AddressMonitor : IDisposable
         };
     }
 
-    /// <summary>Receives each address that is added to an interface or refreshed there; on the same threads as removals.</summary>
+    /// <summary>Receives each address that is added to an interface or refreshed there; on the same threads as
+    /// removals.</summary>
     public Action<InterfaceAddress>? Added { get; set; }
 
-    /// <summary>Receives all addresses of the host at the start, and within <see cref="RefreshInterval"/> after <see cref="ListAgain"/>; on the monitor's thread.</summary>
+    /// <summary>Receives all addresses of the host at the start, and within <see cref="RefreshInterval"/> after
+    /// <see cref="ListAgain"/>; on the monitor's thread.</summary>
     public Action<List<InterfaceAddress>>? Listed { get; set; }
 
     /// <summary>Receives the addresses of an interface that has changed, for example its MAC address; on the
@@ -68,10 +74,12 @@ internal sealed partial class AddressMonitor : IDisposable
             _thread.Start();
     }
 
-    /// <summary>Sets the addresses whose lifetimes are renewed from now on. Addresses that a custom script adds are left out.</summary>
+    /// <summary>Sets the addresses whose lifetimes are renewed from now on. Addresses that a custom script adds are
+    /// left out.</summary>
     public void Refresh(IReadOnlyList<IpAddressDefinition> held) => _refreshed = held;
 
-    /// <summary>Handles all notifications that the kernel has sent so far. The kernel sends a removal before the address is visibly gone.</summary>
+    /// <summary>Handles all notifications that the kernel has sent so far. The kernel sends a removal before the
+    /// address is visibly gone.</summary>
     public void CatchUp()
     {
         try

@@ -49,7 +49,8 @@ internal static class AddressPlace
         return BitOperations.PopCount(BitConverter.ToUInt32(IPAddress.Parse(netmask).GetAddressBytes()));
     }
 
-    /// <summary>The first interface of the list that has a carrier, else the first that is up, else the first that exists.</summary>
+    /// <summary>The first interface of the list that has a carrier, else the first that is up, else the first that
+    /// exists.</summary>
     /// <param name="label">The entry of the chosen interface as written, with the alias.</param>
     private static LinkState? Choose(Func<string, LinkState?> links, string column, out string label)
     {

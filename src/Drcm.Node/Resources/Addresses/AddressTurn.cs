@@ -4,7 +4,8 @@ using Drcm.StateMachine.Configuration.Model;
 
 namespace Drcm.Node.Resources.Addresses;
 
-/// <summary>One batch of requests: they share one list of the host's addresses, and the kernel receives all their changes in one call.</summary>
+/// <summary>One batch of requests: they share one list of the host's addresses, and the kernel receives all their
+/// changes in one call.</summary>
 /// <param name="linksOf"><see cref="InterfaceRecord.Of"/>.</param>
 internal sealed class AddressTurn(RouteSocket route, Func<IpAddressDefinition, ImmutableArray<uint>> linksOf)
 {
@@ -22,8 +23,8 @@ internal sealed class AddressTurn(RouteSocket route, Func<IpAddressDefinition, I
     public IEnumerable<InterfaceAddress> Of(IPAddress address) =>
         (_byAddress ??= All.ToLookup(a => a.Address))[address];
 
-    /// <summary>Where the host has the address of a row on an interface of the row, whatever that is called now. An equal address on another interface
-    /// belongs to the host.</summary>
+    /// <summary>Where the host has the address of a row on an interface of the row, whatever that is called now. An
+    /// equal address on another interface belongs to the host.</summary>
     /// <exception cref="IOException">The kernel did not answer.</exception>
     public IEnumerable<InterfaceAddress> Of(IpAddressDefinition ip) =>
         IPAddress.TryParse(ip.Address, out var address)

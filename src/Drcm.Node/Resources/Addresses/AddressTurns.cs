@@ -4,8 +4,9 @@ using Drcm.StateMachine.Configuration.Model;
 
 namespace Drcm.Node.Resources.Addresses;
 
-/// <summary>Runs all waiting requests for this host's addresses in one batch, so that a thousand requests cost little more than one. The batches run on a separate thread, in the
-/// network namespace of the first caller: neither the node loop nor the threads of the log wait for the kernel.</summary>
+/// <summary>Runs all waiting requests for this host's addresses in one batch, so that a thousand requests cost little
+/// more than one. The batches run on a separate thread, in the network namespace of the first caller: neither the node
+/// loop nor the threads of the log wait for the kernel.</summary>
 /// <param name="kernel">A lock that is held during each batch.</param>
 /// <param name="linksOf"><see cref="InterfaceRecord.Of"/>.</param>
 internal sealed class AddressTurns(Lock kernel, Func<IpAddressDefinition, ImmutableArray<uint>> linksOf)
@@ -22,14 +23,17 @@ internal sealed class AddressTurns(Lock kernel, Func<IpAddressDefinition, Immuta
     private List<Waiting> _waiting = [];
     private bool _isAtWork;
 
-    /// <summary>Receives a removed address and the routes that disappeared together with it, as a list for people; on the thread of the batches.</summary>
+    /// <summary>Receives a removed address and the routes that disappeared together with it, as a list for people; on
+    /// the thread of the batches.</summary>
     public Action<IPAddress, string>? RoutesLost { get; set; }
 
-    /// <param name="Begin">Reads the addresses and queues changes. Returns the action that reports the result after the changes.</param>
+    /// <param name="Begin">Reads the addresses and queues changes. Returns the action that reports the result after the
+    /// changes.</param>
     /// <param name="Fail">Called if the kernel did not answer.</param>
     private readonly record struct Waiting(Func<AddressTurn, Action> Begin, Action<IOException> Fail);
 
-    /// <param name="work">Reads the addresses and queues changes. Returns the function that makes the result after the changes.</param>
+    /// <param name="work">Reads the addresses and queues changes. Returns the function that makes the result after the
+    /// changes.</param>
     /// <exception cref="IOException">The task fails with it if the kernel did not answer.</exception>
     public Task<T> TakeAsync<T>(Func<AddressTurn, Func<T>> work)
     {

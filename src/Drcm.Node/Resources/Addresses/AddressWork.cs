@@ -7,7 +7,8 @@ using Drcm.StateMachine.Configuration.Model;
 
 namespace Drcm.Node.Resources.Addresses;
 
-/// <param name="takeRemoval">Returns the interface from which somebody has removed the address since the last call.</param>
+/// <param name="takeRemoval">Returns the interface from which somebody has removed the address since the last
+/// call.</param>
 internal sealed class AddressWork(
     IpAddressDefinition ip,
     AddressHolder holder,
@@ -39,8 +40,8 @@ internal sealed class AddressWork(
     public override async Task<string?> AnnounceAsync(CancellationToken cancellationToken) =>
         (await announcer.AnnounceAsync(ip, cancellationToken)).Warning;
 
-    /// <summary>An address that was removed and is back must be announced to the neighbours again. A custom script may have removed it itself, so only the
-    /// built-in script is judged by this.</summary>
+    /// <summary>An address that was removed and is back must be announced to the neighbours again. A custom script may
+    /// have removed it itself, so only the built-in script is judged by this.</summary>
     public override string? WhyRemoved(ProbeResult seen)
     {
         var (device, isAbsent) = (takeRemoval(ip), seen.State == ProbeState.Absent);

@@ -15,8 +15,9 @@ using Drcm.StateMachine.Reconciliation;
 
 namespace Drcm.Node.Resources.Addresses;
 
-/// <summary>Binds this node's floating addresses to its lease: gate, lifetimes, announcements and the kernel's notifications. Receives each renewal of the
-/// lease, the running resources and the configuration, and uses the newest of each. Thread-safe.</summary>
+/// <summary>Binds this node's floating addresses to its lease: gate, lifetimes, announcements and the kernel's
+/// notifications. Receives each renewal of the lease, the running resources and the configuration, and uses the newest
+/// of each. Thread-safe.</summary>
 internal sealed class FloatingAddresses : IDisposable
 {
     /// <summary>This interface has no neighbours. A cluster on one machine uses it.</summary>
@@ -42,8 +43,8 @@ internal sealed class FloatingAddresses : IDisposable
     private bool _isGateStuck;
     private Rows _held = Rows.None;
 
-    /// <summary>The addresses that the log has assigned to this node. Others may be left of an earlier life: until they are removed, they are neither
-    /// announced nor let through.</summary>
+    /// <summary>The addresses that the log has assigned to this node. Others may be left of an earlier life: until they
+    /// are removed, they are neither announced nor let through.</summary>
     private Rows _assigned = Rows.None;
     private Rows _listed = Rows.None;
 
@@ -74,13 +75,16 @@ internal sealed class FloatingAddresses : IDisposable
         claims.Claimed = Claimed;
     }
 
-    /// <summary>Reports that another program has removed an address that this node owns. May be called on any thread.</summary>
+    /// <summary>Reports that another program has removed an address that this node owns. May be called on any
+    /// thread.</summary>
     public Action<ResourceId>? Disturbed { get; set; }
 
-    /// <summary>Receives a problem that somebody outside of drcm causes with a floating address, as a clause with cause and remedy; on any thread.</summary>
+    /// <summary>Receives a problem that somebody outside of drcm causes with a floating address, as a clause with cause
+    /// and remedy; on any thread.</summary>
     public Action<ResourceId, AddressTrouble, string>? Noticed { get; set; }
 
-    /// <summary>Receives all floating addresses that this host has as its own, whenever they have changed; on any thread.</summary>
+    /// <summary>Receives all floating addresses that this host has as its own, whenever they have changed; on any
+    /// thread.</summary>
     public Action<ImmutableArray<AddressReport>>? OwnAddressesSeen { get; set; }
 
     /// <summary>Receives whether the gate is stuck: it has not opened for D under a lease. On any thread.</summary>
@@ -99,7 +103,8 @@ internal sealed class FloatingAddresses : IDisposable
     /// <summary>Why the kernel gate does not cover the addresses; null: it does.</summary>
     public string? GateProblem => _gate.Problem;
 
-    /// <param name="adopted">The resources that the previous incarnation left running, under <paramref name="leaseEnd"/>.</param>
+    /// <param name="adopted">The resources that the previous incarnation left running, under
+    /// <paramref name="leaseEnd"/>.</param>
     /// <param name="announceInterval">Zero: an address is announced only when it starts here.</param>
     public void Start(ClusterDefinition definition, RunTable adopted, TimeSpan? leaseEnd, TimeSpan announceInterval)
     {
@@ -168,7 +173,8 @@ internal sealed class FloatingAddresses : IDisposable
         }
     }
 
-    /// <summary>Applies a change of the held addresses, the listed ones, or the host's own. A node that can never have an address, such as a witness, needs no monitor.</summary>
+    /// <summary>Applies a change of the held addresses, the listed ones, or the host's own. A node that can never have
+    /// an address, such as a witness, needs no monitor.</summary>
     private void Arrange()
     {
         // A running address stays where it is when its row loses the interface.
@@ -186,22 +192,23 @@ internal sealed class FloatingAddresses : IDisposable
         Order();
     }
 
-    /// <summary>If the host has an equal address as its own, the gate and the announcements are limited to the interfaces of the row.</summary>
+    /// <summary>If the host has an equal address as its own, the gate and the announcements are limited to the
+    /// interfaces of the row.</summary>
     private ImmutableArray<ScopedAddress> PlacesOf((IPAddress Address, IpAddressDefinition Row) ip) =>
         ip.Address.IsIPv6LinkLocal || _ownOfHost.ContainsKey(ip.Address)
             ? ScopedAddress.OnEach(ip.Address, ip.Row, _interfaces.Of(ip.Row))
             : [ip.Address];
 
-    /// <summary>The interface from which somebody has removed the address since the last call; null: none. A refresh may have added it again meanwhile, but
-    /// it was missing.</summary>
+    /// <summary>The interface from which somebody has removed the address since the last call; null: none. A refresh
+    /// may have added it again meanwhile, but it was missing.</summary>
     public string? TakeRemoval(IpAddressDefinition ip)
     {
         _monitor.CatchUp();
         return _removedFrom.TryRemove(ip.Id, out var device) ? device : null;
     }
 
-    /// <summary>Removes the gate after the daemon has handed everything over. If addresses are left, the gate stays and closes by itself, because nothing else blocks an address
-    /// that could not be removed.</summary>
+    /// <summary>Removes the gate after the daemon has handed everything over. If addresses are left, the gate stays and
+    /// closes by itself, because nothing else blocks an address that could not be removed.</summary>
     public void RemoveGate()
     {
         lock (_lock)
@@ -223,8 +230,8 @@ internal sealed class FloatingAddresses : IDisposable
         _ending.Dispose();
     }
 
-    /// <summary>The gate closes some time after the end of the lease for which it was set. Most renewals fall into that time, so the kernel is not asked
-    /// for each of them.</summary>
+    /// <summary>The gate closes some time after the end of the lease for which it was set. Most renewals fall into that
+    /// time, so the kernel is not asked for each of them.</summary>
     private bool IsGateOpenFor(TimeSpan? leaseEnd) =>
         leaseEnd is { } end
         && _orderedFor is { } ordered
@@ -284,7 +291,8 @@ internal sealed class FloatingAddresses : IDisposable
         Noticed?.Invoke(
             row.Id,
             AddressTrouble.Added,
-            $"{added.Address} was put on {added.Interface}, not by drcm, and is removed; delete it from the network configuration of this host"
+            $"{added.Address} was put on {added.Interface}, not by drcm, and is removed; delete it from the network "
+                + "configuration of this host"
         );
     }
 
@@ -355,7 +363,8 @@ internal sealed class FloatingAddresses : IDisposable
     }
 
     private static string OwnOfHost(IpAddressDefinition row, InterfaceAddress own) =>
-        $"this host has {own.Address} as its own on {own.Interface}, where drcm leaves it; remove it from there, or give {row.Id} another address";
+        $"this host has {own.Address} as its own on {own.Interface}, where drcm leaves it; remove it from there, "
+            + $"or give {row.Id} another address";
 
     private void RoutesLost(IPAddress address, string routes)
     {
@@ -386,7 +395,8 @@ internal sealed class FloatingAddresses : IDisposable
             Noticed?.Invoke(
                 row.Id,
                 AddressTrouble.Claimed,
-                $"the machine with the MAC address {mac} answers for {address.Address} as well; find it and give it another address"
+                $"the machine with the MAC address {mac} answers for {address.Address} as well; "
+                    + "find it and give it another address"
             );
     }
 
@@ -403,7 +413,8 @@ internal sealed class FloatingAddresses : IDisposable
             _announcer.AnnounceOnce(address);
     }
 
-    /// <summary>Rows by their address. Rows with <c>probe=script</c> are left out, because only their script knows what the address is.</summary>
+    /// <summary>Rows by their address. Rows with <c>probe=script</c> are left out, because only their script knows what
+    /// the address is.</summary>
     private sealed class Rows(IEnumerable<IpAddressDefinition> rows)
     {
         private readonly ILookup<IPAddress, IpAddressDefinition> _byAddress = rows.Where(ip =>

@@ -4,7 +4,8 @@ using Drcm.StateMachine.Configuration.Model;
 
 namespace Drcm.Node.Resources.Addresses;
 
-/// <summary>Checks whether a floating address is on an interface of its row. An equal address on another interface belongs to the host.</summary>
+/// <summary>Checks whether a floating address is on an interface of its row. An equal address on another interface
+/// belongs to the host.</summary>
 internal static class IpAddressProbe
 {
     /// <param name="places">The interfaces of the row that have the address.</param>

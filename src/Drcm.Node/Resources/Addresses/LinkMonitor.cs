@@ -7,8 +7,8 @@ using Microsoft.Extensions.Logging;
 
 namespace Drcm.Node.Resources.Addresses;
 
-/// <summary>Checks the interfaces of this node's floating addresses when the kernel reports a change (rtnetlink(7), RTMGRP_LINK), and every second if neighbours have to be asked. Runs on
-/// its own thread.</summary>
+/// <summary>Checks the interfaces of this node's floating addresses when the kernel reports a change (rtnetlink(7),
+/// RTMGRP_LINK), and every second if neighbours have to be asked. Runs on its own thread.</summary>
 internal sealed partial class LinkMonitor : IDisposable
 {
     private const uint Group = 1;
@@ -16,7 +16,8 @@ internal sealed partial class LinkMonitor : IDisposable
 
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
-    /// <summary>Interval without neighbours to ask. The kernel reports every change, so this only bounds the effect of a mistake.</summary>
+    /// <summary>Interval without neighbours to ask. The kernel reports every change, so this only bounds the effect of
+    /// a mistake.</summary>
     private static readonly TimeSpan QuietInterval = TimeSpan.FromSeconds(3);
 
     /// <summary>The return of the host's own address is no change of a link, and has to be seen before the link counts

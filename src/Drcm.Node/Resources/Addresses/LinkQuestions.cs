@@ -4,7 +4,8 @@ using Drcm.Node.Peers.Solo;
 
 namespace Drcm.Node.Resources.Addresses;
 
-/// <summary>Asks neighbours on several interfaces at once, to see whether they are reachable. Not thread-safe.</summary>
+/// <summary>Asks neighbours on several interfaces at once, to see whether they are reachable. Not
+/// thread-safe.</summary>
 internal sealed class LinkQuestions : IDisposable
 {
     private const int Rounds = 3;
@@ -14,7 +15,8 @@ internal sealed class LinkQuestions : IDisposable
 
     private readonly NeighbourQuestions _neighbours = new();
 
-    /// <summary>Interfaces on which none of the neighbours answers. An interface on which no question can be sent does not count as silent.</summary>
+    /// <summary>Interfaces on which none of the neighbours answers. An interface on which no question can be sent does
+    /// not count as silent.</summary>
     public HashSet<uint> SilentOf(IReadOnlyCollection<(uint Link, IPAddress Neighbour)> questions)
     {
         var silent = new HashSet<uint>();

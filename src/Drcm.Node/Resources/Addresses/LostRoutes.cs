@@ -2,8 +2,9 @@ using Drcm.Node.Host.Network;
 
 namespace Drcm.Node.Resources.Addresses;
 
-/// <summary>Routes that the kernel has removed together with a floating address: those that send from it, and all routes of an interface without another address.
-/// They are restored when the address returns. Until then, a route without the source address replaces each one that works with the other addresses. Not thread-safe.</summary>
+/// <summary>Routes that the kernel has removed together with a floating address: those that send from it, and all
+/// routes of an interface without another address. They are restored when the address returns. Until then, a route
+/// without the source address replaces each one that works with the other addresses. Not thread-safe.</summary>
 internal sealed class LostRoutes
 {
     /// <summary>Further routes are not remembered. An ordinary host has a handful of routes.</summary>
@@ -22,7 +23,8 @@ internal sealed class LostRoutes
         }
         catch (IOException)
         {
-            // The host is a router with very many routes, or the kernel does not answer. The addresses are more important.
+            // The host is a router with very many routes, or the kernel does not answer. The addresses are more
+            // important.
             return [];
         }
     }

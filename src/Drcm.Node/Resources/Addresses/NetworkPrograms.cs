@@ -2,7 +2,8 @@ using Drcm.Node.Host.Network;
 
 namespace Drcm.Node.Resources.Addresses;
 
-/// <summary>Which program configures an interface, by the files that it keeps in /run, and what makes it leave floating addresses alone.</summary>
+/// <summary>Which program configures an interface, by the files that it keeps in /run, and what makes it leave floating
+/// addresses alone.</summary>
 internal static class NetworkPrograms
 {
     /// <returns>A clause that ends a sentence; empty: no such program is known.</returns>
@@ -15,7 +16,8 @@ internal static class NetworkPrograms
         if (Value(link, "ADMIN_STATE=") is "initialized" or "configuring" or "configured" or "failed")
         {
             var file = Path.GetFileName(Value(link, "NETWORK_FILE=/")) is { Length: > 0 } name ? name : "NAME.network";
-            return $", probably by systemd-networkd; prevent it with KeepConfiguration=static under [Network] in /etc/systemd/network/{file}.d/drcm.conf";
+            return ", probably by systemd-networkd; prevent it with KeepConfiguration=static under [Network] in "
+                + $"/etc/systemd/network/{file}.d/drcm.conf";
         }
         if (
             File.Exists($"{root}/run/NetworkManager/devices/{index}")

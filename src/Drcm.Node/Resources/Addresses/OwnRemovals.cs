@@ -2,8 +2,9 @@ using Drcm.Node.Host.Network;
 
 namespace Drcm.Node.Resources.Addresses;
 
-/// <summary>Addresses that this process has removed and whose notification is still to come: a notification does not name the process that removed the address.
-/// At most as many entries as there are addresses on the host. Not thread-safe.</summary>
+/// <summary>Addresses that this process has removed and whose notification is still to come: a notification does not
+/// name the process that removed the address. At most as many entries as there are addresses on the host. Not
+/// thread-safe.</summary>
 internal sealed class OwnRemovals
 {
     private readonly Dictionary<(uint Link, IPAddress Address), int> _counts = [];

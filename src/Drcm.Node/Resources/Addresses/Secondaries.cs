@@ -2,8 +2,9 @@ using System.Net.Sockets;
 
 namespace Drcm.Node.Resources.Addresses;
 
-/// <summary>The kernel removes all IPv4 addresses of a network from an interface together with the first one, unless <c>promote_secondaries</c> is on (ip-sysctl, Linux).
-/// The first one may be a floating address, which the guard or the end of its lifetime can remove too. drcm therefore turns the setting on when an address starts.</summary>
+/// <summary>The kernel removes all IPv4 addresses of a network from an interface together with the first one, unless
+/// <c>promote_secondaries</c> is on (ip-sysctl, Linux). The first one may be a floating address, which the guard or the
+/// end of its lifetime can remove too. drcm therefore turns the setting on when an address starts.</summary>
 internal static class Secondaries
 {
     private const string On = "1";

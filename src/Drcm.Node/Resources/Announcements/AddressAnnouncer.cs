@@ -4,9 +4,10 @@ using Drcm.StateMachine.Configuration.Model;
 
 namespace Drcm.Node.Resources.Announcements;
 
-/// <summary>Announces to the neighbours that a floating address is on this host now. Otherwise they would send to the dead node until their caches expire. Each address is
-/// announced several times, because the first frames can be lost while a switch learns. One thread sends all announcements, in bursts with pauses, because neighbours drop
-/// frames when too many arrive at once. Thread-safe.</summary>
+/// <summary>Announces to the neighbours that a floating address is on this host now. Otherwise they would send to the
+/// dead node until their caches expire. Each address is announced several times, because the first frames can be lost
+/// while a switch learns. One thread sends all announcements, in bursts with pauses, because neighbours drop frames
+/// when too many arrive at once. Thread-safe.</summary>
 internal sealed class AddressAnnouncer
 {
     /// <summary>Times of the announcements after the call. The first one is sent at once.</summary>
@@ -28,9 +29,10 @@ internal sealed class AddressAnnouncer
     private readonly PriorityQueue<Announcement, TimeSpan> _due = new();
     private bool _isAtWork;
 
-    /// <summary>Sends the whole schedule. Do not wait for it before reporting the address as started. Before each round, this checks whether the address is still here,
-    /// and ends silently if not, because an address that was released must not be announced. A failure is a warning in the result, never an exception: the address
-    /// works anyway, only later.</summary>
+    /// <summary>Sends the whole schedule. Do not wait for it before reporting the address as started. Before each
+    /// round, this checks whether the address is still here, and ends silently if not, because an address that was
+    /// released must not be announced. A failure is a warning in the result, never an exception: the address works
+    /// anyway, only later.</summary>
     public Task<AnnouncementResult> AnnounceAsync(IpAddressDefinition resource, CancellationToken cancellationToken)
     {
         if (!IPAddress.TryParse(resource.Address, out var address))
@@ -45,7 +47,8 @@ internal sealed class AddressAnnouncer
         return announcement.Result.Task;
     }
 
-    /// <summary>Repeats the announcement once, for hosts that missed the earlier ones. Does nothing if the address is not on this host.</summary>
+    /// <summary>Repeats the announcement once, for hosts that missed the earlier ones. Does nothing if the address is
+    /// not on this host.</summary>
     public void AnnounceOnce(ScopedAddress address) =>
         Add(new Announcement(address.Address, [address], [TimeSpan.Zero], CancellationToken.None));
 
@@ -182,7 +185,8 @@ internal sealed class AddressAnnouncer
 
         private void Fail(IOException why) =>
             End(
-                $"{address} was not announced to the neighbours ({why.Message}); clients on its link may take longer to find it"
+                $"{address} was not announced to the neighbours ({why.Message}); clients on its link may take "
+                    + "longer to find it"
             );
 
         private void End(string? warning) => Result.TrySetResult(new AnnouncementResult(_sent, warning));

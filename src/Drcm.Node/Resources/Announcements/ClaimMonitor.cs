@@ -5,11 +5,13 @@ using Microsoft.Extensions.Logging;
 
 namespace Drcm.Node.Resources.Announcements;
 
-/// <summary>Watches for hosts that claim an address which this node holds under a lease (ARP, and neighbour advertisements for IPv6), and then announces the
-/// address again: neighbours believe the newest announcement. Runs on its own thread, which sleeps while no address is held.</summary>
+/// <summary>Watches for hosts that claim an address which this node holds under a lease (ARP, and neighbour
+/// advertisements for IPv6), and then announces the address again: neighbours believe the newest announcement. Runs on
+/// its own thread, which sleeps while no address is held.</summary>
 internal sealed partial class ClaimMonitor : IDisposable
 {
-    /// <summary>Time between two announcements of one address: at most three in a second, however often it is claimed.</summary>
+    /// <summary>Time between two announcements of one address: at most three in a second, however often it is
+    /// claimed.</summary>
     internal static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(330);
 
     /// <summary>Time between two log lines about the same other host.</summary>
@@ -38,7 +40,8 @@ internal sealed partial class ClaimMonitor : IDisposable
         _thread = new Thread(Run) { IsBackground = true, Name = "claim watch" };
     }
 
-    /// <summary>Receives an address that another host keeps claiming, and the hardware address of that host; at most every <see cref="NoticeInterval"/> for each address.</summary>
+    /// <summary>Receives an address that another host keeps claiming, and the hardware address of that host; at most
+    /// every <see cref="NoticeInterval"/> for each address.</summary>
     public Action<ScopedAddress, string>? Claimed { get; set; }
 
     public void Start() => _thread.Start();
@@ -51,7 +54,8 @@ internal sealed partial class ClaimMonitor : IDisposable
         _changed.Ring();
     }
 
-    /// <summary>Sets the end of the lease by <see cref="MonotonicClock"/>; null or past: nothing is announced.</summary>
+    /// <summary>Sets the end of the lease by <see cref="MonotonicClock"/>; null or past: nothing is
+    /// announced.</summary>
     public void LeaseMoved(TimeSpan? leaseEnd) => Interlocked.Exchange(ref _leaseEndTicks, leaseEnd?.Ticks ?? 0);
 
     /// <summary>Does not wait for the end of the thread.</summary>
@@ -162,7 +166,8 @@ internal sealed partial class ClaimMonitor : IDisposable
         (claim.NextLine, claim.LoggedMac, claim.Count) = (now + LogInterval, claim.Mac, 0);
     }
 
-    /// <summary>Reports only repeated claims. A single frame may be an old one, of the node that had the address before.</summary>
+    /// <summary>Reports only repeated claims. A single frame may be an old one, of the node that had the address
+    /// before.</summary>
     private void Notice(ScopedAddress address, Claim claim, TimeSpan now)
     {
         var isRepeated = now - claim.AnsweredAt < NoticeInterval;
@@ -176,7 +181,8 @@ internal sealed partial class ClaimMonitor : IDisposable
     [LoggerMessage(
         2320,
         LogLevel.Warning,
-        "{Address} is also claimed by {Mac} ({Count} frames since the last such message): announced again, because this node holds it under a lease"
+        "{Address} is also claimed by {Mac} ({Count} frames since the last such message): announced again, "
+            + "because this node holds it under a lease"
     )]
     private partial void LogClaimed(ScopedAddress address, string mac, int count);
 

@@ -5,9 +5,10 @@ using Drcm.Node.Host.Network;
 
 namespace Drcm.Node.Resources.Announcements;
 
-/// <summary>Asks the neighbours whether another host has an address, before this node adds it: with ARP probes of RFC 5227 (sender 0.0.0.0, so that no cache changes), and
-/// neighbour solicitations of RFC 4862 for IPv6. The questions are fewer and faster than in the RFCs, because a takeover waits for them. One thread per interface asks for
-/// all addresses at the same time. Thread-safe.</summary>
+/// <summary>Asks the neighbours whether another host has an address, before this node adds it: with ARP probes of RFC
+/// 5227 (sender 0.0.0.0, so that no cache changes), and neighbour solicitations of RFC 4862 for IPv6. The questions are
+/// fewer and faster than in the RFCs, because a takeover waits for them. One thread per interface asks for all
+/// addresses at the same time. Thread-safe.</summary>
 internal sealed class NeighbourProbe
 {
     internal const int Rounds = 3;
@@ -25,7 +26,8 @@ internal sealed class NeighbourProbe
 
     private readonly Lock _lock = new();
 
-    /// <summary>Questions that the thread of an interface has not read yet. An interface without a thread has no entry.</summary>
+    /// <summary>Questions that the thread of an interface has not read yet. An interface without a thread has no
+    /// entry.</summary>
     private readonly Dictionary<(string Device, PacketProtocol Protocol), List<Question>> _new = [];
 
     /// <summary>A cluster that sends its keep-alives faster has a fast network, and waits less for answers.</summary>
@@ -34,7 +36,8 @@ internal sealed class NeighbourProbe
             Math.Clamp(keepAliveInterval.TotalMilliseconds / 5, IntervalLeastMs, IntervalMostMs)
         );
 
-    /// <summary>Hardware address of another host that answers; null: none answered, or this node cannot ask (no permission, or not Ethernet).</summary>
+    /// <summary>Hardware address of another host that answers; null: none answered, or this node cannot ask (no
+    /// permission, or not Ethernet).</summary>
     public Task<byte[]?> AskAsync(string device, IPAddress address, CancellationToken cancellationToken)
     {
         var place = (
@@ -117,7 +120,8 @@ internal sealed class NeighbourProbe
     private void Ask(PacketSocket socket, Dictionary<IPAddress, List<Question>> open)
     {
         var now = MonotonicClock.Now;
-        // Reads answers that arrived while the thread had to wait for a processor, before the last round counts as unanswered.
+        // Reads answers that arrived while the thread had to wait for a processor, before the last round counts as
+        // unanswered.
         Hear(socket, open, now);
         var next = now + Interval;
         foreach (var (address, questions) in open)
@@ -174,7 +178,8 @@ internal sealed class NeighbourProbe
         }
 
         /// <summary>Sends the question if it is due.</summary>
-        /// <param name="now">The same time as for <see cref="IsOver"/>. With a later time, a question could be sent once more after its last round.</param>
+        /// <param name="now">The same time as for <see cref="IsOver"/>. With a later time, a question could be sent
+        /// once more after its last round.</param>
         /// <returns>Time of its next round.</returns>
         public TimeSpan Send(PacketSocket socket, TimeSpan now)
         {

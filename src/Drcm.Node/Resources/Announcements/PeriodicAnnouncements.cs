@@ -2,7 +2,8 @@ using Drcm.Node.Host.Network;
 
 namespace Drcm.Node.Resources.Announcements;
 
-/// <summary>Repeats the announcements of held addresses, for neighbours that have missed the first ones or learned another place.</summary>
+/// <summary>Repeats the announcements of held addresses, for neighbours that have missed the first ones or learned
+/// another place.</summary>
 internal static class PeriodicAnnouncements
 {
     /// <summary>Runs until cancelled, which causes no exception.</summary>

@@ -8,7 +8,8 @@ using Microsoft.Extensions.Logging;
 
 namespace Drcm.Node.Resources.Checks;
 
-/// <summary>Makes the checks of everything that this node may run, and reports those that are not good. Thread-safe.</summary>
+/// <summary>Makes the checks of everything that this node may run, and reports those that are not good.
+/// Thread-safe.</summary>
 internal sealed partial class CheckMonitor : IDisposable
 {
     private readonly Lock _lock = new();

@@ -25,7 +25,8 @@ internal sealed class TcpProbe(string endpoint) : Probe
         try
         {
             await socket.ConnectAsync(host, port, cancellationToken);
-            // If nobody listens, the kernel may by chance choose the same port for the client, which then reaches itself.
+            // If nobody listens, the kernel may by chance choose the same port for the client, which then reaches
+            // itself.
             return Equals(socket.LocalEndPoint, socket.RemoteEndPoint)
                 ? new CheckResult($"{endpoint}: nobody listens")
                 : CheckResult.Good;
@@ -37,7 +38,8 @@ internal sealed class TcpProbe(string endpoint) : Probe
     }
 }
 
-/// <summary>A URL answers with a status below 400. Its certificate is not checked: the question is whether the service works.</summary>
+/// <summary>A URL answers with a status below 400. Its certificate is not checked: the question is whether the service
+/// works.</summary>
 internal sealed class HttpProbe(Uri url) : Probe
 {
     private const int PageBytesMax = 64 * 1024;

@@ -24,7 +24,8 @@ internal sealed class HostReadiness(NodeId self, string program, string configFi
     /// <summary>Gives the name by which the daemon finds its node; null: <c>--node</c> names it.</summary>
     public Func<string>? Hostname { get; init; }
 
-    /// <summary>A finding if the node is in the configuration, and its daemon would not find it there at a start.</summary>
+    /// <summary>A finding if the node is in the configuration, and its daemon would not find it there at a
+    /// start.</summary>
     public ImmutableArray<UnfitReport> OfHostname(ClusterDefinition? definition) =>
         Hostname?.Invoke() is { } name
         && definition?.Nodes.FirstOrDefault(n => n.Id == self) is { } here
@@ -39,7 +40,8 @@ internal sealed class HostReadiness(NodeId self, string program, string configFi
             : [];
 
     /// <summary>With this node's cm.cfg. What the daemon watches all the time is left out.</summary>
-    /// <returns>Each finding with its first reason; null: the program has failed, or an upgrade is replacing it.</returns>
+    /// <returns>Each finding with its first reason; null: the program has failed, or an upgrade is replacing
+    /// it.</returns>
     public Task<ImmutableArray<UnfitReport>?> CheckAsync(CancellationToken cancellationToken) =>
         RunAsync(
             configFile,

@@ -61,7 +61,8 @@ internal sealed class PeerReadiness(NodeId self, PeerVisits visits, Func<Task<No
         ];
     }
 
-    /// <summary>A closed port may be the reason why the log has the node as down, so its messages count as well.</summary>
+    /// <summary>A closed port may be the reason why the log has the node as down, so its messages count as
+    /// well.</summary>
     private static bool IsAlive(NodeSnapshot seen, NodeId node) =>
         seen.Heard.GetValueOrDefault(node)?.Ago < seen.State.Definition!.Timing.DeadAfter
         || (seen.LeaseRemaining > TimeSpan.Zero && seen.State.Nodes.GetValueOrDefault(node)?.Status == NodeStatus.Up);

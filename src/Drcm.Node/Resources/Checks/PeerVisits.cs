@@ -11,7 +11,8 @@ using Drcm.StateMachine.Nodes;
 
 namespace Drcm.Node.Resources.Checks;
 
-/// <summary>Tests the way to another node and asks it for its clock and its files; answers the same questions.</summary>
+/// <summary>Tests the way to another node and asks it for its clock and its files; answers the same
+/// questions.</summary>
 internal sealed class PeerVisits
 {
     private static readonly PeerCall<VisitQuestion, VisitAnswer> Call = new(
@@ -42,15 +43,16 @@ internal sealed class PeerVisits
     private readonly UdpLink _udp;
     private readonly Func<Task<ClusterDefinition?>> _definition;
 
-    /// <param name="definition">The configuration in force. Asks the node loop, which then has read its datagrams.</param>
+    /// <param name="definition">The configuration in force. Asks the node loop, which then has read its
+    /// datagrams.</param>
     public PeerVisits(NodeId self, IPeerRequests requests, UdpLink udp, Func<Task<ClusterDefinition?>> definition)
     {
         (_self, _requests, _udp, _definition) = (self, requests, udp, definition);
         Call.Serve(requests, AnswerAsync);
     }
 
-    /// <summary>Digests of the scripts and templates of this node, by path. Compiled programs are left out, because they
-    /// differ between processors.</summary>
+    /// <summary>Digests of the scripts and templates of this node, by path. Compiled programs are left out, because
+    /// they differ between processors.</summary>
     public Dictionary<string, string> OwnFiles(ClusterDefinition definition) =>
         SharedFiles
             .Of(definition, _self)
@@ -153,8 +155,8 @@ internal sealed class PeerVisits
         }
     }
 
-    /// <summary>The largest packet that this host sends there in one piece (IP_MTU of ip(7), IPV6_MTU of ipv6(7)); 0: it
-    /// has no route.</summary>
+    /// <summary>The largest packet that this host sends there in one piece (IP_MTU of ip(7), IPV6_MTU of ipv6(7)); 0:
+    /// it has no route.</summary>
     private static int MtuTo(IPEndPoint place)
     {
         var (level, name) = place.AddressFamily == AddressFamily.InterNetworkV6 ? (41, 24) : (0, 14);

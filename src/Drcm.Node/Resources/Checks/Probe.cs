@@ -12,7 +12,8 @@ internal abstract class Probe : IDisposable
     public Action? Changed { get; set; }
 
     /// <summary>Does not throw, except when cancelled.</summary>
-    /// <param name="cancellationToken">Cancelled when the look has taken too long, or when nobody wants it any more.</param>
+    /// <param name="cancellationToken">Cancelled when the look has taken too long, or when nobody wants it any
+    /// more.</param>
     public abstract ValueTask<CheckResult> CheckAsync(CancellationToken cancellationToken);
 
     public virtual void Dispose() { }

@@ -4,7 +4,8 @@ using Drcm.StateMachine.Nodes;
 
 namespace Drcm.Node.Resources.Checks;
 
-/// <summary>A process with this name runs. The kernel tells its end. If another one runs at that moment, as after an update of nginx, the check stays good.</summary>
+/// <summary>A process with this name runs. The kernel tells its end. If another one runs at that moment, as after an
+/// update of nginx, the check stays good.</summary>
 internal sealed class ProcessProbe : Probe
 {
     /// <summary>The kernel keeps only so much of a name in <c>/proc/PID/comm</c>.</summary>

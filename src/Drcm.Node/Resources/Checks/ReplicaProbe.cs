@@ -5,7 +5,8 @@ using Drcm.StateMachine.Nodes;
 
 namespace Drcm.Node.Resources.Checks;
 
-/// <summary>Clients can read from this node's copy of a replicated database: it is a replica, and not too far behind.</summary>
+/// <summary>Clients can read from this node's copy of a replicated database: it is a replica, and not too far
+/// behind.</summary>
 /// <param name="of">As <c>shop 5</c>.</param>
 internal sealed class ReplicaProbe(string of, Func<string, ReplicaReport?> copyOf) : Probe
 {

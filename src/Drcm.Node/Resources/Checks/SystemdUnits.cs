@@ -3,7 +3,8 @@ using Tmds.DBus.Protocol;
 
 namespace Drcm.Node.Resources.Checks;
 
-/// <summary>The states of systemd's units, over the system bus. systemd tells each change, so that no process has to ask.</summary>
+/// <summary>The states of systemd's units, over the system bus. systemd tells each change, so that no process has to
+/// ask.</summary>
 internal sealed partial class SystemdUnits(ILogger logger) : IDisposable
 {
     private const string Systemd = "org.freedesktop.systemd1";
@@ -17,7 +18,8 @@ internal sealed partial class SystemdUnits(ILogger logger) : IDisposable
 
     /// <summary>Follows a unit until the connection ends.</summary>
     /// <param name="name">With its suffix.</param>
-    /// <param name="changed">Receives the properties of the unit that have changed; null: the connection has ended.</param>
+    /// <param name="changed">Receives the properties of the unit that have changed; null: the connection has
+    /// ended.</param>
     /// <returns>All present properties of the unit; null: there is no bus, or it does not answer.</returns>
     public async Task<IReadOnlyDictionary<string, VariantValue>?> FollowAsync(
         string name,
@@ -68,7 +70,8 @@ internal sealed partial class SystemdUnits(ILogger logger) : IDisposable
         }
     }
 
-    /// <returns>The present properties of the unit; null: systemd does not answer in time, so they are unknown.</returns>
+    /// <returns>The present properties of the unit; null: systemd does not answer in time, so they are
+    /// unknown.</returns>
     public async Task<IReadOnlyDictionary<string, VariantValue>?> ReadAsync(
         string name,
         CancellationToken cancellationToken

@@ -7,7 +7,8 @@ using Drcm.StateMachine.State;
 
 namespace Drcm.Node.Resources.Checks;
 
-/// <summary>Describes how this node's cm.cfg differs from the configuration in force, for the status of all nodes.</summary>
+/// <summary>Describes how this node's cm.cfg differs from the configuration in force, for the status of all
+/// nodes.</summary>
 internal static class UnappliedEdit
 {
     /// <param name="unwritten">Why the file could not be written; null: it could.</param>

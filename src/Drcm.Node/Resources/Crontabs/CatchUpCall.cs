@@ -6,8 +6,9 @@ using Drcm.StateMachine.Configuration.Syntax.Crontabs;
 
 namespace Drcm.Node.Resources.Crontabs;
 
-/// <summary>The call that runs one missed line as cron would: as its user, in the home directory, with cron's environment and the crontab's own, and with the same check
-/// before the command (<see cref="CronExec"/>). The limits and sessions that PAM would add are left out.</summary>
+/// <summary>The call that runs one missed line as cron would: as its user, in the home directory, with cron's
+/// environment and the crontab's own, and with the same check before the command (<see cref="CronExec"/>). The limits
+/// and sessions that PAM would add are left out.</summary>
 internal static class CatchUpCall
 {
     /// <summary>No time limit, as for cron's own runs. Only the end of the ownership ends the run.</summary>
@@ -35,7 +36,8 @@ internal static class CatchUpCall
             return call with
             {
                 Problem =
-                    $"unknown user {user} in line {job.Line} of {crontab.TemplateFile}; create the account on this node",
+                    $"unknown user {user} in line {job.Line} of {crontab.TemplateFile}; "
+                        + "create the account on this node",
             };
         try
         {
@@ -60,7 +62,8 @@ internal static class CatchUpCall
             return call with
             {
                 Problem =
-                    $"line {job.Line} of {crontab.TemplateFile} is not UTF-8; write it so, or put the command into a script",
+                    $"line {job.Line} of {crontab.TemplateFile} is not UTF-8; "
+                        + "write it so, or put the command into a script",
             };
         }
     }

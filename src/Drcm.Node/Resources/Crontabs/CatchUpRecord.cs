@@ -4,11 +4,13 @@ using Drcm.StateMachine;
 
 namespace Drcm.Node.Resources.Crontabs;
 
-/// <summary>Records which lines of a crontab missed runs, and whether the catch-up has begun: two files in the run directory, each with the token that it applies to. The
-/// beginning is recorded before the first run, so that a daemon that ends in the middle does not run the lines again: at most once.</summary>
+/// <summary>Records which lines of a crontab missed runs, and whether the catch-up has begun: two files in the run
+/// directory, each with the token that it applies to. The beginning is recorded before the first run, so that a daemon
+/// that ends in the middle does not run the lines again: at most once.</summary>
 internal static class CatchUpRecord
 {
-    /// <summary>Records the lines that <c>cron.missed</c> will report. Does nothing if a catch-up has already begun.</summary>
+    /// <summary>Records the lines that <c>cron.missed</c> will report. Does nothing if a catch-up has already
+    /// begun.</summary>
     /// <param name="template">The crontab that the line numbers refer to, one character for each byte.</param>
     public static void Owe(
         string runDir,

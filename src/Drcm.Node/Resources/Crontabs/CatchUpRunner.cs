@@ -7,8 +7,9 @@ using Drcm.StateMachine.Configuration.Syntax.Crontabs;
 
 namespace Drcm.Node.Resources.Crontabs;
 
-/// <summary><c>catch_up = once</c>: runs each line that missed runs once, after the log has reported them. Every run checks the lease, as cron's own runs do.
-/// The stop of the crontab and the guard know its process group before it begins, so it ends with the ownership, unlike cron's own runs.</summary>
+/// <summary><c>catch_up = once</c>: runs each line that missed runs once, after the log has reported them. Every run
+/// checks the lease, as cron's own runs do. The stop of the crontab and the guard know its process group before it
+/// begins, so it ends with the ownership, unlike cron's own runs.</summary>
 internal sealed class CatchUpRunner(
     string runDir,
     string bootId,
@@ -18,14 +19,16 @@ internal sealed class CatchUpRunner(
     ResourceLogs logs
 )
 {
-    /// <summary>Most runs at the same time. After a long outage, the runs of a whole day must not start at once.</summary>
+    /// <summary>Most runs at the same time. After a long outage, the runs of a whole day must not start at
+    /// once.</summary>
     private const int AtOnceMax = 4;
 
     private const string Reason = "it was due while no node owned the crontab";
 
     private readonly Lock _lock = new();
 
-    /// <summary>Call when the log contains the missed runs of this token. That permits one attempt to run them.</summary>
+    /// <summary>Call when the log contains the missed runs of this token. That permits one attempt to run
+    /// them.</summary>
     /// <returns>Null: there was nothing to run, or it was begun before.</returns>
     public async Task<CatchUpResult?> RunAsync(
         CrontabDefinition crontab,
@@ -45,7 +48,8 @@ internal sealed class CatchUpRunner(
         return new CatchUpResult(jobs.Length, string.Join("; ", ends));
     }
 
-    /// <summary>The lines to run. Null: none; the last argument then has the reason, if there is one to report.</summary>
+    /// <summary>The lines to run. Null: none; the last argument then has the reason, if there is one to
+    /// report.</summary>
     private ImmutableArray<CronJob>? Begin(CrontabDefinition crontab, LogIndex token, out string? whyNot)
     {
         whyNot = null;

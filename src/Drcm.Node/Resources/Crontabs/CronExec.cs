@@ -6,9 +6,10 @@ using Drcm.StateMachine;
 
 namespace Drcm.Node.Resources.Crontabs;
 
-/// <summary><c>drcmd cron-exec</c>: runs before each command of an installed crontab. Under a valid lease, this process becomes the command. Otherwise it exits with 0 and
-/// writes one line to the system log, so that cron sends no mail. Before it becomes the command, it sets a timer that kills it at the end of the lease, even if it was
-/// frozen until then (O17). The timer ends when the command's own program begins.</summary>
+/// <summary><c>drcmd cron-exec</c>: runs before each command of an installed crontab. Under a valid lease, this process
+/// becomes the command. Otherwise it exits with 0 and writes one line to the system log, so that cron sends no mail.
+/// Before it becomes the command, it sets a timer that kills it at the end of the lease, even if it was frozen until
+/// then (O17). The timer ends when the command's own program begins.</summary>
 internal static class CronExec
 {
     public const string Usage = """
@@ -54,7 +55,8 @@ internal static class CronExec
         var bootId = IdentityReader.ReadBootId();
         if (Ask(out var whyNot) is not { } first)
             return Skip(resource, isMissed, whyNot);
-        // Before the second look: a stop that does not find the mark has refused the job, so no run counts as missed that has begun.
+        // Before the second look: a stop that does not find the mark has refused the job, so no run counts as missed
+        // that has begun.
         if (!isMissed)
             JobMark.Set(runDir, resource);
         using var end = new KillTimer();

@@ -1,7 +1,8 @@
 namespace Drcm.Node.Resources.Crontabs;
 
-/// <summary>Cron checks once a minute whether the time of a file or of its directory has changed, in whole seconds. It would miss a second change within the second of its
-/// check. Both therefore get a time that cron cannot have seen yet.</summary>
+/// <summary>Cron checks once a minute whether the time of a file or of its directory has changed, in whole seconds. It
+/// would miss a second change within the second of its check. Both therefore get a time that cron cannot have seen
+/// yet.</summary>
 internal static class CronNotice
 {
     /// <param name="path">Path of the file that was installed or removed.</param>
@@ -14,7 +15,8 @@ internal static class CronNotice
         Directory.SetLastWriteTimeUtc(directory, next);
     }
 
-    /// <summary>The next whole second after the current time, and after a time that was set in this way before.</summary>
+    /// <summary>The next whole second after the current time, and after a time that was set in this way
+    /// before.</summary>
     private static DateTime Later(DateTime former)
     {
         var now = TimeProvider.System.GetUtcNow().UtcDateTime;

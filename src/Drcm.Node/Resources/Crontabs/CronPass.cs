@@ -4,8 +4,9 @@ using Drcm.StateMachine;
 
 namespace Drcm.Node.Resources.Crontabs;
 
-/// <summary>Whether a job of this crontab may start now: only with a valid lease from this boot, for a crontab that runs here, and not in the minute of its
-/// installation. Reads files that the daemon keeps and asks no process, so a frozen daemon cannot delay it.</summary>
+/// <summary>Whether a job of this crontab may start now: only with a valid lease from this boot, for a crontab that
+/// runs here, and not in the minute of its installation. Reads files that the daemon keeps and asks no process, so a
+/// frozen daemon cannot delay it.</summary>
 internal readonly record struct CronPass(LogIndex Token, TimeSpan LeaseEnd)
 {
     /// <param name="bootId">Id of the current boot.</param>
@@ -66,7 +67,8 @@ internal readonly record struct CronPass(LogIndex Token, TimeSpan LeaseEnd)
         return LeaseFile.Read(view, bootId);
     }
 
-    /// <summary>The token of the settled entry in the run table; null: there is none. Definitions are not read.</summary>
+    /// <summary>The token of the settled entry in the run table; null: there is none. Definitions are not
+    /// read.</summary>
     private static LogIndex? TokenOf(string runDir, ResourceId resource, string bootId)
     {
         var path = Path.Combine(runDir, RunTableFile.Name);

@@ -7,8 +7,9 @@ using Drcm.StateMachine.State.Rules;
 
 namespace Drcm.Node.Resources.Crontabs;
 
-/// <summary>Finds the crontab runs to report to the log: those that were due between two owners, and those still running when an ownership ends. Works only
-/// with the guard, because otherwise it is unknown what cron has run.</summary>
+/// <summary>Finds the crontab runs to report to the log: those that were due between two owners, and those still
+/// running when an ownership ends. Works only with the guard, because otherwise it is unknown what cron has
+/// run.</summary>
 internal sealed class CrontabObserver(string runDir, bool isGuarded, TimeProvider wallClock)
 {
     private const long SecondsPerMinute = 60;
@@ -61,7 +62,8 @@ internal sealed class CrontabObserver(string runDir, bool isGuarded, TimeProvide
             record.ReleasedAt.ToUnixTimeSeconds(),
             last.ToUnixTimeSeconds(),
             missed.Count,
-            $"{(missed.Lines.Length == 1 ? "line" : "lines")} {string.Join(", ", missed.Lines)} of {Path.GetFileName(definition.TemplateFile)}"
+            $"{(missed.Lines.Length == 1 ? "line" : "lines")} {string.Join(", ", missed.Lines)} of "
+                + $"{Path.GetFileName(definition.TemplateFile)}"
         );
     }
 
@@ -77,9 +79,10 @@ internal sealed class CrontabObserver(string runDir, bool isGuarded, TimeProvide
             : new CrontabReport(request.Slot, request.Token, CrontabNews.Interrupted, left ?? 0, 0, count, detail);
     }
 
-    /// <summary>Cron starts jobs a second after the minute has begun, and the log learns of a stop a moment later. So the time of the stop in the log does not
-    /// say whether the jobs of its minute have run.</summary>
-    /// <returns>Unix time of the first minute whose jobs this node has not run; null: no job is due around the stop.</returns>
+    /// <summary>Cron starts jobs a second after the minute has begun, and the log learns of a stop a moment later. So
+    /// the time of the stop in the log does not say whether the jobs of its minute have run.</summary>
+    /// <returns>Unix time of the first minute whose jobs this node has not run; null: no job is due around the
+    /// stop.</returns>
     private long? FirstMinuteLeft(ActionRequest request, CrontabDefinition definition)
     {
         if (FirstMinute.Read(runDir, definition.Id) is not { } first || first.Token != request.Token)

@@ -13,8 +13,8 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Drcm.Node.Resources.Crontabs;
 
-/// <summary>Installs crontabs on this node and removes them, with the guard before each command (O21). If a row names an operator's script, that script installs the text
-/// that it is given.</summary>
+/// <summary>Installs crontabs on this node and removes them, with the guard before each command (O21). If a row names
+/// an operator's script, that script installs the text that it is given.</summary>
 /// <param name="isGuarded">False: <c>cron_guard = 0</c>, lines are installed as they are.</param>
 /// <param name="rules">Rules of the cron on this host; null: those of Debian's cron.</param>
 internal sealed partial class CrontabPlace(
@@ -83,7 +83,8 @@ internal sealed partial class CrontabPlace(
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             return new WorkStep(
-                $"{crontab.InstalledFile} could not be installed: {e.Message}; check for a full or read-only file system"
+                $"{crontab.InstalledFile} could not be installed: {e.Message}; "
+                    + "check for a full or read-only file system"
             );
         }
     }
@@ -249,8 +250,9 @@ internal sealed partial class CrontabPlace(
         return faults.IsEmpty;
     }
 
-    /// <summary>Keeps a copy of the installed text, under the name of the template. A start script installs this copy. A stop script needs it to know what to remove, because the
-    /// template may have changed or disappeared since.</summary>
+    /// <summary>Keeps a copy of the installed text, under the name of the template. A start script installs this copy.
+    /// A stop script needs it to know what to remove, because the template may have changed or disappeared
+    /// since.</summary>
     private CrontabDefinition Keep(CrontabDefinition crontab, byte[] content)
     {
         var path = KeptPath(crontab);
@@ -271,7 +273,8 @@ internal sealed partial class CrontabPlace(
 
     private static string NameOf(CrontabDefinition crontab) => Path.GetFileName(crontab.TemplateFile);
 
-    /// <summary>Replaces a file in one step, so that cron never reads half of it. Cron ignores the temporary file, because its name begins with a dot.</summary>
+    /// <summary>Replaces a file in one step, so that cron never reads half of it. Cron ignores the temporary file,
+    /// because its name begins with a dot.</summary>
     private static void Replace(string temporary, string path, byte[] content, UnixFileMode mode)
     {
         File.Delete(temporary);

@@ -3,8 +3,9 @@ using Drcm.StateMachine;
 
 namespace Drcm.Node.Resources.Crontabs;
 
-/// <summary>The minute in which a crontab was installed under its token, in minutes of Unix time: a file in the run directory, <c>TOKEN MINUTE</c>. Runs that were due in that
-/// minute were due before the installation, or the former owner has run them. Cron must not start them here (<see cref="CronPass"/>).</summary>
+/// <summary>The minute in which a crontab was installed under its token, in minutes of Unix time: a file in the run
+/// directory, <c>TOKEN MINUTE</c>. Runs that were due in that minute were due before the installation, or the former
+/// owner has run them. Cron must not start them here (<see cref="CronPass"/>).</summary>
 internal static class FirstMinute
 {
     /// <summary>A value that is never the minute of an installation.</summary>
@@ -48,7 +49,8 @@ internal static class FirstMinute
         return true;
     }
 
-    /// <summary>Creates the directory, and opens the run directory to all accounts: each job has to read the lease, the run table and this record.</summary>
+    /// <summary>Creates the directory, and opens the run directory to all accounts: each job has to read the lease, the
+    /// run table and this record.</summary>
     public static string MakeDirectory(string runDir)
     {
         var mode = File.GetUnixFileMode(runDir);

@@ -3,7 +3,8 @@ using System.Runtime.InteropServices;
 
 namespace Drcm.Node.Resources.Crontabs;
 
-/// <summary>How a line of a crontab calls this program: by absolute paths and without help from the environment, because cron provides none.</summary>
+/// <summary>How a line of a crontab calls this program: by absolute paths and without help from the environment,
+/// because cron provides none.</summary>
 internal static class GuardProgram
 {
     public const string Verb = "cron-exec";
@@ -18,7 +19,8 @@ internal static class GuardProgram
     public static ImmutableArray<string> WordsForMissed(string runDir, string resource) =>
         [.. Program(), Verb, CronExec.MissedOption, runDir, resource];
 
-    /// <summary>The running program. If the .NET runtime comes from the environment (<c>DOTNET_ROOT</c>), the runtime followed by the program.</summary>
+    /// <summary>The running program. If the .NET runtime comes from the environment (<c>DOTNET_ROOT</c>), the runtime
+    /// followed by the program.</summary>
     [UnconditionalSuppressMessage(
         "SingleFile",
         "IL3000",

@@ -4,8 +4,9 @@ using Drcm.StateMachine;
 
 namespace Drcm.Node.Resources.Crontabs;
 
-/// <summary>When <see cref="CronExec"/> last let a job of a crontab begin: the time of a file in the run directory. Jobs run under any account, so all
-/// may set that time to the present. The file is a pipe, so that nobody can fill the run directory through it.</summary>
+/// <summary>When <see cref="CronExec"/> last let a job of a crontab begin: the time of a file in the run directory.
+/// Jobs run under any account, so all may set that time to the present. The file is a pipe, so that nobody can fill the
+/// run directory through it.</summary>
 internal static class JobMark
 {
     private const UnixFileMode Mode =
@@ -23,7 +24,8 @@ internal static class JobMark
     /// <summary>Does nothing if an earlier release has installed the crontab.</summary>
     public static void Set(string runDir, ResourceId resource) => _ = Posix.Touch(PathOf(runDir, resource));
 
-    /// <summary>As <see cref="FirstMinute.Of"/> counts minutes; null: an earlier release has installed the crontab.</summary>
+    /// <summary>As <see cref="FirstMinute.Of"/> counts minutes; null: an earlier release has installed the
+    /// crontab.</summary>
     public static long? Minute(string runDir, ResourceId resource) =>
         new FileInfo(PathOf(runDir, resource)) is { Exists: true } mark
             ? FirstMinute.Of(new DateTimeOffset(mark.LastWriteTimeUtc))

@@ -4,8 +4,9 @@ using Drcm.StateMachine;
 
 namespace Drcm.Node.Resources.Crontabs;
 
-/// <summary>Runs of a crontab that are in progress on this host. They are recognised by the variables that <see cref="JobProcess"/> sets, so that nothing has to be recorded
-/// or cleaned up. If a program clears its environment, the shell that started it still has the variables.</summary>
+/// <summary>Runs of a crontab that are in progress on this host. They are recognised by the variables that
+/// <see cref="JobProcess"/> sets, so that nothing has to be recorded or cleaned up. If a program clears its
+/// environment, the shell that started it still has the variables.</summary>
 internal static class RunningJobs
 {
     /// <summary>Most runs that the text names.</summary>

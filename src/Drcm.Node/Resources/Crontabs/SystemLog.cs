@@ -2,7 +2,8 @@ using System.Net.Sockets;
 
 namespace Drcm.Node.Resources.Crontabs;
 
-/// <summary>Writes one line to the system log, where cron's own lines are. On a host without a system log, the line is lost.</summary>
+/// <summary>Writes one line to the system log, where cron's own lines are. On a host without a system log, the line is
+/// lost.</summary>
 internal static class SystemLog
 {
     private const string Address = "/dev/log";

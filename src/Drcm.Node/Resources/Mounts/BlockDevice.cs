@@ -4,18 +4,22 @@ using Drcm.StateMachine.Configuration.Model;
 
 namespace Drcm.Node.Resources.Mounts;
 
-/// <summary>The kernel's names of disks. They show that <c>UUID=…</c>, <c>/dev/mapper/data</c> and <c>dm-0</c> are the same disk.</summary>
+/// <summary>The kernel's names of disks. They show that <c>UUID=…</c>, <c>/dev/mapper/data</c> and <c>dm-0</c> are the
+/// same disk.</summary>
 internal static class BlockDevice
 {
     private const string Devices = "/dev/";
 
-    /// <summary>Most devices that are built on each other. An encrypted disk on a logical volume on a RAID has three layers.</summary>
+    /// <summary>Most devices that are built on each other. An encrypted disk on a logical volume on a RAID has three
+    /// layers.</summary>
     private const int LayersMax = 8;
 
-    /// <summary>Each of these has a directory for every disk in use, from its first mount until its last one is gone.</summary>
+    /// <summary>Each of these has a directory for every disk in use, from its first mount until its last one is
+    /// gone.</summary>
     private static readonly string[] AtWork = ["/sys/fs/ext4", "/sys/fs/xfs", "/sys/fs/f2fs"];
 
-    /// <summary>Name of the disk that cm.cfg has as a source; null: it is not a disk, or this host does not have it.</summary>
+    /// <summary>Name of the disk that cm.cfg has as a source; null: it is not a disk, or this host does not have
+    /// it.</summary>
     public static string? NameOf(string source)
     {
         var path = DiskTag.Of(source) is { } tag ? PathOf(tag) : DrbdDisk.PathOf(source) ?? source;
@@ -40,7 +44,8 @@ internal static class BlockDevice
             && Directory.EnumerateFileSystemEntries(below).Any(s => IsOn(Path.GetFileName(s), other, layers - 1));
     }
 
-    /// <summary>Whether the kernel still uses a file system on that disk, but none of its mounts is visible here: they are detached, or in containers.</summary>
+    /// <summary>Whether the kernel still uses a file system on that disk, but none of its mounts is visible here: they
+    /// are detached, or in containers.</summary>
     public static bool IsInHiddenUse(string source)
     {
         if (NameOf(source) is not { } disk)
@@ -63,7 +68,8 @@ internal static class BlockDevice
             ? Path.GetFileName(target)
             : null;
 
-    /// <summary>The number of the disk that a path leads to; null: it leads to none. A device may have any name, so only its number counts.</summary>
+    /// <summary>The number of the disk that a path leads to; null: it leads to none. A device may have any name, so
+    /// only its number counts.</summary>
     private static unsafe string? NumberOf(string path)
     {
         // statx(2)

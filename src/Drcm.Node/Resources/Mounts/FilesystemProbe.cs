@@ -3,7 +3,8 @@ using Drcm.StateMachine.Configuration.Model;
 
 namespace Drcm.Node.Resources.Mounts;
 
-/// <summary>Checks whether the file system is mounted. Reads only the kernel's table, because a stat on a stale network mount could hang.</summary>
+/// <summary>Checks whether the file system is mounted. Reads only the kernel's table, because a stat on a stale network
+/// mount could hang.</summary>
 internal static class FilesystemProbe
 {
     internal static ProbeResult Of(FilesystemDefinition resource)

@@ -1,12 +1,14 @@
 namespace Drcm.Node.Resources.Mounts;
 
-/// <summary>Paths as the kernel has them in its table of mounts and in <c>/proc</c>: without symbolic links, <c>..</c> and needless slashes.</summary>
+/// <summary>Paths as the kernel has them in its table of mounts and in <c>/proc</c>: without symbolic links, <c>..</c>
+/// and needless slashes.</summary>
 internal static class KernelPath
 {
     /// <summary>As many as the kernel follows.</summary>
     private const int LinksMax = 40;
 
-    /// <summary>Never accesses a mount point, because the server of a network mount may be dead. Below a network mount, the path stays as written.</summary>
+    /// <summary>Never accesses a mount point, because the server of a network mount may be dead. Below a network mount,
+    /// the path stays as written.</summary>
     public static string Of(string path, IReadOnlyCollection<MountEntry> mounts)
     {
         if (!path.StartsWith('/'))

@@ -2,13 +2,16 @@ namespace Drcm.Node.Resources.Mounts;
 
 /// <summary>A line of the kernel's table of mounts.</summary>
 /// <param name="Id">Unique among the present mounts.</param>
-/// <param name="Device">Major and minor number: <c>8:17</c>. For btrfs, and for file systems without a disk, these numbers belong to no device.</param>
+/// <param name="Device">Major and minor number: <c>8:17</c>. For btrfs, and for file systems without a disk, these
+/// numbers belong to no device.</param>
 internal sealed record MountEntry(string Id, string Device, string Point, string Type, string Source)
 {
     public const string Table = "/proc/self/mountinfo";
 
-    /// <summary>Fields of proc_pid_mountinfo(5): the mount point is the fifth, type and source follow the lone dash.</summary>
-    /// <returns>Null: the line is not valid, or it is an autofs directory. The file system that autofs mounts there has its own line.</returns>
+    /// <summary>Fields of proc_pid_mountinfo(5): the mount point is the fifth, type and source follow the lone
+    /// dash.</summary>
+    /// <returns>Null: the line is not valid, or it is an autofs directory. The file system that autofs mounts there has
+    /// its own line.</returns>
     public static MountEntry? Read(string line)
     {
         var fields = line.Split(' ');
@@ -45,7 +48,8 @@ internal sealed record MountEntry(string Id, string Device, string Point, string
     public bool MayHang =>
         IsNetwork || Type is "ceph" or "9p" or "lustre" or "afs" || Type.StartsWith("fuse", StringComparison.Ordinal);
 
-    /// <summary>Whether a network mount has this source. CIFS sources are written with one, two or no leading slashes, and their case does not matter.</summary>
+    /// <summary>Whether a network mount has this source. CIFS sources are written with one, two or no leading slashes,
+    /// and their case does not matter.</summary>
     public bool IsFrom(string source) =>
         Source
             .Trim('/')

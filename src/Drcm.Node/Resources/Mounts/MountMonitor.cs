@@ -4,8 +4,8 @@ using Drcm.StateMachine.Reconciliation;
 
 namespace Drcm.Node.Resources.Mounts;
 
-/// <summary>Reports exclusive file systems that are mounted on this host, by drcm or by others: once for each configuration, and after each change.
-/// Thread-safe.</summary>
+/// <summary>Reports exclusive file systems that are mounted on this host, by drcm or by others: once for each
+/// configuration, and after each change. Thread-safe.</summary>
 internal sealed class MountMonitor : IDisposable
 {
     /// <summary>A manual mount is noticed after this time at the latest.</summary>
@@ -27,7 +27,8 @@ internal sealed class MountMonitor : IDisposable
         _isAsked.Release();
     }
 
-    /// <summary>Checks now. Called after drcm has mounted or unmounted something, and before that is reported.</summary>
+    /// <summary>Checks now. Called after drcm has mounted or unmounted something, and before that is
+    /// reported.</summary>
     public void Refresh()
     {
         lock (_looking)

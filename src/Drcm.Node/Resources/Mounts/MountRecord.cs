@@ -3,9 +3,10 @@ using Drcm.StateMachine;
 
 namespace Drcm.Node.Resources.Mounts;
 
-/// <summary>The kernel's numbers of exclusive mounts that drcm has made here. A detached mount is in no table of the kernel, but can be found by its number,
-/// also by the next daemon. Thread-safe.</summary>
-/// <remarks>Kept in the run directory, one line <c>number resource</c> for each mount. A reboot ends all of them.</remarks>
+/// <summary>The kernel's numbers of exclusive mounts that drcm has made here. A detached mount is in no table of the
+/// kernel, but can be found by its number, also by the next daemon. Thread-safe.</summary>
+/// <remarks>Kept in the run directory, one line <c>number resource</c> for each mount. A reboot ends all of
+/// them.</remarks>
 internal sealed class MountRecord
 {
     private readonly Lock _lock = new();
@@ -52,7 +53,8 @@ internal sealed class MountRecord
         var text = new StringBuilder();
         foreach (var (filesystem, number) in _numbers)
             text.Append(number).Append(' ').Append(filesystem).Append('\n');
-        // If this file cannot be written, the run table in the same directory cannot be written either. That stops every start and is reported.
+        // If this file cannot be written, the run table in the same directory cannot be written either. That stops
+        // every start and is reported.
         BestEffort.Do(() => RunFile.Replace(_path, text.ToString()));
     }
 }

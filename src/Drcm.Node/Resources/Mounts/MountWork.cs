@@ -5,8 +5,8 @@ using Drcm.StateMachine.Configuration.Model;
 
 namespace Drcm.Node.Resources.Mounts;
 
-/// <summary>Looks for reasons not to mount or release a file system: another one at its mount point, or files that are open where they would be
-/// hidden.</summary>
+/// <summary>Looks for reasons not to mount or release a file system: another one at its mount point, or files that are
+/// open where they would be hidden.</summary>
 internal sealed class MountWork(FilesystemDefinition filesystem, MountRecord record) : ResourceWork(filesystem)
 {
     /// <summary>File systems that consist of several disks. The table of mounts may name any of these disks.</summary>
@@ -17,7 +17,8 @@ internal sealed class MountWork(FilesystemDefinition filesystem, MountRecord rec
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
 
-    /// <summary>Mounting over a directory hides what a process writes there, and the next stop would cut off that process.</summary>
+    /// <summary>Mounting over a directory hides what a process writes there, and the next stop would cut off that
+    /// process.</summary>
     public override string? WhyNotStart()
     {
         if (MountEntry.At(filesystem.Target) is { } mount)
@@ -30,8 +31,8 @@ internal sealed class MountWork(FilesystemDefinition filesystem, MountRecord rec
             : null;
     }
 
-    /// <summary>A file system that is already mounted in its place stays mounted. Mounting it again would show an empty tmpfs, or hide the files of a
-    /// disk.</summary>
+    /// <summary>A file system that is already mounted in its place stays mounted. Mounting it again would show an empty
+    /// tmpfs, or hide the files of a disk.</summary>
     public override string? WhyStarted() => Probe().State == ProbeState.Active ? "it was mounted already" : null;
 
     public override ProbeResult Probe() => FilesystemProbe.Of(filesystem);
@@ -53,7 +54,8 @@ internal sealed class MountWork(FilesystemDefinition filesystem, MountRecord rec
         for (var waited = TimeSpan.Zero; BlockDevice.IsInHiddenUse(filesystem.Source); waited += PollInterval)
         {
             if (waited >= LastWritesMax)
-                return $"{filesystem.Source} is still in use, but no mount of it is visible: end the container that has it mounted";
+                return $"{filesystem.Source} is still in use, but no mount of it is visible: "
+                    + "end the container that has it mounted";
             await Task.Delay(PollInterval, cancellationToken);
         }
         record.Set(filesystem.Id, null);

@@ -4,7 +4,8 @@ using Drcm.StateMachine.Reconciliation;
 
 namespace Drcm.Node.Resources.Mounts;
 
-/// <summary>Finds the exclusive file systems of a configuration in the table of mounts, wherever they are mounted.</summary>
+/// <summary>Finds the exclusive file systems of a configuration in the table of mounts, wherever they are
+/// mounted.</summary>
 internal static class SeenMounts
 {
     /// <param name="table">Lines of <see cref="MountEntry.Table"/>.</param>

@@ -8,7 +8,8 @@ internal enum ProbeState
     /// <summary>The resource is not there at all: it is released.</summary>
     Absent,
 
-    /// <summary>The check failed, or the resource differs from cm.cfg: it counts neither as running nor as released.</summary>
+    /// <summary>The check failed, or the resource differs from cm.cfg: it counts neither as running nor as
+    /// released.</summary>
     Unknown,
 }
 

@@ -16,9 +16,9 @@ using Microsoft.Extensions.Logging;
 
 namespace Drcm.Node.Service.Alerts;
 
-/// <summary>Sends alerts outside of the node loop, so that the daemon never waits for them. The leader first records new alerts in the log. Each node then
-/// sends the alerts that the log assigns to its current run, whether it leads or not. It checks every two seconds, so that a lost notification delays nothing
-/// for longer.</summary>
+/// <summary>Sends alerts outside of the node loop, so that the daemon never waits for them. The leader first records
+/// new alerts in the log. Each node then sends the alerts that the log assigns to its current run, whether it leads or
+/// not. It checks every two seconds, so that a lost notification delays nothing for longer.</summary>
 internal sealed partial class AlertDispatcher(
     NodeIdentity identity,
     Incarnation incarnation,
@@ -92,7 +92,8 @@ internal sealed partial class AlertDispatcher(
             results.All(r => r.Result is { IsSent: true, IsWhole: true }),
             [
                 .. results.Select(r =>
-                    $"{r.Row.Label}: {(r.Result.IsSent ? r.Result.IsWhole ? "sent" : "sent in part" : "NOT sent")}: {r.Result.Detail}"
+                    $"{r.Row.Label}: {(r.Result.IsSent ? r.Result.IsWhole ? "sent" : "sent in part" : "NOT sent")}: "
+                        + $"{r.Result.Detail}"
                 ),
             ]
         );
@@ -187,7 +188,8 @@ internal sealed partial class AlertDispatcher(
             _rows.Remove(gone);
     }
 
-    /// <summary>Reports a result to the log. The next check finds out whether the log has it, and reports it again if not.</summary>
+    /// <summary>Reports a result to the log. The next check finds out whether the log has it, and reports it again if
+    /// not.</summary>
     private async Task TellLogAsync(AlertsDeliveredRequest report, int level, CancellationToken cancellationToken)
     {
         if (log.Leadership.Leader is null)
@@ -213,7 +215,8 @@ internal sealed partial class AlertDispatcher(
             return null;
         var voters = StatusReport.VotersOf(seen, definition);
         var heard = StatusReport.ConnectedOf(identity, seen, definition, voters);
-        return $"{identity.Id} reaches {heard} of {voters.Count} voters (itself included), and {(log.Leadership.Leader is null ? "there is no leader" : $"{log.Leadership.Leader} was the last leader")}. "
+        return $"{identity.Id} reaches {heard} of {voters.Count} voters (itself included), "
+            + $"and {(log.Leadership.Leader is null ? "there is no leader" : $"{log.Leadership.Leader} was the last leader")}. "
             + "Floating addresses and other exclusive resources are stopped here, and nothing is taken over.";
     }
 

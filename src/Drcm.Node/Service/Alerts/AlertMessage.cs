@@ -23,7 +23,8 @@ internal sealed record AlertMessage(string Id, ImmutableArray<AlertItem> Items)
     /// <summary>At least one incident is critical and not over.</summary>
     public bool IsCritical => Items.Any(i => i.Severity == AlertSeverity.Critical && i.Step != AlertStep.Recovered);
 
-    /// <summary>For incidents in the log. Node, run and time of their alerts make the id unique among clusters.</summary>
+    /// <summary>For incidents in the log. Node, run and time of their alerts make the id unique among
+    /// clusters.</summary>
     /// <param name="causes">For the key of each incident that follows from another one, the slot of that one.</param>
     public static AlertMessage Of(
         string row,

@@ -2,7 +2,8 @@ namespace Drcm.Node.Service.Alerts;
 
 /// <summary>Result of one attempt to send an alert.</summary>
 /// <param name="IsSent">At least one recipient has it.</param>
-/// <param name="Detail">The recipients, the reason of the failure, or the recipients that were refused, in one line.</param>
+/// <param name="Detail">The recipients, the reason of the failure, or the recipients that were refused, in one
+/// line.</param>
 /// <param name="IsWhole">All recipients have it.</param>
 internal sealed record AlertResult(bool IsSent, string Detail, bool IsWhole = true)
 {

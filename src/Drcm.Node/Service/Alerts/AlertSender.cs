@@ -6,7 +6,8 @@ using Drcm.StateMachine.Views.Alerts;
 
 namespace Drcm.Node.Service.Alerts;
 
-/// <summary>Makes one attempt to send a message to a row, with a time limit. Does not throw for errors of the receiver.</summary>
+/// <summary>Makes one attempt to send a message to a row, with a time limit. Does not throw for errors of the
+/// receiver.</summary>
 internal sealed class AlertSender(NodeId self, string hostname, ScriptRunner runner, TimeProvider wallClock)
 {
     /// <summary>Time limit for a webhook or a program.</summary>
@@ -15,7 +16,8 @@ internal sealed class AlertSender(NodeId self, string hostname, ScriptRunner run
     /// <summary>Default <see cref="TimeoutDefault"/>.</summary>
     public TimeSpan Timeout { get; init; } = TimeoutDefault;
 
-    /// <summary>Time limit for one attempt to send a mail. A relay has minutes for each reply (<see cref="RelayChannel"/>).</summary>
+    /// <summary>Time limit for one attempt to send a mail. A relay has minutes for each reply
+    /// (<see cref="RelayChannel"/>).</summary>
     public static readonly TimeSpan RelayTimeout = TimeSpan.FromMinutes(30);
 
     /// <summary>Programs that send the mail of rows without a relay. The first that exists is used.</summary>

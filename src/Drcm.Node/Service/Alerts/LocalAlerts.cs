@@ -8,8 +8,9 @@ using Microsoft.Extensions.Logging;
 
 namespace Drcm.Node.Service.Alerts;
 
-/// <summary>Alerts about a lost quorum. Without a majority they cannot go through the log, so each node that notices the loss sends its own: at most one in a repeat period,
-/// and one when the quorum is back. A file in the spool keeps this state over restarts of the daemon.</summary>
+/// <summary>Alerts about a lost quorum. Without a majority they cannot go through the log, so each node that notices
+/// the loss sends its own: at most one in a repeat period, and one when the quorum is back. A file in the spool keeps
+/// this state over restarts of the daemon.</summary>
 internal sealed partial class LocalAlerts(
     NodeId self,
     string path,
@@ -112,7 +113,8 @@ internal sealed partial class LocalAlerts(
             _told = (since, toldAt < wallClock.GetUtcNow() ? toldAt : wallClock.GetUtcNow());
     }
 
-    /// <summary>If the spool cannot be written, alerts are sent anyway. After a restart, they may then be sent once more.</summary>
+    /// <summary>If the spool cannot be written, alerts are sent anyway. After a restart, they may then be sent once
+    /// more.</summary>
     private void Write() =>
         BestEffort.Do(
             () =>

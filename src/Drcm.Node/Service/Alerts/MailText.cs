@@ -7,7 +7,8 @@ namespace Drcm.Node.Service.Alerts;
 /// <summary>A message as a mail.</summary>
 internal static class MailText
 {
-    /// <summary>A mail program may read the whole mail from a pipe of one page. The headers of many recipients need the rest of that page.</summary>
+    /// <summary>A mail program may read the whole mail from a pipe of one page. The headers of many recipients need the
+    /// rest of that page.</summary>
     private const int LocalBodyBytesMax = 2600;
 
     private const int RelayBodyBytesMax = 64 * 1024;
@@ -44,7 +45,8 @@ internal static class MailText
         mail.From.Add(new MailboxAddress("", row.From.Length > 0 ? row.From : $"drcm@{host}"));
         foreach (var recipient in row.To)
             mail.To.Add(new MailboxAddress("", recipient));
-        // Prevents automatic replies such as holiday notices, and lets mail programs show the end of an incident in the thread of its beginning.
+        // Prevents automatic replies such as holiday notices, and lets mail programs show the end of an incident in the
+        // thread of its beginning.
         mail.Headers.Add("Auto-Submitted", "auto-generated");
         if (message.Items is [var only])
             mail.Headers.Add("References", $"<{Safe(only.Key)}.{only.Since.ToUnixTimeSeconds()}@drcm>");

@@ -8,14 +8,16 @@ using MimeKit;
 
 namespace Drcm.Node.Service.Alerts;
 
-/// <summary>Runs alert programs on this node: that of an exec row, and the mail program of rows without a relay. They run as scripts do: with an argument vector, in a process
-/// group of their own, and killed at their time limit.</summary>
+/// <summary>Runs alert programs on this node: that of an exec row, and the mail program of rows without a relay. They
+/// run as scripts do: with an argument vector, in a process group of their own, and killed at their time
+/// limit.</summary>
 internal sealed class ProgramChannel(NodeId self, ScriptRunner runner, TimeProvider wallClock)
 {
     /// <summary>Time limit for the program of an exec row.</summary>
     public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(20);
 
-    /// <summary>Runs the program of an exec row, with the worst incident in <c>DRCM_ALERT_*</c> and the incidents as JSON on stdin.</summary>
+    /// <summary>Runs the program of an exec row, with the worst incident in <c>DRCM_ALERT_*</c> and the incidents as
+    /// JSON on stdin.</summary>
     public async Task<AlertResult> RunAsync(
         AlertRow row,
         AlertMessage message,
@@ -34,7 +36,8 @@ internal sealed class ProgramChannel(NodeId self, ScriptRunner runner, TimeProvi
                 $"DRCM_ALERT_SUBJECT={first.Subject}",
                 $"DRCM_ALERT_STEP={first.Step.ToString().ToLowerInvariant()}",
                 $"DRCM_ALERT_SEVERITY={first.Severity.ToString().ToLowerInvariant()}",
-                $"DRCM_ALERT_SINCE={first.Since.ToUniversalTime().ToString("yyyy-MM-ddTHH:mm:ssZ", CultureInfo.InvariantCulture)}",
+                $"DRCM_ALERT_SINCE="
+                    + $"{first.Since.ToUniversalTime().ToString("yyyy-MM-ddTHH:mm:ssZ", CultureInfo.InvariantCulture)}",
                 $"DRCM_ALERT_WHAT={first.What}",
                 $"DRCM_ALERT_COUNT={message.Items.Length.ToString(CultureInfo.InvariantCulture)}",
                 $"DRCM_ALERT_TEXT={text.Short(message.Items)}",
@@ -56,7 +59,8 @@ internal sealed class ProgramChannel(NodeId self, ScriptRunner runner, TimeProvi
             return AlertResult.Failed(
                 $"{self} has no mail program ({string.Join(", ", programs)}): install one, or name a relay in the row"
             );
-        // No "--" before the recipients, because s-nail ends their list there. No recipient starts with a dash; the reader of cm.cfg refuses that.
+        // No "--" before the recipients, because s-nail ends their list there. No recipient starts with a dash; the
+        // reader of cm.cfg refuses that.
         var isSendmail = program.EndsWith("/sendmail", StringComparison.Ordinal);
         var subject = mail.Subject is { Length: > 0 } given ? given : "drcm";
         ImmutableArray<string> words = isSendmail

@@ -10,24 +10,27 @@ using MimeKit;
 
 namespace Drcm.Node.Service.Alerts;
 
-/// <summary>Sends a mail to the relay of a row by SMTP (RFC 5321). A relay accepts or refuses each recipient separately. After a temporary refusal (4yz), the recipient is part of the next
-/// attempt; a permanent one (5yz) does not affect the others.</summary>
+/// <summary>Sends a mail to the relay of a row by SMTP (RFC 5321). A relay accepts or refuses each recipient
+/// separately. After a temporary refusal (4yz), the recipient is part of the next attempt; a permanent one (5yz) does
+/// not affect the others.</summary>
 internal sealed class RelayChannel(AlertRow row, string hostname)
 {
     /// <summary>Time limit for the TCP connection, so that a host that is off is noticed soon.</summary>
     public static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(30);
 
-    /// <summary>Time limit for the greeting and each reply (RFC 5321, 4.5.3.2.1 to 4.5.3.2.5: 2 to 5 minutes).</summary>
+    /// <summary>Time limit for the greeting and each reply (RFC 5321, 4.5.3.2.1 to 4.5.3.2.5: 2 to 5
+    /// minutes).</summary>
     public static readonly TimeSpan DefaultReplyTimeout = TimeSpan.FromMinutes(5);
 
-    /// <summary>Time limit for the text and the reply to it (4.5.3.2.6). The relay may have accepted the mail long before it replies. If the client did not
-    /// wait, it would send the mail a second time.</summary>
+    /// <summary>Time limit for the text and the reply to it (4.5.3.2.6). The relay may have accepted the mail long
+    /// before it replies. If the client did not wait, it would send the mail a second time.</summary>
     public static readonly TimeSpan LastReplyTimeout = TimeSpan.FromMinutes(10);
 
     /// <summary>Time limit for QUIT, when the relay already has the mail.</summary>
     private static readonly TimeSpan QuitTimeout = TimeSpan.FromSeconds(5);
 
-    /// <summary>Time limit for fetching issuer certificates that the relay should have sent. A site without the internet cannot fetch them.</summary>
+    /// <summary>Time limit for fetching issuer certificates that the relay should have sent. A site without the
+    /// internet cannot fetch them.</summary>
     private static readonly TimeSpan IssuerTimeout = TimeSpan.FromSeconds(5);
 
     /// <summary>Default <see cref="DefaultReplyTimeout"/>.</summary>
@@ -213,7 +216,8 @@ internal sealed class RelayChannel(AlertRow row, string hostname)
         [SuppressMessage(
             "Security",
             "CA5359",
-            Justification = "Only where plain text would be taken as well; nothing secret goes that way, the reader refuses a user without tls."
+            Justification = "Only where plain text would be taken as well; nothing secret goes that way, the reader refuses a "
+                + "user without tls."
         )]
         public TolerantClient(AlertTls tls)
         {

@@ -8,8 +8,8 @@ using Drcm.StateMachine.Views.Protocol.Requests;
 
 namespace Drcm.Node.Service.Alerts;
 
-/// <summary>The alerts that this node still has to send to one row, and their progress. The queue is in the log; only results are kept here, until the log has
-/// them.</summary>
+/// <summary>The alerts that this node still has to send to one row, and their progress. The queue is in the log; only
+/// results are kept here, until the log has them.</summary>
 internal sealed class RowDelivery(NodeId self, RowSender sender)
 {
     private readonly List<Delivery> _ended = [];
@@ -59,7 +59,8 @@ internal sealed class RowDelivery(NodeId self, RowSender sender)
         return failure is not null ? Report(row, failure, UpTo(failure, items)) : Settled(row, items);
     }
 
-    /// <summary>The log records up to which index all alerts are sent. The result of a message therefore waits until all older ones have ended.</summary>
+    /// <summary>The log records up to which index all alerts are sent. The result of a message therefore waits until
+    /// all older ones have ended.</summary>
     private AlertsDeliveredRequest? Settled(
         AlertRow row,
         Dictionary<AlertItem, (string Key, IncidentRecord Record)> items

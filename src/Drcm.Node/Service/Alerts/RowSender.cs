@@ -7,8 +7,9 @@ namespace Drcm.Node.Service.Alerts;
 /// <summary>A result for the log.</summary>
 internal sealed record Delivery(AlertMessage Message, DeliveryOutcome Outcome, string Detail);
 
-/// <summary>Sends messages to one row. A failed message is repeated with growing pauses, and only a few messages are sent within minutes. Warnings are sent one after the other. A critical
-/// message does not wait for an earlier one, because a relay may take minutes, and has its own limit. Used by the dispatcher's loop only.</summary>
+/// <summary>Sends messages to one row. A failed message is repeated with growing pauses, and only a few messages are
+/// sent within minutes. Warnings are sent one after the other. A critical message does not wait for an earlier one,
+/// because a relay may take minutes, and has its own limit. Used by the dispatcher's loop only.</summary>
 internal sealed class RowSender(AlertSender sender)
 {
     /// <summary>Number of consecutive failures before the log records them.</summary>
@@ -17,7 +18,8 @@ internal sealed class RowSender(AlertSender sender)
     /// <summary>A message is given up when it has failed for this time.</summary>
     public static readonly TimeSpan GiveUpAfter = TimeSpan.FromHours(24);
 
-    /// <summary>After this time without an answer, the log records a failure, so that the other rows get an alert. The attempt continues.</summary>
+    /// <summary>After this time without an answer, the log records a failure, so that the other rows get an alert. The
+    /// attempt continues.</summary>
     public static readonly TimeSpan SlowAfter = TimeSpan.FromMinutes(2);
 
     /// <summary>Pause after a permanent refusal, because somebody has to correct the cause first.</summary>
@@ -56,7 +58,8 @@ internal sealed class RowSender(AlertSender sender)
     }
 
     /// <summary>Collects results and starts the attempts that are due.</summary>
-    /// <param name="isOwed">Whether the row still has to receive this incident as it is. A message with an outdated one is dropped, because another message replaces it.</param>
+    /// <param name="isOwed">Whether the row still has to receive this incident as it is. A message with an outdated one
+    /// is dropped, because another message replaces it.</param>
     public async Task<ImmutableArray<Delivery>> StepAsync(
         TimeSpan now,
         AlertRow row,
@@ -137,7 +140,8 @@ internal sealed class RowSender(AlertSender sender)
             : null;
     }
 
-    /// <summary>Whether to report this failure: once for each message, and once for all of them until one arrives.</summary>
+    /// <summary>Whether to report this failure: once for each message, and once for all of them until one
+    /// arrives.</summary>
     private bool TellFailure(PendingMessage pending)
     {
         var isFirst = !_isFailureTold && !pending.IsFailureTold;

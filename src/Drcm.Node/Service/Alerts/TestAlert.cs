@@ -5,7 +5,8 @@ using Drcm.StateMachine.Views.Alerts;
 
 namespace Drcm.Node.Service.Alerts;
 
-/// <summary>The alert that <c>drcm alerts test</c> sends. It has the form of a real alert, and states that it is a test.</summary>
+/// <summary>The alert that <c>drcm alerts test</c> sends. It has the form of a real alert, and states that it is a
+/// test.</summary>
 internal static class TestAlert
 {
     public static AlertItem Of(NodeId self, DateTimeOffset now) =>

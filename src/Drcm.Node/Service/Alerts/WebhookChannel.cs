@@ -9,8 +9,10 @@ using Drcm.StateMachine.Views.Protocol;
 
 namespace Drcm.Node.Service.Alerts;
 
-/// <summary>JSON by HTTP POST, signed as Standard Webhooks 1.0 says (https://www.standardwebhooks.com): <c>webhook-signature: v1,</c> and base64 of HMAC-SHA256 over
-/// <c>id.timestamp.body</c>. Any 2xx is success; redirections are not followed. 410 refuses all further messages; 429, 502, 504 and <c>retry-after</c> ask for a pause.</summary>
+/// <summary>JSON by HTTP POST, signed as Standard Webhooks 1.0 says (https://www.standardwebhooks.com):
+/// <c>webhook-signature: v1,</c> and base64 of HMAC-SHA256 over <c>id.timestamp.body</c>. Any 2xx is success;
+/// redirections are not followed. 410 refuses all further messages; 429, 502, 504 and <c>retry-after</c> ask for a
+/// pause.</summary>
 internal sealed class WebhookChannel(NodeId self, TimeProvider wallClock)
 {
     /// <summary>A longer file is not a secret, but the wrong file.</summary>

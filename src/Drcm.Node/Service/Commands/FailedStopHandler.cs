@@ -11,8 +11,8 @@ using Drcm.StateMachine.Views.Protocol.Requests;
 
 namespace Drcm.Node.Service.Commands;
 
-/// <summary>Forwards an operator's decision about a failed stop to the node where it failed. This works even if that node counts as down in the log, or if there
-/// is no leader.</summary>
+/// <summary>Forwards an operator's decision about a failed stop to the node where it failed. This works even if that
+/// node counts as down in the log, or if there is no leader.</summary>
 internal sealed class FailedStopHandler
 {
     private static readonly PeerCall<ForwardedCommand, CommandAnswer> Call = new(

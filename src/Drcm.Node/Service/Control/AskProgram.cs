@@ -9,7 +9,8 @@ using Drcm.StateMachine.Views.Protocol;
 
 namespace Drcm.Node.Service.Control;
 
-/// <summary><c>drcmd ask</c>: asks each node of a configuration for its status, and prints one JSON object a line. Needs the auth key, but no daemon on this host.</summary>
+/// <summary><c>drcmd ask</c>: asks each node of a configuration for its status, and prints one JSON object a line.
+/// Needs the auth key, but no daemon on this host.</summary>
 internal static class AskProgram
 {
     public const string Verb = "ask";

@@ -49,7 +49,8 @@ internal sealed class ControlConnection(Socket socket, ControlOptions options, u
             await SendAsync(ControlAnswer.End, cancellationToken);
     }
 
-    /// <summary>Cancels when the client leaves. A client sends nothing after its request, so anything that can be read is the end of the connection.</summary>
+    /// <summary>Cancels when the client leaves. A client sends nothing after its request, so anything that can be read
+    /// is the end of the connection.</summary>
     private async Task EndWhenClientLeavesAsync(CancellationTokenSource gone)
     {
         try

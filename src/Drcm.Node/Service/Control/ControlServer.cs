@@ -8,7 +8,8 @@ using Microsoft.Extensions.Logging;
 
 namespace Drcm.Node.Service.Control;
 
-/// <summary>Answers <c>drcm</c> on the control socket: docs/internals/control-protocol.md. One request per connection.</summary>
+/// <summary>Answers <c>drcm</c> on the control socket: docs/internals/control-protocol.md. One request per
+/// connection.</summary>
 internal sealed partial class ControlServer(ControlOptions options, ControlRoutes routes, ILogger<ControlServer> logger)
     : BackgroundService
 {
@@ -61,7 +62,8 @@ internal sealed partial class ControlServer(ControlOptions options, ControlRoute
         }
     }
 
-    /// <returns>Null: the connection was gone at once, or no descriptor was free for it; neither may end the daemon.</returns>
+    /// <returns>Null: the connection was gone at once, or no descriptor was free for it; neither may end the
+    /// daemon.</returns>
     private async Task<Socket?> AcceptAsync(Socket listener, CancellationToken cancellationToken)
     {
         try
@@ -93,7 +95,8 @@ internal sealed partial class ControlServer(ControlOptions options, ControlRoute
         return false;
     }
 
-    /// <summary>Sends the reason without waiting. One short line fits into the socket's buffer; otherwise it is lost.</summary>
+    /// <summary>Sends the reason without waiting. One short line fits into the socket's buffer; otherwise it is
+    /// lost.</summary>
     private void Refuse(Socket connection, string error, string remedy)
     {
         Interlocked.Increment(ref _refused);
@@ -134,7 +137,8 @@ internal sealed partial class ControlServer(ControlOptions options, ControlRoute
     [LoggerMessage(
         2101,
         LogLevel.Warning,
-        "there is no group {Group}: only root and drcmd's own user may use {Path}; set cluster_group to an existing group"
+        "there is no group {Group}: only root and drcmd's own user may use {Path}; "
+            + "set cluster_group to an existing group"
     )]
     private partial void LogNoGroup(string group, string path);
 }

@@ -3,7 +3,8 @@ using Drcm.Node.Host.Native;
 
 namespace Drcm.Node.Service.Control;
 
-/// <summary>Opens the listening socket. Fails if another daemon listens there, and sets mode 0660 before it accepts connections.</summary>
+/// <summary>Opens the listening socket. Fails if another daemon listens there, and sets mode 0660 before it accepts
+/// connections.</summary>
 internal static class ControlSocket
 {
     private const UnixFileMode Mode =

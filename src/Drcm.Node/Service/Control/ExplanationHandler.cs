@@ -10,7 +10,8 @@ using Drcm.StateMachine.Views.Status.Findings;
 
 namespace Drcm.Node.Service.Control;
 
-/// <summary>Answers <c>drcm why</c> from this node's projection, the reports that it has received, and the events that it still has.</summary>
+/// <summary>Answers <c>drcm why</c> from this node's projection, the reports that it has received, and the events that
+/// it still has.</summary>
 internal sealed class ExplanationHandler(NodeIdentity identity, NodeLoop loop, IReplicatedLog log, INodeView events)
 {
     public async Task<(ImmutableArray<Explanation> Answers, string WhyNot)> AnswerAsync(
@@ -38,8 +39,8 @@ internal sealed class ExplanationHandler(NodeIdentity identity, NodeLoop loop, I
         return ([.. answers.Select(a => a with { Findings = Health.About(status, a.Subject) })], whyNot);
     }
 
-    /// <summary>The state after the newest entry that is not stamped later than <paramref name="at"/>, rebuilt from the beginning of this node's
-    /// log.</summary>
+    /// <summary>The state after the newest entry that is not stamped later than <paramref name="at"/>, rebuilt from the
+    /// beginning of this node's log.</summary>
     private async Task<(ImmutableArray<Explanation> Answers, string WhyNot)> PastAsync(
         string name,
         DateTimeOffset at,
@@ -71,7 +72,8 @@ internal sealed class ExplanationHandler(NodeIdentity identity, NodeLoop loop, I
             [],
             begins == LogIndex.None
                 ? "this node's log begins later than that"
-                : $"this node's log begins after entry {begins}, later than that; drcm audit --at shows the owners at that time"
+                : $"this node's log begins after entry {begins}, later than that; drcm audit --at shows the "
+                    + "owners at that time"
         );
     }
 }

@@ -22,7 +22,8 @@ internal static class ReadyProgram
     /// <summary>A node that is busy may miss the time limit of a handshake.</summary>
     private const int AttemptsMax = 2;
 
-    /// <summary>Each question waits for five seconds. A change must not wait long for a node whose check hangs.</summary>
+    /// <summary>Each question waits for five seconds. A change must not wait long for a node whose check
+    /// hangs.</summary>
     private const int QuestionsBeforeChange = 6;
 
     private const int QuestionsMax = 20;

@@ -15,8 +15,8 @@ using Drcm.StateMachine.Views.Status;
 
 namespace Drcm.Node.Service.Control;
 
-/// <summary><c>drcm cluster recover</c> on the node that receives it: shows the consequences, and allows it only on the node with the newest log
-/// (docs/internals/adr/0011-recovery.md).</summary>
+/// <summary><c>drcm cluster recover</c> on the node that receives it: shows the consequences, and allows it only on the
+/// node with the newest log (docs/internals/adr/0011-recovery.md).</summary>
 internal sealed class RecoveryHandler
 {
     /// <summary>A node that is reachable answers within milliseconds.</summary>
@@ -99,7 +99,8 @@ internal sealed class RecoveryHandler
             ? ($"this node is still reading its log: {applied} of {stored} entries", "ask again in a moment")
             : null;
 
-    /// <summary>Refuses if another remaining node has a newer log, or may have one: its entries would be lost if the cluster continued from here.</summary>
+    /// <summary>Refuses if another remaining node has a newer log, or may have one: its entries would be lost if the
+    /// cluster continued from here.</summary>
     private async Task<(string WhyNot, string Remedy)?> WhyNotHereAsync(
         ImmutableArray<NodeId> remaining,
         CancellationToken cancellationToken
@@ -159,7 +160,8 @@ internal sealed class RecoveryHandler
         return bytes;
     }
 
-    /// <summary>Time of the newest known change. After a snapshot, only the times that are part of the state are known.</summary>
+    /// <summary>Time of the newest known change. After a snapshot, only the times that are part of the state are
+    /// known.</summary>
     private DateTimeOffset? NewestAt(ClusterState state)
     {
         if (_history.After(LogIndex.None).Entries is [.., var newest])

@@ -76,7 +76,8 @@ internal sealed class UpgradePlan : IJobPlan
             $"The point of no return: cm.cfg gets {Cluster} for {_row.Cluster}, and {_primary} starts the new version.",
             Replicas.Length == 0
                 ? $"warning: {_row.Id} has no replica, so only a backup is the way back."
-                : $"{string.Join(", ", Replicas)}: all data are copied again, and {_row.Cluster} stays as the way back. "
+                : $"{string.Join(", ", Replicas)}: all data are copied again, and {_row.Cluster} stays "
+                    + "as the way back. "
                     + (
                         _row.Sync == SyncMode.Always
                             ? "Commits wait for the copies."
@@ -117,7 +118,8 @@ internal sealed class UpgradePlan : IJobPlan
                         + $"{_row.Id.Kind.Command("status")} shows how the other nodes copy its data.",
                     .. _facts[_primary].Tasks,
                     .. _upgraded!.Tasks,
-                    $"When you need no way back any more, delete {_row.Cluster} on each node. Never start it on {_primary}.",
+                    $"When you need no way back any more, delete {_row.Cluster} on each node. "
+                        + $"Never start it on {_primary}.",
                 ]
         );
 

@@ -10,7 +10,8 @@ using Drcm.StateMachine.Views.Protocol.Requests;
 
 namespace Drcm.Node.Service.Drbd;
 
-/// <summary>Answers <c>drcm drbd accept-loss</c>. When the log has accepted the loss, the node that continues lifts DRBD's own mark.</summary>
+/// <summary>Answers <c>drcm drbd accept-loss</c>. When the log has accepted the loss, the node that continues lifts
+/// DRBD's own mark.</summary>
 internal sealed class AcceptLossHandler
 {
     private static readonly TimeSpan AnswerWithin = RequestLimits.AnswerTimeout / 2;
@@ -61,7 +62,8 @@ internal sealed class AcceptLossHandler
         catch (TimeoutException)
         {
             return Encoding.UTF8.GetBytes(
-                $"DRBD is still lifting its own mark from {disk}; if drcm status keeps calling the copy Outdated, repeat this command"
+                $"DRBD is still lifting its own mark from {disk}; if drcm status keeps calling the copy Outdated, "
+                    + "repeat this command"
             );
         }
     }

@@ -8,7 +8,8 @@ using Drcm.StateMachine.Views.Protocol;
 
 namespace Drcm.Node.Service.Drbd;
 
-/// <summary>The part of this host in <c>drcm drbd init</c>. Only a resource that it has created itself, on an empty disk, is ever forced to be primary.</summary>
+/// <summary>The part of this host in <c>drcm drbd init</c>. Only a resource that it has created itself, on an empty
+/// disk, is ever forced to be primary.</summary>
 internal sealed class DiskInit(NodeDefinition self, DrbdPrograms programs, DiskMonitor monitor, DataSafety safety)
 {
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(8);
@@ -114,7 +115,8 @@ internal sealed class DiskInit(NodeDefinition self, DrbdPrograms programs, DiskM
         if (_created != run)
             return $"{setup.Name} was not created by this command";
         if (!await IsConnectedAsync(setup.Name, cancellationToken))
-            return $"DRBD reaches no {setup.Hosts.First(h => h.Node != Node).Hostname}; open TCP port {setup.Port} between the hosts";
+            return $"DRBD reaches no {setup.Hosts.First(h => h.Node != Node).Hostname}; open TCP port {setup.Port} "
+                + "between the hosts";
         _created = "";
         _ = monitor.TryHold(setup.Name, StillWorks(setup));
         try
@@ -146,8 +148,8 @@ internal sealed class DiskInit(NodeDefinition self, DrbdPrograms programs, DiskM
 
     /// <summary>Not forced: DRBD itself refuses a disk with data.</summary>
     /// <remarks>
-    /// With metadata for one peer, a secondary of DRBD 9 keeps its activity log in memory only, and a promotion does not write it.
-    /// What that host then writes alone can be missing from the resynchronisation after its crash.
+    /// With metadata for one peer, a secondary of DRBD 9 keeps its activity log in memory only, and a promotion does
+    /// not write it. What that host then writes alone can be missing from the resynchronisation after its crash.
     /// </remarks>
     internal static ImmutableArray<string> MetadataCommand(string name, int version) =>
         version >= 9 ? ["drbdadm", "create-md", "--max-peers=2", name] : ["drbdadm", "create-md", name];

@@ -5,7 +5,8 @@ using Drcm.StateMachine.Views.Protocol;
 
 namespace Drcm.Node.Service.Drbd;
 
-/// <summary>Passes orders of <c>drcm drbd init</c> to their node, and answers those for this one. A long step runs on while it is asked for again.</summary>
+/// <summary>Passes orders of <c>drcm drbd init</c> to their node, and answers those for this one. A long step runs on
+/// while it is asked for again.</summary>
 internal sealed class DiskInitHandler
 {
     private static readonly PeerCall<DiskOrder, DiskHost> Call = new(

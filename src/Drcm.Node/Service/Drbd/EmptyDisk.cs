@@ -36,7 +36,8 @@ internal static class EmptyDisk
             .ToArray();
         return signatures.Length == 0
             ? null
-            : $"{path} has data ({string.Join(", ", signatures)}); if nobody needs it, run wipefs --all {ShellWords.Quoted(path)} there";
+            : $"{path} has data ({string.Join(", ", signatures)}); if nobody needs it, run wipefs --all "
+                + $"{ShellWords.Quoted(path)} there";
     }
 
     /// <summary>Bytes; 0: unknown.</summary>

@@ -10,11 +10,12 @@ using Drcm.StateMachine.Views.Protocol.Requests;
 
 namespace Drcm.Node.Service.Drbd;
 
-/// <summary>Answers the <c>fence-peer</c> handler of DRBD: may this host use a disk without its peer? Only the log can say so (docs/drbd.md).</summary>
+/// <summary>Answers the <c>fence-peer</c> handler of DRBD: may this host use a disk without its peer? Only the log can
+/// say so (docs/drbd.md).</summary>
 internal sealed class FencePeerHandler(NodeId self, NodeLoop loop, CommandForwarder commands, DiskMonitor monitor)
 {
-    /// <returns>Committed: the log has an entry about the peer's copy. <see cref="RefusalCode.CannotRun"/>: this host may not become primary. Anything else: ask
-    /// again.</returns>
+    /// <returns>Committed: the log has an entry about the peer's copy. <see cref="RefusalCode.CannotRun"/>: this host
+    /// may not become primary. Anything else: ask again.</returns>
     public async Task<CommandAnswer> RunAsync(DiskFenceRequest request, CancellationToken cancellationToken)
     {
         if (request is not { Disk: { } disk, PeerHost: { } host })
@@ -22,13 +23,15 @@ internal sealed class FencePeerHandler(NodeId self, NodeLoop loop, CommandForwar
         var state = loop.State;
         if (Owned(state, disk) is not { } slot)
         {
-            // Frozen writes may continue if this node gets the file system back. A host that only wants to become primary is told at once.
+            // Frozen writes may continue if this node gets the file system back. A host that only wants to become
+            // primary is told at once.
             return CommandAnswer.Refused(
                 monitor.WasPrimary(disk) ? RefusalCode.NotYet : RefusalCode.CannotRun,
                 $"the file system on {disk} does not belong on {self} now; drcm resource move moves it"
             );
         }
-        // DRBD 8.4 does not connect while a promotion waits for its handler, and only a connection makes this copy current.
+        // DRBD 8.4 does not connect while a promotion waits for its handler, and only a connection makes this copy
+        // current.
         if (!monitor.WasPrimary(disk) && state.Disks.GetValueOrDefault(disk)?.Outdated.ContainsKey(self) == true)
             return CommandAnswer.Refused(
                 RefusalCode.CannotRun,

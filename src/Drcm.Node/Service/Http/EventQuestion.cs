@@ -6,7 +6,8 @@ namespace Drcm.Node.Service.Http;
 
 /// <summary>Which events a client of <c>/api/v1/events</c> wants.</summary>
 /// <param name="After">Entries above this index.</param>
-/// <param name="SeenOrdinal">The client has already seen the events up to this ordinal in the entry after <paramref name="After"/>; -1: none.</param>
+/// <param name="SeenOrdinal">The client has already seen the events up to this ordinal in the entry after
+/// <paramref name="After"/>; -1: none.</param>
 /// <param name="Last">Only the newest N of the events that are already committed; null: all.</param>
 /// <param name="Follow">False: the answer ends at the newest event.</param>
 internal sealed record EventQuestion(long After, int SeenOrdinal, int? Last, bool Follow, EventFilter Filter)
@@ -21,7 +22,8 @@ internal sealed record EventQuestion(long After, int SeenOrdinal, int? Last, boo
             Type: Word(request, "type")
         );
         var follow = request.Query["follow"] != "0";
-        // A browser that reconnects sends its place as a header. A page that continues where its status ended sends it as a parameter.
+        // A browser that reconnects sends its place as a header. A page that continues where its status ended sends it
+        // as a parameter.
         var seen = request.Headers["Last-Event-ID"].ToString() is { Length: > 0 } head
             ? head
             : request.Query["after"].ToString();

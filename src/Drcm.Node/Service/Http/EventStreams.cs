@@ -7,8 +7,9 @@ using Microsoft.AspNetCore.Http;
 
 namespace Drcm.Node.Service.Http;
 
-/// <summary><c>/api/v1/events</c>: committed events as server-sent events, with the lines of <c>drcm events tail --json</c>. Each id is <c>INDEX:ORDINAL</c>. A
-/// client that reconnects with Last-Event-ID continues after that event.</summary>
+/// <summary><c>/api/v1/events</c>: committed events as server-sent events, with the lines of <c>drcm events tail
+/// --json</c>. Each id is <c>INDEX:ORDINAL</c>. A client that reconnects with Last-Event-ID continues after that
+/// event.</summary>
 internal sealed class EventStreams(HttpOptions options, INodeView view, CancellationToken stopping)
 {
     private int _open;
@@ -50,7 +51,8 @@ internal sealed class EventStreams(HttpOptions options, INodeView view, Cancella
         }
     }
 
-    /// <summary>Checks the names in a filter: with an unknown name, the stream would stay silent without a reason.</summary>
+    /// <summary>Checks the names in a filter: with an unknown name, the stream would stay silent without a
+    /// reason.</summary>
     private static async Task<UnknownName?> UnknownAsync(EventFilter filter, Func<Task<ClusterStatus?>> status)
     {
         if (EventNamesKnown.Type(filter.Type) is { } type)
@@ -92,7 +94,8 @@ internal sealed class EventStreams(HttpOptions options, INodeView view, Cancella
         }
         finally
         {
-            // A client usually leaves while this method waits for the next event, and a pending wait cannot be disposed.
+            // A client usually leaves while this method waits for the next event, and a pending wait cannot be
+            // disposed.
             await gone.CancelAsync();
             await ((Task)next).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
@@ -101,7 +104,8 @@ internal sealed class EventStreams(HttpOptions options, INodeView view, Cancella
     private static string Text(EventLine line) =>
         string.Create(
             CultureInfo.InvariantCulture,
-            $"id: {line.Index}:{line.Ordinal}\ndata: {JsonSerializer.Serialize(line, ControlJson.Default.EventLine)}\n\n"
+            $"id: {line.Index}:{line.Ordinal}\n"
+                + $"data: {JsonSerializer.Serialize(line, ControlJson.Default.EventLine)}\n\n"
         );
 
     /// <summary>Sends one piece. A client that does not accept it in time loses its stream.</summary>

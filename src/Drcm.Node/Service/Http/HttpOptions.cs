@@ -7,7 +7,8 @@ namespace Drcm.Node.Service.Http;
 /// <param name="Instance">Name of this daemon among all that send to the same collector.</param>
 internal sealed record HttpOptions(IPEndPoint? EndPoint, string OtlpEndpoint, string Instance = "")
 {
-    /// <summary>Enough for a few scrapers, monitoring checks and open pages. Further connections are closed at once.</summary>
+    /// <summary>Enough for a few scrapers, monitoring checks and open pages. Further connections are closed at
+    /// once.</summary>
     public int ConnectionsMax { get; init; } = 128;
 
     /// <summary>Each stream holds a connection as long as a client reads it. Further streams are refused.</summary>
@@ -16,10 +17,12 @@ internal sealed record HttpOptions(IPEndPoint? EndPoint, string OtlpEndpoint, st
     /// <summary>Time that a client has to send the head of its request.</summary>
     public TimeSpan RequestTimeout { get; init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>Time that a client has to accept one piece of an answer. A client that stopped reading is disconnected.</summary>
+    /// <summary>Time that a client has to accept one piece of an answer. A client that stopped reading is
+    /// disconnected.</summary>
     public TimeSpan AnswerTimeout { get; init; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>Interval of the signs of life on a stream without events. They reveal a client that left, and show a page that the daemon is alive.</summary>
+    /// <summary>Interval of the signs of life on a stream without events. They reveal a client that left, and show a
+    /// page that the daemon is alive.</summary>
     public TimeSpan StreamBeat { get; init; } = TimeSpan.FromSeconds(5);
 
     /// <summary>From the node's own cm.cfg: <c>http_port</c>, <c>http_bind</c>.</summary>

@@ -11,7 +11,8 @@ using OpenTelemetry.Metrics;
 
 namespace Drcm.Node.Service.Http;
 
-/// <summary>The read-only HTTP port: docs/metrics.md. Starts beside the daemon, and never ends or delays it. If it cannot listen, it logs that once.</summary>
+/// <summary>The read-only HTTP port: docs/metrics.md. Starts beside the daemon, and never ends or delays it. If it
+/// cannot listen, it logs that once.</summary>
 /// <param name="gauges">Creates the instruments that are read at each scrape; disposed with the server.</param>
 /// <param name="refresh">Asks the node for its figures before each scrape.</param>
 internal sealed partial class HttpServer(
@@ -25,7 +26,8 @@ internal sealed partial class HttpServer(
     /// <summary>Time that answers under way have when the daemon ends. Streams are ended at once.</summary>
     private static readonly TimeSpan EndTimeout = TimeSpan.FromSeconds(1);
 
-    /// <summary>A client that reads less than 1 KiB/s for this long is disconnected, even in the middle of a large answer.</summary>
+    /// <summary>A client that reads less than 1 KiB/s for this long is disconnected, even in the middle of a large
+    /// answer.</summary>
     private static readonly TimeSpan SlowReaderGrace = TimeSpan.FromSeconds(10);
 
     private readonly ILogger _logger = loggers.CreateLogger<HttpServer>();
@@ -140,14 +142,16 @@ internal sealed partial class HttpServer(
     [LoggerMessage(
         2900,
         LogLevel.Information,
-        "HTTP is served on {EndPoint}: status page, /metrics, /healthz, /readyz, /api/v1/status, /api/v1/ownership, /api/v1/forecast, /api/v1/events"
+        "HTTP is served on {EndPoint}: status page, /metrics, /healthz, /readyz, /api/v1/status, /api/v1/ownership, "
+            + "/api/v1/forecast, /api/v1/events"
     )]
     private partial void LogServes(string endPoint);
 
     [LoggerMessage(
         2901,
         LogLevel.Warning,
-        "HTTP cannot be served on {EndPoint}: {Reason}; the node continues without it. Set http_port or http_bind to another value (http_port = 0: no HTTP) and restart drcmd"
+        "HTTP cannot be served on {EndPoint}: {Reason}; the node continues without it. Set http_port or http_bind to "
+            + "another value (http_port = 0: no HTTP) and restart drcmd"
     )]
     private partial void LogCannotServe(string endPoint, string reason);
 }

@@ -10,7 +10,8 @@ namespace Drcm.Node.Service.Http;
 /// <summary>The answer of <c>/healthz</c> and <c>/readyz</c>.</summary>
 /// <param name="Node">Empty: the node loop did not answer.</param>
 /// <param name="IsGood">True: HTTP status 200; false: 503.</param>
-/// <param name="Level"><c>good</c>, <c>degraded</c> or <c>critical</c>: of the whole cluster for <c>/healthz</c>, of the node for <c>/readyz</c>.</param>
+/// <param name="Level"><c>good</c>, <c>degraded</c> or <c>critical</c>: of the whole cluster for <c>/healthz</c>, of
+/// the node for <c>/readyz</c>.</param>
 /// <param name="Reasons">Sentences: why the answer is not good or, if it is, what else is worth knowing.</param>
 internal sealed record NodeHealth(
     string Node,
@@ -31,7 +32,8 @@ internal sealed record NodeHealth(
             ["The daemon's loop does not answer: its process or its host hangs."]
         );
 
-    /// <summary>Whether the daemon works. A node without a quorum, or one that hands its resources over, is alive too: a restart would not help it.</summary>
+    /// <summary>Whether the daemon works. A node without a quorum, or one that hands its resources over, is alive too:
+    /// a restart would not help it.</summary>
     public static NodeHealth Alive(ClusterStatus status)
     {
         var health = Health.Of(status);

@@ -8,7 +8,8 @@ using Microsoft.Net.Http.Headers;
 
 namespace Drcm.Node.Service.Http;
 
-/// <summary>One request and its answer; <c>/metrics</c> is passed to the exporter after the node loop has been asked.</summary>
+/// <summary>One request and its answer; <c>/metrics</c> is passed to the exporter after the node loop has been
+/// asked.</summary>
 internal sealed class RequestHandler(
     HttpOptions options,
     INodeView view,
@@ -105,7 +106,8 @@ internal sealed class RequestHandler(
                     context,
                     StatusCodes.Status404NotFound,
                     "there is nothing here",
-                    "ask for / (the status page), /metrics, /healthz, /readyz, /api/v1/status, /api/v1/ownership, /api/v1/forecast or /api/v1/events"
+                    "ask for / (the status page), /metrics, /healthz, /readyz, /api/v1/status, /api/v1/ownership, "
+                        + "/api/v1/forecast or /api/v1/events"
                 );
                 break;
         }

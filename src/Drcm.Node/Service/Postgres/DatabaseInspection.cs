@@ -51,7 +51,8 @@ internal sealed record DatabaseInspection(
         var files = await new DatabaseSearch().FindAsync(row.Cluster, cancellationToken);
         if (Postmaster.Of(files) is not { } server)
             throw new DatabaseException(
-                $"PostgreSQL {row.Cluster} does not run on {self}; start it as before (after systemctl unmask, if drcm has run it), then repeat the command"
+                $"PostgreSQL {row.Cluster} does not run on {self}; start it as before (after systemctl unmask, "
+                    + "if drcm has run it), then repeat the command"
             );
         await using var session = await OpenAsync(server, files, cancellationToken);
         var facts = (await session.AskAsync(Question, cancellationToken))[0];
@@ -67,7 +68,8 @@ internal sealed record DatabaseInspection(
             facts[0] == "t"
                 ?
                 [
-                    $"PostgreSQL on {self} is a replica; run the command on the node of its primary. If drcm has run the primary here, stop it, remove {files.StandbySignal}, and start it",
+                    $"PostgreSQL on {self} is a replica; run the command on the node of its primary. "
+                        + $"If drcm has run the primary here, stop it, remove {files.StandbySignal}, and start it",
                 ]
                 : LeftOvers(files, timeline)
         );
@@ -75,7 +77,8 @@ internal sealed record DatabaseInspection(
             problems.Add(taken);
         if (server.Manager() is { } manager)
             problems.Add(
-                $"{manager} manages PostgreSQL here, and would start it again; stop and disable it first, and start PostgreSQL without it"
+                $"{manager} manages PostgreSQL here, and would start it again; stop and disable it first, "
+                    + "and start PostgreSQL without it"
             );
         return new DatabaseInspection(
             [.. problems],
@@ -114,11 +117,14 @@ internal sealed record DatabaseInspection(
     private static IEnumerable<string> LeftOvers(DatabaseFiles files, int timeline)
     {
         if (File.Exists(files.OwnSettings))
-            yield return $"{files.OwnSettings} is left from an earlier database of drcm. If no other node has newer rows, remove it, and restart PostgreSQL";
+            yield return $"{files.OwnSettings} is left from an earlier database of drcm. If no other node has newer rows, "
+                + "remove it, and restart PostgreSQL";
         if (TimelineFile.Newest(files) is var newest && newest > timeline)
         {
-            yield return $"PostgreSQL runs on timeline {timeline}, but knows of timeline {newest}: it LACKS THE ROWS since that promotion. "
-                + $"Run the command on the node that had the primary. Only if that promotion was a test, move the history files after {timeline:X8} out of {files.Wal}";
+            yield return $"PostgreSQL runs on timeline {timeline}, but knows of timeline {newest}: "
+                + "it LACKS THE ROWS since that promotion. "
+                + "Run the command on the node that had the primary. Only if that promotion was a test, "
+                + $"move the history files after {timeline:X8} out of {files.Wal}";
         }
     }
 
@@ -135,7 +141,8 @@ internal sealed record DatabaseInspection(
         catch (DatabaseException e)
         {
             throw new DatabaseException(
-                $"{e.Message}; drcm needs the database postgres, and a superuser {files.Owner.Name} that logs in by peer on the socket "
+                $"{e.Message}; drcm needs the database postgres, and a superuser {files.Owner.Name} that logs in by "
+                    + "peer on the socket "
                     + $"(CREATE ROLE \"{files.Owner.Name}\" SUPERUSER LOGIN)",
                 e
             );

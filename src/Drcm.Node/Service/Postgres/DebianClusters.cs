@@ -2,7 +2,8 @@ using Drcm.Node.Replicas.Postgres.Access;
 
 namespace Drcm.Node.Service.Postgres;
 
-/// <summary>All PostgreSQL clusters of a host in Debian's layout, also those whose programs are no longer installed.</summary>
+/// <summary>All PostgreSQL clusters of a host in Debian's layout, also those whose programs are no longer
+/// installed.</summary>
 internal static class DebianClusters
 {
     /// <param name="debian">Their settings.</param>

@@ -6,8 +6,8 @@ using Drcm.StateMachine.Views.Protocol.Postgres;
 
 namespace Drcm.Node.Service.Postgres;
 
-/// <summary>What clients would miss on this node, as far as its files show that before it has the data. Afterwards, <see cref="ReplicaComparison"/>
-/// asks both servers.</summary>
+/// <summary>What clients would miss on this node, as far as its files show that before it has the data. Afterwards,
+/// <see cref="ReplicaComparison"/> asks both servers.</summary>
 internal sealed class HostDifferences(NodeId self, PostgresNeeds needs)
 {
     /// <summary>Keeps the question to another node small.</summary>
@@ -40,8 +40,10 @@ internal sealed class HostDifferences(NodeId self, PostgresNeeds needs)
         string[] lacking = [.. needs.Access.Except(AccessOf(files), StringComparer.Ordinal)];
         return lacking.Length == 0
             ? null
-            : $"{files.Access} on {self} lacks lines of {needs.Node}, so clients may be locked out after a takeover: {string.Join("; ", lacking.Take(ShownMax))}"
-                + $"{(lacking.Length > ShownMax ? $" and {lacking.Length - ShownMax} more" : "")}. Copy the file from {needs.Node}";
+            : $"{files.Access} on {self} lacks lines of {needs.Node}, so clients may be locked out after a takeover: "
+                + $"{string.Join("; ", lacking.Take(ShownMax))}"
+                + $"{(lacking.Length > ShownMax ? $" and {lacking.Length - ShownMax} more" : "")}. "
+                + $"Copy the file from {needs.Node}";
     }
 
     /// <summary>A sentence; null: nothing is missing, or the host does not list its locales.</summary>
@@ -67,7 +69,8 @@ internal sealed class HostDifferences(NodeId self, PostgresNeeds needs)
             string[] lacking = [.. needed.ExceptBy(installed.Split('\n').Select(Plain), Plain)];
             return lacking.Length == 0
                 ? null
-                : $"Databases with the locale {string.Join(" or ", lacking)} cannot be opened on {self}. Install it there";
+                : $"Databases with the locale {string.Join(" or ", lacking)} cannot be opened on {self}. "
+                    + "Install it there";
         }
         catch (DatabaseException)
         {

@@ -69,9 +69,11 @@ internal sealed class HostInspection(NodeId self, PostgresNeeds needs, string de
         if (Postmaster.Of(files)?.Manager() is { } manager)
             return $"{manager} manages its PostgreSQL, and would start it again; stop and disable {manager} there";
         if (files.Port != needs.Port)
-            return $"its port is {files.Port}, and that of {needs.Node} is {needs.Port}; clients use one port, so set the same one in {files.Settings}";
+            return $"its port is {files.Port}, and that of {needs.Node} is {needs.Port}; clients use one port, "
+                + $"so set the same one in {files.Settings}";
         if (needs.Libraries.FirstOrDefault(l => !HasLibrary(files, l)) is { } library)
-            return $"it lacks {library}, which {needs.Node} has in shared_preload_libraries; install the package that contains it";
+            return $"it lacks {library}, which {needs.Node} has in shared_preload_libraries; "
+                + "install the package that contains it";
         return host.IsReplica ? null : BaseBackup.WhyNotExchangeable(files) ?? BaseBackup.WhyNoRoom(files, needs.Bytes);
     }
 
@@ -100,18 +102,21 @@ internal sealed class HostInspection(NodeId self, PostgresNeeds needs, string de
     private string? NewPortProblem() =>
         needs.Port == PortDefault
             ? null
-            : $"a new PostgreSQL there would have port {PortDefault}, and that of {needs.Node} is {needs.Port}; create {needs.Cluster} there, with port {needs.Port}";
+            : $"a new PostgreSQL there would have port {PortDefault}, and that of {needs.Node} is {needs.Port}; "
+                + $"create {needs.Cluster} there, with port {needs.Port}";
 
     /// <summary>Debian gives a new cluster the first port that no other one has, also if that is stopped.</summary>
     private string? TakenPortProblem(EmptyCluster missing) =>
         missing.Data.Length == 0 && DebianClusters.WithPort(needs.Port, debian) is { } other
-            ? $"its cluster {other} has port {needs.Port}, so a new one would get another port; remove it with pg_dropcluster {other.Replace('/', ' ')}, or give it another port"
+            ? $"its cluster {other} has port {needs.Port}, so a new one would get another port; "
+                + $"remove it with pg_dropcluster {other.Replace('/', ' ')}, or give it another port"
             : null;
 
     private string? VersionProblem(int version) =>
         version == needs.Version
             ? null
-            : $"it has PostgreSQL {version}, and {needs.Node} has {needs.Version}; install the same major version, and name it in cm.cfg";
+            : $"it has PostgreSQL {version}, and {needs.Node} has {needs.Version}; install the same major version, "
+                + "and name it in cm.cfg";
 
     /// <summary>Beside the programs on Debian and in the packages of PostgreSQL, elsewhere on Red Hat.</summary>
     private static bool HasLibrary(DatabaseFiles files, string library) =>

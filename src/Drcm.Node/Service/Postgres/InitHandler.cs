@@ -15,8 +15,8 @@ using Drcm.StateMachine.Views.Protocol.Requests;
 
 namespace Drcm.Node.Service.Postgres;
 
-/// <summary><c>drcm postgres init</c> on the node that has the data: shows what will happen, then has the leader begin the database. The
-/// promotion in the log makes the nodes do the rest.</summary>
+/// <summary><c>drcm postgres init</c> on the node that has the data: shows what will happen, then has the leader begin
+/// the database. The promotion in the log makes the nodes do the rest.</summary>
 internal sealed class InitHandler
 {
     private static readonly PeerCall<PostgresNeeds, PostgresHost> Call = new(

@@ -79,8 +79,10 @@ internal static class InitWarnings
         if (tables.Count > 0)
         {
             found.Add(
-                $"UNLOGGED TABLES ARE EMPTIED, now and at each move or takeover: {string.Join(", ", tables.Take(TablesMax))}"
-                    + $"{(tables.Count > TablesMax ? $" and {tables.Count - TablesMax} more" : "")}. To keep their rows, first run ALTER TABLE … SET LOGGED"
+                "UNLOGGED TABLES ARE EMPTIED, now and at each move or takeover: "
+                    + $"{string.Join(", ", tables.Take(TablesMax))}"
+                    + $"{(tables.Count > TablesMax ? $" and {tables.Count - TablesMax} more" : "")}. "
+                    + "To keep their rows, first run ALTER TABLE … SET LOGGED"
             );
         }
         foreach (var question in (string[])[Overridden, Slots])
@@ -98,7 +100,8 @@ internal static class InitWarnings
         return found.ToImmutable();
     }
 
-    /// <summary>For a node that keeps its data at the beginning. It needs a rewind or a new copy only after a failure.</summary>
+    /// <summary>For a node that keeps its data at the beginning. It needs a rewind or a new copy only after a
+    /// failure.</summary>
     /// <exception cref="DatabaseException">The WAL is missing.</exception>
     public static string[] OfMounts(string node, DatabaseFiles files) =>
         BaseBackup.WhyNotExchangeable(files) is not { } why ? []

@@ -6,8 +6,8 @@ using Drcm.StateMachine.Views.Protocol;
 
 namespace Drcm.Node.Service.Postgres;
 
-/// <summary><c>drcm postgres restart</c>: restarts PostgreSQL on this node, for new settings or a new release. Only a replica restarts, because that
-/// interrupts nobody who writes.</summary>
+/// <summary><c>drcm postgres restart</c>: restarts PostgreSQL on this node, for new settings or a new release. Only a
+/// replica restarts, because that interrupts nobody who writes.</summary>
 internal sealed class RestartHandler(NodeId self, LocalReplicas copies)
 {
     /// <param name="name">Nickname of the database.</param>

@@ -6,8 +6,9 @@ using Drcm.StateMachine.Views.Protocol;
 namespace Drcm.Node.Service.Rotation;
 
 /// <summary>A request between nodes, over the mutual TLS channel.</summary>
-/// <param name="Verb"><c>rotate</c>: start, or report the progress; to the leader. <c>progress</c>: report it. <c>take</c>: accept <paramref name="Key"/>.
-/// <c>confirm</c>: has the node reached <paramref name="Step"/>? <c>give</c>: send the key with this fingerprint.</param>
+/// <param name="Verb"><c>rotate</c>: start, or report the progress; to the leader. <c>progress</c>: report it.
+/// <c>take</c>: accept <paramref name="Key"/>. <c>confirm</c>: has the node reached <paramref name="Step"/>?
+/// <c>give</c>: send the key with this fingerprint.</param>
 internal sealed record KeyRequest(string Verb, string Fingerprint = "", KeyStep Step = KeyStep.None, byte[]? Key = null)
 {
     public byte[] ToBytes() => JsonSerializer.SerializeToUtf8Bytes(this, KeyJson.Default.KeyRequest);

@@ -18,14 +18,16 @@ using Microsoft.Extensions.Logging;
 
 namespace Drcm.Node.Service.Rotation;
 
-/// <summary>Leads a rotation of the auth key through its steps while this node is the leader, and takes this node's own part in it. The steps are in the log and the keys
-/// on disk, so a new leader continues where the former one stopped.</summary>
+/// <summary>Leads a rotation of the auth key through its steps while this node is the leader, and takes this node's own
+/// part in it. The steps are in the log and the keys on disk, so a new leader continues where the former one
+/// stopped.</summary>
 internal sealed partial class KeyRotator
 {
     /// <summary>Interval of checks while a rotation is in progress.</summary>
     private static readonly TimeSpan Pace = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>Interval of checks while no rotation is in progress: a new leader finds one that the old leader has started.</summary>
+    /// <summary>Interval of checks while no rotation is in progress: a new leader finds one that the old leader has
+    /// started.</summary>
     private static readonly TimeSpan IdlePace = TimeSpan.FromSeconds(2);
 
     private static readonly TimeSpan Settling = TimeSpan.FromSeconds(1);
@@ -138,7 +140,8 @@ internal sealed partial class KeyRotator
         return true;
     }
 
-    /// <summary>Takes this node's own part. If a key cannot be stored, the next check tries again; until then the step is not confirmed.</summary>
+    /// <summary>Takes this node's own part. If a key cannot be stored, the next check tries again; until then the step
+    /// is not confirmed.</summary>
     private async Task FollowAsync(KeyRotation rotation, CancellationToken cancellationToken)
     {
         try
@@ -158,7 +161,8 @@ internal sealed partial class KeyRotator
         }
     }
 
-    /// <summary>A node that came up during a rotation asks the leader for the new key while its old key is still accepted.</summary>
+    /// <summary>A node that came up during a rotation asks the leader for the new key while its old key is still
+    /// accepted.</summary>
     private async Task<byte[]?> FetchAsync(string fingerprint, CancellationToken cancellationToken)
     {
         if (_log.Leadership is not { Leader: { } leader, IsSelf: false })
@@ -213,7 +217,8 @@ internal sealed partial class KeyRotator
                 .Select(n => n.Id),
         ];
 
-    /// <summary>Whether the pause between two steps is over. In it, datagrams that were signed before the last step are still read.</summary>
+    /// <summary>Whether the pause between two steps is over. In it, datagrams that were signed before the last step are
+    /// still read.</summary>
     private bool HasSettled(ClusterState state)
     {
         if (state.KeyRotation is not { } rotation)
@@ -333,7 +338,8 @@ internal sealed partial class KeyRotator
     [LoggerMessage(
         2301,
         LogLevel.Error,
-        "cannot store the keys that lost hosts know: {Reason}; the auth key is not rotated here before that: check the disk"
+        "cannot store the keys that lost hosts know: {Reason}; the auth key is not rotated here before that: "
+            + "check the disk"
     )]
     private partial void LogNotKept(string reason);
 

@@ -19,7 +19,8 @@ internal static class AvailabilityGauges
             "drcm_slot_available",
             () => Available(source, Slots),
             "",
-            "1: the slot runs, and so does everything that its clients need. One that an operator has stopped is left out."
+            "1: the slot runs, and so does everything that its clients need. "
+                + "One that an operator has stopped is left out."
         );
         meter.CreateObservableGauge(
             "drcm_group_available",

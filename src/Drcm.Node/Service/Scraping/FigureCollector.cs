@@ -19,8 +19,8 @@ internal sealed class FigureCollector(
     Func<NodeSnapshot, ClusterStatus> statusOf
 ) : IFigures
 {
-    /// <summary>A loop that does not answer for this long hangs, or its host does. The previous answer is then used, and
-    /// <see cref="NodeFigures.AnswerTime"/> shows that.</summary>
+    /// <summary>A loop that does not answer for this long hangs, or its host does. The previous answer is then used,
+    /// and <see cref="NodeFigures.AnswerTime"/> shows that.</summary>
     public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
 
     /// <summary>One collection reads all instruments within this time.</summary>
@@ -37,7 +37,8 @@ internal sealed class FigureCollector(
         {
             if (MonotonicClock.Now.Ticks - Interlocked.Read(ref _takenAt) <= FreshFor.Ticks)
                 return _newest;
-#pragma warning disable VSTHRD002 // A scrape has asked before; an exporter that pushes has a thread of its own, which may wait, and for a bounded time.
+// A scrape has asked before; an exporter that pushes has a thread of its own, which may wait, and for a bounded time.
+#pragma warning disable VSTHRD002
             Task.Run(() => RefreshAsync(CancellationToken.None)).GetAwaiter().GetResult();
 #pragma warning restore VSTHRD002
             return _newest;

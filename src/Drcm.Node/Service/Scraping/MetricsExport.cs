@@ -6,15 +6,17 @@ using OpenTelemetry.Resources;
 
 namespace Drcm.Node.Service.Scraping;
 
-/// <summary>The only class that uses the OpenTelemetry SDK. It sets which metrics are collected and how they are exported.</summary>
+/// <summary>The only class that uses the OpenTelemetry SDK. It sets which metrics are collected and how they are
+/// exported.</summary>
 internal static class MetricsExport
 {
-    /// <summary>Default limit of series for each instrument: enough for all kinds of actions with all their outcomes.</summary>
+    /// <summary>Default limit of series for each instrument: enough for all kinds of actions with all their
+    /// outcomes.</summary>
     private const int SeriesMax = 128;
 
     /// <param name="otlpEndpoint">Address of a collector; empty: nothing is pushed.</param>
-    /// <param name="instance"><c>service.instance.id</c>: a collector merges series with the same one. Prometheus calls it <c>instance</c>, and <c>service.name</c>
-    /// <c>job</c>.</param>
+    /// <param name="instance"><c>service.instance.id</c>: a collector merges series with the same one. Prometheus calls
+    /// it <c>instance</c>, and <c>service.name</c> <c>job</c>.</param>
     public static MeterProvider Start(string otlpEndpoint, string instance)
     {
         // OTEL_SERVICE_NAME and OTEL_RESOURCE_ATTRIBUTES are read last, and override these values.

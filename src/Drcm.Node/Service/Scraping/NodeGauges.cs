@@ -14,8 +14,8 @@ using Drcm.StateMachine.Views.Status;
 
 namespace Drcm.Node.Service.Scraping;
 
-/// <summary>All metrics that are read at a scrape: names, units and help of docs/metrics.md. All instruments of one scrape read one
-/// <see cref="NodeFigures"/>.</summary>
+/// <summary>All metrics that are read at a scrape: names, units and help of docs/metrics.md. All instruments of one
+/// scrape read one <see cref="NodeFigures"/>.</summary>
 internal sealed class NodeGauges : IDisposable
 {
     /// <summary>Each status that a node has had, and each role of a copy, keeps the room of a series.</summary>

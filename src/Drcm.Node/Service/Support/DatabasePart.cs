@@ -45,7 +45,8 @@ internal sealed partial record DatabasePart(string Name, DatabaseFiles? Files, s
             Files!.Owner.Read(() => LogTails.Read(new FileInfo(path), secrets, FileBytesMax)).Lines.Span
         );
 
-    /// <summary>The value of a setting of an application, or of one that is named like a secret; and the rest of a line after a password in a value.</summary>
+    /// <summary>The value of a setting of an application, or of one that is named like a secret; and the rest of a line
+    /// after a password in a value.</summary>
     [GeneratedRegex(
         @"(?<=^[# \t]*\w*(\w\.|passphrase|secret|token)[\w.]*[ \t=]+)'.*|(?<=password *= *)['*].*",
         RegexOptions.Multiline | RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture,

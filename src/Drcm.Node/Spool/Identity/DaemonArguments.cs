@@ -44,7 +44,8 @@ internal sealed record DaemonArguments
 
     public string? SpoolDir { get; private init; }
 
-    /// <summary>Applies the logging options of the command line, which override those of cm.cfg, as in the original.</summary>
+    /// <summary>Applies the logging options of the command line, which override those of cm.cfg, as in the
+    /// original.</summary>
     public Func<LocalSettings, LocalSettings> Logging { get; private init; } = local => local;
 
     public bool WantsHelp { get; private init; }
@@ -74,7 +75,8 @@ internal sealed record DaemonArguments
             var value = options.Value();
             arguments = name switch
             {
-                // An empty value means the default file, because a settings file of the service may contain an empty CFGFILE=.
+                // An empty value means the default file, because a settings file of the service may contain an empty
+                // CFGFILE=.
                 "--config" or "--config-file" => arguments with
                 {
                     ConfigFile = Path.GetFullPath(value.Length > 0 ? value : DefaultConfig),

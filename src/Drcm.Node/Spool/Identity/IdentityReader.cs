@@ -6,7 +6,8 @@ using Drcm.StateMachine.Configuration.Syntax;
 
 namespace Drcm.Node.Spool.Identity;
 
-/// <summary>Reads cm.cfg and the auth key, and finds out which node this is. Every refusal names the file and the remedy.</summary>
+/// <summary>Reads cm.cfg and the auth key, and finds out which node this is. Every refusal names the file and the
+/// remedy.</summary>
 internal static class IdentityReader
 {
     /// <exception cref="StartupException">One of these cannot be read or used.</exception>
@@ -65,7 +66,8 @@ internal static class IdentityReader
         Prepare("spool_dir", local.SpoolDir);
     }
 
-    /// <summary>Tries what a start would do, and leaves nothing behind. Of missing directories, the outermost is tried.</summary>
+    /// <summary>Tries what a start would do, and leaves nothing behind. Of missing directories, the outermost is
+    /// tried.</summary>
     /// <returns>Null: a start could use the directory.</returns>
     public static string? WhyNotUsable(string key, string directory)
     {
@@ -127,7 +129,8 @@ internal static class IdentityReader
         return definition.NodeOf(hostname)
             ?? throw new StartupException(
                 $"{arguments.ConfigFile} has no node with hostname {hostname}, which is what uname -n prints here",
-                $"correct the hostname of one of {string.Join(", ", definition.Nodes.Select(n => n.Hostname))}, or name the node with --node"
+                $"correct the hostname of one of {string.Join(", ", definition.Nodes.Select(n => n.Hostname))}, "
+                    + "or name the node with --node"
             );
     }
 

@@ -19,7 +19,8 @@ internal sealed record NodeIdentity
 
     public required ClusterDefinition Definition { get; init; }
 
-    /// <summary>The configuration whose ports and addresses are in use now: <see cref="Definition"/>, unless the cluster does not use its ports and addresses yet.</summary>
+    /// <summary>The configuration whose ports and addresses are in use now: <see cref="Definition"/>, unless the
+    /// cluster does not use its ports and addresses yet.</summary>
     public ClusterDefinition Places
     {
         get => field ?? Definition;

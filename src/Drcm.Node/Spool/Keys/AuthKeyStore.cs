@@ -5,9 +5,10 @@ using Drcm.StateMachine.Configuration.Syntax;
 
 namespace Drcm.Node.Spool.Keys;
 
-/// <summary>The auth key on disk while it rotates (O22). These files alone decide which keys a node sends and accepts, so a daemon that is killed at any moment
-/// restarts with the keys that it had confirmed. It sends <c>authkey</c>, and also accepts <c>authkey.next</c> and <c>authkey.previous</c>. Each file is replaced
-/// as a whole and flushed. Its mode is 0600, or 0640 if a group may read the key in use.</summary>
+/// <summary>The auth key on disk while it rotates (O22). These files alone decide which keys a node sends and accepts,
+/// so a daemon that is killed at any moment restarts with the keys that it had confirmed. It sends <c>authkey</c>, and
+/// also accepts <c>authkey.next</c> and <c>authkey.previous</c>. Each file is replaced as a whole and flushed. Its mode
+/// is 0600, or 0640 if a group may read the key in use.</summary>
 internal sealed class AuthKeyStore
 {
     private readonly string _configFile;
@@ -34,7 +35,8 @@ internal sealed class AuthKeyStore
 
     public LostKeys Lost { get; }
 
-    /// <summary>The hash of the key that the DataReel Cluster Manager sends: the content of <c>authkey.sha1</c>, even if it does not match the key.</summary>
+    /// <summary>The hash of the key that the DataReel Cluster Manager sends: the content of <c>authkey.sha1</c>, even
+    /// if it does not match the key.</summary>
     public string OldHash { get; private set; }
 
     /// <summary>The first key is sent, all are accepted.</summary>
@@ -56,7 +58,8 @@ internal sealed class AuthKeyStore
         Next = next;
     }
 
-    /// <summary>Sends the next key from now on, and still accepts the previous one. After a crash halfway, the next key is still on disk and the switch is repeated.</summary>
+    /// <summary>Sends the next key from now on, and still accepts the previous one. After a crash halfway, the next key
+    /// is still on disk and the switch is repeated.</summary>
     public void Switch()
     {
         if (Next is not { } next)

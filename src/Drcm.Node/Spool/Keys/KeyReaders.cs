@@ -3,7 +3,8 @@ using Drcm.Node.Host.Native;
 
 namespace Drcm.Node.Spool.Keys;
 
-/// <summary>Who may read a key besides the daemon. Users that run utilities have access through the group of the file, and keep it when the key rotates.</summary>
+/// <summary>Who may read a key besides the daemon. Users that run utilities have access through the group of the file,
+/// and keep it when the key rotates.</summary>
 internal static unsafe class KeyReaders
 {
     private const int WorkingDirectory = -100;
@@ -11,7 +12,8 @@ internal static unsafe class KeyReaders
     private const int AnswerBytes = 256;
     private const int GroupOffset = 24;
 
-    /// <summary>Lets the group that may read <paramref name="before"/> read <paramref name="after"/>. Read access for everybody is not carried over.</summary>
+    /// <summary>Lets the group that may read <paramref name="before"/> read <paramref name="after"/>. Read access for
+    /// everybody is not carried over.</summary>
     public static void Carry(string before, string after)
     {
         if (!File.Exists(before) || !File.GetUnixFileMode(before).HasFlag(UnixFileMode.GroupRead))

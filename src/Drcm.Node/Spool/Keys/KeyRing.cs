@@ -6,8 +6,8 @@ using Drcm.StateMachine.State;
 
 namespace Drcm.Node.Spool.Keys;
 
-/// <summary>The keys in use: on disk, for keep-alives and for TLS. A key is written to disk before it is used, so that a restart cannot lose it.
-/// Thread-safe.</summary>
+/// <summary>The keys in use: on disk, for keep-alives and for TLS. A key is written to disk before it is used, so that
+/// a restart cannot lose it. Thread-safe.</summary>
 internal sealed class KeyRing
 {
     private readonly AuthKeyStore _store;
@@ -25,7 +25,8 @@ internal sealed class KeyRing
 
     public TransportKeys Transport { get; }
 
-    /// <summary>Keys of hosts that a recovered cluster continued without; null: none, or only keys that this cluster still uses.</summary>
+    /// <summary>Keys of hosts that a recovered cluster continued without; null: none, or only keys that this cluster
+    /// still uses.</summary>
     public MessageCodec? OldCodec => _store.Lost.Codec;
 
     /// <summary>Fingerprint of the key that this node sends.</summary>
@@ -48,8 +49,8 @@ internal sealed class KeyRing
         }
     }
 
-    /// <summary>Password with which the nodes copy that database (<see cref="AuthKeys.PasswordOf"/>). It changes with the key that this node
-    /// sends.</summary>
+    /// <summary>Password with which the nodes copy that database (<see cref="AuthKeys.PasswordOf"/>). It changes with
+    /// the key that this node sends.</summary>
     public string PasswordOf(string database)
     {
         lock (_sync)
@@ -63,7 +64,8 @@ internal sealed class KeyRing
             return _store.InUse.FirstOrDefault(k => AuthKeyStore.FingerprintOf(k) == fingerprint);
     }
 
-    /// <summary>Stores the present keys before a rotation can replace them: the hosts that this recovery continued without know them.</summary>
+    /// <summary>Stores the present keys before a rotation can replace them: the hosts that this recovery continued
+    /// without know them.</summary>
     /// <exception cref="IOException">Not stored.</exception>
     public void KeepForLost(RecoveryState? recovery)
     {
@@ -83,7 +85,8 @@ internal sealed class KeyRing
         }
     }
 
-    /// <summary>Whether this hash proves that a host with the DataReel Cluster Manager belongs to this cluster.</summary>
+    /// <summary>Whether this hash proves that a host with the DataReel Cluster Manager belongs to this
+    /// cluster.</summary>
     public bool IsOldHash(string hash)
     {
         lock (_sync)
@@ -104,7 +107,8 @@ internal sealed class KeyRing
         }
     }
 
-    /// <summary>Takes this node's part in one step of the rotation to that key. Steps of earlier rotations have no effect.</summary>
+    /// <summary>Takes this node's part in one step of the rotation to that key. Steps of earlier rotations have no
+    /// effect.</summary>
     /// <exception cref="IOException">Not stored; the step must be repeated.</exception>
     public void Follow(KeyStep step, string fingerprint)
     {

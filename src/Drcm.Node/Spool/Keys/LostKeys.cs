@@ -5,12 +5,14 @@ using Drcm.StateMachine.Leases.KeepAlive;
 
 namespace Drcm.Node.Spool.Keys;
 
-/// <summary>Keep-alive keys known to the hosts that a recovered cluster continued without. With them, a node can still refuse such a host after the auth key was rotated.
-/// They are accepted for nothing else. The file has one line for each key, <c>RECOVERY KEY</c>, of the newest <see cref="RecoveriesMax"/> recoveries. Only
-/// <see cref="Codec"/> is thread-safe.</summary>
+/// <summary>Keep-alive keys known to the hosts that a recovered cluster continued without. With them, a node can still
+/// refuse such a host after the auth key was rotated. They are accepted for nothing else. The file has one line for
+/// each key, <c>RECOVERY KEY</c>, of the newest <see cref="RecoveriesMax"/> recoveries. Only <see cref="Codec"/> is
+/// thread-safe.</summary>
 internal sealed class LostKeys
 {
-    /// <summary>Older keys are not needed: a host that was lost so many recoveries ago has other disks by now.</summary>
+    /// <summary>Older keys are not needed: a host that was lost so many recoveries ago has other disks by
+    /// now.</summary>
     private const int RecoveriesMax = 4;
 
     private readonly string _path;

@@ -8,18 +8,19 @@ using Drcm.StateMachine.Configuration.Syntax;
 
 namespace Drcm.Node.Spool.Storage;
 
-/// <summary>The newest configuration that this node has read in the log, stored as the file <c>applied</c> in its spool. At the next start, it shows whether somebody has edited
-/// cm.cfg since.</summary>
+/// <summary>The newest configuration that this node has read in the log, stored as the file <c>applied</c> in its
+/// spool. At the next start, it shows whether somebody has edited cm.cfg since.</summary>
 /// <param name="Index">Log index of the configuration.</param>
-/// <param name="FileDigest">Digest of the text of this node's cm.cfg when the configuration took effect. It is not a digest of the canonical text, because a later release may
-/// write that differently.</param>
+/// <param name="FileDigest">Digest of the text of this node's cm.cfg when the configuration took effect. It is not a
+/// digest of the canonical text, because a later release may write that differently.</param>
 /// <param name="Definition">The configuration as canonical text.</param>
 internal sealed record AppliedConfiguration(LogIndex Index, string FileDigest, string Definition)
 {
     private const string Name = "applied";
     private const string Format = "drcm-applied 1";
 
-    /// <summary>Null: the file cannot be read, or a later release wrote it. Then an edited cm.cfg is only reported.</summary>
+    /// <summary>Null: the file cannot be read, or a later release wrote it. Then an edited cm.cfg is only
+    /// reported.</summary>
     public static AppliedConfiguration? Read(string spoolDir) =>
         BestEffort.Read(() => File.ReadAllText(Path.Combine(spoolDir, Name)), "").Split('\n', 4)
             is [Format, var index, var digest, var definition]

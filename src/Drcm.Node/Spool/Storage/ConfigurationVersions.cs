@@ -9,8 +9,8 @@ using Microsoft.Extensions.Logging;
 
 namespace Drcm.Node.Spool.Storage;
 
-/// <summary>Keeps the configurations that this node has read in the log, so that an administrator can compare them and return to one
-/// (<c>drcm config history</c>).</summary>
+/// <summary>Keeps the configurations that this node has read in the log, so that an administrator can compare them and
+/// return to one (<c>drcm config history</c>).</summary>
 internal sealed partial class ConfigurationVersions(
     string configFile,
     string spoolDir,
@@ -84,7 +84,8 @@ internal sealed partial class ConfigurationVersions(
     [LoggerMessage(
         2063,
         LogLevel.Warning,
-        "cannot keep the configuration of index {Index} in {Directory}: {Reason}; 'drcm config history' does not show it on this node"
+        "cannot keep the configuration of index {Index} in {Directory}: {Reason}; 'drcm config history' does not "
+            + "show it on this node"
     )]
     private partial void LogNotKept(long index, string directory, string reason);
 }

@@ -9,8 +9,9 @@ using Microsoft.Extensions.Logging;
 
 namespace Drcm.Node.Spool.Storage;
 
-/// <summary>Writes each applied configuration to this node's own cm.cfg, once: later edits by a person stay. The former file is kept as <c>cm.cfg.previous</c>.
-/// If the disk refuses the write, it is tried again later; the cluster uses the configuration in the log. Thread-safe.</summary>
+/// <summary>Writes each applied configuration to this node's own cm.cfg, once: later edits by a person stay. The former
+/// file is kept as <c>cm.cfg.previous</c>. If the disk refuses the write, it is tried again later; the cluster uses the
+/// configuration in the log. Thread-safe.</summary>
 /// <param name="applied">The configuration that the daemon found in its spool at its start.</param>
 /// <param name="edited">The node's cm.cfg, if it was edited before the start.</param>
 internal sealed partial class ConfigurationWriter(
@@ -150,7 +151,8 @@ internal sealed partial class ConfigurationWriter(
     [LoggerMessage(
         2061,
         LogLevel.Warning,
-        "cannot keep the configuration of index {Index} as {File}: {Reason}; the cluster uses it anyway, and drcm tries again"
+        "cannot keep the configuration of index {Index} as {File}: {Reason}; the cluster uses it anyway, "
+            + "and drcm tries again"
     )]
     private partial void LogNotKept(string file, long index, string reason);
 

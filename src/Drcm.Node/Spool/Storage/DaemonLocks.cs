@@ -2,8 +2,9 @@ using Drcm.Node.Host.Files;
 
 namespace Drcm.Node.Spool.Storage;
 
-/// <summary>Allows one process for each spool, and one daemon for each run directory, by locks that end with the process. Without the first, two daemons with different run
-/// directories could overwrite each other's log in the same spool.</summary>
+/// <summary>Allows one process for each spool, and one daemon for each run directory, by locks that end with the
+/// process. Without the first, two daemons with different run directories could overwrite each other's log in the same
+/// spool.</summary>
 internal static class DaemonLocks
 {
     /// <exception cref="StartupException">Another daemon holds the lock, or the directory cannot be used.</exception>
@@ -25,7 +26,8 @@ internal static class DaemonLocks
         );
 
     /// <summary>Locks the spool to read it, and creates no file.</summary>
-    /// <returns>Null: a daemon uses the spool. Otherwise, keep the returned object until you have read the spool: until then, no daemon can start on it.</returns>
+    /// <returns>Null: a daemon uses the spool. Otherwise, keep the returned object until you have read the spool: until
+    /// then, no daemon can start on it.</returns>
     public static IDisposable? TryTakeSpoolToRead(string spoolDir) =>
         BestEffort.Read<IDisposable?>(
             () => File.Exists(PathIn(spoolDir)) ? FileLock.TryTakeToRead(PathIn(spoolDir)) : new MemoryStream(),

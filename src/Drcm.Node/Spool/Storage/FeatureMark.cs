@@ -4,12 +4,13 @@ using Drcm.StateMachine;
 
 namespace Drcm.Node.Spool.Storage;
 
-/// <summary>The feature level that the entries of this node's log need, stored in the directory of the log (<see cref="LogFormat"/>). An older release that is installed later
-/// refuses to start with this log.</summary>
+/// <summary>The feature level that the entries of this node's log need, stored in the directory of the log
+/// (<see cref="LogFormat"/>). An older release that is installed later refuses to start with this log.</summary>
 internal static class FeatureMark
 {
     /// <summary>Call before the node uses data that needs the level.</summary>
-    /// <exception cref="IOException">Not stored; the next start reads the entries and stores the level again.</exception>
+    /// <exception cref="IOException">Not stored; the next start reads the entries and stores the level
+    /// again.</exception>
     public static void Raise(string spoolDir, LogGeneration generation, int level)
     {
         var path = PathIn(spoolDir, generation);
@@ -25,7 +26,8 @@ internal static class FeatureMark
         if (LevelIn(path) is not { } level || level <= FeatureLevel.Newest)
             return;
         throw new StartupException(
-            $"the cluster has features of level {level} ({path}), and this release, {ProductVersion.Short}, knows those up to level {FeatureLevel.Newest}",
+            $"the cluster has features of level {level} ({path}), and this release, {ProductVersion.Short}, "
+                + $"knows those up to level {FeatureLevel.Newest}",
             "install the release that the other nodes run"
         );
     }

@@ -3,11 +3,13 @@ using Drcm.StateMachine;
 
 namespace Drcm.Node.Spool.Storage;
 
-/// <summary>Gives each run of the daemon a number greater than all before, even if the spool was wiped or the wall clock was set back. The number is the greater of
-/// "stored + 1" and the milliseconds since 1970. Flushed before it is used.</summary>
+/// <summary>Gives each run of the daemon a number greater than all before, even if the spool was wiped or the wall
+/// clock was set back. The number is the greater of "stored + 1" and the milliseconds since 1970. Flushed before it is
+/// used.</summary>
 internal static class IncarnationFile
 {
-    /// <summary>A day in the year 9999. drcm never writes a greater number, and a number after it might not be greater.</summary>
+    /// <summary>A day in the year 9999. drcm never writes a greater number, and a number after it might not be
+    /// greater.</summary>
     private const long Max = 253_402_214_400_000;
 
     /// <summary>Room for later runs with a former spool, which other nodes know and the log does not.</summary>

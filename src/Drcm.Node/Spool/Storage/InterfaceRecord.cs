@@ -4,8 +4,9 @@ using Drcm.StateMachine.Configuration.Model;
 
 namespace Drcm.Node.Spool.Storage;
 
-/// <summary>The interfaces that have, or had since the boot, a name from <c>[CM_IPADDRS]</c>, by the kernel's numbers. An interface that is renamed keeps its
-/// number, so drcm, its guard and the next daemon still find a floating address there. Thread-safe.</summary>
+/// <summary>The interfaces that have, or had since the boot, a name from <c>[CM_IPADDRS]</c>, by the kernel's numbers.
+/// An interface that is renamed keeps its number, so drcm, its guard and the next daemon still find a floating address
+/// there. Thread-safe.</summary>
 /// <remarks>Kept in the run directory, one line <c>number name</c> for each interface. For a row without an
 /// interface, the name is its <see cref="IpAddressDefinition.Link"/>.</remarks>
 internal sealed class InterfaceRecord
@@ -38,7 +39,8 @@ internal sealed class InterfaceRecord
             return [.. names.SelectMany(name => _numbers.GetValueOrDefault(name, []))];
     }
 
-    /// <summary>Records the interfaces that have a name of these rows now. Call before an address starts, and when interfaces have changed.</summary>
+    /// <summary>Records the interfaces that have a name of these rows now. Call before an address starts, and when
+    /// interfaces have changed.</summary>
     public void Record(IEnumerable<IpAddressDefinition> rows) =>
         Add(
             // Hundreds of rows name the same interface.
@@ -78,7 +80,8 @@ internal sealed class InterfaceRecord
             foreach (var number in numbers)
                 text.Append(CultureInfo.InvariantCulture, $"{number} {name}\n");
         }
-        // If this file cannot be written, the run table in the same directory cannot be written either. That stops every start and is reported.
+        // If this file cannot be written, the run table in the same directory cannot be written either. That stops
+        // every start and is reported.
         BestEffort.Do(() => RunFile.Replace(_path, text.ToString()));
     }
 }

@@ -2,8 +2,9 @@ using System.IO.MemoryMappedFiles;
 
 namespace Drcm.Node.Spool.Storage;
 
-/// <summary>The end of the lease in shared memory, a mapped file in the run directory. It remains after this process ends, so that the next incarnation may keep resources running
-/// until then. Layout: 64 bytes boot ID, 8 bytes ticks of <see cref="Host.Clock.MonotonicClock"/>, 0 for none.</summary>
+/// <summary>The end of the lease in shared memory, a mapped file in the run directory. It remains after this process
+/// ends, so that the next incarnation may keep resources running until then. Layout: 64 bytes boot ID, 8 bytes ticks of
+/// <see cref="Host.Clock.MonotonicClock"/>, 0 for none.</summary>
 internal sealed class LeaseFile : IDisposable
 {
     /// <summary>Name of the file in the run directory.</summary>

@@ -3,11 +3,13 @@ using Drcm.StateMachine;
 
 namespace Drcm.Node.Spool.Storage;
 
-/// <summary>Generations in the form that the log uses, and the directories of their logs in a spool: <c>raft</c> for the first one, <c>raft-NUMBER-OWNER-RUN</c> for each later
-/// one. RUN is the incarnation of the owner's daemon, so that two histories never share a directory.</summary>
+/// <summary>Generations in the form that the log uses, and the directories of their logs in a spool: <c>raft</c> for
+/// the first one, <c>raft-NUMBER-OWNER-RUN</c> for each later one. RUN is the incarnation of the owner's daemon, so
+/// that two histories never share a directory.</summary>
 internal static class LogGenerations
 {
-    /// <summary>Logs of other generations that a spool keeps: the newest ones, and more than anybody will read.</summary>
+    /// <summary>Logs of other generations that a spool keeps: the newest ones, and more than anybody will
+    /// read.</summary>
     private const int SetAsideMax = 4;
 
     public static LogGeneration Of(Generation generation) =>
@@ -21,7 +23,8 @@ internal static class LogGenerations
                 )
             );
 
-    /// <summary>The generation that the promise file of a spool names; the first one if the file is missing or cannot be read.</summary>
+    /// <summary>The generation that the promise file of a spool names; the first one if the file is missing or cannot
+    /// be read.</summary>
     public static LogGeneration Present(string spoolDir)
     {
         try
@@ -34,8 +37,8 @@ internal static class LogGenerations
         }
     }
 
-    /// <summary>Directories of the logs that are set aside, the newest first. Sorted by generation and run, because the clock may have been wrong when a directory got its
-    /// time.</summary>
+    /// <summary>Directories of the logs that are set aside, the newest first. Sorted by generation and run, because the
+    /// clock may have been wrong when a directory got its time.</summary>
     /// <exception cref="IOException">The spool cannot be read.</exception>
     public static IReadOnlyList<string> SetAside(string spoolDir, LogGeneration present) =>
         [

@@ -2,7 +2,8 @@ using Drcm.Node.Spool.Identity;
 
 namespace Drcm.Node.Spool.Storage;
 
-/// <summary>Notices that somebody has edited this node's cm.cfg, so that the status can say that the edit is not in force. It also repeats a write that has failed.</summary>
+/// <summary>Notices that somebody has edited this node's cm.cfg, so that the status can say that the edit is not in
+/// force. It also repeats a write that has failed.</summary>
 internal sealed class OwnFileMonitor(string configFile, ConfigurationWriter writer)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(15);

@@ -4,10 +4,12 @@ using Drcm.StateMachine.Leases.KeepAlive;
 
 namespace Drcm.Node.Spool.Storage;
 
-/// <summary>A voter's promises on disk (O6), one line for each node: <c>name expired-round|- epoch-floor</c>. Then the voters and times that this node has
-/// reported as applied (O11): <c>* voters INDEX NAME…</c> and <c>* timing INDEX LEASE SILENCE</c> (ticks). Then, unless it is the first one, the node's
-/// generation (T5): <c>* generation NUMBER OWNER RUN</c>. Then, in the same form, the generation of a recovered cluster that has discarded this spool: <c>*
-/// discarded …</c>. A last line <c>end COUNT</c> shows that the file is complete. Replaced as a whole and flushed.</summary>
+/// <summary>A voter's promises on disk (O6), one line for each node: <c>name expired-round|- epoch-floor</c>. Then the
+/// voters and times that this node has reported as applied (O11): <c>* voters INDEX NAME…</c> and <c>* timing INDEX
+/// LEASE SILENCE</c> (ticks). Then, unless it is the first one, the node's generation (T5): <c>* generation NUMBER
+/// OWNER RUN</c>. Then, in the same form, the generation of a recovered cluster that has discarded this spool: <c>*
+/// discarded …</c>. A last line <c>end COUNT</c> shows that the file is complete. Replaced as a whole and
+/// flushed.</summary>
 internal sealed class PromiseFile(string spoolDir)
 {
     private const string Kind = "drcm promises ";
@@ -30,7 +32,8 @@ internal sealed class PromiseFile(string spoolDir)
         {
             throw new StartupException(
                 $"{FilePath}: says '{first}', this release reads '{Header}'",
-                "start the release that wrote it, or empty this node's spool directory as a whole: it then joins again and copies the log from the other nodes"
+                "start the release that wrote it, or empty this node's spool directory as a whole: "
+                    + "it then joins again and copies the log from the other nodes"
             );
         }
         if (lines.Length < 2 || lines[0] != Header || lines[^1] != $"end {lines.Length - 2}")
@@ -150,7 +153,9 @@ internal sealed class PromiseFile(string spoolDir)
     private StartupException Damaged(string what) =>
         new(
             $"{FilePath}: {what}",
-            "this node's promises to the cluster are lost: do not remove the file alone, it could let two nodes own one resource; "
-                + "empty this node's spool directory as a whole, and it joins again and copies the log from the other nodes"
+            "this node's promises to the cluster are lost: do not remove the file alone, it could let two nodes "
+                + "own one resource; "
+                + "empty this node's spool directory as a whole, and it joins again and copies the log "
+                + "from the other nodes"
         );
 }

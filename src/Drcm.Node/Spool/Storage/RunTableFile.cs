@@ -8,8 +8,8 @@ using Drcm.StateMachine.Reconciliation;
 
 namespace Drcm.Node.Spool.Storage;
 
-/// <summary>The resources that run on this node, stored in the run directory so that a restarted daemon can adopt them. Valid for one boot. Needs no fsync,
-/// because a power cut also ends the resources.</summary>
+/// <summary>The resources that run on this node, stored in the run directory so that a restarted daemon can adopt them.
+/// Valid for one boot. Needs no fsync, because a power cut also ends the resources.</summary>
 /// <param name="self">This node.</param>
 internal sealed class RunTableFile(string runDir, string bootId, NodeId self)
 {
@@ -24,7 +24,8 @@ internal sealed class RunTableFile(string runDir, string bootId, NodeId self)
     private readonly string _path = Path.Combine(runDir, Name);
     private readonly ConditionalWeakTable<ResourceDefinition, string> _texts = new();
 
-    /// <summary>Words for the phase of a resource. Releases that do not know <see cref="StoppedByHand"/> read it as <see cref="Moving"/>.</summary>
+    /// <summary>Words for the phase of a resource. Releases that do not know <see cref="StoppedByHand"/> read it as
+    /// <see cref="Moving"/>.</summary>
     private const string Settled = "settled";
     private const string Moving = "moving";
     private const string StoppedByHand = "stopped-by-hand";
@@ -54,7 +55,8 @@ internal sealed class RunTableFile(string runDir, string bootId, NodeId self)
         RunFile.Replace(_path, text.ToString());
     }
 
-    /// <summary>The words of a line: token, phase, slot and, if known, the definition as canonical text in base64. Nicknames may contain blanks.</summary>
+    /// <summary>The words of a line: token, phase, slot and, if known, the definition as canonical text in base64.
+    /// Nicknames may contain blanks.</summary>
     /// <returns>Null: the line is not valid.</returns>
     public static (LogIndex Token, bool IsSettled, bool IsStoppedByHand, string Slot, string Definition)? Cut(
         string line

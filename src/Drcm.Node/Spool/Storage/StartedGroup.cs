@@ -15,5 +15,6 @@ internal enum GroupWork
     Stop,
 }
 
-/// <param name="IsHome">The process group, or the control group around it, still had processes after a successful start or watch: the application lives there.</param>
+/// <param name="IsHome">The process group, or the control group around it, still had processes after a successful start
+/// or watch: the application lives there.</param>
 internal sealed record StartedGroup(ProcessGroup Group, GroupWork Work, bool IsHome = false);

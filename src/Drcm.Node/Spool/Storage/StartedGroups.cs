@@ -5,13 +5,15 @@ using Drcm.StateMachine.Configuration.Model;
 
 namespace Drcm.Node.Spool.Storage;
 
-/// <summary>The process groups of this node's actions. Processes that the start of an application leaves are the application; after its stop script they are
-/// killed, also by a later incarnation. The next incarnation also finds here which actions the previous one had not finished.</summary>
-/// <remarks>Kept in the run directory. Each group has a line <c>resource group start-time</c>, the format of commit 370a1c6, then a line <c>group work [home]</c> with
-/// later additions, which that commit ignores.</remarks>
+/// <summary>The process groups of this node's actions. Processes that the start of an application leaves are the
+/// application; after its stop script they are killed, also by a later incarnation. The next incarnation also finds
+/// here which actions the previous one had not finished.</summary>
+/// <remarks>Kept in the run directory. Each group has a line <c>resource group start-time</c>, the format of commit
+/// 370a1c6, then a line <c>group work [home]</c> with later additions, which that commit ignores.</remarks>
 internal sealed class StartedGroups
 {
-    /// <summary>Most groups with living processes for one resource. Only a broken monitor leaves more; the oldest are dropped first.</summary>
+    /// <summary>Most groups with living processes for one resource. Only a broken monitor leaves more; the oldest are
+    /// dropped first.</summary>
     private const int GroupsMax = 16;
 
     private const string Home = "home";
@@ -20,7 +22,8 @@ internal sealed class StartedGroups
     private readonly string _path;
     private readonly SortedDictionary<ResourceId, List<StartedGroup>> _groups = [];
 
-    /// <summary>Applications whose last successful start has left its processes in its groups, as they were defined then.</summary>
+    /// <summary>Applications whose last successful start has left its processes in its groups, as they were defined
+    /// then.</summary>
     private readonly Dictionary<ResourceId, ResourceDefinition> _livingInGroups = [];
     private bool _isUnsaved;
 
@@ -49,7 +52,8 @@ internal sealed class StartedGroups
     public IReadOnlyList<StartedGroup> AtWork(ResourceId resource) =>
         [.. All(resource).Where(g => g.Work != GroupWork.Job && ProcessGroups.IsLed(g.Group))];
 
-    /// <summary>Process groups in which the application runs. When these and their control groups are empty, it has stopped. None: it may run elsewhere.</summary>
+    /// <summary>Process groups in which the application runs. When these and their control groups are empty, it has
+    /// stopped. None: it may run elsewhere.</summary>
     public IReadOnlyList<ProcessGroup> HomesOf(ResourceId resource) =>
         [.. All(resource).Where(g => g.IsHome).Select(g => g.Group)];
 
@@ -58,8 +62,9 @@ internal sealed class StartedGroups
         HomesOf(application) is { Count: > 0 } homes
         && homes.All(g => ProcessGroups.IsEmpty(g) && ControlGroups.IsEmpty(g));
 
-    /// <summary>Nothing of the application is left. This is known only if its last successful start has left its processes in its groups. Another start with the same
-    /// row that has failed since did nothing outside of them either.</summary>
+    /// <summary>Nothing of the application is left. This is known only if its last successful start has left its
+    /// processes in its groups. Another start with the same row that has failed since did nothing outside of them
+    /// either.</summary>
     public bool HasEnded(ResourceDefinition application)
     {
         var groups = All(application.Id);
@@ -82,8 +87,9 @@ internal sealed class StartedGroups
     }
 
     /// <summary>Drops groups that have ended.</summary>
-    /// <param name="started">The resource, if a start or watch has just succeeded, so that the processes in its groups are the application. If the groups are empty,
-    /// the application runs elsewhere, and they prove nothing about it.</param>
+    /// <param name="started">The resource, if a start or watch has just succeeded, so that the processes in its groups
+    /// are the application. If the groups are empty, the application runs elsewhere, and they prove nothing about
+    /// it.</param>
     public void Tidy(ResourceId resource, ResourceDefinition? started = null)
     {
         var isHere = started is not null;
@@ -113,7 +119,8 @@ internal sealed class StartedGroups
         Changed?.Invoke();
     }
 
-    /// <summary>The resource has stopped. That it lived in its groups stays known, also if an earlier incarnation had started it.</summary>
+    /// <summary>The resource has stopped. That it lived in its groups stays known, also if an earlier incarnation had
+    /// started it.</summary>
     public void Forget(ResourceDefinition stopped)
     {
         lock (_lock)
@@ -176,7 +183,8 @@ internal sealed class StartedGroups
                     text.Append(CultureInfo.InvariantCulture, $"{group.Id} {work}{(isHome ? $" {Home}" : "")}\n");
             }
         }
-        // This runs on the thread of a script, which must follow its process to the end. The run table is written to the same directory and reports the failure.
+        // This runs on the thread of a script, which must follow its process to the end. The run table is written to
+        // the same directory and reports the failure.
         _isUnsaved = !BestEffort.Do(() => RunFile.Replace(_path, text.ToString()));
     }
 }

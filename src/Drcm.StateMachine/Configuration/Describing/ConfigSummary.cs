@@ -32,8 +32,8 @@ public sealed record ConfigSummary
     /// <summary>Exclusive resources that run only on nodes which the other nodes can switch off.</summary>
     public required ImmutableSortedSet<ResourceId> Fenced { get; init; }
 
-    /// <summary>The resources that each resource uses: it starts after them, stops before them and moves with them. Members of groups are left out,
-    /// because their groups show it.</summary>
+    /// <summary>The resources that each resource uses: it starts after them, stops before them and moves with them.
+    /// Members of groups are left out, because their groups show it.</summary>
     public required ImmutableSortedDictionary<ResourceId, ImmutableArray<ResourceId>> Uses { get; init; }
 
     /// <summary>Users of <see cref="Uses"/> that may use nothing: <see cref="FilesystemUses.Assumed"/>.</summary>
@@ -54,7 +54,8 @@ public sealed record ConfigSummary
     /// <summary>Slots that no active node backs up. They are down whenever their home node is down.</summary>
     public required ImmutableArray<SlotId> WithoutBackup { get; init; }
 
-    /// <summary>The address that either node of a pair asks before it continues alone; empty if the cluster is no such pair.</summary>
+    /// <summary>The address that either node of a pair asks before it continues alone; empty if the cluster is no such
+    /// pair.</summary>
     public required string Arbitrator { get; init; }
 
     /// <summary>True if each node of a pair fences its peer before it continues alone.</summary>
@@ -190,7 +191,8 @@ public sealed record ConfigSummary
         if (!AssumedUsers.IsEmpty)
             yield return (
                 "",
-                $"assumed of {List(AssumedUsers, "")}, because of their nodes; for each that does not use it, add a row to [CM_OPTIONS]: {AssumedUsers[0]}, with=none"
+                $"assumed of {List(AssumedUsers, "")}, because of their nodes; for each that does not use it, "
+                    + $"add a row to [CM_OPTIONS]: {AssumedUsers[0]}, with=none"
             );
         foreach (var user in Needs)
             yield return (
@@ -200,7 +202,8 @@ public sealed record ConfigSummary
         if (!MountWaits.IsEmpty)
             yield return (
                 "waits",
-                "these start only after the file systems on their node are mounted or have failed. For those that use one, add its row to [CM_OPTIONS]:"
+                "these start only after the file systems on their node are mounted or have failed. "
+                    + "For those that use one, add its row to [CM_OPTIONS]:"
             );
         foreach (var wait in MountWaits.Take(WaitsMax))
             yield return ("", wait.Row);
@@ -219,15 +222,16 @@ public sealed record ConfigSummary
         {
             yield return (
                 RowsToStop.IsEmpty ? "recommended" : "",
-                $"a status_program for {List(WithoutStatus, "")}: if both start and stop fail on a node, only that tells drcm that nothing runs there, and that another node may start it"
+                $"a status_program for {List(WithoutStatus, "")}: if both start and stop fail on a node, "
+                    + "only that tells drcm that nothing runs there, and that another node may start it"
             );
         }
         if (!WithoutBackup.IsEmpty)
             yield return ("no backup", List(WithoutBackup, ""));
     }
 
-    /// <summary>The exclusive resources, and what their takeover waits for after the crash of their node. Resources that wait for the same share a
-    /// line.</summary>
+    /// <summary>The exclusive resources, and what their takeover waits for after the crash of their node. Resources
+    /// that wait for the same share a line.</summary>
     public IEnumerable<string> Takeovers()
     {
         if (Exclusive.IsEmpty)
@@ -253,7 +257,8 @@ public sealed record ConfigSummary
         budget switch
         {
             _ when budget != ReleaseRules.Unbounded =>
-                $"taken over {Math.Ceiling(ReleaseRules.HoldBack(budget, Timing.StopBudget).TotalSeconds):0} s after the owner is declared dead: by then it is stopped there, or the host has reset itself",
+                $"taken over {Math.Ceiling(ReleaseRules.HoldBack(budget, Timing.StopBudget).TotalSeconds):0} s after "
+                    + "the owner is declared dead: by then it is stopped there, or the host has reset itself",
             _ when isFenced => "taken over when a fence agent has switched the owner off",
             _ => "taken over when the owner was fenced, has rebooted or reports it stopped (self_fence is off)",
         };

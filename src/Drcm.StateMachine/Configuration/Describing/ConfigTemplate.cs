@@ -131,7 +131,8 @@ public static class ConfigTemplate
         key.Name is NodeKeys.Groups or NodeKeys.BackupGroups
         || Kinds.Any(kind => key.Name == kind.HomeKey || key.Name == kind.BackupKey);
 
-    /// <summary>Each key after its explanation: with the given value, with its default, or commented out with an example.</summary>
+    /// <summary>Each key after its explanation: with the given value, with its default, or commented out with an
+    /// example.</summary>
     private static string Explained(KeyTable table, string given = "")
     {
         var lines = given.Split('\n');

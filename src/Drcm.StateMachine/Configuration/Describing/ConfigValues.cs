@@ -7,7 +7,8 @@ using KeyValues = System.Collections.Immutable.ImmutableSortedDictionary<
 
 namespace Drcm.StateMachine.Configuration.Describing;
 
-/// <summary>All keys with their values, spelt as in the <see cref="CanonicalText"/>, for programs. A key without a value is left out.</summary>
+/// <summary>All keys with their values, spelt as in the <see cref="CanonicalText"/>, for programs. A key without a
+/// value is left out.</summary>
 public static class ConfigValues
 {
     public static KeyValues Of(ClusterDefinition cluster) => Of(ClusterKeys.All, cluster);

@@ -3,21 +3,24 @@ using Drcm.StateMachine.Configuration.Model.Uses;
 
 namespace Drcm.StateMachine.Configuration.Describing;
 
-/// <summary>Describes the changes of a new definition for the operator who applies it, and finds changes that are impossible while the cluster
-/// runs.</summary>
+/// <summary>Describes the changes of a new definition for the operator who applies it, and finds changes that are
+/// impossible while the cluster runs.</summary>
 public static class DefinitionChanges
 {
-    /// <summary>From the second level on, an edited cm.cfg can change what an operator's command cannot, because each node reads it before it counts.</summary>
+    /// <summary>From the second level on, an edited cm.cfg can change what an operator's command cannot, because each
+    /// node reads it before it counts.</summary>
     private const string ByRestart =
         "copy this cm.cfg to /etc/drcm on every node, "
         + "then run /usr/lib/drcm/renew on one node after the other (docs/howto.md#edit-the-file-on-every-node)";
 
     /// <summary>Null if the definition can be applied to a running cluster; otherwise the reason why not.</summary>
-    /// <param name="level">Feature level of the cluster. Earlier releases receive nothing at an address that was added after their start.</param>
+    /// <param name="level">Feature level of the cluster. Earlier releases receive nothing at an address that was added
+    /// after their start.</param>
     public static string? WhyNotWhileRunning(ClusterDefinition from, ClusterDefinition to, int level)
     {
         if (from.UdpPort != to.UdpPort || from.TcpPort != to.TcpPort)
-            return $"config apply cannot change udpport and tcpport, which are {from.UdpPort} and {from.TcpPort} now; {(level >= FeatureLevel.Second ? $"to change them, {ByRestart}" : "leave them as they are")}";
+            return $"config apply cannot change udpport and tcpport, which are {from.UdpPort} and {from.TcpPort} now; "
+                + $"{(level >= FeatureLevel.Second ? $"to change them, {ByRestart}" : "leave them as they are")}";
         foreach (var node in to.Nodes)
         {
             if (
@@ -29,8 +32,10 @@ public static class DefinitionChanges
             if (level >= FeatureLevel.Second && before.KeepAliveAddresses[0] == node.KeepAliveAddresses[0])
                 continue;
             return level >= FeatureLevel.Second
-                ? $"config apply cannot change the first keep_alive_ip of {node.Id}, which is {before.KeepAliveAddresses[0]} now; {ByRestart}"
-                : $"the keep_alive_ip of {node.Id} cannot change from {string.Join(", ", before.KeepAliveAddresses)} to {string.Join(", ", node.KeepAliveAddresses)} while it is in the cluster; "
+                ? $"config apply cannot change the first keep_alive_ip of {node.Id}, "
+                    + $"which is {before.KeepAliveAddresses[0]} now; {ByRestart}"
+                : $"the keep_alive_ip of {node.Id} cannot change from {string.Join(", ", before.KeepAliveAddresses)} "
+                    + $"to {string.Join(", ", node.KeepAliveAddresses)} while it is in the cluster; "
                     + $"apply a file without {node.Id} first, then this one";
         }
         return null;
@@ -150,7 +155,8 @@ public static class DefinitionChanges
             else if (Role(before) != Role(node))
                 yield return $"~ node {node.Id}: {Role(before)} -> {Role(node)}";
             else if (!before.KeepAliveAddresses.SequenceEqual(node.KeepAliveAddresses))
-                yield return $"~ node {node.Id}: keep_alive_ip {string.Join(", ", before.KeepAliveAddresses)} -> {string.Join(", ", node.KeepAliveAddresses)}";
+                yield return $"~ node {node.Id}: keep_alive_ip {string.Join(", ", before.KeepAliveAddresses)} -> "
+                    + $"{string.Join(", ", node.KeepAliveAddresses)}";
             else if (before.Hostname != node.Hostname)
                 yield return $"~ node {node.Id}: hostname {before.Hostname} -> {node.Hostname}";
         }
@@ -217,7 +223,9 @@ public static class DefinitionChanges
             if (!Settings(before).Equals(Settings(node)) || !Checks(before).SequenceEqual(Checks(node)))
                 yield return $"~ node {node.Id}: keep_* or *_check";
             if (before.Fence?.Text != node.Fence?.Text)
-                yield return $"~ node {node.Id}: fence {before.Fence?.Agent ?? "none"} -> {node.Fence?.Agent ?? "none"}{(before.Fence?.Agent == node.Fence?.Agent ? " with other options" : "")}";
+                yield return $"~ node {node.Id}: fence {before.Fence?.Agent ?? "none"} -> "
+                    + $"{node.Fence?.Agent ?? "none"}"
+                    + $"{(before.Fence?.Agent == node.Fence?.Agent ? " with other options" : "")}";
         }
         if (
             !from
@@ -228,7 +236,8 @@ public static class DefinitionChanges
             yield return "~ order of the nodes, and so of backups";
     }
 
-    /// <summary>Resources that from now on move with others, or no longer do. What a changed group explains is left out.</summary>
+    /// <summary>Resources that from now on move with others, or no longer do. What a changed group explains is left
+    /// out.</summary>
     private static IEnumerable<string> Uses(ClusterDefinition from, ClusterDefinition to)
     {
         var (before, after) = (Topology.Of(from), Topology.Of(to));
@@ -244,9 +253,11 @@ public static class DefinitionChanges
                 .Where(u => before.Resources.ContainsKey(u) && !IsGrouped(after, id, u))
                 .ToArray();
             if (ended.Length > 0)
-                yield return $"~ {id} no longer uses {string.Join(", ", ended)}, and moves without {(ended.Length == 1 ? "it" : "them")}";
+                yield return $"~ {id} no longer uses {string.Join(", ", ended)}, and moves without "
+                    + $"{(ended.Length == 1 ? "it" : "them")}";
             if (begun.Length > 0)
-                yield return $"~ {id} uses {string.Join(", ", begun)}, and moves with {(begun.Length == 1 ? "it" : "them")}";
+                yield return $"~ {id} uses {string.Join(", ", begun)}, and moves with "
+                    + $"{(begun.Length == 1 ? "it" : "them")}";
         }
     }
 
@@ -264,20 +275,24 @@ public static class DefinitionChanges
         if (Listed(from) != Listed(to))
             yield return $"~ arbitration_ip: {Listed(from)} -> {Listed(to)}";
         if (from.SelfFence != to.SelfFence)
-            yield return $"~ self_fence: {from.SelfFence.ToString().ToLowerInvariant()} -> {to.SelfFence.ToString().ToLowerInvariant()}; for each slot from its next start on";
+            yield return $"~ self_fence: {from.SelfFence.ToString().ToLowerInvariant()} -> "
+                + $"{to.SelfFence.ToString().ToLowerInvariant()}; for each slot from its next start on";
         if (!from.LinkCheckAddresses.SequenceEqual(to.LinkCheckAddresses))
             yield return $"~ link_check: {Joined(from.LinkCheckAddresses)} -> {Joined(to.LinkCheckAddresses)}";
         if (from.Timing.Lease != to.Timing.Lease || from.Timing.DeadAfter != to.Timing.DeadAfter)
         {
-            yield return $"~ timing: dead after {Ms(from.Timing.DeadAfter)} -> {Ms(to.Timing.DeadAfter)}, lease {Ms(from.Timing.Lease)} -> {Ms(to.Timing.Lease)}"
+            yield return $"~ timing: dead after {Ms(from.Timing.DeadAfter)} -> {Ms(to.Timing.DeadAfter)}, "
+                + $"lease {Ms(from.Timing.Lease)} -> {Ms(to.Timing.Lease)}"
                 + "; the new ones count when every node that is up has read of them";
         }
         if (from.Timing.KeepAliveInterval != to.Timing.KeepAliveInterval)
-            yield return $"~ keep-alive interval {Ms(from.Timing.KeepAliveInterval)} -> {Ms(to.Timing.KeepAliveInterval)}";
+            yield return $"~ keep-alive interval {Ms(from.Timing.KeepAliveInterval)} -> "
+                + $"{Ms(to.Timing.KeepAliveInterval)}";
         if (from.Timing.StopBudget != to.Timing.StopBudget)
             yield return $"~ stop budget {Ms(from.Timing.StopBudget)} -> {Ms(to.Timing.StopBudget)}";
         if (from.Timing.ElectionTimeout != to.Timing.ElectionTimeout)
-            yield return $"~ election timeout {Ms(from.Timing.ElectionTimeout)} -> {Ms(to.Timing.ElectionTimeout)}: from the next start of each drcmd on";
+            yield return $"~ election timeout {Ms(from.Timing.ElectionTimeout)} -> {Ms(to.Timing.ElectionTimeout)}: "
+                + "from the next start of each drcmd on";
         if (from.Timing.InitDead != to.Timing.InitDead)
             yield return $"~ initdead {Ms(from.Timing.InitDead)} -> {Ms(to.Timing.InitDead)}";
     }

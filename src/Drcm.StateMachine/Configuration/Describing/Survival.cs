@@ -1,6 +1,7 @@
 namespace Drcm.StateMachine.Configuration.Describing;
 
-/// <summary>Describes in plain words what the cluster of a definition survives, what it does not survive, and the one change that helps most.</summary>
+/// <summary>Describes in plain words what the cluster of a definition survives, what it does not survive, and the one
+/// change that helps most.</summary>
 /// <param name="Survives">Clauses.</param>
 /// <param name="StopsFor">Clauses.</param>
 /// <param name="HelpsMost">A sentence; empty if no change of the file would help.</param>
@@ -58,33 +59,43 @@ public sealed record Survival(ImmutableArray<string> Survives, ImmutableArray<st
     private static Survival OfPair(ConfigSummary summary) =>
         new(
             [
-                $"the loss of {summary.Voters[0]} or {summary.Voters[1]}, with its host: the surviving node continues alone and takes over while it can reach {summary.Arbitrator}",
-                $"a broken connection between them: the node that reaches {summary.Arbitrator} continues, and the other releases its exclusive resources; if both reach it and each other's host, each keeps what it has",
+                $"the loss of {summary.Voters[0]} or {summary.Voters[1]}, with its host: the surviving node continues "
+                    + $"alone and takes over while it can reach {summary.Arbitrator}",
+                $"a broken connection between them: the node that reaches {summary.Arbitrator} continues, "
+                    + "and the other releases its exclusive resources; if both reach it and each other's host, "
+                    + "each keeps what it has",
                 "a planned stop of one of them: the other node takes over first",
             ],
             [
-                $"the loss of {summary.Arbitrator} together with one node: the other node releases its exclusive resources",
-                "drcmd and its guard both dead on a host that still runs: its resources wait until drcmd is back, the host is off, or an operator runs drcm node confirm-down",
-                $"a broken connection after which both reach {summary.Arbitrator} and neither host answers the other: both may continue",
+                $"the loss of {summary.Arbitrator} together with one node: the other node releases its "
+                    + "exclusive resources",
+                "drcmd and its guard both dead on a host that still runs: its resources wait until drcmd is back, "
+                    + "the host is off, or an operator runs drcm node confirm-down",
+                $"a broken connection after which both reach {summary.Arbitrator} and neither host answers the other: "
+                    + "both may continue",
                 .. Unbounded(summary)
                     .Select(r =>
-                        $"the crash of the owner of {r}: its takeover waits, because nothing ensures that it was stopped there"
+                        $"the crash of the owner of {r}: its takeover waits, because nothing ensures that it "
+                            + "was stopped there"
                     ),
                 .. summary.WithoutBackup.Select(s => $"the loss of {s.Home}, for {s.Resource}: no node backs it up"),
             ],
             AddWitness
         );
 
-    /// <summary>Nothing runs twice, whichever node is cut off. The price is that a healthy host may be switched off.</summary>
+    /// <summary>Nothing runs twice, whichever node is cut off. The price is that a healthy host may be switched
+    /// off.</summary>
     private static Survival OfFencedPair(ConfigSummary summary) =>
         new(
             [
-                $"the loss of {summary.Voters[0]} or {summary.Voters[1]}: the surviving node switches it off with its fence agent, continues alone and takes over",
+                $"the loss of {summary.Voters[0]} or {summary.Voters[1]}: the surviving node switches it off with its "
+                    + "fence agent, continues alone and takes over",
                 "a broken connection between them: one node switches the other off and continues",
                 "a planned stop of one of them: the other node takes over first",
             ],
             [
-                "the loss of a node together with its fence device: the other node releases its exclusive resources until an operator runs drcm node confirm-down",
+                "the loss of a node together with its fence device: the other node releases its exclusive resources "
+                    + "until an operator runs drcm node confirm-down",
                 "a node that only its users cannot reach: it may be the one that switches the other off",
                 .. summary.WithoutBackup.Select(s => $"the loss of {s.Home}, for {s.Resource}: no node backs it up"),
             ],
@@ -96,10 +107,12 @@ public sealed record Survival(ImmutableArray<string> Survives, ImmutableArray<st
         var any = losses == 1 ? "one of its voters" : $"{losses} of its voters";
         return new(
             [
-                $"the loss of any {any}, whether it crashes, is unreachable or is shut down: the others continue and take over",
+                $"the loss of any {any}, whether it crashes, is unreachable or is shut down: "
+                    + "the others continue and take over",
             ],
             [
-                $"the loss of {losses + 1} at once: the remaining nodes start nothing and release their exclusive resources",
+                $"the loss of {losses + 1} at once: the remaining nodes start nothing and release their "
+                    + "exclusive resources",
                 .. summary
                     .SyncCopies.Where(d => d.Count < losses)
                     .Select(d =>
@@ -108,7 +121,8 @@ public sealed record Survival(ImmutableArray<string> Survives, ImmutableArray<st
                     ),
                 .. Unbounded(summary)
                     .Select(r =>
-                        $"the crash of the owner of {r}: its takeover waits, because nothing ensures that it was stopped there"
+                        $"the crash of the owner of {r}: its takeover waits, because nothing ensures that it "
+                            + "was stopped there"
                     ),
                 .. summary.WithoutBackup.Select(s => $"the loss of {s.Home}, for {s.Resource}: no node backs it up"),
             ],
@@ -119,11 +133,13 @@ public sealed record Survival(ImmutableArray<string> Survives, ImmutableArray<st
     private static string Advice(ConfigSummary summary)
     {
         if (Unbounded(summary).ToArray() is { Length: > 0 } unbounded)
-            return $"self_fence = watchdog, or a fence line for each node: then {string.Join(", ", unbounded)} is taken over after a crash (docs/fencing.md)";
+            return $"self_fence = watchdog, or a fence line for each node: then {string.Join(", ", unbounded)} is taken "
+                + "over after a crash (docs/fencing.md)";
         if (!summary.WithoutBackup.IsEmpty)
             return $"a backup for {summary.WithoutBackup[0]} on another node";
         return summary.Voters.Length % 2 == 0
-            ? $"one voter more or less: {summary.Voters.Length} voters survive no more losses than {summary.Voters.Length - 1}; a small machine with witness = 1 is enough"
+            ? $"one voter more or less: {summary.Voters.Length} voters survive no more losses than "
+                + $"{summary.Voters.Length - 1}; a small machine with witness = 1 is enough"
             : "";
     }
 

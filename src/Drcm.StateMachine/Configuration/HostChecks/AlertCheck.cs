@@ -1,6 +1,7 @@
 namespace Drcm.StateMachine.Configuration.HostChecks;
 
-/// <summary>Checks whether this host can send to the rows of <c>[CM_ALERTS]</c>. Never an error, because a cluster without alerts still works.</summary>
+/// <summary>Checks whether this host can send to the rows of <c>[CM_ALERTS]</c>. Never an error, because a cluster
+/// without alerts still works.</summary>
 internal static class AlertCheck
 {
     private const UnixFileMode Others = UnixFileMode.OtherRead | UnixFileMode.OtherWrite;

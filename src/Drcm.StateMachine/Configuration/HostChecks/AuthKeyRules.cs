@@ -30,8 +30,8 @@ public static class AuthKeyRules
 
     private const UnixFileMode OthersMayWrite = UnixFileMode.GroupWrite | UnixFileMode.OtherWrite;
 
-    /// <summary>The configuration file whose directory has the key to use. A draft elsewhere, or a file named by CFGFILE, has no key beside it and uses
-    /// the key of this host.</summary>
+    /// <summary>The configuration file whose directory has the key to use. A draft elsewhere, or a file named by
+    /// CFGFILE, has no key beside it and uses the key of this host.</summary>
     /// <param name="exists">True if a file exists at a path.</param>
     public static string KeyedBy(string configPath, Func<string, bool> exists) =>
         !exists(KeyPathOf(configPath)) && exists(KeyPathOf(UsualConfig)) ? UsualConfig : configPath;
@@ -43,7 +43,8 @@ public static class AuthKeyRules
 
     /// <summary>Recommends a copy, because a node with a key of its own would be shut out of the cluster.</summary>
     public const string MissingRemedy =
-        "copy it from another node: scp -rp NODE:/etc/drcm/.auth /etc/drcm/; for the first node of a new cluster, drcm auth init creates one";
+        "copy it from another node: scp -rp NODE:/etc/drcm/.auth /etc/drcm/; for the first node of a new cluster, "
+            + "drcm auth init creates one";
 
     /// <summary>The new key of a rotation: accepted, but not sent yet.</summary>
     public static string NextPathOf(string configPath) => $"{KeyPathOf(configPath)}.next";
@@ -51,15 +52,16 @@ public static class AuthKeyRules
     /// <summary>The former key of a rotation: still accepted, but no longer sent.</summary>
     public static string PreviousPathOf(string configPath) => $"{KeyPathOf(configPath)}.previous";
 
-    /// <summary>Keep-alive keys known to hosts that a recovered cluster continued without. They serve only to refuse those hosts.</summary>
+    /// <summary>Keep-alive keys known to hosts that a recovered cluster continued without. They serve only to refuse
+    /// those hosts.</summary>
     public static string LostPathOf(string configPath) => $"{KeyPathOf(configPath)}.lost";
 
     /// <summary>SHA-1 of the key in hex, for tools of the original.</summary>
     public static string HashPathOf(string configPath) => $"{KeyPathOf(configPath)}.sha1";
 
-    /// <summary>Faults of a key file. Any error among them forbids its use. Whoever can read the key can act as a node. Utilities that run for users
-    /// other than root need that, so it is the administrator's decision, and a cluster does not stay down for it. Whoever can write the key decides which
-    /// hosts are nodes.</summary>
+    /// <summary>Faults of a key file. Any error among them forbids its use. Whoever can read the key can act as a node.
+    /// Utilities that run for users other than root need that, so it is the administrator's decision, and a cluster
+    /// does not stay down for it. Whoever can write the key decides which hosts are nodes.</summary>
     public static ImmutableArray<Diagnostic> Check(string path, UnixFileMode mode, long length)
     {
         var faults = ImmutableArray.CreateBuilder<Diagnostic>();
@@ -106,7 +108,8 @@ public static class AuthKeyRules
         return faults.ToImmutable();
     }
 
-    /// <summary>Faults of the directory that holds the key. Its read permissions do not matter, because the file has its own.</summary>
+    /// <summary>Faults of the directory that holds the key. Its read permissions do not matter, because the file has
+    /// its own.</summary>
     public static ImmutableArray<Diagnostic> CheckDirectory(string path, UnixFileMode mode) =>
         IsWritableByOthers(mode)
             ?
@@ -122,7 +125,8 @@ public static class AuthKeyRules
     /// <summary>Length of <see cref="OldHashOf"/>.</summary>
     public const int OldHashChars = 40;
 
-    /// <summary>SHA-1 of a key in hex, as <c>sha1sum | cut -b1-40</c> writes it. Tools of the original compare it; it protects nothing.</summary>
+    /// <summary>SHA-1 of a key in hex, as <c>sha1sum | cut -b1-40</c> writes it. Tools of the original compare it; it
+    /// protects nothing.</summary>
     public static string OldHashOf(ReadOnlySpan<byte> key)
     {
 #pragma warning disable CA5350 // the format is the original's
@@ -132,7 +136,8 @@ public static class AuthKeyRules
         return Convert.ToHexStringLower(hash);
     }
 
-    /// <summary>Warns if the hash does not match the key beside it. Then one of the two was replaced, perhaps on this node alone.</summary>
+    /// <summary>Warns if the hash does not match the key beside it. Then one of the two was replaced, perhaps on this
+    /// node alone.</summary>
     /// <returns>Null if the hash matches.</returns>
     public static Diagnostic? CheckHash(string keyPath, ReadOnlySpan<byte> key, string hash) =>
         hash.Split((char[])[' ', '\n', '\r', '\t'], StringSplitOptions.RemoveEmptyEntries) is [var word, ..]
@@ -141,10 +146,12 @@ public static class AuthKeyRules
             : Diagnostic.Warning(
                 default,
                 $"{keyPath}.sha1 is not the SHA-1 of {keyPath}",
-                $"see that all nodes have the same key (drcm auth show), then sha1sum {keyPath} | cut -b1-40 > {keyPath}.sha1"
+                $"see that all nodes have the same key (drcm auth show), then sha1sum {keyPath} | cut "
+                    + $"-b1-40 > {keyPath}.sha1"
             );
 
-    /// <summary>Warns about a key that was typed, and that a text editor or a transfer in text mode has changed: for the daemon, it differs from the key of the other nodes.</summary>
+    /// <summary>Warns about a key that was typed, and that a text editor or a transfer in text mode has changed: for
+    /// the daemon, it differs from the key of the other nodes.</summary>
     /// <returns>Null if the key is binary, or text without a byte-order mark and without carriage returns.</returns>
     public static Diagnostic? CheckText(string keyPath, ReadOnlySpan<byte> key)
     {
@@ -155,12 +162,14 @@ public static class AuthKeyRules
             return null;
         return Diagnostic.Warning(
             default,
-            $"{keyPath} is text with {(isMarked ? "a byte-order mark" : "line ends of Windows")}; without that, the file would be another key",
+            $"{keyPath} is text with {(isMarked ? "a byte-order mark" : "line ends of Windows")}; without that, "
+                + "the file would be another key",
             $"make sure that all nodes have the same file: scp -p {keyPath} NODE:{keyPath}"
         );
     }
 
-    /// <summary>True if the group or others may write there. Keys, sockets and promises in such a place are refused.</summary>
+    /// <summary>True if the group or others may write there. Keys, sockets and promises in such a place are
+    /// refused.</summary>
     public static bool IsWritableByOthers(UnixFileMode mode) => (mode & OthersMayWrite) != UnixFileMode.None;
 
     /// <summary>A mode in the octal form that <c>chmod</c> accepts.</summary>

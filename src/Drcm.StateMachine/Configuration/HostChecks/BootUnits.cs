@@ -62,8 +62,9 @@ internal static class BootUnits
                 + "on the one that does: the same without --now"
         );
 
-    /// <summary>Rows for <c>[CM_OPTIONS]</c> with which drcm stops services that were started without it. They are for services whose data is on a disk
-    /// that one node has at a time, because a copy on another node is never intended.</summary>
+    /// <summary>Rows for <c>[CM_OPTIONS]</c> with which drcm stops services that were started without it. They are for
+    /// services whose data is on a disk that one node has at a time, because a copy on another node is never
+    /// intended.</summary>
     public static ImmutableArray<string> RowsToStop(ClusterDefinition definition)
     {
         var topology = Topology.Of(definition);

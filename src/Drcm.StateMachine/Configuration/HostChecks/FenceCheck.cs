@@ -2,7 +2,8 @@ using Drcm.StateMachine.Configuration.Model.Fencing;
 
 namespace Drcm.StateMachine.Configuration.HostChecks;
 
-/// <summary>The fence agents that a host needs: the leader fences, and any node may lead, so each node needs the agents of all others.</summary>
+/// <summary>The fence agents that a host needs: the leader fences, and any node may lead, so each node needs the agents
+/// of all others.</summary>
 public static class FenceCheck
 {
     /// <param name="here">The node of this host; null if it is not known.</param>

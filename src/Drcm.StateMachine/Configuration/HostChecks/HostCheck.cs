@@ -3,10 +3,12 @@ using Drcm.StateMachine.Configuration.Reading;
 
 namespace Drcm.StateMachine.Configuration.HostChecks;
 
-/// <summary>Checks whether the host has what cm.cfg needs. Used by <c>drcm config check</c> and by the daemon at its start.</summary>
+/// <summary>Checks whether the host has what cm.cfg needs. Used by <c>drcm config check</c> and by the daemon at its
+/// start.</summary>
 public static class HostCheck
 {
-    /// <param name="file">The file as it was read. The daemon first puts its overridden directories into <c>Local</c>.</param>
+    /// <param name="file">The file as it was read. The daemon first puts its overridden directories into
+    /// <c>Local</c>.</param>
     /// <param name="configPath">Absolute path of the file. The auth key is beside it.</param>
     /// <param name="node">The node of this host; if null, the node with the host name of this host.</param>
     /// <param name="host">The host.</param>
@@ -96,7 +98,8 @@ public static class HostCheck
             .. Arbitrators.Check(definition, host),
         ];
 
-    /// <summary>Warns if a frozen node would keep its floating addresses for too long without the kernel gate (O18).</summary>
+    /// <summary>Warns if a frozen node would keep its floating addresses for too long without the kernel gate
+    /// (O18).</summary>
     private static IEnumerable<Diagnostic> Gate(ClusterDefinition definition, IHostFacts host)
     {
         if (
@@ -108,8 +111,10 @@ public static class HostCheck
         var least = TimingRules.AddressLifetime(definition.Timing.Lease) + TimingRules.LifetimeLateness;
         yield return Diagnostic.Warning(
             default,
-            "libnftables.so.1 is missing: if drcmd and its guard are frozen together, this node keeps its floating addresses for longer than D",
-            $"install libnftables1 (Debian, Ubuntu) or nftables (others), or make D at least {DurationText.Seconds(least)} s"
+            "libnftables.so.1 is missing: if drcmd and its guard are frozen together, this node keeps its floating "
+                + "addresses for longer than D",
+            "install libnftables1 (Debian, Ubuntu) or nftables (others), or make D at least "
+                + $"{DurationText.Seconds(least)} s"
         );
     }
 
@@ -128,15 +133,18 @@ public static class HostCheck
         {
             yield return Diagnostic.Error(
                 file.Sources.Of("watchdog"),
-                $"self_fence = watchdog, and {device} is missing: exclusive services, applications and file systems are not started here",
-                "load the driver of the watchdog (or modprobe softdog, which does not help if the kernel hangs), or write self_fence = off or sysrq"
+                $"self_fence = watchdog, and {device} is missing: exclusive services, applications and file systems "
+                    + "are not started here",
+                "load the driver of the watchdog (or modprobe softdog, which does not help if the kernel hangs), "
+                    + "or write self_fence = off or sysrq"
             );
         }
         else if (!WatchdogRules.MayGoOnWithoutGuard(device, host))
         {
             yield return Diagnostic.Error(
                 file.Sources.Of("watchdog"),
-                $"the driver of {device} stops it when its guard is killed: exclusive services, applications and file systems are not started here",
+                $"the driver of {device} stops it when its guard is killed: exclusive services, applications and file "
+                    + "systems are not started here",
                 "load the driver with nowayout=1 (/etc/modprobe.d), or write self_fence = off or sysrq"
             );
         }
@@ -163,7 +171,8 @@ public static class HostCheck
         {
             yield return Diagnostic.Error(
                 file.Sources.Of("spool_dir"),
-                $"spool_dir {file.Local.SpoolDir} has mode {AuthKeyRules.Octal(spool.Mode)}: others may forge its promises",
+                $"spool_dir {file.Local.SpoolDir} has mode {AuthKeyRules.Octal(spool.Mode)}: "
+                    + "others may forge its promises",
                 $"chmod 700 {file.Local.SpoolDir}"
             );
         }

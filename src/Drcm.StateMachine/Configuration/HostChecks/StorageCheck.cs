@@ -80,7 +80,8 @@ internal static partial class StorageCheck
             );
     }
 
-    /// <summary>Whether the path is in a file system of the cluster. Only the node that has mounted it can see it.</summary>
+    /// <summary>Whether the path is in a file system of the cluster. Only the node that has mounted it can see
+    /// it.</summary>
     public static bool IsOnClusterDisk(ClusterDefinition definition, string path) =>
         definition.Resources.Any(r =>
             r is FilesystemDefinition disk

@@ -3,10 +3,12 @@ using Drcm.StateMachine.Configuration.Syntax.Crontabs;
 
 namespace Drcm.StateMachine.Configuration.HostChecks;
 
-/// <summary>Finds crontab templates that a start on this host would refuse, and lines that its cron would ignore.</summary>
+/// <summary>Finds crontab templates that a start on this host would refuse, and lines that its cron would
+/// ignore.</summary>
 internal static class TemplateCheck
 {
-    /// <summary>Path of the daemon when it is installed from a package. It is put before each command, so its length counts.</summary>
+    /// <summary>Path of the daemon when it is installed from a package. It is put before each command, so its length
+    /// counts.</summary>
     private const string Daemon = "/usr/lib/drcm/drcmd";
 
     public static IEnumerable<Diagnostic> Check(CmConfigFile file, ClusterDefinition definition, IHostFacts host)

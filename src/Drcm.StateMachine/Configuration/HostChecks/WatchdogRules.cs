@@ -11,13 +11,14 @@ public static class WatchdogRules
     /// <param name="isNowayout">True if nothing can stop the watchdog once its device is open.</param>
     public static bool GoesOnWithoutGuard(uint options, bool isNowayout) => (options & MagicClose) != 0 || isNowayout;
 
-    /// <summary>File in which the kernel shows a setting of a watchdog. <c>/dev/watchdog</c> is the first watchdog.</summary>
+    /// <summary>File in which the kernel shows a setting of a watchdog. <c>/dev/watchdog</c> is the first
+    /// watchdog.</summary>
     /// <param name="device">Name of the device in <c>/dev</c>.</param>
     public static string SettingOf(string device, string setting) =>
         $"/sys/class/watchdog/{(device == "watchdog" ? "watchdog0" : device)}/{setting}";
 
-    /// <summary>The same check, but without opening the device, which would start it. Also true if the kernel does not show the
-    /// driver's options.</summary>
+    /// <summary>The same check, but without opening the device, which would start it. Also true if the kernel does not
+    /// show the driver's options.</summary>
     internal static bool MayGoOnWithoutGuard(string path, IHostFacts host)
     {
         var device = path[(path.LastIndexOf('/') + 1)..];

@@ -30,7 +30,8 @@ public enum AlertSeverity
 /// <summary>Encryption of the connection to a relay.</summary>
 public enum AlertTls
 {
-    /// <summary>Encrypted if the relay offers it. The certificate is not checked, since plain text would be accepted as well.</summary>
+    /// <summary>Encrypted if the relay offers it. The certificate is not checked, since plain text would be accepted as
+    /// well.</summary>
     Auto,
 
     /// <summary>STARTTLS with a valid certificate; otherwise nothing is sent.</summary>
@@ -45,7 +46,8 @@ public enum AlertTls
 /// <summary>One row of <c>[CM_ALERTS]</c>: recipients, channel and filters.</summary>
 public sealed record AlertRow
 {
-    /// <summary>Highest number of rows in one file. The limit exists because the log has one entry per row for each incident.</summary>
+    /// <summary>Highest number of rows in one file. The limit exists because the log has one entry per row for each
+    /// incident.</summary>
     public const int RowsMax = 16;
 
     /// <summary>Highest number of recipients in one row, and of names in one of its lists.</summary>
@@ -79,7 +81,8 @@ public sealed record AlertRow
 
     public string Url { get; init; } = "";
 
-    /// <summary>File with the key of the signature: its bytes without line breaks at the end. Empty if the alerts are not signed.</summary>
+    /// <summary>File with the key of the signature: its bytes without line breaks at the end. Empty if the alerts are
+    /// not signed.</summary>
     public string SecretFile { get; init; } = "";
 
     public string Program { get; init; } = "";
@@ -93,8 +96,9 @@ public sealed record AlertRow
     /// <summary>Nodes and resources whose incidents are sent; empty for all.</summary>
     public ImmutableArray<string> Only { get; init; } = [];
 
-    /// <summary>Name of the row in events and in <c>drcm alerts</c>, for example <c>mail:ops@example.com</c> or <c>webhook:alerts.example.com</c>. No two
-    /// rows have the same label. The label of a webhook contains only the host, because the rest of its URL may be a secret.</summary>
+    /// <summary>Name of the row in events and in <c>drcm alerts</c>, for example <c>mail:ops@example.com</c> or
+    /// <c>webhook:alerts.example.com</c>. No two rows have the same label. The label of a webhook contains only the
+    /// host, because the rest of its URL may be a secret.</summary>
     public string Label => $"{Word(Channel)}:{(Name.Length > 0 ? Name : Target)}";
 
     /// <summary>The row as in cm.cfg, with every key that is not at its default.</summary>

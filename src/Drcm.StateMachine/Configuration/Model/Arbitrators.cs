@@ -1,7 +1,7 @@
 namespace Drcm.StateMachine.Configuration.Model;
 
-/// <summary>Finds the arbitrators with which a pair without a witness determines which node is cut off (T1), according to cm.cfg and a host's routing
-/// table.</summary>
+/// <summary>Finds the arbitrators with which a pair without a witness determines which node is cut off (T1), according
+/// to cm.cfg and a host's routing table.</summary>
 public static class Arbitrators
 {
     public static bool AreAsked(ClusterDefinition definition) => definition is { IsPair: true, GoesAlone: true };
@@ -16,7 +16,8 @@ public static class Arbitrators
         var outside = Gateways(host).Where(g => !definition.OwnAddresses.Contains(g.Address)).ToArray();
         return outside.Length == 0
             ? "none: arbitration_ip is not set, and this host has no default gateway outside of the cluster"
-            : $"{string.Join(", ", outside)}, the default gateway of this host; write arbitration_ip unless both nodes have the same one";
+            : $"{string.Join(", ", outside)}, the default gateway of this host; write arbitration_ip unless both nodes "
+                + "have the same one";
     }
 
     /// <summary>Whether a node on this host would have nobody to ask, and so never continue alone.</summary>
@@ -39,14 +40,15 @@ public static class Arbitrators
             .Select(g =>
                 Diagnostic.Warning(
                     default,
-                    $"the default gateway {g} is an address of the cluster: it would answer for the cluster itself, and is not asked",
+                    $"the default gateway {g} is an address of the cluster: it would answer for the cluster "
+                        + "itself, and is not asked",
                     "write arbitration_ip = the address of a machine outside of the cluster"
                 )
             );
     }
 
-    /// <summary>Warns if keep-alives use another network than the route to the arbitrator. If the network of the keep-alives fails, both nodes are alive
-    /// but cannot reach each other.</summary>
+    /// <summary>Warns if keep-alives use another network than the route to the arbitrator. If the network of the
+    /// keep-alives fails, both nodes are alive but cannot reach each other.</summary>
     private static IEnumerable<Diagnostic> OffTheWay(ClusterDefinition definition, IHostFacts host)
     {
         var routes = host.Read(DefaultGateway.RoutesV4Path);
@@ -75,8 +77,10 @@ public static class Arbitrators
                 continue;
             yield return Diagnostic.Warning(
                 default,
-                $"{node.Id} has keep-alives by {string.Join(", ", own)} alone, and the arbitrator is reached by {string.Join(", ", ways)}: when {own[0]} is cut, nothing can be moved until it is back",
-                $"list a second address of {node.Id}, on the network of {ways[0]}: keep_alive_ip = {string.Join(", ", node.KeepAliveAddresses)}, ADDRESS"
+                $"{node.Id} has keep-alives by {string.Join(", ", own)} alone, and the arbitrator is reached by "
+                    + $"{string.Join(", ", ways)}: when {own[0]} is cut, nothing can be moved until it is back",
+                $"list a second address of {node.Id}, on the network of {ways[0]}: "
+                    + $"keep_alive_ip = {string.Join(", ", node.KeepAliveAddresses)}, ADDRESS"
             );
         }
     }

@@ -2,8 +2,8 @@ using Drcm.StateMachine.Configuration.Model.Keys;
 
 namespace Drcm.StateMachine.Configuration.Model;
 
-/// <summary>One row of <c>[CM_CHECKS]</c>: what has to be good on a node for the resources that name it in <c>with</c>. Every node that may run one of
-/// them looks, and nothing is started for it.</summary>
+/// <summary>One row of <c>[CM_CHECKS]</c>: what has to be good on a node for the resources that name it in <c>with</c>.
+/// Every node that may run one of them looks, and nothing is started for it.</summary>
 public sealed record CheckDefinition
 {
     public const string Section = "CM_CHECKS";

@@ -33,13 +33,15 @@ public enum CheckKind
     Program,
 }
 
-/// <summary>The second column of a row of <c>[CM_CHECKS]</c>: a word and what it is about, or a program with its arguments.</summary>
+/// <summary>The second column of a row of <c>[CM_CHECKS]</c>: a word and what it is about, or a program with its
+/// arguments.</summary>
 /// <param name="Of">Name of a unit, process or interface, <c>host:port</c>, URL, path, or the whole command.</param>
 public readonly record struct CheckTarget(CheckKind Kind, string Of)
 {
     /// <summary>The forms, for people.</summary>
     public const string Forms =
-        "service NAME, process NAME, tcp HOST:PORT, http URL, file PATH, interface DEVICE, standby DATABASE SECONDS, ocf:CLASS:AGENT, "
+        "service NAME, process NAME, tcp HOST:PORT, http URL, file PATH, interface DEVICE, standby DATABASE SECONDS, "
+            + "ocf:CLASS:AGENT, "
         + "or an absolute path with arguments";
 
     private static readonly ImmutableArray<(string Word, CheckKind Kind)> Words =
@@ -77,7 +79,8 @@ public readonly record struct CheckTarget(CheckKind Kind, string Of)
         return null;
     }
 
-    /// <summary>Host and port of <c>host:port</c>; a literal IPv6 address stands in brackets. Null: the text has another form.</summary>
+    /// <summary>Host and port of <c>host:port</c>; a literal IPv6 address stands in brackets. Null: the text has
+    /// another form.</summary>
     public static (string Host, int Port)? Endpoint(string text)
     {
         var colon = text.LastIndexOf(':');

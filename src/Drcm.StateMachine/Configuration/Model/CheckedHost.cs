@@ -2,7 +2,8 @@ using Drcm.StateMachine.Configuration.Model.Ocf;
 
 namespace Drcm.StateMachine.Configuration.Model;
 
-/// <summary>Finds checks that cannot be good on this host, because something is not there, or that say nothing about it.</summary>
+/// <summary>Finds checks that cannot be good on this host, because something is not there, or that say nothing about
+/// it.</summary>
 internal static class CheckedHost
 {
     public static IEnumerable<Diagnostic> Check(
@@ -28,7 +29,8 @@ internal static class CheckedHost
             {
                 yield return Diagnostic.Warning(
                     sources.Of(check.Name),
-                    $"{check.Name} asks the floating address {ip.Address}: all nodes then look at its owner, so the address never moves",
+                    $"{check.Name} asks the floating address {ip.Address}: all nodes then look at its owner, "
+                        + "so the address never moves",
                     "ask 127.0.0.1, or check the service or its process"
                 );
             }

@@ -21,18 +21,19 @@ public sealed record ClusterDefinition
 
     public required int TcpPort { get; init; }
 
-    /// <summary><c>arbitration_ip</c>: addresses with which a node of a pair finds out whether it is the one that is cut off (T1). If empty, the default
-    /// gateway of its host is used.</summary>
+    /// <summary><c>arbitration_ip</c>: addresses with which a node of a pair finds out whether it is the one that is
+    /// cut off (T1). If empty, the default gateway of its host is used.</summary>
     public ImmutableArray<string> ArbitrationAddresses { get; init; } = [];
 
-    /// <summary><c>link_check</c>: neighbours of floating addresses, outside of the cluster. If empty, only the carrier shows whether an interface
-    /// works.</summary>
+    /// <summary><c>link_check</c>: neighbours of floating addresses, outside of the cluster. If empty, only the carrier
+    /// shows whether an interface works.</summary>
     public ImmutableArray<string> LinkCheckAddresses { get; init; } = [];
 
     /// <summary>False for <c>arbitration_ip = none</c>.</summary>
     public bool GoesAlone { get; init; } = true;
 
-    /// <summary>True for two voters without a witness that have an arbitrator or fence agents. One of the two may continue alone.</summary>
+    /// <summary>True for two voters without a witness that have an arbitrator or fence agents. One of the two may
+    /// continue alone.</summary>
     public bool IsPair =>
         Nodes.Count(n => n.IsVoter) == 2 && !Nodes.Any(n => n.IsVoter && n.IsWitness) && (GoesAlone || IsFenced);
 
@@ -45,7 +46,8 @@ public sealed record ClusterDefinition
         : ArbitrationAddresses.IsEmpty ? "the default gateway"
         : string.Join(", ", ArbitrationAddresses);
 
-    /// <summary>All addresses of the nodes and all floating addresses, normalized. None of them can be an arbitrator.</summary>
+    /// <summary>All addresses of the nodes and all floating addresses, normalized. None of them can be an
+    /// arbitrator.</summary>
     public IEnumerable<string> OwnAddresses =>
         Nodes
             .SelectMany(n => n.KeepAliveAddresses)
@@ -56,7 +58,8 @@ public sealed record ClusterDefinition
                     .Where(a => a.Length > 0)
             );
 
-    /// <summary>In file order, which decides between backup nodes (docs/internals/architecture.md, Resources and slots).</summary>
+    /// <summary>In file order, which decides between backup nodes (docs/internals/architecture.md, Resources and
+    /// slots).</summary>
     public required ImmutableArray<NodeDefinition> Nodes { get; init; }
 
     /// <summary>Sorted by kind. Resources of the same kind are in file order.</summary>
@@ -80,8 +83,8 @@ public sealed record ClusterDefinition
     /// <summary>Recipients of alerts, in file order; empty: none.</summary>
     public ImmutableArray<AlertRow> Alerts { get; init; } = [];
 
-    /// <summary>The node with this host name. A name with a domain also matches the same name without one, if only one node fits. Null if there is
-    /// none.</summary>
+    /// <summary>The node with this host name. A name with a domain also matches the same name without one, if only one
+    /// node fits. Null if there is none.</summary>
     public NodeDefinition? NodeOf(string hostname)
     {
         if (Nodes.FirstOrDefault(n => n.IsHost(hostname)) is { } node)
@@ -101,28 +104,32 @@ public sealed record ClusterDefinition
 /// <summary>The time budget of failure detection. Relations are checked by the reader: see docs/timing.md.</summary>
 public sealed record TimingDefinition
 {
-    /// <summary>Time after which a keep-alive without an answer is followed by the next one (<c>keep_alive_interval_ms</c>, default 100 ms).</summary>
+    /// <summary>Time after which a keep-alive without an answer is followed by the next one
+    /// (<c>keep_alive_interval_ms</c>, default 100 ms).</summary>
     public required TimeSpan KeepAliveInterval { get; init; }
 
-    /// <summary>D: silence after which a voter considers a node dead (<c>dead_node_count</c> x interval, always a multiple of the interval).</summary>
+    /// <summary>D: silence after which a voter considers a node dead (<c>dead_node_count</c> x interval, always a
+    /// multiple of the interval).</summary>
     public required TimeSpan DeadAfter { get; init; }
 
-    /// <summary>L: how long an owner may act without a new acknowledgement from a majority (<c>lease_ms</c>, default 2/3 D).</summary>
+    /// <summary>L: how long an owner may act without a new acknowledgement from a majority (<c>lease_ms</c>, default
+    /// 2/3 D).</summary>
     public required TimeSpan Lease { get; init; }
 
-    /// <summary>S: time from the end of the lease until everything exclusive is released (<c>stop_budget_ms</c>).</summary>
+    /// <summary>S: time from the end of the lease until everything exclusive is released
+    /// (<c>stop_budget_ms</c>).</summary>
     public required TimeSpan StopBudget { get; init; }
 
-    /// <summary>Time without a leader before the log elects a new one: at least this time, at most twice this time or D (<c>election_timeout_ms</c>,
-    /// default D/2).</summary>
+    /// <summary>Time without a leader before the log elects a new one: at least this time, at most twice this time or D
+    /// (<c>election_timeout_ms</c>, default D/2).</summary>
     public required TimeSpan ElectionTimeout { get; init; }
 
-    /// <summary>Time within which a new leader exists, with a fifth to spare, so that the takeover from a dead leader does not wait for the
-    /// election.</summary>
+    /// <summary>Time within which a new leader exists, with a fifth to spare, so that the takeover from a dead leader
+    /// does not wait for the election.</summary>
     public TimeSpan LeaderlessMax => (ElectionTimeout * 2 < DeadAfter ? ElectionTimeout * 2 : DeadAfter) * 0.8;
 
-    /// <summary>How long the first start of a cluster waits for nodes that were never seen, before their slots go to other nodes
-    /// (<c>initdead</c>).</summary>
+    /// <summary>How long the first start of a cluster waits for nodes that were never seen, before their slots go to
+    /// other nodes (<c>initdead</c>).</summary>
     public required TimeSpan InitDead { get; init; }
 }
 
@@ -157,13 +164,15 @@ public sealed record NodeDefinition
     /// <summary><c>keep_alive_ip</c>: one or more literal IP addresses, the first is the main one.</summary>
     public required ImmutableArray<string> KeepAliveAddresses { get; init; }
 
-    /// <summary>False for <c>node_is_active = 0</c>: the node does not vote and owns nothing. Backup nodes own its slots.</summary>
+    /// <summary>False for <c>node_is_active = 0</c>: the node does not vote and owns nothing. Backup nodes own its
+    /// slots.</summary>
     public required bool IsActive { get; init; }
 
     /// <summary>A voter that runs no resources.</summary>
     public required bool IsWitness { get; init; }
 
-    /// <summary>True if the node counts for quorum. The reader applies the rules of docs/internals/architecture.md, Voters.</summary>
+    /// <summary>True if the node counts for quorum. The reader applies the rules of docs/internals/architecture.md,
+    /// Voters.</summary>
     public required bool IsVoter { get; init; }
 
     public bool KeepServices { get; init; }
@@ -185,7 +194,8 @@ public sealed record NodeDefinition
     /// <summary>Slots of other nodes that this node may take over: by kind, in each kind in file order.</summary>
     public required ImmutableArray<SlotId> Backups { get; init; }
 
-    /// <summary>Groups instead of their members, for people. Set only in a <see cref="GroupListing"/>, otherwise empty.</summary>
+    /// <summary>Groups instead of their members, for people. Set only in a <see cref="GroupListing"/>, otherwise
+    /// empty.</summary>
     public ImmutableArray<string> HomeGroups { get; init; } = [];
 
     /// <summary>Like <see cref="HomeGroups"/>, for backups: <c>home:nickname</c>.</summary>

@@ -1,7 +1,7 @@
 namespace Drcm.StateMachine.Configuration.Model;
 
-/// <summary>Defaults that are also needed outside of the table of their keys (<see cref="Keys.ConfigKey"/>). A new release may change them, because the
-/// canonical text of a running cluster has every value written out.</summary>
+/// <summary>Defaults that are also needed outside of the table of their keys (<see cref="Keys.ConfigKey"/>). A new
+/// release may change them, because the canonical text of a running cluster has every value written out.</summary>
 public static class ConfigDefaults
 {
     public const int Port = 53897;
@@ -18,6 +18,7 @@ public static class ConfigDefaults
 
     public static TimeSpan KeepAliveInterval { get; } = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>For two nodes without a witness: the host that boots more slowly must not be declared dead before it has started (T6).</summary>
+    /// <summary>For two nodes without a witness: the host that boots more slowly must not be declared dead before it
+    /// has started (T6).</summary>
     public static TimeSpan PairInitDead { get; } = TimeSpan.FromSeconds(30);
 }

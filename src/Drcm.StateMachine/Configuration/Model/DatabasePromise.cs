@@ -1,6 +1,7 @@
 namespace Drcm.StateMachine.Configuration.Model;
 
-/// <summary>What a replicated database can lose with the nodes and the <c>sync</c> of the file (docs/internals/postgres.md).</summary>
+/// <summary>What a replicated database can lose with the nodes and the <c>sync</c> of the file
+/// (docs/internals/postgres.md).</summary>
 internal static class DatabasePromise
 {
     /// <summary>One line for each database.</summary>
@@ -26,28 +27,34 @@ internal static class DatabasePromise
     private static string OfRemote(DatabaseDefinition database) =>
         database.RemoteNodes.IsEmpty
             ? ""
-            : $"; remote on {Words.List(database.RemoteNodes)}, which may lack the newest rows and takes over only by hand";
+            : $"; remote on {Words.List(database.RemoteNodes)}, which may lack the newest rows and takes "
+                + "over only by hand";
 
     private static string Of(ClusterDefinition definition, DatabaseDefinition database, NodeId[] nodes) =>
         nodes.Length < 2
             ? database.RemoteNodes.IsEmpty
                 ? "one copy: if its disk breaks, all rows are lost"
                 : "no replica takes over"
-            : $"{(database.SyncCopies == 1 ? OfOne(database.Sync, nodes.Length == 2 ? "the replica is" : "all replicas are") : OfMany(database))}{Takeover(definition)}";
+            : $"{(database.SyncCopies == 1 ? OfOne(database.Sync, nodes.Length == 2 ? "the replica is" : "all replicas are") : OfMany(database))}"
+                + $"{Takeover(definition)}";
 
     private static string OfOne(SyncMode sync, string others) =>
         sync == SyncMode.Always
             ? $"sync = always: each acknowledged row is on two hosts; while {others} down, commits wait"
-            : $"sync = available: no acknowledged row is lost when one host fails; while {others} down, commits continue, "
+            : $"sync = available: no acknowledged row is lost when one host fails; while {others} down, "
+                + "commits continue, "
                 + "and their rows are on one disk only";
 
     private static string OfMany(DatabaseDefinition database) =>
-        $"sync = {(database.Sync == SyncMode.Always ? "always" : "available")}: each acknowledged row is on {database.SyncCopies + 1} hosts; "
-        + $"while fewer than {database.SyncCopies} replicas are up, commits {(database.Sync == SyncMode.Always ? "wait" : "continue, and their rows are on fewer hosts")}";
+        $"sync = {(database.Sync == SyncMode.Always ? "always" : "available")}: each acknowledged row is on "
+            + $"{database.SyncCopies + 1} hosts; "
+        + $"while fewer than {database.SyncCopies} replicas are up, "
+        + $"commits {(database.Sync == SyncMode.Always ? "wait" : "continue, and their rows are on fewer hosts")}";
 
     /// <summary>Two nodes alone cannot know which of them has the newest rows after a gap (rule 8).</summary>
     private static string Takeover(ClusterDefinition definition) =>
         definition.IsPair
-            ? "; without a witness, a node that was just restarted takes over only after an operator has confirmed the loss of the other"
+            ? "; without a witness, a node that was just restarted takes over only after an operator has confirmed the "
+                + "loss of the other"
             : "";
 }

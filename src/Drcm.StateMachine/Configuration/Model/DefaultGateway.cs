@@ -1,6 +1,7 @@
 namespace Drcm.StateMachine.Configuration.Model;
 
-/// <summary>A default gateway of a host, according to its main routing table. It is the arbitrator of a pair whose cm.cfg names none.</summary>
+/// <summary>A default gateway of a host, according to its main routing table. It is the arbitrator of a pair whose
+/// cm.cfg names none.</summary>
 /// <param name="Address">Literal IP address.</param>
 /// <param name="Device">Interface towards the gateway. A link-local address is ambiguous without it.</param>
 public readonly record struct DefaultGateway(string Address, string Device)
@@ -16,8 +17,8 @@ public readonly record struct DefaultGateway(string Address, string Device)
     /// <summary>RTF_REJECT.</summary>
     private const int Reject = 0x200;
 
-    /// <summary>The gateways for IPv4, or those for IPv6 if there are none. There are several if they share the lowest metric. Invalid lines are
-    /// ignored.</summary>
+    /// <summary>The gateways for IPv4, or those for IPv6 if there are none. There are several if they share the lowest
+    /// metric. Invalid lines are ignored.</summary>
     public static ImmutableArray<DefaultGateway> Of(string? routesV4, string? routesV6)
     {
         var found = Best(
@@ -35,7 +36,8 @@ public readonly record struct DefaultGateway(string Address, string Device)
     private static ImmutableArray<DefaultGateway> Best(IEnumerable<(DefaultGateway Gateway, long Metric)> routes) =>
         [.. routes.GroupBy(r => r.Metric, r => r.Gateway).MinBy(g => g.Key)?.Distinct() ?? []];
 
-    /// <summary>Columns: destination, its length, source, its length, next hop, metric, references, use, flags, device.</summary>
+    /// <summary>Columns: destination, its length, source, its length, next hop, metric, references, use, flags,
+    /// device.</summary>
     private static IEnumerable<(DefaultGateway, long)> V6(string line)
     {
         var words = line.Split(' ', StringSplitOptions.RemoveEmptyEntries);

@@ -1,11 +1,14 @@
 namespace Drcm.StateMachine.Configuration.Model;
 
-/// <summary><c>fence = agent, key=value, ...</c> of a node: how the other nodes make sure that it cannot act. The agent follows the convention of
-/// <c>fence_*</c> programs: options as lines on stdin, <c>action=off|reboot|status</c>, exit 0 for success.</summary>
+/// <summary><c>fence = agent, key=value, ...</c> of a node: how the other nodes make sure that it cannot act. The agent
+/// follows the convention of <c>fence_*</c> programs: options as lines on stdin, <c>action=off|reboot|status</c>, exit
+/// 0 for success.</summary>
 /// <param name="Agent">Absolute path, or a name that is searched for in the usual script directories.</param>
-/// <param name="Options"><c>key=value</c>, in file order, as the agent receives them; without <c>action</c> and <c>delay</c>.</param>
+/// <param name="Options"><c>key=value</c>, in file order, as the agent receives them; without <c>action</c> and
+/// <c>delay</c>.</param>
 /// <param name="Reboots">True for <c>action=reboot</c>; false for <c>off</c>, the default.</param>
-/// <param name="Delay">How long the leader waits before it fences this node. This gives the preferred survivor a head start.</param>
+/// <param name="Delay">How long the leader waits before it fences this node. This gives the preferred survivor a head
+/// start.</param>
 public sealed record FenceDefinition(string Agent, ImmutableArray<string> Options, bool Reboots, TimeSpan Delay)
 {
     /// <summary>Longest head start that a file may give.</summary>
@@ -37,8 +40,8 @@ public sealed record FenceDefinition(string Agent, ImmutableArray<string> Option
 
     public override int GetHashCode() => StringComparer.Ordinal.GetHashCode(Text);
 
-    /// <summary>Value of one of <see cref="Options"/>, whose name is given with underscores. If it occurs more than once, the last one counts, as for the
-    /// agent. Null if it is missing.</summary>
+    /// <summary>Value of one of <see cref="Options"/>, whose name is given with underscores. If it occurs more than
+    /// once, the last one counts, as for the agent. Null if it is missing.</summary>
     public string? Option(string name) =>
         Options.Where(o => Key(o).Replace('-', '_') == name).Select(o => o[(Key(o).Length + 1)..]).LastOrDefault();
 

@@ -1,6 +1,7 @@
 namespace Drcm.StateMachine.Configuration.Model;
 
-/// <summary>A row of <c>[CM_GROUPS]</c>: resources that one node runs together, and that move together. All of them have the home and the backups of the group.</summary>
+/// <summary>A row of <c>[CM_GROUPS]</c>: resources that one node runs together, and that move together. All of them
+/// have the home and the backups of the group.</summary>
 /// <param name="Members">In start order.</param>
 public sealed record GroupDefinition(string Nickname, ImmutableArray<ResourceId> Members)
 {

@@ -1,7 +1,7 @@
 namespace Drcm.StateMachine.Configuration.Model;
 
-/// <summary>Finds addresses, interfaces, units, accounts and programs that cm.cfg names and this host lacks. Scripts are checked by the kinds of
-/// resources.</summary>
+/// <summary>Finds addresses, interfaces, units, accounts and programs that cm.cfg names and this host lacks. Scripts
+/// are checked by the kinds of resources.</summary>
 internal static class HostNames
 {
     /// <param name="here">The node of this host; null if it is not known.</param>
@@ -80,8 +80,8 @@ internal static class HostNames
         }
     }
 
-    /// <summary>Addresses in <c>keep_alive_ip</c> that this host lacks. The daemon listens on those that exist, and does not start if there are
-    /// none.</summary>
+    /// <summary>Addresses in <c>keep_alive_ip</c> that this host lacks. The daemon listens on those that exist, and
+    /// does not start if there are none.</summary>
     public static IEnumerable<Diagnostic> MissingAddresses(NodeDefinition here, SourceMap sources, IHostFacts host) =>
         from address in here.KeepAliveAddresses
         where
@@ -95,7 +95,8 @@ internal static class HostNames
             "write an address that ip address lists here, or add it to an interface"
         );
 
-    /// <summary>Remedy for a name copied from <c>ip address</c>, which appends the other end of a link, and for other common mistakes.</summary>
+    /// <summary>Remedy for a name copied from <c>ip address</c>, which appends the other end of a link, and for other
+    /// common mistakes.</summary>
     private static string InterfaceRemedy(IpAddressDefinition ip, IHostFacts host)
     {
         string[] words = ip.BareInterface.Split([' ', '\t', ','], StringSplitOptions.RemoveEmptyEntries);

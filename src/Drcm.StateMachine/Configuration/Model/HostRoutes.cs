@@ -4,8 +4,8 @@ using System.Numerics;
 
 namespace Drcm.StateMachine.Configuration.Model;
 
-/// <summary>One row of a host's main routing table for IPv4 (<see cref="DefaultGateway.RoutesV4Path"/>). Addresses are the numbers that their bytes form in
-/// memory.</summary>
+/// <summary>One row of a host's main routing table for IPv4 (<see cref="DefaultGateway.RoutesV4Path"/>). Addresses are
+/// the numbers that their bytes form in memory.</summary>
 internal readonly record struct HostRoute(string Device, uint Target, uint Gateway, int Flags, long Metric, uint Mask)
 {
     /// <summary>Columns: Iface Destination Gateway Flags RefCnt Use Metric Mask … Invalid lines are ignored.</summary>

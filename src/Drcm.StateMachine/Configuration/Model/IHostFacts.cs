@@ -3,7 +3,8 @@ using Drcm.StateMachine.Configuration.Model.Ocf;
 
 namespace Drcm.StateMachine.Configuration.Model;
 
-/// <summary>Facts about the host that a check may use. Implementations never throw: what they cannot examine counts as absent.</summary>
+/// <summary>Facts about the host that a check may use. Implementations never throw: what they cannot examine counts as
+/// absent.</summary>
 public interface IHostFacts
 {
     /// <summary>What <c>uname -n</c> prints.</summary>
@@ -14,32 +15,37 @@ public interface IHostFacts
     /// <summary>True if libnftables is installed, so that the kernel can gate floating addresses.</summary>
     bool HasNftables { get; }
 
-    /// <summary>The addresses on the host's interfaces, in the form of <see cref="Syntax.Addresses.TryNormalize"/>.</summary>
+    /// <summary>The addresses on the host's interfaces, in the form of
+    /// <see cref="Syntax.Addresses.TryNormalize"/>.</summary>
     ImmutableArray<HostAddress> Addresses { get; }
 
     /// <summary>True if the kernel knows an interface by this name, or by this alternative name.</summary>
     bool HasInterface(string name);
 
-    /// <summary>The file or directory at an absolute path, after symbolic links; null if there is none, or if it cannot be examined.</summary>
+    /// <summary>The file or directory at an absolute path, after symbolic links; null if there is none, or if it cannot
+    /// be examined.</summary>
     HostPath? Stat(string path);
 
-    /// <summary>Content of a file, one character for each byte (Latin-1); null if it cannot be read, or is larger than such a file may be.</summary>
+    /// <summary>Content of a file, one character for each byte (Latin-1); null if it cannot be read, or is larger than
+    /// such a file may be.</summary>
     string? Read(string path);
 
     /// <summary>Content of a small file, unchanged; null: it cannot be read.</summary>
     byte[]? ReadBytes(string path);
 
-    /// <summary>The <see cref="Uses.HostUses.Properties"/> that systemd has for a unit, one line <c>Property=value</c> each; null if systemd does not run
-    /// this host.</summary>
+    /// <summary>The <see cref="Uses.HostUses.Properties"/> that systemd has for a unit, one line <c>Property=value</c>
+    /// each; null if systemd does not run this host.</summary>
     string? ShowUnit(string unit);
 
-    /// <summary>Runs the fence agent at an absolute path for its metadata, for at most <see cref="AgentMetadata.Timeout"/>.</summary>
+    /// <summary>Runs the fence agent at an absolute path for its metadata, for at most
+    /// <see cref="AgentMetadata.Timeout"/>.</summary>
     AgentMetadata AskAgent(string path);
 
     /// <summary>Files in a directory, sorted.</summary>
     ImmutableArray<string> Names(string directory);
 
-    /// <summary>Runs the OCF agent at an absolute path for its metadata, for at most <see cref="OcfMetadata.Timeout"/>.</summary>
+    /// <summary>Runs the OCF agent at an absolute path for its metadata, for at most
+    /// <see cref="OcfMetadata.Timeout"/>.</summary>
     OcfMetadata AskOcf(string path);
 
     /// <summary>Output and errors of a program that only shows something; empty if the host does not have it.</summary>

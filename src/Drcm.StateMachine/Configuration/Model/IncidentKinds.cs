@@ -37,7 +37,8 @@ public enum IncidentKind
     /// <summary>Both nodes of a pair continued alone.</summary>
     Conflict,
 
-    /// <summary>A host still runs the DataReel Cluster Manager. The resources for which it is listed are left to it.</summary>
+    /// <summary>A host still runs the DataReel Cluster Manager. The resources for which it is listed are left to
+    /// it.</summary>
     NotUpgraded,
 
     /// <summary>Somebody has started a service without drcm on a node that it is not assigned to.</summary>
@@ -58,7 +59,8 @@ public enum IncidentKind
     /// <summary>The alerts of a row of [CM_ALERTS] do not arrive.</summary>
     Undelivered,
 
-    /// <summary>The node that sends the alert cannot reach a majority. This is never in the log, because nothing can be committed then.</summary>
+    /// <summary>The node that sends the alert cannot reach a majority. This is never in the log, because nothing can be
+    /// committed then.</summary>
     NoQuorum,
 
     /// <summary>A test of the rows, without a problem. Never in the log.</summary>
@@ -86,8 +88,8 @@ public enum IncidentKind
 /// <summary>The kinds as words. <c>IncidentRow</c> has everything else.</summary>
 public static class IncidentKinds
 {
-    /// <summary>The words, as in <c>events=</c> and in the keys of incidents: the names of the kinds in lower case, with dashes. So a kind is never
-    /// renamed.</summary>
+    /// <summary>The words, as in <c>events=</c> and in the keys of incidents: the names of the kinds in lower case,
+    /// with dashes. So a kind is never renamed.</summary>
     public static ImmutableArray<string> All { get; } =
     [.. Enum.GetNames<IncidentKind>().Select(JsonNamingPolicy.KebabCaseLower.ConvertName)];
 

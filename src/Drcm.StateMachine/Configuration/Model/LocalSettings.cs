@@ -2,8 +2,8 @@ using Drcm.StateMachine.Configuration.Model.Keys;
 
 namespace Drcm.StateMachine.Configuration.Model;
 
-/// <summary>Settings in cm.cfg that only this node reads: directories, logging, accounts. They are not in the configuration digest.
-/// <see cref="LocalKeys"/> has the defaults.</summary>
+/// <summary>Settings in cm.cfg that only this node reads: directories, logging, accounts. They are not in the
+/// configuration digest. <see cref="LocalKeys"/> has the defaults.</summary>
 public sealed record LocalSettings
 {
     public string RunDir { get; init; } = "";
@@ -50,7 +50,8 @@ public sealed record LocalSettings
     /// <summary>Installed crontab lines check the lease before they run (<c>cron_guard</c>, O21).</summary>
     public bool GuardsCrontabs { get; init; }
 
-    /// <summary>Time between two announcements of a floating address that stays on this node. Zero: it is announced only when it arrives.</summary>
+    /// <summary>Time between two announcements of a floating address that stays on this node. Zero: it is announced
+    /// only when it arrives.</summary>
     public TimeSpan AnnounceInterval { get; init; }
 
     /// <summary>The watchdog device for <c>self_fence = watchdog</c> (<c>watchdog</c>).</summary>

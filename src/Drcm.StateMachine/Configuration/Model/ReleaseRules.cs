@@ -1,25 +1,28 @@
 namespace Drcm.StateMachine.Configuration.Model;
 
-/// <summary>R, the release budget of an exclusive slot (O19). It is counted from the end of the owner's lease. When it is over, the resource is stopped
-/// or its host is reset.</summary>
+/// <summary>R, the release budget of an exclusive slot (O19). It is counted from the end of the owner's lease. When it
+/// is over, the resource is stopped or its host is reset.</summary>
 public static class ReleaseRules
 {
-    /// <summary>Time to end the processes of a resource, one after the other: a start that was cut short, the stop script, and what is left of the start.
-    /// Each has 2 s to end when asked, and 2 s to be killed.</summary>
+    /// <summary>Time to end the processes of a resource, one after the other: a start that was cut short, the stop
+    /// script, and what is left of the start. Each has 2 s to end when asked, and 2 s to be killed.</summary>
     public static TimeSpan KillTime { get; } = TimeSpan.FromSeconds(12);
 
-    /// <summary>Timeout that the guard sets for the watchdog device. The device resets a host that has not fed it for this long.</summary>
+    /// <summary>Timeout that the guard sets for the watchdog device. The device resets a host that has not fed it for
+    /// this long.</summary>
     public static TimeSpan WatchdogTimeout { get; } = TimeSpan.FromSeconds(5);
 
     /// <summary>Time until the kernel has acted on <c>/proc/sysrq-trigger</c>.</summary>
     public static TimeSpan SysrqTime { get; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>Nothing limits the release. The slot stays unknown until its node is fenced, has rebooted, or reports it stopped.</summary>
+    /// <summary>Nothing limits the release. The slot stays unknown until its node is fenced, has rebooted, or reports
+    /// it stopped.</summary>
     public static TimeSpan Unbounded => TimeSpan.MaxValue;
 
-    /// <summary>R if it is longer than S. Zero if S is enough (addresses and crontabs, for which gate and guard enforce it), or if the resource is not
-    /// exclusive.</summary>
-    /// <param name="usersTime">For a file system: time that its users may need to stop before it can be unmounted (<see cref="Topology.UsersTime"/>).</param>
+    /// <summary>R if it is longer than S. Zero if S is enough (addresses and crontabs, for which gate and guard enforce
+    /// it), or if the resource is not exclusive.</summary>
+    /// <param name="usersTime">For a file system: time that its users may need to stop before it can be unmounted
+    /// (<see cref="Topology.UsersTime"/>).</param>
     public static TimeSpan BudgetOf(ResourceDefinition resource, SelfFence selfFence, TimeSpan usersTime = default)
     {
         if (!resource.IsExclusive || resource.Id.Kind.IsAlwaysExclusive())
@@ -32,9 +35,10 @@ public static class ReleaseRules
         };
     }
 
-    /// <summary>How long after the end of the lease the guard resets the host if the resource still runs: R without the time that the reset takes.
-    /// Addresses and crontabs are released within S, and gate and guarded lines cover them. A host that still has one of them after the time for killing
-    /// is reset as well. It is not reset earlier, because a daemon that takes a moment to die is no reason for a reset.</summary>
+    /// <summary>How long after the end of the lease the guard resets the host if the resource still runs: R without the
+    /// time that the reset takes. Addresses and crontabs are released within S, and gate and guarded lines cover them.
+    /// A host that still has one of them after the time for killing is reset as well. It is not reset earlier, because
+    /// a daemon that takes a moment to die is no reason for a reset.</summary>
     public static TimeSpan EndsHostAfter(ResourceDefinition resource, TimeSpan usersTime = default) =>
         resource.Id.Kind.IsAlwaysExclusive() ? KillTime : usersTime + resource.StopTimeout + KillTime;
 
@@ -48,8 +52,8 @@ public static class ReleaseRules
     public static bool MayRun(NodeDefinition node, ResourceId resource) =>
         node.IsActive && (node.HomeResources.Contains(resource) || node.Backups.Any(b => b.Resource == resource));
 
-    /// <summary>How long after <c>node.down</c> a slot may not be assigned: R - S, extended so that it has passed even on the slowest clock when the
-    /// fastest clock measures it.</summary>
+    /// <summary>How long after <c>node.down</c> a slot may not be assigned: R - S, extended so that it has passed even
+    /// on the slowest clock when the fastest clock measures it.</summary>
     public static TimeSpan HoldBack(TimeSpan budget, TimeSpan stopBudget)
     {
         if (budget == Unbounded)
@@ -65,7 +69,8 @@ public static class ReleaseRules
     }
 }
 
-/// <summary><c>self_fence</c>: how a host resets itself if a release could not be verified within its budget (O19).</summary>
+/// <summary><c>self_fence</c>: how a host resets itself if a release could not be verified within its budget
+/// (O19).</summary>
 public enum SelfFence
 {
     /// <summary>The host is not reset. Only fencing from outside proves that a resource is stopped.</summary>

@@ -2,7 +2,8 @@ using Drcm.StateMachine.Configuration.Model.Keys;
 
 namespace Drcm.StateMachine.Configuration.Model;
 
-/// <summary>One row of <c>[CM_REPLICATION]</c>: a directory that the owner of a resource pushes to the other nodes that may own it.</summary>
+/// <summary>One row of <c>[CM_REPLICATION]</c>: a directory that the owner of a resource pushes to the other nodes that
+/// may own it.</summary>
 public sealed record ReplicationDefinition
 {
     public const string Section = "CM_REPLICATION";
@@ -13,7 +14,8 @@ public sealed record ReplicationDefinition
     /// <summary>Longest name: it is a file name and a metric label.</summary>
     public const int NameCharsMax = 64;
 
-    /// <summary>Name of the row, the same everywhere in the cluster. Letters, digits, <c>.</c>, <c>_</c> and <c>-</c>.</summary>
+    /// <summary>Name of the row, the same everywhere in the cluster. Letters, digits, <c>.</c>, <c>_</c> and
+    /// <c>-</c>.</summary>
     public required string Name { get; init; }
 
     /// <summary>The resource whose owner pushes the directory. It is exclusive and has one home node.</summary>
@@ -30,7 +32,8 @@ public sealed record ReplicationDefinition
     /// <summary>Longest time for a push. A push that takes longer is ended (<c>timeout</c>).</summary>
     public TimeSpan Timeout { get; init; }
 
-    /// <summary>How long an orderly handover may wait for a last push (<c>handover</c>); zero if there is no last push.</summary>
+    /// <summary>How long an orderly handover may wait for a last push (<c>handover</c>); zero if there is no last
+    /// push.</summary>
     public TimeSpan Handover { get; init; }
 
     /// <summary>KiB/s (<c>bandwidth</c>); 0: no limit.</summary>

@@ -6,8 +6,8 @@ internal static class ResourceCheck
     public const UnixFileMode Executable =
         UnixFileMode.UserExecute | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute;
 
-    /// <summary>Directories that are searched for a script without a slash: the PATH that scripts run with (docs/scripts.md, How scripts are
-    /// run).</summary>
+    /// <summary>Directories that are searched for a script without a slash: the PATH that scripts run with
+    /// (docs/scripts.md, How scripts are run).</summary>
     private static readonly ImmutableArray<string> SearchPath =
     [
         "/usr/local/sbin",
@@ -50,7 +50,8 @@ internal static class ResourceCheck
         }
     }
 
-    /// <summary>Path of a program; null if there is none. A directory counts only if the program is given as an absolute path.</summary>
+    /// <summary>Path of a program; null if there is none. A directory counts only if the program is given as an
+    /// absolute path.</summary>
     public static string? PathOf(string program, IHostFacts host)
     {
         if (program.StartsWith('/'))

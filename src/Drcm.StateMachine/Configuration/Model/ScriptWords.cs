@@ -1,6 +1,7 @@
 namespace Drcm.StateMachine.Configuration.Model;
 
-/// <summary>Finds the program in the command of an application, or in a <c>resource_script</c>, which may contain arguments.</summary>
+/// <summary>Finds the program in the command of an application, or in a <c>resource_script</c>, which may contain
+/// arguments.</summary>
 public static class ScriptWords
 {
     /// <summary>The first word as a shell would split it, without quotes. Nothing is expanded.</summary>

@@ -3,7 +3,8 @@ using Drcm.StateMachine.Configuration.Model.Uses;
 
 namespace Drcm.StateMachine.Configuration.Model;
 
-/// <summary>A definition arranged for decisions: the candidates of each slot in order, and the configured voters. Computed once per definition.</summary>
+/// <summary>A definition arranged for decisions: the candidates of each slot in order, and the configured voters.
+/// Computed once per definition.</summary>
 public sealed class Topology
 {
     private static readonly ConditionalWeakTable<ClusterDefinition, Topology> Known = new();
@@ -14,8 +15,8 @@ public sealed class Topology
     private ImmutableSortedDictionary<ResourceId, TimeSpan>? _usersTime;
     private ImmutableSortedDictionary<ResourceId, ImmutableArray<ResourceId>>? _order;
 
-    /// <summary>The topology that was requested last. It saves look-ups, because a daemon has one definition and requests its topology several times for
-    /// each event.</summary>
+    /// <summary>The topology that was requested last. It saves look-ups, because a daemon has one definition and
+    /// requests its topology several times for each event.</summary>
     private static Topology? _newest;
 
     private Topology(ClusterDefinition definition)
@@ -80,31 +81,37 @@ public sealed class Topology
     /// <summary>The checks by nickname.</summary>
     public ImmutableSortedDictionary<string, CheckDefinition> Checks { get; }
 
-    /// <summary>The resources that each resource uses, mostly file systems. Resources that use nothing are left out.</summary>
+    /// <summary>The resources that each resource uses, mostly file systems. Resources that use nothing are left
+    /// out.</summary>
     public ImmutableSortedDictionary<ResourceId, ImmutableArray<ResourceId>> Uses { get; }
 
-    /// <summary>The resources after which each resource starts: those that it uses, and the members before it in its group.</summary>
+    /// <summary>The resources after which each resource starts: those that it uses, and the members before it in its
+    /// group.</summary>
     public ImmutableSortedDictionary<ResourceId, ImmutableArray<ResourceId>> After { get; }
 
     /// <summary>The group of each member.</summary>
     public ImmutableSortedDictionary<ResourceId, GroupDefinition> Groups { get; }
 
-    /// <summary>Resources that each slot uses and that do not move with it. It runs where they run. Slots that follow nothing are left out.</summary>
+    /// <summary>Resources that each slot uses and that do not move with it. It runs where they run. Slots that follow
+    /// nothing are left out.</summary>
     public ImmutableSortedDictionary<SlotId, ImmutableArray<ResourceId>> Follows { get; }
 
-    /// <summary>The resources that have to run somewhere in the cluster before each resource starts. Resources that need nothing are left out.</summary>
+    /// <summary>The resources that have to run somewhere in the cluster before each resource starts. Resources that
+    /// need nothing are left out.</summary>
     public ImmutableSortedDictionary<ResourceId, ImmutableArray<ResourceId>> Needs { get; }
 
     /// <summary>The resources that need each resource.</summary>
     public ImmutableSortedDictionary<ResourceId, ImmutableArray<ResourceId>> NeededBy { get; }
 
-    /// <summary>The resources with which each slot avoids sharing its node. Slots that avoid nothing are left out.</summary>
+    /// <summary>The resources with which each slot avoids sharing its node. Slots that avoid nothing are left
+    /// out.</summary>
     public ImmutableSortedDictionary<SlotId, ImmutableArray<ResourceId>> Apart { get; }
 
     /// <summary>The voters that the configuration asks for; <c>ClusterState.Voters</c> has the present ones.</summary>
     public ImmutableSortedSet<NodeId> WantedVoters { get; }
 
-    /// <summary>The name of a resource in a sentence about several resources: its group, if all members of the group are among them.</summary>
+    /// <summary>The name of a resource in a sentence about several resources: its group, if all members of the group
+    /// are among them.</summary>
     public string NameOf(ResourceId resource, ImmutableArray<ResourceId> among) =>
         Groups.TryGetValue(resource, out var group) && group.Members.All(among.Contains)
             ? group.Name
@@ -133,12 +140,14 @@ public sealed class Topology
                     .Select(c => Checks[c]),
             ];
 
-    /// <summary>True if the resource has to stop before an exclusive one can be released. Addresses and crontabs never wait.</summary>
+    /// <summary>True if the resource has to stop before an exclusive one can be released. Addresses and crontabs never
+    /// wait.</summary>
     public bool UsesExclusive(ResourceId resource) =>
         After.TryGetValue(resource, out var before)
         && before.Any(b => !b.Kind.IsAlwaysExclusive() && Resources[b].IsExclusive);
 
-    /// <summary>True if one node at a time runs the resource, and every node that may run it checks whether it was started there without drcm.</summary>
+    /// <summary>True if one node at a time runs the resource, and every node that may run it checks whether it was
+    /// started there without drcm.</summary>
     public bool IsLookedFor(ResourceDefinition resource) =>
         resource
             is {
@@ -148,8 +157,9 @@ public sealed class Topology
             }
         && (resource.IsExclusive || UsesExclusive(resource.Id));
 
-    /// <summary>How long the resource may have to wait until everything that starts after it has stopped. Resources that depend on each other stop one
-    /// after the other, all others at the same time. Earlier releases do not count this time.</summary>
+    /// <summary>How long the resource may have to wait until everything that starts after it has stopped. Resources
+    /// that depend on each other stop one after the other, all others at the same time. Earlier releases do not count
+    /// this time.</summary>
     public TimeSpan UsersTime(ResourceId resource, int level)
     {
         if (level < FeatureLevel.Second || resource.Kind.IsAlwaysExclusive())
@@ -158,8 +168,8 @@ public sealed class Topology
         return _usersTime.GetValueOrDefault(resource);
     }
 
-    /// <summary>Computes the times. Each resource is counted after all resources that start after it. This ends, because
-    /// <see cref="Configuration.Reading"/> refuses an order with a cycle.</summary>
+    /// <summary>Computes the times. Each resource is counted after all resources that start after it. This ends,
+    /// because <see cref="Configuration.Reading"/> refuses an order with a cycle.</summary>
     private ImmutableSortedDictionary<ResourceId, TimeSpan> UsersTimes()
     {
         var open = After.ToDictionary(a => a.Key, _ => 0);
@@ -181,7 +191,8 @@ public sealed class Topology
         return times.ToImmutable();
     }
 
-    /// <summary>All resources that have to run before this one, on its node or elsewhere, directly or indirectly.</summary>
+    /// <summary>All resources that have to run before this one, on its node or elsewhere, directly or
+    /// indirectly.</summary>
     public IEnumerable<ResourceId> AllBefore(ResourceId resource) =>
         After.ContainsKey(resource) || Needs.ContainsKey(resource)
             ? StartOrder.AllBefore(_order ??= Relations.Joined(After, Needs), resource).Where(r => r != resource)
@@ -228,7 +239,8 @@ public sealed class Topology
 }
 
 /// <summary>One slot of a definition.</summary>
-/// <param name="candidates">Positions in <see cref="ClusterDefinition.Nodes"/>: the home node, then the backups in file order.</param>
+/// <param name="candidates">Positions in <see cref="ClusterDefinition.Nodes"/>: the home node, then the backups in file
+/// order.</param>
 public sealed class SlotTopology(SlotId id, ResourceDefinition resource, ImmutableArray<int> candidates)
 {
     private Unit? _unit;
@@ -246,8 +258,8 @@ public sealed class SlotTopology(SlotId id, ResourceDefinition resource, Immutab
         internal set => _unit = value;
     }
 
-    /// <summary>The identity that the slot's owner holds exclusively in the cluster (<see cref="ResourceDefinition.Identity"/>); empty if the resource is
-    /// not exclusive.</summary>
+    /// <summary>The identity that the slot's owner holds exclusively in the cluster
+    /// (<see cref="ResourceDefinition.Identity"/>); empty if the resource is not exclusive.</summary>
     public string Identity { get; } = resource.IsExclusive ? resource.Identity : "";
 
     /// <summary><see cref="Identity"/> as it is in the log of a cluster with that feature level.</summary>
@@ -263,7 +275,8 @@ public sealed class SlotTopology(SlotId id, ResourceDefinition resource, Immutab
     /// <summary>It uses something that does not move with it.</summary>
     public bool UsesOthers { get; private set; }
 
-    /// <summary>True if failures of the slot never move it: in a group, a faulty crontab is no reason to move a database.</summary>
+    /// <summary>True if failures of the slot never move it: in a group, a faulty crontab is no reason to move a
+    /// database.</summary>
     public bool IsOnlyReported => Group is not null && Id.Resource.Kind == ResourceKind.Cron;
 
     internal void Follow(ImmutableSortedDictionary<ResourceId, ImmutableArray<ResourceId>> uses)

@@ -1,7 +1,7 @@
 namespace Drcm.StateMachine.Configuration.Model;
 
-/// <summary>Slots that one node runs together: a group, a file system with its users, or a resource that stands alone. They move to a node that can run all of
-/// them, and leave it together.</summary>
+/// <summary>Slots that one node runs together: a group, a file system with its users, or a resource that stands alone.
+/// They move to a node that can run all of them, and leave it together.</summary>
 /// <param name="members">Sorted: a file system before its users.</param>
 public sealed class Unit(ImmutableArray<SlotTopology> members)
 {
@@ -16,7 +16,8 @@ public sealed class Unit(ImmutableArray<SlotTopology> members)
             .Order(StringComparer.Ordinal),
     ];
 
-    /// <summary>The replicated databases, in the start order of their group. The first one decides where the unit is.</summary>
+    /// <summary>The replicated databases, in the start order of their group. The first one decides where the unit
+    /// is.</summary>
     public ImmutableArray<ResourceId> Databases { get; } =
     [
         .. from member in members
@@ -31,8 +32,8 @@ public sealed class Unit(ImmutableArray<SlotTopology> members)
     /// <summary>A resource that stands alone.</summary>
     public bool IsSingle => Members.Length == 1;
 
-    /// <summary>Joins the slots of one home node that are linked because one starts after the other. Resources that run on several nodes at once stand alone:
-    /// <see cref="Topology.Follows"/>.</summary>
+    /// <summary>Joins the slots of one home node that are linked because one starts after the other. Resources that run
+    /// on several nodes at once stand alone: <see cref="Topology.Follows"/>.</summary>
     internal static void Join(
         ImmutableSortedDictionary<SlotId, SlotTopology> slots,
         ImmutableSortedDictionary<ResourceId, ImmutableArray<ResourceId>> after

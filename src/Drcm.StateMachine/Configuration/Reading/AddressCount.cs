@@ -1,12 +1,14 @@
 namespace Drcm.StateMachine.Configuration.Reading;
 
-/// <summary>The number of floating addresses that a node may hold at the same time, compared with the tested maximum.</summary>
+/// <summary>The number of floating addresses that a node may hold at the same time, compared with the tested
+/// maximum.</summary>
 public static class AddressCount
 {
     /// <summary>Highest tested number of addresses on one node (docs/performance.md).</summary>
     public const int TestedMax = 1_000;
 
-    /// <summary>The node that is the home node or a backup node of the most addresses, and their number; null if there are no addresses.</summary>
+    /// <summary>The node that is the home node or a backup node of the most addresses, and their number; null if there
+    /// are no addresses.</summary>
     public static (NodeId Node, int Count)? Most(IEnumerable<NodeDefinition> nodes) =>
         nodes
             .Select(n => ((NodeId Node, int Count)?)(n.Id, Possible(n)))
@@ -25,7 +27,8 @@ public static class AddressCount
             {
                 bag.Error(
                     values.PositionOf("node_floating_ip_addrs"),
-                    $"{node.Id} is the home of {home} floating addresses, and one node is tested with at most {TestedMax}",
+                    $"{node.Id} is the home of {home} floating addresses, and one node is tested with "
+                        + $"at most {TestedMax}",
                     "give some of them another home node"
                 );
             }
@@ -33,7 +36,8 @@ public static class AddressCount
             {
                 bag.Warn(
                     values.PositionOf("node_backup_floating_ip_addrs"),
-                    $"{node.Id} may have to hold {possible} floating addresses, and one node is tested with at most {TestedMax}",
+                    $"{node.Id} may have to hold {possible} floating addresses, and one node is tested with "
+                        + $"at most {TestedMax}",
                     "spread the backups over more nodes"
                 );
             }

@@ -2,8 +2,8 @@ using Drcm.StateMachine.Configuration.Model.Keys;
 
 namespace Drcm.StateMachine.Configuration.Reading;
 
-/// <summary><c>[CM_ALERTS]</c>: rows <c>mail|text|webhook|exec, key=value, …</c>. A row with an error is left out, because the cluster can run without
-/// it.</summary>
+/// <summary><c>[CM_ALERTS]</c>: rows <c>mail|text|webhook|exec, key=value, …</c>. A row with an error is left out,
+/// because the cluster can run without it.</summary>
 /// <param name="names">Nodes and resources, in every form in which <c>only</c> may name them.</param>
 internal sealed class AlertReader(ImmutableSortedSet<string> names, DiagnosticBag bag)
 {

@@ -1,7 +1,7 @@
 namespace Drcm.StateMachine.Configuration.Reading;
 
-/// <summary>Reports <c>catch_up</c> if crontabs are not guarded. Missed runs are known only if every line checks the lease before its command
-/// runs.</summary>
+/// <summary>Reports <c>catch_up</c> if crontabs are not guarded. Missed runs are known only if every line checks the
+/// lease before its command runs.</summary>
 internal static class CatchUpCheck
 {
     public static void Check(

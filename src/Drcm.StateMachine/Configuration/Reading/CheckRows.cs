@@ -3,7 +3,8 @@ using Drcm.StateMachine.Configuration.Model.Ocf;
 
 namespace Drcm.StateMachine.Configuration.Reading;
 
-/// <summary><c>[CM_CHECKS]</c>: rows <c>nickname, what has to be good, key=value, …</c>. A row with an error is left out.</summary>
+/// <summary><c>[CM_CHECKS]</c>: rows <c>nickname, what has to be good, key=value, …</c>. A row with an error is left
+/// out.</summary>
 internal sealed class CheckRows(DiagnosticBag bag)
 {
     private const string Quoting = "put double quotes around all of it, and write each one inside twice";

@@ -6,8 +6,8 @@ using Drcm.StateMachine.Configuration.Stored;
 
 namespace Drcm.StateMachine.Configuration.Reading;
 
-/// <summary>Reads cm.cfg (<see cref="ConfigTemplate"/>) and returns the model, positions and all findings at once. Pure. It never throws, whatever the
-/// text, and <see cref="CmLimits"/> bounds its work.</summary>
+/// <summary>Reads cm.cfg (<see cref="ConfigTemplate"/>) and returns the model, positions and all findings at once.
+/// Pure. It never throws, whatever the text, and <see cref="CmLimits"/> bounds its work.</summary>
 public static class CmConfigReader
 {
     public static CmConfigFile Read(string text)
@@ -94,7 +94,8 @@ public static class CmConfigReader
     public static ImmutableArray<Feature> Missing(string text, int level) =>
         level < FeatureTable.ShortForm.Level && Read(text).IsShort ? [FeatureTable.ShortForm] : [];
 
-    /// <summary>Sections and lines as written, without comments; for programs that show the file instead of applying it.</summary>
+    /// <summary>Sections and lines as written, without comments; for programs that show the file instead of applying
+    /// it.</summary>
     public static ImmutableArray<CmSection> Cut(string text)
     {
         ArgumentNullException.ThrowIfNull(text);
@@ -159,8 +160,9 @@ public static class CmConfigReader
 /// <summary>Result of reading one cm.cfg with <see cref="CmConfigReader"/>.</summary>
 public sealed record CmConfigFile
 {
-    /// <summary>The part that all nodes agree on. Null if no daemon may run with this file: there is no <c>[CM_SERVER]</c> or no usable <c>[CM_NODE]</c>,
-    /// or there is an error in ports, timing, membership or voters. For a lesser error, only the faulty part is left out.</summary>
+    /// <summary>The part that all nodes agree on. Null if no daemon may run with this file: there is no
+    /// <c>[CM_SERVER]</c> or no usable <c>[CM_NODE]</c>, or there is an error in ports, timing, membership or voters.
+    /// For a lesser error, only the faulty part is left out.</summary>
     public required ClusterDefinition? Definition { get; init; }
 
     /// <summary>The part that only this node reads. Defaults replace invalid values.</summary>

@@ -1,12 +1,14 @@
 namespace Drcm.StateMachine.Configuration.Reading;
 
-/// <summary>Finds a value that was split at its own comma, as in <c>start --ports 80,443</c>, and shows how to quote it.</summary>
+/// <summary>Finds a value that was split at its own comma, as in <c>start --ports 80,443</c>, and shows how to quote
+/// it.</summary>
 internal static class CutValues
 {
     /// <summary>Longest remedy in characters. A longer one would fill the terminal.</summary>
     private const int ShownMax = 200;
 
-    /// <summary>The remedy for a row with too many values; empty if none of them looks like a part of a split value.</summary>
+    /// <summary>The remedy for a row with too many values; empty if none of them looks like a part of a split
+    /// value.</summary>
     public static string Remedy(CmLine line, ImmutableArray<CmToken> values)
     {
         var (likeliest, signs) = (0, 0);
@@ -20,7 +22,8 @@ internal static class CutValues
         return signs == 0 ? "" : $"; {Joined(line, values, likeliest)}";
     }
 
-    /// <summary>What is wrong with the columns that name programs; null if nothing is wrong that can be seen without the host.</summary>
+    /// <summary>What is wrong with the columns that name programs; null if nothing is wrong that can be seen without
+    /// the host.</summary>
     public static (string What, string Remedy)? Fault(KindLayout kind, CmLine line, ImmutableArray<CmToken> values)
     {
         var first = kind.Fields.Length - kind.Programs;
@@ -32,7 +35,8 @@ internal static class CutValues
             // The first half of the split value: the unfinished one, or the value before a half that names no program.
             var half = ScriptWords.IsWhole(text) ? i - 1 : i;
             return (
-                $"{kind.Fields[i]} {Diagnostic.Shown(text)} {(ScriptWords.IsWhole(text) ? "names no program" : "ends within quotes or after a backslash")}",
+                $"{kind.Fields[i]} {Diagnostic.Shown(text)} "
+                    + $"{(ScriptWords.IsWhole(text) ? "names no program" : "ends within quotes or after a backslash")}",
                 half >= first && half + 1 < values.Length
                     ? Joined(line, values, half)
                     : "write the program and its arguments"
@@ -51,7 +55,8 @@ internal static class CutValues
         var end = index + 2 < values.Length ? Index(line, values[index + 2]) : line.Raw.Length;
         var written = line.Raw[Index(line, values[index])..end].TrimEnd(',', ' ', '\t');
         if (QuotedValue.WithoutBackslashes(written) is { } mended)
-            return $"write a double quote inside quotes twice: {(mended.Length > ShownMax ? "\"a \"\"b\"\"\"" : mended)}";
+            return "write a double quote inside quotes twice: "
+                + $"{(mended.Length > ShownMax ? "\"a \"\"b\"\"\"" : mended)}";
         var quoted = QuotedValue.Add(written);
         return $"put a value with a comma in double quotes: {(quoted.Length > ShownMax ? "\"a,b\"" : quoted)}";
     }

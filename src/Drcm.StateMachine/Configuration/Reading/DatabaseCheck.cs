@@ -1,6 +1,7 @@
 namespace Drcm.StateMachine.Configuration.Reading;
 
-/// <summary>Reports replicated databases that do not survive their primary, or that clients do not find afterwards.</summary>
+/// <summary>Reports replicated databases that do not survive their primary, or that clients do not find
+/// afterwards.</summary>
 internal static class DatabaseCheck
 {
     public static void Check(ClusterDefinition definition, ResourceRows rows, OptionRows options, DiagnosticBag bag)

@@ -2,8 +2,8 @@ using Drcm.StateMachine.Configuration.Model.Uses;
 
 namespace Drcm.StateMachine.Configuration.Reading;
 
-/// <summary>Reports two rows for one disk that may be mounted on different nodes at the same time, which destroys its data. In a group, or if one of them uses
-/// the other, they are on one node.</summary>
+/// <summary>Reports two rows for one disk that may be mounted on different nodes at the same time, which destroys its
+/// data. In a group, or if one of them uses the other, they are on one node.</summary>
 internal static class DiskCheck
 {
     public static void Check(ClusterDefinition definition, ResourceRows rows, DiagnosticBag bag)
@@ -25,7 +25,8 @@ internal static class DiskCheck
                     continue;
                 bag.Warn(
                     row.At,
-                    $"{other.Id} is on the same disk as {first.Id} ({disk.Key}): if two nodes mount it at the same time, its data is destroyed",
+                    $"{other.Id} is on the same disk as {first.Id} ({disk.Key}): if two nodes mount it at the same "
+                        + "time, its data is destroyed",
                     $"put {first.Id} and {other.Id} into one row of [{GroupDefinition.Section}], or remove one of them"
                 );
             }

@@ -2,7 +2,8 @@ using Drcm.StateMachine.Configuration.Model.Keys;
 
 namespace Drcm.StateMachine.Configuration.Reading;
 
-/// <summary><c>fence</c> of a <c>[CM_NODE]</c>. Findings never quote its options, because these can contain passwords.</summary>
+/// <summary><c>fence</c> of a <c>[CM_NODE]</c>. Findings never quote its options, because these can contain
+/// passwords.</summary>
 internal static class FenceReader
 {
     private const string Key = "fence";
@@ -36,7 +37,8 @@ internal static class FenceReader
                 Bad(
                     word,
                     "an option of fence is not key=value",
-                    "write key=value as the agent's manual names it; if it has a comma, in double quotes, and a double quote in it twice: \"key=a,b\""
+                    "write key=value as the agent's manual names it; if it has a comma, in double quotes, and a double "
+                        + "quote in it twice: \"key=a,b\""
                 );
             else if (value == Secrets.Hidden)
                 Bad(

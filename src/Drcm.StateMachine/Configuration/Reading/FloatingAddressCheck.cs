@@ -1,6 +1,7 @@
 namespace Drcm.StateMachine.Configuration.Reading;
 
-/// <summary>Refuses a floating address that is also a node's own. The keep-alives need that address, and it would move to another node.</summary>
+/// <summary>Refuses a floating address that is also a node's own. The keep-alives need that address, and it would move
+/// to another node.</summary>
 internal static class FloatingAddressCheck
 {
     public static void Check(

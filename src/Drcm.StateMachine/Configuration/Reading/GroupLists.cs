@@ -3,8 +3,8 @@ using Drcm.StateMachine.Configuration.Reading.Places;
 
 namespace Drcm.StateMachine.Configuration.Reading;
 
-/// <summary>The groups in the lists of the nodes. Each group has one home node, and its members have the same home and backup nodes as the
-/// group.</summary>
+/// <summary>The groups in the lists of the nodes. Each group has one home node, and its members have the same home and
+/// backup nodes as the group.</summary>
 internal sealed class GroupLists
 {
     private readonly GroupRows _groups;
@@ -108,7 +108,8 @@ internal sealed class GroupLists
             _bag.Error(
                 token.At,
                 $"{group.Name} has its home on {_homes[token.Text].Node} already (line {_homes[token.Text].At.Line})",
-                $"list it on one node, and as {_homes[token.Text].Node}:{token.Text} in {NodeKeys.BackupGroups} here; it is left out"
+                $"list it on one node, and as {_homes[token.Text].Node}:{token.Text} in {NodeKeys.BackupGroups} here; "
+                    + "it is left out"
             );
     }
 }

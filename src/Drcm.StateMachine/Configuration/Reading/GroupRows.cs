@@ -2,8 +2,8 @@ using Drcm.StateMachine.Configuration.Reading.Places;
 
 namespace Drcm.StateMachine.Configuration.Reading;
 
-/// <summary><c>[CM_GROUPS]</c>: rows <c>nickname, kind:nickname, …</c>. A row with an error is left out as a whole, because a group without one of its
-/// members would be another group.</summary>
+/// <summary><c>[CM_GROUPS]</c>: rows <c>nickname, kind:nickname, …</c>. A row with an error is left out as a whole,
+/// because a group without one of its members would be another group.</summary>
 internal sealed class GroupRows(ResourceRows resources, DiagnosticBag bag)
 {
     private const int MembersMax = 100;

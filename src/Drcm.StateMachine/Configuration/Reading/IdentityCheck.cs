@@ -1,6 +1,7 @@
 namespace Drcm.StateMachine.Configuration.Reading;
 
-/// <summary>Refuses the later of two rows for the same exclusive thing, because two nicknames would mean two owners (O14).</summary>
+/// <summary>Refuses the later of two rows for the same exclusive thing, because two nicknames would mean two owners
+/// (O14).</summary>
 internal static class IdentityCheck
 {
     public static IEnumerable<ResourceDefinition> Unique(
@@ -28,7 +29,8 @@ internal static class IdentityCheck
                     // Earlier releases accepted both rows.
                     bag.Warn(
                         row.At,
-                        $"{row.Id} is the same thing as {first.Id} on line {first.At.Line}, written in another way ({identity}): only one of them runs",
+                        $"{row.Id} is the same thing as {first.Id} on line {first.At.Line}, written in another way "
+                            + $"({identity}): only one of them runs",
                         "remove one of them"
                     );
                     yield return definition;

@@ -85,7 +85,8 @@ internal sealed class NodeReader(
         bag.Error(
             token.At,
             $"{id} is exclusive and has its home on {first} already (line {at.Line})",
-            $"list it on one node and as {first}:{id.Nickname} in {KindLayout.Of(id.Kind).BackupKey} here; it is left out"
+            $"list it on one node and as {first}:{id.Nickname} in {KindLayout.Of(id.Kind).BackupKey} here; "
+                + "it is left out"
         );
         return false;
     }
@@ -179,7 +180,8 @@ internal sealed class NodeReader(
             bag.Error(
                 token.At,
                 $"{key} of {node.Id} names the unknown node {Diagnostic.Shown(home.Value)}",
-                $"write {known.FirstOrDefault(n => n.Value.Equals(home.Value, StringComparison.OrdinalIgnoreCase)).Value ?? "the nodename of a [CM_NODE]"}; it is left out"
+                $"write {known.FirstOrDefault(n => n.Value.Equals(home.Value, StringComparison.OrdinalIgnoreCase)).Value ?? "the nodename of a [CM_NODE]"}"
+                    + "; it is left out"
             );
         else if (home == node.Id)
             bag.Error(
@@ -217,7 +219,8 @@ internal sealed class NodeReader(
             {
                 bag.Warn(
                     section.Values.PositionOf($"keep_{id.Kind.Word()}s"),
-                    $"keep_{id.Kind.Word()}s does not keep {id}, which is exclusive: when the daemon of {node.Id} is shut down it is stopped and handed over",
+                    $"keep_{id.Kind.Word()}s does not keep {id}, which is exclusive: when the daemon of {node.Id} is "
+                        + "shut down it is stopped and handed over",
                     $"set keep_{id.Kind.Word()}s = 0 unless that is meant for others of its kind"
                 );
             }

@@ -13,8 +13,8 @@ internal sealed record NodeSection(
     KeyValues Values
 );
 
-/// <summary>Reads the identities of all nodes and refuses duplicates. A duplicate is fatal, because the nodes could not agree on which node is
-/// meant.</summary>
+/// <summary>Reads the identities of all nodes and refuses duplicates. A duplicate is fatal, because the nodes could not
+/// agree on which node is meant.</summary>
 internal sealed class NodeSections(DiagnosticBag bag)
 {
     private readonly SortedDictionary<string, SourcePosition> _seen = new(StringComparer.OrdinalIgnoreCase);

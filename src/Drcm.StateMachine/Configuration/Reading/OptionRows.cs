@@ -2,8 +2,8 @@ using Drcm.StateMachine.Configuration.Model.Keys;
 
 namespace Drcm.StateMachine.Configuration.Reading;
 
-/// <summary><c>[CM_OPTIONS]</c>: rows <c>kind:nickname, key=value, ...</c>. The row of a group applies to all its members, but a member's own row has
-/// priority.</summary>
+/// <summary><c>[CM_OPTIONS]</c>: rows <c>kind:nickname, key=value, ...</c>. The row of a group applies to all its
+/// members, but a member's own row has priority.</summary>
 internal sealed class OptionRows(ResourceRows resources, GroupRows groups, DiagnosticBag bag)
 {
     private readonly SortedDictionary<ResourceId, KeyValues> _options = [];
@@ -18,7 +18,8 @@ internal sealed class OptionRows(ResourceRows resources, GroupRows groups, Diagn
         return own ?? common;
     }
 
-    /// <summary>The line of the option, or else of the group, that relates the resource to others: <c> (line 7)</c>. Empty if there is none.</summary>
+    /// <summary>The line of the option, or else of the group, that relates the resource to others: <c> (line 7)</c>.
+    /// Empty if there is none.</summary>
     public string LineOf(ResourceId id, params ReadOnlySpan<string> keys)
     {
         foreach (var key in keys)
@@ -31,7 +32,8 @@ internal sealed class OptionRows(ResourceRows resources, GroupRows groups, Diagn
             : "";
     }
 
-    /// <param name="bare">The resource with the values of its columns, and with the failback policy of the cluster.</param>
+    /// <param name="bare">The resource with the values of its columns, and with the failback policy of the
+    /// cluster.</param>
     public ResourceDefinition Read(ResourceRow row, ResourceDefinition bare) =>
         OptionKeys.All.Read(Of(row.Id) ?? new KeyValues(KeyTable.Options, row.Values[0], bag), bare);
 
@@ -51,7 +53,9 @@ internal sealed class OptionRows(ResourceRows resources, GroupRows groups, Diagn
             bag.Error(
                 line.At,
                 "an options row does not begin with kind:nickname",
-                $"begin it with {string.Join(", ", KindLayout.All.SkipLast(1).Select(k => $"{k.Word}:"))} or {KindLayout.All[^1].Word}: and a nickname, or with group: and one of [{GroupDefinition.Section}]"
+                $"begin it with {string.Join(", ", KindLayout.All.SkipLast(1).Select(k => $"{k.Word}:"))} or "
+                    + $"{KindLayout.All[^1].Word}: and a nickname, or with group: "
+                    + $"and one of [{GroupDefinition.Section}]"
             );
             return;
         }

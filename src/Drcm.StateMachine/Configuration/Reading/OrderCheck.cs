@@ -2,7 +2,8 @@ using Drcm.StateMachine.Configuration.Model.Uses;
 
 namespace Drcm.StateMachine.Configuration.Reading;
 
-/// <summary>Finds resources that would have to start after each other. The option that completes the cycle is an error, and is left out.</summary>
+/// <summary>Finds resources that would have to start after each other. The option that completes the cycle is an error,
+/// and is left out.</summary>
 internal sealed class OrderCheck(OptionRows options, GroupRows groups, DiagnosticBag bag)
 {
     public ClusterDefinition Check(ClusterDefinition definition)

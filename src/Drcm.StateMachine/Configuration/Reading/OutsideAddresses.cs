@@ -2,7 +2,8 @@ using Drcm.StateMachine.Configuration.Model.Keys;
 
 namespace Drcm.StateMachine.Configuration.Reading;
 
-/// <summary>Reads lists of machines outside of the cluster. Addresses of the cluster are refused, because it would then answer its own queries.</summary>
+/// <summary>Reads lists of machines outside of the cluster. Addresses of the cluster are refused, because it would then
+/// answer its own queries.</summary>
 internal static class OutsideAddresses
 {
     /// <param name="max">Highest number of addresses.</param>
@@ -41,7 +42,8 @@ internal static class OutsideAddresses
 
     private const string Arbitration = "arbitration_ip";
 
-    /// <summary>Highest number of addresses. More of them would add queries to every sample, but no information.</summary>
+    /// <summary>Highest number of addresses. More of them would add queries to every sample, but no
+    /// information.</summary>
     private const int ArbitratorsMax = 4;
 
     /// <summary><c>arbitration_ip = none</c>: no arbitrator is asked.</summary>

@@ -2,8 +2,8 @@ using Drcm.StateMachine.Configuration.Model.Uses;
 
 namespace Drcm.StateMachine.Configuration.Reading;
 
-/// <summary>Finds <c>needs</c> that form a cycle, and <c>apart</c> between resources that have to run together. Such an option is an error, and is left
-/// out.</summary>
+/// <summary>Finds <c>needs</c> that form a cycle, and <c>apart</c> between resources that have to run together. Such an
+/// option is an error, and is left out.</summary>
 internal sealed class RelationCheck(OptionRows options, DiagnosticBag bag)
 {
     public ClusterDefinition Check(ClusterDefinition definition) => CheckApart(CheckNeeds(definition));
@@ -33,7 +33,8 @@ internal sealed class RelationCheck(OptionRows options, DiagnosticBag bag)
                 Report(
                     id,
                     UseReader.Needs,
-                    $"needs = {needed} would start {id} after {needed}, which starts after {id}{options.LineOf(needed, UseReader.With, UseReader.Needs)}"
+                    $"needs = {needed} would start {id} after {needed}, which starts after "
+                        + $"{id}{options.LineOf(needed, UseReader.With, UseReader.Needs)}"
                 );
                 return false;
             }
@@ -74,7 +75,8 @@ internal sealed class RelationCheck(OptionRows options, DiagnosticBag bag)
             Report(
                 id,
                 UseReader.Apart,
-                $"apart = {other} would keep {id} from the node of {other}, and both have to run on one node{(line.Length > 0 ? line : options.LineOf(other, UseReader.With))}"
+                $"apart = {other} would keep {id} from the node of {other}, and both have to run on one "
+                    + $"node{(line.Length > 0 ? line : options.LineOf(other, UseReader.With))}"
             );
             return false;
         }

@@ -2,7 +2,8 @@ using Drcm.StateMachine.Configuration.Model.Fencing;
 
 namespace Drcm.StateMachine.Configuration.Reading;
 
-/// <summary>Reports exclusive resources whose takeover will wait for fencing (O19), because nothing resets the host if their stop fails.</summary>
+/// <summary>Reports exclusive resources whose takeover will wait for fencing (O19), because nothing resets the host if
+/// their stop fails.</summary>
 internal static class ReleaseCheck
 {
     public static void Check(ClusterDefinition definition, ResourceRows rows, DiagnosticBag bag)
@@ -22,8 +23,10 @@ internal static class ReleaseCheck
                 continue;
             bag.Warn(
                 row.At,
-                $"{resource.Id} is exclusive, and nothing makes sure that a node which is cut off has stopped it: when its owner goes down, its takeover waits for fencing",
-                $"set self_fence = watchdog or sysrq, or fence for {string.Join(", ", missing)}; else confirm by hand that the node is off"
+                $"{resource.Id} is exclusive, and nothing makes sure that a node which is cut off has stopped it: "
+                    + "when its owner goes down, its takeover waits for fencing",
+                $"set self_fence = watchdog or sysrq, or fence for {string.Join(", ", missing)}; "
+                    + "else confirm by hand that the node is off"
             );
         }
     }

@@ -2,7 +2,8 @@ using Drcm.StateMachine.Configuration.Model.Keys;
 
 namespace Drcm.StateMachine.Configuration.Reading;
 
-/// <summary><c>[CM_REPLICATION]</c>: rows <c>name, kind:nickname, directory, mirror|copy, key=value, ...</c>. A row with an error is left out.</summary>
+/// <summary><c>[CM_REPLICATION]</c>: rows <c>name, kind:nickname, directory, mirror|copy, key=value, ...</c>. A row
+/// with an error is left out.</summary>
 internal sealed class ReplicationRows(ClusterDefinition definition, DiagnosticBag bag)
 {
     private const int RowsMax = 256;

@@ -11,7 +11,8 @@ internal sealed record ResourceRow(ResourceId Id, ImmutableArray<CmToken> Values
     /// <summary>Null if the row does not say where it runs.</summary>
     public NodesValue? Nodes { get; init; }
 
-    /// <summary>The definition from the row's columns, without its options. <see cref="KindLayout.Fault"/> has checked them.</summary>
+    /// <summary>The definition from the row's columns, without its options. <see cref="KindLayout.Fault"/> has checked
+    /// them.</summary>
     public ResourceDefinition Read() => KindLayout.Of(Id.Kind).OfRow(Id, [.. Values.Select(v => v.Text)])!;
 }
 
@@ -109,7 +110,8 @@ internal sealed class ResourceRows(DiagnosticBag bag)
         }
     }
 
-    /// <summary>The nickname of the row that differs only in case, or by a full stop or semicolon at the end; null: there is none.</summary>
+    /// <summary>The nickname of the row that differs only in case, or by a full stop or semicolon at the end; null:
+    /// there is none.</summary>
     private string? OtherSpelling(ResourceId id)
     {
         _spellings ??= _known
@@ -158,7 +160,8 @@ internal sealed class ResourceRows(DiagnosticBag bag)
                     : $"{kind.FieldsMin} or {kind.Fields.Length}";
             return (
                 $"missing or extra values: the row has {values.Length}, not {wanted}",
-                $"write {string.Join(", ", kind.Fields)}{(values.Length > kind.Fields.Length ? CutValues.Remedy(line, values) : "")}"
+                $"write {string.Join(", ", kind.Fields)}"
+                    + $"{(values.Length > kind.Fields.Length ? CutValues.Remedy(line, values) : "")}"
             );
         }
         if (values.Any(v => v.Text.Length == 0))

@@ -3,8 +3,8 @@ using Drcm.StateMachine.Configuration.Model.Uses;
 
 namespace Drcm.StateMachine.Configuration.Reading;
 
-/// <summary>Finds file systems, and users of file systems, that are exclusive because of the lists of the nodes although their rows do not say
-/// so.</summary>
+/// <summary>Finds file systems, and users of file systems, that are exclusive because of the lists of the nodes
+/// although their rows do not say so.</summary>
 internal sealed class UseReader(
     OptionRows options,
     ResourceRows rows,
@@ -52,15 +52,16 @@ internal sealed class UseReader(
 
     private static bool IsNone(string value) => TypedValues.IsOneOf(value, FilesystemUses.None);
 
-    /// <summary>True for a disk that several nodes may mount, but only one at a time: two of them would destroy it. The row of the disk can override
-    /// this.</summary>
+    /// <summary>True for a disk that several nodes may mount, but only one at a time: two of them would destroy it. The
+    /// row of the disk can override this.</summary>
     private bool IsSharedDisk(ResourceDefinition resource, ImmutableSortedDictionary<ResourceId, Listing> listings) =>
         resource is FilesystemDefinition filesystem
         && SharedDisks.IsOne(filesystem)
         && options.Of(resource.Id)?.Has(Exclusive) != true
         && Listing.Find(listings, resource.Id) is { Homes: 1, HasBackups: true };
 
-    /// <summary>Reports users of an exclusive file system that have several home nodes. They can only run on the one node where it is mounted.</summary>
+    /// <summary>Reports users of an exclusive file system that have several home nodes. They can only run on the one
+    /// node where it is mounted.</summary>
     private void CheckHomes(
         ClusterDefinition definition,
         ImmutableSortedDictionary<ResourceId, ImmutableArray<ResourceId>> uses,
@@ -79,8 +80,10 @@ internal sealed class UseReader(
                 continue;
             bag.Warn(
                 row.At,
-                $"{user} uses {filesystem}, which one node has at a time, and is at home on several: it runs only beside {filesystem}",
-                $"list it on one node, with the others as backups; or write {user}, with=none in [CM_OPTIONS] if it does not need {filesystem}"
+                $"{user} uses {filesystem}, which one node has at a time, and is at home on several: "
+                    + $"it runs only beside {filesystem}",
+                $"list it on one node, with the others as backups; or write {user}, with=none in [CM_OPTIONS] if it "
+                    + $"does not need {filesystem}"
             );
         }
     }
@@ -98,7 +101,8 @@ internal sealed class UseReader(
             else
                 bag.Error(
                     options.Of(resource.Id)!.PositionOf(With),
-                    $"with of {resource.Id} names {Diagnostic.Shown(CheckDefinition.NameOf(nickname))}, which no row has",
+                    $"with of {resource.Id} names {Diagnostic.Shown(CheckDefinition.NameOf(nickname))}, "
+                        + "which no row has",
                     $"{checks.RemedyFor(nickname)}; it is left out"
                 );
         }
@@ -122,7 +126,8 @@ internal sealed class UseReader(
                 bag.Error(
                     at,
                     $"{key} of {resource.Id} names {Diagnostic.Shown(word)}, which no row has",
-                    $"write kind:nickname, group:nickname or none; {Nearest.Remedy(word, [.. known.Select(k => k.ToString())])}"
+                    "write kind:nickname, group:nickname or none; "
+                        + $"{Nearest.Remedy(word, [.. known.Select(k => k.ToString())])}"
                 );
             else if (named.Contains(resource.Id))
                 bag.Error(

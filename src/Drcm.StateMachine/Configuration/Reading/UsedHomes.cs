@@ -1,6 +1,7 @@
 namespace Drcm.StateMachine.Configuration.Reading;
 
-/// <summary>Reports resources that cannot start while everything is at home, because no node then has all that they use.</summary>
+/// <summary>Reports resources that cannot start while everything is at home, because no node then has all that they
+/// use.</summary>
 internal sealed class UsedHomes(OptionRows options, ResourceRows rows, DiagnosticBag bag)
 {
     public void Check(ClusterDefinition definition)
@@ -30,7 +31,8 @@ internal sealed class UsedHomes(OptionRows options, ResourceRows rows, Diagnosti
         if (together.Length == 0)
             bag.Warn(
                 at,
-                $"{user} uses {string.Join(", ", used)}, which have different homes: it starts only when one node runs all of them",
+                $"{user} uses {string.Join(", ", used)}, which have different homes: "
+                    + "it starts only when one node runs all of them",
                 $"give them the same home, or {otherwise}"
             );
         else

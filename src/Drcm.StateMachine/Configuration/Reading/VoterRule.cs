@@ -1,8 +1,9 @@
 namespace Drcm.StateMachine.Configuration.Reading;
 
-/// <summary>Decides which nodes count for quorum (docs/internals/architecture.md, Voters). Inactive nodes never do, witnesses always do. For any other node, an
-/// explicit <c>voter</c> decides. Without it, all nodes are voters if there are at most seven. If there are more, and no node has <c>voter = 1</c>, the
-/// first nodes in file order become voters until there are five.</summary>
+/// <summary>Decides which nodes count for quorum (docs/internals/architecture.md, Voters). Inactive nodes never do,
+/// witnesses always do. For any other node, an explicit <c>voter</c> decides. Without it, all nodes are voters if there
+/// are at most seven. If there are more, and no node has <c>voter = 1</c>, the first nodes in file order become voters
+/// until there are five.</summary>
 internal static class VoterRule
 {
     private const int ChosenBeyond = 5;

@@ -7,8 +7,9 @@ namespace Drcm.StateMachine.Configuration.Stored;
 
 /// <summary>The canonical cm.cfg text of a <see cref="ClusterDefinition"/>: one spelling, every default written out.
 /// <see cref="Stored.StoredText"/> reads the stored text, and describes how the format may grow.</summary>
-/// <remarks>Lossless for every definition that a cm.cfg can express: values hold no line break and no blank at their ends; D is a whole
-/// number of intervals. The <see cref="UseRule"/> is not part of cm.cfg, and only <see cref="Under"/> adds it.</remarks>
+/// <remarks>Lossless for every definition that a cm.cfg can express: values hold no line break and no blank at their
+/// ends; D is a whole number of intervals. The <see cref="UseRule"/> is not part of cm.cfg, and only
+/// <see cref="Under"/> adds it.</remarks>
 public static class CanonicalText
 {
     /// <summary>A daemon needs the text of its file several times, and a thousand resources take 20 ms.</summary>
@@ -17,7 +18,8 @@ public static class CanonicalText
     public static string Render(ClusterDefinition definition) =>
         Known.GetValue(definition, d => Render(d, local: null));
 
-    /// <summary>Also renders the settings of this node. <c>drcm config show</c> prints this text, without the secrets of fence agents.</summary>
+    /// <summary>Also renders the settings of this node. <c>drcm config show</c> prints this text, without the secrets
+    /// of fence agents.</summary>
     public static string Render(ClusterDefinition definition, LocalSettings? local)
     {
         if (local is not null)
@@ -26,12 +28,13 @@ public static class CanonicalText
         return (bare.NeedsQuotes ? Write(definition, local, quotes: true) : bare).ToString();
     }
 
-    /// <summary>True if a value has a comma, or quotes that a reader would remove. Only releases of the second feature level can read such a
-    /// text.</summary>
+    /// <summary>True if a value has a comma, or quotes that a reader would remove. Only releases of the second feature
+    /// level can read such a text.</summary>
     public static bool NeedsQuotes(ClusterDefinition definition) =>
         Write(definition, local: null, quotes: false).NeedsQuotes;
 
-    /// <summary>True if two stored texts come from the same cm.cfg. They may differ in their <see cref="UseRule"/>, which no cm.cfg contains.</summary>
+    /// <summary>True if two stored texts come from the same cm.cfg. They may differ in their <see cref="UseRule"/>,
+    /// which no cm.cfg contains.</summary>
     public static bool AreOfSameFile(string one, string other) => StoredRule.Without(one) == StoredRule.Without(other);
 
     /// <summary>A canonical text as the log stores it, with the rule that the cluster has chosen.</summary>
@@ -79,7 +82,8 @@ public static class CanonicalText
             Row(text, OptionKeys.All.Pieces(resource).Prepend(resource.Id.ToString()));
     }
 
-    /// <summary>An empty section is left out, so that the text and its digest stay as earlier releases write them.</summary>
+    /// <summary>An empty section is left out, so that the text and its digest stay as earlier releases write
+    /// them.</summary>
     private static void RowsOf(CanonicalWriter text, string section, IEnumerable<IEnumerable<string>> rows)
     {
         foreach (var (i, row) in rows.Index())
@@ -107,7 +111,8 @@ public static class CanonicalText
     /// <summary>Everything about one resource; <see cref="StoredText.ReadResource"/> is the inverse.</summary>
     public static string RenderResource(ResourceDefinition resource)
     {
-        // Values that the first release stored without quotes stay without them, because that release may be installed again.
+        // Values that the first release stored without quotes stay without them, because that release may be installed
+        // again.
         var quotes = resource.Columns.Any(v => v.Contains(','));
         var text = new CanonicalWriter(quotes)
             .Append(quotes ? StoredSection.QuotedHead : StoredSection.Head)
@@ -115,7 +120,8 @@ public static class CanonicalText
         text.Append("[").Append(KindLayout.Of(resource.Id.Kind).Section).Append("]\n");
         Row(text, resource.Columns);
         OptionRows(text, [resource]);
-        // The first release refuses a text without a node. It must refuse this one, because it would read a value with a comma as two values.
+        // The first release refuses a text without a node. It must refuse this one, because it would read a value with
+        // a comma as two values.
         if (quotes)
             return text.ToString();
         text.Append("\n[CM_NODE]\nnodename = n\nhostname = n\nkeep_alive_ip = 192.0.2.1\n");
@@ -124,19 +130,21 @@ public static class CanonicalText
     }
 }
 
-/// <summary>Nodes compare this digest to check that they use the same configuration: SHA-256 of the canonical text, in lower-case hex.</summary>
+/// <summary>Nodes compare this digest to check that they use the same configuration: SHA-256 of the canonical text, in
+/// lower-case hex.</summary>
 public static class ConfigDigest
 {
     public static string Of(ClusterDefinition definition) => OfText(CanonicalText.Render(definition));
 
-    /// <param name="canonicalText">Text from <see cref="CanonicalText.Render(ClusterDefinition)"/>, or as the log stores it.</param>
+    /// <param name="canonicalText">Text from <see cref="CanonicalText.Render(ClusterDefinition)"/>, or as the log
+    /// stores it.</param>
     public static string OfText(string canonicalText) =>
         Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(StoredRule.Without(canonicalText))));
 }
 
 /// <summary>Builds a <see cref="CanonicalText"/>, and notes whether its values need quotes.</summary>
-/// <param name="quotes">True: values that contain a comma or begin with a double quote are written in double quotes. False: all values are written
-/// without quotes, as in the first release.</param>
+/// <param name="quotes">True: values that contain a comma or begin with a double quote are written in double quotes.
+/// False: all values are written without quotes, as in the first release.</param>
 internal sealed class CanonicalWriter(bool quotes)
 {
     private readonly StringBuilder _text = new();

@@ -5,10 +5,12 @@ namespace Drcm.StateMachine.Configuration.Stored;
 /// <summary>A feature that is unknown to releases below a feature level.</summary>
 /// <param name="Level">The first level that has the feature.</param>
 /// <param name="Name">Name of the feature in messages, for example <c>`with` in [CM_OPTIONS]</c>.</param>
-/// <param name="IsUsedBy">Returns whether a configuration needs the feature; null if none can, as for a field of the state.</param>
+/// <param name="IsUsedBy">Returns whether a configuration needs the feature; null if none can, as for a field of the
+/// state.</param>
 public sealed record Feature(int Level, string Name, Func<ClusterDefinition, bool>? IsUsedBy = null);
 
-/// <summary>The features that each level adds, one row for each feature. Events have theirs in their own table.</summary>
+/// <summary>The features that each level adds, one row for each feature. Events have theirs in their own
+/// table.</summary>
 public static class FeatureTable
 {
     /// <summary>A spelling of the file, which the definition does not show. Every node stores the applied file, and

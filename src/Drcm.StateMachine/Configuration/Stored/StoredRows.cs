@@ -69,7 +69,8 @@ internal static class StoredRows
                 _ => throw line.Unknown($"unknown word {values[0]}"),
             },
         };
-        // Release 370a1c6 reads \# as # twice in these values, so that text after a backslash means the same on every node.
+        // Release 370a1c6 reads \# as # twice in these values, so that text after a backslash means the same on every
+        // node.
         var keys = values.Skip(1).Select(v => v.Replace("\\#", "#", StringComparison.Ordinal));
         return AlertKeys.All.ReadStored(StoredPairs.Of(line, keys), row);
     }

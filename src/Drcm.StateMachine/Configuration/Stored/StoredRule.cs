@@ -3,7 +3,8 @@ using Drcm.StateMachine.Configuration.Model.Uses;
 
 namespace Drcm.StateMachine.Configuration.Stored;
 
-/// <summary>The <see cref="UseRule"/> in a stored text: a line at its beginning. A text without that line has the first rule.</summary>
+/// <summary>The <see cref="UseRule"/> in a stored text: a line at its beginning. A text without that line has the first
+/// rule.</summary>
 internal static class StoredRule
 {
     private const string Key = "uses";

@@ -68,7 +68,8 @@ public static class StoredText
         };
     }
 
-    /// <summary>Reads a text of <see cref="CanonicalText.RenderResource"/>. The sections around the resource are there for earlier releases.</summary>
+    /// <summary>Reads a text of <see cref="CanonicalText.RenderResource"/>. The sections around the resource are there
+    /// for earlier releases.</summary>
     /// <exception cref="StoredTextException">The text is damaged, or comes from a later release.</exception>
     public static ResourceDefinition ReadResource(string text)
     {

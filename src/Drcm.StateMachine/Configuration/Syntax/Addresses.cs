@@ -4,7 +4,8 @@ using System.Numerics;
 
 namespace Drcm.StateMachine.Configuration.Syntax;
 
-/// <summary>Literal IP addresses. Names, zones (their numbers differ per host), octal numbers and short forms are refused.</summary>
+/// <summary>Literal IP addresses. Names, zones (their numbers differ per host), octal numbers and short forms are
+/// refused.</summary>
 public static class Addresses
 {
     private const int Ipv4Bits = 32;
@@ -22,7 +23,8 @@ public static class Addresses
         return true;
     }
 
-    /// <summary>True for an IPv6 address of fe80::/10. Such an address means something else on each interface.</summary>
+    /// <summary>True for an IPv6 address of fe80::/10. Such an address means something else on each
+    /// interface.</summary>
     public static bool IsLinkLocal(string text) =>
         text.Contains(':') && TryParse(text, out var address) && address.IsIPv6LinkLocal;
 

@@ -1,6 +1,7 @@
 namespace Drcm.StateMachine.Configuration.Syntax;
 
-/// <summary>Splits the text into sections and lines, and removes comments (<c>#</c>, but not <c>\#</c> and not in a quoted value).</summary>
+/// <summary>Splits the text into sections and lines, and removes comments (<c>#</c>, but not <c>\#</c> and not in a
+/// quoted value).</summary>
 internal sealed class CmLexer(DiagnosticBag bag)
 {
     private readonly ImmutableArray<CmSection>.Builder _sections = ImmutableArray.CreateBuilder<CmSection>();

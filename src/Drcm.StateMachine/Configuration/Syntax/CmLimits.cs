@@ -1,6 +1,7 @@
 namespace Drcm.StateMachine.Configuration.Syntax;
 
-/// <summary>Limits for a cm.cfg. They are far above any real file, and keep a wrong file from costing memory or time.</summary>
+/// <summary>Limits for a cm.cfg. They are far above any real file, and keep a wrong file from costing memory or
+/// time.</summary>
 public static class CmLimits
 {
     /// <summary>Characters of the whole file.</summary>

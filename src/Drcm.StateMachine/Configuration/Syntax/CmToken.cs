@@ -3,7 +3,8 @@ namespace Drcm.StateMachine.Configuration.Syntax;
 /// <summary>A trimmed part of a line, without its quotes and escapes, and its position.</summary>
 public readonly record struct CmToken(string Text, SourcePosition At);
 
-/// <summary>One line of a section without its comment. It still has its escapes, so that columns stay correct.</summary>
+/// <summary>One line of a section without its comment. It still has its escapes, so that columns stay
+/// correct.</summary>
 public readonly record struct CmLine(string Raw, SourcePosition At)
 {
     /// <summary>The line split at its first <c>=</c>; null if it has none.</summary>
@@ -20,8 +21,8 @@ public readonly record struct CmLine(string Raw, SourcePosition At)
             )
             : null;
 
-    /// <summary>Like <see cref="KeyAndValue"/>, for one value of a row. There, quotes are around all of <c>key=value</c>, and other quotes belong to the
-    /// text.</summary>
+    /// <summary>Like <see cref="KeyAndValue"/>, for one value of a row. There, quotes are around all of
+    /// <c>key=value</c>, and other quotes belong to the text.</summary>
     public (CmToken Key, CmToken Value)? KeyAndText()
     {
         var equals = Raw.IndexOf('=', StringComparison.Ordinal);
@@ -49,8 +50,8 @@ public readonly record struct CmLine(string Raw, SourcePosition At)
         return values.ToImmutable();
     }
 
-    /// <summary>The comma-separated values after the first <c>=</c>, without empty ones. People also put the whole list in quotes, as in a shell; no first value of a
-    /// list has a comma of its own.</summary>
+    /// <summary>The comma-separated values after the first <c>=</c>, without empty ones. People also put the whole list
+    /// in quotes, as in a shell; no first value of a list has a comma of its own.</summary>
     public ImmutableArray<CmToken> ListValues()
     {
         var values = Values(Raw.IndexOf('=', StringComparison.Ordinal) + 1);

@@ -14,7 +14,8 @@ public enum Severity
 /// <param name="Remedy">What to do about it.</param>
 public sealed record Diagnostic(Severity Severity, int Line, int Column, string What, string Remedy)
 {
-    /// <summary>A resource that this host could not start because of that; null: the finding prevents no start.</summary>
+    /// <summary>A resource that this host could not start because of that; null: the finding prevents no
+    /// start.</summary>
     public ResourceId? Prevents { get; init; }
 
     /// <summary>The file whose absence is the finding; empty if it is about something else.</summary>
@@ -23,7 +24,8 @@ public sealed record Diagnostic(Severity Severity, int Line, int Column, string 
     /// <summary>The daemon notices that by itself at once, and reports it in other words.</summary>
     public bool IsWatched { get; init; }
 
-    /// <summary>The name under which the status shows a finding that is about no resource; null: it does not show it.</summary>
+    /// <summary>The name under which the status shows a finding that is about no resource; null: it does not show
+    /// it.</summary>
     public HostFault? Fault { get; init; }
 
     /// <summary>An unknown key or section. Its values are missing, which may cause other findings.</summary>
@@ -58,7 +60,8 @@ public readonly record struct SourcePosition(int Line, int Column);
 
 /// <summary>Where each value of a cm.cfg was read, so that checks made later can point at it.</summary>
 /// <remarks>Paths: <c>run_dir</c> for a <c>[CM_SERVER]</c> key, <c>node:NODENAME</c> for a section,
-/// <c>node:NODENAME/hostname</c> for a key in it, <c>cron:apps/template_file</c> for a value of a resource row.</remarks>
+/// <c>node:NODENAME/hostname</c> for a key in it, <c>cron:apps/template_file</c> for a value of a resource
+/// row.</remarks>
 public sealed class SourceMap
 {
     private readonly ImmutableSortedDictionary<string, SourcePosition> _positions;

@@ -1,6 +1,7 @@
 namespace Drcm.StateMachine.Configuration.Syntax;
 
-/// <summary>Collects findings, at most <see cref="CmLimits.DiagnosticsMax"/>, and notes whether one of them forbids to run.</summary>
+/// <summary>Collects findings, at most <see cref="CmLimits.DiagnosticsMax"/>, and notes whether one of them forbids to
+/// run.</summary>
 internal sealed class DiagnosticBag
 {
     private readonly List<Diagnostic> _findings = [];

@@ -50,7 +50,8 @@ public enum HostFaultKind
 /// <summary>The name of a finding that is about a host, and not about one resource: <c>mtu:n2</c>. It is reported like
 /// everything else that a node cannot serve. Title and remedy follow from the name, so keep-alives need not carry
 /// them.</summary>
-/// <param name="Subject">The other node, the address, the path or the check; empty if there is only one such finding.</param>
+/// <param name="Subject">The other node, the address, the path or the check; empty if there is only one such
+/// finding.</param>
 public readonly record struct HostFault(HostFaultKind Kind, string Subject = "")
 {
     /// <summary>Longer paths are cut, so that a name fits into an event.</summary>

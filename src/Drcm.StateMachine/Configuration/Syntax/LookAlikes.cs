@@ -1,6 +1,7 @@
 namespace Drcm.StateMachine.Configuration.Syntax;
 
-/// <summary>Finds characters that only look like the intended ones. They come with text from a mail, a web page or another encoding.</summary>
+/// <summary>Finds characters that only look like the intended ones. They come with text from a mail, a web page or
+/// another encoding.</summary>
 internal static class LookAlikes
 {
     /// <summary>Replaces each byte that is not UTF-8.</summary>

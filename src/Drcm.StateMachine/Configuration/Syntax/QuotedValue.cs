@@ -1,10 +1,11 @@
 namespace Drcm.StateMachine.Configuration.Syntax;
 
-/// <summary>Values of cm.cfg in double quotes, as in CSV. A comma and a <c>#</c> inside are plain text, and a quote inside is written twice. Quotes
-/// around only a part of a value belong to the value.</summary>
+/// <summary>Values of cm.cfg in double quotes, as in CSV. A comma and a <c>#</c> inside are plain text, and a quote
+/// inside is written twice. Quotes around only a part of a value belong to the value.</summary>
 public static class QuotedValue
 {
-    /// <summary>Position after the quoted value that begins at <paramref name="start"/>; -1 if the value there is not quoted.</summary>
+    /// <summary>Position after the quoted value that begins at <paramref name="start"/>; -1 if the value there is not
+    /// quoted.</summary>
     internal static int End(ReadOnlySpan<char> line, int start)
     {
         var close = Close(line, start);
@@ -14,7 +15,8 @@ public static class QuotedValue
         return rest.IsEmpty || rest[0] is ',' or '#' ? close + 1 : -1;
     }
 
-    /// <summary>True if a reader of cm.cfg would misread the value without quotes when other values follow it.</summary>
+    /// <summary>True if a reader of cm.cfg would misread the value without quotes when other values follow
+    /// it.</summary>
     internal static bool IsNeeded(string value) =>
         value.Contains(',')
         || (value.StartsWith('"') && Close(value, 0) is var close && (close < 0 || close == value.Length - 1));
@@ -25,7 +27,8 @@ public static class QuotedValue
     internal static string Remove(string quoted) =>
         quoted[1..^1].Replace("\"\"", "\"", StringComparison.Ordinal).Trim();
 
-    /// <summary>The value as it should be written, if its author put backslashes before the quotes inside; null if not.</summary>
+    /// <summary>The value as it should be written, if its author put backslashes before the quotes inside; null if
+    /// not.</summary>
     /// <param name="written">The value with its quotes.</param>
     internal static string? WithoutBackslashes(string written) =>
         written is ['"', _, .., '"'] && written.Contains("\\\"", StringComparison.Ordinal)

@@ -182,7 +182,8 @@ public static partial class SecretPlaces
     )]
     private static partial Regex Url();
 
-    /// <summary>A password with a slash or an apostrophe, which end the host elsewhere, or one at which a remark has cut the URL off. A port is none.</summary>
+    /// <summary>A password with a slash or an apostrophe, which end the host elsewhere, or one at which a remark has
+    /// cut the URL off. A port is none.</summary>
     [GeneratedRegex(
         """://[\w.%-]+:(?!\d+([/',?]|$))((?<secret>[^\s"@]*[/'][^\s"@]*)@|(?<secret>[^\s"@/]+)$)""",
         Options,

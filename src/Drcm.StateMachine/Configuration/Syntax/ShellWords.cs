@@ -1,7 +1,8 @@
 namespace Drcm.StateMachine.Configuration.Syntax;
 
-/// <summary>Splits a <c>resource_script</c> value into words as a shell would, without expansion: blanks separate, single quotes
-/// keep everything, double quotes keep all but <c>\"</c> and <c>\\</c>, a backslash outside quotes keeps the next character.</summary>
+/// <summary>Splits a <c>resource_script</c> value into words as a shell would, without expansion: blanks separate,
+/// single quotes keep everything, double quotes keep all but <c>\"</c> and <c>\\</c>, a backslash outside quotes keeps
+/// the next character.</summary>
 public static class ShellWords
 {
     /// <summary>False with the reason when a quote is not closed or the text ends in a backslash.</summary>

@@ -2,8 +2,8 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace Drcm.StateMachine.Configuration.Syntax;
 
-/// <summary>Text that people may see. The only way to make one hides its secrets, so the reason of a check or an action cannot carry one into
-/// events, alerts and logs.</summary>
+/// <summary>Text that people may see. The only way to make one hides its secrets, so the reason of a check or an action
+/// cannot carry one into events, alerts and logs.</summary>
 public sealed record ShownText
 {
     private static readonly ShownText Empty = new("");
@@ -20,7 +20,8 @@ public sealed record ShownText
     [return: NotNullIfNotNull(nameof(shown))]
     public static implicit operator string?(ShownText? shown) => shown?._text;
 
-    /// <param name="command">The command that has printed the text, and may have quoted its secrets without their names.</param>
+    /// <param name="command">The command that has printed the text, and may have quoted its secrets without their
+    /// names.</param>
     public static ShownText FromString(string text, string command = "") =>
         text.Length == 0 ? Empty : new((command.Length == 0 ? Secrets.ByName : Secrets.Of(command)).Hide(text));
 

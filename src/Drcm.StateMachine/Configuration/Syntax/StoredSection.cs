@@ -58,8 +58,9 @@ internal sealed record StoredSection(string Name, StoredLine Header, ImmutableAr
     /// <summary>Beginning of a text without quotes.</summary>
     public const string Head = "[CM_SERVER]\n";
 
-    /// <summary>Beginning of a text with quotes. In such a text, values of rows and lists that have a comma, or begin with a double quote, are in double
-    /// quotes, and a quote inside is doubled. In every other text, no value is quoted.</summary>
+    /// <summary>Beginning of a text with quotes. In such a text, values of rows and lists that have a comma, or begin
+    /// with a double quote, are in double quotes, and a quote inside is doubled. In every other text, no value is
+    /// quoted.</summary>
     public const string QuotedHead = $"{Head}quotes = 1\n";
 
     /// <exception cref="StoredTextException">The text is no stored text.</exception>

@@ -5,8 +5,8 @@ using Drcm.StateMachine.Replicas.Databases.Takeovers;
 
 namespace Drcm.StateMachine.Decisions.Databases;
 
-/// <summary><c>drcm postgres init</c>: a new database begins with the promotion of the node that has the data. All others copy it from
-/// there. drcm never chooses the data itself.</summary>
+/// <summary><c>drcm postgres init</c>: a new database begins with the promotion of the node that has the data. All
+/// others copy it from there. drcm never chooses the data itself.</summary>
 internal static class BeginDatabaseCommand
 {
     public static void Run(Plan plan, BeginDatabase command)
@@ -34,7 +34,8 @@ internal static class BeginDatabaseCommand
         var why = plan.State.Nodes.GetValueOrDefault(node)?.Unfit.GetValueOrDefault(database.FullName)?.Why;
         plan.Emit(
             new DatabaseWithdrawn(database.Name, database.Last.At),
-            $"{database.FullName} did not get a primary on {node}, so the nodes put everything back{(why is null ? "" : $": {why}")}"
+            $"{database.FullName} did not get a primary on {node}, so the nodes put everything "
+                + $"back{(why is null ? "" : $": {why}")}"
         );
     }
 

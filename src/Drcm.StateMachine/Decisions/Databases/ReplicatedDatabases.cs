@@ -114,7 +114,8 @@ internal static class ReplicatedDatabases
         }
     }
 
-    /// <summary>Rule 8: the recovered log may lack the promotion of a lost node. So rows are given up even if the last primary that it names is left.</summary>
+    /// <summary>Rule 8: the recovered log may lack the promotion of a lost node. So rows are given up even if the last
+    /// primary that it names is left.</summary>
     public static void AfterRecovery(Plan plan, NodeId[] lost)
     {
         var definition = plan.State.Definition!;

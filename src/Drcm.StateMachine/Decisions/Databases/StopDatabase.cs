@@ -6,7 +6,8 @@ using Drcm.StateMachine.State.Rules;
 
 namespace Drcm.StateMachine.Decisions.Databases;
 
-/// <summary>The servers of a replicated database follow <c>drcm resource stop</c> and <c>start</c> (docs/internals/postgres.md).</summary>
+/// <summary>The servers of a replicated database follow <c>drcm resource stop</c> and <c>start</c>
+/// (docs/internals/postgres.md).</summary>
 internal static class StopDatabase
 {
     /// <returns>True: nothing else may be decided about the database now.</returns>

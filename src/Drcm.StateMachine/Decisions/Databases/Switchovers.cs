@@ -8,7 +8,8 @@ using Drcm.StateMachine.State.Rules;
 
 namespace Drcm.StateMachine.Decisions.Databases;
 
-/// <summary>Planned moves of replicated databases. Slots that run together with one follow it: a replica takes over first.</summary>
+/// <summary>Planned moves of replicated databases. Slots that run together with one follow it: a replica takes over
+/// first.</summary>
 internal static class Switchovers
 {
     /// <summary>Lets the databases of a unit go to another node, if they are not there.</summary>
@@ -31,7 +32,8 @@ internal static class Switchovers
         return isAwaited;
     }
 
-    /// <summary>After a takeover, the newest rows of two databases may be on different nodes. The first database decides where both belong.</summary>
+    /// <summary>After a takeover, the newest rows of two databases may be on different nodes. The first database
+    /// decides where both belong.</summary>
     public static void Gather(Plan plan, LeaderView view)
     {
         var primaries = new Primaries(plan.State, view);
@@ -63,8 +65,8 @@ internal static class Switchovers
         }
     }
 
-    /// <summary>A node that has to stop its slots for good, for example because cm.cfg no longer lists it, hands its databases over first. Only a
-    /// node that shuts down does not wait for a replica that can take over.</summary>
+    /// <summary>A node that has to stop its slots for good, for example because cm.cfg no longer lists it, hands its
+    /// databases over first. Only a node that shuts down does not wait for a replica that can take over.</summary>
     /// <returns>True: the slot has to wait.</returns>
     public static bool ComesFirst(
         Plan plan,
@@ -102,7 +104,8 @@ internal static class Switchovers
         if (cause.Code == CauseCode.Shutdown && database.Successors == database.List)
             return false;
         plan.Refuse(
-            $"{slot.Id} stays on {cause.Owner}, although {CauseText.Why(cause, $"{first}")}: {placement.WhyNoReplica(running)}",
+            $"{slot.Id} stays on {cause.Owner}, although {CauseText.Why(cause, $"{first}")}: "
+                + $"{placement.WhyNoReplica(running)}",
             slot.Id
         );
         return true;
@@ -117,13 +120,14 @@ internal static class Switchovers
                 continue;
             plan.Emit(
                 new DatabaseMoveCancelled(database.Name, move.At),
-                $"{database.FullName} stays on {database.Last.Node}: there is no reason any more to move it to {move.Node}, or {move.Node} cannot take over"
+                $"{database.FullName} stays on {database.Last.Node}: there is no reason any more to move it to "
+                    + $"{move.Node}, or {move.Node} cannot take over"
             );
         }
     }
 
-    /// <summary>The slots of the former home have to stop in any case, so the primary moves at the same time. If the new home cannot take over now,
-    /// the new slots begin where the primary is.</summary>
+    /// <summary>The slots of the former home have to stop in any case, so the primary moves at the same time. If the
+    /// new home cannot take over now, the new slots begin where the primary is.</summary>
     /// <returns>True: the retired slot has to wait.</returns>
     private static bool GoToNewHome(
         Plan plan,

@@ -9,7 +9,8 @@ namespace Drcm.StateMachine.Decisions.Drbd;
 /// <summary><c>drcm drbd accept-loss</c>: when only that command helps, and what it writes to the log.</summary>
 public static class DiskLoss
 {
-    /// <summary>Whether the node has reported that DRBD itself calls its copy outdated. DRBD then refuses to make it primary.</summary>
+    /// <summary>Whether the node has reported that DRBD itself calls its copy outdated. DRBD then refuses to make it
+    /// primary.</summary>
     public static bool IsMarked(ClusterState state, string disk, NodeId node) =>
         FaultOf(state, disk, node) == DiskReport.Marked(disk);
 
@@ -37,7 +38,8 @@ public static class DiskLoss
     /// <summary>The command for <see cref="Heir"/>, as a clause; null: there is none.</summary>
     internal static string? Advice(ClusterState state, SlotTopology slot) =>
         Heir(state, slot) is { } heir && FilesystemDefinition.DiskIn(slot.Identity) is { } disk
-            ? $"{StaleCopies.AcceptLoss(disk, heir.Value)}, if the newest copy is lost for good: the writes that {heir} lacks are lost"
+            ? $"{StaleCopies.AcceptLoss(disk, heir.Value)}, if the newest copy is lost for good: "
+                + $"the writes that {heir} lacks are lost"
             : null;
 
     /// <summary>The lost node has the newest writes. If it is up, nothing has to be lost.</summary>
@@ -73,7 +75,8 @@ public static class DiskLoss
         else if (!isMarked && !known.Outdated.ContainsKey(node))
             plan.Refuse(
                 RefusalCode.Unchanged,
-                $"the copy of {disk} on {node} is not outdated{(fault is null ? $": nothing is lost if {node} takes over" : $", but {node} cannot use it: {fault}")}"
+                $"the copy of {disk} on {node} is not "
+                    + $"outdated{(fault is null ? $": nothing is lost if {node} takes over" : $", but {node} cannot use it: {fault}")}"
             );
         else if (newest.ToArray() is [var other, ..])
             plan.Refuse(

@@ -13,8 +13,8 @@ internal static class ReplicatedDisks
     /// <summary>The end of the reason of each entry that accepts a loss.</summary>
     public const string LossAccepted = "what it lacks is lost";
 
-    /// <summary>Frees file systems whose owner is down. Its DRBD froze the writes when it lost its peer, and the log will not let it continue. So no fence device
-    /// is needed.</summary>
+    /// <summary>Frees file systems whose owner is down. Its DRBD froze the writes when it lost its peer, and the log
+    /// will not let it continue. So no fence device is needed.</summary>
     public static void Run(Plan plan, LeaderView view)
     {
         if (plan.State.Recovery is { } recovery)
@@ -113,13 +113,15 @@ internal static class ReplicatedDisks
             case DiskNews.Guarded:
                 plan.Emit(
                     new DiskGuarded(disk, slot, at),
-                    $"DRBD on {node} asks the log before it writes to {disk} alone: no fence device is needed for {slot}"
+                    $"DRBD on {node} asks the log before it writes to {disk} alone: "
+                        + $"no fence device is needed for {slot}"
                 );
                 break;
             case DiskNews.Unguarded:
                 plan.Emit(
                     new DiskUnguarded(disk, slot, at),
-                    $"DRBD on {node} may write to {disk} alone now: a takeover of {slot} waits for fencing; see drcm config check there"
+                    $"DRBD on {node} may write to {disk} alone now: a takeover of {slot} waits for fencing; "
+                        + "see drcm config check there"
                 );
                 break;
             case DiskNews.Current when MayBeAnotherHost(plan.State, command):
@@ -144,7 +146,8 @@ internal static class ReplicatedDisks
             case DiskNews.Lost:
                 plan.Emit(
                     new SlotRevoked(slot, at),
-                    $"neither the leader nor DRBD reaches {node}, so its writes to {disk} wait: {slot} moves as soon as {node} is declared down"
+                    $"neither the leader nor DRBD reaches {node}, so its writes to {disk} wait: "
+                        + $"{slot} moves as soon as {node} is declared down"
                 );
                 break;
             case DiskNews.Behind
@@ -200,7 +203,8 @@ internal static class ReplicatedDisks
     private static string NoStart(NodeId node, SlotId slot, string disk) =>
         $"{node} does not start {slot} with an outdated copy of {disk}";
 
-    /// <summary>A recovery that leaves one copy accepts the loss for it. A copy that the log had called outdated before stays so.</summary>
+    /// <summary>A recovery that leaves one copy accepts the loss for it. A copy that the log had called outdated before
+    /// stays so.</summary>
     private static void AcceptAfter(Plan plan, RecoveryState recovery)
     {
         var (state, definition) = (plan.State, plan.State.Definition!);
@@ -218,7 +222,8 @@ internal static class ReplicatedDisks
                 continue;
             plan.Emit(
                 new DiskCurrent(disk.Name, left, disk.DoubtAt),
-                $"the recovery by {recovery.By} has left only the copy of {disk.Name} on {left}, which may not have the newest writes: {LossAccepted}"
+                $"the recovery by {recovery.By} has left only the copy of {disk.Name} on {left}, which may not have "
+                    + $"the newest writes: {LossAccepted}"
             );
         }
     }
@@ -243,7 +248,8 @@ internal static class ReplicatedDisks
         }
         plan.Emit(
             new DiskOutdated(disk, owner, slot.Id, slot.Token),
-            $"{owner} is down, and {next} may use its copy of {disk}: the copy on {owner} is outdated from now on, and {slot.Id} may start elsewhere"
+            $"{owner} is down, and {next} may use its copy of {disk}: the copy on {owner} is outdated from now on, "
+                + $"and {slot.Id} may start elsewhere"
         );
         foreach (var user in StorageCut.UsersOf(plan.State.Definition!, [slot.Id.Resource]))
         {

@@ -5,7 +5,8 @@ namespace Drcm.StateMachine.Decisions.Drbd;
 /// <summary>Facts for the choice between two copies that have both changed, and the commands that keep one.</summary>
 internal static class SplitBrainText
 {
-    /// <summary>DRBD leaves at least one host <c>StandAlone</c>. The other one may still wait for a connection, for example after its reboot.</summary>
+    /// <summary>DRBD leaves at least one host <c>StandAlone</c>. The other one may still wait for a connection, for
+    /// example after its reboot.</summary>
     /// <returns>Null: there is no split brain.</returns>
     public static string? Of(DiskOutlook disk)
     {
@@ -17,7 +18,8 @@ internal static class SplitBrainText
             || !(first.IsAlone || second.IsAlone)
         )
             return null;
-        // Without a split brain, it looks the same if a former primary has crashed, and its peer was StandAlone for another reason.
+        // Without a split brain, it looks the same if a former primary has crashed, and its peer was StandAlone for
+        // another reason.
         var (was, test) =
             first.IsAlone && second.IsAlone
                 ? ("was", "")
@@ -30,7 +32,8 @@ internal static class SplitBrainText
             CultureInfo.InvariantCulture,
             $"{one.Node} has changed up to {first.OutOfSync} KiB alone, {other.Node} up to {second.OutOfSync} KiB"
         );
-        return $"{disk.Disk} {was} written on two nodes while they were apart (split brain), and drcm keeps both copies: {amounts}. "
+        return $"{disk.Disk} {was} written on two nodes while they were apart (split brain), and drcm keeps both copies: "
+            + $"{amounts}. "
             + $"{test}{History(disk)}. "
             + "Keeping one copy overwrites the changes of the other for good, so first save the files that you need. "
             + $"{Keep(disk, one, other)}. {Keep(disk, other, one)}";
@@ -46,9 +49,11 @@ internal static class SplitBrainText
                 )
                 : ""
         )
-        + $"drcm events tail --resource {Row(disk)} shows when each node had {(disk.MountedSince is null ? "the file system" : "it")}";
+        + $"drcm events tail --resource {Row(disk)} shows when each node had "
+        + $"{(disk.MountedSince is null ? "the file system" : "it")}";
 
-    /// <summary>DRBD 8.4 refuses to disconnect a host that is <c>StandAlone</c>, and to connect one that is not.</summary>
+    /// <summary>DRBD 8.4 refuses to disconnect a host that is <c>StandAlone</c>, and to connect one that is
+    /// not.</summary>
     private static string Keep(DiskOutlook disk, DiskCopy kept, DiskCopy lost)
     {
         // Without an owner, drcm could start the copy that is given up, which makes DRBD forget that.
@@ -70,7 +75,8 @@ internal static class SplitBrainText
             kept.Report!.IsAlone ? $"drbdadm connect {name}" : null,
             isStopped ? $"drbdadm wait-connect {name}; drcm resource start {Row(disk)}" : null,
         ];
-        return $"To keep that of {kept.Node}: {Join([isStopped ? Join(before) : null, On(lost, onLost), On(kept, onKept)])}";
+        return $"To keep that of {kept.Node}: "
+            + $"{Join([isStopped ? Join(before) : null, On(lost, onLost), On(kept, onKept)])}";
     }
 
     private static string? On(DiskCopy copy, string?[] commands) =>

@@ -3,11 +3,13 @@ using Drcm.StateMachine.State;
 
 namespace Drcm.StateMachine.Decisions.Members;
 
-/// <summary>Changes the members of the log and the voters of leases to what the definition asks for: one node in one of the two sets at a time, additions
-/// before removals (O11). A replaced spool is removed first, because it counts as a voter but cannot answer (O12).</summary>
+/// <summary>Changes the members of the log and the voters of leases to what the definition asks for: one node in one of
+/// the two sets at a time, additions before removals (O11). A replaced spool is removed first, because it counts as a
+/// voter but cannot answer (O12).</summary>
 internal static class Membership
 {
-    /// <summary>A node that is at most this many entries behind the leader counts as caught up, because those entries are already on their way to it.</summary>
+    /// <summary>A node that is at most this many entries behind the leader counts as caught up, because those entries
+    /// are already on their way to it.</summary>
     public const int LagMax = 64;
 
     /// <summary>The next step, if one is possible now, and what the steps before it wait for.</summary>
@@ -24,7 +26,8 @@ internal static class Membership
             if (MembershipRules.WhyNotNow(state, view, step) is not { } why)
                 return (step, waiting.ToImmutable());
             waiting.Add((step.Node, $"{step.Wish}; not yet: {why}"));
-            // If the node is about to join the log, later steps wait for it. A node that is not reachable delays nothing.
+            // If the node is about to join the log, later steps wait for it. A node that is not reachable delays
+            // nothing.
             if (step.Kind == MembershipStepKind.AddToLog && IsComing(state, view, step.Node))
                 break;
         }
@@ -36,7 +39,8 @@ internal static class Membership
         !Topology.Of(state.Definition!).WantedVoters.Contains(view.Self)
         && Next(state, view).Step is { Kind: MembershipStepKind.GiveUpLeadership };
 
-    /// <summary>Nodes that are up and have applied the log up to an index. The event in the log names them as evidence.</summary>
+    /// <summary>Nodes that are up and have applied the log up to an index. The event in the log names them as
+    /// evidence.</summary>
     public static ImmutableArray<NodeId> ReportedBy(ClusterState state, LeaderView view, LogIndex index) =>
         [
             .. state
@@ -87,7 +91,8 @@ internal static class Membership
             yield return Removal(view, node);
     }
 
-    /// <summary>The next step for a node whose spool was lost: it leaves the voters, then the log, and then joins like a new node.</summary>
+    /// <summary>The next step for a node whose spool was lost: it leaves the voters, then the log, and then joins like
+    /// a new node.</summary>
     private static MembershipStep Renewal(ClusterState state, ImmutableSortedSet<NodeId> members, NodeId node) =>
         state.Voters.Contains(node)
             ? new(

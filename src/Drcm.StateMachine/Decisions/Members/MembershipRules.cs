@@ -3,7 +3,8 @@ using Drcm.StateMachine.State;
 
 namespace Drcm.StateMachine.Decisions.Members;
 
-/// <summary>Reasons why a step has to wait: a node has not read the previous step yet (O11), or no majority would be alive afterwards.</summary>
+/// <summary>Reasons why a step has to wait: a node has not read the previous step yet (O11), or no majority would be
+/// alive afterwards.</summary>
 internal static class MembershipRules
 {
     /// <summary>Why the step has to wait; null: it is possible now.</summary>
@@ -45,12 +46,14 @@ internal static class MembershipRules
             .ToImmutableArray();
         return missing.IsEmpty
             ? null
-            : $"{Words.List(missing)} {(missing.Length == 1 ? "has" : "have")} not reported the voters of index {state.VotersAt}";
+            : $"{Words.List(missing)} {(missing.Length == 1 ? "has" : "have")} not reported the voters of "
+                + $"index {state.VotersAt}";
     }
 
-    /// <summary>The lease of a single voter needs the second vote as soon as the new voter counts; without it, the node would release everything exclusive.
-    /// A witness has nothing to release. A leader that is about to become a voter acknowledges all nodes that it receives keep-alives from. Older releases
-    /// acknowledge nothing before they count.</summary>
+    /// <summary>The lease of a single voter needs the second vote as soon as the new voter counts; without it, the node
+    /// would release everything exclusive. A witness has nothing to release. A leader that is about to become a voter
+    /// acknowledges all nodes that it receives keep-alives from. Older releases acknowledge nothing before they
+    /// count.</summary>
     private static string? WhyMissed(ClusterState state, LeaderView view, NodeId id) =>
         id != view.Self
         && state.Voters.Count == 1
@@ -61,8 +64,8 @@ internal static class MembershipRules
             ? $"{id} does not acknowledge keep-alives yet"
             : null;
 
-    /// <summary>A leader that has left the configuration receives no keep-alives any more. It cannot know which nodes are alive, so it must not stay
-    /// leader. Handing the leadership over removes no member.</summary>
+    /// <summary>A leader that has left the configuration receives no keep-alives any more. It cannot know which nodes
+    /// are alive, so it must not stay leader. Handing the leadership over removes no member.</summary>
     private static string? WhyKeepLeading(ClusterState state, LeaderView view, NodeId leader) =>
         state.Voters.Contains(leader) ? WhyNoMajority(state, view, state.Voters.Remove(leader))
         : Topology.Of(state.Definition!).Nodes.ContainsKey(leader)

@@ -2,7 +2,8 @@ using Drcm.StateMachine.State;
 
 namespace Drcm.StateMachine.Decisions.Placing;
 
-/// <summary>The setting <c>apart</c>: a preference among the nodes that can run a slot. It never keeps a slot stopped, and never moves a running one.</summary>
+/// <summary>The setting <c>apart</c>: a preference among the nodes that can run a slot. It never keeps a slot stopped,
+/// and never moves a running one.</summary>
 public static class Apart
 {
     /// <summary>The resource that the slot avoids and that runs on the node; null: none does.</summary>
@@ -18,8 +19,8 @@ public static class Apart
         return null;
     }
 
-    /// <summary>The resource at the slot's home node that the slot avoids, so that it does not fail back; null: there is none, or the slot has such a neighbour
-    /// on its present node, too.</summary>
+    /// <summary>The resource at the slot's home node that the slot avoids, so that it does not fail back; null: there
+    /// is none, or the slot has such a neighbour on its present node, too.</summary>
     public static string? AtHome(ClusterState state, SlotState slot) =>
         state.Definition is not null
         && slot.Owner is { } owner
@@ -28,14 +29,16 @@ public static class Apart
             ? Beside(state, slot.Id, slot.Id.Home)
             : null;
 
-    /// <summary>A resource that the slot avoids has no node yet, so the slot gets its node after that resource.</summary>
+    /// <summary>A resource that the slot avoids has no node yet, so the slot gets its node after that
+    /// resource.</summary>
     internal static bool IsEarly(ClusterState state, SlotId slot) =>
         Topology
             .Of(state.Definition!)
             .Apart.GetValueOrDefault(slot, [])
             .Any(other => state.SlotsOf(other).Any(c => c.Phase == SlotPhase.Free));
 
-    /// <summary>The first node without the avoided resources; otherwise the first one. Null: the list is empty.</summary>
+    /// <summary>The first node without the avoided resources; otherwise the first one. Null: the list is
+    /// empty.</summary>
     internal static NodeId? First(ClusterState state, SlotId slot, IEnumerable<NodeId> nodes)
     {
         NodeId? first = null;

@@ -3,7 +3,8 @@ using Drcm.StateMachine.State;
 
 namespace Drcm.StateMachine.Decisions.Placing;
 
-/// <summary>The checks that are not good on each node: from the newest reports, or from the log for nodes without a report.</summary>
+/// <summary>The checks that are not good on each node: from the newest reports, or from the log for nodes without a
+/// report.</summary>
 internal sealed class BadChecks
 {
     private readonly ImmutableSortedDictionary<string, CheckDefinition> _checks;

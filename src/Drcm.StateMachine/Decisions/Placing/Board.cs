@@ -5,7 +5,8 @@ using Drcm.StateMachine.State.Rules;
 
 namespace Drcm.StateMachine.Decisions.Placing;
 
-/// <summary>Which node can take which slot, and why others cannot. Each node is judged only once, because the answers are needed for thousands of slots.</summary>
+/// <summary>Which node can take which slot, and why others cannot. Each node is judged only once, because the answers
+/// are needed for thousands of slots.</summary>
 internal sealed class Board
 {
     private readonly ClusterState _state;
@@ -161,7 +162,8 @@ internal sealed class Board
         };
     }
 
-    /// <summary>Why the node cannot take the slot, or something that runs together with it; null: it can take all.</summary>
+    /// <summary>Why the node cannot take the slot, or something that runs together with it; null: it can take
+    /// all.</summary>
     public Obstacle? WhyAny(int node, SlotTopology topology, SlotState slot)
     {
         if (Why(node, topology, slot) is { } own)
@@ -180,7 +182,8 @@ internal sealed class Board
     }
 
     /// <summary>Whether the node is fit for everything that runs together with the slot.</summary>
-    /// <param name="isReady">The node must also be reachable for the leader, and may mount the file systems: running slots are given up only for such a node.</param>
+    /// <param name="isReady">The node must also be reachable for the leader, and may mount the file systems: running
+    /// slots are given up only for such a node.</param>
     public bool CanTakeAll(int node, Unit unit, bool isReady)
     {
         foreach (var member in unit.Members)
@@ -197,7 +200,8 @@ internal sealed class Board
         return true;
     }
 
-    /// <summary>A resource that the slot follows and that the node does not run, or fails to run; null: there is none.</summary>
+    /// <summary>A resource that the slot follows and that the node does not run, or fails to run; null: there is
+    /// none.</summary>
     private SlotState? LackOf(int node, SlotTopology topology, SlotState slot)
     {
         foreach (var followed in _topology.Follows.GetValueOrDefault(topology.Id, []))
@@ -220,7 +224,8 @@ internal sealed class Board
     private bool HasOther(int node, SlotTopology topology) =>
         topology.Candidates.Any(other => other != node && CanServeAll(other, topology, out _));
 
-    /// <summary>Whether another node can take everything that runs together with the slot, and has stopped all of it.</summary>
+    /// <summary>Whether another node can take everything that runs together with the slot, and has stopped all of
+    /// it.</summary>
     private bool HasCleaner(int node, SlotTopology topology) =>
         topology.Candidates.Any(other =>
             other != node
@@ -231,8 +236,8 @@ internal sealed class Board
     /// <summary>The fault that keeps clients from reaching the slot on a node; null: there is none.</summary>
     public LinkFault? FaultOf(int node, SlotTopology topology) => _links.Of(Id(node), topology.Resource);
 
-    /// <summary>Whether another node has a better link for the slot. A running slot leaves a broken link only for one that works. A free slot goes where the
-    /// link is best.</summary>
+    /// <summary>Whether another node has a better link for the slot. A running slot leaves a broken link only for one
+    /// that works. A free slot goes where the link is best.</summary>
     private bool HasBetter(int node, SlotTopology topology, SlotState slot, LinkFault fault)
     {
         if (slot.IsPlacedOn(Id(node)) && fault == LinkFault.Unsettled)
@@ -252,7 +257,8 @@ internal sealed class Board
     /// <summary>The checks of the slot, and of what runs together with it, that are not good on the node.</summary>
     public ImmutableArray<BadCheck> ChecksOf(int node, SlotTopology topology) => _checks.On(Id(node), topology.Unit);
 
-    /// <summary>Whether more checks are good on another node that can take everything that runs together with the slot.</summary>
+    /// <summary>Whether more checks are good on another node that can take everything that runs together with the
+    /// slot.</summary>
     private bool HasWorseChecks(int node, SlotTopology topology)
     {
         var unit = topology.Unit;
@@ -280,7 +286,8 @@ internal sealed class Board
     private bool Has(int node, Unit unit) =>
         unit.Members.Any(m => _state.Slots.GetValueOrDefault(m.Id)?.IsPlacedOn(Id(node)) == true);
 
-    /// <summary>Whether the node can take everything that runs together with the slot, apart from faults of links.</summary>
+    /// <summary>Whether the node can take everything that runs together with the slot, apart from faults of
+    /// links.</summary>
     /// <param name="worst">Worst fault of the links that these slots need; null: the links work.</param>
     private bool CanServeAll(int node, SlotTopology topology, out LinkFault? worst)
     {

@@ -16,7 +16,8 @@ internal static class Companions
                 ),
             ];
 
-    /// <summary>A resource that the slot uses and the node does not have, for example a file system; null: nothing is missing.</summary>
+    /// <summary>A resource that the slot uses and the node does not have, for example a file system; null: nothing is
+    /// missing.</summary>
     public static ResourceId? Missing(ClusterState state, SlotTopology slot, NodeId node)
     {
         foreach (var used in slot.Uses)
@@ -31,7 +32,8 @@ internal static class Companions
     public static bool IsLeaving(ClusterState state, ResourceId resource, NodeId node) =>
         state.SlotsOf(resource).Any(c => c.Phase == SlotPhase.Revoked && c.Owner == node);
 
-    /// <summary>A member of the slot's group that another node still has, or may have. The group waits until that node has released it. Null: there is none.</summary>
+    /// <summary>A member of the slot's group that another node still has, or may have. The group waits until that node
+    /// has released it. Null: there is none.</summary>
     public static SlotState? Left(ClusterState state, SlotTopology slot, NodeId node)
     {
         foreach (var member in slot.Group?.Members ?? [])
@@ -42,7 +44,8 @@ internal static class Companions
                 || owner == node
             )
                 continue;
-            // A resource that is not exclusive and could not be stopped delays no other resource, with or without a group.
+            // A resource that is not exclusive and could not be stopped delays no other resource, with or without a
+            // group.
             if (other.Phase != SlotPhase.Unknown || other.HeldIdentity.Length > 0)
                 return other;
         }
@@ -60,8 +63,9 @@ internal static class Companions
         return null;
     }
 
-    /// <summary>The node that an operator has requested for the unit; null: the placement rules decide. If a new configuration has brought slots with
-    /// different requests together, the first request counts for all of them: otherwise they would move twice.</summary>
+    /// <summary>The node that an operator has requested for the unit; null: the placement rules decide. If a new
+    /// configuration has brought slots with different requests together, the first request counts for all of them:
+    /// otherwise they would move twice.</summary>
     public static NodeId? Wanted(ClusterState state, Unit unit)
     {
         foreach (var member in unit.Members)

@@ -22,7 +22,8 @@ internal sealed record FailbackVerdict(
     /// <summary>The home node died again and again, and has not been up for long enough.</summary>
     public bool IsHomeUnstable { get; init; }
 
-    /// <summary>The check that has failed again and again at home, and has not been good for long enough; null: there is none.</summary>
+    /// <summary>The check that has failed again and again at home, and has not been good for long enough; null: there
+    /// is none.</summary>
     public string? Unsteady { get; init; }
 
     /// <summary>What <c>drcm why</c> says of the home node; null: it follows from the other parts.</summary>
@@ -72,7 +73,8 @@ internal sealed record FailbackVerdict(
         );
     }
 
-    /// <summary>The same for an explanation, without the clocks of the leader: a delay always counts as not over.</summary>
+    /// <summary>The same for an explanation, without the clocks of the leader: a delay always counts as not
+    /// over.</summary>
     public static FailbackVerdict Of(ClusterState state, Board board, SlotTopology topology, SlotState slot) =>
         slot.IsPlaced
             ? Of(state, LeaderView.Blind, board, Running.With(state, topology, slot))

@@ -44,7 +44,8 @@ internal enum Fitness
     /// <summary>Another node that is listed for the slot is <see cref="Original"/>, and may run it.</summary>
     LeftToOriginal,
 
-    /// <summary>The node does not run a resource that the slot follows (<see cref="Topology.Follows"/>), or fails to run it.</summary>
+    /// <summary>The node does not run a resource that the slot follows (<see cref="Topology.Follows"/>), or fails to
+    /// run it.</summary>
     LacksUsed,
 
     /// <summary>The primary of a replicated database, with which the slot runs, is on another node.</summary>

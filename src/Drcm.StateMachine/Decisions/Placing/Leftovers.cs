@@ -4,8 +4,9 @@ using Drcm.StateMachine.State;
 
 namespace Drcm.StateMachine.Decisions.Placing;
 
-/// <summary>Slots that a node has not stopped, although they were assigned to another node since. Only resources that may
-/// run on several nodes leave such a copy behind: an exclusive one stays with its owner until it is stopped.</summary>
+/// <summary>Slots that a node has not stopped, although they were assigned to another node since. Only resources that
+/// may run on several nodes leave such a copy behind: an exclusive one stays with its owner until it is
+/// stopped.</summary>
 internal sealed class Leftovers
 {
     private readonly HashSet<(NodeId Node, SlotId Slot)> _all = [];
@@ -34,8 +35,8 @@ internal sealed class Leftovers
 
     public bool Has(NodeId node, SlotId slot) => _all.Contains((node, slot));
 
-    /// <summary>A slot that runs elsewhere waits until the copy is stopped. A free one does not wait for a stop that is still on its way: the node
-    /// starts it right after that.</summary>
+    /// <summary>A slot that runs elsewhere waits until the copy is stopped. A free one does not wait for a stop that is
+    /// still on its way: the node starts it right after that.</summary>
     private static bool IsInTheWay(SlotReport report, SlotState held) =>
         report.Phase == RunPhase.Unknown
         || (report.Phase == RunPhase.Stopping && (held.Owner is not null || report.Detail.Length > 0));

@@ -3,10 +3,13 @@ using Drcm.StateMachine.State;
 
 namespace Drcm.StateMachine.Decisions.Placing;
 
-/// <summary>Why a node cannot take a slot: as a word for programs, as a clause, and with what would change it.</summary>
+/// <summary>Why a node cannot take a slot: as a word for programs, as a clause, and with what would change
+/// it.</summary>
 /// <param name="Code">Never <see cref="Fitness.Fit"/>.</param>
-/// <param name="Slot">The slot that the node cannot take: the one that was asked about, or one that runs together with it.</param>
-/// <param name="Lack">For <see cref="Fitness.LacksUsed"/>: the resource that the node does not run, or fails to run.</param>
+/// <param name="Slot">The slot that the node cannot take: the one that was asked about, or one that runs together with
+/// it.</param>
+/// <param name="Lack">For <see cref="Fitness.LacksUsed"/>: the resource that the node does not run, or fails to
+/// run.</param>
 /// <param name="Link">For <see cref="Fitness.Unlinked"/>: the interface and its fault.</param>
 internal sealed record Obstacle(
     Fitness Code,
@@ -90,7 +93,8 @@ internal sealed record Obstacle(
             _ => null,
         };
 
-    /// <summary>What would let the node take the slot; null: nothing that happens by itself or that a command does.</summary>
+    /// <summary>What would let the node take the slot; null: nothing that happens by itself or that a command
+    /// does.</summary>
     public string? Remedy =>
         Code switch
         {

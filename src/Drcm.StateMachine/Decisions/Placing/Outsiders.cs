@@ -65,9 +65,9 @@ public sealed class Outsiders
             ? slot.Foreign.Keys.Select(n => Outsider.Service(service, n, slot.ForeignTriggers.GetValueOrDefault(n, "")))
             : [];
 
-    /// <summary>What prevents a node from taking a slot, because it would run twice; null: nothing does, or several nodes
-    /// may run it at once. A service that runs on the node itself keeps it from taking a slot that runs elsewhere, but
-    /// not from taking a free one.</summary>
+    /// <summary>What prevents a node from taking a slot, because it would run twice; null: nothing does, or several
+    /// nodes may run it at once. A service that runs on the node itself keeps it from taking a slot that runs
+    /// elsewhere, but not from taking a free one.</summary>
     public Outsider? Against(SlotTopology slot, NodeId node)
     {
         var isMount = slot.Id.Resource.Kind == ResourceKind.Filesystem;

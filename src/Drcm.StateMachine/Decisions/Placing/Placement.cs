@@ -78,7 +78,8 @@ internal readonly record struct Placement(ClusterState State, LeaderView View, B
             );
     }
 
-    /// <summary>Why a unit should leave its node, even if no other node can take it; null: there is no reason.</summary>
+    /// <summary>Why a unit should leave its node, even if no other node can take it; null: there is no
+    /// reason.</summary>
     public Cause? WhyLeave(Unit unit, NodeId owner)
     {
         foreach (var member in unit.Members)
@@ -100,7 +101,8 @@ internal readonly record struct Placement(ClusterState State, LeaderView View, B
             .Candidates.Select(c => (Node: board.Id(c), Why: board.Why(c, topology, slot)))
             .ToArray();
         var isFailing = obstacles.Any(o => o.Why?.Code == Fitness.Failing);
-        return $"no node can run {slot.Id} now: {string.Join(", ", obstacles.Select(o => o.Why?.Clause("it") ?? $"{o.Node} can take it"))}"
+        return $"no node can run {slot.Id} now: "
+            + $"{string.Join(", ", obstacles.Select(o => o.Why?.Clause("it") ?? $"{o.Node} can take it"))}"
             + (isFailing ? $"; drcm resource clear {ShellWords.Quoted(slot.Id)} allows another try" : "");
     }
 
@@ -131,8 +133,8 @@ internal readonly record struct Placement(ClusterState State, LeaderView View, B
             : new Placed(null, WhyNobody(topology, slot));
     }
 
-    /// <summary>Whether nothing delays the start of the slot on the node. A slot is not kept waiting only to be apart from
-    /// another one.</summary>
+    /// <summary>Whether nothing delays the start of the slot on the node. A slot is not kept waiting only to be apart
+    /// from another one.</summary>
     private bool CanStart(SlotTopology topology, NodeId node) =>
         Board.Outsiders.Against(topology, node) is null
         && Companions.Missing(State, topology, node) is null
@@ -196,7 +198,8 @@ internal readonly record struct Placement(ClusterState State, LeaderView View, B
         return string.Join(", ", others) is { Length: > 0 } why ? why : null;
     }
 
-    /// <summary>What would run twice if the unit moved, because another node has it without drcm; null: nothing would.</summary>
+    /// <summary>What would run twice if the unit moved, because another node has it without drcm; null: nothing
+    /// would.</summary>
     private string? Hindrance(Running running)
     {
         foreach (var member in running.Unit.Members)

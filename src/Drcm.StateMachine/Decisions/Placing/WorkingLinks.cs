@@ -5,7 +5,8 @@ using Drcm.StateMachine.State;
 
 namespace Drcm.StateMachine.Decisions.Placing;
 
-/// <summary>Faults of the nodes' interfaces for floating addresses: from the newest reports, or from the log for nodes without a report.</summary>
+/// <summary>Faults of the nodes' interfaces for floating addresses: from the newest reports, or from the log for nodes
+/// without a report.</summary>
 internal sealed class WorkingLinks
 {
     private readonly SortedDictionary<(NodeId Node, string Link), LinkFault> _faults = [];

@@ -4,7 +4,8 @@ using Drcm.StateMachine.State;
 
 namespace Drcm.StateMachine.Decisions.Requests;
 
-/// <summary>An alert is recorded in the log before it is sent. A later leader finds it there and does not send it again.</summary>
+/// <summary>An alert is recorded in the log before it is sent. A later leader finds it there and does not send it
+/// again.</summary>
 internal static class AlertCommands
 {
     public static void Raise(Plan plan, RaiseAlerts command)
@@ -58,7 +59,8 @@ internal static class AlertCommands
         {
             plan.Refuse(
                 RefusalCode.NotFound,
-                $"{command.Subject} is neither a node nor a resource of this cluster, nor '{AlertState.Everything}'; 'drcm status' lists them"
+                $"{command.Subject} is neither a node nor a resource of this cluster, nor '{AlertState.Everything}'; "
+                    + "'drcm status' lists them"
             );
             return;
         }
@@ -67,7 +69,8 @@ internal static class AlertCommands
             new AlertSilenced(command.Subject, command.Until, command.By),
             isLifted
                 ? $"{command.By}: alerts of {command.Subject} are sent again"
-                : $"{command.By}: alerts of {command.Subject} are not sent until {command.Until.ToUniversalTime():yyyy-MM-dd HH:mm:ss} UTC"
+                : $"{command.By}: alerts of {command.Subject} are not sent until "
+                    + $"{command.Until.ToUniversalTime():yyyy-MM-dd HH:mm:ss} UTC"
         );
     }
 

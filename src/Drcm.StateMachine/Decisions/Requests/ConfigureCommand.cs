@@ -8,7 +8,8 @@ using Drcm.StateMachine.State.Rules;
 
 namespace Drcm.StateMachine.Decisions.Requests;
 
-/// <summary>Puts a new definition into force. Resources that it removes are stopped first (O14), and voters change one by one (O11).</summary>
+/// <summary>Puts a new definition into force. Resources that it removes are stopped first (O14), and voters change one
+/// by one (O11).</summary>
 internal static class ConfigureCommand
 {
     /// <param name="editedOn">Nodes whose edited cm.cfg contains the definition; none: an operator applied it.</param>
@@ -44,7 +45,9 @@ internal static class ConfigureCommand
                 On = state.Level < FeatureLevel.Third ? "" : command.On,
                 Upgraded = command.Upgraded,
             },
-            $"{(state.Definition is null ? "first" : "new")} configuration{(editedOn.IsDefaultOrEmpty ? "" : $" from the edited cm.cfg of {Words.List(editedOn)}")}: "
+            $"{(state.Definition is null ? "first" : "new")} "
+                + "configuration"
+                + $"{(editedOn.IsDefaultOrEmpty ? "" : $" from the edited cm.cfg of {Words.List(editedOn)}")}: "
                 + $"{definition.Nodes.Length} nodes, {Topology.Of(definition).Slots.Count} resources"
                 + VotersToChange(state, Topology.Of(definition))
                 + string.Concat(logged.Select(c => $"; {c}"))
@@ -67,7 +70,8 @@ internal static class ConfigureCommand
     {
         definition = DefinitionText.Read(command.Definition, out var fault)!;
         if (IsInForce(state, command))
-            return "this configuration is in force already; if drcm status names a node with another cm.cfg, copy the file there and restart drcm";
+            return "this configuration is in force already; if drcm status names a node with another cm.cfg, "
+                + "copy the file there and restart drcm";
         if (command.After != LogIndex.None && command.After != state.ConfiguredAt)
             return $"somebody has applied another change meanwhile; drcm config diff {command.After} shows it";
         if (definition is null)
@@ -75,7 +79,8 @@ internal static class ConfigureCommand
         if (!DefinitionPacking.Fit(command.Definition, command.File))
             return "the configuration does not fit one entry of the log; list fewer resources or backups";
         if (AssumedUses.Contradicted(definition) is { } user)
-            return $"{user} would never start: it counts as a user of a file system that starts after it; add {user}, with=none to [CM_OPTIONS]";
+            return $"{user} would never start: it counts as a user of a file system that starts after it; "
+                + $"add {user}, with=none to [CM_OPTIONS]";
         if (state.Definition is not { } current)
             return null;
         if (WhyNotWhileSolo(state, definition, isEdit: !editedOn.IsDefaultOrEmpty) is { } solo)
@@ -130,7 +135,8 @@ internal static class ConfigureCommand
     private static string? WhyNotForData(ClusterState state, ClusterDefinition next) =>
         Replication.All.Select(kind => kind.WhyNotConfigure(state, next)).FirstOrDefault(why => why is not null);
 
-    /// <summary>A file system is not unmounted below a resource that stays, unless the file says that this resource does without it.</summary>
+    /// <summary>A file system is not unmounted below a resource that stays, unless the file says that this resource
+    /// does without it.</summary>
     private static string? WhyNotUnmount(ClusterState state, Topology from, Topology to)
     {
         foreach (var slot in state.Slots.Values)
@@ -156,13 +162,17 @@ internal static class ConfigureCommand
                     $"{u}, with={(to.Uses.TryGetValue(u, out var left) ? string.Join(' ', left) : FilesystemUses.None)}"
                 )
                 .ToArray();
-            return $"{Words.List(users)} still {(users.Length == 1 ? "uses" : "use")} {slot.Id.Resource}, which is not in the file; "
-                + $"write down what {(users.Length == 1 ? "it uses" : "they use")} from now on, in [CM_OPTIONS]: {Words.List(rows)}. Then {(users.Length == 1 ? "it stops" : "they stop")} before {slot.Id.Resource} is unmounted";
+            return $"{Words.List(users)} still {(users.Length == 1 ? "uses" : "use")} {slot.Id.Resource}, "
+                + "which is not in the file; "
+                + $"write down what {(users.Length == 1 ? "it uses" : "they use")} from now on, in [CM_OPTIONS]: "
+                + $"{Words.List(rows)}. Then {(users.Length == 1 ? "it stops" : "they stop")} before "
+                + $"{slot.Id.Resource} is unmounted";
         }
         return null;
     }
 
-    /// <summary>All nodes change their ports and addresses at the same time, so all of them have to know the new ones.</summary>
+    /// <summary>All nodes change their ports and addresses at the same time, so all of them have to know the new
+    /// ones.</summary>
     private static string? WhyNotMove(ClusterDefinition from, ClusterDefinition to, ImmutableArray<NodeId> readers)
     {
         if (NodePlaces.Exchanged(from, to) is { } node)
@@ -170,7 +180,8 @@ internal static class ConfigureCommand
         var missing = from.Nodes.Concat(to.Nodes).Select(n => n.Id).Distinct().Except(readers).ToImmutableArray();
         return missing.IsEmpty
             ? null
-            : $"udpport, tcpport and keep_alive_ip stay as they are until {Words.List(missing)} {(missing.Length == 1 ? "has" : "have")} read the edited cm.cfg, too";
+            : $"udpport, tcpport and keep_alive_ip stay as they are until {Words.List(missing)} "
+                + $"{(missing.Length == 1 ? "has" : "have")} read the edited cm.cfg, too";
     }
 
     /// <summary>Tells the operator that the voters change step by step (O11); empty: they stay the same.</summary>
@@ -178,6 +189,7 @@ internal static class ConfigureCommand
     {
         if (state.Voters.IsEmpty || next.WantedVoters.SetEquals(state.Voters))
             return "";
-        return $"; the voters change one by one from {Words.List([.. state.Voters])} to {Words.List([.. next.WantedVoters])}";
+        return $"; the voters change one by one from {Words.List([.. state.Voters])} to "
+            + $"{Words.List([.. next.WantedVoters])}";
     }
 }

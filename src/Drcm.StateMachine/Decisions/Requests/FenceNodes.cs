@@ -5,11 +5,13 @@ using Drcm.StateMachine.State.Rules;
 
 namespace Drcm.StateMachine.Decisions.Requests;
 
-/// <summary>A node that is down and may still run something exclusive is fenced, if a fence agent is configured for it. Only one node is fenced at a time,
-/// after its configured <c>delay</c>. The pause grows after each failure, and the number of attempts for a node in an hour is limited.</summary>
+/// <summary>A node that is down and may still run something exclusive is fenced, if a fence agent is configured for it.
+/// Only one node is fenced at a time, after its configured <c>delay</c>. The pause grows after each failure, and the
+/// number of attempts for a node in an hour is limited.</summary>
 internal static class FenceNodes
 {
-    /// <summary>Most attempts for one node within an hour that reach their device. If more were needed, fencing would not be what helps.</summary>
+    /// <summary>Most attempts for one node within an hour that reach their device. If more were needed, fencing would
+    /// not be what helps.</summary>
     public const int PerHourMax = 6;
 
     private const int PauseDoublingsMax = 6;
@@ -38,12 +40,14 @@ internal static class FenceNodes
                 );
             else if (tries.Failed > 0 && tries.SinceLast < Pause(tries.Failed))
                 plan.Refuse(
-                    $"{node.Id} could not be fenced: {Sentences.Attempts(tries.Failed, tries.Why)}; the next one starts {Words.Seconds(Pause(tries.Failed))} after that",
+                    $"{node.Id} could not be fenced: {Sentences.Attempts(tries.Failed, tries.Why)}; "
+                        + $"the next one starts {Words.Seconds(Pause(tries.Failed))} after that",
                     node.Id
                 );
             else if (view.FencedLastHour.GetValueOrDefault(node.Id) >= PerHourMax)
                 plan.Refuse(
-                    $"{node.Id} is not fenced: {PerHourMax} attempts that reach their device within an hour are the limit; switch it off by hand, then drcm node confirm-down {ShellWords.Quoted(node.Id)}",
+                    $"{node.Id} is not fenced: {PerHourMax} attempts that reach their device within an hour are the "
+                        + $"limit; switch it off by hand, then drcm node confirm-down {ShellWords.Quoted(node.Id)}",
                     node.Id
                 );
             else if (plan.FenceStep is null && view.FenceTries.Values.All(t => !t.IsRunning))
@@ -54,8 +58,8 @@ internal static class FenceNodes
         }
     }
 
-    /// <summary>The node is down and owns an exclusive slot that becomes free only by proof that the node cannot act. A host that runs the DataReel Cluster
-    /// Manager serves on purpose, so it is never switched off.</summary>
+    /// <summary>The node is down and owns an exclusive slot that becomes free only by proof that the node cannot act. A
+    /// host that runs the DataReel Cluster Manager serves on purpose, so it is never switched off.</summary>
     public static bool NeedsFencing(ClusterState state, NodeState node) =>
         node is { Status: NodeStatus.Down, OriginalSince: null } && state.NotAtRest.Any(s => IsStuckOn(s, node.Id));
 
@@ -66,7 +70,8 @@ internal static class FenceNodes
     private static bool IsStuckOn(SlotState slot, NodeId node) =>
         slot.Owner == node && slot.Phase == SlotPhase.Unknown && slot.HeldIdentity.Length > 0;
 
-    /// <summary>Slots that become free if their owner loses its shared storage. Older releases would not know the event.</summary>
+    /// <summary>Slots that become free if their owner loses its shared storage. Older releases would not know the
+    /// event.</summary>
     private static ImmutableArray<SlotId> OnStorage(ClusterState state, NodeId node, FenceDefinition agent)
     {
         if (state.Level < FeatureLevel.Second)
@@ -89,6 +94,7 @@ internal static class FenceNodes
     {
         var stuck = state.NotAtRest.Where(s => IsStuckOn(s, node)).Select(s => s.Id.ToString()).ToArray();
         var what = stuck.Length == 1 ? stuck[0] : $"{stuck[0]} and {stuck.Length - 1} more";
-        return $"{node} is down and may still run {what}: fencing it with {agent.Agent} ({(agent.Reboots ? "reboot" : "off")})";
+        return $"{node} is down and may still run {what}: fencing it with {agent.Agent} "
+            + $"({(agent.Reboots ? "reboot" : "off")})";
     }
 }

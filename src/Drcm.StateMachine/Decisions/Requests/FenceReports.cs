@@ -38,7 +38,8 @@ internal static class FenceReports
         }
     }
 
-    /// <summary>A node is reported as unable to act. Accepted only for a node that is down and unreachable, because any other node may still act.</summary>
+    /// <summary>A node is reported as unable to act. Accepted only for a node that is down and unreachable, because any
+    /// other node may still act.</summary>
     private static void Off(Plan plan, ConfirmFenced command)
     {
         var by = Words.Clip(command.By);
@@ -50,22 +51,27 @@ internal static class FenceReports
         else if (node.Status == NodeStatus.Up)
             plan.Refuse(
                 RefusalCode.MayStillRun,
-                $"{node.Id} is up: switch it off and wait until it is declared down, then confirm{OrStaysOn(plan, node)}"
+                $"{node.Id} is up: switch it off and wait until it is declared down, "
+                    + $"then confirm{OrStaysOn(plan, node)}"
             );
         else if (!command.HeardBy.IsEmpty)
             plan.Refuse(
                 RefusalCode.MayStillRun,
-                $"{node.Id} is reachable from {Words.List(command.HeardBy)}: it may still act; switch it off, then confirm{OrStaysOn(plan, node)}"
+                $"{node.Id} is reachable from {Words.List(command.HeardBy)}: it may still act; switch it off, "
+                    + $"then confirm{OrStaysOn(plan, node)}"
             );
         else if (!command.OriginalHeardBy.IsEmpty)
             plan.Refuse(
                 RefusalCode.MayStillRun,
-                $"{node.Id} still runs the DataReel Cluster Manager ({Words.List(command.OriginalHeardBy)} got an answer from it): stop it there (systemctl stop drcm_server), check that its resources are stopped, then confirm"
+                $"{node.Id} still runs the DataReel Cluster Manager ({Words.List(command.OriginalHeardBy)} got an "
+                    + "answer from it): stop it there (systemctl stop drcm_server), check that its resources are "
+                    + "stopped, then confirm"
             );
         else if (node.OriginalSince is not null)
             plan.EmitTold(
                 new NodeFenced(node.Id, by),
-                $"{node.Id} no longer runs the DataReel Cluster Manager ({command.By}): the resources that it is listed for may start elsewhere"
+                $"{node.Id} no longer runs the DataReel Cluster Manager ({command.By}): "
+                    + "the resources that it is listed for may start elsewhere"
             );
         else if (plan.State.Slots.Values.Any(s => s.Owner == node.Id))
             plan.EmitTold(
@@ -75,7 +81,8 @@ internal static class FenceReports
         else if (command.IsGoneBy)
             plan.EmitTold(
                 new QuorumSoloConfirmed(node.Id, by),
-                $"{node.Id} is switched off, confirmed by {command.By}: the remaining node continues without an arbitrator until it receives a message from {node.Id}"
+                $"{node.Id} is switched off, confirmed by {command.By}: the remaining node continues without an "
+                    + $"arbitrator until it receives a message from {node.Id}"
             );
         else
             plan.Refuse(RefusalCode.Unchanged, $"{node.Id} holds nothing: there is nothing to confirm");
@@ -83,10 +90,12 @@ internal static class FenceReports
 
     private static string OrStaysOn(Plan plan, NodeState node) =>
         plan.State.Slots.Values.FirstOrDefault(s => s.Owner == node.Id && s.Phase == SlotPhase.Unknown) is { } slot
-            ? $"; if it stays on and {slot.Id} is stopped there: drcm resource clear {ShellWords.Quoted(slot.Id)} --stopped"
+            ? $"; if it stays on and {slot.Id} is stopped there: "
+                + $"drcm resource clear {ShellWords.Quoted(slot.Id)} --stopped"
             : "";
 
-    /// <summary>Frees the slots that need the shared storage. The node's other slots stay unknown, because its host still runs.</summary>
+    /// <summary>Frees the slots that need the shared storage. The node's other slots stay unknown, because its host
+    /// still runs.</summary>
     private static void CutOff(Plan plan, ConfirmCutOff command)
     {
         if (!IsKnown(plan))
@@ -99,7 +108,8 @@ internal static class FenceReports
                 continue;
             plan.Emit(
                 new SlotCutOff(id, slot.Token, Words.Clip(command.By)),
-                $"{command.Node} is cut off its shared storage ({command.By}): {id} cannot run there any more and may start elsewhere"
+                $"{command.Node} is cut off its shared storage ({command.By}): {id} cannot run there any more and "
+                    + "may start elsewhere"
             );
         }
     }

@@ -6,7 +6,8 @@ using Drcm.StateMachine.State.Rules;
 
 namespace Drcm.StateMachine.Decisions.Requests;
 
-/// <summary>Moves a rotation of the auth key to its next step when every live node has confirmed the previous one (O22).</summary>
+/// <summary>Moves a rotation of the auth key to its next step when every live node has confirmed the previous one
+/// (O22).</summary>
 internal static class KeyRotationCommand
 {
     public static void Run(Plan plan, AdvanceKeyRotation command)
@@ -19,7 +20,8 @@ internal static class KeyRotationCommand
             && plan.State.Nodes.Values.FirstOrDefault(n => n.OriginalSince is not null) is { } original
         )
             plan.Refuse(
-                $"{original.Id} still runs the DataReel Cluster Manager, which is recognised by the present key: {Outsider.Original(original.Id).Remedy}; then rotate the key"
+                $"{original.Id} still runs the DataReel Cluster Manager, which is recognised by the present key: "
+                    + $"{Outsider.Original(original.Id).Remedy}; then rotate the key"
             );
         else if (live.Except(command.Confirmed) is { IsEmpty: false } missing)
             plan.Refuse($"the rotation of the auth key waits for {Words.List([.. missing])}");

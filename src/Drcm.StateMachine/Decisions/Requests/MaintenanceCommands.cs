@@ -32,7 +32,8 @@ internal static class MaintenanceCommands
         else
             plan.Refuse(
                 RefusalCode.Invalid,
-                $"only parts of the cluster are in maintenance; name what ends: drcm maintenance off {string.Join(' ', plan.State.Maintained.Keys.Select(ShellWords.Quoted))}"
+                "only parts of the cluster are in maintenance; name what ends: "
+                    + $"drcm maintenance off {string.Join(' ', plan.State.Maintained.Keys.Select(ShellWords.Quoted))}"
             );
     }
 
@@ -88,7 +89,8 @@ internal static class MaintenanceCommands
             : "its resources move to other nodes; those in maintenance stay until its end";
     }
 
-    /// <summary>Why a configuration without something that is in maintenance is refused; null: it has everything.</summary>
+    /// <summary>Why a configuration without something that is in maintenance is refused; null: it has
+    /// everything.</summary>
     public static string? WhyNotUnlisted(ClusterState state, Topology next)
     {
         foreach (var name in state.Maintained.Keys)
@@ -99,7 +101,8 @@ internal static class MaintenanceCommands
                 || (SlotId.TryParse(name, out var slot) && next.Slots.ContainsKey(slot))
             )
                 continue;
-            return $"{name} is in maintenance, and the new configuration does not have it; end that first with 'drcm maintenance off {ShellWords.Quoted(name)}'";
+            return $"{name} is in maintenance, and the new configuration does not have it; end that first with 'drcm "
+                + $"maintenance off {ShellWords.Quoted(name)}'";
         }
         return null;
     }
@@ -114,7 +117,8 @@ internal static class MaintenanceCommands
                 s.ToString() != name && !Maintenance.Covers(state, s) && Maintenance.Covers(after, s)
             ),
         ];
-        return $"an operator began maintenance of {name}{(covered.IsEmpty ? "" : $" with {Words.List(covered)}")}{WishEnd.Clause(until)}: nothing of that is started, moved or stopped until it ends";
+        return $"an operator began maintenance of {name}{(covered.IsEmpty ? "" : $" with {Words.List(covered)}")}"
+            + $"{WishEnd.Clause(until)}: nothing of that is started, moved or stopped until it ends";
     }
 
     /// <summary>A part that is in maintenance under another name stays in it.</summary>

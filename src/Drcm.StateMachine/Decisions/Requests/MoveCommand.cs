@@ -6,8 +6,9 @@ using Drcm.StateMachine.State.Rules;
 
 namespace Drcm.StateMachine.Decisions.Requests;
 
-/// <summary>An operator's request to move a slot. A group moves as a whole, whichever member is named, and the log stores the request at its first member.
-/// Slots that run together follow one request, so a new one replaces that of any other slot among them.</summary>
+/// <summary>An operator's request to move a slot. A group moves as a whole, whichever member is named, and the log
+/// stores the request at its first member. Slots that run together follow one request, so a new one replaces that of
+/// any other slot among them.</summary>
 internal static class MoveCommand
 {
     public static void Run(Plan plan, RequestMove command)
@@ -64,7 +65,8 @@ internal static class MoveCommand
         foreach (var other in requested.Where(r => r.Id != slot.Id))
             plan.EmitTold(
                 new MoveExpired(other.Id),
-                $"the move of {Together(plan.State, other).Name} to {other.MoveTarget} is cancelled, because an operator wants {name} on {target} and all run together"
+                $"the move of {Together(plan.State, other).Name} to {other.MoveTarget} is cancelled, "
+                    + $"because an operator wants {name} on {target} and all run together"
             );
         if (IsRequested([slot], target, until))
             return;

@@ -121,8 +121,8 @@ internal static class Standbys
         }
     }
 
-    /// <summary>A node that reports trouble of its own (a full or read-only disk) hands its slots over in order, as long as it is reachable. It takes slots
-    /// again when it reports no more trouble.</summary>
+    /// <summary>A node that reports trouble of its own (a full or read-only disk) hands its slots over in order, as
+    /// long as it is reachable. It takes slots again when it reports no more trouble.</summary>
     public static void InTrouble(Plan plan, LeaderView view)
     {
         foreach (var node in plan.State.Nodes.Values)

@@ -4,7 +4,8 @@ using Drcm.StateMachine.Decisions.Requests;
 
 namespace Drcm.StateMachine.Decisions.Steps;
 
-/// <summary>A file that was edited, copied to the nodes and read by them at a start comes into force without <c>drcm config apply</c>.</summary>
+/// <summary>A file that was edited, copied to the nodes and read by them at a start comes into force without <c>drcm
+/// config apply</c>.</summary>
 internal static class ApplyEdited
 {
     /// <returns>True: the file comes into force now, and everything else waits for the next decision.</returns>

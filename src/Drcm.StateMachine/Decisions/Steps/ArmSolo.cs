@@ -6,8 +6,8 @@ using Drcm.StateMachine.State.Rules;
 
 namespace Drcm.StateMachine.Decisions.Steps;
 
-/// <summary>Two nodes may continue alone only while both know that they are the only voters. The log records this when both have read it, and takes it back
-/// before another node becomes a voter (T1 to T6 beside O11).</summary>
+/// <summary>Two nodes may continue alone only while both know that they are the only voters. The log records this when
+/// both have read it, and takes it back before another node becomes a voter (T1 to T6 beside O11).</summary>
 internal static class ArmSolo
 {
     public static void Run(Plan plan, LeaderView view)
@@ -18,19 +18,24 @@ internal static class ArmSolo
                 new QuorumSoloEntered(begun.Generation.Owner),
                 view.Gone is { } gone
                     ? Words.Clip(
-                        $"{begun.Generation.Owner} continues alone in generation {begun.Generation}: the other node is switched off, confirmed by {gone.By}",
+                        $"{begun.Generation.Owner} continues alone in generation {begun.Generation}: "
+                            + $"the other node is switched off, confirmed by {gone.By}",
                         EventLimits.ReasonCharsMax
                     )
-                    : $"{begun.Generation.Owner} continues alone in generation {begun.Generation}: it reached {plan.State.Definition!.ArbitratorWords}, "
-                        + $"but not the other node, for {Words.Seconds(plan.State.Definition.Timing.DeadAfter)} and once more after it had stored the generation"
+                    : $"{begun.Generation.Owner} continues alone in generation {begun.Generation}: "
+                        + $"it reached {plan.State.Definition!.ArbitratorWords}, "
+                        + $"but not the other node, for {Words.Seconds(plan.State.Definition.Timing.DeadAfter)} and "
+                        + "once more after it had stored the generation"
             );
         }
         if (view.LostGeneration is { } lost && plan.State.Pair is { } present && present.IsNewLoser(lost))
         {
             plan.Emit(
                 new QuorumConflict(lost.Owner, lost.Number, lost.By),
-                $"{lost.Owner} also continued alone in generation {lost.Number}: until it released, both nodes may have owned the same resources; "
-                    + $"the history of {present.Generation.Owner} counts, and the log of {lost.Owner} is set aside there (drcm log inspect)"
+                $"{lost.Owner} also continued alone in generation {lost.Number}: until it released, both nodes may "
+                    + "have owned the same resources; "
+                    + $"the history of {present.Generation.Owner} counts, and the log of {lost.Owner} is set aside "
+                    + "there (drcm log inspect)"
                     + (
                         plan.State.Databases.IsEmpty
                             ? ""
@@ -49,7 +54,8 @@ internal static class ArmSolo
         {
             plan.Emit(
                 new QuorumSoloLeft(pair.Generation.Owner),
-                $"{Words.List([.. plan.State.Voters])} both vote in generation {pair.Generation} and know it: {pair.Generation.Owner} is no longer alone"
+                $"{Words.List([.. plan.State.Voters])} both vote in generation {pair.Generation} and know it: "
+                    + $"{pair.Generation.Owner} is no longer alone"
             );
         }
     }
@@ -68,7 +74,8 @@ internal static class ArmSolo
             );
         else
             plan.Refuse(
-                $"neither node may continue alone yet: {Words.List(missing)} {(missing.Length == 1 ? "has" : "have")} not reported the voters of index {plan.State.VotersAt}"
+                $"neither node may continue alone yet: {Words.List(missing)} {(missing.Length == 1 ? "has" : "have")} "
+                    + $"not reported the voters of index {plan.State.VotersAt}"
             );
     }
 

@@ -5,7 +5,8 @@ using Drcm.StateMachine.Events;
 
 namespace Drcm.StateMachine.Decisions.Steps;
 
-/// <summary>Emits the membership steps that are events, and returns the step that the log's engine has to take.</summary>
+/// <summary>Emits the membership steps that are events, and returns the step that the log's engine has to
+/// take.</summary>
 internal static class ChangeVoters
 {
     public static void Run(Plan plan, LeaderView view)

@@ -73,7 +73,8 @@ internal static class CountCrontabReports
             return;
         plan.Emit(
             new CronInterrupted(slot.Id, report.Token, node.Id, report.Count, Words.Clip(report.Detail)),
-            $"{Runs(report.Count)} of {slot.Id} {(report.Count == 1 ? "was" : "were")} in progress when {node.Id} lost it; it continues there"
+            $"{Runs(report.Count)} of {slot.Id} {(report.Count == 1 ? "was" : "were")} in progress when {node.Id} lost "
+                + "it; it continues there"
         );
     }
 
@@ -86,7 +87,8 @@ internal static class CountCrontabReports
             new CronCaughtUp(slot.Id, report.Token, node.Id, report.Count, detail),
             report.Count == 0
                 ? $"{node.Id} does not catch up on missed runs of {slot.Id}: {detail}"
-                : $"{node.Id} has caught up on missed runs of {slot.Id}, {(report.Count == 1 ? "1 line" : $"{report.Count} lines")} once: {detail}"
+                : $"{node.Id} has caught up on missed runs of {slot.Id}, "
+                    + $"{(report.Count == 1 ? "1 line" : $"{report.Count} lines")} once: {detail}"
         );
     }
 

@@ -80,7 +80,8 @@ internal static class CountHostReports
                     continue;
                 plan.Emit(
                     new LinkLost(node.Id, link, fault),
-                    $"{LinkFaults.Of(node.Id, link, fault)}: its addresses move to a node with a working link, if there is one"
+                    $"{LinkFaults.Of(node.Id, link, fault)}: its addresses move to a node with a working "
+                        + "link, if there is one"
                 );
             }
             foreach (var link in node.LostLinks.Keys)
@@ -91,7 +92,8 @@ internal static class CountHostReports
         }
     }
 
-    /// <summary>What nodes cannot serve. The first reason of a readiness finding counts until it ends. The others change.</summary>
+    /// <summary>What nodes cannot serve. The first reason of a readiness finding counts until it ends. The others
+    /// change.</summary>
     public static void Unfit(Plan plan, LeaderView view)
     {
         foreach (var (node, report) in CurrentReports.OfUp(plan.State, view))
@@ -139,7 +141,8 @@ internal static class CountHostReports
         || CheckDefinition.NicknameIn(what) is not null
         || HostFault.Of(what) is { Kind: HostFaultKind.Unsteady };
 
-    /// <summary>Interference with floating addresses: one event for each kind of trouble, and one for its end.</summary>
+    /// <summary>Interference with floating addresses: one event for each kind of trouble, and one for its
+    /// end.</summary>
     public static void Addresses(Plan plan, LeaderView view)
     {
         foreach (var (node, report) in CurrentReports.OfUp(plan.State, view))

@@ -5,7 +5,8 @@ using Drcm.StateMachine.State;
 
 namespace Drcm.StateMachine.Decisions.Steps;
 
-/// <summary>A slot whose owner went down is free when the rest of its release budget is over by this leader's clock (O19).</summary>
+/// <summary>A slot whose owner went down is free when the rest of its release budget is over by this leader's clock
+/// (O19).</summary>
 internal static class EndReleases
 {
     public static void Run(Plan plan, LeaderView view)
@@ -27,20 +28,23 @@ internal static class EndReleases
             {
                 plan.Emit(
                     new SlotReleased(slot.Id, slot.Token),
-                    $"{slot.Owner} went down {Words.Seconds(wait)} ago: by now {slot.Id} is stopped there, or its host is reset"
+                    $"{slot.Owner} went down {Words.Seconds(wait)} ago: by now {slot.Id} is stopped there, "
+                        + "or its host is reset"
                 );
             }
             else
             {
                 plan.Refuse(
-                    $"{slot.Id} waits {Words.Seconds(wait)} after the death of {slot.Owner}, which has that long to stop it or to reset itself",
+                    $"{slot.Id} waits {Words.Seconds(wait)} after the death of {slot.Owner}, which has that long to "
+                        + "stop it or to reset itself",
                     slot.Id
                 );
             }
         }
     }
 
-    /// <summary>Whether the owner reports that it still has the slot. Its own report counts more than the clock.</summary>
+    /// <summary>Whether the owner reports that it still has the slot. Its own report counts more than the
+    /// clock.</summary>
     private static bool IsStillThere(Plan plan, LeaderView view, SlotState slot) =>
         plan.State.Nodes.TryGetValue(slot.Owner!.Value, out var owner)
         && CurrentReports.Of(view, owner) is { IsFresh: true } heard

@@ -50,7 +50,8 @@ internal static class EndWishes
                 var node = new NodeId(wish.Subject);
                 plan.Emit(
                     new NodeActivated(node),
-                    $"{node} was to stand by {until}: {Sentences.Unless(plan.State, node, "it may run resources again")}"
+                    $"{node} was to stand by {until}: "
+                        + $"{Sentences.Unless(plan.State, node, "it may run resources again")}"
                 );
                 break;
             case WishKind.Move:

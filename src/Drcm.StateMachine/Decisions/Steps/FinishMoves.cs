@@ -4,7 +4,8 @@ using Drcm.StateMachine.State.Rules;
 
 namespace Drcm.StateMachine.Decisions.Steps;
 
-/// <summary>A requested move is over when the slot is at home, or when its target can no longer take it and what runs together with it.</summary>
+/// <summary>A requested move is over when the slot is at home, or when its target can no longer take it and what runs
+/// together with it.</summary>
 internal static class FinishMoves
 {
     public static void Run(Plan plan, LeaderView view)

@@ -22,7 +22,8 @@ internal static class Introduce
             if (heard.Report.Level < plan.State.Level)
             {
                 plan.Refuse(
-                    $"{id} is refused: it runs drcm {heard.Report.Release}, and the cluster has features that this release does not know; upgrade drcm there",
+                    $"{id} is refused: it runs drcm {heard.Report.Release}, and the cluster has features that this "
+                        + "release does not know; upgrade drcm there",
                     id
                 );
                 continue;

@@ -5,7 +5,8 @@ using Drcm.StateMachine.State.Rules;
 
 namespace Drcm.StateMachine.Decisions.Steps;
 
-/// <summary>Planned moves. What runs together moves together, and only to a node that is fit and reachable: the owner stops all of it first.</summary>
+/// <summary>Planned moves. What runs together moves together, and only to a node that is fit and reachable: the owner
+/// stops all of it first.</summary>
 internal static class MoveUnits
 {
     public static void Run(Plan plan, LeaderView view)

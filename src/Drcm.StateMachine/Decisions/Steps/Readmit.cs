@@ -4,7 +4,8 @@ using Drcm.StateMachine.State;
 
 namespace Drcm.StateMachine.Decisions.Steps;
 
-/// <summary>A node comes up when it knows of its own death, has introduced itself, and holds nothing exclusive (O5).</summary>
+/// <summary>A node comes up when it knows of its own death, has introduced itself, and holds nothing exclusive
+/// (O5).</summary>
 internal static class Readmit
 {
     public static void Run(Plan plan, LeaderView view)
@@ -24,7 +25,8 @@ internal static class Readmit
             if (report.HoldsExclusive)
             {
                 plan.Refuse(
-                    $"{node.Id} may not run resources yet: it has not reported yet that it holds nothing exclusive. If this lasts, drcm status there names what it cannot stop",
+                    $"{node.Id} may not run resources yet: it has not reported yet that it holds nothing exclusive. "
+                        + "If this lasts, drcm status there names what it cannot stop",
                     node.Id
                 );
                 continue;

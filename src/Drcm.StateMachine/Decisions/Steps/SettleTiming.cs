@@ -5,7 +5,8 @@ using Drcm.StateMachine.State;
 
 namespace Drcm.StateMachine.Decisions.Steps;
 
-/// <summary>After a change of L or D, the former values still count until every node that is up has read the new ones.</summary>
+/// <summary>After a change of L or D, the former values still count until every node that is up has read the new
+/// ones.</summary>
 internal static class SettleTiming
 {
     public static void Run(Plan plan, LeaderView view)
@@ -26,7 +27,8 @@ internal static class SettleTiming
             );
         else
             plan.Refuse(
-                $"{what} do not take effect yet: {Words.List(missing)} {(missing.Length == 1 ? "has" : "have")} not reported index {plan.State.TimingAt}"
+                $"{what} do not take effect yet: {Words.List(missing)} {(missing.Length == 1 ? "has" : "have")} not "
+                    + $"reported index {plan.State.TimingAt}"
             );
     }
 }

@@ -8,14 +8,16 @@ using Drcm.StateMachine.State.Rules;
 
 namespace Drcm.StateMachine.Decisions.Steps;
 
-/// <summary>Gives each free slot to the node that <see cref="Placement"/> names, as soon as nothing else may run the same thing and what it uses is there.</summary>
+/// <summary>Gives each free slot to the node that <see cref="Placement"/> names, as soon as nothing else may run the
+/// same thing and what it uses is there.</summary>
 internal static class StartSlots
 {
     public static void Run(Plan plan, LeaderView view)
     {
         if (plan.State.InMaintenance)
             plan.Refuse(
-                "the cluster is in maintenance: nothing is started, moved or stopped; leave it with 'drcm maintenance off'"
+                "the cluster is in maintenance: nothing is started, moved or stopped; "
+                    + "leave it with 'drcm maintenance off'"
             );
         if (!plan.State.NotAtRest.Any(s => s.Phase is SlotPhase.Free or SlotPhase.Unknown))
             return;
@@ -26,7 +28,8 @@ internal static class StartSlots
             slots = slots.Where(s => !retired.Any(r => r.Resource == s.Id.Resource && IsOnLeader(r)));
         bool IsOnLeader(SlotId id) => plan.State.Slots[id].Owner == view.Self;
 
-        // An address may use a file system that gets its node later in the same pass. The second pass puts the address on that node.
+        // An address may use a file system that gets its node later in the same pass. The second pass puts the address
+        // on that node.
         List<SlotId> early = [];
         Run(plan, new Pass(view, plan.BoardOf(view), retired, early), slots);
         if (early.Count > 0)
@@ -103,8 +106,8 @@ internal static class StartSlots
             plan.Emit(new SlotAssigned(slot.Id, node), placed.Why!);
     }
 
-    /// <summary>A file system that another node has mounted without drcm goes to no other node, even after that node has become unreachable: its slot is
-    /// then in the log.</summary>
+    /// <summary>A file system that another node has mounted without drcm goes to no other node, even after that node
+    /// has become unreachable: its slot is then in the log.</summary>
     private static void Occupy(Plan plan, SlotState slot, Outsider outsider)
     {
         var isKnown =
@@ -123,7 +126,8 @@ internal static class StartSlots
             plan.Refuse($"{slot.Id} waits: {outsider}", slot.Id);
     }
 
-    /// <summary>Why no node may start the slot yet: something else may still run the same thing, or has to run before it. Null: nothing does.</summary>
+    /// <summary>Why no node may start the slot yet: something else may still run the same thing, or has to run before
+    /// it. Null: nothing does.</summary>
     private static string? WhyHeld(Plan plan, Pass pass, SlotTopology topology, SlotState slot)
     {
         var state = plan.State;
@@ -149,7 +153,8 @@ internal static class StartSlots
             ? holder
             : null;
 
-    /// <summary>A file system that has left the configuration, and that the slot would keep busy; null: there is none.</summary>
+    /// <summary>A file system that has left the configuration, and that the slot would keep busy; null: there is
+    /// none.</summary>
     private static SlotState? UsedUntilNow(ClusterState state, SlotId[] retired, SlotId slot)
     {
         foreach (var id in retired)
@@ -163,7 +168,8 @@ internal static class StartSlots
         return null;
     }
 
-    /// <summary>The resource that the row described before it moved to another section, while a node may still run it; null: none.</summary>
+    /// <summary>The resource that the row described before it moved to another section, while a node may still run it;
+    /// null: none.</summary>
     /// <param name="retired">Slots that have left the configuration and are not stopped yet.</param>
     private static SlotId? MovedFrom(ClusterState state, SlotId[] retired, SlotTopology topology, SlotState slot)
     {
@@ -192,6 +198,7 @@ internal static class StartSlots
         );
 
     /// <param name="Retired">Slots that have left the configuration and are not stopped yet.</param>
-    /// <param name="Early">Receives the slots that wait for a resource that they use; null: these slots are refused.</param>
+    /// <param name="Early">Receives the slots that wait for a resource that they use; null: these slots are
+    /// refused.</param>
     private sealed record Pass(LeaderView View, Board Board, SlotId[] Retired, List<SlotId>? Early);
 }

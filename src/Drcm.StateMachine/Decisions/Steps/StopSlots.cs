@@ -121,7 +121,8 @@ internal static class StopSlots
                 Of: filesystem.ToString(),
                 Amount: Companions.IsLeaving(state, filesystem, owner) ? 0 : 1
             );
-        // A new configuration may combine running slots into a group. Then the first members stay where they are, and the later ones follow them.
+        // A new configuration may combine running slots into a group. Then the first members stay where they are, and
+        // the later ones follow them.
         if (
             Assignment.Elsewhere(state, topology, owner) is { } other
             && topology.Group!.IsBefore(other.Id.Resource, slot.Id.Resource)

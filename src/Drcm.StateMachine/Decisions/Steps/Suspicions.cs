@@ -9,8 +9,8 @@ namespace Drcm.StateMachine.Decisions.Steps;
 /// <summary>What follows from the expiries of the voters: the death of a node, or the end of its suspicion.</summary>
 internal static class Suspicions
 {
-    /// <summary>A node is declared dead when a majority of the voters has expired it in its current round (O3). A node that has not come up since the first
-    /// start gets more time.</summary>
+    /// <summary>A node is declared dead when a majority of the voters has expired it in its current round (O3). A node
+    /// that has not come up since the first start gets more time.</summary>
     public static void Declare(Plan plan, LeaderView view)
     {
         var topology = Topology.Of(plan.State.Definition!);
@@ -34,7 +34,8 @@ internal static class Suspicions
             var delay = EventDelays.OfDeath(plan.State, view, node);
             plan.Emit(
                 new NodeDown(node.Id, node.Round, suspicion.By) { Delay = delay },
-                $"node {node.Id} is down: {suspicion.By.Length} of {plan.State.Voters.Count} voters ({Words.List(suspicion.By)}) "
+                $"node {node.Id} is down: {suspicion.By.Length} of {plan.State.Voters.Count} voters "
+                    + $"({Words.List(suspicion.By)}) "
                     + $"lost contact with it for {Words.Seconds(topology.Definition.Timing.DeadAfter + delay)}; "
                     + (
                         node.IsStranded
@@ -57,7 +58,8 @@ internal static class Suspicions
         return kept.Length == 0 ? "" : $", except {Words.List(kept)}, which drcm has left running there";
     }
 
-    /// <summary>A suspicion that did not end in death is closed when all voters that had expired the node receive its keep-alives again (O5).</summary>
+    /// <summary>A suspicion that did not end in death is closed when all voters that had expired the node receive its
+    /// keep-alives again (O5).</summary>
     public static void Close(Plan plan, LeaderView view)
     {
         foreach (var node in plan.State.Nodes.Values)
@@ -69,15 +71,16 @@ internal static class Suspicions
                 continue;
             plan.Emit(
                 new SuspicionClosed(node.Id),
-                $"the suspicion of {node.Id} by {Words.List(suspicion.By)} in round {node.Round} is over, all living nodes receive its keep-alives again: "
+                $"the suspicion of {node.Id} by {Words.List(suspicion.By)} in round {node.Round} is over, "
+                    + "all living nodes receive its keep-alives again: "
                     + "a new round begins"
             );
         }
     }
 }
 
-/// <summary>Which voters have expired a node in its current round, as their current incarnations report it (O2). A report need not be fresh: an expiry is a
-/// promise on disk, and only a new round ends it.</summary>
+/// <summary>Which voters have expired a node in its current round, as their current incarnations report it (O2). A
+/// report need not be fresh: an expiry is a promise on disk, and only a new round ends it.</summary>
 /// <param name="By">These voters, sorted.</param>
 /// <param name="AllHearAgain">All of these voters that are up receive the node's keep-alives again.</param>
 internal readonly record struct Suspicion(ImmutableArray<NodeId> By, bool AllHearAgain)

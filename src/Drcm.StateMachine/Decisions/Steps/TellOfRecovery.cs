@@ -14,7 +14,8 @@ internal static class TellOfRecovery
         var lost = RecoveryState.StillLost(plan.State).ToArray();
         plan.Emit(
             new ClusterRecovered(recovery.Generation.Owner, [.. lost], Words.Clip(recovery.By)),
-            $"{recovery.Generation.Owner} continues without {Words.List([.. lost])} in generation {recovery.Generation}, confirmed by {recovery.By}: their spools are refused from here on"
+            $"{recovery.Generation.Owner} continues without {Words.List([.. lost])} in generation "
+                + $"{recovery.Generation}, confirmed by {recovery.By}: their spools are refused from here on"
         );
         foreach (var kind in Replication.All)
             kind.AfterRecovery(plan, lost);

@@ -1,6 +1,7 @@
 namespace Drcm.StateMachine.Events.Databases;
 
-/// <summary>Names for what a node finds wrong around a copy that works. They are reported like everything else that it cannot serve.</summary>
+/// <summary>Names for what a node finds wrong around a copy that works. They are reported like everything else that it
+/// cannot serve.</summary>
 public static class DatabaseRemarks
 {
     public const string ArchiveGap =

@@ -19,8 +19,8 @@ public sealed record DatabaseState(string Name)
     /// <summary>Log index of the newest change of <see cref="List"/>.</summary>
     public LogIndex ListAt { get; init; }
 
-    /// <summary>S: the copies that may replace the last primary. Each acknowledged row is on <see cref="SyncList.Needed"/> of
-    /// them.</summary>
+    /// <summary>S: the copies that may replace the last primary. Each acknowledged row is on
+    /// <see cref="SyncList.Needed"/> of them.</summary>
     public SyncList Successors { get; init; } = SyncList.Nobody;
 
     /// <summary>Null: the primary stays where it is. After <see cref="TakeoverAt"/>, the node is preferred.</summary>
@@ -29,15 +29,16 @@ public sealed record DatabaseState(string Name)
     /// <summary>An operator has given up rows, and the takeover that follows may lose them.</summary>
     public bool IsLossAccepted { get; init; }
 
-    /// <summary>The last primary itself was chosen with that loss: the rows are those of a primary that this log does not know.</summary>
+    /// <summary>The last primary itself was chosen with that loss: the rows are those of a primary that this log does
+    /// not know.</summary>
     public bool IsLaterPrimaryGivenUp => IsLossAccepted && Successors.Copies.Contains(Last.Copy);
 
-    /// <summary>The newest promotion that has lost rows on purpose; null: there was none. Copies with another history are replaced, because
-    /// both histories can have the same timeline numbers (rule 7).</summary>
+    /// <summary>The newest promotion that has lost rows on purpose; null: there was none. Copies with another history
+    /// are replaced, because both histories can have the same timeline numbers (rule 7).</summary>
     public Promotion? Loss { get; init; }
 
-    /// <summary>Nodes that were to become primary and did not serve, with the log index of that. Planned moves avoid them until their failures are
-    /// cleared.</summary>
+    /// <summary>Nodes that were to become primary and did not serve, with the log index of that. Planned moves avoid
+    /// them until their failures are cleared.</summary>
     public ImmutableSortedDictionary<NodeId, LogIndex> Failed { get; init; } =
         ImmutableSortedDictionary<NodeId, LogIndex>.Empty;
 
@@ -50,11 +51,12 @@ public sealed record DatabaseState(string Name)
     /// <summary>No promotion has followed the newest restore or upgrade.</summary>
     public bool IsJustRestored => Promotions is [var only] && only == Loss;
 
-    /// <summary>A member of S that does not exist: see <see cref="IsInDoubt"/>. An earlier release then counts only the last primary.</summary>
+    /// <summary>A member of S that does not exist: see <see cref="IsInDoubt"/>. An earlier release then counts only the
+    /// last primary.</summary>
     public const string Doubt = "drcm_doubt";
 
-    /// <summary>Rule 8: the other node of a pair may have acknowledged rows in a history that this log lacks. The takeover needs the answers of the
-    /// last primary and of all of S.</summary>
+    /// <summary>Rule 8: the other node of a pair may have acknowledged rows in a history that this log lacks. The
+    /// takeover needs the answers of the last primary and of all of S.</summary>
     public bool IsInDoubt => Successors.Copies.Contains(Doubt);
 
     /// <summary>Only the node with which the database began was ever promoted, so it has all rows.</summary>
@@ -75,6 +77,7 @@ public sealed record DatabaseState(string Name)
     /// <summary>A takeover has begun and has no promotion yet.</summary>
     public bool AwaitsPrimary => TakeoverAt != LogIndex.None;
 
-    /// <summary>The node that has the primary, or is about to get it. What runs together with the database belongs there.</summary>
+    /// <summary>The node that has the primary, or is about to get it. What runs together with the database belongs
+    /// there.</summary>
     public NodeId PrimaryNode => AwaitsPrimary && Move is { } move ? move.Node : Last.Node;
 }

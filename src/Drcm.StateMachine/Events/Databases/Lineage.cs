@@ -6,8 +6,8 @@ public static class Lineage
     /// <summary>The smallest page of WAL with which PostgreSQL can be built.</summary>
     private const int PageBytesMin = 1024;
 
-    /// <summary>Whether the primary has all WAL of the copy, so that the copy may receive the rest. PostgreSQL does not check that
-    /// before it confirms commits in the name of the copy.</summary>
+    /// <summary>Whether the primary has all WAL of the copy, so that the copy may receive the rest. PostgreSQL does not
+    /// check that before it confirms commits in the name of the copy.</summary>
     /// <param name="history">The promotions so far, the newest last.</param>
     public static bool Contains(ImmutableArray<Promotion> history, WalEnd end)
     {
@@ -18,7 +18,8 @@ public static class Lineage
         return history.IsEmpty || end.Timeline > history[^1].From.Timeline;
     }
 
-    /// <summary>Rule 9: whether the log knows the timeline of a copy, or has a promotion that can have begun it.</summary>
+    /// <summary>Rule 9: whether the log knows the timeline of a copy, or has a promotion that can have begun
+    /// it.</summary>
     /// <param name="parent">The timeline before it; 0: unknown.</param>
     public static bool Explains(ImmutableArray<Promotion> history, int timeline, int parent) =>
         history.IsEmpty
@@ -26,8 +27,8 @@ public static class Lineage
         || timeline <= history[0].From.Timeline
         || history.Any(p => p.From.Timeline == parent || p.From.Timeline == timeline);
 
-    /// <summary>Rule 9: whether the log has ordered this very copy to be the primary that it was. Another copy may have begun a timeline with the same
-    /// number, even at the same position.</summary>
+    /// <summary>Rule 9: whether the log has ordered this very copy to be the primary that it was. Another copy may have
+    /// begun a timeline with the same number, even at the same position.</summary>
     /// <param name="used">The newest promotion that the copy has used.</param>
     /// <param name="parent">The timeline before its own.</param>
     public static bool HasPromoted(
@@ -44,8 +45,8 @@ public static class Lineage
             && last.Copy == copy
         ) || (history[^1].Copy == copy && history[^1].From.Timeline == timeline);
 
-    /// <summary>Whether a new timeline lacks records that its copy had reported. WAL that ends within a record ends with a page, and the timeline
-    /// rightly begins before that record.</summary>
+    /// <summary>Whether a new timeline lacks records that its copy had reported. WAL that ends within a record ends
+    /// with a page, and the timeline rightly begins before that record.</summary>
     public static bool IsEarly(WalEnd fork, WalEnd reported) =>
         reported.Position != long.MaxValue
         && fork.Timeline == reported.Timeline

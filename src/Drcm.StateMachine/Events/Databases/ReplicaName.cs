@@ -8,8 +8,8 @@ public static class ReplicaName
 
     private const int NodeCharsMax = 40;
 
-    /// <summary>Whether the copy has at most one connection at a time. Otherwise, one that has broken may still count beside its
-    /// successor, as if there were two copies (rule 7).</summary>
+    /// <summary>Whether the copy has at most one connection at a time. Otherwise, one that has broken may still count
+    /// beside its successor, as if there were two copies (rule 7).</summary>
     public static bool HasSlot(string copy) => copy.EndsWith(WithSlot, StringComparison.Ordinal);
 
     /// <summary>How the names of a node's copies begin. Eight letters and digits follow.</summary>

@@ -2,9 +2,10 @@ using Drcm.StateMachine.Replicas.Databases;
 
 namespace Drcm.StateMachine.Events.Databases;
 
-/// <summary>What a node has to do with its copy, according to the newest log entry that it has applied (<see cref="ReplicaOrders"/>).
-/// An order replaces the one before it.</summary>
-/// <param name="Entry">Log index of what the order follows from. Reports name it (<see cref="ReplicaReport.Entry"/>).</param>
+/// <summary>What a node has to do with its copy, according to the newest log entry that it has applied
+/// (<see cref="ReplicaOrders"/>). An order replaces the one before it.</summary>
+/// <param name="Entry">Log index of what the order follows from. Reports name it
+/// (<see cref="ReplicaReport.Entry"/>).</param>
 public abstract record ReplicaOrder(LogIndex Entry)
 {
     /// <summary>See <see cref="DatabaseState.Loss"/>.</summary>
@@ -16,17 +17,18 @@ public abstract record ReplicaOrder(LogIndex Entry)
     /// <summary>See <see cref="DatabaseState.IsInDoubt"/>.</summary>
     public bool IsInDoubt { get; init; }
 
-    /// <summary>The copy with which an operator lets the database continue, whatever its history is; null: there is none.</summary>
+    /// <summary>The copy with which an operator lets the database continue, whatever its history is; null: there is
+    /// none.</summary>
     public string? Chosen { get; init; }
 }
 
-/// <summary>Run as a replica of a node. If the copy has WAL that the primary lacks (<see cref="Lineage"/>), it must not connect
-/// under its name, but has to be rewound or replaced first.</summary>
+/// <summary>Run as a replica of a node. If the copy has WAL that the primary lacks (<see cref="Lineage"/>), it must not
+/// connect under its name, but has to be rewound or replaced first.</summary>
 /// <param name="Primary">The node to receive WAL from.</param>
 public sealed record Follow(LogIndex Entry, NodeId Primary) : ReplicaOrder(Entry);
 
-/// <summary>A primary stops at once (<c>immediate</c>). A standby ends its WAL receiver and keeps it off, also after a restart
-/// (rule 4). Then the node reports <see cref="ReplicaReport.IsSilent"/> with the end of its WAL.</summary>
+/// <summary>A primary stops at once (<c>immediate</c>). A standby ends its WAL receiver and keeps it off, also after a
+/// restart (rule 4). Then the node reports <see cref="ReplicaReport.IsSilent"/> with the end of its WAL.</summary>
 public sealed record DetachReplica(LogIndex Entry) : ReplicaOrder(Entry);
 
 /// <summary>Store that the promotion is used, write the list, then promote the copy, once (rule 1).</summary>
@@ -36,8 +38,8 @@ public sealed record Promote(LogIndex Entry, SyncList List) : ReplicaOrder(Entry
 /// <summary>Stay primary, with this list in place of the former one (rule 2).</summary>
 public sealed record Serve(LogIndex Entry, SyncList List) : ReplicaOrder(Entry);
 
-/// <summary>Let a replica take over. As soon as it has nearly all WAL: end all sessions, wait until it has flushed the rest, and stop
-/// at once. If it does not get the rest in time, stay primary.</summary>
+/// <summary>Let a replica take over. As soon as it has nearly all WAL: end all sessions, wait until it has flushed the
+/// rest, and stop at once. If it does not get the rest in time, stay primary.</summary>
 /// <param name="To">Name of its copy.</param>
 public sealed record SwitchOver(LogIndex Entry, string To) : ReplicaOrder(Entry);
 

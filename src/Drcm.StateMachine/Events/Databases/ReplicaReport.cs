@@ -4,8 +4,8 @@ namespace Drcm.StateMachine.Events.Databases;
 
 /// <summary>What a node reports about its copy of a database. Only the newest report counts.</summary>
 /// <param name="Database">Nickname of the database.</param>
-/// <param name="Copy">Name of the copy, which is also its <c>application_name</c>. Data from a base backup or from a restored
-/// backup gets a name that was never used before (rule 7).</param>
+/// <param name="Copy">Name of the copy, which is also its <c>application_name</c>. Data from a base backup or from a
+/// restored backup gets a name that was never used before (rule 7).</param>
 /// <param name="Role">What PostgreSQL does at present.</param>
 /// <param name="End">End of the flushed WAL, replayed or not (rule 4).</param>
 public sealed record ReplicaReport(string Database, string Copy, ReplicaRole Role, WalEnd End)
@@ -16,14 +16,15 @@ public sealed record ReplicaReport(string Database, string Copy, ReplicaRole Rol
     /// <summary>PostgreSQL cuts longer names.</summary>
     public const int CopyCharsMax = 63;
 
-    /// <summary><see cref="ReplicaOrder.Entry"/> of the newest order that the node has read. The following flags are about it.</summary>
+    /// <summary><see cref="ReplicaOrder.Entry"/> of the newest order that the node has read. The following flags are
+    /// about it.</summary>
     public LogIndex Entry { get; init; }
 
     /// <summary>The newest promotion that this copy has used: each allows one start as a primary (rule 1).</summary>
     public LogIndex Used { get; init; }
 
-    /// <summary>The copy receives no WAL and acknowledges nothing, as <see cref="DetachReplica"/> demands. <see cref="End"/> was read
-    /// after that (rule 4).</summary>
+    /// <summary>The copy receives no WAL and acknowledges nothing, as <see cref="DetachReplica"/> demands.
+    /// <see cref="End"/> was read after that (rule 4).</summary>
     public bool IsSilent { get; init; }
 
     /// <summary>The copy cannot become or stay primary at present, for example because its disk is full.</summary>
@@ -38,10 +39,12 @@ public sealed record ReplicaReport(string Database, string Copy, ReplicaRole Rol
     /// <summary>Why a copy that is not hung <see cref="IsUnable"/>, as in "n2 lacks a tablespace".</summary>
     internal string Inability => LacksTablespace ? "lacks a tablespace" : "has no room on its disk";
 
-    /// <summary>The server has just left a question unanswered for an unusual time. Only the status uses that.</summary>
+    /// <summary>The server has just left a question unanswered for an unusual time. Only the status uses
+    /// that.</summary>
     public bool IsLate { get; init; }
 
-    /// <summary>The copy has a history of its own. It answers in no takeover, unless an operator chooses it (rule 9).</summary>
+    /// <summary>The copy has a history of its own. It answers in no takeover, unless an operator chooses it (rule
+    /// 9).</summary>
     public bool IsStray { get; init; }
 
     /// <summary>A replica: whether it receives WAL from the node that <see cref="Follow"/> names.</summary>
@@ -60,16 +63,19 @@ public sealed record ReplicaReport(string Database, string Copy, ReplicaRole Rol
     /// <summary>A primary: copies of the list that have flushed <see cref="InForceSince"/>.</summary>
     public ImmutableArray<string> Flushed { get; init; } = [];
 
-    /// <summary>A primary: copies that leave its WAL unconfirmed for too long, whatever they report themselves.</summary>
+    /// <summary>A primary: copies that leave its WAL unconfirmed for too long, whatever they report
+    /// themselves.</summary>
     public ImmutableArray<string> Stalled { get; init; } = [];
 
-    /// <summary>A primary: copies that have just left its WAL unconfirmed for an unusual time. Only the status uses that.</summary>
+    /// <summary>A primary: copies that have just left its WAL unconfirmed for an unusual time. Only the status uses
+    /// that.</summary>
     public ImmutableArray<string> Late { get; init; } = [];
 
     /// <summary>A primary: a setting lets commits of some clients end before a replica has them.</summary>
     public bool HasAsyncCommits { get; init; }
 
-    /// <summary>The server reads none of its settings, because a file has an error, or it would refuse drcm a new session. A replica could not fall silent.</summary>
+    /// <summary>The server reads none of its settings, because a file has an error, or it would refuse drcm a new
+    /// session. A replica could not fall silent.</summary>
     public bool IgnoresSettings { get; init; }
 
     /// <summary>The newest start of the server has failed.</summary>
@@ -81,7 +87,8 @@ public sealed record ReplicaReport(string Database, string Copy, ReplicaRole Rol
     /// <summary>A takeover would get no answer of this replica.</summary>
     internal bool CannotAnswer => IgnoresSettings || LacksTablespace;
 
-    /// <summary>The copy with which the database began does not become a primary, and the node has stopped trying.</summary>
+    /// <summary>The copy with which the database began does not become a primary, and the node has stopped
+    /// trying.</summary>
     public bool HasGivenUp { get; init; }
 
     /// <summary>The newest one that the node knows; null: none.</summary>
@@ -102,10 +109,12 @@ public sealed record ReplicaReport(string Database, string Copy, ReplicaRole Rol
     /// <summary>Bytes of WAL that a promotion would replay first.</summary>
     public long Unreplayed => Replayed == 0 ? 0 : Math.Max(0, End.Position - Replayed);
 
-    /// <summary>A replica: how old the data are that queries see (<see cref="ReplayDelay"/>), in milliseconds; null: unknown.</summary>
+    /// <summary>A replica: how old the data are that queries see (<see cref="ReplayDelay"/>), in milliseconds; null:
+    /// unknown.</summary>
     public long? DelayMs { get; init; }
 
-    /// <summary>Per cent of the data that a first copy, or one that replaces a lost one, has received; null: none is being made.</summary>
+    /// <summary>Per cent of the data that a first copy, or one that replaces a lost one, has received; null: none is
+    /// being made.</summary>
     public int? Copied { get; init; }
 
     /// <summary>The report without what changes with each new row, or while data is copied.</summary>
@@ -148,8 +157,8 @@ public enum ReplicaRole
 
     Standby,
 
-    /// <summary>The promotion is used, and PostgreSQL is carrying it out. If that fails, the role is <see cref="Standby"/> or
-    /// <see cref="Down"/> again, and the leader begins a takeover.</summary>
+    /// <summary>The promotion is used, and PostgreSQL is carrying it out. If that fails, the role is
+    /// <see cref="Standby"/> or <see cref="Down"/> again, and the leader begins a takeover.</summary>
     Promoting,
 
     Primary,
@@ -162,6 +171,7 @@ public enum StreamState
 
     Streaming,
 
-    /// <summary>Interrupted for D or longer, or the copy has to be rewound or replaced first. Commits need not wait for it.</summary>
+    /// <summary>Interrupted for D or longer, or the copy has to be rewound or replaced first. Commits need not wait for
+    /// it.</summary>
     Lost,
 }

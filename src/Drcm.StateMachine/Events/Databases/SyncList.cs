@@ -1,6 +1,7 @@
 namespace Drcm.StateMachine.Events.Databases;
 
-/// <summary>Copies of a database, of which a commit needs some: <c>synchronous_standby_names = 'ANY k (…)'</c>.</summary>
+/// <summary>Copies of a database, of which a commit needs some: <c>synchronous_standby_names = 'ANY k
+/// (…)'</c>.</summary>
 /// <param name="Copies">Names of the copies.</param>
 /// <param name="Needed">How many of them have to flush a commit (k); 0 if there are no copies.</param>
 public sealed record SyncList(ImmutableSortedSet<string> Copies, int Needed)
@@ -26,8 +27,8 @@ public sealed record SyncList(ImmutableSortedSet<string> Copies, int Needed)
         return new SyncList(all, Math.Min(needed, all.Count));
     }
 
-    /// <summary>What a primary may do that uses now one list and now the other, because its processes read a new list one
-    /// after the other (rule 2).</summary>
+    /// <summary>What a primary may do that uses now one list and now the other, because its processes read a new list
+    /// one after the other (rule 2).</summary>
     public SyncList Or(SyncList other) =>
         IsNobody || other.IsNobody ? Nobody : new(Copies.Union(other.Copies), Math.Min(Needed, other.Needed));
 

@@ -1,6 +1,7 @@
 namespace Drcm.StateMachine.Events.Databases;
 
-/// <summary>The end of a copy's flushed WAL. A newer timeline is ahead of a longer WAL (rule 5 of docs/internals/postgres.md).</summary>
+/// <summary>The end of a copy's flushed WAL. A newer timeline is ahead of a longer WAL (rule 5 of
+/// docs/internals/postgres.md).</summary>
 /// <param name="Timeline">PostgreSQL's timeline number; 0: the copy has no data yet.</param>
 /// <param name="Position">The position (LSN) as a number.</param>
 public readonly record struct WalEnd(int Timeline, long Position) : IComparable<WalEnd>

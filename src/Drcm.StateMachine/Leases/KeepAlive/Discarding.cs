@@ -2,8 +2,8 @@ using Drcm.StateMachine.State.Rules;
 
 namespace Drcm.StateMachine.Leases.KeepAlive;
 
-/// <summary>Spools that a recovered cluster continued without. The cluster refuses them permanently, and a node with such a spool takes part in nothing (O8,
-/// docs/internals/adr/0011-recovery.md).</summary>
+/// <summary>Spools that a recovered cluster continued without. The cluster refuses them permanently, and a node with
+/// such a spool takes part in nothing (O8, docs/internals/adr/0011-recovery.md).</summary>
 internal sealed class Discarding(LeaseView view, OwnLease lease, OwnMessages messages)
 {
     private readonly SortedDictionary<NodeId, (Incarnation Run, TimeSpan At)> _refused = [];
@@ -29,7 +29,8 @@ internal sealed class Discarding(LeaseView view, OwnLease lease, OwnMessages mes
         return messages.AnswerTo(alive, AnswerKind.RefusedDown) with { IsDiscarded = isDiscarded };
     }
 
-    /// <summary>A recovered cluster refuses this node's spool: the node has no vote and no lease any more, in this run and every later one.</summary>
+    /// <summary>A recovered cluster refuses this node's spool: the node has no vote and no lease any more, in this run
+    /// and every later one.</summary>
     public void Heed(AnswerMessage answer, LeaseOutputs o)
     {
         if (answer.Generation < view.Generation || answer.Generation <= view.Histories.DiscardedIn)
@@ -38,7 +39,8 @@ internal sealed class Discarding(LeaseView view, OwnLease lease, OwnMessages mes
         lease.Drop();
         view.Promises.Store(o);
         o.Note(
-            $"{answer.From} refuses this node permanently: the cluster was recovered without it, in generation {answer.Generation}. This node stops its resources, and takes no part until its spool is erased"
+            $"{answer.From} refuses this node permanently: the cluster was recovered without it, in generation "
+                + $"{answer.Generation}. This node stops its resources, and takes no part until its spool is erased"
         );
     }
 
@@ -52,8 +54,10 @@ internal sealed class Discarding(LeaseView view, OwnLease lease, OwnMessages mes
             return;
         o.Note(
             isDiscarded
-                ? $"{message.From} runs again with the spool that the cluster was recovered without: it is refused until that is erased"
-                : $"{message.From} has an auth key from before the recovery: it is refused until it gets the present one"
+                ? $"{message.From} runs again with the spool that the cluster was recovered without: "
+                    + "it is refused until that is erased"
+                : $"{message.From} has an auth key from before the recovery: "
+                    + "it is refused until it gets the present one"
         );
     }
 }

@@ -3,12 +3,14 @@ using Drcm.StateMachine.State;
 
 namespace Drcm.StateMachine.Leases.KeepAlive;
 
-/// <summary>Keep-alives, leases and expiries of one run of the daemon, by rules O1 to O9 and O20 of docs/internals/ownership.md. Pure: no clock, no IO. Every step
-/// receives the time of the node's monotonic clock (arbitrary origin, never going back) and writes its results into a <see cref="LeaseOutputs"/>.
+/// <summary>Keep-alives, leases and expiries of one run of the daemon, by rules O1 to O9 and O20 of
+/// docs/internals/ownership.md. Pure: no clock, no IO. Every step receives the time of the node's monotonic clock
+/// (arbitrary origin, never going back) and writes its results into a <see cref="LeaseOutputs"/>.
 /// Single-threaded.</summary>
-/// <remarks>The caller reads the clock before it sends what a step asked for, drains its sockets into <see cref="Receive"/> before it calls <see cref="Tick"/>,
-/// and ticks no later than <see cref="NextWake"/>. <para><see cref="OwnLease"/> keeps this node's lease, <see cref="Voter"/> acknowledges and expires other
-/// nodes, <see cref="Rounds"/> sends keep-alives.</para></remarks>
+/// <remarks>The caller reads the clock before it sends what a step asked for, drains its sockets into
+/// <see cref="Receive"/> before it calls <see cref="Tick"/>, and ticks no later than <see cref="NextWake"/>.
+/// <para><see cref="OwnLease"/> keeps this node's lease, <see cref="Voter"/> acknowledges and expires other nodes,
+/// <see cref="Rounds"/> sends keep-alives.</para></remarks>
 public class LeaseCore
 {
     /// <summary>Shortest time between two early keep-alives to all nodes.</summary>
@@ -65,8 +67,8 @@ public class LeaseCore
         _nextExpiry = _voter.NextExpiry;
     }
 
-    /// <summary>The projection has changed. Call this after every applied batch, before the next <see cref="Tick"/> or <see cref="Receive"/>, and set the
-    /// report that belongs to it.</summary>
+    /// <summary>The projection has changed. Call this after every applied batch, before the next <see cref="Tick"/> or
+    /// <see cref="Receive"/>, and set the report that belongs to it.</summary>
     public virtual void Project(TimeSpan now, ClusterState state, LeaseOutputs o)
     {
         var (before, wasVoter) = (View.Own, View.IsVoter);
@@ -81,7 +83,8 @@ public class LeaseCore
         _rounds.HasNews |= own != before || (own?.Status != NodeStatus.Up && !View.IsLarge);
         _voter.FollowRounds(now, o);
         AnswerWaiting(now, o);
-        // This node votes from here on. It acknowledges itself now, not at the next round: with two voters, the missing vote would end its lease.
+        // This node votes from here on. It acknowledges itself now, not at the next round: with two voters, the missing
+        // vote would end its lease.
         if (isNewVoter)
             _rounds.Send(now, o);
         else
@@ -131,8 +134,9 @@ public class LeaseCore
         return false;
     }
 
-    /// <summary>O12: an older run is still alive, long after a newer one from another boot has appeared. Its messages are ignored, and an operator has to
-    /// end one of the two. Its echo and sequence number show that it is not a replay.</summary>
+    /// <summary>O12: an older run is still alive, long after a newer one from another boot has appeared. Its messages
+    /// are ignored, and an operator has to end one of the two. Its echo and sequence number show that it is not a
+    /// replay.</summary>
     private void NoticeTwoDaemons(TimeSpan now, Peer peer, Message m, LeaseOutputs o)
     {
         if (
@@ -156,7 +160,8 @@ public class LeaseCore
                 ? "one spool, copied"
                 : "two spools";
         o.Note(
-            $"two daemons run as {peer.Id} at once ({spool}): incarnation {incarnation} of boot {boot} is refused, incarnation {peer.Incarnation} of boot "
+            $"two daemons run as {peer.Id} at once ({spool}): incarnation {incarnation} of boot {boot} is refused, "
+                + $"incarnation {peer.Incarnation} of boot "
                 + $"{peer.Report?.BootId} counts; end one of them"
         );
     }
@@ -187,13 +192,15 @@ public class LeaseCore
             && pair.Generation == View.Generation
         )
         {
-            // This node does not vote here. The owner of a solo generation only needs to know that this node follows it.
+            // This node does not vote here. The owner of a solo generation only needs to know that this node follows
+            // it.
             _messages.Answer(now, peer, m, AnswerKind.Follows, o);
         }
         _rounds.FollowAnswer(now, peer, o);
     }
 
-    /// <summary>Acknowledges keep-alives whose acknowledgement was withheld, if the reason is gone. Their senders then need not wait for their next keep-alive.</summary>
+    /// <summary>Acknowledges keep-alives whose acknowledgement was withheld, if the reason is gone. Their senders then
+    /// need not wait for their next keep-alive.</summary>
     private void AnswerWaiting(TimeSpan now, LeaseOutputs o)
     {
         if (!View.IsVoter || View.Promises.IsSuspended)
@@ -220,7 +227,8 @@ public class LeaseCore
         var isRightless = answer.Kind is AnswerKind.Introduced or AnswerKind.Follows;
         if (!isRightless && !IsOfOurs(now, peer, answer, o))
             return;
-        // A node that runs nothing exclusive sends this in its first answer and then restarts, so this may be the only message from that history.
+        // A node that runs nothing exclusive sends this in its first answer and then restarts, so this may be the only
+        // message from that history.
         if (answer.Kind == AnswerKind.Follows)
             View.Histories.NoteLost(answer.Generation);
         if (answer.Generation == View.Generation)
@@ -271,7 +279,8 @@ public class LeaseCore
         {
             _lease.Drop();
             o.Note(
-                $"{m.From} uses generation {m.Generation}, this node the older {View.Generation}: this node steps down, releases exclusive resources, and then joins {m.Generation}"
+                $"{m.From} uses generation {m.Generation}, this node the older {View.Generation}: "
+                    + $"this node steps down, releases exclusive resources, and then joins {m.Generation}"
             );
         }
         if (m is KeepAliveMessage alive && m.Generation == View.Histories.Newer && MayFollow)
@@ -279,22 +288,24 @@ public class LeaseCore
         return false;
     }
 
-    /// <summary>Whether this node may answer that it follows the other node: only while it runs nothing exclusive, because the other node continues alone after
-    /// that answer.</summary>
+    /// <summary>Whether this node may answer that it follows the other node: only while it runs nothing exclusive,
+    /// because the other node continues alone after that answer.</summary>
     private protected virtual bool MayFollow => !_messages.Told.HoldsExclusive;
 
-    /// <summary>The answer to a keep-alive of a host that the cluster was recovered without; null: it is not from such a host. Neither its reports nor its
-    /// votes count.</summary>
-    /// <param name="isOfOldKey">The message is signed with a key that the cluster has replaced. Its sender is no node of the cluster any more, and only learns
-    /// that the cluster continued without it.</param>
+    /// <summary>The answer to a keep-alive of a host that the cluster was recovered without; null: it is not from such
+    /// a host. Neither its reports nor its votes count.</summary>
+    /// <param name="isOfOldKey">The message is signed with a key that the cluster has replaced. Its sender is no node
+    /// of the cluster any more, and only learns that the cluster continued without it.</param>
     public virtual AnswerMessage? RefusalOf(TimeSpan now, Message message, bool isOfOldKey, LeaseOutputs o) =>
         _discarding.RefusalOf(now, message, isOfOldKey, o);
 
-    /// <summary>Sets the report for the next keep-alives. The core itself fills in identity, applied index, epoch and expiries. Set
-    /// <see cref="NodeReport.HoldsExclusive"/> before anything exclusive starts, and clear it only after all of it has stopped.</summary>
+    /// <summary>Sets the report for the next keep-alives. The core itself fills in identity, applied index, epoch and
+    /// expiries. Set <see cref="NodeReport.HoldsExclusive"/> before anything exclusive starts, and clear it only after
+    /// all of it has stopped.</summary>
     public void Report(NodeReport self) => _messages.Told = self;
 
-    /// <summary>The report has changed: sends keep-alives at once, or as soon as <see cref="ExtraSendSpacing"/> allows.</summary>
+    /// <summary>The report has changed: sends keep-alives at once, or as soon as <see cref="ExtraSendSpacing"/>
+    /// allows.</summary>
     public void SendNow(TimeSpan now, LeaseOutputs o)
     {
         _rounds.HasNews = true;
@@ -313,15 +324,16 @@ public class LeaseCore
         _rounds.SendNews(now, o);
     }
 
-    /// <summary>A write of the promise file failed. Until a write succeeds, this voter withholds acknowledgements that depend on the new promises, and does not
-    /// report them. The next try is after D/4.</summary>
+    /// <summary>A write of the promise file failed. Until a write succeeds, this voter withholds acknowledgements that
+    /// depend on the new promises, and does not report them. The next try is after D/4.</summary>
     public void PromiseFailed(TimeSpan now, long writeId)
     {
         if (View.Promises.FailWrite(writeId, retryAt: now + (View.Timing.DeadAfter / 4)))
             Counters.PromiseWritesFailed++;
     }
 
-    /// <summary>A new generation and its promise table are on disk: this node uses them from now on. The first state follows by <see cref="Project"/>.</summary>
+    /// <summary>A new generation and its promise table are on disk: this node uses them from now on. The first state
+    /// follows by <see cref="Project"/>.</summary>
     public void Enter(TimeSpan now, PromiseTable table)
     {
         View.Histories.Enter(table.Generation);
@@ -337,7 +349,8 @@ public class LeaseCore
     /// <summary>The data that these rules use, for the other cores of the node.</summary>
     internal LeaseView View { get; }
 
-    /// <summary>The leader of the log, if known. In large clusters it receives keep-alives even if it is no voter.</summary>
+    /// <summary>The leader of the log, if known. In large clusters it receives keep-alives even if it is no
+    /// voter.</summary>
     public NodeId? LeaderHint
     {
         get => View.Leader;
@@ -362,8 +375,8 @@ public class LeaseCore
     public ImmutableArray<LinkFigures> Links(TimeSpan now) =>
         [.. View.Peers.Values.Where(p => p.Id != View.Node.Self && p.Link.Sent > 0).Select(p => p.Link.At(now, p.Id))];
 
-    /// <summary>Newest report of every reachable node, including this one, with its newest expiries (O2): the leader decides with these. Fresh: received
-    /// within D/2.</summary>
+    /// <summary>Newest report of every reachable node, including this one, with its newest expiries (O2): the leader
+    /// decides with these. Fresh: received within D/2.</summary>
     public ImmutableSortedDictionary<NodeId, HeardReport> HeardReports(TimeSpan now)
     {
         var table = ImmutableSortedDictionary.CreateBuilder<NodeId, HeardReport>();

@@ -27,7 +27,7 @@ public record LeaseCoreOptions
     /// <summary>The newest feature level that the daemon knows.</summary>
     public int Level { get; init; } = FeatureLevel.Newest;
 
-    /// <summary>Either of two nodes without a witness may continue alone (T1 to T6). False: this node never does, and as a leader permits it to no
-    /// node.</summary>
+    /// <summary>Either of two nodes without a witness may continue alone (T1 to T6). False: this node never does, and
+    /// as a leader permits it to no node.</summary>
     public bool MayGoSolo { get; init; }
 }

@@ -1,7 +1,8 @@
 namespace Drcm.StateMachine.Leases.KeepAlive;
 
-/// <summary>Requests of one step of <see cref="LeaseCore"/>. The caller carries them out, calls <see cref="Clear"/>, and can use the object again. Messages may
-/// be sent at once, before or after the writes: the core itself waits for <see cref="LeaseCore.PromiseStored"/>.</summary>
+/// <summary>Requests of one step of <see cref="LeaseCore"/>. The caller carries them out, calls <see cref="Clear"/>,
+/// and can use the object again. Messages may be sent at once, before or after the writes: the core itself waits for
+/// <see cref="LeaseCore.PromiseStored"/>.</summary>
 public sealed class LeaseOutputs
 {
     private readonly List<Message> _messages = [];
@@ -30,6 +31,7 @@ public sealed class LeaseOutputs
     internal void Note(string sentence) => _notes.Add(sentence);
 }
 
-/// <param name="WriteId">Pass it to <see cref="LeaseCore.PromiseStored"/> or <see cref="LeaseCore.PromiseFailed"/> when the write has ended.</param>
+/// <param name="WriteId">Pass it to <see cref="LeaseCore.PromiseStored"/> or <see cref="LeaseCore.PromiseFailed"/> when
+/// the write has ended.</param>
 /// <param name="Table">The content to write and flush.</param>
 public readonly record struct PromiseWrite(long WriteId, PromiseTable Table);

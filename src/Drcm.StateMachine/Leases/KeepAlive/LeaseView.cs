@@ -3,14 +3,17 @@ using Drcm.StateMachine.State.Rules;
 
 namespace Drcm.StateMachine.Leases.KeepAlive;
 
-/// <summary>State that both sides of a <see cref="LeaseCore"/> use: the log as far as this node has applied it, its voters (O11, O12), and the other nodes.</summary>
+/// <summary>State that both sides of a <see cref="LeaseCore"/> use: the log as far as this node has applied it, its
+/// voters (O11, O12), and the other nodes.</summary>
 internal sealed class LeaseView
 {
-    /// <summary>While all is well, a witness and another node exchange a message once in this many intervals, but at least three times within D.</summary>
+    /// <summary>While all is well, a witness and another node exchange a message once in this many intervals, but at
+    /// least three times within D.</summary>
     private const int WitnessIntervals = 5;
     private const int PacesInDeadAfter = 3;
 
-    /// <summary>While all voters answer, other nodes exchange keep-alives once in this many intervals, but at least three times within a lease.</summary>
+    /// <summary>While all voters answer, other nodes exchange keep-alives once in this many intervals, but at least
+    /// three times within a lease.</summary>
     private const int CalmIntervals = 3;
     private const int PacesInLease = 3;
 
@@ -64,7 +67,8 @@ internal sealed class LeaseView
     /// <summary>The wall clock at the origin of the monotonic one; null: nobody has set it.</summary>
     public DateTimeOffset? WallAtZero { get; set; }
 
-    /// <summary>A witness runs nothing and needs no lease unless it leads. While other nodes send to it, its answers carry its report and replace its own keep-alives.</summary>
+    /// <summary>A witness runs nothing and needs no lease unless it leads. While other nodes send to it, its answers
+    /// carry its report and replace its own keep-alives.</summary>
     public bool TellsByAnswers => IsWitness && Leader != Node.Self;
 
     public Generation Generation => Histories.Own;
@@ -78,8 +82,9 @@ internal sealed class LeaseView
     /// <summary>A later run of this node's daemon has introduced itself.</summary>
     public bool IsSuperseded => Own?.Incarnation > Node.Incarnation;
 
-    /// <summary>False if this node has learned of a newer history, if a cluster continued without its spool, or if its name is used with another spool. In the
-    /// last case the node has not been introduced yet, and may be reading an older part of the log than it had reported with its previous spool.</summary>
+    /// <summary>False if this node has learned of a newer history, if a cluster continued without its spool, or if its
+    /// name is used with another spool. In the last case the node has not been introduced yet, and may be reading an
+    /// older part of the log than it had reported with its previous spool.</summary>
     public bool TakesPart =>
         Histories is { Newer: null, IsDiscarded: false }
         && !(Node.Identity.Length > 0 && Own is { Identity.Length: > 0 } own && own.Identity != Node.Identity);
@@ -87,11 +92,13 @@ internal sealed class LeaseView
     /// <summary>This run of this spool is the one that the log knows as up, and no newer history is known.</summary>
     public bool IsInForce => !IsSuperseded && TakesPart && Own?.Status == NodeStatus.Up;
 
-    /// <summary>Whether this node votes. It does not if the log knows another spool under its name, or records that its spool was replaced: the former promises are lost.</summary>
+    /// <summary>Whether this node votes. It does not if the log knows another spool under its name, or records that its
+    /// spool was replaced: the former promises are lost.</summary>
     public bool IsVoter => Voters.Contains(Node.Self) && TakesPart && Own?.IsReplaced != true;
 
-    /// <summary>This node is about to become a voter. It already acknowledges keep-alives, so that a lease that needs its vote has it from the first moment: of
-    /// two voters, neither may be missing. In a solo generation it only answers that it follows.</summary>
+    /// <summary>This node is about to become a voter. It already acknowledges keep-alives, so that a lease that needs
+    /// its vote has it from the first moment: of two voters, neither may be missing. In a solo generation it only
+    /// answers that it follows.</summary>
     public bool IsComingVoter =>
         !Voters.Contains(Node.Self)
         && !Voters.IsEmpty
@@ -100,8 +107,8 @@ internal sealed class LeaseView
         && State.Pair is not { IsSolo: true }
         && Definition.Nodes.Any(n => n.Id == Node.Self && n.IsVoter);
 
-    /// <summary>The applied index to report. A change of voters or times is reported only when it is on disk, so that this node never falls back to older
-    /// ones.</summary>
+    /// <summary>The applied index to report. A change of voters or times is reported only when it is on disk, so that
+    /// this node never falls back to older ones.</summary>
     public LogIndex AppliedToTell
     {
         get
@@ -122,7 +129,8 @@ internal sealed class LeaseView
         Timing.KeepAliveInterval
         * Math.Clamp((int)(Timing.DeadAfter / PacesInDeadAfter / Timing.KeepAliveInterval), 1, WitnessIntervals);
 
-    /// <summary>The time between two rounds of a node that is no witness, while all voters answer. A pair that may continue alone counts silence in single intervals.</summary>
+    /// <summary>The time between two rounds of a node that is no witness, while all voters answer. A pair that may
+    /// continue alone counts silence in single intervals.</summary>
     public TimeSpan CalmPace =>
         Timing.KeepAliveInterval
         * (
@@ -134,10 +142,12 @@ internal sealed class LeaseView
     /// <summary>The newest known run of the node; none: no message arrived.</summary>
     public Incarnation RunOf(NodeId id) => Peers.TryGetValue(id, out var peer) ? peer.Incarnation : default;
 
-    /// <summary>Send time of the newest keep-alive that the node answered in this generation, with a vote or because it follows; null: none.</summary>
+    /// <summary>Send time of the newest keep-alive that the node answered in this generation, with a vote or because it
+    /// follows; null: none.</summary>
     public TimeSpan? FollowedAt(NodeId id) => Peers.GetValueOrDefault(id)?.FollowedUs;
 
-    /// <summary>When the newest authenticated message from the node arrived, of any run or generation; null: none yet.</summary>
+    /// <summary>When the newest authenticated message from the node arrived, of any run or generation; null: none
+    /// yet.</summary>
     public TimeSpan? VoiceAt(NodeId id) => Peers.GetValueOrDefault(id)?.VoiceAt;
 
     /// <summary>When the node's newest keep-alive arrived; null: none yet.</summary>
@@ -194,8 +204,9 @@ internal sealed class LeaseView
             Timing = Timing with { Lease = told.Lease, DeadAfter = told.DeadAfter };
     }
 
-    /// <summary>Messages of a node that has left the configuration count until it owns nothing (O14). This node is always among its own peers: by its promises it may
-    /// vote while it replays a part of the log in which it was no member.</summary>
+    /// <summary>Messages of a node that has left the configuration count until it owns nothing (O14). This node is
+    /// always among its own peers: by its promises it may vote while it replays a part of the log in which it was no
+    /// member.</summary>
     private void MeetPeers(TimeSpan now)
     {
         var known = Definition.Nodes.Select(n => n.Id).Concat(State.Nodes.Keys).Append(Node.Self).ToHashSet();

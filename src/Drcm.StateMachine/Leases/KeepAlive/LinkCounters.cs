@@ -1,10 +1,11 @@
 namespace Drcm.StateMachine.Leases.KeepAlive;
 
-/// <summary>Counts the keep-alives to one node and their answers since the start. Has plain fields, because they are written at every answer.</summary>
+/// <summary>Counts the keep-alives to one node and their answers since the start. Has plain fields, because they are
+/// written at every answer.</summary>
 internal sealed class LinkCounters
 {
-    /// <summary>The reported maximum covers the current and the previous span of this length, so a reader that asks once in each span misses
-    /// nothing.</summary>
+    /// <summary>The reported maximum covers the current and the previous span of this length, so a reader that asks
+    /// once in each span misses nothing.</summary>
     private static readonly TimeSpan Span = TimeSpan.FromSeconds(30);
 
     private long _answered;
@@ -52,7 +53,8 @@ internal sealed class LinkCounters
 
 /// <summary>Losses and round trips of keep-alives to another node.</summary>
 /// <param name="Sent">Keep-alives since the start.</param>
-/// <param name="Answered">Keep-alives that were answered. The others were lost, or their answers are still on the way.</param>
+/// <param name="Answered">Keep-alives that were answered. The others were lost, or their answers are still on the
+/// way.</param>
 /// <param name="Newest">Round trip of the newest answer.</param>
 /// <param name="Sum">Round trips of all <paramref name="Answered"/>.</param>
 /// <param name="Greatest">Greatest round trip of the last 30 to 60 s.</param>

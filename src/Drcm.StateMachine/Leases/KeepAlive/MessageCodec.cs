@@ -25,13 +25,15 @@ public enum RejectReason
     Malformed,
 }
 
-/// <summary>The bytes of a <see cref="Message"/>: magic, version, MessagePack body, HMAC-SHA256 over everything before it. The body is read only if the
-/// signature is valid. While keys rotate (O22), the codec signs with one key and accepts several. Thread-safe.</summary>
+/// <summary>The bytes of a <see cref="Message"/>: magic, version, MessagePack body, HMAC-SHA256 over everything before
+/// it. The body is read only if the signature is valid. While keys rotate (O22), the codec signs with one key and
+/// accepts several. Thread-safe.</summary>
 public sealed class MessageCodec
 {
     private volatile SigningKey[] _keys = [];
 
-    /// <param name="keepAliveKeys">Keys from <see cref="AuthKeys.KeepAlive"/>. Messages are signed with the first one, and accepted with any of them.</param>
+    /// <param name="keepAliveKeys">Keys from <see cref="AuthKeys.KeepAlive"/>. Messages are signed with the first one,
+    /// and accepted with any of them.</param>
     /// <exception cref="ArgumentException">No key.</exception>
     public MessageCodec(params IReadOnlyList<byte[]> keepAliveKeys) => Replace(keepAliveKeys);
 
@@ -52,7 +54,8 @@ public sealed class MessageCodec
                 ? [.. keepAliveKeys.Select(k => new SigningKey(k))]
                 : throw new ArgumentException("one or more keys are needed", nameof(keepAliveKeys));
 
-    /// <exception cref="ArgumentException">The message is larger than <see cref="BytesMax"/>; <see cref="LeaseCore"/> never makes one.</exception>
+    /// <exception cref="ArgumentException">The message is larger than <see cref="BytesMax"/>; <see cref="LeaseCore"/>
+    /// never makes one.</exception>
     public byte[] Encode(Message message)
     {
         var buffer = new ArrayBufferWriter<byte>(512);
@@ -72,7 +75,8 @@ public sealed class MessageCodec
         return buffer.WrittenSpan.ToArray();
     }
 
-    /// <summary>Encodes an answer and signs it with the key of <paramref name="question"/>, because the sender may know no other key.</summary>
+    /// <summary>Encodes an answer and signs it with the key of <paramref name="question"/>, because the sender may know
+    /// no other key.</summary>
     /// <returns>Null: the question was signed with none of the keys.</returns>
     public byte[]? EncodeAnswer(AnswerMessage answer, ReadOnlySpan<byte> question)
     {

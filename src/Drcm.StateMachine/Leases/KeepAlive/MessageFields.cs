@@ -5,8 +5,9 @@ using MessagePack;
 
 namespace Drcm.StateMachine.Leases.KeepAlive;
 
-/// <summary>The body of a message as nested arrays: one expression for both directions (<see cref="StoredFields"/>). Fields that only some messages need are at
-/// the end, after <see cref="StoredFields.HasMore"/>. Messages without them have the same bytes as in earlier releases.</summary>
+/// <summary>The body of a message as nested arrays: one expression for both directions (<see cref="StoredFields"/>).
+/// Fields that only some messages need are at the end, after <see cref="StoredFields.HasMore"/>. Messages without them
+/// have the same bytes as in earlier releases.</summary>
 internal static class MessageFields
 {
     private const int KeepAliveKind = 1;
@@ -60,7 +61,8 @@ internal static class MessageFields
         };
     }
 
-    /// <summary>The first generation is not written, so clusters that were never without a majority send the same bytes as earlier releases.</summary>
+    /// <summary>The first generation is not written, so clusters that were never without a majority send the same bytes
+    /// as earlier releases.</summary>
     private static Generation Generation(ref StoredFields f, Message? m)
     {
         if (!f.HasValue(m?.Generation.IsFirst == false))
@@ -86,7 +88,8 @@ internal static class MessageFields
             HoldsExclusive = f.Flag(r?.HoldsExclusive),
             Slots = f.Parts(r?.Slots, Limits.SlotsMax, Slot),
             Expiries = f.Parts(r?.Expiries, Limits.NodesMax, Expiry),
-            // Later releases have added the following fields. They write the fields up to the mounts even if those are empty.
+            // Later releases have added the following fields. They write the fields up to the mounts even if those are
+            // empty.
             Identity = f.HasMore(true) ? f.Name(r?.Identity) : "",
             Crontabs = f.HasMore(true) ? f.Parts(r?.Crontabs, CrontabReport.CountMax, Crontab) : [],
             Trouble = f.HasMore(true) ? f.Text(r?.Trouble) : "",

@@ -3,12 +3,14 @@ using Drcm.StateMachine.Leases.KeepAlive.Reports;
 
 namespace Drcm.StateMachine.Leases.KeepAlive;
 
-/// <summary>An authenticated message between nodes, over UDP or over the log's TCP port (<see cref="MessageCodec"/>).</summary>
+/// <summary>An authenticated message between nodes, over UDP or over the log's TCP port
+/// (<see cref="MessageCodec"/>).</summary>
 /// <param name="From">Sender.</param>
 /// <param name="FromIncarnation">The sender's run.</param>
 /// <param name="To">Receiver.</param>
-/// <param name="ToIncarnation">The receiver's run as last known to the sender; 0 at first contact. A keep-alive that does not name the receiver's present run
-/// is not acknowledged (O4), so a replay to a restarted voter has no effect.</param>
+/// <param name="ToIncarnation">The receiver's run as last known to the sender; 0 at first contact. A keep-alive that
+/// does not name the receiver's present run is not acknowledged (O4), so a replay to a restarted voter has no
+/// effect.</param>
 /// <param name="Sequence">Counts all messages of one run of the sender, of both kinds and to any node.</param>
 public abstract record Message(
     NodeId From,
@@ -34,7 +36,8 @@ public sealed record KeepAliveMessage(
 
 /// <summary>The answer to one keep-alive: an acknowledgement, or a refusal with its cause (O8).</summary>
 /// <param name="KeepAliveSequence">Sequence number of the answered keep-alive.</param>
-/// <param name="Expiries">The voter's expiries. Every answer repeats them, so that a lost message does no harm (O2).</param>
+/// <param name="Expiries">The voter's expiries. Every answer repeats them, so that a lost message does no harm
+/// (O2).</param>
 public sealed record AnswerMessage(
     NodeId From,
     Incarnation FromIncarnation,
@@ -46,11 +49,12 @@ public sealed record AnswerMessage(
     ImmutableArray<Expiry> Expiries
 ) : Message(From, FromIncarnation, To, ToIncarnation, Sequence)
 {
-    /// <summary>With a refusal: the cluster was recovered without the receiver's spool. That spool is refused permanently; the host may return with a new
-    /// one.</summary>
+    /// <summary>With a refusal: the cluster was recovered without the receiver's spool. That spool is refused
+    /// permanently; the host may return with a new one.</summary>
     public bool IsDiscarded { get; init; }
 
-    /// <summary>Report of a witness, in place of a keep-alive of its own: a witness needs no lease, so nobody has to answer it. Null: the sender sends keep-alives.</summary>
+    /// <summary>Report of a witness, in place of a keep-alive of its own: a witness needs no lease, so nobody has to
+    /// answer it. Null: the sender sends keep-alives.</summary>
     public NodeReport? Report { get; init; }
 }
 
@@ -59,7 +63,8 @@ public enum AnswerKind
     /// <summary>Counts for the lease.</summary>
     Acknowledged,
 
-    /// <summary>First contact, or the keep-alive named an earlier run of its receiver. The answer contains the present run, and the sender has to send again.</summary>
+    /// <summary>First contact, or the keep-alive named an earlier run of its receiver. The answer contains the present
+    /// run, and the sender has to send again.</summary>
     Introduced,
 
     /// <summary>The voter has expired the node, which therefore may lose its lease (O8).</summary>
@@ -71,15 +76,16 @@ public enum AnswerKind
     /// <summary>The node is down, or not yet up, in the voter's projection.</summary>
     RefusedDown,
 
-    /// <summary>An answer without an acknowledgement: the voter withholds it (its own promise is not on disk, the node is behind the log, O7, or does not
-    /// receive this voter's messages).</summary>
+    /// <summary>An answer without an acknowledgement: the voter withholds it (its own promise is not on disk, the node
+    /// is behind the log, O7, or does not receive this voter's messages).</summary>
     Withheld,
 
-    /// <summary>In a pair: not a vote. The sender follows the other node's generation or has stepped down for it, and runs only what that node assigns to
-    /// it (T5).</summary>
+    /// <summary>In a pair: not a vote. The sender follows the other node's generation or has stepped down for it, and
+    /// runs only what that node assigns to it (T5).</summary>
     Follows,
 
-    /// <summary>Of a pair, sent by the guard of a daemon that is dead: that run holds nothing exclusive any more (O16, T4). Signed by the daemon beforehand.</summary>
+    /// <summary>Of a pair, sent by the guard of a daemon that is dead: that run holds nothing exclusive any more (O16,
+    /// T4). Signed by the daemon beforehand.</summary>
     Released,
 }
 
@@ -102,7 +108,8 @@ public sealed record NodeReport
     /// <summary>Digest of the node's own cm.cfg.</summary>
     public required string ConfigDigest { get; init; }
 
-    /// <summary>The configuration in force when somebody edited the cm.cfg that the daemon has read at its start; 0: nobody did.</summary>
+    /// <summary>The configuration in force when somebody edited the cm.cfg that the daemon has read at its start; 0:
+    /// nobody did.</summary>
     public LogIndex EditedAfter { get; init; }
 
     /// <summary>UUID of the node's spool (O12); empty: unknown.</summary>
@@ -114,11 +121,12 @@ public sealed record NodeReport
     /// <summary>The host is shutting down as well, so nothing continues there.</summary>
     public bool IsHostLeaving { get; init; }
 
-    /// <summary>Why the node wants to hand its slots over although it continues: a clause, <c>its spool cannot be written: ...</c>; empty: it does
-    /// not.</summary>
+    /// <summary>Why the node wants to hand its slots over although it continues: a clause, <c>its spool cannot be
+    /// written: ...</c>; empty: it does not.</summary>
     public string Trouble { get; init; } = "";
 
-    /// <summary>The sender has received nothing from the receiver for D/2, so the receiver's answers do not arrive.</summary>
+    /// <summary>The sender has received nothing from the receiver for D/2, so the receiver's answers do not
+    /// arrive.</summary>
     public bool IsDeafToYou { get; init; }
 
     /// <summary>Something exclusive runs here, or may run.</summary>
@@ -133,28 +141,33 @@ public sealed record NodeReport
     /// <summary>Nodes that this node has expired as a voter.</summary>
     public ImmutableArray<Expiry> Expiries { get; init; } = [];
 
-    /// <summary>The newest configuration whose exclusive file systems the node has looked for in its table of mounts; 0: none yet.</summary>
+    /// <summary>The newest configuration whose exclusive file systems the node has looked for in its table of mounts;
+    /// 0: none yet.</summary>
     public LogIndex MountsSeenFor { get; init; }
 
     /// <summary>Exclusive file systems that are mounted on the node without drcm.</summary>
     public ImmutableArray<MountReport> Mounts { get; init; } = [];
 
-    /// <summary>Nodes whose hosts run the DataReel Cluster Manager, as this node has seen within the last seconds; sorted.</summary>
+    /// <summary>Nodes whose hosts run the DataReel Cluster Manager, as this node has seen within the last seconds;
+    /// sorted.</summary>
     public ImmutableArray<NodeId> Originals { get; init; } = [];
 
-    /// <summary>Services that were started on the node without drcm, and that only one node at a time may run; at most <see cref="ForeignMax"/>, sorted.</summary>
+    /// <summary>Services that were started on the node without drcm, and that only one node at a time may run; at most
+    /// <see cref="ForeignMax"/>, sorted.</summary>
     public ImmutableArray<ResourceId> Foreign { get; init; } = [];
 
     /// <summary>What would start services of <see cref="Foreign"/> again.</summary>
     public ImmutableArray<TriggerReport> Triggers { get; init; } = [];
 
-    /// <summary><see cref="Foreign"/> may be incomplete: the node has not asked all scripts yet, or there are more services than a report holds.</summary>
+    /// <summary><see cref="Foreign"/> may be incomplete: the node has not asked all scripts yet, or there are more
+    /// services than a report holds.</summary>
     public bool IsForeignOpen { get; init; }
 
     /// <summary>Most services in a report, which has to fit into a datagram.</summary>
     public const int ForeignMax = 16;
 
-    /// <summary>Interfaces for floating addresses that do not work on the node, or not for long enough; at most <see cref="LinkReport.CountMax"/>, sorted.</summary>
+    /// <summary>Interfaces for floating addresses that do not work on the node, or not for long enough; at most
+    /// <see cref="LinkReport.CountMax"/>, sorted.</summary>
     public ImmutableArray<LinkReport> Links { get; init; } = [];
 
     /// <summary>What the node cannot serve at present; at most <see cref="UnfitReport.CountMax"/>, sorted.</summary>
@@ -166,13 +179,15 @@ public sealed record NodeReport
     /// <summary>The node's copies of DRBD resources; at most <see cref="DiskReport.CountMax"/>.</summary>
     public ImmutableArray<DiskReport> Disks { get; init; } = [];
 
-    /// <summary>Changes to floating addresses by other programs or machines; at most <see cref="AddressReport.CountMax"/>, sorted.</summary>
+    /// <summary>Changes to floating addresses by other programs or machines; at most
+    /// <see cref="AddressReport.CountMax"/>, sorted.</summary>
     public ImmutableArray<AddressReport> Addresses { get; init; } = [];
 
     /// <summary>The daemon's release, for people.</summary>
     public string Release { get; init; } = FirstRelease;
 
-    /// <summary>How long the previous daemon had been standing still when it was killed at its deadline; zero: it ended in another way, or nobody saw its end.</summary>
+    /// <summary>How long the previous daemon had been standing still when it was killed at its deadline; zero: it ended
+    /// in another way, or nobody saw its end.</summary>
     public TimeSpan FormerStoodStillFor { get; init; }
 
     /// <summary>Wall clock of the node when it sent the report; null below <see cref="FeatureLevel.Third"/>.</summary>
@@ -208,16 +223,20 @@ public enum RunPhase
 /// <param name="Detail">Text of the newest failure; empty if none.</param>
 public sealed record SlotReport(SlotId Slot, LogIndex Token, RunPhase Phase, int Failures, string Detail)
 {
-    /// <summary>The newest failure is that another host uses the address, see <see cref="Events.ResourceFailed.IsConflict"/>.</summary>
+    /// <summary>The newest failure is that another host uses the address, see
+    /// <see cref="Events.ResourceFailed.IsConflict"/>.</summary>
     public bool IsConflict { get; init; }
 
-    /// <summary>Why the resource is degraded although it runs, or empty if its agent gives no reason. Null: it is not degraded.</summary>
+    /// <summary>Why the resource is degraded although it runs, or empty if its agent gives no reason. Null: it is not
+    /// degraded.</summary>
     public string? Degraded { get; init; }
 
-    /// <summary>The resource that has to run on this node before this one can start; null: there is none, or it runs.</summary>
+    /// <summary>The resource that has to run on this node before this one can start; null: there is none, or it
+    /// runs.</summary>
     public ResourceId? WaitsFor { get; init; }
 
-    /// <summary>Why the resource does not run, although its owner does not start it; null: it runs, or is about to.</summary>
+    /// <summary>Why the resource does not run, although its owner does not start it; null: it runs, or is about
+    /// to.</summary>
     public Halt? Halt { get; init; }
 
     /// <summary>When the lease ended for whose loss the slot was stopped, by <see cref="NodeReport.Clock"/>; null: it
@@ -228,7 +247,8 @@ public sealed record SlotReport(SlotId Slot, LogIndex Token, RunPhase Phase, int
     public bool IsFailing => this is { Phase: RunPhase.Starting, Failures: > 0, WaitsFor: null, Halt: null };
 }
 
-/// <summary>A voter's promise: it acknowledges nothing to <paramref name="Node"/> in <paramref name="Round"/> (O2).</summary>
+/// <summary>A voter's promise: it acknowledges nothing to <paramref name="Node"/> in <paramref name="Round"/>
+/// (O2).</summary>
 /// <param name="IsHeard">The voter receives the node's keep-alives again: the suspicion may be closed.</param>
 public readonly record struct Expiry(NodeId Node, LogIndex Round, bool IsHeard)
 {

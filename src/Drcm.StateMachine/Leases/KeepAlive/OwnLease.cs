@@ -1,20 +1,24 @@
 namespace Drcm.StateMachine.Leases.KeepAlive;
 
-/// <summary>The owner's side: this node's lease. Acknowledgements of its keep-alives extend the lease (O1), and refusals end it (O8).</summary>
+/// <summary>The owner's side: this node's lease. Acknowledgements of its keep-alives extend the lease (O1), and
+/// refusals end it (O8).</summary>
 internal class OwnLease(LeaseView view)
 {
-    /// <summary>After a refusal, a majority has this many intervals to acknowledge the refused keep-alive or a later one.</summary>
+    /// <summary>After a refusal, a majority has this many intervals to acknowledge the refused keep-alive or a later
+    /// one.</summary>
     private const int ConfirmationIntervals = 2;
 
     private Doubt? _doubt;
 
-    /// <summary>A voter has refused a keep-alive. If this host's clock had stopped, earlier acknowledgements may be older than they seem.</summary>
+    /// <summary>A voter has refused a keep-alive. If this host's clock had stopped, earlier acknowledgements may be
+    /// older than they seem.</summary>
     /// <param name="Refused">Send time of the refused keep-alive.</param>
-    /// <param name="Until">The lease ends then, unless a majority has acknowledged that keep-alive or a later one.</param>
+    /// <param name="Until">The lease ends then, unless a majority has acknowledged that keep-alive or a later
+    /// one.</param>
     private readonly record struct Doubt(TimeSpan Refused, TimeSpan Until);
 
-    /// <summary>End of the lease; null: none. It is L after the send time of the newest keep-alive that a majority of the applied voter set has acknowledged
-    /// (O1), or earlier after a refusal (O8).</summary>
+    /// <summary>End of the lease; null: none. It is L after the send time of the newest keep-alive that a majority of
+    /// the applied voter set has acknowledged (O1), or earlier after a refusal (O8).</summary>
     public virtual TimeSpan? End
     {
         get
@@ -26,7 +30,8 @@ internal class OwnLease(LeaseView view)
         }
     }
 
-    /// <summary>The latest send time for which a majority has acknowledged that keep-alive or a later one; null: none.</summary>
+    /// <summary>The latest send time for which a majority has acknowledged that keep-alive or a later one; null:
+    /// none.</summary>
     private TimeSpan? AcknowledgedByMajority
     {
         get
@@ -60,15 +65,17 @@ internal class OwnLease(LeaseView view)
     /// <summary>Whether exclusive slots may start and run at this time.</summary>
     public bool IsHeld(TimeSpan now) => End is { } end && now < end;
 
-    /// <summary>Counts the lease from the send time of the acknowledged keep-alive, because the voter may count this node's silence from then on.</summary>
+    /// <summary>Counts the lease from the send time of the acknowledged keep-alive, because the voter may count this
+    /// node's silence from then on.</summary>
     public virtual void Extend(Peer peer, SentKeepAlive sent)
     {
         if (sent.Epoch == view.OwnEpoch && !(peer.AcknowledgedUs >= sent.At))
             peer.AcknowledgedUs = sent.At;
     }
 
-    /// <summary>A refusal voids the voter's earlier acknowledgements. The other voters may not have expired this node, so they get a short time to confirm the
-    /// lease: the refusing voter may have been cut off alone, and has then expired all others.</summary>
+    /// <summary>A refusal voids the voter's earlier acknowledgements. The other voters may not have expired this node,
+    /// so they get a short time to confirm the lease: the refusing voter may have been cut off alone, and has then
+    /// expired all others.</summary>
     public void HeedRefusal(TimeSpan now, Peer peer, AnswerMessage answer, SentKeepAlive sent, LeaseOutputs o)
     {
         if (!view.Voters.Contains(peer.Id) || !IsCurrent(peer, answer, sent))
@@ -97,8 +104,8 @@ internal class OwnLease(LeaseView view)
             peer.AcknowledgedUs = null;
     }
 
-    /// <summary>Whether a refusal still counts, because it may be late. It has to belong to the present epoch and round, and the voter must not have
-    /// acknowledged a newer keep-alive.</summary>
+    /// <summary>Whether a refusal still counts, because it may be late. It has to belong to the present epoch and
+    /// round, and the voter must not have acknowledged a newer keep-alive.</summary>
     private bool IsCurrent(Peer peer, AnswerMessage answer, SentKeepAlive sent)
     {
         if (sent.Epoch != view.OwnEpoch || peer.AcknowledgedUs > sent.At)

@@ -3,7 +3,8 @@ namespace Drcm.StateMachine.Leases.KeepAlive;
 /// <summary>Messages of this run of the node: its report, the keep-alives that carry it, and answers.</summary>
 internal sealed class OwnMessages(LeaseView view, Voter voter)
 {
-    /// <summary>Most keep-alives that are kept for their answers. At 100 nodes they cover about 250 intervals, far more than a lease.</summary>
+    /// <summary>Most keep-alives that are kept for their answers. At 100 nodes they cover about 250 intervals, far more
+    /// than a lease.</summary>
     private const int SentMax = 2048;
 
     private readonly Dictionary<long, SentKeepAlive> _sent = [];
@@ -11,7 +12,8 @@ internal sealed class OwnMessages(LeaseView view, Voter voter)
     private readonly SlotTurns _slots = new();
     private long _sequence;
 
-    /// <summary>The node's own report. Until the node sets it, something may still run from an earlier run, so the node must not be readmitted.</summary>
+    /// <summary>The node's own report. Until the node sets it, something may still run from an earlier run, so the node
+    /// must not be readmitted.</summary>
     public NodeReport Told { get; set; } =
         new()
         {
@@ -94,7 +96,8 @@ internal sealed class OwnMessages(LeaseView view, Voter voter)
             Generation = view.Generation,
         };
 
-    /// <summary>The keep-alive that an answer belongs to; null: it was sent in another generation, or too long ago.</summary>
+    /// <summary>The keep-alive that an answer belongs to; null: it was sent in another generation, or too long
+    /// ago.</summary>
     public SentKeepAlive? Answered(TimeSpan now, Peer peer, AnswerMessage answer)
     {
         if (!_sent.TryGetValue(answer.KeepAliveSequence, out var sent) || sent.To != peer.Id)
@@ -114,7 +117,8 @@ internal sealed class OwnMessages(LeaseView view, Voter voter)
         _sentOrder.Clear();
     }
 
-    /// <summary>Whether nothing has arrived from the peer for D/2. Before the first contact this is false, because one side has to send first.</summary>
+    /// <summary>Whether nothing has arrived from the peer for D/2. Before the first contact this is false, because one
+    /// side has to send first.</summary>
     private bool IsDeafTo(TimeSpan now, Peer peer) =>
         peer.VoiceAt is { } at && now - (at > peer.ListensSince ? at : peer.ListensSince) > view.Timing.DeadAfter / 2;
 }

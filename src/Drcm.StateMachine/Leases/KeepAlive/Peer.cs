@@ -23,7 +23,8 @@ internal sealed class Peer(NodeId id, TimeSpan now)
 
     public TimeSpan? HeardAt { get; private set; }
 
-    /// <summary>When this node last acknowledged the peer; before the first time, when it began to count the peer's silence.</summary>
+    /// <summary>When this node last acknowledged the peer; before the first time, when it began to count the peer's
+    /// silence.</summary>
     public TimeSpan LastAcknowledged { get; private set; } = now;
 
     /// <summary>Boot id of the newest keep-alive acknowledged in <see cref="AcknowledgedEpoch"/>.</summary>
@@ -31,19 +32,23 @@ internal sealed class Peer(NodeId id, TimeSpan now)
 
     public LogIndex AcknowledgedEpoch { get; set; }
 
-    /// <summary>Since when the peer's log has been behind this node's without progress; null: it makes progress, or is not behind (O7).</summary>
+    /// <summary>Since when the peer's log has been behind this node's without progress; null: it makes progress, or is
+    /// not behind (O7).</summary>
     public TimeSpan? BehindSince { get; private set; }
 
-    /// <summary>Newest keep-alive whose acknowledgement was withheld. It is answered again when the reason is gone.</summary>
+    /// <summary>Newest keep-alive whose acknowledgement was withheld. It is answered again when the reason is
+    /// gone.</summary>
     public KeepAliveMessage? Waiting { get; set; }
 
     /// <summary>When this node sent its newest keep-alive to the peer; null: never.</summary>
     public TimeSpan? SentAt { get; set; }
 
-    /// <summary>When this node last sent its report to the peer in an answer (<see cref="AnswerMessage.Report"/>); null: never.</summary>
+    /// <summary>When this node last sent its report to the peer in an answer (<see cref="AnswerMessage.Report"/>);
+    /// null: never.</summary>
     public TimeSpan? ToldAt { get; set; }
 
-    /// <summary>Send time of this node's newest keep-alive that the peer acknowledged. The lease depends on these times.</summary>
+    /// <summary>Send time of this node's newest keep-alive that the peer acknowledged. The lease depends on these
+    /// times.</summary>
     public TimeSpan? AcknowledgedUs { get; set; }
 
     /// <summary>This node's round in which the peer last refused a keep-alive (O8).</summary>
@@ -52,13 +57,14 @@ internal sealed class Peer(NodeId id, TimeSpan now)
     /// <summary>When this node last sent the peer an extra keep-alive, to get a new answer.</summary>
     public TimeSpan? AskedAgainAt { get; set; }
 
-    /// <summary>Send time of the newest keep-alive that the peer answered in this generation, with a vote or because it follows.</summary>
+    /// <summary>Send time of the newest keep-alive that the peer answered in this generation, with a vote or because it
+    /// follows.</summary>
     public TimeSpan? FollowedUs { get; private set; }
 
     public TimeSpan? VoiceAt { get; set; }
 
-    /// <summary>Start of the time in which silence of this peer counts. It moves after a pause of this node, because messages could not be read
-    /// then.</summary>
+    /// <summary>Start of the time in which silence of this peer counts. It moves after a pause of this node, because
+    /// messages could not be read then.</summary>
     public TimeSpan ListensSince { get; private set; } = now;
 
     public bool WasHeardInExpiry { get; set; }
@@ -71,7 +77,8 @@ internal sealed class Peer(NodeId id, TimeSpan now)
     private long _expiriesSequence;
     private ImmutableArray<Expiry> _expiries = [];
 
-    /// <summary>The peer's newest expiries, from keep-alives or answers, as long as they belong to the incarnation of the newest report.</summary>
+    /// <summary>The peer's newest expiries, from keep-alives or answers, as long as they belong to the incarnation of
+    /// the newest report.</summary>
     public ImmutableArray<Expiry> Expiries => _expiriesIncarnation == Report?.Incarnation ? _expiries : [];
 
     /// <summary>The peer's previous run, and when a newer one replaced it. Its messages are ignored.</summary>
@@ -84,7 +91,8 @@ internal sealed class Peer(NodeId id, TimeSpan now)
     /// <summary>It was already reported that two daemons use the peer's name.</summary>
     public bool IsTwiceNoted { get; set; }
 
-    /// <summary>Starts a new run of the peer with an empty sequence window. Promises about the node stay (O6).</summary>
+    /// <summary>Starts a new run of the peer with an empty sequence window. Promises about the node stay
+    /// (O6).</summary>
     public void Meet(TimeSpan now, Incarnation incarnation)
     {
         if (Report is { } last && Incarnation.Value > 0)
@@ -124,7 +132,8 @@ internal sealed class Peer(NodeId id, TimeSpan now)
         Waiting = null;
     }
 
-    /// <summary>The peer has answered a keep-alive with this send time in this generation, with a vote or because it follows.</summary>
+    /// <summary>The peer has answered a keep-alive with this send time in this generation, with a vote or because it
+    /// follows.</summary>
     public void NoteFollowed(TimeSpan at)
     {
         if (!(FollowedUs >= at))

@@ -3,22 +3,23 @@ using Drcm.StateMachine.State.Rules;
 
 namespace Drcm.StateMachine.Leases.KeepAlive;
 
-/// <summary>Decides when keep-alives are sent, and to which nodes. Each wake-up of an idle node costs processor time, so all nodes send at the same moments,
-/// and a witness receives fewer messages.</summary>
+/// <summary>Decides when keep-alives are sent, and to which nodes. Each wake-up of an idle node costs processor time,
+/// so all nodes send at the same moments, and a witness receives fewer messages.</summary>
 internal sealed class Rounds(LeaseView view, Voter voter, OwnMessages messages, TimeSpan start)
 {
     private TimeSpan _next = start;
     private TimeSpan _last = TimeSpan.MinValue;
 
-    /// <summary>The report has changed: a round is due as soon as <see cref="LeaseCore.ExtraSendSpacing"/> allows.</summary>
+    /// <summary>The report has changed: a round is due as soon as <see cref="LeaseCore.ExtraSendSpacing"/>
+    /// allows.</summary>
     public bool HasNews { get; set; }
 
     public bool HasBegun => _last != TimeSpan.MinValue;
 
     public TimeSpan NextWake => HasNews ? TimeOrder.Earliest(Due, _last + LeaseCore.ExtraSendSpacing) : Due;
 
-    /// <summary>Longest time between two ticks. If a tick is more than D/8 later than that, this node was paused (O20). A witness has nothing to release,
-    /// and reads waiting messages before it counts the silence of others.</summary>
+    /// <summary>Longest time between two ticks. If a tick is more than D/8 later than that, this node was paused (O20).
+    /// A witness has nothing to release, and reads waiting messages before it counts the silence of others.</summary>
     public TimeSpan TickMax =>
         view.IsWitness ? WitnessRound : TimeOrder.Latest(view.Timing.DeadAfter / 8, view.CalmPace * 1.25);
 
@@ -47,8 +48,8 @@ internal sealed class Rounds(LeaseView view, Voter voter, OwnMessages messages, 
         var report = messages.NextReport(now);
         foreach (var peer in Audience())
         {
-            // A node that gets an early message from a witness answers with a keep-alive of its own; from then on, all nodes would send to the
-            // witness at the same moments.
+            // A node that gets an early message from a witness answers with a keep-alive of its own; from then on, all
+            // nodes would send to the witness at the same moments.
             var isEarly = view.IsWitness
                 ? IsToldLately(now, peer)
                 : now - peer.SentAt < view.PaceWith(peer.Id) - (view.Timing.KeepAliveInterval / 2);
@@ -60,8 +61,8 @@ internal sealed class Rounds(LeaseView view, Voter voter, OwnMessages messages, 
         voter.AcknowledgeOneself(now, report, o);
     }
 
-    /// <summary>Called after this node has answered a keep-alive of the peer. Sends what is nearly due together with the answer, or postpones it if the answer
-    /// makes it unnecessary.</summary>
+    /// <summary>Called after this node has answered a keep-alive of the peer. Sends what is nearly due together with
+    /// the answer, or postpones it if the answer makes it unnecessary.</summary>
     public void FollowAnswer(TimeSpan now, Peer peer, LeaseOutputs o)
     {
         if (view.TellsByAnswers && IsCalm)
@@ -70,7 +71,8 @@ internal sealed class Rounds(LeaseView view, Voter voter, OwnMessages messages, 
             SendAlong(now, peer, o);
     }
 
-    /// <summary>Sends a keep-alive after first contact or a restart of the peer, without waiting for the next round.</summary>
+    /// <summary>Sends a keep-alive after first contact or a restart of the peer, without waiting for the next
+    /// round.</summary>
     public void AskAgain(TimeSpan now, Peer peer, LeaseOutputs o)
     {
         if (peer.AskedAgainAt is { } before && now - before < LeaseCore.ExtraSendSpacing)
@@ -79,12 +81,14 @@ internal sealed class Rounds(LeaseView view, Voter voter, OwnMessages messages, 
         messages.SendKeepAlive(now, peer, messages.NextReport(now), o);
     }
 
-    /// <summary>When the next round is due: after one interval, or later if all voters have answered the last one.</summary>
+    /// <summary>When the next round is due: after one interval, or later if all voters have answered the last
+    /// one.</summary>
     private TimeSpan Due => IsAnswered ? TimeOrder.Latest(_next, _last + view.CalmPace) : _next;
 
     private bool IsAnswered => HasBegun && !view.IsWitness && IsCalm;
 
-    /// <summary>Every voter has acknowledged this node's newest keep-alive, or has received the report in an answer since.</summary>
+    /// <summary>Every voter has acknowledged this node's newest keep-alive, or has received the report in an answer
+    /// since.</summary>
     private bool IsCalm
     {
         get
@@ -102,7 +106,8 @@ internal sealed class Rounds(LeaseView view, Voter voter, OwnMessages messages, 
     private bool HasAnswered(Peer peer) =>
         peer.AcknowledgedUs >= peer.SentAt || (view.Own?.Status != NodeStatus.Up && peer.VoiceAt >= peer.SentAt);
 
-    /// <summary>A witness sends when keep-alives of other nodes wake it. Its own timer is slightly longer than their pace, so that it rarely wakes by itself.</summary>
+    /// <summary>A witness sends when keep-alives of other nodes wake it. Its own timer is slightly longer than their
+    /// pace, so that it rarely wakes by itself.</summary>
     private TimeSpan WitnessRound => view.WitnessPace + (view.Timing.KeepAliveInterval / 4);
 
     private IEnumerable<Peer> Audience()
@@ -131,7 +136,8 @@ internal sealed class Rounds(LeaseView view, Voter voter, OwnMessages messages, 
     private bool IsToldLately(TimeSpan now, Peer peer) =>
         now - peer.SentAt < view.PaceWith(peer.Id) / 2 || now - peer.ToldAt < view.PaceWith(peer.Id) / 2;
 
-    /// <summary>A node that has just received an answer needs no keep-alive. The others may be about to send, so theirs is delayed slightly.</summary>
+    /// <summary>A node that has just received an answer needs no keep-alive. The others may be about to send, so theirs
+    /// is delayed slightly.</summary>
     private void PutOff(TimeSpan now)
     {
         var isDone = true;
@@ -140,8 +146,9 @@ internal sealed class Rounds(LeaseView view, Voter voter, OwnMessages messages, 
         _next = isDone ? now + WitnessRound : TimeOrder.Earliest(_next, now + (view.Timing.KeepAliveInterval / 4));
     }
 
-    /// <summary>Sends a round together with an answer if the round is due within half its pace. Between a witness and another node, the next keep-alive is
-    /// sent early in the same way. If a message takes more than a quarter of the pace, rounds come up to twice as often.</summary>
+    /// <summary>Sends a round together with an answer if the round is due within half its pace. Between a witness and
+    /// another node, the next keep-alive is sent early in the same way. If a message takes more than a quarter of the
+    /// pace, rounds come up to twice as often.</summary>
     private void SendAlong(TimeSpan now, Peer peer, LeaseOutputs o)
     {
         var isHalfDue = (view.IsWitness || peer.IsWitness) && now - peer.SentAt >= view.PaceWith(peer.Id) / 2;

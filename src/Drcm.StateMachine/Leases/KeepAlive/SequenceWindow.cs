@@ -1,9 +1,11 @@
 namespace Drcm.StateMachine.Leases.KeepAlive;
 
-/// <summary>Which sequence numbers of one sender's incarnation were seen: the newest <see cref="Width"/> exactly, all older ones count as seen.</summary>
+/// <summary>Which sequence numbers of one sender's incarnation were seen: the newest <see cref="Width"/> exactly, all
+/// older ones count as seen.</summary>
 internal sealed class SequenceWindow
 {
-    /// <summary>Number of sequence numbers that are remembered exactly. At a hundred messages per interval, messages may arrive up to ten intervals out of order.</summary>
+    /// <summary>Number of sequence numbers that are remembered exactly. At a hundred messages per interval, messages
+    /// may arrive up to ten intervals out of order.</summary>
     public const int Width = 1024;
 
     private readonly ulong[] _bits = new ulong[Width / 64];

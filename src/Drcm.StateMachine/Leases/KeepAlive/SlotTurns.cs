@@ -1,9 +1,11 @@
 namespace Drcm.StateMachine.Leases.KeepAlive;
 
-/// <summary>A report of very many slots is cut to what a datagram holds. Slots that are not running come first, and the running ones take turns.</summary>
+/// <summary>A report of very many slots is cut to what a datagram holds. Slots that are not running come first, and the
+/// running ones take turns.</summary>
 internal sealed class SlotTurns
 {
-    /// <summary>Leaves room below <see cref="MessageCodec.BytesMax"/> for the head and for the expiries of <see cref="Limits.NodesMax"/> nodes.</summary>
+    /// <summary>Leaves room below <see cref="MessageCodec.BytesMax"/> for the head and for the expiries of
+    /// <see cref="Limits.NodesMax"/> nodes.</summary>
     private const int BytesMax = 40_000;
 
     /// <summary>Array header, kind, token, phase, failures and the heads of three texts, at most.</summary>

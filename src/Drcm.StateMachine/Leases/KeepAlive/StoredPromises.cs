@@ -31,8 +31,8 @@ internal sealed class StoredPromises(PromiseTable stored)
     public void Make(NodeId id, Promise promise) =>
         Wanted = Wanted with { Promises = Wanted.Promises.SetItem(id, promise) };
 
-    /// <summary>Raises the oldest epoch for which the node is acknowledged. A voter stores it because its projection may be older after a restart. Done only
-    /// where a vote counts.</summary>
+    /// <summary>Raises the oldest epoch for which the node is acknowledged. A voter stores it because its projection
+    /// may be older after a restart. Done only where a vote counts.</summary>
     public void RaiseFloor(NodeId id, LogIndex epoch)
     {
         var promise = Of(id);
@@ -88,8 +88,8 @@ internal sealed class StoredPromises(PromiseTable stored)
     /// <summary>The generation could not be started, so the present one continues.</summary>
     public void Resume() => IsSuspended = false;
 
-    /// <summary>Content of the file after this node has given up its history for a newer one: no promises of the former one, but still the mark that a
-    /// recovered cluster has discarded its spool.</summary>
+    /// <summary>Content of the file after this node has given up its history for a newer one: no promises of the former
+    /// one, but still the mark that a recovered cluster has discarded its spool.</summary>
     public PromiseTable StepDown(Generation newer) =>
         PromiseTable.Empty with
         {

@@ -5,7 +5,8 @@ namespace Drcm.StateMachine.Leases.KeepAlive;
 /// <summary>The voter's side: which nodes it acknowledges, and which it expires (O2, O4, O5, O7, O9, O20).</summary>
 internal class Voter(LeaseView view)
 {
-    /// <summary>A: how long a node's log may stand still while it is behind this one's, in multiples of D (O7).</summary>
+    /// <summary>A: how long a node's log may stand still while it is behind this one's, in multiples of D
+    /// (O7).</summary>
     private const int LagInDeadAfters = 2;
 
     /// <summary>When the next silent node is to be expired.</summary>
@@ -31,7 +32,8 @@ internal class Voter(LeaseView view)
     /// <summary>Judges a node by its report, and remembers when it was acknowledged.</summary>
     public AnswerKind Hear(TimeSpan now, Peer peer, NodeReport report, LeaseOutputs o)
     {
-        // The sender does not receive this node's answers. An acknowledgement would not extend its lease, and would only delay a takeover.
+        // The sender does not receive this node's answers. An acknowledgement would not extend its lease, and would
+        // only delay a takeover.
         if (report.IsDeafToYou)
             return AnswerKind.Withheld;
         var kind = Judge(now, peer, report, o);
@@ -87,7 +89,8 @@ internal class Voter(LeaseView view)
         view.Promises.Store(o);
     }
 
-    /// <summary>A newer round of a node that is up ends its expiry (O5). One write stores the end of the expiry and the new epoch.</summary>
+    /// <summary>A newer round of a node that is up ends its expiry (O5). One write stores the end of the expiry and the
+    /// new epoch.</summary>
     public void FollowRounds(TimeSpan now, LeaseOutputs o)
     {
         foreach (var peer in view.Peers.Values)
@@ -102,7 +105,8 @@ internal class Voter(LeaseView view)
                 view.Counters.Lifted++;
                 o.Note($"lifted the expiry of {peer.Id}: round {round} is over, round {node.Round} has begun");
             }
-            // This node stores its own epoch even before it votes. It cannot acknowledge itself before that is on disk, and would lose its lease if its vote were missing at first.
+            // This node stores its own epoch even before it votes. It cannot acknowledge itself before that is on disk,
+            // and would lose its lease if its vote were missing at first.
             if (view.IsVoter || peer.Id == view.Node.Self)
                 view.Promises.RaiseFloor(peer.Id, node.Epoch);
         }
@@ -136,7 +140,8 @@ internal class Voter(LeaseView view)
             }
             : null;
 
-    /// <summary>An expired node that would be acknowledged again is news for the leader: the suspicion may be closed.</summary>
+    /// <summary>An expired node that would be acknowledged again is news for the leader: the suspicion may be
+    /// closed.</summary>
     /// <returns>True: there is such news.</returns>
     public bool NoticeVoices(TimeSpan now)
     {
@@ -192,7 +197,8 @@ internal class Voter(LeaseView view)
         o.Note($"expired {peer.Id} in round {round}: no acknowledgement sent for {silence:0.###} s, {heard}");
     }
 
-    /// <summary>Whether this voter may expire the node. It does not judge its own silence, and ignores inactive nodes that are not up, because they own nothing.</summary>
+    /// <summary>Whether this voter may expire the node. It does not judge its own silence, and ignores inactive nodes
+    /// that are not up, because they own nothing.</summary>
     private bool MayExpire(Peer peer) =>
         peer.Id != view.Node.Self
         && view.Promises.Of(peer.Id).ExpiredInRound is null
@@ -214,7 +220,8 @@ internal class Voter(LeaseView view)
     private bool IsWaitingForOldBoot(Peer peer) =>
         peer.Report is { } report && report.BootId != OldBoot(peer, view.State.Nodes.GetValueOrDefault(peer.Id));
 
-    /// <summary>Boot id of the newest acknowledgement. If the node has been down since then, the resources of that boot are released, and the boot in the log counts.</summary>
+    /// <summary>Boot id of the newest acknowledgement. If the node has been down since then, the resources of that boot
+    /// are released, and the boot in the log counts.</summary>
     private static string OldBoot(Peer peer, NodeState? node) =>
         peer.AcknowledgedBoot is { } boot && node is not null && peer.AcknowledgedEpoch == node.Epoch
             ? boot

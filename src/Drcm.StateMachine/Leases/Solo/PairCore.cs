@@ -4,9 +4,9 @@ using Drcm.StateMachine.State.Rules;
 
 namespace Drcm.StateMachine.Leases.Solo;
 
-/// <summary>A pair without a witness, as one of the two nodes sees it (T1 to T6): the peer, confirmations that the peer is off, the lease from samples, and
-/// whether this node may continue alone. In any other cluster there is no peer, and the lease comes from a majority. This class only decides; the node acts on
-/// it.</summary>
+/// <summary>A pair without a witness, as one of the two nodes sees it (T1 to T6): the peer, confirmations that the peer
+/// is off, the lease from samples, and whether this node may continue alone. In any other cluster there is no peer, and
+/// the lease comes from a majority. This class only decides; the node acts on it.</summary>
 internal class PairCore(LeaseCoreOptions node, LeaseCore lease, SoloCore solo)
 {
     private ClusterState _state = ClusterState.Empty;
@@ -19,7 +19,8 @@ internal class PairCore(LeaseCoreOptions node, LeaseCore lease, SoloCore solo)
     /// <summary>T6: this run is the first one after a boot, and waits for the other node as at a first start.</summary>
     private bool _isColdStart = true;
 
-    /// <summary>The other node of a pair in which either node may continue alone; null: there is no such pair.</summary>
+    /// <summary>The other node of a pair in which either node may continue alone; null: there is no such
+    /// pair.</summary>
     public NodeId? Peer { get; private set; }
 
     public LeaseSource Source { get; private set; }
@@ -35,7 +36,8 @@ internal class PairCore(LeaseCoreOptions node, LeaseCore lease, SoloCore solo)
     /// <summary>This run has held a lease together with the peer, or already continues alone.</summary>
     public bool HasServed => Source == LeaseSource.Solo || (Source == LeaseSource.Pair && _hasHeldMajority);
 
-    /// <summary>Rule 8 of docs/internals/postgres.md: since both nodes last voted, the peer cannot have continued alone.</summary>
+    /// <summary>Rule 8 of docs/internals/postgres.md: since both nodes last voted, the peer cannot have continued
+    /// alone.</summary>
     public virtual bool HasWatched => _watch.IsWhole;
 
     public TimeSpan SampleInterval => solo.SampleInterval;
@@ -60,7 +62,8 @@ internal class PairCore(LeaseCoreOptions node, LeaseCore lease, SoloCore solo)
         }
     }
 
-    /// <summary>What keeps this node from continuing alone. Obstacles that may last come first, because people read the result.</summary>
+    /// <summary>What keeps this node from continuing alone. Obstacles that may last come first, because people read the
+    /// result.</summary>
     public SoloObstacle Obstacle
     {
         get
@@ -78,8 +81,9 @@ internal class PairCore(LeaseCoreOptions node, LeaseCore lease, SoloCore solo)
         }
     }
 
-    /// <summary>The message that this node's guard sends to the peer when this daemon is dead and nothing exclusive is left (T4). It is bound to the runs
-    /// of both nodes and to the generation, and no other node relies on it. Null: there is none.</summary>
+    /// <summary>The message that this node's guard sends to the peer when this daemon is dead and nothing exclusive is
+    /// left (T4). It is bound to the runs of both nodes and to the generation, and no other node relies on it. Null:
+    /// there is none.</summary>
     public AnswerMessage? LastWord =>
         Source == LeaseSource.Pair && Peer is { } peer && lease.View.RunOf(peer) is { Value: > 0 } run
             ? new AnswerMessage(node.Self, node.Incarnation, peer, run, 1, 0, AnswerKind.Released, [])
@@ -88,11 +92,13 @@ internal class PairCore(LeaseCoreOptions node, LeaseCore lease, SoloCore solo)
             }
             : null;
 
-    /// <summary>T6: this run has worked together with the peer, or the node already continued alone. So the log here lacks nothing that the peer has done.</summary>
+    /// <summary>T6: this run has worked together with the peer, or the node already continued alone. So the log here
+    /// lacks nothing that the peer has done.</summary>
     private protected virtual bool IsLastAlive => _hasHeldMajority || _state.Pair is { IsSolo: true };
 
-    /// <summary>Whether exclusive resources may be started: with a lease from a majority, or alone after a long enough row of good samples (T3). Before the
-    /// node continues alone, samples only allow it to keep resources (T2).</summary>
+    /// <summary>Whether exclusive resources may be started: with a lease from a majority, or alone after a long enough
+    /// row of good samples (T3). Before the node continues alone, samples only allow it to keep resources
+    /// (T2).</summary>
     public bool MayStart(TimeSpan now) =>
         Source == LeaseSource.Solo ? solo.HasTaken && now < LeaseEnd : lease.HoldsLease(now);
 
@@ -220,7 +226,8 @@ internal class PairCore(LeaseCoreOptions node, LeaseCore lease, SoloCore solo)
         return isNews;
     }
 
-    /// <summary>An operator or a fence agent confirms that the peer is off. The confirmation applies to the newest run of the peer that this node knows.</summary>
+    /// <summary>An operator or a fence agent confirms that the peer is off. The confirmation applies to the newest run
+    /// of the peer that this node knows.</summary>
     public void Vouch(string by)
     {
         ConfirmedBy = by;
@@ -234,7 +241,8 @@ internal class PairCore(LeaseCoreOptions node, LeaseCore lease, SoloCore solo)
     {
         if (!solo.IsConfirmed)
             ConfirmedBy = "";
-        return $"{Peer} sent and answered nothing for {solo.Row.TotalSeconds:0.0} s{(ConfirmedBy.Length > 0 ? "" : $" while {_state.Definition!.ArbitratorWords} did")}";
+        return $"{Peer} sent and answered nothing for {solo.Row.TotalSeconds:0.0} "
+            + $"s{(ConfirmedBy.Length > 0 ? "" : $" while {_state.Definition!.ArbitratorWords} did")}";
     }
 
     /// <summary>The new generation is on disk.</summary>
@@ -270,10 +278,11 @@ internal enum LeaseSource
     /// <summary>Acknowledgements of a majority of the voters.</summary>
     Majority,
 
-    /// <summary>Acknowledgements of both voters of a pair in which either node may continue alone. Samples can extend the lease for what the node already owns (T2).</summary>
+    /// <summary>Acknowledgements of both voters of a pair in which either node may continue alone. Samples can extend
+    /// the lease for what the node already owns (T2).</summary>
     Pair,
 
-    /// <summary>The only voter of a generation of its own: the lease comes from samples, or from the other node's statement that it follows this generation
-    /// (T2, T3).</summary>
+    /// <summary>The only voter of a generation of its own: the lease comes from samples, or from the other node's
+    /// statement that it follows this generation (T2, T3).</summary>
     Solo,
 }

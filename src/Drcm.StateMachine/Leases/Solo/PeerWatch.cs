@@ -1,8 +1,9 @@
 namespace Drcm.StateMachine.Leases.Solo;
 
-/// <summary>Whether a node has watched its peer without a gap since both last voted (rule 8 of docs/internals/postgres.md). To continue alone, the peer
-/// needs a full D in which the arbitrator answers it. The arbitrator never answers two nodes that cannot reach each other, so half of D without an
-/// answer here is a gap. So is a pause of this node.</summary>
+/// <summary>Whether a node has watched its peer without a gap since both last voted (rule 8 of
+/// docs/internals/postgres.md). To continue alone, the peer needs a full D in which the arbitrator answers it. The
+/// arbitrator never answers two nodes that cannot reach each other, so half of D without an answer here is a gap. So is
+/// a pause of this node.</summary>
 internal sealed class PeerWatch
 {
     private TimeSpan _seenAt;
@@ -23,7 +24,8 @@ internal sealed class PeerWatch
     }
 
     /// <param name="deadAfter">D.</param>
-    /// <param name="isUnarbitrated">There is no arbitrator: the peer continues alone only after it has fenced this node.</param>
+    /// <param name="isUnarbitrated">There is no arbitrator: the peer continues alone only after it has fenced this
+    /// node.</param>
     public void Tick(TimeSpan now, TimeSpan deadAfter, bool isUnarbitrated)
     {
         if (isUnarbitrated && now - _tickedAt < deadAfter / 2)

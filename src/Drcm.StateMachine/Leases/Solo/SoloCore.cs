@@ -1,17 +1,18 @@
 namespace Drcm.StateMachine.Leases.Solo;
 
-/// <summary>The lease that one node of a pair obtains from samples, by rules T1 to T4 of the ownership protocol. Pure: no clock, no IO; every step gets the
-/// time of the node's monotonic clock. Single-threaded.</summary>
-/// <remarks>A sample asks arbitrator and peer at the same moment. It <em>keeps</em> this node's resources if the arbitrator answered and no message came from
-/// the peer. It counts for <em>taking</em> the peer's if, in addition, no address of the peer answered. Keeping does not need that: a peer whose answers reach
-/// this host gets answers from it too, so it does not take (docs/internals/adr/0007-solo.md).</remarks>
+/// <summary>The lease that one node of a pair obtains from samples, by rules T1 to T4 of the ownership protocol. Pure:
+/// no clock, no IO; every step gets the time of the node's monotonic clock. Single-threaded.</summary>
+/// <remarks>A sample asks arbitrator and peer at the same moment. It <em>keeps</em> this node's resources if the
+/// arbitrator answered and no message came from the peer. It counts for <em>taking</em> the peer's if, in addition, no
+/// address of the peer answered. Keeping does not need that: a peer whose answers reach this host gets answers from it
+/// too, so it does not take (docs/internals/adr/0007-solo.md).</remarks>
 public class SoloCore
 {
     /// <summary>Number of samples within D.</summary>
     private const int SamplesInD = 10;
 
-    /// <summary>While keep-alives arrive from the peer, its address is probed at this interval, to know that it still answers; every D until the first
-    /// answer.</summary>
+    /// <summary>While keep-alives arrive from the peer, its address is probed at this interval, to know that it still
+    /// answers; every D until the first answer.</summary>
     private static readonly TimeSpan ProofInterval = TimeSpan.FromSeconds(5);
 
     private TimingDefinition? _timing;
@@ -25,18 +26,21 @@ public class SoloCore
     private TimeSpan _rowTo;
     private TimeSpan? _flushedAt;
 
-    /// <summary>In this run of the daemon, the peer has answered a probe on the path to the arbitrator. So a missing answer counts.</summary>
+    /// <summary>In this run of the daemon, the peer has answered a probe on the path to the arbitrator. So a missing
+    /// answer counts.</summary>
     public bool IsProven { get; private set; }
 
-    /// <summary>T4: an operator has confirmed that the peer is switched off, and no message has come from it since.</summary>
+    /// <summary>T4: an operator has confirmed that the peer is switched off, and no message has come from it
+    /// since.</summary>
     public bool IsConfirmed { get; private set; }
 
-    /// <summary>T4: the guard of the peer's dead daemon reports that nothing exclusive is left there, and no message has come from a daemon since. Its
-    /// kernel may answer.</summary>
+    /// <summary>T4: the guard of the peer's dead daemon reports that nothing exclusive is left there, and no message
+    /// has come from a daemon since. Its kernel may answer.</summary>
     public bool IsReleased { get; private set; }
 
-    /// <summary>The pair has no arbitrator, so the peer can continue alone only after it has fenced this node. Once this node has taken over the peer's
-    /// resources, the peer may boot and join, and the confirmation that it was off still counts.</summary>
+    /// <summary>The pair has no arbitrator, so the peer can continue alone only after it has fenced this node. Once
+    /// this node has taken over the peer's resources, the peer may boot and join, and the confirmation that it was off
+    /// still counts.</summary>
     public bool IsUnarbitrated { get; set; }
 
     /// <summary>T3 is fulfilled: the peer's resources may be started as long as the lease lasts.</summary>
@@ -67,8 +71,8 @@ public class SoloCore
         Obstacle = SoloObstacle.Heard;
     }
 
-    /// <summary>Time has passed. A pause longer than one sample interval ends the row of good samples, because nothing was observed in it (T3). A lease that
-    /// has ended does not come back (T2).</summary>
+    /// <summary>Time has passed. A pause longer than one sample interval ends the row of good samples, because nothing
+    /// was observed in it (T3). A lease that has ended does not come back (T2).</summary>
     public virtual void Tick(TimeSpan now)
     {
         if (_tickedAt is { } before && IsGap(now - before, samples: 1))
@@ -106,7 +110,8 @@ public class SoloCore
 
     /// <summary>Handles the result of a sample.</summary>
     /// <param name="leaseEnd">End of the present lease, from any source.</param>
-    /// <param name="needed">How long the row of good samples must be for taking (T3, T6); <see cref="TimeSpan.MaxValue"/>: nothing is taken now.</param>
+    /// <param name="needed">How long the row of good samples must be for taking (T3, T6);
+    /// <see cref="TimeSpan.MaxValue"/>: nothing is taken now.</param>
     public virtual void EndSample(long id, TimeSpan now, SampleAnswer answer, TimeSpan? leaseEnd, TimeSpan needed)
     {
         if (_pending is not { } sample || sample.Id != id || _timing is not { } timing)
@@ -139,7 +144,8 @@ public class SoloCore
         Keep(sample.SentAt);
     }
 
-    /// <summary>The peer answered a message with this send time, and holds only what this node assigns to it. It cannot take over before D has passed again.</summary>
+    /// <summary>The peer answered a message with this send time, and holds only what this node assigns to it. It cannot
+    /// take over before D has passed again.</summary>
     public void Followed(TimeSpan sentAt)
     {
         HasTaken = true;
@@ -153,7 +159,8 @@ public class SoloCore
         HasTaken = false;
     }
 
-    /// <summary>T4: an operator or a fence agent has confirmed that the peer is off. Call only while no messages arrive from it.</summary>
+    /// <summary>T4: an operator or a fence agent has confirmed that the peer is off. Call only while no messages arrive
+    /// from it.</summary>
     public void Confirm() => IsConfirmed = true;
 
     /// <summary>Confirmations and guard reports that the peer is off no longer count.</summary>
@@ -162,7 +169,8 @@ public class SoloCore
     /// <summary>T4: the peer's guard reports that nothing exclusive is left there.</summary>
     public void Released() => IsReleased = true;
 
-    /// <summary>The node was refused, or has a new epoch in the log. This ends a lease that samples have extended.</summary>
+    /// <summary>The node was refused, or has a new epoch in the log. This ends a lease that samples have
+    /// extended.</summary>
     public void Drop()
     {
         _keptFrom = null;
@@ -183,7 +191,9 @@ public class SoloCore
 
 /// <summary>Result of a sample (T1).</summary>
 /// <param name="ArbitratorAnswered">An arbitrator answered, so this node is not the one that is cut off.</param>
-/// <param name="PeerAnswered">The host of the other node answered on any path: the host runs, whatever its daemon does.</param>
-/// <param name="IsProof">The other node answered on the path to the arbitrator, at an address that it always has. From then on, a missing answer on that path
-/// counts. An answer over a direct cable between the two nodes is no such proof, because that cable may be the only thing that fails.</param>
+/// <param name="PeerAnswered">The host of the other node answered on any path: the host runs, whatever its daemon
+/// does.</param>
+/// <param name="IsProof">The other node answered on the path to the arbitrator, at an address that it always has. From
+/// then on, a missing answer on that path counts. An answer over a direct cable between the two nodes is no such proof,
+/// because that cable may be the only thing that fails.</param>
 public readonly record struct SampleAnswer(bool ArbitratorAnswered, bool PeerAnswered, bool IsProof);

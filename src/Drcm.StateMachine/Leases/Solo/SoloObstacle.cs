@@ -36,10 +36,12 @@ internal static class SoloObstacles
             SoloObstacle.ArbitratorSilent =>
                 $"{arbitrators} does not answer, so this node may be the one that is cut off; {Confirm(peer)}",
             SoloObstacle.PeerAnswers =>
-                $"the host of {peer} answers, so it may still run its resources; start drcmd there, or switch that host off",
+                $"the host of {peer} answers, so it may still run its resources; start drcmd there, "
+                    + "or switch that host off",
             SoloObstacle.NotTheLast => $"{peer} may have continued after this node; start it, or {Confirm(peer)}",
             SoloObstacle.Unproven =>
-                $"{peer} has not answered on the way to {arbitrators} since this daemon started, so its silence there proves nothing; start it, or {Confirm(peer)}",
+                $"{peer} has not answered on the way to {arbitrators} since this daemon started, so its silence there "
+                    + $"proves nothing; start it, or {Confirm(peer)}",
             SoloObstacle.TooEarly => $"the other node has to be silent first for {StateMachine.Words.Seconds(needed)}",
             SoloObstacle.NotUp => "the log does not have this run of drcmd as up",
             SoloObstacle.Leaving => "it is handing over its own resources",

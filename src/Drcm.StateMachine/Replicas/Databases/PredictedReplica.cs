@@ -2,14 +2,16 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.StateMachine.Replicas.Databases;
 
-/// <summary>A copy for forecasts: it does at once what the log demands, and a replica has all rows, unless it is still being copied.</summary>
+/// <summary>A copy for forecasts: it does at once what the log demands, and a replica has all rows, unless it is still
+/// being copied.</summary>
 public static class PredictedReplica
 {
     /// <summary>Beyond every real position.</summary>
     private const long AllWal = long.MaxValue / 2;
 
-    /// <summary><see cref="After"/> for a report of a running cluster. A primary hands over only when its target has all WAL,
-    /// however far behind the target's last report was. Its own last report may be older than those of its replicas.
+    /// <summary><see cref="After"/> for a report of a running cluster. A primary hands over only when its target has
+    /// all WAL, however far behind the target's last report was. Its own last report may be older than those of its
+    /// replicas.
     /// </summary>
     public static ReplicaReport AfterCatchingUp(ReplicaReport own, DatabaseState? database, NodeId node)
     {

@@ -1,10 +1,12 @@
 namespace Drcm.StateMachine.Replicas.Databases;
 
-/// <summary>How old the data are that queries on a replica see. It compares what the replica has replayed with former ends of the
-/// primary's WAL, so that neither an idle primary nor a replica that receives old WAL misleads it.</summary>
+/// <summary>How old the data are that queries on a replica see. It compares what the replica has replayed with former
+/// ends of the primary's WAL, so that neither an idle primary nor a replica that receives old WAL misleads
+/// it.</summary>
 public sealed class ReplayDelay
 {
-    /// <summary>A delay may be too long by this part of it. So a replica that stands still for days needs few looks.</summary>
+    /// <summary>A delay may be too long by this part of it. So a replica that stands still for days needs few
+    /// looks.</summary>
     private const double Error = 1.0 / 64;
 
     /// <summary>Ends of the primary's WAL, the oldest first. Only the first one may be replayed.</summary>

@@ -2,11 +2,12 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.StateMachine.Replicas.Databases;
 
-/// <summary>Derives a node's order from the state that it has applied. Pure: the same state and copy give the same order.</summary>
+/// <summary>Derives a node's order from the state that it has applied. Pure: the same state and copy give the same
+/// order.</summary>
 public static class ReplicaOrders
 {
-    /// <param name="database">Null: cm.cfg no longer has it. While a new database is configured and the log has no record of it yet,
-    /// nothing is ordered: its PostgreSQL may be in use.</param>
+    /// <param name="database">Null: cm.cfg no longer has it. While a new database is configured and the log has no
+    /// record of it yet, nothing is ordered: its PostgreSQL may be in use.</param>
     /// <param name="own">The node's present report about its copy.</param>
     public static ReplicaOrder Of(DatabaseState? database, NodeId self, ReplicaReport own) =>
         database is null

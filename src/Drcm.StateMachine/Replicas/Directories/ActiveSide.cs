@@ -2,8 +2,8 @@ using Drcm.StateMachine.State;
 
 namespace Drcm.StateMachine.Replicas.Directories;
 
-/// <summary>The node that writes to a directory now, and may push it. The log determines it, so all nodes come to the same result sooner or later. A token has
-/// one owner, so there is one direction for each token.</summary>
+/// <summary>The node that writes to a directory now, and may push it. The log determines it, so all nodes come to the
+/// same result sooner or later. A token has one owner, so there is one direction for each token.</summary>
 /// <param name="Node">Null: no node, for the reason in <paramref name="WhyNobody"/>.</param>
 /// <param name="Token">Token under which the node writes.</param>
 /// <param name="WhyNobody">One sentence.</param>
@@ -25,8 +25,8 @@ public sealed record ActiveSide(NodeId? Node, LogIndex Token, string WhyNobody)
             : Nobody($"nobody runs {slot.Id} now ({Phase(slot)})");
     }
 
-    /// <summary>Of two nodes, the one that runs all exclusive slots that are at home on the primary and backed up by the other node. While each node runs some
-    /// of them, there is no direction.</summary>
+    /// <summary>Of two nodes, the one that runs all exclusive slots that are at home on the primary and backed up by
+    /// the other node. While each node runs some of them, there is no direction.</summary>
     public static ActiveSide OfPair(ClusterState state, NodeId primary, NodeId backup)
     {
         ArgumentNullException.ThrowIfNull(state);
@@ -35,7 +35,8 @@ public sealed record ActiveSide(NodeId? Node, LogIndex Token, string WhyNobody)
         var slots = SlotsOfPair(state, primary, backup);
         if (slots.Count == 0)
             return Nobody(
-                $"{backup} backs up no address, crontab or exclusive resource of {primary}: nothing says which of the two serves; add one to node_backup_* of {backup}"
+                $"{backup} backs up no address, crontab or exclusive resource of {primary}: nothing says which of the "
+                    + $"two serves; add one to node_backup_* of {backup}"
             );
         var first = slots[0];
         if (slots.Find(s => s.Phase is not (SlotPhase.Started or SlotPhase.Revoked)) is { } other)

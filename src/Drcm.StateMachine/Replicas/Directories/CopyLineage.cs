@@ -1,7 +1,7 @@
 namespace Drcm.StateMachine.Replicas.Directories;
 
-/// <summary>Whose writes a node's copy of a directory contains: the fencing tokens under which they were made, oldest first. A token has one owner, so two copies
-/// with the same newest token have the same past.</summary>
+/// <summary>Whose writes a node's copy of a directory contains: the fencing tokens under which they were made, oldest
+/// first. A token has one owner, so two copies with the same newest token have the same past.</summary>
 public sealed class CopyLineage
 {
     /// <summary>Number of tokens kept; an older copy is refused instead of overwritten.</summary>
@@ -19,7 +19,8 @@ public sealed class CopyLineage
 
     public bool Contains(LogIndex token) => Tokens.Contains(token);
 
-    /// <summary>The lineage when the copy's node begins to write, as the owner under this token. It must be on disk before the first write.</summary>
+    /// <summary>The lineage when the copy's node begins to write, as the owner under this token. It must be on disk
+    /// before the first write.</summary>
     public CopyLineage Writing(LogIndex token) => token <= Newest ? this : new CopyLineage(Bounded(Tokens.Add(token)));
 
     /// <summary>Reads ascending numbers, separated by blanks; null if the text is anything else.</summary>

@@ -1,12 +1,14 @@
 namespace Drcm.StateMachine.Replicas.Directories;
 
-/// <summary>Whether one copy may overwrite another: only if its history includes the history of the other copy. So a node that lacks the changes of an owner
-/// never overwrites them. Changes after the last complete push are unknown.</summary>
+/// <summary>Whether one copy may overwrite another: only if its history includes the history of the other copy. So a
+/// node that lacks the changes of an owner never overwrites them. Changes after the last complete push are
+/// unknown.</summary>
 public static class CopyRule
 {
     /// <param name="source">History of the pushing node's copy, including its present token.</param>
     /// <param name="target">History of the receiving node's copy.</param>
-    /// <returns>Null: the push is allowed. Otherwise the changes that only the other node has; the caller adds how to overwrite them.</returns>
+    /// <returns>Null: the push is allowed. Otherwise the changes that only the other node has; the caller adds how to
+    /// overwrite them.</returns>
     public static string? WhyNot(NodeId from, CopyLineage source, NodeId to, CopyLineage target)
     {
         ArgumentNullException.ThrowIfNull(source);

@@ -75,7 +75,8 @@ public sealed partial record RsyncOutput(long Files, long Deleted, long Bytes)
         }
     }
 
-    /// <summary>Cause and remedy. The text has nothing that differs from run to run, because it becomes an event only when it changes.</summary>
+    /// <summary>Cause and remedy. The text has nothing that differs from run to run, because it becomes an event only
+    /// when it changes.</summary>
     /// <param name="exitCode">Exit code of an rsync run that was not complete.</param>
     /// <param name="to"><c>user@address</c>.</param>
     public static string Explain(int? exitCode, string output, string to, string directory)
@@ -84,7 +85,8 @@ public sealed partial record RsyncOutput(long Files, long Deleted, long Bytes)
         if (output.Contains(RsyncWords.Busy, StringComparison.Ordinal))
             return "another push of the same directory is running there; the next push makes up for it";
         if (output.Contains("Host key verification failed", StringComparison.Ordinal))
-            return $"the host key of {to} is not known; add the output of ssh-keyscan to /root/.ssh/known_hosts, after you have compared the key";
+            return $"the host key of {to} is not known; add the output of ssh-keyscan to /root/.ssh/known_hosts, "
+                + "after you have compared the key";
         // ssh lists its methods in the brackets, rsync the number of the error.
         var ofSsh = output.Replace("Permission denied (13)", "", StringComparison.Ordinal);
         if (Has(ofSsh, "Permission denied (", "Too many authentication failures"))

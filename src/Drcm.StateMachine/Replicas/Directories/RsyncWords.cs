@@ -20,15 +20,18 @@ public sealed record RsyncTarget(string Address, string Lock, string Aside = "")
 /// <summary>The arguments of one push: rsync over ssh, without any prompt.</summary>
 public static class RsyncWords
 {
-    /// <summary>Output of the receiving node when another push holds its lock. The exit code does not always arrive, because rsync ends without waiting for ssh.</summary>
+    /// <summary>Output of the receiving node when another push holds its lock. The exit code does not always arrive,
+    /// because rsync ends without waiting for ssh.</summary>
     public const string Busy = "drcm: busy";
 
     /// <summary>The command on the receiving node; its arguments follow.</summary>
     private const string Receive =
-        $"sh -c 'flock --nonblock --conflict-exit-code 75 \"$0\" rsync \"$@\"; status=$?; [ $status != 75 ] || echo \"{Busy}\" >&2; exit $status'";
+        "sh -c 'flock --nonblock --conflict-exit-code 75 \"$0\" rsync \"$@\"; status=$?; [ $status != 75 ] || echo "
+            + $"\"{Busy}\" >&2; exit $status'";
 
     private const string Ssh =
-        "ssh -o BatchMode=yes -o StrictHostKeyChecking=yes -o ConnectTimeout=10 -o ServerAliveInterval=10 -o ServerAliveCountMax=3";
+        "ssh -o BatchMode=yes -o StrictHostKeyChecking=yes -o ConnectTimeout=10 -o ServerAliveInterval=10 -o "
+            + "ServerAliveCountMax=3";
 
     /// <summary>Its arguments are ssh, the host, the command there, and the rsync that lists names. The command gets
     /// them as bytes: rsync prints an unusual one as <c>\#ooo</c>, and skips a name that begins like a comment. A

@@ -15,7 +15,8 @@ public static class CopyFault
         {
             null => $"{disk} is not up: drbdadm up {disk}, and systemctl enable drbd",
             { IsFrozen: true } when !isOwner =>
-                $"{disk} has frozen writes that no other node has; reset this host (DRBD 9.1.7: drbdadm secondary --force {disk})",
+                $"{disk} has frozen writes that no other node has; reset this host (DRBD 9.1.7: "
+                    + $"drbdadm secondary --force {disk})",
             { Peers: var peers } when !isLast && peers.Any(p => p.IsAlone) =>
                 $"{disk} is StandAlone; to connect it again, run drbdadm connect {disk}",
             { Suspended: "user" } =>

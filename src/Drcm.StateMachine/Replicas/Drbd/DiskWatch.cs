@@ -7,7 +7,8 @@ namespace Drcm.StateMachine.Replicas.Drbd;
 /// <summary>What a node tells the leader after each look at one DRBD resource (docs/internals/drbd.md).</summary>
 public sealed class DiskWatch(NodeId self, string disk)
 {
-    /// <summary>Periodic looks after which the handler counts as dead. It answers within a second if there is a leader.</summary>
+    /// <summary>Periodic looks after which the handler counts as dead. It answers within a second if there is a
+    /// leader.</summary>
     private const int HandlerLooks = 10;
 
     /// <summary>Looks in a row without an answer after which the former answer no longer counts.</summary>
@@ -34,7 +35,8 @@ public sealed class DiskWatch(NodeId self, string disk)
     /// <param name="state">Read before the look: what DRBD says must be newer than the entry that it ends.</param>
     /// <param name="id">The file system on the disk.</param>
     /// <param name="isLeading">This node leads the log. Any other leader hears the owner itself.</param>
-    /// <param name="isDue">False: an event of DRBD has caused this look, so no time may have passed since the last one.</param>
+    /// <param name="isDue">False: an event of DRBD has caused this look, so no time may have passed since the last
+    /// one.</param>
     public ImmutableArray<ReportDisk> See(
         ClusterState state,
         SlotId id,
@@ -56,7 +58,8 @@ public sealed class DiskWatch(NodeId self, string disk)
             _silentFor >= SilentLooks
                 ? $"DRBD does not answer about {disk}; see what the kernel says: dmesg"
                 : CopyFault.Of(disk, Seen, slot?.IsPlacedOn(self) == true, isLast: others.All(IsOut));
-        // While DRBD is busy, it may name the resource without its disk. The former look is older than the log, so it proves nothing.
+        // While DRBD is busy, it may name the resource without its disk. The former look is older than the log, so it
+        // proves nothing.
         if (seen is { Disk: "" })
             return [];
         _isComingUp = seen is null || (_isComingUp && seen is { Disk: "Diskless", IsConnected: false });
@@ -86,7 +89,8 @@ public sealed class DiskWatch(NodeId self, string disk)
             || (slot?.IsPlaced == false && state.Disks.GetValueOrDefault(disk)?.Outdated.ContainsKey(other.Id) == true);
     }
 
-    /// <summary>A host knows whether its peer has what it has written alone. It does not know the reverse, because DRBD notices a lost connection late.</summary>
+    /// <summary>A host knows whether its peer has what it has written alone. It does not know the reverse, because DRBD
+    /// notices a lost connection late.</summary>
     private IEnumerable<ReportDisk> Current(OwnDisk look)
     {
         var (known, seen) = (look.Known, look.Seen);
@@ -99,7 +103,8 @@ public sealed class DiskWatch(NodeId self, string disk)
             && known.IsSeenOutdated(self)
         )
             yield return Report(look, DiskNews.Current, self, known.Outdated[self]);
-        // Without a disk of its own, DRBD has not compared the copies. With more than two, a third host may have written.
+        // Without a disk of its own, DRBD has not compared the copies. With more than two, a third host may have
+        // written.
         if (seen.Disk is not (DrbdState.UpToDate or DrbdState.Inconsistent) || !(isWriter || look.Others.Length == 1))
             yield break;
         foreach (var node in look.Others)
@@ -136,8 +141,8 @@ public sealed class DiskWatch(NodeId self, string disk)
             ? [Report(look, DiskNews.Behind, self, look.Slot.Token)]
             : [];
 
-    /// <summary>The kernel calls its handler once. If that was killed, the writes would stay frozen. Only an entry from after the freeze counts: this node may have ended
-    /// an earlier one without having read of that.</summary>
+    /// <summary>The kernel calls its handler once. If that was killed, the writes would stay frozen. Only an entry from
+    /// after the freeze counts: this node may have ended an earlier one without having read of that.</summary>
     private ImmutableArray<ReportDisk> Thaw(OwnDisk look)
     {
         if (_frozenFor < HandlerLooks || look.Others is not [var peer] || look.Known.Outdated.ContainsKey(self))

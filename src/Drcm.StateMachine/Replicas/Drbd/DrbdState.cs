@@ -4,7 +4,8 @@ namespace Drcm.StateMachine.Replicas.Drbd;
 
 /// <summary>The state of a DRBD resource, as the kernel of this host has it.</summary>
 /// <param name="Role"><c>Primary</c> or <c>Secondary</c>.</param>
-/// <param name="Disk">State of the own copy, for example <c>UpToDate</c> or <c>Inconsistent</c>; of several volumes, the worst one.</param>
+/// <param name="Disk">State of the own copy, for example <c>UpToDate</c> or <c>Inconsistent</c>; of several volumes,
+/// the worst one.</param>
 /// <param name="IsFrozen">Writes wait for the handler, because the peer is lost.</param>
 /// <param name="Size">KiB.</param>
 public sealed record DrbdState(string Role, string Disk, bool IsFrozen, long Size, ImmutableArray<DrbdPeer> Peers)
@@ -20,7 +21,8 @@ public sealed record DrbdState(string Role, string Disk, bool IsFrozen, long Siz
     /// <summary><c>drbdsetup</c> has not answered in its time.</summary>
     public static DrbdState Silent { get; } = new("", "", IsFrozen: false, 0, []);
 
-    /// <summary>Why DRBD holds back all writes, in its words, such as <c>user</c> or <c>no-data</c>; <c>no</c>: it does not.</summary>
+    /// <summary>Why DRBD holds back all writes, in its words, such as <c>user</c> or <c>no-data</c>; <c>no</c>: it does
+    /// not.</summary>
     public string Suspended { get; init; } = "no";
 
     /// <summary>Numbers of its devices, as <c>drbdsetup</c> takes them.</summary>
@@ -130,6 +132,7 @@ public readonly record struct DrbdPeer(string Name, string Connection, string Di
 
     public bool IsConnected => Connection == Connected;
 
-    /// <summary>DRBD does not try to connect any more: both copies have changed, or somebody has disconnected them.</summary>
+    /// <summary>DRBD does not try to connect any more: both copies have changed, or somebody has disconnected
+    /// them.</summary>
     public bool IsAlone => Connection == "StandAlone";
 }

@@ -35,7 +35,8 @@ internal static class AlertRecords
         );
     }
 
-    /// <summary>Records that a row has received every alert up to an index from the node that had to send them.</summary>
+    /// <summary>Records that a row has received every alert up to an index from the node that had to send
+    /// them.</summary>
     public static Outcome Sent(ClusterState state, EventContext context, AlertSent e)
     {
         if (e.Row.Length == 0)

@@ -3,8 +3,8 @@ using Drcm.StateMachine.Events;
 
 namespace Drcm.StateMachine.State.Rules;
 
-/// <summary>Applies a new definition. Nodes and slots that remain in it keep their state. Slots that have left it are stopped before they are removed
-/// (O14).</summary>
+/// <summary>Applies a new definition. Nodes and slots that remain in it keep their state. Slots that have left it are
+/// stopped before they are removed (O14).</summary>
 internal static class Configuring
 {
     public static Outcome Apply(ClusterState state, EventContext context, ClusterConfigured e)
@@ -22,7 +22,8 @@ internal static class Configuring
             return why;
         state = KeptSlots.Under(topology, WithNewHomes(WithNewNames(state, topology), topology), context);
         if (TimingChanges.Begin(state, context.Index, definition.Timing) is not { } timed)
-            return $"not every node that is up has read of the times of index {state.TimingAt} yet; change them again in a moment";
+            return $"not every node that is up has read of the times of index {state.TimingAt} yet; "
+                + "change them again in a moment";
         var databases = DatabaseRecords.Under(topology, state);
         return timed with
         {
@@ -41,7 +42,8 @@ internal static class Configuring
         };
     }
 
-    /// <summary>Removes nodes that have left the definition, own nothing any more and do not vote. The primary of a database first hands over.</summary>
+    /// <summary>Removes nodes that have left the definition, own nothing any more and do not vote. The primary of a
+    /// database first hands over.</summary>
     public static ClusterState Prune(ClusterState state)
     {
         if (state.Definition is null)
@@ -96,9 +98,9 @@ internal static class Configuring
             ? AtLevel(state, e.Level)
             : $"the cluster has the features of level {state.Level} already";
 
-    /// <summary>Raises the feature level and adapts the slots that are held. From the second level on, the release budget of a resource includes the time
-    /// that its users take to stop, and the identity of a link-local address includes its interface. From the third on, a disk has one identity, however it is
-    /// written.</summary>
+    /// <summary>Raises the feature level and adapts the slots that are held. From the second level on, the release
+    /// budget of a resource includes the time that its users take to stop, and the identity of a link-local address
+    /// includes its interface. From the third on, a disk has one identity, however it is written.</summary>
     public static ClusterState AtLevel(ClusterState state, int level)
     {
         state = state with { Level = level };
@@ -113,7 +115,8 @@ internal static class Configuring
             var identity = known.Resource.WasBefore(slot.HeldIdentity)
                 ? known.Resource.IdentityAt(level)
                 : slot.HeldIdentity;
-            // Two rows with the same disk may be mounted already. Then the second one keeps its former identity until it stops.
+            // Two rows with the same disk may be mounted already. Then the second one keeps its former identity until
+            // it stops.
             var isTaken =
                 identity != slot.HeldIdentity
                 && (state.Holders.ContainsKey(identity) || slots.Exists(s => s.HeldIdentity == identity));
@@ -128,7 +131,8 @@ internal static class Configuring
         return SlotChanges.Put(state, [.. slots]);
     }
 
-    /// <summary>The greater budget, because the owner may stop the slot by the former configuration or by the new one.</summary>
+    /// <summary>The greater budget, because the owner may stop the slot by the former configuration or by the new
+    /// one.</summary>
     private static TimeSpan BudgetUnder(Topology topology, SlotTopology known, SlotState slot, int level)
     {
         if (slot.Phase == SlotPhase.Free || slot.HeldIdentity.Length == 0 || slot.IsOccupied)
@@ -141,7 +145,8 @@ internal static class Configuring
         return budget > slot.ReleaseBudget ? budget : slot.ReleaseBudget;
     }
 
-    /// <summary>A mounted file system whose row gets another nickname stays mounted, so that its users continue.</summary>
+    /// <summary>A mounted file system whose row gets another nickname stays mounted, so that its users
+    /// continue.</summary>
     private static ClusterState WithNewNames(ClusterState state, Topology topology)
     {
         if (state.Definition is not { } definition || state.Level < FeatureLevel.Third)

@@ -3,8 +3,9 @@ using Drcm.StateMachine.Events;
 namespace Drcm.StateMachine.State.Rules;
 
 /// <summary>What the log remembers of the runs of one crontab's slot.</summary>
-/// <param name="ReleasedAt">Time since which no node has run the crontab although one should, until its next owner installs it. It is the wall clock of
-/// the node that proposed the entry, or of the former owner: for people only, never compared with a lease. Default if the crontab has not lost an owner yet.</param>
+/// <param name="ReleasedAt">Time since which no node has run the crontab although one should, until its next owner
+/// installs it. It is the wall clock of the node that proposed the entry, or of the former owner: for people only,
+/// never compared with a lease. Default if the crontab has not lost an owner yet.</param>
 /// <param name="MissedAt">Newest token whose missed runs were reported.</param>
 /// <param name="InterruptedAt">Newest token whose interrupted runs were reported.</param>
 public sealed record CrontabRecord(DateTimeOffset ReleasedAt, LogIndex MissedAt, LogIndex InterruptedAt)
@@ -13,10 +14,12 @@ public sealed record CrontabRecord(DateTimeOffset ReleasedAt, LogIndex MissedAt,
     public LogIndex CaughtUpAt { get; init; }
 }
 
-/// <summary>Records crontab runs that were missed, or in progress when their node lost the crontab. Each is reported once for each token.</summary>
+/// <summary>Records crontab runs that were missed, or in progress when their node lost the crontab. Each is reported
+/// once for each token.</summary>
 internal static class CrontabRecords
 {
-    /// <summary>Called when a slot changes. Notes when a crontab lost its owner, and removes the record of a slot that is gone.</summary>
+    /// <summary>Called when a slot changes. Notes when a crontab lost its owner, and removes the record of a slot that
+    /// is gone.</summary>
     /// <param name="state">State that already contains the change of the owner's node.</param>
     public static ClusterState Note(ClusterState state, SlotState? before, SlotState after, bool isGone)
     {
@@ -39,7 +42,8 @@ internal static class CrontabRecords
             }
             : state;
 
-    /// <summary>Restarts the time without an owner when an operator's stop ends: runs that were due during the stop do not count as missed.</summary>
+    /// <summary>Restarts the time without an owner when an operator's stop ends: runs that were due during the stop do
+    /// not count as missed.</summary>
     /// <param name="before">State in which the stop was still in force.</param>
     public static ClusterState WantedAgain(ClusterState before, ClusterState state, DateTimeOffset at)
     {
@@ -101,8 +105,8 @@ internal static class CrontabRecords
     private static DateTimeOffset Earlier(DateTimeOffset time, TimeSpan span) =>
         time.UtcTicks > span.Ticks ? time - span : default;
 
-    /// <summary>Shortest time between the end of a dead owner's lease and the commit of its death (docs/timing.md). No job began in that time. Zero if
-    /// the owner is not down.</summary>
+    /// <summary>Shortest time between the end of a dead owner's lease and the commit of its death (docs/timing.md). No
+    /// job began in that time. Zero if the owner is not down.</summary>
     private static TimeSpan LeaseOver(ClusterState state, NodeId owner) =>
         state.Nodes.GetValueOrDefault(owner)?.Status == NodeStatus.Down && state.Definition is { } definition
             ? definition.Timing.StopBudget

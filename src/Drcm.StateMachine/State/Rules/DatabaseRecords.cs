@@ -3,8 +3,8 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.StateMachine.State.Rules;
 
-/// <summary>What events do to the record of a database. An event names the entry that it was decided on, so that an outdated one
-/// changes nothing.</summary>
+/// <summary>What events do to the record of a database. An event names the entry that it was decided on, so that an
+/// outdated one changes nothing.</summary>
 internal static class DatabaseRecords
 {
     public static Outcome Apply(ClusterState state, EventContext context, DatabaseMoveOrdered e)
@@ -44,7 +44,8 @@ internal static class DatabaseRecords
         );
     }
 
-    /// <summary>The copy alone may replace the last primary. All nodes report again, so that one with more rows is still preferred.</summary>
+    /// <summary>The copy alone may replace the last primary. All nodes report again, so that one with more rows is
+    /// still preferred.</summary>
     public static Outcome Apply(ClusterState state, EventContext context, DatabaseLossAccepted e)
     {
         if (Of(state, e.Database) is not { } database)
@@ -145,7 +146,8 @@ internal static class DatabaseRecords
         return state with { Databases = state.Databases.Remove(e.Database) };
     }
 
-    /// <summary>S and the list stay as they are, because nothing is acknowledged under another list meanwhile.</summary>
+    /// <summary>S and the list stay as they are, because nothing is acknowledged under another list
+    /// meanwhile.</summary>
     public static Outcome Apply(ClusterState state, DatabaseStopped e)
     {
         if (Of(state, e.Database) is not { } database)
@@ -201,8 +203,8 @@ internal static class DatabaseRecords
         );
     }
 
-    /// <summary>Rule 8, when a node of a pair begins to continue alone. If the other node can have a primary meanwhile, nobody is promoted before both have
-    /// answered, because either history may count when they meet again.</summary>
+    /// <summary>Rule 8, when a node of a pair begins to continue alone. If the other node can have a primary meanwhile,
+    /// nobody is promoted before both have answered, because either history may count when they meet again.</summary>
     /// <param name="first">Index of the first state of the generation.</param>
     public static ImmutableSortedDictionary<string, DatabaseState> Alone(
         ClusterState state,
@@ -242,8 +244,8 @@ internal static class DatabaseRecords
             ? Put(state, database with { Failed = database.Failed.Remove(node) })
             : state;
 
-    /// <summary>The databases that continue. One that has left cm.cfg, or that names another cluster, begins again: meanwhile, its data may
-    /// have changed without drcm.</summary>
+    /// <summary>The databases that continue. One that has left cm.cfg, or that names another cluster, begins again:
+    /// meanwhile, its data may have changed without drcm.</summary>
     public static ImmutableSortedDictionary<string, DatabaseState> Under(Topology next, ClusterState state)
     {
         if (state.Databases.IsEmpty)

@@ -2,8 +2,8 @@ using Drcm.StateMachine.Events;
 
 namespace Drcm.StateMachine.State.Rules;
 
-/// <summary>What events do to the record of a DRBD resource. Only the owner of its file system may call a copy outdated. If the owner is down,
-/// an entry about its own copy frees its slot.</summary>
+/// <summary>What events do to the record of a DRBD resource. Only the owner of its file system may call a copy
+/// outdated. If the owner is down, an entry about its own copy frees its slot.</summary>
 internal static class DiskRecords
 {
     /// <summary>The record of the disk that an exclusive file system is on; null: it is on no DRBD resource.</summary>
@@ -56,8 +56,8 @@ internal static class DiskRecords
             : $"this is not about the newest loss of {e.Node}";
     }
 
-    /// <summary>When a node of a pair begins to continue alone without having watched, the other node may have written alone before. It has not if it has neither
-    /// a current copy nor the file system.</summary>
+    /// <summary>When a node of a pair begins to continue alone without having watched, the other node may have written
+    /// alone before. It has not if it has neither a current copy nor the file system.</summary>
     /// <param name="first">Index of the first state of the generation.</param>
     public static ImmutableSortedDictionary<string, DiskState> Alone(
         ClusterState state,
@@ -76,7 +76,8 @@ internal static class DiskRecords
     public static ImmutableSortedDictionary<string, DiskState> Recovered(ClusterState state, LogIndex first) =>
         InDoubt(state, first, (_, _, _) => true);
 
-    /// <summary>Calls all copies of a disk outdated if one of its nodes may have written without this log. Earlier entries stay as they are.</summary>
+    /// <summary>Calls all copies of a disk outdated if one of its nodes may have written without this log. Earlier
+    /// entries stay as they are.</summary>
     private static ImmutableSortedDictionary<string, DiskState> InDoubt(
         ClusterState state,
         LogIndex first,

@@ -2,8 +2,9 @@ using Drcm.StateMachine.Events;
 
 namespace Drcm.StateMachine.State.Rules;
 
-/// <summary>The steps of a key rotation (O22): accept both keys, send the new key, retire the old one. Each step follows after all live nodes have
-/// confirmed the previous one. It would shut out a node that is up and has not confirmed, so it is refused then, whatever the proposer knew.</summary>
+/// <summary>The steps of a key rotation (O22): accept both keys, send the new key, retire the old one. Each step
+/// follows after all live nodes have confirmed the previous one. It would shut out a node that is up and has not
+/// confirmed, so it is refused then, whatever the proposer knew.</summary>
 internal static class KeyRotations
 {
     public static Outcome Advanced(ClusterState state, EventContext context, KeyRotationAdvanced e)

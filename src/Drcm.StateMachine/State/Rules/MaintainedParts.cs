@@ -1,6 +1,7 @@
 namespace Drcm.StateMachine.State.Rules;
 
-/// <summary>Which slots the names in <see cref="ClusterState.Maintained"/> stand for. Computed once for each set of names and definition.</summary>
+/// <summary>Which slots the names in <see cref="ClusterState.Maintained"/> stand for. Computed once for each set of
+/// names and definition.</summary>
 internal sealed class MaintainedParts
 {
     /// <summary>The parts that were requested last, as in <see cref="Topology"/>.</summary>

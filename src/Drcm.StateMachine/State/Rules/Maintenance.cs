@@ -2,11 +2,13 @@ using Drcm.StateMachine.Events;
 
 namespace Drcm.StateMachine.State.Rules;
 
-/// <summary>What is in maintenance: drcm neither starts, stops, moves nor repairs it, and goes on looking at it. Only the release of exclusive
-/// resources continues (O15). A node that had to release a slot gets it back during the maintenance.</summary>
+/// <summary>What is in maintenance: drcm neither starts, stops, moves nor repairs it, and goes on looking at it. Only
+/// the release of exclusive resources continues (O15). A node that had to release a slot gets it back during the
+/// maintenance.</summary>
 public static class Maintenance
 {
-    /// <summary>Maintenance covers a slot with the whole cluster, by its own name, with its node, or with something that moves with it.</summary>
+    /// <summary>Maintenance covers a slot with the whole cluster, by its own name, with its node, or with something
+    /// that moves with it.</summary>
     public static bool Covers(ClusterState state, SlotId slot) =>
         state.InMaintenance || PartOf(state, slot) is not null;
 
@@ -14,7 +16,8 @@ public static class Maintenance
     public static bool Covers(ClusterState state, NodeId node) =>
         state.InMaintenance || state.Maintained.ContainsKey(node.Value);
 
-    /// <summary>Whether a node leaves a resource as it is, whichever slot it runs for. Somebody may also have started it there by hand.</summary>
+    /// <summary>Whether a node leaves a resource as it is, whichever slot it runs for. Somebody may also have started
+    /// it there by hand.</summary>
     public static bool Covers(ClusterState state, ResourceId resource, NodeId node)
     {
         if (Covers(state, node))
@@ -31,7 +34,8 @@ public static class Maintenance
         return (own.Any() ? own : slots).Any(s => Covers(state, s.Id));
     }
 
-    /// <summary>The node, slot or group whose maintenance covers the slot; null: there is none, or only that of the whole cluster.</summary>
+    /// <summary>The node, slot or group whose maintenance covers the slot; null: there is none, or only that of the
+    /// whole cluster.</summary>
     public static string? PartOf(ClusterState state, SlotId slot) =>
         state.Maintained.IsEmpty || state.Definition is null ? null : MaintainedParts.Of(state).Covering(state, slot);
 
@@ -56,8 +60,8 @@ public static class Maintenance
             ? "drcm maintenance off"
             : $"drcm maintenance off {ShellWords.Quoted(part)}";
 
-    /// <summary>A slot that its owner gives up, because its lease has ended or its daemon is shut down. In maintenance, it stays reserved for that
-    /// node.</summary>
+    /// <summary>A slot that its owner gives up, because its lease has ended or its daemon is shut down. In maintenance,
+    /// it stays reserved for that node.</summary>
     internal static SlotState GivenUp(ClusterState state, SlotState slot) =>
         state.Level >= FeatureLevel.Third
         && slot.Phase is SlotPhase.Assigned or SlotPhase.Started
@@ -111,8 +115,8 @@ public static class Maintenance
             ? null
             : $"{name} is neither a node nor a resource nor a group of this cluster";
 
-    /// <summary>The node has rebooted, so it was not drcm alone that stopped what ran there. If the node itself is in maintenance, its slots still wait for
-    /// the end of that.</summary>
+    /// <summary>The node has rebooted, so it was not drcm alone that stopped what ran there. If the node itself is in
+    /// maintenance, its slots still wait for the end of that.</summary>
     internal static ClusterState Rebooted(ClusterState state, NodeId node) =>
         Change(
             state,

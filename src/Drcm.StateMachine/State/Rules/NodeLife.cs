@@ -2,7 +2,8 @@ using Drcm.StateMachine.Events;
 
 namespace Drcm.StateMachine.State.Rules;
 
-/// <summary>Records that nodes start, come up, are no longer suspected, stand by, go down or are fenced (O3, O5, O9).</summary>
+/// <summary>Records that nodes start, come up, are no longer suspected, stand by, go down or are fenced (O3, O5,
+/// O9).</summary>
 internal static class NodeLife
 {
     public static Outcome Started(ClusterState state, EventContext context, NodeStarted e)
@@ -32,7 +33,8 @@ internal static class NodeLife
                     ? node.OriginalSince
                     : null,
         };
-        // Time and reason change only if a shutdown or trouble ends here. People do not ask about the restart of a daemon that kept its resources.
+        // Time and reason change only if a shutdown or trouble ends here. People do not ask about the restart of a
+        // daemon that kept its resources.
         if (node.Standby is StandbyKind.Shutdown or StandbyKind.Trouble)
             started = started with { Standby = StandbyKind.None, Since = context.At, Reason = context.Reason };
         else if (isNewBoot && node.Status == NodeStatus.Up && state.Level >= FeatureLevel.Fifth)
@@ -97,9 +99,9 @@ internal static class NodeLife
         return SlotChanges.Put(state.With(down), left.ToArray());
     }
 
-    /// <summary>State of a slot after the death of its owner. An exclusive slot whose stop failed may still run, so only proof that it is stopped frees
-    /// it. A slot whose release takes longer than S is held back until its release budget is over, or indefinitely if nothing limits the release
-    /// (O19).</summary>
+    /// <summary>State of a slot after the death of its owner. An exclusive slot whose stop failed may still run, so
+    /// only proof that it is stopped frees it. A slot whose release takes longer than S is held back until its release
+    /// budget is over, or indefinitely if nothing limits the release (O19).</summary>
     private static SlotState LeftBy(SlotState slot, EventContext context) =>
         slot switch
         {

@@ -2,7 +2,8 @@ using Drcm.StateMachine.Events;
 
 namespace Drcm.StateMachine.State.Rules;
 
-/// <summary>Rules for two voters without a witness: when either may continue alone, and the first state of its new generation (T5).</summary>
+/// <summary>Rules for two voters without a witness: when either may continue alone, and the first state of its new
+/// generation (T5).</summary>
 internal static class Pairs
 {
     /// <summary>True if either node may continue alone with the voters that are in force.</summary>
@@ -21,8 +22,8 @@ internal static class Pairs
         state is { Level: >= FeatureLevel.Fifth, Voters.Count: 1 }
         && Topology.Of(definition).WantedVoters.SetEquals(state.Voters);
 
-    /// <summary>An operator has given up the rows of the other node since this generation began. That node may have a generation with the same number,
-    /// which must not count if it returns.</summary>
+    /// <summary>An operator has given up the rows of the other node since this generation began. That node may have a
+    /// generation with the same number, which must not count if it returns.</summary>
     public static bool HasNewLoss(ClusterState state) =>
         state.Databases.Values.Any(d => d.IsLossAccepted && d.TakeoverAt > state.VotersAt);
 
@@ -36,8 +37,8 @@ internal static class Pairs
                 .Select(r => Addresses.TryNormalize(r.Address, out var address) ? address : "")
                 .Where(a => a.Length > 0);
 
-    /// <summary>The first state of a generation: everything in its owner's log, with the owner as the only voter. The version rises by one, so that no
-    /// log index of the owner has two meanings.</summary>
+    /// <summary>The first state of a generation: everything in its owner's log, with the owner as the only voter. The
+    /// version rises by one, so that no log index of the owner has two meanings.</summary>
     /// <param name="hasWatched">The other node cannot have continued alone before.</param>
     public static ClusterState Begin(ClusterState state, Generation generation, bool hasWatched = true)
     {
@@ -53,7 +54,8 @@ internal static class Pairs
         };
     }
 
-    /// <summary>The first state of the generation that a node begins after an accepted loss, while it is alone.</summary>
+    /// <summary>The first state of the generation that a node begins after an accepted loss, while it is
+    /// alone.</summary>
     public static ClusterState Renew(ClusterState state, Generation generation)
     {
         var begun = Begin(state, generation);
@@ -89,7 +91,8 @@ internal static class Pairs
         return state with { Pair = (state.Pair ?? PairState.None) with { ArmedAt = e.After } };
     }
 
-    /// <summary>Ends the permission to continue alone. A later change of voters waits until all nodes have read this entry (O11).</summary>
+    /// <summary>Ends the permission to continue alone. A later change of voters waits until all nodes have read this
+    /// entry (O11).</summary>
     public static Outcome Disarmed(ClusterState state, EventContext context) =>
         IsArmed(state)
             ? state with
@@ -107,8 +110,8 @@ internal static class Pairs
             }
             : $"{e.Node} has not just begun a generation";
 
-    /// <summary>Recorded for people only. The node itself uses the confirmation that it received, and drops it when it receives a message from the other
-    /// node.</summary>
+    /// <summary>Recorded for people only. The node itself uses the confirmation that it received, and drops it when it
+    /// receives a message from the other node.</summary>
     public static Outcome Confirmed(ClusterState state, QuorumSoloConfirmed e) =>
         state.Pair is { IsSolo: true } pair && pair.Generation.Owner != e.Node && state.Nodes.ContainsKey(e.Node)
             ? state

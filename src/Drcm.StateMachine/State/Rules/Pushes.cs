@@ -2,8 +2,9 @@ using Drcm.StateMachine.Events;
 
 namespace Drcm.StateMachine.State.Rules;
 
-/// <summary>Records the results of the present owner's pushes of replicated directories. They are shown in the history, and they tell whether a slot's
-/// home node has the changes that were made on other nodes. The version of each copy is stored on the nodes' disks, beside the copy.</summary>
+/// <summary>Records the results of the present owner's pushes of replicated directories. They are shown in the history,
+/// and they tell whether a slot's home node has the changes that were made on other nodes. The version of each copy is
+/// stored on the nodes' disks, beside the copy.</summary>
 internal static class Pushes
 {
     public static Outcome Finished(ClusterState state, EventContext context, SyncFinished e) =>

@@ -5,8 +5,9 @@ namespace Drcm.StateMachine.State.Rules;
 /// <summary>Builds the first state of a recovered cluster, and knows the spools that this cluster refuses.</summary>
 internal static class Recovering
 {
-    /// <summary>Keeps the state in the log of <paramref name="generation"/>'s owner, except for the lost hosts: they are down, own nothing and do not
-    /// vote. At first, the owner is the only voter. The remaining nodes become voters one by one (O11).</summary>
+    /// <summary>Keeps the state in the log of <paramref name="generation"/>'s owner, except for the lost hosts: they
+    /// are down, own nothing and do not vote. At first, the owner is the only voter. The remaining nodes become voters
+    /// one by one (O11).</summary>
     public static ClusterState Begin(ClusterState state, Generation generation, RecoveryOrder order)
     {
         var first = new LogIndex(state.Version.Value + 1);

@@ -2,13 +2,16 @@ using Drcm.StateMachine.Events;
 
 namespace Drcm.StateMachine.State.Rules;
 
-/// <summary>Applies the reports of owners. A report counts only if its slot, token, incarnation and owner are all current (O10).</summary>
+/// <summary>Applies the reports of owners. A report counts only if its slot, token, incarnation and owner are all
+/// current (O10).</summary>
 internal static class ResourceReports
 {
-    /// <summary>Failures are not counted beyond this number, so that the count cannot overflow. No threshold is as high.</summary>
+    /// <summary>Failures are not counted beyond this number, so that the count cannot overflow. No threshold is as
+    /// high.</summary>
     public const int FailuresMax = 1_000_000;
 
-    /// <summary>Keeps the reason of the assignment, because people ask why the slot runs on this node, not whether it has started.</summary>
+    /// <summary>Keeps the reason of the assignment, because people ask why the slot runs on this node, not whether it
+    /// has started.</summary>
     public static Outcome Started(ClusterState state, EventContext context, ResourceStarted e)
     {
         if (WhyStale(state, e.Slot, e.Token, e.Incarnation, out var slot) is { } why)

@@ -1,7 +1,7 @@
 namespace Drcm.StateMachine.State.Rules;
 
-/// <summary>The only code that changes slots. It keeps <see cref="ClusterState.Holders"/> correct, and removes retired slots when they are
-/// free.</summary>
+/// <summary>The only code that changes slots. It keeps <see cref="ClusterState.Holders"/> correct, and removes retired
+/// slots when they are free.</summary>
 internal static class SlotChanges
 {
     public static SlotState Freed(SlotState slot, EventContext context) =>

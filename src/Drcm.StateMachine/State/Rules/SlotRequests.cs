@@ -2,7 +2,8 @@ using Drcm.StateMachine.Events;
 
 namespace Drcm.StateMachine.State.Rules;
 
-/// <summary>Records what an operator wants of a slot: another node, a stop, a restart, a start, or no failures.</summary>
+/// <summary>Records what an operator wants of a slot: another node, a stop, a restart, a start, or no
+/// failures.</summary>
 internal static class SlotRequests
 {
     public static Outcome Move(ClusterState state, EventContext context, MoveRequested e)

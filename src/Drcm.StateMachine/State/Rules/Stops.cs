@@ -3,8 +3,8 @@ namespace Drcm.StateMachine.State.Rules;
 /// <summary>Slots that an operator has stopped or restarts.</summary>
 public static class Stops
 {
-    /// <summary>The slot that an operator has stopped and that keeps this slot stopped: the slot itself, or one that has to start before it. Null if
-    /// there is none, or if a restart has already completed the stop.</summary>
+    /// <summary>The slot that an operator has stopped and that keeps this slot stopped: the slot itself, or one that
+    /// has to start before it. Null if there is none, or if a restart has already completed the stop.</summary>
     public static SlotState? By(ClusterState state, SlotId id)
     {
         if (state.Definition is not { } definition || !state.Slots.TryGetValue(id, out var slot))
@@ -23,7 +23,8 @@ public static class Stops
         return null;
     }
 
-    /// <summary>The servers of a replicated database have to be stopped on all nodes. Nodes of earlier releases cannot do that.</summary>
+    /// <summary>The servers of a replicated database have to be stopped on all nodes. Nodes of earlier releases cannot
+    /// do that.</summary>
     public static bool EndsServers(ClusterState state, ResourceId database) =>
         state is { Level: >= FeatureLevel.Fourth, Definition: { } definition }
         && Topology.Of(definition).SlotsOf(database).ToArray() is [_, ..] slots

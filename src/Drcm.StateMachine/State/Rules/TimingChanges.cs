@@ -2,9 +2,9 @@ using Drcm.StateMachine.Events;
 
 namespace Drcm.StateMachine.State.Rules;
 
-/// <summary>Lease and silence change in two steps, because nodes read the log at different times, and L + S &lt;= D has to hold between any two nodes. At
-/// first, the shorter lease and the longer silence are in force. When every node that is up has read the new configuration, the new values are in
-/// force.</summary>
+/// <summary>Lease and silence change in two steps, because nodes read the log at different times, and L + S &lt;= D has
+/// to hold between any two nodes. At first, the shorter lease and the longer silence are in force. When every node that
+/// is up has read the new configuration, the new values are in force.</summary>
 internal static class TimingChanges
 {
     /// <summary>Null if another change is still in progress.</summary>
@@ -36,7 +36,8 @@ internal static class TimingChanges
         return state with { FormerTiming = null, TimingAt = context.Index };
     }
 
-    /// <summary>The timing in force: while a change takes effect, the shorter lease and the longer silence (O11).</summary>
+    /// <summary>The timing in force: while a change takes effect, the shorter lease and the longer silence
+    /// (O11).</summary>
     public static TimingDefinition InForce(ClusterState state, TimingDefinition timing) =>
         state.FormerTiming is { } former
             ? timing with

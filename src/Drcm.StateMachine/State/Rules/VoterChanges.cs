@@ -2,8 +2,9 @@ using Drcm.StateMachine.Events;
 
 namespace Drcm.StateMachine.State.Rules;
 
-/// <summary>Voters change one at a time, and only after every node that may hold a lease has read of the previous change (O11). So two sets of voters
-/// that are in use at the same time differ by one voter, and their majorities share a voter.</summary>
+/// <summary>Voters change one at a time, and only after every node that may hold a lease has read of the previous
+/// change (O11). So two sets of voters that are in use at the same time differ by one voter, and their majorities share
+/// a voter.</summary>
 internal static class VoterChanges
 {
     public static Outcome Added(ClusterState state, EventContext context, VoterAdded e)

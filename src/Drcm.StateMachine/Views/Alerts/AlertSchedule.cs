@@ -5,15 +5,17 @@ using Drcm.StateMachine.State.Rules;
 
 namespace Drcm.StateMachine.Views.Alerts;
 
-/// <summary>Runs on the leader and decides which steps of incidents are due. It measures how long incidents last. The log alone records which alerts were
-/// sent, so a new leader continues where the previous one stopped. The hours between two alerts are measured by the wall clock, because they are meant
-/// for people and nothing else depends on them. If that clock jumps, one more alert is sent, never one less.</summary>
+/// <summary>Runs on the leader and decides which steps of incidents are due. It measures how long incidents last. The
+/// log alone records which alerts were sent, so a new leader continues where the previous one stopped. The hours
+/// between two alerts are measured by the wall clock, because they are meant for people and nothing else depends on
+/// them. If that clock jumps, one more alert is sent, never one less.</summary>
 public sealed class AlertSchedule
 {
     /// <summary>While an incident lasts, its alert is repeated after this time, as in the original.</summary>
     public static TimeSpan Repeat { get; } = TimeSpan.FromHours(4);
 
-    /// <summary>An incident is over when it has been absent for this long; if it returns earlier, it is the same one.</summary>
+    /// <summary>An incident is over when it has been absent for this long; if it returns earlier, it is the same
+    /// one.</summary>
     public static TimeSpan RecoverAfter { get; } = TimeSpan.FromSeconds(30);
 
     /// <summary>Planned work that takes longer is reported like a fault: enough to patch and reboot a host.</summary>
@@ -207,7 +209,8 @@ public sealed class AlertSchedule
             ? Maintenance.Covers(state, slot)
             : Maintenance.Covers(state, new NodeId(subject));
 
-    /// <summary>The notice that the incident is over. It goes to all recipients of the incident's alerts, unless they are silenced.</summary>
+    /// <summary>The notice that the incident is over. It goes to all recipients of the incident's alerts, unless they
+    /// are silenced.</summary>
     private static AlertNotice Recovery(DateTimeOffset wall, ClusterState state, AlertState alerts, string key)
     {
         var record = alerts.Incidents[key];
@@ -224,8 +227,8 @@ public sealed class AlertSchedule
             ? AlertState.Of(state).IsSilenced(incident.SilencedBy(state))
             : AlertState.Of(state).IsSilenced(wall, incident.SilencedBy(state));
 
-    /// <summary>True if the node that had to send the alert is down, or has restarted and lost it. The leader then sends the alert: a recipient may get
-    /// it twice, but no alert is lost.</summary>
+    /// <summary>True if the node that had to send the alert is down, or has restarted and lost it. The leader then
+    /// sends the alert: a recipient may get it twice, but no alert is lost.</summary>
     private static bool IsOrphaned(ClusterState state, IncidentRecord record) =>
         !record.Owed.IsEmpty
         && (

@@ -2,7 +2,8 @@ using Drcm.StateMachine.Events;
 
 namespace Drcm.StateMachine.Views.Alerts;
 
-/// <summary>Writes the alerts that people receive: what happened, since when, why, what to do, and which commands to type.</summary>
+/// <summary>Writes the alerts that people receive: what happened, since when, why, what to do, and which commands to
+/// type.</summary>
 /// <param name="from">The node that writes the alert.</param>
 /// <param name="zone">UTC offset of that node's local time.</param>
 public sealed class AlertText(NodeId from, TimeSpan zone)
@@ -35,7 +36,8 @@ public sealed class AlertText(NodeId from, TimeSpan zone)
         return $"{head}{(what.Length <= room ? what : what[..(room - 1)] + "…")}{more}";
     }
 
-    /// <param name="bytesMax">Limit of the body in UTF-8. Incidents that do not fit are shortened, then only counted.</param>
+    /// <param name="bytesMax">Limit of the body in UTF-8. Incidents that do not fit are shortened, then only
+    /// counted.</param>
     /// <param name="effects">Keys of the incidents that follow from another one of them. Each gets one line.</param>
     public string Body(
         ImmutableArray<AlertItem> items,

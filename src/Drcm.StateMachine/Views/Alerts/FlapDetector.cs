@@ -4,8 +4,9 @@ using Drcm.StateMachine.Views.History;
 
 namespace Drcm.StateMachine.Views.Alerts;
 
-/// <summary>Counts deaths of nodes and changes of owners, and remembers conflicts. It uses only committed events and their time stamps, so every node
-/// that has read the same log gets the same result. Events that a snapshot has replaced are not counted.</summary>
+/// <summary>Counts deaths of nodes and changes of owners, and remembers conflicts. It uses only committed events and
+/// their time stamps, so every node that has read the same log gets the same result. Events that a snapshot has
+/// replaced are not counted.</summary>
 public sealed class FlapDetector
 {
     public const int DeathsMin = Deaths.CountMax;
@@ -52,7 +53,8 @@ public sealed class FlapDetector
         }
     }
 
-    /// <summary>Time when both nodes of a pair were found to have continued alone; null if that was not within <see cref="Window"/>.</summary>
+    /// <summary>Time when both nodes of a pair were found to have continued alone; null if that was not within
+    /// <see cref="Window"/>.</summary>
     public DateTimeOffset? ConflictAt(DateTimeOffset wall) => _conflictAt is { } at && IsRecent(wall, at) ? at : null;
 
     public ImmutableArray<Flap> At(DateTimeOffset wall)

@@ -7,7 +7,8 @@ namespace Drcm.StateMachine.Views.Alerts;
 
 /// <summary>The part of a finding that is about one subject, in the words of its alert. It is sent when it has lasted
 /// for the waiting time of its kind.</summary>
-/// <param name="Subject">A node, a slot or a row of the alerts. Together with <paramref name="Kind"/> it identifies the incident.</param>
+/// <param name="Subject">A node, a slot or a row of the alerts. Together with <paramref name="Kind"/> it identifies the
+/// incident.</param>
 /// <param name="Since">Start of the incident, by the wall clock of the log; null: the log does not have it.</param>
 /// <param name="What">A clause that can be the subject of a mail: <c>n1 is down</c>.</param>
 /// <param name="Why">One or two sentences with the reason.</param>

@@ -77,10 +77,13 @@ internal sealed record IncidentRow(
                 n =>
                     new(
                         n.IsFilesystem
-                            ? "If somebody has mounted it by hand, unmount it on the node that the reason names; nothing else "
-                                + "has to be done. If drcm could not unmount it there, unmount it, then clear it with --stopped. "
+                            ? "If somebody has mounted it by hand, unmount it on the node that the reason names; "
+                                + "nothing else "
+                                + "has to be done. If drcm could not unmount it there, unmount it, "
+                                + "then clear it with --stopped. "
                                 + "If that host is off, check that yourself, then confirm it."
-                            : "If that host is on, stop the resource there by hand, then clear it with --stopped. If the host is "
+                            : "If that host is on, stop the resource there by hand, then clear it with --stopped. "
+                                + "If the host is "
                                 + "off, check that yourself, then confirm it.",
                         [
                             $"drcm why {n.Resource}",
@@ -122,7 +125,8 @@ internal sealed record IncidentRow(
                             [$"drcm audit --resource {n.Resource} --since 2h"]
                         )
                         : new(
-                            $"Put {n.Subject} on standby until you know the reason. Its resources stay on the other nodes.",
+                            $"Put {n.Subject} on standby until you know the reason. "
+                                + "Its resources stay on the other nodes.",
                             [$"drcm audit --node {n.Quoted} --since 2h", $"drcm node standby {n.Quoted}"]
                         ),
                 e => new($"{e.Subject} has been stable for some time")
@@ -143,7 +147,8 @@ internal sealed record IncidentRow(
                 Takeover,
                 n =>
                     new(
-                        "Bring the replicas that the reason names back before the primary fails as well. They catch up by "
+                        "Bring the replicas that the reason names back before the primary fails as well. "
+                            + "They catch up by "
                             + "themselves.",
                         [n.KindStatus, $"drcm events tail --resource {n.Resource} --since 1h"]
                     ),
@@ -165,7 +170,8 @@ internal sealed record IncidentRow(
                 5,
                 n =>
                     new(
-                        "Decide which copy has the data that you need, and save the other one first if you need any of it. "
+                        "Decide which copy has the data that you need, and save the other one first if "
+                            + "you need any of it. "
                             + "The reason has the commands for each.",
                         ["drcm status", $"drcm events tail --resource {n.Resource} --since 1d"]
                     ),
@@ -176,7 +182,8 @@ internal sealed record IncidentRow(
                 Takeover,
                 _ =>
                     new(
-                        "These data may exist nowhere else. Copy back what you need, then remove them. Until then, they "
+                        "These data may exist nowhere else. Copy back what you need, then remove them. "
+                            + "Until then, they "
                             + "take room on that host.",
                         ["drcm aside list"]
                     ),
@@ -211,7 +218,8 @@ internal sealed record IncidentRow(
                 n =>
                     new(
                         $"Check what ran on both: jobs may have run twice, and data written on {n.Subject} in that "
-                            + "time exists only there. Then find out why the nodes could not reach each other; a witness "
+                            + "time exists only there. Then find out why the nodes could not reach each other; "
+                            + "a witness "
                             + "prevents this.",
                         [
                             "drcm events tail --type quorum.conflict",

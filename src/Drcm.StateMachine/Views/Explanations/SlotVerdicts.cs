@@ -112,7 +112,8 @@ internal sealed class SlotVerdicts(
             { Check: { } check } => ("check", $"{home} could take it; it stays until {check} is good on {home}"),
             { Unsteady: { } check } => (
                 "check",
-                $"{home} could take it; {check} has failed there again and again, so failback waits until it has stayed good"
+                $"{home} could take it; {check} has failed there again and again, so failback waits until "
+                    + "it has stayed good"
             ),
             { IsHomeUnstable: true } => (
                 "failback",
@@ -132,7 +133,8 @@ internal sealed class SlotVerdicts(
             _ => ("failback", WhyNotYet(candidate, $"{home} can take it home again, and it fails back at once")),
         };
 
-    /// <summary>Adds that the node is not reachable at this moment, because a running slot moves only to a reachable node.</summary>
+    /// <summary>Adds that the node is not reachable at this moment, because a running slot moves only to a reachable
+    /// node.</summary>
     private string WhyNotYet(int candidate, string what) =>
         facts.View is null || board.CanTakeAll(candidate, topology.Unit, isReady: true)
             ? what
@@ -145,7 +147,8 @@ internal sealed class SlotVerdicts(
         return ownersPlace > place
             ? (
                 "runs",
-                $"{node} comes before {slot.Owner} in the list, but a resource that runs on a backup does not move for that"
+                $"{node} comes before {slot.Owner} in the list, but a resource that runs on a backup does "
+                    + "not move for that"
             )
             : ("order", $"{node} could take it; {slot.Owner} comes before it in the list");
     }

@@ -62,7 +62,8 @@ internal sealed class WhatWouldMove(
         // A fenced owner would leave no copy that may be used.
         if (board.Replicas.AdviceOnLoss(topology) is not null)
             yield break;
-        yield return $"{owner} is fenced: by its fence agent, or drcm node confirm-down {ShellWords.Quoted(owner)} once it is switched off";
+        yield return $"{owner} is fenced: by its fence agent, or drcm node confirm-down {ShellWords.Quoted(owner)} once "
+            + "it is switched off";
     }
 
     private static string[] Back(NodeId owner) =>
@@ -121,7 +122,8 @@ internal sealed class WhatWouldMove(
         if (wanted is null && fit.Contains(slot.Id.Home) && WhenHome(failback, slot.Id.Home) is { } when)
             yield return $"{when}: it fails back";
         if (wanted is not null)
-            yield return $"drcm resource move {ShellWords.Quoted(slot.Id)}: cancels the operator's request, and the cluster places it again";
+            yield return $"drcm resource move {ShellWords.Quoted(slot.Id)}: cancels the operator's request, "
+                + "and the cluster places it again";
         foreach (var candidate in others)
         {
             if (board.WhyAny(candidate, topology, slot)?.Remedy is { } remedy)
@@ -141,7 +143,8 @@ internal sealed class WhatWouldMove(
             _ => failback.Awaited,
         };
 
-    /// <summary>A node that gets the slot only if no other one can run it, because it has not stopped its former copy.</summary>
+    /// <summary>A node that gets the slot only if no other one can run it, because it has not stopped its former
+    /// copy.</summary>
     private NodeId? LastResort(int[] others) =>
         others.Select(c => board.WhyAny(c, topology, slot)).FirstOrDefault(o => o?.Code == Fitness.Unstopped)?.Node;
 
@@ -159,7 +162,8 @@ internal sealed class WhatWouldMove(
         return (heir, result.Outages.FirstOrDefault(o => o.Slot == slot.Id)?.Why ?? "");
     }
 
-    /// <summary>What else makes an owner give the slot away. A crontab never takes its group along when it fails.</summary>
+    /// <summary>What else makes an owner give the slot away. A crontab never takes its group along when it
+    /// fails.</summary>
     /// <param name="isFirst">The sentence names nothing else before.</param>
     private string Failing(bool isFirst)
     {

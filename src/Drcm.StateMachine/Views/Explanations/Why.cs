@@ -4,7 +4,8 @@ using Drcm.StateMachine.Views.History;
 
 namespace Drcm.StateMachine.Views.Explanations;
 
-/// <summary>Answers <c>drcm why</c> from a state, a node's reports about others, and earlier events. Pure: it uses the same rules as the decisions.</summary>
+/// <summary>Answers <c>drcm why</c> from a state, a node's reports about others, and earlier events. Pure: it uses the
+/// same rules as the decisions.</summary>
 public static class Why
 {
     /// <summary>Largest number of answers to one name; a nickname may match several slots.</summary>
@@ -77,7 +78,8 @@ public static class Why
             .. state.Slots.Keys.Select(s => s.Resource.Nickname).Distinct(StringComparer.Ordinal),
         ];
 
-    /// <summary>Whether an event concerns the slot, its home node, its owner, or the maintenance of the cluster.</summary>
+    /// <summary>Whether an event concerns the slot, its home node, its owner, or the maintenance of the
+    /// cluster.</summary>
     private static bool IsOf(SlotState slot, EventLine line) =>
         line.Slot == slot.Id.ToString()
         || (

@@ -83,7 +83,8 @@ internal static class WhyNode
         if (heard?.Report.Trouble is { Length: > 0 } trouble)
             yield return $"it reports trouble: {trouble}";
         if (node.Status != NodeStatus.Down && Suspicion.Of(state, view, node) is { By.Length: > 0 } suspicion)
-            yield return $"{Words.List(suspicion.By)} did not acknowledge it for D; {state.Majority} of {state.Voters.Count} voters together declare it down";
+            yield return $"{Words.List(suspicion.By)} did not acknowledge it for D; {state.Majority} of {state.Voters.Count} "
+                + "voters together declare it down";
         var decision = Decider.Decide(state, new Observe(view));
         var own = decision.Events.Where(e =>
             facts.IsLeading
@@ -103,7 +104,8 @@ internal static class WhyNode
         if (node.OriginalSince is not null)
         {
             yield return $"its host is upgraded to drcm: the resources that {node.Id} is listed for start at once";
-            yield return $"drcm node confirm-down {ShellWords.Quoted(node.Id)}, once that program and its resources are stopped there: other nodes may start the resources that {node.Id} is listed for";
+            yield return $"drcm node confirm-down {ShellWords.Quoted(node.Id)}, once that program and its resources are stopped "
+                + $"there: other nodes may start the resources that {node.Id} is listed for";
             yield break;
         }
         if (state.Definition!.Nodes.FirstOrDefault(n => n.Id == node.Id) is not { IsActive: true })
@@ -128,7 +130,8 @@ internal static class WhyNode
                 yield return $"its daemon is reachable again, knows that it was declared dead, and holds nothing "
                     + "exclusive: it comes up by itself";
                 if (state.Slots.Values.Any(s => s.Owner == node.Id))
-                    yield return $"drcm node confirm-down {ShellWords.Quoted(node.Id)}, once it is switched off: frees the resources that it may still run";
+                    yield return $"drcm node confirm-down {ShellWords.Quoted(node.Id)}, once it is switched off: "
+                        + "frees the resources that it may still run";
                 break;
             case (_, StandbyKind.Operator):
                 yield return $"drcm node activate {ShellWords.Quoted(node.Id)}: {again}";
@@ -142,7 +145,8 @@ internal static class WhyNode
             default:
                 if (!state.Definition.Nodes.Any(n => n.Id == node.Id && n.IsWitness))
                     yield return $"drcm node standby {ShellWords.Quoted(node.Id)}: its resources move to other nodes";
-                yield return $"{state.Majority} of {state.Voters.Count} voters do not acknowledge it for {Words.Seconds(state.Definition.Timing.DeadAfter)}: it is down";
+                yield return $"{state.Majority} of {state.Voters.Count} voters do not acknowledge it for "
+                    + $"{Words.Seconds(state.Definition.Timing.DeadAfter)}: it is down";
                 break;
         }
     }

@@ -56,7 +56,8 @@ internal static class WhySlot
         };
     }
 
-    /// <param name="reported">What the owner reports about a slot that does not run as it should; null: nothing.</param>
+    /// <param name="reported">What the owner reports about a slot that does not run as it should; null:
+    /// nothing.</param>
     private static IEnumerable<string> Now(ClusterState state, SlotState slot, SlotReport? reported)
     {
         yield return slot.Phase switch
@@ -79,7 +80,8 @@ internal static class WhySlot
                 $"{slot.Id} does not run: it starts on {slot.Owner} when {first} runs there",
             SlotPhase.Assigned => $"{slot.Id} is assigned to {slot.Owner}, which has not reported yet that it runs",
             SlotPhase.Started when reported?.Degraded is { } why =>
-                $"{slot.Id} runs on {slot.Owner}, and its agent reports it as degraded{(why.Length > 0 ? $": {why}" : "")}",
+                $"{slot.Id} runs on {slot.Owner}, and its agent reports it as "
+                    + $"degraded{(why.Length > 0 ? $": {why}" : "")}",
             SlotPhase.Started when reported is not null => $"{slot.Id} is being started again on {slot.Owner}",
             SlotPhase.Started when WhyCause.HasBadCheck(state, slot) =>
                 $"{slot.Id} runs on {slot.Owner}, but a check of it is bad there",
@@ -103,7 +105,8 @@ internal static class WhySlot
             Topology.Of(state.Definition!).Slots.GetValueOrDefault(slot.Id) is { } topology
             && Companions.Wanted(state, topology.Unit) is { } target
         )
-            yield return $"an operator wants it on {target}; drcm resource move {ShellWords.Quoted(slot.Id)} cancels that";
+            yield return $"an operator wants it on {target}; "
+                + $"drcm resource move {ShellWords.Quoted(slot.Id)} cancels that";
     }
 
     /// <summary>Clients cannot reach the slot on its owner, and no other node has a better link.</summary>
@@ -127,7 +130,8 @@ internal static class WhySlot
             : [];
     }
 
-    /// <summary>What the leader would report about the slot now: an event that it is about to propose, or its refusal.</summary>
+    /// <summary>What the leader would report about the slot now: an event that it is about to propose, or its
+    /// refusal.</summary>
     private static IEnumerable<string> Waits(ClusterState state, WhyFacts facts, SlotState slot)
     {
         if (!facts.HasQuorum)

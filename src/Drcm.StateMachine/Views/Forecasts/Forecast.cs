@@ -36,8 +36,8 @@ public sealed class Forecast
     /// <summary>The rows by which everything was started that runs at the beginning.</summary>
     private readonly ImmutableSortedDictionary<ResourceId, ResourceDefinition> _rows;
 
-    /// <summary>What somebody has stopped during a maintenance. Its node starts it afterwards, without a decision of the
-    /// leader.</summary>
+    /// <summary>What somebody has stopped during a maintenance. Its node starts it afterwards, without a decision of
+    /// the leader.</summary>
     private readonly ImmutableArray<(SlotId Slot, NodeId Node)> _stoppedByHand;
     private ServiceTimes _service = new(TimeSpan.Zero);
     private TimeSpan _now;

@@ -26,8 +26,8 @@ public static class PredictedView
         return Of(state, state.Nodes.Values.Select(n => ReportOf(state, n, owned[n.Id], foreign[n.Id], at)));
     }
 
-    /// <summary>A cluster at rest that has just been set up by a configuration, with all nodes up. The hosts are set up as
-    /// the docs say.</summary>
+    /// <summary>A cluster at rest that has just been set up by a configuration, with all nodes up. The hosts are set up
+    /// as the docs say.</summary>
     public static ClusterState AfterStart(ClusterDefinition definition)
     {
         var first = Replication.Predictions.Aggregate(ClusterState.Empty, (state, k) => k.SetUp(state, definition));

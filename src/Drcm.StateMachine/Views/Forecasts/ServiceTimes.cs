@@ -39,7 +39,8 @@ internal sealed class ServiceTimes(TimeSpan began)
                 .ThenBy(o => o.Begins),
         ];
 
-    /// <summary>A resource with a new home has a new slot. Null: the resource runs, or has left the configuration.</summary>
+    /// <summary>A resource with a new home has a new slot. Null: the resource runs, or has left the
+    /// configuration.</summary>
     private static SlotState? IdleSuccessor(ClusterState state, ResourceId resource)
     {
         var slots = Topology

@@ -61,7 +61,8 @@ public enum AuditCause
 
 public static class AuditCauses
 {
-    /// <summary>The stored words: the names of the causes in snake_case. So a cause is never renamed, and its word never reused.</summary>
+    /// <summary>The stored words: the names of the causes in snake_case. So a cause is never renamed, and its word
+    /// never reused.</summary>
     private static readonly ImmutableArray<string> All =
     [
         .. Enum.GetNames<AuditCause>().Select(JsonNamingPolicy.SnakeCaseLower.ConvertName),

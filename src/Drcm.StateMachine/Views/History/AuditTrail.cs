@@ -3,8 +3,8 @@ using Drcm.StateMachine.State;
 
 namespace Drcm.StateMachine.Views.History;
 
-/// <summary>Turns committed entries into the rows of the audit history: every event, and the intervals that follow from the events. Pure: the same
-/// entries give the same rows. Single-threaded.</summary>
+/// <summary>Turns committed entries into the rows of the audit history: every event, and the intervals that follow from
+/// the events. Pure: the same entries give the same rows. Single-threaded.</summary>
 public sealed class AuditTrail
 {
     private readonly Dictionary<SlotId, OpenOutage> _outages = [];
@@ -27,8 +27,8 @@ public sealed class AuditTrail
     /// <summary>The projection. Its version is the newest entry that is already written.</summary>
     public ClusterState State { get; private set; }
 
-    /// <summary>Continues after a gap, for which a snapshot shows only the result of the missing entries. Open rows are made to agree with the
-    /// snapshot.</summary>
+    /// <summary>Continues after a gap, for which a snapshot shows only the result of the missing entries. Open rows are
+    /// made to agree with the snapshot.</summary>
     /// <param name="known">Open rows that are already written.</param>
     public static AuditTrail Resume(ClusterState snapshot, OpenRows known, IAuditRows rows)
     {
@@ -189,15 +189,16 @@ public sealed class AuditTrail
             _ => AuditCause.Stopped,
         };
 
-    /// <summary>The cause for the end of an ownership. If the owner stopped the slot as instructed, this is the cause that began the outage.</summary>
+    /// <summary>The cause for the end of an ownership. If the owner stopped the slot as instructed, this is the cause
+    /// that began the outage.</summary>
     private AuditCause EndOf(SlotId slot, AuditCause cause, SlotState former) =>
         cause != AuditCause.Stopped ? cause
         : former.IsRetired ? AuditCause.Configuration
         : _outages.TryGetValue(slot, out var outage) && outage.Cause != AuditCause.FirstStart ? outage.Cause
         : cause;
 
-    /// <summary>Makes the open rows agree with the state of a snapshot. Their times are those of the newest change of each slot and node, as the state has
-    /// them.</summary>
+    /// <summary>Makes the open rows agree with the state of a snapshot. Their times are those of the newest change of
+    /// each slot and node, as the state has them.</summary>
     private void Reconcile(OpenRows known, IAuditRows rows)
     {
         var now = new AuditMoment(State.Version, NewestTime(State));

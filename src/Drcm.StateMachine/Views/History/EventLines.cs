@@ -6,11 +6,12 @@ namespace Drcm.StateMachine.Views.History;
 /// <summary>Turns committed events into <see cref="EventLine"/>s.</summary>
 public static class EventLines
 {
-    /// <summary>Name of the line that replaces events which are no longer available; no event of the log uses it.</summary>
+    /// <summary>Name of the line that replaces events which are no longer available; no event of the log uses
+    /// it.</summary>
     public const string GapName = "history.gap";
 
-    /// <summary>The line that replaces the events after <paramref name="after"/> up to <paramref name="upTo"/>. Only a snapshot has their
-    /// result.</summary>
+    /// <summary>The line that replaces the events after <paramref name="after"/> up to <paramref name="upTo"/>. Only a
+    /// snapshot has their result.</summary>
     /// <param name="state">The state in the snapshot.</param>
     public static EventLine Gap(LogIndex after, LogIndex upTo, Term term, ClusterState state) =>
         new(
@@ -59,12 +60,14 @@ public static class EventLines
         );
     }
 
-    /// <summary>A snapshot contains only the times of the present values. The newest of them is the best estimate for its end.</summary>
+    /// <summary>A snapshot contains only the times of the present values. The newest of them is the best estimate for
+    /// its end.</summary>
     private static DateTimeOffset NewestTime(ClusterState state) =>
         state.Nodes.Values.Select(n => n.Since).Concat(state.Slots.Values.Select(s => s.Since)).DefaultIfEmpty().Max();
 }
 
-/// <summary>Formats an event as one line for people, in the same way for <c>drcm events</c> and <c>drcm log inspect</c>.</summary>
+/// <summary>Formats an event as one line for people, in the same way for <c>drcm events</c> and <c>drcm log
+/// inspect</c>.</summary>
 public static class EventSentence
 {
     /// <summary>Longest stored name of an event, so that reasons line up.</summary>

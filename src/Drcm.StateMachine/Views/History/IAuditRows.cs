@@ -3,8 +3,8 @@ using Drcm.StateMachine.State;
 
 namespace Drcm.StateMachine.Views.History;
 
-/// <summary>Receives what <see cref="AuditTrail"/> writes: the tables of docs/internals/audit-tables.md. Each interval is opened once, and closed once by the key under
-/// which it was opened.</summary>
+/// <summary>Receives what <see cref="AuditTrail"/> writes: the tables of docs/internals/audit-tables.md. Each interval
+/// is opened once, and closed once by the key under which it was opened.</summary>
 public interface IAuditRows
 {
     void Happened(in AuditedEvent happened);
@@ -24,15 +24,18 @@ public interface IAuditRows
 
     void OwnershipEnded(SlotId slot, LogIndex token, AuditMoment at, AuditCause cause);
 
-    /// <summary>A slot no longer has an owner that runs it. The key of the row is (slot, index of <paramref name="at"/>).</summary>
-    /// <param name="silence">How long the owner may have been gone before that: D after a death, otherwise zero.</param>
+    /// <summary>A slot no longer has an owner that runs it. The key of the row is (slot, index of
+    /// <paramref name="at"/>).</summary>
+    /// <param name="silence">How long the owner may have been gone before that: D after a death, otherwise
+    /// zero.</param>
     void OutageBegan(SlotId slot, AuditMoment at, TimeSpan silence, AuditCause cause, string why);
 
     /// <param name="began">Index under which the outage was opened.</param>
     /// <param name="owner">The node that started the slot; null if the slot needs no owner any more.</param>
     void OutageEnded(SlotId slot, LogIndex began, AuditMoment at, NodeId? owner);
 
-    /// <summary>The status or standby of a node changed. The key of the row is (node, index of <paramref name="at"/>).</summary>
+    /// <summary>The status or standby of a node changed. The key of the row is (node, index of
+    /// <paramref name="at"/>).</summary>
     void NodeChanged(NodeId node, AuditMoment at, NodeStatus status, StandbyKind standby, string why);
 
     /// <param name="began">Index under which the interval was opened.</param>

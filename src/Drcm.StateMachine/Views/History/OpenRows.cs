@@ -3,8 +3,8 @@ using Drcm.StateMachine.State;
 
 namespace Drcm.StateMachine.Views.History;
 
-/// <summary>The intervals that have not ended: owners, outages, and the status of each node. They follow from the state alone, so stored rows can be
-/// checked against the state.</summary>
+/// <summary>The intervals that have not ended: owners, outages, and the status of each node. They follow from the state
+/// alone, so stored rows can be checked against the state.</summary>
 public sealed record OpenRows
 {
     public ImmutableSortedDictionary<SlotId, OpenOwnership> Ownership { get; init; } =
@@ -16,7 +16,8 @@ public sealed record OpenRows
     public ImmutableSortedDictionary<NodeId, OpenNode> Nodes { get; init; } =
         ImmutableSortedDictionary<NodeId, OpenNode>.Empty;
 
-    /// <summary>The newest owner of each slot, even if the slot has no owner now. A slot that is missing here never had an owner.</summary>
+    /// <summary>The newest owner of each slot, even if the slot has no owner now. A slot that is missing here never had
+    /// an owner.</summary>
     public ImmutableSortedDictionary<SlotId, NodeId> NewestOwners { get; init; } =
         ImmutableSortedDictionary<SlotId, NodeId>.Empty;
 
@@ -42,8 +43,8 @@ public sealed record OpenRows
         };
     }
 
-    /// <summary>The intervals that must be open in this state. The state does not contain the indexes under which outages and node intervals were
-    /// opened.</summary>
+    /// <summary>The intervals that must be open in this state. The state does not contain the indexes under which
+    /// outages and node intervals were opened.</summary>
     public static OpenRows Of(ClusterState state) =>
         new()
         {

@@ -3,8 +3,9 @@ using Drcm.StateMachine.State;
 
 namespace Drcm.StateMachine.Views.History;
 
-/// <summary>Measures how long slots have no owner that runs them, from the committed events and this node's own clock. The clocks of other nodes do not
-/// matter. The result is for metrics only: no decision reads it. Pure; single-threaded.</summary>
+/// <summary>Measures how long slots have no owner that runs them, from the committed events and this node's own clock.
+/// The clocks of other nodes do not matter. The result is for metrics only: no decision reads it. Pure;
+/// single-threaded.</summary>
 public sealed class TakeoverTimer
 {
     /// <param name="FaultSince">Null: the move is planned.</param>
@@ -17,7 +18,8 @@ public sealed class TakeoverTimer
     private readonly Dictionary<string, TimeSpan> _failedPrimaries = new(StringComparer.Ordinal);
     private ClusterState _before = ClusterState.Empty;
 
-    /// <summary>Forgets the takeovers in progress, because the projection has jumped or the next entries are old ones.</summary>
+    /// <summary>Forgets the takeovers in progress, because the projection has jumped or the next entries are old
+    /// ones.</summary>
     public void Skip(ClusterState state)
     {
         _before = state;
@@ -138,8 +140,8 @@ public sealed class TakeoverTimer
 
 /// <summary>A slot runs again, on a different node than before.</summary>
 /// <param name="IsFailback">True if the slot runs on its home node; otherwise the move is a takeover.</param>
-/// <param name="Duration">Time until this node learned of the start. It begins with the newest keep-alive of an owner that died, or else with the event
-/// that took the slot from its owner.</param>
+/// <param name="Duration">Time until this node learned of the start. It begins with the newest keep-alive of an owner
+/// that died, or else with the event that took the slot from its owner.</param>
 public readonly record struct Move(ResourceKind Kind, AuditCause Cause, bool IsFailback, TimeSpan Duration)
 {
     /// <summary>Time of the start, according to the log.</summary>

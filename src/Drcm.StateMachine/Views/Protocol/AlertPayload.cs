@@ -3,7 +3,8 @@ using Drcm.StateMachine.Views.Alerts;
 
 namespace Drcm.StateMachine.Views.Protocol;
 
-/// <summary>A message for programs: a webhook posts it, and the program of an exec row reads it on stdin. Fields are added, never renamed.</summary>
+/// <summary>A message for programs: a webhook posts it, and the program of an exec row reads it on stdin. Fields are
+/// added, never renamed.</summary>
 /// <param name="Version">Always 1.</param>
 /// <param name="Id">The same for all attempts to send the same message.</param>
 /// <param name="From">The node that sends it.</param>

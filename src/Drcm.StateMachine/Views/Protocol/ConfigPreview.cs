@@ -6,7 +6,8 @@ using Drcm.StateMachine.State;
 namespace Drcm.StateMachine.Views.Protocol;
 
 /// <summary>What an operator should know before a file is applied to the running cluster.</summary>
-/// <param name="Uses">Uses of file systems that would end although nobody has changed cm.cfg for that. They continue if the file names them.</param>
+/// <param name="Uses">Uses of file systems that would end although nobody has changed cm.cfg for that. They continue if
+/// the file names them.</param>
 /// <param name="Dropped">What no node would run any more.</param>
 public sealed record ConfigPreview(ImmutableArray<UseLine> Uses, ImmutableArray<DroppedLine> Dropped)
 {

@@ -2,7 +2,8 @@ using Drcm.StateMachine.Commands;
 
 namespace Drcm.StateMachine.Views.Protocol;
 
-/// <summary>The daemon could not be asked, or refused the request. Users see <see cref="Exception.Message"/> and <see cref="Remedy"/>.</summary>
+/// <summary>The daemon could not be asked, or refused the request. Users see <see cref="Exception.Message"/> and
+/// <see cref="Remedy"/>.</summary>
 public sealed class ControlException(string message, string remedy, int code) : Exception(message)
 {
     public string Remedy { get; } = remedy;

@@ -91,7 +91,8 @@ public static partial class ControlProtocol
 
     public const string MaintenanceOff = "maintenance_off";
 
-    /// <summary>Maintenance of parts of the cluster. Commands of their own: an older daemon would put the whole cluster into maintenance.</summary>
+    /// <summary>Maintenance of parts of the cluster. Commands of their own: an older daemon would put the whole cluster
+    /// into maintenance.</summary>
     public const string PartMaintenanceOn = "maintenance_part_on";
 
     public const string PartMaintenanceOff = "maintenance_part_off";
@@ -108,7 +109,8 @@ public static partial class ControlProtocol
 
     public const string PartMaintenanceOnUntil = "maintenance_part_on_until";
 
-    /// <summary>Shows what a command would do, and changes nothing. A command of its own: an older daemon refuses it, but would ignore a field.</summary>
+    /// <summary>Shows what a command would do, and changes nothing. A command of its own: an older daemon refuses it,
+    /// but would ignore a field.</summary>
     public const string Forecast = "forecast";
 
     /// <summary>The state of the cluster, for <c>drcm simulate</c>.</summary>

@@ -2,7 +2,8 @@ using Drcm.StateMachine.Configuration.HostChecks.Drbd;
 
 namespace Drcm.StateMachine.Views.Protocol;
 
-/// <summary>The part of one node in <c>drcm drbd init</c>. A long step is asked for again until <see cref="DiskHost.IsDone"/>.</summary>
+/// <summary>The part of one node in <c>drcm drbd init</c>. A long step is asked for again until
+/// <see cref="DiskHost.IsDone"/>.</summary>
 /// <param name="Run">Names one run of the command.</param>
 /// <param name="Setup">For <see cref="DiskStep.Look"/>, only its name, its type and the disks are known yet.</param>
 public sealed record DiskOrder(string Run, DiskStep Step, DrbdSetup Setup)

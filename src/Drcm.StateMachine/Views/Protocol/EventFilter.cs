@@ -13,7 +13,8 @@ public sealed record EventFilter(
     string? Type = null
 )
 {
-    /// <summary>The members of a group, as <c>kind:nickname</c>. Events of any member match, because events do not name groups.</summary>
+    /// <summary>The members of a group, as <c>kind:nickname</c>. Events of any member match, because events do not name
+    /// groups.</summary>
     public ImmutableArray<string> Members { get; init; } = [];
 
     public static EventFilter Of(EventsRequest request) =>
@@ -31,7 +32,8 @@ public sealed record EventFilter(
                 Members = [.. status.Slots.Where(s => s.Group == Resource).Select(s => $"{s.Kind}:{s.Nickname}")],
             };
 
-    /// <summary>A gap is accepted whatever the names in the filter, because the missing events may have matched.</summary>
+    /// <summary>A gap is accepted whatever the names in the filter, because the missing events may have
+    /// matched.</summary>
     public bool Accepts(EventLine line) =>
         (Since is null || line.At >= Since)
         && (Until is null || line.At <= Until)

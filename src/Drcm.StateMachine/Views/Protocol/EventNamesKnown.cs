@@ -24,7 +24,8 @@ public static class EventNamesKnown
         );
     }
 
-    /// <summary>Compares the names with the present cluster. Nodes and resources that have left it may still have events.</summary>
+    /// <summary>Compares the names with the present cluster. Nodes and resources that have left it may still have
+    /// events.</summary>
     /// <returns>Null if node and resource are known, or not given.</returns>
     public static UnknownName? Subject(EventFilter filter, ClusterStatus status)
     {

@@ -24,8 +24,8 @@ public sealed record ForecastAnswer(
     double LastsMs
 )
 {
-    /// <summary>When something that an operator wants ends by itself; null: nothing does. Steps from then on follow from
-    /// that.</summary>
+    /// <summary>When something that an operator wants ends by itself; null: nothing does. Steps from then on follow
+    /// from that.</summary>
     public double? EndsMs { get; init; }
 
     /// <summary>As <see cref="CommandAnswer.Refusal"/>.</summary>

@@ -36,7 +36,8 @@ public sealed record StateFile(
     /// <exception cref="StateSnapshotException">The state cannot be read.</exception>
     public ClusterState ToState() => StateSnapshot.Decode(State);
 
-    /// <summary>False for a damaged file. No start or stop takes longer than <see cref="int.MaxValue"/> ms, 24 days.</summary>
+    /// <summary>False for a damaged file. No start or stop takes longer than <see cref="int.MaxValue"/> ms, 24
+    /// days.</summary>
     public bool HasSoundTimes() =>
         StartsMs is not null
         && StopsMs is not null

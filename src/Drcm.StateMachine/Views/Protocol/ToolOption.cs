@@ -2,7 +2,8 @@ using Drcm.StateMachine.Views.Text;
 
 namespace Drcm.StateMachine.Views.Protocol;
 
-/// <summary>An option of <c>drcm audit</c> or <c>drcm log</c>. drcmd reads it; drcm uses it for completion and in its manual page.</summary>
+/// <summary>An option of <c>drcm audit</c> or <c>drcm log</c>. drcmd reads it; drcm uses it for completion and in its
+/// manual page.</summary>
 /// <param name="Value">Name of the option's value; empty if it has no value.</param>
 public sealed record ToolOption(string Name, string Value, string Meaning)
 {

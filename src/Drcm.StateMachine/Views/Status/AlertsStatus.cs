@@ -80,7 +80,8 @@ public sealed record IncidentLine(
 
 /// <param name="Label"><c>mail:ops@example.com</c>.</param>
 /// <param name="Text">As in cm.cfg, without the path of a webhook.</param>
-/// <param name="FailingSince">Since when alerts to the row fail; null if its newest alert arrived, or if there was none.</param>
+/// <param name="FailingSince">Since when alerts to the row fail; null if its newest alert arrived, or if there was
+/// none.</param>
 /// <param name="Failure">Why the newest alert did not arrive; empty if it did.</param>
 /// <param name="FailedOn">The node that tried to send it.</param>
 /// <param name="Waiting">Number of incidents that the row has not received yet.</param>
@@ -93,7 +94,8 @@ public sealed record AlertRowLine(
     int Waiting
 )
 {
-    /// <summary>True if the receiver refused all further alerts. <c>drcm alerts test LABEL</c> enables the row again.</summary>
+    /// <summary>True if the receiver refused all further alerts. <c>drcm alerts test LABEL</c> enables the row
+    /// again.</summary>
     public bool IsDisabled { get; init; }
 }
 

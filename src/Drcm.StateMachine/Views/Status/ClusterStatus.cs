@@ -8,8 +8,8 @@ using Drcm.StateMachine.Views.Status.Findings;
 
 namespace Drcm.StateMachine.Views.Status;
 
-/// <summary>The cluster as one node sees it, for <c>drcm status</c>. Assignments come from that node's projection of the log. The lease, and the times of
-/// received keep-alives, are the node's own.</summary>
+/// <summary>The cluster as one node sees it, for <c>drcm status</c>. Assignments come from that node's projection of
+/// the log. The lease, and the times of received keep-alives, are the node's own.</summary>
 /// <param name="At">Wall clock of the answering node.</param>
 public sealed record ClusterStatus(
     DateTimeOffset At,
@@ -47,7 +47,8 @@ public sealed record ClusterStatus(
         init;
     } = [];
 
-    /// <summary>Events up to this index are no longer on the answering node; a snapshot has their result. 0 if the node has all events.</summary>
+    /// <summary>Events up to this index are no longer on the answering node; a snapshot has their result. 0 if the node
+    /// has all events.</summary>
     public long HistoryBeginsAfter { get; init; }
 
     /// <summary>Each <c>keep_alive_ip</c> of the answering node that is on no interface of its host.</summary>
@@ -57,24 +58,28 @@ public sealed record ClusterStatus(
         init;
     } = [];
 
-    /// <summary>Why the answering node takes no part in the log now, because its disk refuses writes; null if it takes part.</summary>
+    /// <summary>Why the answering node takes no part in the log now, because its disk refuses writes; null if it takes
+    /// part.</summary>
     public string? LogTrouble { get; init; }
 
     /// <summary>What is wrong with the state that follows from the log, by a fault of drcm; null: nothing.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Violation { get; init; }
 
-    /// <summary>What a node with an empty spool waits for before it joins a cluster or starts a new one; null if it does not wait.</summary>
+    /// <summary>What a node with an empty spool waits for before it joins a cluster or starts a new one; null if it
+    /// does not wait.</summary>
     public string? LogWaiting { get; init; }
 
-    /// <summary>What protects the answering node, one line for each <see cref="Protector"/>; empty from an older daemon.</summary>
+    /// <summary>What protects the answering node, one line for each <see cref="Protector"/>; empty from an older
+    /// daemon.</summary>
     public ImmutableArray<ProtectionLine> Protection
     {
         get => field.IsDefault ? [] : field;
         init;
     } = [];
 
-    /// <summary>Privileges that the host refuses to the answering node. Empty if none of them matters, or from an older daemon.</summary>
+    /// <summary>Privileges that the host refuses to the answering node. Empty if none of them matters, or from an older
+    /// daemon.</summary>
     public ImmutableArray<RefusalLine> Without
     {
         get => field.IsDefault ? [] : field;
@@ -84,14 +89,16 @@ public sealed record ClusterStatus(
     /// <summary>The answering node's own trouble, for which its slots are handed over; null if there is none.</summary>
     public string? Trouble { get; init; }
 
-    /// <summary>Resources that could not be stopped on the answering node, even if another node owns them now.</summary>
+    /// <summary>Resources that could not be stopped on the answering node, even if another node owns them
+    /// now.</summary>
     public ImmutableArray<UnstoppedLine> Unstopped
     {
         get => field.IsDefault ? [] : field;
         init;
     } = [];
 
-    /// <summary>Exclusive file systems that nodes have mounted without drcm, from the reports that the answering node has received.</summary>
+    /// <summary>Exclusive file systems that nodes have mounted without drcm, from the reports that the answering node
+    /// has received.</summary>
     public ImmutableArray<MountLine> Mounts
     {
         get => field.IsDefault ? [] : field;
@@ -186,22 +193,24 @@ public sealed record ClusterStatus(
         init;
     } = [];
 
-    /// <summary>Incidents, rows and silences of [CM_ALERTS]; null if there are no rows, or from an older daemon.</summary>
+    /// <summary>Incidents, rows and silences of [CM_ALERTS]; null if there are no rows, or from an older
+    /// daemon.</summary>
     public AlertsStatus? Alerts { get; init; }
 
-    /// <summary>What the cluster survives as it is configured, and what helps most; null from an older daemon.</summary>
+    /// <summary>What the cluster survives as it is configured, and what helps most; null from an older
+    /// daemon.</summary>
     public Survival? Survival { get; init; }
 
-    /// <summary>How the answering node fences the other nodes, and what failed. Empty if no other node has a <c>fence</c>, or from an older
-    /// daemon.</summary>
+    /// <summary>How the answering node fences the other nodes, and what failed. Empty if no other node has a
+    /// <c>fence</c>, or from an older daemon.</summary>
     public ImmutableArray<FenceLine> Fencing
     {
         get => field.IsDefault ? [] : field;
         init;
     } = [];
 
-    /// <summary>Set if the cluster was recovered without some hosts, of which this node may be one; null if it was not, or from an older
-    /// daemon.</summary>
+    /// <summary>Set if the cluster was recovered without some hosts, of which this node may be one; null if it was not,
+    /// or from an older daemon.</summary>
     public RecoveryLine? Recovery { get; init; }
 
     /// <summary>The answering node's auth key; null from an older daemon.</summary>
@@ -212,7 +221,8 @@ public sealed record ClusterStatus(
 /// <param name="On">The node that started the generation.</param>
 /// <param name="At">Time of the recovery; null if it is not known here.</param>
 /// <param name="By">The operator, with the reason given; empty if not known here.</param>
-/// <param name="IsLeftBehind">True if the answering node is one of the lost hosts. It runs nothing until its spool is erased.</param>
+/// <param name="IsLeftBehind">True if the answering node is one of the lost hosts. It runs nothing until its spool is
+/// erased.</param>
 /// <param name="Missing">Nodes that have not come back with a new spool.</param>
 /// <param name="SpoolDir">The spool of the answering node.</param>
 public sealed record RecoveryLine(
@@ -225,8 +235,8 @@ public sealed record RecoveryLine(
     string SpoolDir
 );
 
-/// <param name="RefusedMs">Milliseconds since the answering node last refused this node, because of its old spool or an old auth key; null if it did
-/// not.</param>
+/// <param name="RefusedMs">Milliseconds since the answering node last refused this node, because of its old spool or an
+/// old auth key; null if it did not.</param>
 public sealed record MissingNode(string Node, double? RefusedMs);
 
 /// <param name="Version">Release of the node's daemon; null if the node is not reachable.</param>
@@ -234,15 +244,18 @@ public sealed record BehindLine(string Node, string? Version);
 
 /// <param name="Resource"><c>kind:nickname</c>.</param>
 /// <param name="Detail">Message of its newest failed stop.</param>
-/// <param name="HasNewRow">True if cm.cfg now has another row for the resource than at its start. The resource can be stopped with the new row.</param>
+/// <param name="HasNewRow">True if cm.cfg now has another row for the resource than at its start. The resource can be
+/// stopped with the new row.</param>
 public sealed record UnstoppedLine(string Resource, string Detail, bool HasNewRow);
 
-/// <param name="Filesystem"><c>filesystem:nickname</c>; only <c>filesystem:</c> if the node has too many to name them.</param>
+/// <param name="Filesystem"><c>filesystem:nickname</c>; only <c>filesystem:</c> if the node has too many to name
+/// them.</param>
 /// <param name="Point">Where it is mounted.</param>
 public sealed record MountLine(string Node, string Filesystem, string Point);
 
 /// <param name="Slot"><c>service:nickname@home</c>.</param>
-/// <param name="Remedy">How to end that, for example <c>on n2: systemctl stop postgresql</c>, and what else to do.</param>
+/// <param name="Remedy">How to end that, for example <c>on n2: systemctl stop postgresql</c>, and what else to
+/// do.</param>
 public sealed record ForeignLine(string Node, string Slot, string Remedy);
 
 /// <param name="Node">The node on which the disturbance was noticed.</param>
@@ -291,7 +304,8 @@ public sealed record UnfitLine(string Node, string What, string Why, DateTimeOff
 
 /// <param name="Fingerprint">SHA-256 of the key that is sent, in hex.</param>
 /// <param name="RotatesTo">SHA-256 of the new key while a rotation is in progress; null if there is none.</param>
-/// <param name="Step">Current step of the rotation: <c>accept_both</c>, <c>send_new</c> or <c>retire_old</c>; <c>done</c> if there is none.</param>
+/// <param name="Step">Current step of the rotation: <c>accept_both</c>, <c>send_new</c> or <c>retire_old</c>;
+/// <c>done</c> if there is none.</param>
 public sealed record KeyLine(string Fingerprint, string? RotatesTo, string Step);
 
 /// <param name="Address">Address of the refused peer.</param>
@@ -307,8 +321,10 @@ public sealed record RefusedLine(string Address, string? Node, string Reason, do
 /// <param name="LeaderChanges">Leadership changes that this daemon has seen since its start.</param>
 /// <param name="Applied">Version of this node's projection.</param>
 /// <param name="StateDigest">Digest of the projection; nodes at the same version show the same.</param>
-/// <param name="ConfigMatches">True if this node's cm.cfg is the configuration in force; null while there is none in the log.</param>
-/// <param name="LeaseRemainingMs">Milliseconds until this node's lease ends; 0: no lease. A witness has one only while it leads.</param>
+/// <param name="ConfigMatches">True if this node's cm.cfg is the configuration in force; null while there is none in
+/// the log.</param>
+/// <param name="LeaseRemainingMs">Milliseconds until this node's lease ends; 0: no lease. A witness has one only while
+/// it leads.</param>
 /// <param name="DeadAfterMs">D in milliseconds, 0 before the first configuration.</param>
 public sealed record ClusterLine(
     string Node,
@@ -338,7 +354,8 @@ public sealed record ClusterLine(
 /// <param name="IsAlone">True while the owner continues alone.</param>
 /// <param name="MayGoAlone">True if each node may continue alone after it has made sure that its peer is gone.</param>
 /// <param name="Arbitrators">The addresses of the arbitrators.</param>
-/// <param name="Lost">The node whose generation lost against this one after both had continued alone; null if there is none.</param>
+/// <param name="Lost">The node whose generation lost against this one after both had continued alone; null if there is
+/// none.</param>
 public sealed record PairLine(
     long Generation,
     string? Owner,
@@ -361,7 +378,8 @@ public sealed record PairLine(
 /// <param name="Since">When <paramref name="Status"/> changed; null if it never did.</param>
 /// <param name="Reason">The sentence of the event that set the status.</param>
 /// <param name="Epoch">Log index of the node's newest <c>node.up</c>.</param>
-/// <param name="HeardMs">Milliseconds since the newest keep-alive from this node; null if none arrived, and for the answering node itself.</param>
+/// <param name="HeardMs">Milliseconds since the newest keep-alive from this node; null if none arrived, and for the
+/// answering node itself.</param>
 /// <param name="Applied">Applied index in the node's newest report; null without a report.</param>
 /// <param name="IsVoter">True if the node counts for leases and deaths now.</param>
 /// <param name="ConfigMatches">True if the node's cm.cfg is the configuration in force; null without a report.</param>
@@ -383,7 +401,8 @@ public sealed record NodeLine(
     bool? ConfigMatches
 )
 {
-    /// <summary>The paths to a node with several addresses. Empty for other nodes, and for the answering node.</summary>
+    /// <summary>The paths to a node with several addresses. Empty for other nodes, and for the answering
+    /// node.</summary>
     public ImmutableArray<PathLine> Paths
     {
         get => field.IsDefault ? [] : field;
@@ -393,13 +412,15 @@ public sealed record NodeLine(
     /// <summary>Release of the node's daemon in its newest report; null without a report.</summary>
     public string? Version { get; init; }
 
-    /// <summary>True if the node's release does not know features that the cluster uses. The node is then refused.</summary>
+    /// <summary>True if the node's release does not know features that the cluster uses. The node is then
+    /// refused.</summary>
     public bool IsTooOld { get; init; }
 
     /// <summary>True if the node's host runs the DataReel Cluster Manager.</summary>
     public bool RunsOriginal { get; init; }
 
-    /// <summary>True if the configuration makes the node a voter. <see cref="IsVoter"/> follows, one voter at a time.</summary>
+    /// <summary>True if the configuration makes the node a voter. <see cref="IsVoter"/> follows, one voter at a
+    /// time.</summary>
     public bool ShallVote { get; init; } = IsVoter;
 
     /// <inheritdoc cref="NodeState.IsStranded"/>
@@ -478,8 +499,8 @@ public sealed record SlotLine(
     string Description
 )
 {
-    /// <summary>A node that is listed for the slot and runs the DataReel Cluster Manager. It may run the slot, so no other node starts it. Null if there
-    /// is no such node, or if the slot runs in this cluster.</summary>
+    /// <summary>A node that is listed for the slot and runs the DataReel Cluster Manager. It may run the slot, so no
+    /// other node starts it. Null if there is no such node, or if the slot runs in this cluster.</summary>
     public string? LeftTo { get; init; }
 
     /// <summary><c>group:nickname</c>; null if the slot is in no group.</summary>
@@ -498,7 +519,8 @@ public sealed record SlotLine(
     [JsonIgnore]
     public string Resource => $"{Kind}:{Nickname}";
 
-    /// <summary>The resource that has to run on the owner before this one can start, <c>kind:nickname</c>; null if the slot waits for none.</summary>
+    /// <summary>The resource that has to run on the owner before this one can start, <c>kind:nickname</c>; null if the
+    /// slot waits for none.</summary>
     public string? WaitsFor { get; init; }
 
     /// <summary>Of a slot without an owner: a resource that has to run before it and does not, <c>kind:nickname</c>;
@@ -506,10 +528,12 @@ public sealed record SlotLine(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Lacks { get; init; }
 
-    /// <summary>Why the slot is degraded although it runs, or empty if its OCF agent gives no reason; null if it is not degraded.</summary>
+    /// <summary>Why the slot is degraded although it runs, or empty if its OCF agent gives no reason; null if it is not
+    /// degraded.</summary>
     public string? Degraded { get; init; }
 
-    /// <summary>Why the slot does not run on its owner, although drcm neither stopped it nor starts it again; null if it runs or is about to.</summary>
+    /// <summary>Why the slot does not run on its owner, although drcm neither stopped it nor starts it again; null if
+    /// it runs or is about to.</summary>
     public Halt? Halted { get; init; }
 
     /// <summary>True if the slot is started in the log, but its owner is silent or does not report it so.</summary>
@@ -520,17 +544,19 @@ public sealed record SlotLine(
     [JsonIgnore]
     public bool IsRunning => this is { Phase: SlotPhase.Started, IsFailing: false, Halted: null, IsUnconfirmed: false };
 
-    /// <summary>The node, slot or group whose maintenance covers the slot; null if there is none, or only that of the whole cluster.</summary>
+    /// <summary>The node, slot or group whose maintenance covers the slot; null if there is none, or only that of the
+    /// whole cluster.</summary>
     public string? MaintainedWith { get; init; }
 
     /// <summary>True if the slot fails back only by hand, so that a backup node is as good as the home node.</summary>
     public bool StaysAway { get; init; }
 
-    /// <summary>The slot that an operator has stopped, <c>kind:nickname@home</c>, and that keeps this one stopped: this slot itself, or one that it
-    /// starts after. Null if there is none.</summary>
+    /// <summary>The slot that an operator has stopped, <c>kind:nickname@home</c>, and that keeps this one stopped: this
+    /// slot itself, or one that it starts after. Null if there is none.</summary>
     public string? StoppedWith { get; init; }
 
-    /// <summary>The resource on the home node that this slot avoids (<c>apart</c>), so that it does not fail back; null if there is none.</summary>
+    /// <summary>The resource on the home node that this slot avoids (<c>apart</c>), so that it does not fail back; null
+    /// if there is none.</summary>
     public string? ApartFrom { get; init; }
 
     /// <summary>The node with the primary, if the slot has a <c>standby</c> check; otherwise null.</summary>
@@ -544,7 +570,8 @@ public sealed record SlotLine(
 
 public sealed record FailureLine(string Node, int Count)
 {
-    /// <summary>True if the node has failed the slot so often that it does not get it, until the failures are cleared or forgotten.</summary>
+    /// <summary>True if the node has failed the slot so often that it does not get it, until the failures are cleared
+    /// or forgotten.</summary>
     public bool IsBarred { get; init; }
 }
 

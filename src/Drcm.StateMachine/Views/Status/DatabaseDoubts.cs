@@ -4,8 +4,8 @@ using Drcm.StateMachine.State;
 
 namespace Drcm.StateMachine.Views.Status;
 
-/// <summary>What the newest reports show against a database. The log and the alerts get only what has lasted, but the status must not call the
-/// database healthy until then.</summary>
+/// <summary>What the newest reports show against a database. The log and the alerts get only what has lasted, but the
+/// status must not call the database healthy until then.</summary>
 internal static class DatabaseDoubts
 {
     public static IEnumerable<string> Of(DatabaseOutlook seen, ClusterState state)

@@ -11,12 +11,16 @@ namespace Drcm.StateMachine.Views.Status;
 /// <param name="Primary">The node that serves clients; null if there is none.</param>
 /// <param name="Sync">What commits do when too few replicas are left.</param>
 /// <param name="SyncCopies">How many copies have to store a commit, if so many are there.</param>
-/// <param name="Needed">How many of the copies with <see cref="CopyLine.IsAwaited"/> have to store a commit before it is acknowledged.</param>
+/// <param name="Needed">How many of the copies with <see cref="CopyLine.IsAwaited"/> have to store a commit before it
+/// is acknowledged.</param>
 /// <param name="IsListInForce">True if the primary has proved that its commits wait for these copies.</param>
-/// <param name="Successors">Nodes of which one takes over if the primary's host fails now, without losing an acknowledged row.</param>
+/// <param name="Successors">Nodes of which one takes over if the primary's host fails now, without losing an
+/// acknowledged row.</param>
 /// <param name="Missing">Bytes of WAL that the newest other copy lacks; null if there is none.</param>
-/// <param name="WhyNoPrimary">Why no node serves the database, with what would help; null if one does, or is about to.</param>
-/// <param name="WhyNoSuccessor">Why no node would take over now, as a clause; null if one would, or if there is no primary.</param>
+/// <param name="WhyNoPrimary">Why no node serves the database, with what would help; null if one does, or is about
+/// to.</param>
+/// <param name="WhyNoSuccessor">Why no node would take over now, as a clause; null if one would, or if there is no
+/// primary.</param>
 public sealed record DatabaseLine(
     string Database,
     string? Primary,
@@ -56,7 +60,8 @@ public sealed record DatabaseLine(
     /// <summary>The delay of a remote copy that raises an alert, in milliseconds; null if no copy is remote.</summary>
     public long? RemoteDelayMs { get; init; }
 
-    /// <summary>What the newest reports show against the database and no other finding has, each as a sentence. They raise no alert.</summary>
+    /// <summary>What the newest reports show against the database and no other finding has, each as a sentence. They
+    /// raise no alert.</summary>
     public ImmutableArray<string> Doubts
     {
         get => field.IsDefault ? [] : field;
@@ -100,13 +105,15 @@ public sealed record DatabaseLine(
 }
 
 /// <summary>One copy of a database.</summary>
-/// <param name="Copy">Name of the copy, which is also its <c>application_name</c>; null if its node has not reported it.</param>
+/// <param name="Copy">Name of the copy, which is also its <c>application_name</c>; null if its node has not reported
+/// it.</param>
 /// <param name="Role">What PostgreSQL does there; null if the node has not reported it.</param>
 /// <param name="IsAwaited">True if the copy is in <c>synchronous_standby_names</c> of the primary.</param>
 /// <param name="Position">Timeline and end of its WAL, as in <c>2:0/3000148</c>; empty if it is unknown.</param>
 /// <param name="Behind">Bytes of WAL that it lacks; null if that is unknown, and for the primary.</param>
 /// <param name="Unreplayed">Bytes of WAL that it has, but that queries do not see yet.</param>
-/// <param name="DelayMs">How old the data are that queries see, in milliseconds; null if that is unknown, and for the primary.</param>
+/// <param name="DelayMs">How old the data are that queries see, in milliseconds; null if that is unknown, and for the
+/// primary.</param>
 /// <param name="Copied">Per cent of the data that it has received, while all of it is copied; otherwise null.</param>
 /// <param name="Note">What keeps it from taking over, or what is wrong with it; empty if there is nothing.</param>
 public sealed record CopyLine(

@@ -12,7 +12,8 @@ namespace Drcm.StateMachine.Views.Status;
 /// <param name="Problem">Why the fencing will fail, or will not release everything; empty if nothing is wrong.</param>
 public sealed record FenceLine(string Node, string Agent, string Means, string Problem, string Remedy)
 {
-    /// <summary>Failed attempts since the last success, by the leader or by a node of a pair; null if none are known.</summary>
+    /// <summary>Failed attempts since the last success, by the leader or by a node of a pair; null if none are
+    /// known.</summary>
     public FailedFenceLine? Failed { get; init; }
 
     /// <summary>Sorted by node.</summary>

@@ -1,7 +1,7 @@
 namespace Drcm.StateMachine.Views.Status;
 
-/// <summary>Privileges that drcmd and its guard request but do not need. Containers often refuse them. The numbers are the same in all
-/// releases.</summary>
+/// <summary>Privileges that drcmd and its guard request but do not need. Containers often refuse them. The numbers are
+/// the same in all releases.</summary>
 [Flags]
 public enum Privileges
 {
@@ -28,7 +28,8 @@ public sealed record RefusalLine(string What, string Effect, string Capability)
 {
     private const string LateGuard = "its guard may be late on a busy host";
 
-    /// <summary>Only privileges that matter on this node: those of the guard if it may own exclusive resources, raw sockets if it may own addresses.</summary>
+    /// <summary>Only privileges that matter on this node: those of the guard if it may own exclusive resources, raw
+    /// sockets if it may own addresses.</summary>
     public static ImmutableArray<RefusalLine> Of(Privileges refused, ClusterDefinition definition, NodeId self)
     {
         if (definition.Nodes.FirstOrDefault(n => n.Id == self) is not { } node)
@@ -54,7 +55,8 @@ public sealed record RefusalLine(string What, string Effect, string Capability)
             lines.Add(
                 new RefusalLine(
                     "raw sockets",
-                    "neighbours do not learn at once that a floating address has moved, and address conflicts are not detected",
+                    "neighbours do not learn at once that a floating address has moved, "
+                        + "and address conflicts are not detected",
                     "CAP_NET_RAW"
                 )
             );

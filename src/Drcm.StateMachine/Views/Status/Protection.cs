@@ -6,7 +6,8 @@ public enum Protector
     /// <summary>The guard process (O16). It releases resources when the daemon cannot.</summary>
     Guard,
 
-    /// <summary>The kernel gate for floating addresses (O18). It blocks them when neither daemon nor guard can remove them.</summary>
+    /// <summary>The kernel gate for floating addresses (O18). It blocks them when neither daemon nor guard can remove
+    /// them.</summary>
     Gate,
 
     /// <summary>The check of the lease in each line of an installed crontab (O21).</summary>
@@ -68,7 +69,8 @@ public sealed record ProtectionFacts
 
     /// <summary>One line for each <see cref="Protector"/>, in their order.</summary>
     /// <param name="definition">The configuration in force.</param>
-    /// <param name="self">This node. If the configuration does not name it, it needs no protection, because nothing runs there.</param>
+    /// <param name="self">This node. If the configuration does not name it, it needs no protection, because nothing
+    /// runs there.</param>
     public ImmutableArray<ProtectionLine> Lines(ClusterDefinition definition, NodeId self)
     {
         var mine = definition.Nodes.FirstOrDefault(n => n.Id == self) is { } node

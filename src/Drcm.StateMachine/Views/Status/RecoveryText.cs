@@ -16,12 +16,15 @@ public static class RecoveryText
             : $"Runs there from now on: {string.Join(", ", plan.Starts)}";
         yield return string.Create(
             CultureInfo.InvariantCulture,
-            $"The log of {plan.Node} ends at index {plan.Applied}{(plan.NewestAt is { } at ? $", written at {TimeText.Short(at, now)}" : "")}."
+            $"The log of {plan.Node} ends at index "
+                + $"{plan.Applied}{(plan.NewestAt is { } at ? $", written at {TimeText.Short(at, now)}" : "")}."
         );
-        yield return $"Lost: everything that the cluster decided after that without {string.Join(" and ", plan.Remaining)}, and files that only the missing hosts have.";
+        yield return $"Lost: everything that the cluster decided after that without {string.Join(" and ", plan.Remaining)}, "
+            + "and files that only the missing hosts have.";
         var starts = plan.Starts.Select(slot => slot.Split('@')[0]);
         foreach (var database in starts.Where(name => ResourceId.TryParse(name, out var id) && id.Kind.IsDatabase()))
-            yield return $"Lost: rows of {database} that only the missing hosts have, also acknowledged ones. The newest remaining copy continues.";
+            yield return $"Lost: rows of {database} that only the missing hosts have, also acknowledged ones. "
+                + "The newest remaining copy continues.";
     }
 
     /// <summary>What to do with the missing hosts.</summary>
@@ -31,8 +34,11 @@ public static class RecoveryText
         if (gone.Length == 0)
             yield break;
         var names = string.Join(", ", gone);
-        yield return $"Keep {names} off the network until {(gone.Length == 1 ? "its" : "their")} spool is erased ({plan.SpoolDir}): where {plan.Node} cannot reach them, old hosts could run their resources a second time.";
-        yield return $"To bring a host back: erase {plan.SpoolDir} there, copy cm.cfg and .auth from {plan.Node}, then start drcmd. It joins as a new node of the same name.";
+        yield return $"Keep {names} off the network until {(gone.Length == 1 ? "its" : "their")} spool is erased "
+            + $"({plan.SpoolDir}): where {plan.Node} cannot reach them, old hosts could run their "
+            + "resources a second time.";
+        yield return $"To bring a host back: erase {plan.SpoolDir} there, copy cm.cfg and .auth from {plan.Node}, "
+            + "then start drcmd. It joins as a new node of the same name.";
     }
 
     private static string Silence(MissingLine one, DateTimeOffset now) =>
@@ -47,7 +53,8 @@ public static class RecoveryText
 
 /// <summary>What <c>drcm cluster recover</c> would do now, as seen by the node that was asked.</summary>
 /// <param name="Node">The node that answers and would start the recovery.</param>
-/// <param name="WhyNot">Why there is nothing to recover, or why this node cannot do it now; empty if the recovery can start.</param>
+/// <param name="WhyNot">Why there is nothing to recover, or why this node cannot do it now; empty if the recovery can
+/// start.</param>
 /// <param name="Remedy">What to do instead.</param>
 /// <param name="Missing">Nodes that the cluster would continue without.</param>
 /// <param name="Remaining">Nodes that would continue.</param>
@@ -67,7 +74,9 @@ public sealed record RecoveryPlan(
     string SpoolDir
 );
 
-/// <param name="SilentMs">Milliseconds since the node's newest message; null if the asked daemon has received none.</param>
+/// <param name="SilentMs">Milliseconds since the node's newest message; null if the asked daemon has received
+/// none.</param>
 /// <param name="DownSince">When the cluster declared the node dead; null if it did not.</param>
-/// <param name="HasNewSpool">True if the node is reachable with a spool that the cluster does not know. It rejoins by itself.</param>
+/// <param name="HasNewSpool">True if the node is reachable with a spool that the cluster does not know. It rejoins by
+/// itself.</param>
 public sealed record MissingLine(string Node, double? SilentMs, DateTimeOffset? DownSince, bool HasNewSpool);

@@ -3,7 +3,8 @@ using System.Text.Json.Serialization;
 namespace Drcm.StateMachine.Views.Status;
 
 /// <summary>A request to a node about replicated directories.</summary>
-/// <param name="Name">sync_run: the row. sync_begin, sync_end: the list of the scripts, as in <c>NAME_sync_list.sh</c>.</param>
+/// <param name="Name">sync_run: the row. sync_begin, sync_end: the list of the scripts, as in
+/// <c>NAME_sync_list.sh</c>.</param>
 /// <param name="DryRun">sync_run: only report what would be done.</param>
 /// <param name="Overwrite">sync_run, sync_begin, sync_end: overwrite changes that only the other node has.</param>
 /// <param name="Primary">sync_begin, sync_end: nodename, hostname or address of the primary node.</param>
@@ -45,8 +46,8 @@ public sealed record PushedReport(
 /// <param name="Owner">Null if there is none; see <paramref name="Detail"/>.</param>
 /// <param name="Token">Token of the pushing owner; 0: no node pushes.</param>
 /// <param name="To">The node that receives the directory; null if the answering node does not push it.</param>
-/// <param name="Result"><c>complete</c>, <c>refused</c>, <c>failed</c> or <c>ended</c>; <c>never</c> if there was no push since the daemon's start;
-/// <c>idle</c> if another node has to push.</param>
+/// <param name="Result"><c>complete</c>, <c>refused</c>, <c>failed</c> or <c>ended</c>; <c>never</c> if there was no
+/// push since the daemon's start; <c>idle</c> if another node has to push.</param>
 /// <param name="Detail">How much was pushed, why nothing was, or which node pushes.</param>
 /// <param name="At">When that push ended.</param>
 /// <param name="CompleteAgoMs">Milliseconds since the newest complete push.</param>

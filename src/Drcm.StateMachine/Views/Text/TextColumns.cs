@@ -1,7 +1,7 @@
 namespace Drcm.StateMachine.Views.Text;
 
-/// <summary>Formats a table: columns are padded with blanks, with two blanks between them. Lines are never wrapped, so that they can be
-/// searched.</summary>
+/// <summary>Formats a table: columns are padded with blanks, with two blanks between them. Lines are never wrapped, so
+/// that they can be searched.</summary>
 public static class TextColumns
 {
     /// <param name="rows">The first one is the heading.</param>

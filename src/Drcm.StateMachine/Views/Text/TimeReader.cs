@@ -19,8 +19,8 @@ public enum TimeRange
 /// <param name="What">Continues a sentence that names the text: <c>is not a time</c>.</param>
 public sealed record TimeFault(string What, string Remedy);
 
-/// <summary>Reads times as people and programs write them: <c>30m</c>, <c>2 hours ago</c>, <c>yesterday 22:10</c>, <c>2026-11-22 10:00</c>, or the output
-/// of <c>date</c> and logs. Times without a zone are local.</summary>
+/// <summary>Reads times as people and programs write them: <c>30m</c>, <c>2 hours ago</c>, <c>yesterday 22:10</c>,
+/// <c>2026-11-22 10:00</c>, or the output of <c>date</c> and logs. Times without a zone are local.</summary>
 public sealed class TimeReader
 {
     /// <summary>Longest accepted duration. No cluster is as old.</summary>
@@ -92,7 +92,8 @@ public sealed class TimeReader
         return at == default ? NoTime : null;
     }
 
-    /// <summary>Reads a duration such as <c>1h30m</c> or <c>2 days ago</c>; null if the text is something else.</summary>
+    /// <summary>Reads a duration such as <c>1h30m</c> or <c>2 days ago</c>; null if the text is something
+    /// else.</summary>
     private static TimeSpan? SpanOf(string[] words, out bool isAgo)
     {
         isAgo = words is [.., "ago"];
@@ -252,7 +253,8 @@ public sealed class TimeReader
         return true;
     }
 
-    /// <summary>Reads a date in numbers. <c>05/06/2026</c> is refused, because it means different days in Europe and America.</summary>
+    /// <summary>Reads a date in numbers. <c>05/06/2026</c> is refused, because it means different days in Europe and
+    /// America.</summary>
     private bool TakeNumbers(string word)
     {
         var separator = word.First(c => !char.IsAsciiDigit(c));
@@ -317,7 +319,8 @@ public sealed class TimeReader
         return true;
     }
 
-    /// <summary>A date such as <c>Nov 22</c> in a log has no year. It means the latest such day or, for a time in the future, the next one.</summary>
+    /// <summary>A date such as <c>Nov 22</c> in a log has no year. It means the latest such day or, for a time in the
+    /// future, the next one.</summary>
     private bool TakeNamed()
     {
         if (_named.Day is not { } day)

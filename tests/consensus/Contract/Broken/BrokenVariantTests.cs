@@ -3,7 +3,8 @@ using Xunit.Sdk;
 
 namespace Drcm.Consensus.Tests.Contract.Broken;
 
-/// <summary>Tests the checks of the contract: each has to fail for an engine that breaks the promise which it checks.</summary>
+/// <summary>Tests the checks of the contract: each has to fail for an engine that breaks the promise which it
+/// checks.</summary>
 public sealed class BrokenVariantTests
 {
     [Fact]

@@ -4,7 +4,8 @@ using Drcm.Consensus.Tests.Storage;
 
 namespace Drcm.Consensus.Tests.Storage.Inspection;
 
-/// <summary>The check has to report "sound" exactly if the log can be opened, name the place of the damage, and change nothing.</summary>
+/// <summary>The check has to report "sound" exactly if the log can be opened, name the place of the damage, and change
+/// nothing.</summary>
 public sealed class LogCheckTests
 {
     private const int Entries = 90;
@@ -34,7 +35,8 @@ public sealed class LogCheckTests
             var refusal = TryOpen(damaged);
             Assert.True(
                 report.IsSound == (refusal is null),
-                $"seed {seed}, round {round}: {string.Join(", ", done)}; opening said {refusal ?? "yes"}, the check {string.Join("; ", report.Findings)}"
+                $"seed {seed}, round {round}: {string.Join(", ", done)}; opening said {refusal ?? "yes"}, "
+                    + $"the check {string.Join("; ", report.Findings)}"
             );
             (opened, refused) = refusal is null ? (opened + 1, refused) : (opened, refused + 1);
         }

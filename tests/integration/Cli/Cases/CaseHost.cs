@@ -5,8 +5,8 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Cli.Cases;
 
-/// <summary>A host on which drcm is installed and does not run. It has no cron, and its distribution is unknown, whatever
-/// this machine is.</summary>
+/// <summary>A host on which drcm is installed and does not run. It has no cron, and its distribution is unknown,
+/// whatever this machine is.</summary>
 public sealed class CaseHost : IAsyncLifetime
 {
     private readonly ScriptHost _host = new();

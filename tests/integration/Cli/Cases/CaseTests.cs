@@ -2,8 +2,8 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Cli.Cases;
 
-/// <summary>Runs the real programs on typical files of users. A case is a line <c>$ COMMAND</c> in a transcript of <c>testdata/cases</c>, with the expected output below it.
-/// <c>DRCM_REWRITE=1</c> rewrites that output.</summary>
+/// <summary>Runs the real programs on typical files of users. A case is a line <c>$ COMMAND</c> in a transcript of
+/// <c>testdata/cases</c>, with the expected output below it. <c>DRCM_REWRITE=1</c> rewrites that output.</summary>
 [Calm]
 public sealed class CaseTests(CaseHost host) : IClassFixture<CaseHost>
 {

@@ -2,7 +2,8 @@ using System.Runtime.CompilerServices;
 
 namespace Drcm.Integration.Tests.Cli.Cases;
 
-/// <summary>A text file with commands and what they print: <c>$ COMMAND</c>, then its output up to the next one.</summary>
+/// <summary>A text file with commands and what they print: <c>$ COMMAND</c>, then its output up to the next
+/// one.</summary>
 internal static class Transcript
 {
     private const string Prompt = "$ ";

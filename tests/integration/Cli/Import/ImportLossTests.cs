@@ -4,14 +4,14 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Cli.Import;
 
-/// <summary>Nothing of another cluster manager's configuration is lost without a word: each constraint, option and line is
-/// in the result, or in the list of what is left.</summary>
+/// <summary>Nothing of another cluster manager's configuration is lost without a word: each constraint, option and line
+/// is in the result, or in the list of what is left.</summary>
 public sealed class ImportLossTests
 {
     public static TheoryData<string> Samples => new(ImportSamples.All);
 
-    /// <summary>An option that nobody has thought of is listed by itself, wherever it is written. Parameters of agents are
-    /// in the result.</summary>
+    /// <summary>An option that nobody has thought of is listed by itself, wherever it is written. Parameters of agents
+    /// are in the result.</summary>
     [Theory]
     [MemberData(nameof(Samples))]
     public void Import_UnknownOption_IsListed(string sample)

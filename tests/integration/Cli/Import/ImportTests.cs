@@ -119,7 +119,8 @@ public sealed class ImportTests : IDisposable
         Assert.False(CmConfigReader.Read(cluster.Render("")).HasErrors);
     }
 
-    /// <summary>Each file is the output of <c>pcs config</c> for the same cluster. It lists the resources in another order.</summary>
+    /// <summary>Each file is the output of <c>pcs config</c> for the same cluster. It lists the resources in another
+    /// order.</summary>
     [Theory]
     [InlineData("pcs-0.10.txt")]
     [InlineData("pcs-0.11.txt")]
@@ -142,7 +143,8 @@ public sealed class ImportTests : IDisposable
         );
     }
 
-    /// <summary>Constraints and devices as administrators write them: the address is placed with its web server and starts before it, and a node has two fence devices.</summary>
+    /// <summary>Constraints and devices as administrators write them: the address is placed with its web server and
+    /// starts before it, and a node has two fence devices.</summary>
     [Fact]
     public void Pacemaker_EverythingWithoutACounterpart_IsListed()
     {
@@ -237,8 +239,8 @@ public sealed class ImportTests : IDisposable
         Assert.Contains("rsc_location loc-set: counts only for vip, not for dlm-clone", cluster.Left);
     }
 
-    /// <summary>Late releases of pcs sort the members of sets, and print neither nodes nor resources of some constraints.
-    /// Everything else is the same as in the CIB.</summary>
+    /// <summary>Late releases of pcs sort the members of sets, and print neither nodes nor resources of some
+    /// constraints. Everything else is the same as in the CIB.</summary>
     [Theory]
     [InlineData("house-pcs-0.9.txt")]
     [InlineData("house-pcs-0.10.7.txt")]
@@ -264,10 +266,12 @@ public sealed class ImportTests : IDisposable
         );
 
         static string Row(ImportedResource resource) =>
-            $"{resource.Name} {string.Join(' ', resource.Values)} {string.Join(' ', resource.Options.Where(o => !o.Contains("with=")))}";
+            $"{resource.Name} {string.Join(' ', resource.Values)} "
+                + $"{string.Join(' ', resource.Options.Where(o => !o.Contains("with=")))}";
     }
 
-    /// <summary>pcs cuts <c>pcmk_host_map</c> at the width of the terminal: another number would fence another outlet.</summary>
+    /// <summary>pcs cuts <c>pcmk_host_map</c> at the width of the terminal: another number would fence another
+    /// outlet.</summary>
     [Theory]
     [InlineData("farm-80-columns.txt")]
     [InlineData("farm-91-columns.txt")]
@@ -445,7 +449,8 @@ public sealed class ImportTests : IDisposable
             (
                 1,
                 "",
-                "drcm: neither ha.cf nor haresources names a node; name the directory with heartbeat's files with --dir\n"
+                "drcm: neither ha.cf nor haresources names a node; name the directory with heartbeat's "
+                    + "files with --dir\n"
             ),
             (result.Exit, result.Output, result.Errors)
         );
@@ -504,7 +509,8 @@ public sealed class ImportTests : IDisposable
             var refused = await RunProgram.ToEndAsync(RunProgram.Drcm, words, Token);
             Assert.Equal((1, ""), (refused.Exit, refused.Output));
             Assert.Equal(
-                $"drcm: {_directory}/{file} cannot be read: line 2: {expected}; delete it, or print the text again without colours\n",
+                $"drcm: {_directory}/{file} cannot be read: line 2: {expected}; delete it, or print the text again "
+                    + "without colours\n",
                 refused.Errors
             );
         }
@@ -546,7 +552,8 @@ public sealed class ImportTests : IDisposable
         var tree = new ExistingTree("/srv/copy", text, CmConfigReader.Read(text), new Captured.Host());
 
         Assert.Contains(
-            "scripts of your own, called with the same arguments: /opt/example/fakefs.sh, /etc/drcm/resources/mine.sh, /opt/example/fakesvc.sh",
+            "scripts of your own, called with the same arguments: /opt/example/fakefs.sh, /etc/drcm/resources/mine.sh, "
+                + "/opt/example/fakesvc.sh",
             tree.Keeps()
         );
     }

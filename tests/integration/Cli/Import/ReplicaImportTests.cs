@@ -61,7 +61,8 @@ public sealed class ReplicaImportTests
     [Fact]
     public void Patroni_AliasesOfAliases_AreRefused() =>
         AssertRefused(
-            $"a0: &a0 x\n{string.Concat(Enumerable.Range(0, 25).Select(i => $"a{i + 1}: &a{i + 1} [*a{i}, *a{i}, *a{i}]\n"))}",
+            "a0: &a0 x\n"
+                + $"{string.Concat(Enumerable.Range(0, 25).Select(i => $"a{i + 1}: &a{i + 1} [*a{i}, *a{i}, *a{i}]\n"))}",
             "more than 10000 settings"
         );
 

@@ -3,7 +3,8 @@ using System.Xml.Linq;
 
 namespace Drcm.Integration.Tests.Cli.Import;
 
-/// <summary>Variants of a configuration: with an option that nobody knows, or without one of its parts. The edits do not depend on the importers.</summary>
+/// <summary>Variants of a configuration: with an option that nobody knows, or without one of its parts. The edits do
+/// not depend on the importers.</summary>
 internal static class SampleEdits
 {
     public const string Unknown = "zz-new";
@@ -12,8 +13,8 @@ internal static class SampleEdits
 
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(1);
 
-    /// <summary>A line of <c>pcs config</c> with settings of a resource. Values of properties may have blanks, so a new one
-    /// cannot follow them.</summary>
+    /// <summary>A line of <c>pcs config</c> with settings of a resource. Values of properties may have blanks, so a new
+    /// one cannot follow them.</summary>
     private static readonly Regex Settings = new(
         @"^\s+(?=\S)(?!cluster-|dc-version|last-lrm|Rule|Alert|Recipient|Expression|\S+ then |\S+ with |set )"
             + @"[^:(]*(:? .*)?\b[\w-]+=\S",

@@ -6,7 +6,8 @@ using Drcm.StateMachine.Configuration.Model.Ocf;
 
 namespace Drcm.Integration.Tests.Cli.Original;
 
-/// <summary>What the DataReel Cluster Manager 1.41 printed on two virtual machines, and its configuration files.</summary>
+/// <summary>What the DataReel Cluster Manager 1.41 printed on two virtual machines, and its configuration
+/// files.</summary>
 internal static class Captured
 {
     /// <summary>Length of the time at the beginning of each line, with the blank after it.</summary>
@@ -28,7 +29,8 @@ internal static class Captured
     public static DateTimeOffset At(string time) =>
         new(DateTime.ParseExact($"2026 Nov 22 {time}", "yyyy MMM dd HH:mm:ss", CultureInfo.InvariantCulture));
 
-    /// <summary>The first of the two machines, with everything that its cm.cfg names, except the paths in <c>missing</c>.</summary>
+    /// <summary>The first of the two machines, with everything that its cm.cfg names, except the paths in
+    /// <c>missing</c>.</summary>
     internal sealed class Host(params string[] missing) : IHostFacts
     {
         private static readonly string[] Directories =

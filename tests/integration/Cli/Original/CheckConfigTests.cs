@@ -44,7 +44,8 @@ public sealed class CheckConfigTests
         Assert.False(isGood);
         Assert.Equal(captured, lines.Where(captured.Contains));
         Assert.Contains(
-            "drcm_server: ERROR - /etc/drcm/bad.cfg:28:1: missing or extra values: the row has 4, not 3; write nickname, service_name, resource_script",
+            "drcm_server: ERROR - /etc/drcm/bad.cfg:28:1: missing or extra values: the row has 4, not 3; "
+                + "write nickname, service_name, resource_script",
             lines
         );
         Assert.Equal("drcm_server: CM config file has ERRORS", lines[^1]);
@@ -73,7 +74,8 @@ public sealed class CheckConfigTests
         Assert.Equal(captured, lines.Where(captured.Contains));
     }
 
-    /// <summary>The documentation recommends to filter the output with <c>| grep -i -E 'error|warn|fail|info'</c>.</summary>
+    /// <summary>The documentation recommends to filter the output with <c>| grep -i -E
+    /// 'error|warn|fail|info'</c>.</summary>
     [Fact]
     public void Check_BadFile_GrepAsDocumentedShowsEveryFinding()
     {

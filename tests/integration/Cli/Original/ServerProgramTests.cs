@@ -68,13 +68,15 @@ public sealed class ServerProgramTests : IDisposable
             "/bin/sh",
             [
                 "-c",
-                $"printf 'ping -n vm2.example.com\\nping -nnobody\\nrstats nobody\\n\\ncm_stat\\nquit\\nrstats\\n' | {Server} --client --config-file={Captured.Path("cm.cfg")} --run-dir={run}",
+                "printf 'ping -n vm2.example.com\\nping -nnobody\\nrstats nobody\\n\\ncm_stat\\nquit\\nrstats\\n' | "
+                    + $"{Server} --client --config-file={Captured.Path("cm.cfg")} --run-dir={run}",
             ],
             Token
         );
 
         Assert.Equal(
-            "ping vm2.example.com\nping cmnode2@10.77.0.2 successful\nping vm2.example.com successful\nping nobody\nping ERROR no cluster node found for nobody\nrstats ERROR no cluster node found for nobody\n"
+            "ping vm2.example.com\nping cmnode2@10.77.0.2 successful\nping vm2.example.com successful\nping nobody\n"
+                + "ping ERROR no cluster node found for nobody\nrstats ERROR no cluster node found for nobody\n"
                 + Captured.Read("cm_stat-failedover.txt"),
             result.Output
         );

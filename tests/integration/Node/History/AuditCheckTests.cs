@@ -8,7 +8,8 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Node.History;
 
-/// <summary><c>verify</c> finds every change that somebody else made to rows which the log still covers, and <c>rebuild</c> corrects it.</summary>
+/// <summary><c>verify</c> finds every change that somebody else made to rows which the log still covers, and
+/// <c>rebuild</c> corrects it.</summary>
 public sealed class AuditCheckTests : IDisposable
 {
     private readonly AuditFile _file = new();
@@ -41,16 +42,19 @@ public sealed class AuditCheckTests : IDisposable
     [InlineData("update event_rows set reason = 'nothing' where id = (select max(id) from events)")]
     [InlineData("update event_rows set is_effective = 0 where id = (select max(id) from events)")]
     [InlineData(
-        "insert into event_rows (id, term, at_ms, actor, event, reason, is_effective) select id + 1, term, at_ms, actor, event, reason, is_effective from event_rows order by id desc limit 1"
+        "insert into event_rows (id, term, at_ms, actor, event, reason, is_effective) select id + 1, term, at_ms, "
+            + "actor, event, reason, is_effective from event_rows order by id desc limit 1"
     )]
     [InlineData("update ownership_rows set owner = 'n9' where until_idx is null and slot = 'application:app1-1@n1'")]
     [InlineData(
-        "update ownership_rows set until_idx = 1, until_ms = 1 where until_idx is null and slot = 'application:app1-1@n1'"
+        "update ownership_rows set until_idx = 1, until_ms = 1 where until_idx is null and slot = "
+            + "'application:app1-1@n1'"
     )]
     [InlineData("update ownership_rows set cause = 'operator' where token = (select max(token) from ownership)")]
     [InlineData("delete from outage_rows where from_idx = (select max(from_idx) from outages)")]
     [InlineData(
-        "insert into outage_rows (slot, from_idx, from_ms, silence_ms, cause, why) values ('application:app1-1@n1', 5, 0, 0, 'death', 'made up')"
+        "insert into outage_rows (slot, from_idx, from_ms, silence_ms, cause, why) values ('application:app1-1@n1', 5, "
+            + "0, 0, 'death', 'made up')"
     )]
     [InlineData("update node_intervals set status = 'down' where until_idx is null and node = 'n2'")]
     public async Task Verify_PlantedDifference_IsFoundAndRebuiltAway(string change)

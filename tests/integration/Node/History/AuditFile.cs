@@ -15,8 +15,10 @@ internal sealed class AuditFile(string? elsewhere = null) : IDisposable
 
     public string Aside => Path + AuditDatabase.SetAsideSuffix;
 
-    /// <summary>Writes these entries to the history, as a daemon does after its start, and commits at the end.</summary>
-    /// <param name="killedAfter">Number of entries after which the process ends with its transaction open; null: it does not.</param>
+    /// <summary>Writes these entries to the history, as a daemon does after its start, and commits at the
+    /// end.</summary>
+    /// <param name="killedAfter">Number of entries after which the process ends with its transaction open; null: it
+    /// does not.</param>
     /// <param name="perTransaction">Entries of one transaction.</param>
     public void Project(IEnumerable<CommittedEntry> entries, int? killedAfter = null, int perTransaction = 50)
     {

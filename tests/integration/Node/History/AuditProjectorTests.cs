@@ -5,7 +5,8 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Node.History;
 
-/// <summary>Log entries become rows of the history: each exactly once, whatever interrupts the work. Missing entries are reported.</summary>
+/// <summary>Log entries become rows of the history: each exactly once, whatever interrupts the work. Missing entries
+/// are reported.</summary>
 public sealed class AuditProjectorTests : IDisposable
 {
     private readonly AuditFile _file = new();
@@ -42,7 +43,8 @@ public sealed class AuditProjectorTests : IDisposable
         Assert.Equal(straight.Dump(), _file.Dump());
     }
 
-    /// <summary>Simulates a bug: if the index were stored outside of the transaction, an entry would be written twice, or not at all. Both must be noticed.</summary>
+    /// <summary>Simulates a bug: if the index were stored outside of the transaction, an entry would be written twice,
+    /// or not at all. Both must be noticed.</summary>
     [Theory]
     [InlineData(-40)]
     [InlineData(40)]
@@ -150,7 +152,8 @@ public sealed class AuditProjectorTests : IDisposable
         );
     }
 
-    /// <summary>The clock of a host stood at 1970 when the host started, and the host proposed an event before its clock was set.</summary>
+    /// <summary>The clock of a host stood at 1970 when the host started, and the host proposed an event before its
+    /// clock was set.</summary>
     [Fact]
     public void Prune_OneStampThatIsFarTooOld_KeepsItsNeighboursAndTheBound()
     {

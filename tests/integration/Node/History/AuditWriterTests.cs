@@ -8,7 +8,8 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Node.History;
 
-/// <summary>The thread that writes the audit history, on disks that are damaged, full or hanging. It reports the problem, continues, and omits nothing.</summary>
+/// <summary>The thread that writes the audit history, on disks that are damaged, full or hanging. It reports the
+/// problem, continues, and omits nothing.</summary>
 public sealed class AuditWriterTests : IDisposable
 {
     private readonly GrowingLog _log = new();
@@ -102,7 +103,8 @@ public sealed class AuditWriterTests : IDisposable
         Assert.True((await writer.VerifyAsync(_history.State, Token)).IsSound);
     }
 
-    /// <summary>Events from before the snapshot are only in the history of this node, so a rebuild has to keep them.</summary>
+    /// <summary>Events from before the snapshot are only in the history of this node, so a rebuild has to keep
+    /// them.</summary>
     [Fact]
     public async Task Rebuild_LogThatBeginsWithASnapshot_KeepsWhatIsOlder()
     {
@@ -156,8 +158,8 @@ public sealed class AuditWriterTests : IDisposable
         }
     }
 
-    /// <summary>On a hanging disk, a system call does not return; on a full disk, it returns an error. Only the thread of the history waits
-    /// for it. The daemon can still end.</summary>
+    /// <summary>On a hanging disk, a system call does not return; on a full disk, it returns an error. Only the thread
+    /// of the history waits for it. The daemon can still end.</summary>
     [Calm]
     [Fact]
     public async Task Run_DiskHangs_HoldsUpNobodyElseAndGoesOn()

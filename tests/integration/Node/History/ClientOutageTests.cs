@@ -367,7 +367,8 @@ public sealed class ClientOutageTests : IDisposable
             string.Concat(
                 runs.Select(r =>
                     "insert into script_runs (at_ms, resource, action, token, outcome, duration_ms, output) values "
-                    + $"({Zero.AddSeconds(r.To).ToUnixTimeMilliseconds()}, 'service:shop', '{r.Action}', {_log[Service].Token}, "
+                    + $"({Zero.AddSeconds(r.To).ToUnixTimeMilliseconds()}, 'service:shop', '{r.Action}', "
+                    + $"{_log[Service].Token}, "
                     + $"'{r.Outcome}', {(r.To - r.From) * 1000}, '');"
                 )
             )

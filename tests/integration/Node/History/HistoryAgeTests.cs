@@ -79,7 +79,8 @@ public sealed class HistoryAgeTests : IDisposable
     public void Prune_OneStampInTheFuture_KeepsNobodyElse()
     {
         _file.Change(
-            $"update event_rows set at_ms = at_ms + {(long)TenYears.TotalMilliseconds} where id / 2048 = {_log.Entries[50].Index}"
+            $"update event_rows set at_ms = at_ms + {(long)TenYears.TotalMilliseconds} where id / 2048 = "
+                + $"{_log.Entries[50].Index}"
         );
 
         Assert.Equal(_log.Events, AuditRetention.Prune(_database, _options, _log.At + TimeSpan.FromDays(402)));

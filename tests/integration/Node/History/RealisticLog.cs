@@ -7,8 +7,9 @@ using Drcm.StateMachine.State;
 
 namespace Drcm.Integration.Tests.Node.History;
 
-/// <summary>Entries as a cluster of three nodes commits them over its life: deaths with takeovers and failbacks, replicas, failures. The same seed gives the same
-/// entries. Each takes effect, and the reasons are as long as real ones.</summary>
+/// <summary>Entries as a cluster of three nodes commits them over its life: deaths with takeovers and failbacks,
+/// replicas, failures. The same seed gives the same entries. Each takes effect, and the reasons are as long as real
+/// ones.</summary>
 internal sealed class RealisticLog(int slotsPerNode, ulong seed)
 {
     private static readonly DateTimeOffset Begin = new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
@@ -67,7 +68,8 @@ internal sealed class RealisticLog(int slotsPerNode, ulong seed)
         foreach (var (node, place) in Nodes.Select((n, i) => (n, i)))
         {
             text +=
-                $"[CM_NODE]\nnodename = {node}\nhostname = {node}\nkeep_alive_ip = 192.0.2.{place + 1}\nnode_applications = {string.Join(", ", Homes(place))}\n"
+                $"[CM_NODE]\nnodename = {node}\nhostname = {node}\nkeep_alive_ip = 192.0.2.{place + 1}\n"
+                    + $"node_applications = {string.Join(", ", Homes(place))}\n"
                 + $"node_backup_applications = {string.Join(", ", Backups(place))}\n";
         }
         Commit(
@@ -163,7 +165,8 @@ internal sealed class RealisticLog(int slotsPerNode, ulong seed)
             Move(
                 slot,
                 node,
-                $"{node} can take {slot.Id} home, and it fails back at once: {slot.Owner} stops it, then {node} starts it"
+                $"{node} can take {slot.Id} home, and it fails back at once: {slot.Owner} stops it, "
+                    + $"then {node} starts it"
             );
     }
 
@@ -227,7 +230,8 @@ internal sealed class RealisticLog(int slotsPerNode, ulong seed)
         Commit(
             new ReasonedEvent(
                 new NodeUp(node, State.Nodes[node].Incarnation),
-                $"{node} is heard again, knows of its death at {State.Nodes[node].DownAt} and holds nothing exclusive: it may own slots"
+                $"{node} is heard again, knows of its death at {State.Nodes[node].DownAt} and holds nothing exclusive: "
+                    + "it may own slots"
             )
         );
 

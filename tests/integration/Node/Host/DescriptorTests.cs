@@ -10,10 +10,12 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Node.Host;
 
-/// <summary>The kernel gives a closed descriptor's number to the next file that is opened. Disposing its former owner again must leave that file open.</summary>
+/// <summary>The kernel gives a closed descriptor's number to the next file that is opened. Disposing its former owner
+/// again must leave that file open.</summary>
 public sealed class DescriptorTests : IDisposable
 {
-    /// <summary>More files than any owner has open, so that each of its closed descriptor numbers is used again.</summary>
+    /// <summary>More files than any owner has open, so that each of its closed descriptor numbers is used
+    /// again.</summary>
     private const int StrangerCount = 64;
 
     private static readonly Dictionary<string, Func<TemporaryDirectory, IDisposable>> Owners = new()

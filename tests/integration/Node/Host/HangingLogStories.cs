@@ -6,7 +6,8 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Node.Host;
 
-/// <summary>A daemon goes on while nothing takes its log: a snapshot has frozen the disk, or the journal hangs.</summary>
+/// <summary>A daemon goes on while nothing takes its log: a snapshot has frozen the disk, or the journal
+/// hangs.</summary>
 [Calm]
 public sealed class HangingLogStories : IDisposable
 {

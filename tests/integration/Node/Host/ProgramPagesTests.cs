@@ -3,7 +3,8 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Node.Host;
 
-/// <summary>drcmd gives memory pages back to the kernel. A changed page must stay, because the kernel would replace it with the content of its file.</summary>
+/// <summary>drcmd gives memory pages back to the kernel. A changed page must stay, because the kernel would replace it
+/// with the content of its file.</summary>
 public sealed class ProgramPagesTests
 {
     [Theory]

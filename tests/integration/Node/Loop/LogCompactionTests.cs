@@ -90,7 +90,8 @@ public sealed class LogCompactionTests : IDisposable
     private static LogCompaction Compaction(IReplicatedLog log, EventHistory history) =>
         new(log, history, NullLogger<LogCompaction>.Instance);
 
-    /// <summary>Each log has a port of its own. A program that another test starts may still have a copy of the former log's socket, which listens.</summary>
+    /// <summary>Each log has a port of its own. A program that another test starts may still have a copy of the former
+    /// log's socket, which listens.</summary>
     private async Task<DotNextLog> OpenAsync(CancellationToken cancellationToken)
     {
         var log = new DotNextLog(

@@ -30,7 +30,8 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Drcm.Integration.Tests.Node.Loop;
 
-/// <summary>The real loop with the daemon's parts in a temporary directory. The log and the monitors are never started, so no socket is opened and no thread runs.</summary>
+/// <summary>The real loop with the daemon's parts in a temporary directory. The log and the monitors are never started,
+/// so no socket is opened and no thread runs.</summary>
 internal sealed class LoopHost : IAsyncDisposable
 {
     private readonly TemporaryDirectory _directory = new();

@@ -11,7 +11,8 @@ using static Drcm.Integration.Tests.Node.Loop.VirtualCluster;
 
 namespace Drcm.Integration.Tests.Node.Loop;
 
-/// <summary>The real loop in virtual time: whatever keeps it busy, a healthy node keeps its lease, and a node without one releases in time.</summary>
+/// <summary>The real loop in virtual time: whatever keeps it busy, a healthy node keeps its lease, and a node without
+/// one releases in time.</summary>
 public sealed class NodeLoopTests : IAsyncLifetime
 {
     /// <summary>A wait is rounded up to a millisecond, and reads cost time.</summary>
@@ -208,7 +209,8 @@ public sealed class NodeLoopTests : IAsyncLifetime
         AssertUndisturbed();
     }
 
-    /// <summary>Computing costs no virtual time, so allocated bytes show which thread does the work. Each text is new, because decoded ones are cached.</summary>
+    /// <summary>Computing costs no virtual time, so allocated bytes show which thread does the work. Each text is new,
+    /// because decoded ones are cached.</summary>
     [Fact]
     public void Commit_LargeConfiguration_PreparesItBeforeTheLoopGetsIt()
     {
@@ -321,7 +323,8 @@ public sealed class NodeLoopTests : IAsyncLifetime
     {
         var services = Enumerable.Range(0, 300).Select(n => $"{name}{n}").ToArray();
         var rows = string.Concat(services.Select(s => $"{s}, {s}, /nowhere/service.sh\n"));
-        return $"{Text.Replace("[CM_CRONTABS]", $"[CM_SERVICES]\n{rows}[CM_CRONTABS]", StringComparison.Ordinal)}node_services = {string.Join(", ", services)}\n";
+        return $"{Text.Replace("[CM_CRONTABS]", $"[CM_SERVICES]\n{rows}[CM_CRONTABS]", StringComparison.Ordinal)}"
+            + $"node_services = {string.Join(", ", services)}\n";
     }
 
     private static long AllocatedBy(Action work)

@@ -14,7 +14,8 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Node.Loop;
 
-/// <summary>Three nodes in virtual time. The first is the real loop, and owns a crontab. The second leads, and backs the crontab up. The log commits at once.</summary>
+/// <summary>Three nodes in virtual time. The first is the real loop, and owns a crontab. The second leads, and backs
+/// the crontab up. The log commits at once.</summary>
 internal sealed class VirtualCluster : IAsyncDisposable
 {
     public const string Text = """

@@ -2,11 +2,13 @@ using Drcm.Node.Host.Clock;
 
 namespace Drcm.Integration.Tests.Node.Loop;
 
-/// <summary>A clock that only the test moves, and everything that happens beside the loop: other nodes, the network, and the work that the loop leaves to other
-/// threads. All of it runs on the test's thread, in the order of its times.</summary>
+/// <summary>A clock that only the test moves, and everything that happens beside the loop: other nodes, the network,
+/// and the work that the loop leaves to other threads. All of it runs on the test's thread, in the order of its
+/// times.</summary>
 internal sealed class VirtualTime : SynchronizationContext, IClock
 {
-    /// <summary>Later than any host's uptime: the guard's link sets a real kernel timer that would kill this process at a deadline.</summary>
+    /// <summary>Later than any host's uptime: the guard's link sets a real kernel timer that would kill this process at
+    /// a deadline.</summary>
     private static readonly TimeSpan Beginning = TimeSpan.FromDays(50 * 365);
 
     private readonly PriorityQueue<Action, (TimeSpan At, long Order)> _due = new();
@@ -41,7 +43,8 @@ internal sealed class VirtualTime : SynchronizationContext, IClock
         }
     }
 
-    /// <summary>From now on, work that the loop leaves to other threads does not end, as on a disk that hangs.</summary>
+    /// <summary>From now on, work that the loop leaves to other threads does not end, as on a disk that
+    /// hangs.</summary>
     public void StallWork() => _isStalled = true;
 
     /// <summary>The newest work ends first, because threads keep no order.</summary>

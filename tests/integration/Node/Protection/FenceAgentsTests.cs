@@ -44,7 +44,8 @@ public sealed class FenceAgentsTests : IDisposable
         );
     }
 
-    /// <summary>A site's own programs do not know the action "metadata". They read their action only from stdin, so stdin must name one that fences nobody.</summary>
+    /// <summary>A site's own programs do not know the action "metadata". They read their action only from stdin, so
+    /// stdin must name one that fences nobody.</summary>
     [Fact]
     public async Task Off_AgentWithoutMetadata_IsBelievedAsBefore()
     {
@@ -127,7 +128,8 @@ public sealed class FenceAgentsTests : IDisposable
             agent + ".xml",
             metadata.Replace(
                 "<parameters/>",
-                "<parameters><parameter name='power_timeout'><content type='second' default='20'/></parameter></parameters>",
+                "<parameters><parameter name='power_timeout'><content type='second' "
+                    + "default='20'/></parameter></parameters>",
                 StringComparison.Ordinal
             ),
             Test
@@ -138,8 +140,8 @@ public sealed class FenceAgentsTests : IDisposable
         Assert.Equal(["nodename=n3 action=off"], Asked(agent));
     }
 
-    /// <summary>With this option, the agent reports success as soon as the host's network is cut off. It then takes some
-    /// time to switch the host off, and until then the host writes to its disks.</summary>
+    /// <summary>With this option, the agent reports success as soon as the host's network is cut off. It then takes
+    /// some time to switch the host off, and until then the host writes to its disks.</summary>
     [Fact]
     public async Task Off_AgentThatMayCutOnlyTheNetwork_IsToldToSwitchOff()
     {
@@ -169,7 +171,8 @@ public sealed class FenceAgentsTests : IDisposable
         Assert.Equal(["nodename=n3 action=off"], Asked(agent));
     }
 
-    /// <summary>Agents exit with 1 whether the device refused or never answered. The action "status" tells the two cases apart.</summary>
+    /// <summary>Agents exit with 1 whether the device refused or never answered. The action "status" tells the two
+    /// cases apart.</summary>
     [Theory]
     [InlineData("echo 'login of admin with hush failed' >&2; exit 1", FenceEnd.NotReached)]
     [InlineData("test $action = status || { echo 'hush: the outlet stays on' >&2; exit 1; }", FenceEnd.Failed)]
@@ -182,7 +185,8 @@ public sealed class FenceAgentsTests : IDisposable
         Assert.DoesNotContain("hush", outcome.Why, StringComparison.Ordinal);
     }
 
-    /// <summary>3 s to start, 0.2 s for the login, 0.8 s for commands, and twice 0.5 s for the change: 5 s in all, not the fixed minute that every agent had before.</summary>
+    /// <summary>3 s to start, 0.2 s for the login, 0.8 s for commands, and twice 0.5 s for the change: 5 s in all, not
+    /// the fixed minute that every agent had before.</summary>
     [Fact]
     public async Task Off_AgentThatHangs_HasTheTimeoutsOfItsNode()
     {
@@ -218,7 +222,8 @@ public sealed class FenceAgentsTests : IDisposable
             await FenceAsync("fence_nowhere")
         );
 
-    /// <summary>Without its metadata, it is unknown whether the agent's action "off" stops the host. So the agent does not run until its metadata can be read.</summary>
+    /// <summary>Without its metadata, it is unknown whether the agent's action "off" stops the host. So the agent does
+    /// not run until its metadata can be read.</summary>
     [Fact]
     public async Task Off_AgentWithDamagedMetadata_IsAskedAgainAndThenRun()
     {
@@ -261,10 +266,12 @@ public sealed class FenceAgentsTests : IDisposable
             """
         );
         actions ??=
-            "<action name='on' automatic='0'/><action name='off'/><action name='reboot'/><action name='status'/><action name='monitor'/>";
+            "<action name='on' automatic='0'/><action name='off'/><action name='reboot'/><action "
+                + "name='status'/><action name='monitor'/>";
         File.WriteAllText(
             agent + ".xml",
-            $"<?xml version=\"1.0\" ?>\n<resource-agent name=\"fence_test\" shortdesc=\"Of a test\" >\n<parameters/>\n<actions>{actions}</actions>\n</resource-agent>\n"
+            "<?xml version=\"1.0\" ?>\n<resource-agent name=\"fence_test\" shortdesc=\"Of a test\" >\n<parameters/>\n"
+                + $"<actions>{actions}</actions>\n</resource-agent>\n"
         );
         return agent;
     }

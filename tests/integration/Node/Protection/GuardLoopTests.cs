@@ -11,7 +11,8 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Node.Protection;
 
-/// <summary>The guard's loop within the test process, to measure its allocations, and the data in the shared memory.</summary>
+/// <summary>The guard's loop within the test process, to measure its allocations, and the data in the shared
+/// memory.</summary>
 [Calm]
 public sealed class GuardLoopTests : IDisposable
 {
@@ -21,7 +22,8 @@ public sealed class GuardLoopTests : IDisposable
 
     public void Dispose() => _directory.Dispose();
 
-    /// <summary>Loading a table, waiting for the deadline and every way of releasing must allocate nothing. A collection would be a pause, and memory might be short.</summary>
+    /// <summary>Loading a table, waiting for the deadline and every way of releasing must allocate nothing. A
+    /// collection would be a pause, and memory might be short.</summary>
     [Fact]
     public void Step_WaitsLoadsAndReleases_AllocatesNothing()
     {
@@ -96,7 +98,8 @@ public sealed class GuardLoopTests : IDisposable
             [
                 "bash",
                 "-c",
-                "for i in eth0 lo; do ip addr add 10.88.0.100/32 dev $i; ip addr add fe80::1/64 dev $i nodad; done; ip link add lan0 type veth peer name veth9; ip addr add 10.88.0.100/32 dev lan0",
+                "for i in eth0 lo; do ip addr add 10.88.0.100/32 dev $i; ip addr add fe80::1/64 dev $i nodad; done; "
+                    + "ip link add lan0 type veth peer name veth9; ip addr add 10.88.0.100/32 dev lan0",
             ],
             TestContext.Current.CancellationToken
         );
@@ -136,7 +139,8 @@ public sealed class GuardLoopTests : IDisposable
         );
     }
 
-    /// <summary>Repeats the round if the garbage collector has run for another test meanwhile, because that changes the figure.</summary>
+    /// <summary>Repeats the round if the garbage collector has run for another test meanwhile, because that changes the
+    /// figure.</summary>
     private static long UndisturbedRound(GuardMemory memory, GuardLoop loop, GuardTableWriter writer)
     {
         while (true)

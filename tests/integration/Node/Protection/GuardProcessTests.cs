@@ -50,8 +50,8 @@ public sealed class GuardProcessTests : IDisposable
         Assert.Contains("released cron:jobs", _run.Said, StringComparison.Ordinal);
     }
 
-    /// <summary>T4: the guard sends the daemon's signed message only when the daemon has ended and everything is released. It sends the
-    /// message unchanged to every address.</summary>
+    /// <summary>T4: the guard sends the daemon's signed message only when the daemon has ended and everything is
+    /// released. It sends the message unchanged to every address.</summary>
     [Fact]
     public async Task Word_OfADeadDaemon_IsSaidWhenNothingIsLeft()
     {
@@ -83,7 +83,8 @@ public sealed class GuardProcessTests : IDisposable
             Test
         );
 
-        // After a planned end of the daemon, the guard has nothing left to release and ends. Before that, it repeats the message until the other node can have received it.
+        // After a planned end of the daemon, the guard has nothing left to release and ends. Before that, it repeats
+        // the message until the other node can have received it.
         _run.List();
         _run.Leave();
         await _run.UntilAsync("the guard has ended", () => !_run.IsGuardAlive, Test);
@@ -106,7 +107,8 @@ public sealed class GuardProcessTests : IDisposable
         Assert.True(_run.IsDaemonAlive);
     }
 
-    /// <summary>O17: a start script that still runs, and a background process of an earlier start whose first process has ended.</summary>
+    /// <summary>O17: a start script that still runs, and a background process of an earlier start whose first process
+    /// has ended.</summary>
     [Fact]
     public async Task Deadline_StartsAtWorkAndLeftovers_AllOfTheirGroupsAreKilled()
     {

@@ -9,7 +9,8 @@ using Drcm.TestHosts;
 
 namespace Drcm.Integration.Tests.Node.Protection;
 
-/// <summary>A real guard with a run directory of its own. The daemon that it watches over is a sleeping shell, and the test writes what a daemon would.</summary>
+/// <summary>A real guard with a run directory of its own. The daemon that it watches over is a sleeping shell, and the
+/// test writes what a daemon would.</summary>
 internal sealed class GuardRun : IDisposable
 {
     private readonly TemporaryDirectory _directory = new();

@@ -19,7 +19,8 @@ public sealed class KernelGateTests
     private static readonly IPAddress Four = IPAddress.Parse("10.88.0.100");
     private static readonly IPAddress Six = IPAddress.Parse("fd88::100");
 
-    /// <summary>Silence is noticed soon. An answer that must come ends the wait, so it may take long on a busy machine.</summary>
+    /// <summary>Silence is noticed soon. An answer that must come ends the wait, so it may take long on a busy
+    /// machine.</summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan Long = TimeSpan.FromMinutes(5);
 
@@ -47,7 +48,8 @@ public sealed class KernelGateTests
         await AssertReachableAsync(network);
     }
 
-    /// <summary>The kernel needs much longer for the new table of thousands of addresses than for a renewal, and its timeout starts only then.</summary>
+    /// <summary>The kernel needs much longer for the new table of thousands of addresses than for a renewal, and its
+    /// timeout starts only then.</summary>
     [Fact]
     public async Task Order_TheKernelNeedsLong_ClosesAsOrdered()
     {
@@ -242,7 +244,8 @@ public sealed class KernelGateTests
         Assert.False(renewal.TryRenew(Long));
     }
 
-    /// <summary>The daemon does not listen to the gate, while the other tests do. The gate once carried out orders only if somebody listened.</summary>
+    /// <summary>The daemon does not listen to the gate, while the other tests do. The gate once carried out orders only
+    /// if somebody listened.</summary>
     [Fact]
     public async Task Order_NobodyListens_IsCarriedOutAllTheSame()
     {
@@ -291,8 +294,8 @@ public sealed class KernelGateTests
             Assert.True(await gated.IsAnsweredByAsync(address, Timeout));
     }
 
-    /// <summary>Another node owns the floating address, and this host has the same address as its own. The host must not answer ARP requests on the interface of
-    /// the row, but it must accept packets.</summary>
+    /// <summary>Another node owns the floating address, and this host has the same address as its own. The host must
+    /// not answer ARP requests on the interface of the row, but it must accept packets.</summary>
     [Fact]
     public async Task Order_TheHostHasTheAddressElsewhere_SilentForArpAndPacketsPass()
     {

@@ -12,7 +12,8 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Node.Protection;
 
-/// <summary>The daemon is dead and the deadline has passed: cases in which the guard accepts a failed stop script, because nothing of the resource is left. In other cases it would reset the host.</summary>
+/// <summary>The daemon is dead and the deadline has passed: cases in which the guard accepts a failed stop script,
+/// because nothing of the resource is left. In other cases it would reset the host.</summary>
 [Calm]
 public sealed class LenientStopTests : IDisposable
 {

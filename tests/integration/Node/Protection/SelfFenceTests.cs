@@ -45,7 +45,8 @@ public sealed class SelfFenceTests : IDisposable
         Assert.Contains("resets this host when it is not fed for 5 s", _run.Said, StringComparison.Ordinal);
     }
 
-    /// <summary>The daemon is killed, and a stop script does not end. So the guard no longer feeds the watchdog, which then resets the host.</summary>
+    /// <summary>The daemon is killed, and a stop script does not end. So the guard no longer feeds the watchdog, which
+    /// then resets the host.</summary>
     [Fact]
     public async Task Release_NotSeenByItsLimit_WatchdogIsFedNoMore()
     {
@@ -111,7 +112,8 @@ public sealed class SelfFenceTests : IDisposable
         Assert.EndsWith(Magic, Eaten, StringComparison.Ordinal);
     }
 
-    /// <summary>Without a guard, only the watchdog can still reset this host. It does so unless the next guard starts in time.</summary>
+    /// <summary>Without a guard, only the watchdog can still reset this host. It does so unless the next guard starts
+    /// in time.</summary>
     [Fact]
     public async Task GuardTold_ToEndWithSomethingHeld_WatchdogGoesOn()
     {
@@ -211,8 +213,8 @@ public sealed class SelfFenceTests : IDisposable
         Assert.Equal(-1, _run.FenceState);
     }
 
-    /// <summary>If the guard is killed, the device closes without the character that stops the watchdog. A driver that stops it all the same leaves a host running
-    /// that other nodes assume to be reset.</summary>
+    /// <summary>If the guard is killed, the device closes without the character that stops the watchdog. A driver that
+    /// stops it all the same leaves a host running that other nodes assume to be reset.</summary>
     [Fact]
     public async Task Driver_StopsWithItsGuard_IsRefused()
     {

@@ -9,7 +9,8 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Node.Spool;
 
-/// <summary>cm.cfg allows blanks in a nickname. Files that separate words by blanks must still return the whole nickname.</summary>
+/// <summary>cm.cfg allows blanks in a nickname. Files that separate words by blanks must still return the whole
+/// nickname.</summary>
 public sealed class NicknameWithBlanksTests : IDisposable
 {
     private static readonly NodeId Self = new("n1");

@@ -8,7 +8,8 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Drcm.Integration.Tests.Node.Startup;
 
-/// <summary>A real drcmd with directories of its own, to test its output and its end. If it ends although the test neither causes nor awaits that, the test fails.</summary>
+/// <summary>A real drcmd with directories of its own, to test its output and its end. If it ends although the test
+/// neither causes nor awaits that, the test fails.</summary>
 internal sealed class DaemonRun : IDisposable
 {
     private readonly Process _process;
@@ -67,7 +68,8 @@ internal sealed class DaemonRun : IDisposable
         return run;
     }
 
-    /// <summary>Waits for the end of the daemon and until <see cref="Text"/> has all of its output, and returns the exit status.</summary>
+    /// <summary>Waits for the end of the daemon and until <see cref="Text"/> has all of its output, and returns the
+    /// exit status.</summary>
     public async Task<int> ExitAsync(CancellationToken cancellationToken)
     {
         _life.ClaimEnd();

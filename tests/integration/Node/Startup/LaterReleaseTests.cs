@@ -34,7 +34,8 @@ public sealed class LaterReleaseTests : IDisposable
         );
     }
 
-    /// <summary>Like a node that joins with an empty spool, the daemon learns this only from the log entry. It marks its spool, and the next start finds the mark.</summary>
+    /// <summary>Like a node that joins with an empty spool, the daemon learns this only from the log entry. It marks
+    /// its spool, and the next start finds the mark.</summary>
     [Fact]
     public async Task Start_EntryNeedsLaterFeatures_EndsWithTheRemedyAndIsMarked()
     {
@@ -44,7 +45,8 @@ public sealed class LaterReleaseTests : IDisposable
         Assert.Equal(1, await run.ExitAsync(Test));
 
         Assert.Contains(
-            $"drcmd: error: the cluster has features of level {Later}, and this release knows those up to level {FeatureLevel.Newest}: install the release of the other nodes",
+            $"drcmd: error: the cluster has features of level {Later}, and this release knows those up to level "
+                + $"{FeatureLevel.Newest}: install the release of the other nodes",
             run.Text,
             StringComparison.Ordinal
         );

@@ -3,7 +3,8 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Node.Startup;
 
-/// <summary>Resources that an earlier daemon left running, found by a daemon that cannot start, or that starts after a reboot.</summary>
+/// <summary>Resources that an earlier daemon left running, found by a daemon that cannot start, or that starts after a
+/// reboot.</summary>
 [Calm]
 public sealed class LeftoverTests : IDisposable
 {
@@ -62,7 +63,8 @@ public sealed class LeftoverTests : IDisposable
         Assert.Equal("@daily root mine\n", await File.ReadAllTextAsync(Installed, Test));
     }
 
-    /// <summary>Prepares a crontab that an earlier daemon has installed. The daemon of the test is alone among three voters, so it cannot own the crontab.</summary>
+    /// <summary>Prepares a crontab that an earlier daemon has installed. The daemon of the test is alone among three
+    /// voters, so it cannot own the crontab.</summary>
     private async Task LeaveCrontabAsync()
     {
         foreach (var name in new[] { "run", "spool", "cron.d" })
@@ -73,7 +75,8 @@ public sealed class LeftoverTests : IDisposable
         await File.WriteAllTextAsync(_directory["jobs"], "# a job\n", Test);
         File.Copy(_directory["jobs"], Installed);
         _directory.Write(
-            $"[CM_CRONTABS]\njobs, {_directory["jobs"]}, {_directory["cron.d"]}, {ResourceScripts.PathOf("crontab.sh")}\n\n"
+            $"[CM_CRONTABS]\njobs, {_directory["jobs"]}, {_directory["cron.d"]}, "
+                + $"{ResourceScripts.PathOf("crontab.sh")}\n\n"
                 + _directory
                     .Nodes(3)
                     .Replace(

@@ -7,7 +7,8 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Node.Startup;
 
-/// <summary>A daemon that cannot start prints what is wrong and what to do, in one line or a few, and exits with 1.</summary>
+/// <summary>A daemon that cannot start prints what is wrong and what to do, in one line or a few, and exits with
+/// 1.</summary>
 [Calm]
 public sealed class RefusalTests : IDisposable
 {

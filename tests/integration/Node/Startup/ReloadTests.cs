@@ -3,7 +3,8 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Node.Startup;
 
-/// <summary>What a service does with signals that do not end it, and with files that somebody else has locked.</summary>
+/// <summary>What a service does with signals that do not end it, and with files that somebody else has
+/// locked.</summary>
 public sealed class ReloadTests : IDisposable
 {
     private readonly StartupDirectory _directory = new();

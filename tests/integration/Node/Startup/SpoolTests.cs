@@ -34,7 +34,8 @@ public sealed class SpoolTests : IDisposable
         Assert.Equal(whole[..^3], await File.ReadAllTextAsync(Promises, Test));
     }
 
-    /// <summary>The log determines which nodes vote. A spool of the first release has no file <c>applied</c>, so a changed cm.cfg has no effect until an operator applies it.</summary>
+    /// <summary>The log determines which nodes vote. A spool of the first release has no file <c>applied</c>, so a
+    /// changed cm.cfg has no effect until an operator applies it.</summary>
     [Fact]
     public async Task Start_OtherVotersThanTheLogHas_RunsByTheLogAndSaysSo()
     {

@@ -5,7 +5,8 @@ using Drcm.TestHosts;
 
 namespace Drcm.Integration.Tests.Node.Startup;
 
-/// <summary>What a daemon needs to start as node-a of a cluster on loopback addresses that no other test uses.</summary>
+/// <summary>What a daemon needs to start as node-a of a cluster on loopback addresses that no other test
+/// uses.</summary>
 internal sealed class StartupDirectory : IDisposable
 {
     private static int _count;
@@ -28,7 +29,8 @@ internal sealed class StartupDirectory : IDisposable
 
     public string this[string name] => _files[name];
 
-    /// <summary>Writes another cm.cfg, from its text without [CM_SERVER]. A single voter leads without waiting for an election.</summary>
+    /// <summary>Writes another cm.cfg, from its text without [CM_SERVER]. A single voter leads without waiting for an
+    /// election.</summary>
     public void Write(string nodes) =>
         _files.Write(
             "cm.cfg",
@@ -48,7 +50,8 @@ internal sealed class StartupDirectory : IDisposable
     public string Nodes(int count) => string.Concat(Enumerable.Range(0, count).Select(i => Node(i, (char)('a' + i))));
 
     public string Node(int place, char letter, int? addressOf = null) =>
-        $"[CM_NODE]\nnodename = node-{letter}\nhostname = host-{letter}\nkeep_alive_ip = {Address(addressOf ?? place)}\n";
+        $"[CM_NODE]\nnodename = node-{letter}\nhostname = host-{letter}\n"
+            + $"keep_alive_ip = {Address(addressOf ?? place)}\n";
 
     public string Address(int place = 0) => $"127.77.{_number}.{place + 1}";
 

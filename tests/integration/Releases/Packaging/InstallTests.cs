@@ -6,7 +6,8 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Releases.Packaging;
 
-/// <summary>The files that make install_root and the packages install. Stand-ins replace the programs, so nothing is compiled.</summary>
+/// <summary>The files that make install_root and the packages install. Stand-ins replace the programs, so nothing is
+/// compiled.</summary>
 public sealed class InstallTests : IDisposable
 {
     /// <summary>The installed files, except documents, examples and the content of etc/.</summary>
@@ -139,7 +140,8 @@ public sealed class InstallTests : IDisposable
         Assert.Empty(Directory.EnumerateFileSystemEntries(_host.Root));
     }
 
-    /// <summary>On SIGTERM, the daemon hands its resources over. An upgrade must leave them running, so it never stops or restarts a unit.</summary>
+    /// <summary>On SIGTERM, the daemon hands its resources over. An upgrade must leave them running, so it never stops
+    /// or restarts a unit.</summary>
     [Fact]
     public async Task Upgrade_RunningUnits_AreKilledNeverStopped()
     {
@@ -200,7 +202,8 @@ public sealed class InstallTests : IDisposable
     {
         var configure = $". {Script("deb/configuration.sh")}; drcm_configure {_host.Root} >/dev/null";
         await ShellAsync(
-            $"cd {_host.Root}; mkdir -p usr/share/drcm/etc/drcm etc/drcm; for f in a b c; do echo 1 >usr/share/drcm/etc/drcm/$f; done; echo site >etc/drcm/a; {configure}"
+            $"cd {_host.Root}; mkdir -p usr/share/drcm/etc/drcm etc/drcm; for f in a b c; "
+                + $"do echo 1 >usr/share/drcm/etc/drcm/$f; done; echo site >etc/drcm/a; {configure}"
         );
         Assert.Equal(["a=site", "a.drcm-new=1", "b=1", "c=1"], Files());
 
@@ -259,7 +262,8 @@ public sealed class InstallTests : IDisposable
         return result.Output.TrimEnd('\n').Split('\n');
     }
 
-    /// <summary>Runs a function of service.sh with a stand-in for systemctl. The stand-in records its arguments, and reports a new process after each kill.</summary>
+    /// <summary>Runs a function of service.sh with a stand-in for systemctl. The stand-in records its arguments, and
+    /// reports a new process after each kill.</summary>
     private async Task<string[]> UpgradeAsync(string call)
     {
         var said = _host["said"];

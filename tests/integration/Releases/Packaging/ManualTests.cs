@@ -40,7 +40,8 @@ public sealed partial class ManualTests
             Assert.Matches($@"\b{key}\b", CmCfgPage.Text().Replace("\\fB", "", StringComparison.Ordinal))
         );
 
-    /// <summary>drcmd reads the arguments of <c>drcm log</c> and <c>drcm audit</c>. drcm only declares them, for completions and manual pages.</summary>
+    /// <summary>drcmd reads the arguments of <c>drcm log</c> and <c>drcm audit</c>. drcm only declares them, for
+    /// completions and manual pages.</summary>
     [Fact]
     public void LogAndAudit_DeclaredOptions_AreReadByDrcmd()
     {

@@ -69,7 +69,8 @@ public sealed class NativeCodeTests
         return false;
     }
 
-    /// <summary>The unwinder's table: four bytes of formats, a pointer, a count, and two offsets for each function.</summary>
+    /// <summary>The unwinder's table: four bytes of formats, a pointer, a count, and two offsets for each
+    /// function.</summary>
     private static int[] Starts(byte[] file, int table) =>
         [
             .. Enumerable

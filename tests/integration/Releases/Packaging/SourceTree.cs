@@ -5,7 +5,8 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Releases.Packaging;
 
-/// <summary>A copy of the files that give a package its version, in the folder <c>tree</c> of a temporary directory.</summary>
+/// <summary>A copy of the files that give a package its version, in the folder <c>tree</c> of a temporary
+/// directory.</summary>
 internal sealed class SourceTree : IDisposable
 {
     /// <summary>2027-01-15 09:30:00 UTC.</summary>
@@ -67,7 +68,8 @@ internal sealed class SourceTree : IDisposable
         _files.Write($"tree/{name}", $"#!/bin/sh\n{script}\n", isProgram: true);
     }
 
-    /// <summary>Runs a script in the tree, without the variables and git settings of the user, and in another time zone than UTC.</summary>
+    /// <summary>Runs a script in the tree, without the variables and git settings of the user, and in another time zone
+    /// than UTC.</summary>
     public Task<ProgramResult> RunAsync(string script) =>
         RunProgram.ToEndAsync(
             "/usr/bin/env",

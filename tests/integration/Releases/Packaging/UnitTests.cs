@@ -6,7 +6,8 @@ namespace Drcm.Integration.Tests.Releases.Packaging;
 /// <summary>The systemd units, checked against the rules of systemd.exec(5).</summary>
 public sealed class UnitTests
 {
-    /// <summary>A unit with one of these settings does not start if the host refuses the privilege, as in most containers. So drcmd requests these privileges itself.</summary>
+    /// <summary>A unit with one of these settings does not start if the host refuses the privilege, as in most
+    /// containers. So drcmd requests these privileges itself.</summary>
     private static readonly string[] FatalWhenRefused =
     [
         "CPUSchedulingPolicy",

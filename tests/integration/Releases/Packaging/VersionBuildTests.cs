@@ -36,7 +36,8 @@ public sealed class VersionBuildTests : IDisposable
     [InlineData("git clone -q . ../other; cd ../other")]
     [InlineData("git clone -q --depth 1 \"file://$PWD\" ../other; cd ../other")]
     [InlineData(
-        "mkdir other; git archive HEAD | tar -mx -C other; git -c user.name=a -c user.email=a@example.com commit -q --allow-empty -m later; cd other"
+        "mkdir other; git archive HEAD | tar -mx -C other; git -c user.name=a -c user.email=a@example.com commit -q "
+            + "--allow-empty -m later; cd other"
     )]
     public async Task Release_OfACloneOrAnArchive_IsThatOfTheCommit(string copy)
     {

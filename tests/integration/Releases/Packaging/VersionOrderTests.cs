@@ -4,7 +4,8 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Releases.Packaging;
 
-/// <summary>dpkg and rpm take the package of a later commit for an upgrade. Both kinds of packages have the same version.</summary>
+/// <summary>dpkg and rpm take the package of a later commit for an upgrade. Both kinds of packages have the same
+/// version.</summary>
 [Calm]
 public sealed class VersionOrderTests : IDisposable
 {

@@ -22,7 +22,8 @@ public sealed class VersionTests : IDisposable
     public async Task Release_OfAPlainCopy_HasTheTimeOfTheNewestSourceAndWarns()
     {
         var result = await _tree.RunAsync(
-            $"find . -type f -exec touch -d @1 {{}} +; touch -d @{SourceTree.Time} src/a.cs; mkdir src/obj; touch -d @{SourceTree.Time + 1} src/obj/built; packaging/release.sh"
+            $"find . -type f -exec touch -d @1 {{}} +; touch -d @{SourceTree.Time} src/a.cs; mkdir src/obj; "
+                + $"touch -d @{SourceTree.Time + 1} src/obj/built; packaging/release.sh"
         );
 
         Assert.Equal("2.0.20270115.093000\n", result.Output);

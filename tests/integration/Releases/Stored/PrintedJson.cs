@@ -3,10 +3,12 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Releases.Stored;
 
-/// <summary>Checks that a program still prints everything that it printed in an earlier release. Fields may be added, but not removed or changed.</summary>
+/// <summary>Checks that a program still prints everything that it printed in an earlier release. Fields may be added,
+/// but not removed or changed.</summary>
 internal static class PrintedJson
 {
-    /// <param name="except">Names of properties whose values may differ. Lists and objects with these names are compared.</param>
+    /// <param name="except">Names of properties whose values may differ. Lists and objects with these names are
+    /// compared.</param>
     public static void AssertWithin(JsonElement earlier, JsonElement now, params string[] except) =>
         Assert.Empty(Differences("", earlier, now, except).Take(10));
 

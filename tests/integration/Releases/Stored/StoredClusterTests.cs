@@ -20,7 +20,8 @@ public sealed class StoredClusterTests : IDisposable
 
     public void Dispose() => _files.Dispose();
 
-    /// <summary>The daemon is alone and has no majority, so it changes nothing. All of its answers come from the stored data.</summary>
+    /// <summary>The daemon is alone and has no majority, so it changes nothing. All of its answers come from the stored
+    /// data.</summary>
     [Theory]
     [InlineData(StoredSample.Three)]
     [InlineData(StoredSample.ThirdThree)]

@@ -18,7 +18,8 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Releases.Stored;
 
-/// <summary>This release can open everything that earlier releases stored. docs/internals/stored-formats.md names each file.</summary>
+/// <summary>This release can open everything that earlier releases stored. docs/internals/stored-formats.md names each
+/// file.</summary>
 public sealed class StoredDataTests : IDisposable
 {
     private readonly TemporaryDirectory _files = new();
@@ -171,7 +172,8 @@ public sealed class StoredDataTests : IDisposable
         );
     }
 
-    /// <summary>For a resource that it found without a record, release 370a1c6 wrote a line without a slot, and could not read that line again.</summary>
+    /// <summary>For a resource that it found without a record, release 370a1c6 wrote a line without a slot, and could
+    /// not read that line again.</summary>
     [Fact]
     public void RunTable_WithALineWithoutASlot_GivesItTheSlotOfThisNode()
     {

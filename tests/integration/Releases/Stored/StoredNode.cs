@@ -26,7 +26,8 @@ internal sealed class StoredNode(string spool)
         return state;
     }
 
-    /// <summary>Checks that every byte can be read and every entry decoded, with the same result as in the old release.</summary>
+    /// <summary>Checks that every byte can be read and every entry decoded, with the same result as in the old
+    /// release.</summary>
     public async Task AssertLogAsync(JsonElement verified, JsonElement inspected, params string[] entries)
     {
         PrintedJson.AssertWithin(verified, await DrcmAsync("log", "verify", "--spool", spool, "--json"), "directory");
@@ -37,9 +38,10 @@ internal sealed class StoredNode(string spool)
         );
     }
 
-    /// <summary>Checks that the history reports the same as before, and agrees with the log. The first release called the takeover by a
-    /// home node from a lost one a failback, and counted the time in which an owner was still to stop a resource as an outage.
-    /// Both earlier releases began the outage of a dead node when its death was declared.</summary>
+    /// <summary>Checks that the history reports the same as before, and agrees with the log. The first release called
+    /// the takeover by a home node from a lost one a failback, and counted the time in which an owner was still to stop
+    /// a resource as an outage. Both earlier releases began the outage of a dead node when its death was
+    /// declared.</summary>
     public async Task AssertAuditAsync(JsonElement printed)
     {
         var span = new[]

@@ -5,7 +5,8 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Releases.Stored;
 
-/// <summary>What operators asked for in the data of the releases from 7c04e8ed on: one group was moved, one service is stopped, and alerts about the new node are silenced.</summary>
+/// <summary>What operators asked for in the data of the releases from 7c04e8ed on: one group was moved, one service is
+/// stopped, and alerts about the new node are silenced.</summary>
 internal static class StoredWishes
 {
     /// <param name="home">Home node of the group and of the service.</param>
@@ -27,7 +28,8 @@ internal static class StoredWishes
         Assert.Contains(other.Value, AlertState.Of(state).Silences.Keys);
     }
 
-    /// <summary>Checks the stops and the maintenance that <c>drcm status --json</c> has listed, since release fc604ebd.</summary>
+    /// <summary>Checks the stops and the maintenance that <c>drcm status --json</c> has listed, since release
+    /// fc604ebd.</summary>
     public static void AssertAsPrinted(ClusterState state, JsonElement status)
     {
         var printed = status

@@ -9,11 +9,13 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Releases.Upgrades;
 
-/// <summary>Every command of drcm that asks a daemon, between this release and each earlier one. During an upgrade, people use whichever drcm their host has.</summary>
+/// <summary>Every command of drcm that asks a daemon, between this release and each earlier one. During an upgrade,
+/// people use whichever drcm their host has.</summary>
 [Calm]
 public sealed class CommandStories(EarlierReleases releases) : IDisposable
 {
-    /// <summary>The commands in an order in which none prevents the next one. The file is added to those that end with a blank.</summary>
+    /// <summary>The commands in an order in which none prevents the next one. The file is added to those that end with
+    /// a blank.</summary>
     /// <remarks>Level of the first release that knows the command, its exit status, and its words.</remarks>
     private static readonly (int Level, int Exit, string Words)[] Commands =
     [
@@ -79,7 +81,8 @@ public sealed class CommandStories(EarlierReleases releases) : IDisposable
         (1, 0, "status --json"),
     ];
 
-    /// <summary>They have no request of their own: they read files and variables first, or what every daemon answers to <c>status</c>.</summary>
+    /// <summary>They have no request of their own: they read files and variables first, or what every daemon answers to
+    /// <c>status</c>.</summary>
     private static readonly string[] WithoutRequest =
     [
         "aside list",

@@ -8,7 +8,8 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Releases.Upgrades;
 
-/// <summary>The programs of earlier releases, from their packages beside the repository. A package is unpacked when a test first needs it.</summary>
+/// <summary>The programs of earlier releases, from their packages beside the repository. A package is unpacked when a
+/// test first needs it.</summary>
 public sealed class EarlierReleases : IDisposable
 {
     /// <summary>The first release, by the commit that it was built from.</summary>

@@ -9,7 +9,8 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Releases.Upgrades;
 
-/// <summary>Three nodes with two groups, a disk in each, and a single service are upgraded from an earlier release, one after the other.</summary>
+/// <summary>Three nodes with two groups, a disk in each, and a single service are upgraded from an earlier release, one
+/// after the other.</summary>
 [Timed]
 public sealed class GroupUpgradeStories(EarlierReleases releases) : IDisposable
 {
@@ -20,7 +21,8 @@ public sealed class GroupUpgradeStories(EarlierReleases releases) : IDisposable
 
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
-    /// <summary>n1 has the group g1, n2 has g2, and n3 has the service web. Each node is a backup for the others.</summary>
+    /// <summary>n1 has the group g1, n2 has g2, and n3 has the service web. Each node is a backup for the
+    /// others.</summary>
     private string Text
     {
         get
@@ -33,7 +35,8 @@ public sealed class GroupUpgradeStories(EarlierReleases releases) : IDisposable
                 "node_services = web\nnode_backup_groups = n1:g1, n2:g2\n",
             ];
             var nodes = All.Zip(own, (n, lines) =>
-                $"[CM_NODE]\nnodename = n{n}\nhostname = n{n}\nkeep_alive_ip = {_cluster.Address(n)}\nservices_check = 1\nfilesystems_check = 1\n{lines}"
+                $"[CM_NODE]\nnodename = n{n}\nhostname = n{n}\nkeep_alive_ip = {_cluster.Address(n)}\n"
+                    + $"services_check = 1\nfilesystems_check = 1\n{lines}"
             );
             return $"""
                 [CM_SERVER]
@@ -212,7 +215,8 @@ public sealed class GroupUpgradeStories(EarlierReleases releases) : IDisposable
             through,
             Text.Replace(
                     "[CM_GROUPS]",
-                    $"[CM_APPLICATIONS]\nnap, {Me.User}:{Me.Group}, setsid sleep 600 >/dev/null 2>&1 &, true\n[CM_GROUPS]",
+                    $"[CM_APPLICATIONS]\nnap, {Me.User}:{Me.Group}, setsid sleep 600 >/dev/null 2>&1 &, true\n"
+                        + "[CM_GROUPS]",
                     StringComparison.Ordinal
                 )
                 .Replace(

@@ -7,7 +7,8 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Releases.Upgrades;
 
-/// <summary>Two of three hosts are upgraded from the DataReel Cluster Manager; a program of the test is the third one.</summary>
+/// <summary>Two of three hosts are upgraded from the DataReel Cluster Manager; a program of the test is the third
+/// one.</summary>
 [Timed]
 public sealed class MigrationStories : IDisposable
 {
@@ -75,7 +76,8 @@ public sealed class MigrationStories : IDisposable
         await _cluster.UntilAtHomeAsync(3, [1, 2, 3], Test);
     }
 
-    /// <summary>A host that answers nothing is recognised by its own keep-alives, if they contain the hash of the cluster's key.</summary>
+    /// <summary>A host that answers nothing is recognised by its own keep-alives, if they contain the hash of the
+    /// cluster's key.</summary>
     [Fact]
     public async Task KeepAlive_OfTheOriginal_CountsWithTheClustersKeyAlone()
     {

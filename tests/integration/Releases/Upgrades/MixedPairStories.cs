@@ -27,7 +27,8 @@ public sealed class MixedPairStories(EarlierReleases releases)
     public Task PowerOff_EachInTurnWithTheThirdRelease_TheOtherContinuesAloneAndTheReturnedNodeTakesItsSnapshot() =>
         PowerOffEachAsync(EarlierReleases.Third);
 
-    /// <summary>A generation begins with a snapshot, so the returning node has to read a snapshot of the other release.</summary>
+    /// <summary>A generation begins with a snapshot, so the returning node has to read a snapshot of the other
+    /// release.</summary>
     private async Task PowerOffEachAsync(string release)
     {
         Assert.SkipUnless(TestNetwork.IsAvailable, TestNetwork.WhyUnavailable);
@@ -53,7 +54,8 @@ public sealed class MixedPairStories(EarlierReleases releases)
                 s => s.Nodes.Single(n => n.Name == gone.Name).HeardMs > s.Cluster.DeadAfterMs,
                 Test
             );
-            // The survivor may not continue by itself yet, because its daemon has just started (T1). If it does, this command is refused, which is fine.
+            // The survivor may not continue by itself yet, because its daemon has just started (T1). If it does, this
+            // command is refused, which is fine.
             await survivor.Control.CommandAsync(new ConfirmDownRequest(gone.Name, "its plug is out"), Test);
             await cluster.UntilAsync(
                 survivor,
@@ -69,7 +71,8 @@ public sealed class MixedPairStories(EarlierReleases releases)
         Assert.Equal(0, observer.DoubleSamples);
     }
 
-    /// <summary>Waits until everything runs at home, either node may continue alone, and both have the same state at the same index.</summary>
+    /// <summary>Waits until everything runs at home, either node may continue alone, and both have the same state at
+    /// the same index.</summary>
     private static async Task UntilWellAsync(ClusterOfHosts cluster)
     {
         await cluster.UntilAllAsync("everything runs at home, and either may continue alone", IsWell, Test);

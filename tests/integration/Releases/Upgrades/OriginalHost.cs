@@ -2,8 +2,8 @@ using System.Net.Sockets;
 
 namespace Drcm.Integration.Tests.Releases.Upgrades;
 
-/// <summary>Simulates a host with the DataReel Cluster Manager: it sends keep-alives, and acknowledges every datagram in the original's format. It is written from
-/// the layout of the datagrams alone.</summary>
+/// <summary>Simulates a host with the DataReel Cluster Manager: it sends keep-alives, and acknowledges every datagram
+/// in the original's format. It is written from the layout of the datagrams alone.</summary>
 internal sealed class OriginalHost : IDisposable
 {
     private const int Bytes = 56;
@@ -22,7 +22,8 @@ internal sealed class OriginalHost : IDisposable
         _answering.Start();
     }
 
-    /// <summary>Sends a keep-alive from another port, as the original does. The original takes any answer as a sign of life.</summary>
+    /// <summary>Sends a keep-alive from another port, as the original does. The original takes any answer as a sign of
+    /// life.</summary>
     /// <param name="hash">SHA-1 of the auth key in hex.</param>
     public void Send(IPEndPoint to, string hash)
     {

@@ -7,8 +7,8 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Releases.Upgrades;
 
-/// <summary>Three nodes and a witness are upgraded from an earlier release one after the other while they serve. Each status is compared: nodes of both releases must have
-/// the same state at the same index.</summary>
+/// <summary>Three nodes and a witness are upgraded from an earlier release one after the other while they serve. Each
+/// status is compared: nodes of both releases must have the same state at the same index.</summary>
 [Timed]
 public sealed class UpgradeStories(EarlierReleases releases) : IDisposable
 {
@@ -95,7 +95,8 @@ public sealed class UpgradeStories(EarlierReleases releases) : IDisposable
         );
     }
 
-    /// <summary>Starts a cluster of the old release, and lets each release lead the other. In the end, only <see cref="Upgraded"/> has this release.</summary>
+    /// <summary>Starts a cluster of the old release, and lets each release lead the other. In the end, only
+    /// <see cref="Upgraded"/> has this release.</summary>
     private async Task LeadInTurnAsync(string old)
     {
         var program = _files.Write("alert.sh", $"#!/bin/sh\necho >>{Alerts}\n", isProgram: true);
@@ -104,7 +105,8 @@ public sealed class UpgradeStories(EarlierReleases releases) : IDisposable
             Start(node, old);
         await AtHomeAsync();
 
-        // The old release leads two newer nodes. n1 is the first candidate of an election, and n2 is the first without n1.
+        // The old release leads two newer nodes. n1 is the first candidate of an election, and n2 is the first without
+        // n1.
         await ReplaceAsync(Upgraded, program: null);
         await ReplaceAsync(3, program: null);
         await LedByAsync(1);
@@ -116,7 +118,8 @@ public sealed class UpgradeStories(EarlierReleases releases) : IDisposable
         await ServeAsync(dies: 1, asked: Upgraded);
     }
 
-    /// <summary>Applies a new configuration, tests an alert, changes the key during a standby, and kills a node so that another one takes over.</summary>
+    /// <summary>Applies a new configuration, tests an alert, changes the key during a standby, and kills a node so that
+    /// another one takes over.</summary>
     private async Task ServeAsync(int dies, int asked)
     {
         _text = $"# changed by n{asked}\n{_text}";
@@ -170,7 +173,8 @@ public sealed class UpgradeStories(EarlierReleases releases) : IDisposable
             Assert.Equal($"n{node}", _cluster.RunnerOf($"app{node}"));
     }
 
-    /// <summary>Restarts each other leader, so that it hands the leadership over. A busy machine may cause an election at any time.</summary>
+    /// <summary>Restarts each other leader, so that it hands the leadership over. A busy machine may cause an election
+    /// at any time.</summary>
     private async Task LedByAsync(int node)
     {
         while (true)

@@ -2,8 +2,8 @@ using Drcm.TestHosts;
 
 namespace Drcm.Integration.Tests.Stories.Clusters;
 
-/// <summary>The cm.cfg of the stories: an address and a crontab at home on every node; on node1 also a service, an application of
-/// another user and a file system. Every node backs up the others.</summary>
+/// <summary>The cm.cfg of the stories: an address and a crontab at home on every node; on node1 also a service, an
+/// application of another user and a file system. Every node backs up the others.</summary>
 internal static class ClusterConfiguration
 {
     public const int Nodes = 3;
@@ -23,7 +23,8 @@ internal static class ClusterConfiguration
         return (node == 1 ? everywhere.Concat(OnlyOnNode1) : everywhere).Order(StringComparer.Ordinal);
     }
 
-    /// <param name="services">Further services, at home on node2 and backed up by node3, each with a script of its own name.</param>
+    /// <param name="services">Further services, at home on node2 and backed up by node3, each with a script of its own
+    /// name.</param>
     public static string Text(ClusterTiming timing, params string[] services)
     {
         var text = new StringBuilder(

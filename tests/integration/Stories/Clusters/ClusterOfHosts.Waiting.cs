@@ -46,7 +46,8 @@ internal sealed partial class ClusterOfHosts
     public Task UntilAsync(string what, Func<bool> holds, CancellationToken cancellationToken) =>
         UntilAsync(what, _ => Task.FromResult(holds()), cancellationToken);
 
-    /// <summary>Waits until the resources on a host fulfil the condition. It looks at the host itself, and does not ask the daemon.</summary>
+    /// <summary>Waits until the resources on a host fulfil the condition. It looks at the host itself, and does not ask
+    /// the daemon.</summary>
     public async Task<HostView> UntilSeenAsync(
         HostDaemon on,
         string what,
@@ -96,7 +97,8 @@ internal sealed partial class ClusterOfHosts
         return status!;
     }
 
-    /// <summary>Text for the message of a failure: what runs on each host, the status that each daemon reports, and the last lines of its log.</summary>
+    /// <summary>Text for the message of a failure: what runs on each host, the status that each daemon reports, and the
+    /// last lines of its log.</summary>
     public async Task<string> TellAsync(string headline, CancellationToken cancellationToken)
     {
         var text = new StringBuilder(headline).Append('\n');
@@ -119,7 +121,8 @@ internal sealed partial class ClusterOfHosts
     {
         var cluster = status.Cluster;
         text.Append(
-            $"leader {cluster.Leader}, quorum {cluster.HasQuorum}, lease {cluster.LeaseRemainingMs} ms, applied {cluster.Applied}\n"
+            $"leader {cluster.Leader}, quorum {cluster.HasQuorum}, lease {cluster.LeaseRemainingMs} ms, "
+                + $"applied {cluster.Applied}\n"
         );
         if (cluster.Pair is { } pair)
             text.Append($"  {pair}\n");
@@ -130,7 +133,8 @@ internal sealed partial class ClusterOfHosts
         foreach (var database in status.Databases)
         {
             text.Append(
-                $"  {database.Database} on {database.Primary}, needs {database.Needed}, in force {database.IsListInForce}: {database.WhyNoPrimary} {database.WhyNoSuccessor}\n"
+                $"  {database.Database} on {database.Primary}, needs {database.Needed}, "
+                    + $"in force {database.IsListInForce}: {database.WhyNoPrimary} {database.WhyNoSuccessor}\n"
             );
             foreach (var copy in database.Copies)
                 text.Append($"    {copy}\n");

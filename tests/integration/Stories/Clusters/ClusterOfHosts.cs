@@ -10,7 +10,8 @@ using Drcm.TestHosts;
 
 namespace Drcm.Integration.Tests.Stories.Clusters;
 
-/// <summary>Real daemons, one on each host of a network, with real resources. Needs what <see cref="TestNetwork"/> needs.</summary>
+/// <summary>Real daemons, one on each host of a network, with real resources. Needs what <see cref="TestNetwork"/>
+/// needs.</summary>
 internal sealed partial class ClusterOfHosts : IAsyncDisposable
 {
     private ClusterOfHosts(TestNetwork network, ClusterTiming timing)
@@ -86,7 +87,8 @@ internal sealed partial class ClusterOfHosts : IAsyncDisposable
         return new ClusterOfHosts(network, timing);
     }
 
-    /// <summary>Returns this cluster when it is ready for a story. If that fails, the cluster is removed and its logs are kept.</summary>
+    /// <summary>Returns this cluster when it is ready for a story. If that fails, the cluster is removed and its logs
+    /// are kept.</summary>
     public async Task<ClusterOfHosts> ReadyAsync(Func<Task> untilReady)
     {
         try
@@ -153,7 +155,8 @@ internal sealed partial class ClusterOfHosts : IAsyncDisposable
     public static string Tokens(ClusterStatus status) =>
         string.Join(' ', status.Slots.Select(s => $"{s.Slot}={s.Token}").Order(StringComparer.Ordinal));
 
-    /// <summary>Checks that the <see cref="Tokens"/> are still these. A pause of the machine would excuse a move.</summary>
+    /// <summary>Checks that the <see cref="Tokens"/> are still these. A pause of the machine would excuse a
+    /// move.</summary>
     public async Task NothingHasMovedAsync(string tokens, HostDaemon by, CancellationToken cancellationToken)
     {
         var now = Tokens(await StatusAsync(by, cancellationToken));

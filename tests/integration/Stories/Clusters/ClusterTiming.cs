@@ -15,10 +15,12 @@ internal sealed record ClusterTiming(int IntervalMs, int DeadCount, int Election
     /// <summary>D = 3 s: for stories about time.</summary>
     public static ClusterTiming Story { get; } = new(100, 30, 1500);
 
-    /// <summary>D = 4 s with half as many keep-alives: for stories about time whose daemons run on loopback, some of them with many nodes or commands.</summary>
+    /// <summary>D = 4 s with half as many keep-alives: for stories about time whose daemons run on loopback, some of
+    /// them with many nodes or commands.</summary>
     public static ClusterTiming Loopback { get; } = new(200, 20, 2000);
 
-    /// <summary>D = 10 minutes: no lease ends and no node counts as dead while a story runs, however busy the machine is.</summary>
+    /// <summary>D = 10 minutes: no lease ends and no node counts as dead while a story runs, however busy the machine
+    /// is.</summary>
     public static ClusterTiming Calm { get; } = new(200, 3000, 4000);
 
     /// <summary>D: silence after which a node is declared dead.</summary>

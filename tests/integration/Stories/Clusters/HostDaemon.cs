@@ -30,7 +30,8 @@ internal sealed class HostDaemon
 
     public bool IsRunning => _process is { IsAlive: true };
 
-    /// <summary>Process id as seen from this machine and not from inside the host; 0: the daemon does not run.</summary>
+    /// <summary>Process id as seen from this machine and not from inside the host; 0: the daemon does not
+    /// run.</summary>
     public int ProcessId => IsRunning ? _process!.OuterId : 0;
 
     /// <summary>Further environment variables of the daemon, as <c>NAME=value</c>.</summary>
@@ -41,17 +42,20 @@ internal sealed class HostDaemon
 
     public ControlClient Control { get; }
 
-    /// <summary>Under random faults, any end of the daemon except a crash may be their result. Applies from the next start on.</summary>
+    /// <summary>Under random faults, any end of the daemon except a crash may be their result. Applies from the next
+    /// start on.</summary>
     public bool MayEnd { get; set; }
 
-    /// <summary>Path of the drcmd to start, which may be of another release. A change applies from the next start on.</summary>
+    /// <summary>Path of the drcmd to start, which may be of another release. A change applies from the next start
+    /// on.</summary>
     public string Program { get; set; } = TestPrograms.Daemon;
 
     /// <summary>The .NET installation of the test process. It has the runtime in shared/NAME/VERSION.</summary>
     public static string DotnetRoot { get; } =
         Path.GetFullPath(Path.Combine(RuntimeEnvironment.GetRuntimeDirectory(), "../../.."));
 
-    /// <summary>Starts the daemon with a higher priority, so that its node does not look dead while a build runs beside the tests.</summary>
+    /// <summary>Starts the daemon with a higher priority, so that its node does not look dead while a build runs beside
+    /// the tests.</summary>
     public async Task StartAsync(CancellationToken cancellationToken)
     {
         // A new start must not hide why the one before has ended.

@@ -6,7 +6,8 @@ using Drcm.StateMachine.Views.Status;
 
 namespace Drcm.Integration.Tests.Stories.Clusters;
 
-/// <summary>For chaos and benchmarks, whose hosts die much more often than three times an hour. Stories have no operator unless they play one.</summary>
+/// <summary>For chaos and benchmarks, whose hosts die much more often than three times an hour. Stories have no
+/// operator unless they play one.</summary>
 internal static class Operator
 {
     /// <summary>Asks for the status, and ends a wait for failback in it with <c>node activate</c>.</summary>

@@ -2,7 +2,8 @@ using Drcm.TestHosts;
 
 namespace Drcm.Integration.Tests.Stories.Clusters;
 
-/// <summary>The resource scripts that the original's examples name, written as for a site without systemd and NFS.</summary>
+/// <summary>The resource scripts that the original's examples name, written as for a site without systemd and
+/// NFS.</summary>
 internal static class SiteScripts
 {
     private const string Nfs = """

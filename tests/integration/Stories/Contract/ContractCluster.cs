@@ -10,7 +10,8 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Stories.Contract;
 
-/// <summary>Real daemons that run all <see cref="Subject"/>s at once. After each operation, the hosts are compared with the table.</summary>
+/// <summary>Real daemons that run all <see cref="Subject"/>s at once. After each operation, the hosts are compared with
+/// the table.</summary>
 internal sealed class ContractCluster(ClusterOfHosts hosts, DrbdHosts drbd, ContractConfiguration configuration)
 {
     private readonly Operations _operations = new(hosts, drbd, configuration);

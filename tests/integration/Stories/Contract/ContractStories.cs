@@ -5,7 +5,8 @@ using static Drcm.Integration.Tests.Stories.Contract.Operation;
 
 namespace Drcm.Integration.Tests.Stories.Contract;
 
-/// <summary>Each kind of resource obeys each operation, as <see cref="ContractTable"/> says. A story is one cluster.</summary>
+/// <summary>Each kind of resource obeys each operation, as <see cref="ContractTable"/> says. A story is one
+/// cluster.</summary>
 public sealed class ContractStories(EarlierReleases releases)
 {
     private static readonly Operation[] Commands =

@@ -1,12 +1,13 @@
 namespace Drcm.Integration.Tests.Stories.Contract;
 
-/// <summary>What each operation leaves on the hosts, for each kind of resource. All resources are at home on node1.</summary>
+/// <summary>What each operation leaves on the hosts, for each kind of resource. All resources are at home on
+/// node1.</summary>
 internal static class ContractTable
 {
     /// <summary>A cell has a letter for each host:
-    /// <c>R</c> runs; <c>=</c> runs, and was not interrupted; <c>N</c> runs, and was started again; <c>C</c> runs as the changed row says;
-    /// <c>s</c> a standby runs; <c>.</c> it is absent; <c>-</c> the host is off.
-    /// If words follow, the command has to refuse and to name them.</summary>
+    /// <c>R</c> runs; <c>=</c> runs, and was not interrupted; <c>N</c> runs, and was started again; <c>C</c> runs as
+    /// the changed row says; <c>s</c> a standby runs; <c>.</c> it is absent; <c>-</c> the host is off. If words follow,
+    /// the command has to refuse and to name them.</summary>
     private const string Text = """
         operation         | ip       | filesystem | drbd     | service  | cron     | application | postgres
         Restart           | N..      | N..        | N..      | N..      | N..      | N..         | =ss drcm postgres restart

@@ -1,6 +1,7 @@
 namespace Drcm.Integration.Tests.Stories.Contract;
 
-/// <summary>What an operator or a failure does to all resources. Each one needs a row in <see cref="ContractTable"/>.</summary>
+/// <summary>What an operator or a failure does to all resources. Each one needs a row in
+/// <see cref="ContractTable"/>.</summary>
 internal enum Operation
 {
     Restart,

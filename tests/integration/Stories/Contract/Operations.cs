@@ -138,7 +138,8 @@ internal sealed class Operations(ClusterOfHosts hosts, DrbdHosts drbd, ContractC
         return Done;
     }
 
-    /// <summary>Sends what <c>drcm resource</c> sends. A start of that program for each subject would double the time of a story.</summary>
+    /// <summary>Sends what <c>drcm resource</c> sends. A start of that program for each subject would double the time
+    /// of a story.</summary>
     private async Task<ToolResult> AskAsync(Func<string, ControlRequest> requestFor, ImmutableArray<Subject> subjects)
     {
         foreach (var subject in subjects)

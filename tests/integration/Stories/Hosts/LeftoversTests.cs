@@ -7,14 +7,16 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Stories.Hosts;
 
-/// <summary>A test run that is killed leaves processes and files only for a short time. An ordinary run leaves none.</summary>
+/// <summary>A test run that is killed leaves processes and files only for a short time. An ordinary run leaves
+/// none.</summary>
 [Calm]
 public sealed class LeftoversTests
 {
     /// <summary>Process 1 exists, but did not start in the second clock tick: this run is dead.</summary>
     private static readonly RunName DeadRun = RunName.Of(process: 1, start: 2);
 
-    /// <summary>Environment variable with the path of a file, to which <see cref="Run_ToBeKilled"/> writes the run directory of its daemon.</summary>
+    /// <summary>Environment variable with the path of a file, to which <see cref="Run_ToBeKilled"/> writes the run
+    /// directory of its daemon.</summary>
     private const string Ready = "DRCM_TEST_READY";
 
     private static CancellationToken Test => TestContext.Current.CancellationToken;
@@ -23,7 +25,8 @@ public sealed class LeftoversTests
     public async Task Sweep_ProcessesAndDirectoryOfADeadRun_AreGone()
     {
         var directory = Directory.CreateDirectory(Path.Combine(Path.GetTempPath(), $"{DeadRun}"));
-        // Every new network of another test sweeps too. So the process gets the name of its run when its child is complete: the sweep would miss one that is just being started.
+        // Every new network of another test sweeps too. So the process gets the name of its run when its child is
+        // complete: the sweep would miss one that is just being started.
         const string leave =
             "env -i sleep 600 & until [ $(cat /proc/$!/comm) = sleep ]; do :; done; TMPDIR=$0 exec sleep 600";
         using var left = RunProgram.Start("sh", ["-c", leave, directory.FullName]);

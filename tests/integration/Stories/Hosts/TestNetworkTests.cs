@@ -9,7 +9,8 @@ public sealed class TestNetworkTests
 {
     private static readonly IPAddress Floating = TestNetwork.FloatingAddress(0);
 
-    /// <summary>Silence is noticed soon. An answer that must come ends the wait, so it may take long on a busy machine.</summary>
+    /// <summary>Silence is noticed soon. An answer that must come ends the wait, so it may take long on a busy
+    /// machine.</summary>
     private static readonly TimeSpan Soon = TimeSpan.FromSeconds(1);
 
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
@@ -74,7 +75,8 @@ public sealed class TestNetworkTests
     {
         const string last = "/proc/sys/kernel/ns_last_pid";
         Assert.SkipUnless(File.Exists(last), $"needs {last}");
-        // Afterwards, the kernel goes on where it was. Otherwise other tests would soon meet the numbers of their ended processes again.
+        // Afterwards, the kernel goes on where it was. Otherwise other tests would soon meet the numbers of their ended
+        // processes again.
         const string reuse = """
             kill -9 $1
             while [ -e /proc/$1 ]; do :; done

@@ -10,7 +10,8 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Stories.Membership;
 
-/// <summary>The audit history of real daemons: it delays no takeover, survives SIGKILL, and can be read without a daemon.</summary>
+/// <summary>The audit history of real daemons: it delays no takeover, survives SIGKILL, and can be read without a
+/// daemon.</summary>
 [Timed]
 public sealed class AuditStories : IDisposable
 {
@@ -81,7 +82,8 @@ public sealed class AuditStories : IDisposable
         Assert.Equal(["start first_start", "takeover death", "failback failback"], moves);
     }
 
-    /// <summary>Keeps a write transaction open in the history of a node. To its daemon, this looks like a disk that hangs.</summary>
+    /// <summary>Keeps a write transaction open in the history of a node. To its daemon, this looks like a disk that
+    /// hangs.</summary>
     private SqliteConnection Hold(int node)
     {
         var connection = new SqliteConnection($"Data Source={PathOf(node)};Pooling=False");

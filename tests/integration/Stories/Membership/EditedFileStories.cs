@@ -9,7 +9,8 @@ namespace Drcm.Integration.Tests.Stories.Membership;
 [Calm]
 public sealed class EditedFileStories : IDisposable
 {
-    /// <summary>These tests restart daemons often. D is long, so that a slow start on a busy machine does not count as a death.</summary>
+    /// <summary>These tests restart daemons often. D is long, so that a slow start on a busy machine does not count as
+    /// a death.</summary>
     private readonly LoopbackCluster _cluster = new();
 
     private static CancellationToken Test => TestContext.Current.CancellationToken;

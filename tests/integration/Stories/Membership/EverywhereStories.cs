@@ -42,7 +42,8 @@ public sealed class EverywhereStories : IDisposable
         );
         var plan = await _cluster.RunAsync(2, ["resource", "restart", "all", "--dry-run"], Test);
         Assert.Matches(
-            "(?s)stop .*all +n1 .*start .*all +n1 .*stop .*all +n2 .*start .*all +n2 .*stop .*all +n3 .*start .*all +n3 ",
+            "(?s)stop .*all +n1 .*start .*all +n1 .*stop .*all +n2 .*start .*all +n2 .*stop .*all +n3 "
+                + ".*start .*all +n3 ",
             plan.Output
         );
         Assert.Equal(before, await TokensAsync());
@@ -89,7 +90,8 @@ public sealed class EverywhereStories : IDisposable
         Assert.Equal(
             $"{rows}",
             await page.EvaluateAsync(
-                "[...document.querySelectorAll('#resources b')].filter(b => b.textContent.startsWith('application:all')).length",
+                "[...document.querySelectorAll('#resources b')].filter(b => "
+                    + "b.textContent.startsWith('application:all')).length",
                 Test
             )
         );
@@ -109,7 +111,8 @@ public sealed class EverywhereStories : IDisposable
             .Replace("node_applications = ", "node_applications = all, ", StringComparison.Ordinal);
     }
 
-    /// <summary>Asks the node that carries out the commands. When they return, the others may not have read the result in the log yet.</summary>
+    /// <summary>Asks the node that carries out the commands. When they return, the others may not have read the result
+    /// in the log yet.</summary>
     private async Task<long[]> TokensAsync() =>
         [.. (await _cluster.Control(2).StatusAsync(Test)).Slots.Where(s => s.Nickname == "all").Select(s => s.Token)];
 }

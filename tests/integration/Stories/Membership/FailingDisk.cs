@@ -3,7 +3,8 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Stories.Membership;
 
-/// <summary>An ext4 file system on a loop device. A test can simulate an error, after which the kernel makes the file system read-only although files are open.</summary>
+/// <summary>An ext4 file system on a loop device. A test can simulate an error, after which the kernel makes the file
+/// system read-only although files are open.</summary>
 internal sealed class FailingDisk(string directory, string device) : IAsyncDisposable
 {
     public static bool IsPossible =>

@@ -14,7 +14,8 @@ using Drcm.TestHosts;
 
 namespace Drcm.Integration.Tests.Stories.Membership;
 
-/// <summary>Real daemons on loopback addresses, each with files of its own. An application only creates a file that names its node, so that two owners would be noticed.</summary>
+/// <summary>Real daemons on loopback addresses, each with files of its own. An application only creates a file that
+/// names its node, so that two owners would be noticed.</summary>
 internal sealed class LoopbackCluster : IDisposable
 {
     private static int _count;
@@ -35,7 +36,8 @@ internal sealed class LoopbackCluster : IDisposable
     /// <summary>Port of the HTTP servers; 0: no HTTP.</summary>
     public int HttpPort { get; init; }
 
-    /// <summary>Directory with a file for each running application. The file's name has the application and its node.</summary>
+    /// <summary>Directory with a file for each running application. The file's name has the application and its
+    /// node.</summary>
     private string Running => _shared["running"];
 
     public static string Name(int node) => $"n{node}";
@@ -46,20 +48,22 @@ internal sealed class LoopbackCluster : IDisposable
 
     public string SaidBy(int node) => _runs[node].Text;
 
-    /// <summary>A cm.cfg in which every node but the witness has an application, and backs up those of the others. They are not exclusive, because the takeover of
-    /// an exclusive one would wait (O19).</summary>
+    /// <summary>A cm.cfg in which every node but the witness has an application, and backs up those of the others. They
+    /// are not exclusive, because the takeover of an exclusive one would wait (O19).</summary>
     /// <param name="more">Further lines of a node's section.</param>
     public string Text(IReadOnlyList<int> nodes, Func<int, string>? more = null, int witness = 0)
     {
         var own = nodes.Where(n => n != witness).ToArray();
         var text = new StringBuilder(
-            $"[CM_SERVER]\nudpport = {_port}\ntcpport = {_port}\nhttp_port = {HttpPort}\n{Timing.Lines}\ninitdead = 20\n"
+            $"[CM_SERVER]\nudpport = {_port}\ntcpport = {_port}\nhttp_port = {HttpPort}\n"
+                + $"{Timing.Lines}\ninitdead = 20\n"
         );
         text.Append("[CM_APPLICATIONS]\n");
         foreach (var n in own)
             text.Append(
                 CultureInfo.InvariantCulture,
-                $"app{n}, {Me.User}:{Me.Group}, touch {Running}/app{n}.$DRCM_NODE, rm -f {Running}/app{n}.$DRCM_NODE, test -e {Running}/app{n}.$DRCM_NODE\n"
+                $"app{n}, {Me.User}:{Me.Group}, touch {Running}/app{n}.$DRCM_NODE, rm -f {Running}/app{n}.$DRCM_NODE, "
+                    + $"test -e {Running}/app{n}.$DRCM_NODE\n"
             );
         for (var i = 0; i < nodes.Count; i++)
         {
@@ -136,7 +140,8 @@ internal sealed class LoopbackCluster : IDisposable
         return await RunAsync(through, ["config", "apply", file], cancellationToken);
     }
 
-    /// <summary>Runs drcm with these arguments on the control socket of this node. <c>drcm audit</c> also reads its files.</summary>
+    /// <summary>Runs drcm with these arguments on the control socket of this node. <c>drcm audit</c> also reads its
+    /// files.</summary>
     /// <param name="program">drcm of another release; null: of this one.</param>
     public Task<ProgramResult> RunAsync(
         int through,
@@ -200,11 +205,13 @@ internal sealed class LoopbackCluster : IDisposable
 
         Task<string> TellAsync() =>
             Task.FromResult(
-                $"not on {Name(asked)}'s word: {Describe(last)}\n{string.Join('\n', _runs.Select(r => $"--- {Name(r.Key)}\n{Tail(r.Value.Text)}"))}"
+                $"not on {Name(asked)}'s word: {Describe(last)}\n"
+                    + $"{string.Join('\n', _runs.Select(r => $"--- {Name(r.Key)}\n{Tail(r.Value.Text)}"))}"
             );
     }
 
-    /// <summary>Waits until every running daemon has applied the same index, and checks that their states are equal.</summary>
+    /// <summary>Waits until every running daemon has applied the same index, and checks that their states are
+    /// equal.</summary>
     public async Task UntilEqualAsync(CancellationToken cancellationToken)
     {
         long newest = 0;
@@ -225,7 +232,8 @@ internal sealed class LoopbackCluster : IDisposable
         }
     }
 
-    /// <summary>Reads the events of one daemon from the first one until this event arrives. A state that lasts only for a moment could be missed in the status.</summary>
+    /// <summary>Reads the events of one daemon from the first one until this event arrives. A state that lasts only for
+    /// a moment could be missed in the status.</summary>
     public Task UntilEventAsync(int asked, string name, int? about, CancellationToken cancellationToken) =>
         Wait.ForAsync(
             $"{name}{(about is { } of ? $" of {Name(of)}" : "")} is among the events of {Name(asked)}",
@@ -297,7 +305,8 @@ internal sealed class LoopbackCluster : IDisposable
     private static string Describe(ClusterStatus? status) =>
         status is null
             ? "it does not answer"
-            : $"leader {status.Cluster.Leader}, voters {string.Join(' ', status.Nodes.Where(n => n.IsVoter).Select(n => n.Name))}, "
+            : $"leader {status.Cluster.Leader}, "
+                + $"voters {string.Join(' ', status.Nodes.Where(n => n.IsVoter).Select(n => n.Name))}, "
                 + string.Join(' ', status.Nodes.Select(n => $"{n.Name}={n.Status}"))
                 + " "
                 + string.Join(' ', status.Slots.Select(s => $"{s.Slot}={s.Phase}@{s.Owner} {s.LastFailure}"));

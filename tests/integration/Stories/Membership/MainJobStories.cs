@@ -6,8 +6,8 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Stories.Membership;
 
-/// <summary>What drcm is for, with three real daemons. It is the only story of <c>dotnet test</c> that waits for a death, so its lease outlasts the pauses of a
-/// machine that runs all other tests beside it.</summary>
+/// <summary>What drcm is for, with three real daemons. It is the only story of <c>dotnet test</c> that waits for a
+/// death, so its lease outlasts the pauses of a machine that runs all other tests beside it.</summary>
 public sealed class MainJobStories : IDisposable
 {
     private readonly LoopbackCluster _cluster = new() { Timing = ClusterTiming.Calm with { DeadCount = 150 } };

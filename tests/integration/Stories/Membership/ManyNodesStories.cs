@@ -19,7 +19,8 @@ public sealed class ManyNodesStories : IDisposable
 
     public void Dispose() => _cluster.Dispose();
 
-    /// <summary>The first five nodes of the file vote, the other seven are learners. A voter dies for good; a learner dies and comes back.</summary>
+    /// <summary>The first five nodes of the file vote, the other seven are learners. A voter dies for good; a learner
+    /// dies and comes back.</summary>
     [Fact]
     public async Task TwelveNodes_AVoterDiesAndALearnerRestarts_TakenOverAndAllHaveTheSameState()
     {
@@ -48,7 +49,8 @@ public sealed class ManyNodesStories : IDisposable
             s.Phase == SlotPhase.Started && (s.Home == "n2" ? s.Owner != "n2" : s.Owner == s.Home)
         );
 
-    /// <summary>Waits until all nodes have applied the same index. Whenever two of them have, their states must be equal.</summary>
+    /// <summary>Waits until all nodes have applied the same index. Whenever two of them have, their states must be
+    /// equal.</summary>
     private async Task AgreeAsync(int[] nodes)
     {
         Dictionary<long, string> digests = [];

@@ -150,8 +150,8 @@ public sealed class MembershipStories : IDisposable
         Assert.Equal("n3", _cluster.RunnerOf("app3"));
     }
 
-    /// <summary>n3 is a member of the log from the beginning, but it cannot start with the list of that time any more. The same happens to a node that loses its spool before the
-    /// first configuration is in the log.</summary>
+    /// <summary>n3 is a member of the log from the beginning, but it cannot start with the list of that time any more.
+    /// The same happens to a node that loses its spool before the first configuration is in the log.</summary>
     [Fact]
     public async Task Start_VoterThatComesAfterTheMembersChanged_KeepsTheLogToo()
     {
@@ -176,7 +176,8 @@ public sealed class MembershipStories : IDisposable
         await _cluster.UntilAtHomeAsync(3, [1, 2, 3, 4], Test);
     }
 
-    /// <summary>n1 has a log without entries, because n2 and n3 lost their spools before the first configuration. Such a log cannot commit anything.</summary>
+    /// <summary>n1 has a log without entries, because n2 and n3 lost their spools before the first configuration. Such
+    /// a log cannot commit anything.</summary>
     [Timed]
     [Fact]
     public async Task Start_AMajorityLostItsSpoolBeforeTheFirstConfiguration_TheClusterStartsByItself()
@@ -216,7 +217,8 @@ public sealed class MembershipStories : IDisposable
         Assert.True(seen.Nodes.Single(n => n.Name == "n3") is { IsWitness: true, IsVoter: true });
     }
 
-    /// <summary>A witness has no guard, because it runs nothing that could outlive a lease. It gets a guard as soon as it may run resources.</summary>
+    /// <summary>A witness has no guard, because it runs nothing that could outlive a lease. It gets a guard as soon as
+    /// it may run resources.</summary>
     [Fact]
     public async Task Apply_WitnessBecomesANode_ItIsGuardedAndServes()
     {

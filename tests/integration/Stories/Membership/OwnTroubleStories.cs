@@ -91,7 +91,8 @@ public sealed class OwnTroubleStories : IDisposable
         Assert.DoesNotContain("node.down", events, StringComparison.Ordinal);
     }
 
-    /// <summary>A flush may take seconds while a database writes. The daemon goes on meanwhile: otherwise the death of one node would take others with it.</summary>
+    /// <summary>A flush may take seconds while a database writes. The daemon goes on meanwhile: otherwise the death of
+    /// one node would take others with it.</summary>
     [Full]
     [Fact]
     public async Task Spool_Hangs_WhenAnotherNodeDies_TheDaemonKeepsItsLease()
@@ -124,9 +125,10 @@ public sealed class OwnTroubleStories : IDisposable
         Assert.Equal(1, events.Split('\n').Count(e => e.Contains("node.started", StringComparison.Ordinal)));
     }
 
-    /// <summary>Linux makes a file system read-only when its disk begins to fail. The node cannot write its log either, so it never reads that its slots
-    /// were revoked. The other nodes expire it because it is behind (O7). Only a new mount makes the disk writable again, after the end of the daemon. Run
-    /// this test by itself (<c>-explicit only</c>).</summary>
+    /// <summary>Linux makes a file system read-only when its disk begins to fail. The node cannot write its log either,
+    /// so it never reads that its slots were revoked. The other nodes expire it because it is behind (O7). Only a new
+    /// mount makes the disk writable again, after the end of the daemon. Run this test by itself (<c>-explicit
+    /// only</c>).</summary>
     [Fact(Explicit = true)]
     public async Task Spool_BecomesReadOnly_OthersTakeOverAndTheDaemonLivesOn()
     {

@@ -7,7 +7,8 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Stories.Membership;
 
-/// <summary>Three real daemons on three hosts. Two hosts are lost for good, the third one continues, and the two return together with their old disks and the old key.</summary>
+/// <summary>Three real daemons on three hosts. Two hosts are lost for good, the third one continues, and the two return
+/// together with their old disks and the old key.</summary>
 [Timed]
 public sealed class RecoveryStories
 {
@@ -76,7 +77,8 @@ public sealed class RecoveryStories
         Assert.Empty((await HostView.OfAsync(first.Host, Test)).Resources);
         Assert.Empty((await HostView.OfAsync(second.Host, Test)).Resources);
 
-        // The refused nodes cannot reach the recovered one and restart. They remember the refusal, and do not form the old cluster again.
+        // The refused nodes cannot reach the recovered one and restart. They remember the refusal, and do not form the
+        // old cluster again.
         await cluster.Network.IsolateAsync(last.Host, Test);
         await first.KillAsync(Test);
         await first.StartAsync(Test);

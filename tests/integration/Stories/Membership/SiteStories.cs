@@ -33,7 +33,8 @@ public sealed class SiteStories : IDisposable
     public async Task StandbyAndReturn_UnmountTakesLong_ServiceStartsAfterTheMount()
     {
         await StartAsync(
-            $"[CM_FILESYSTEMS]\nwww, nas:/www, /var/www, {_host.Script}\n[CM_SERVICES]\nhttpd, httpd, {_host.Script}\n[CM_OPTIONS]\nfilesystem:www, probe=script\n",
+            $"[CM_FILESYSTEMS]\nwww, nas:/www, /var/www, {_host.Script}\n[CM_SERVICES]\nhttpd, httpd, {_host.Script}\n"
+                + "[CM_OPTIONS]\nfilesystem:www, probe=script\n",
             "node_filesystems = www\nnode_services = httpd\n",
             "node_backup_filesystems = n1:www\nnode_backup_services = n1:httpd\n"
         );
@@ -91,7 +92,8 @@ public sealed class SiteStories : IDisposable
         Assert.All(status.Slots, s => Assert.Empty(s.Failures));
     }
 
-    /// <summary>Somebody works on the database. Meanwhile, the web server on the same node crashes, and then the whole node.</summary>
+    /// <summary>Somebody works on the database. Meanwhile, the web server on the same node crashes, and then the whole
+    /// node.</summary>
     [Timed]
     [Fact]
     public async Task MaintenanceOfAPart_ItIsLeftAlone_EverythingElseIsRepairedAndMoves()
@@ -181,7 +183,8 @@ public sealed class SiteStories : IDisposable
             isProgram: true
         );
         await StartAsync(
-            $"[CM_APPLICATIONS]\nshop, root:root, {program} shop, true\njob, root:root, {program} job, true\n[CM_OPTIONS]\napplication:shop, restart=always\n",
+            $"[CM_APPLICATIONS]\nshop, root:root, {program} shop, true\njob, root:root, {program} job, true\n"
+                + "[CM_OPTIONS]\napplication:shop, restart=always\n",
             "node_applications = shop, job\n",
             "node_backup_applications = n1:shop, n1:job\n"
         );
@@ -220,13 +223,16 @@ public sealed class SiteStories : IDisposable
         return (await File.ReadAllTextAsync(path, Test)).Trim();
     }
 
-    /// <summary>The second disk cannot be mounted on any node, so the database is down. The suggested command works.</summary>
+    /// <summary>The second disk cannot be mounted on any node, so the database is down. The suggested command
+    /// works.</summary>
     [Fact]
     public async Task MemberFailsEverywhere_StatusIsCriticalAndNamesWhatTheOthersWaitFor()
     {
         await StartAsync(
-            $"[CM_FILESYSTEMS]\nd1, /dev/sdd1, /srv/d1, {_host.Script}\nd2, /dev/sdd2, /srv/d2, {_host.Script}\n[CM_SERVICES]\ndb, db, {_host.Script}\n"
-                + "[CM_GROUPS]\ng, filesystem:d1, filesystem:d2, service:db\n[CM_OPTIONS]\nfilesystem:d1, probe=script\nfilesystem:d2, probe=script\n",
+            $"[CM_FILESYSTEMS]\nd1, /dev/sdd1, /srv/d1, {_host.Script}\nd2, /dev/sdd2, /srv/d2, {_host.Script}\n"
+                + $"[CM_SERVICES]\ndb, db, {_host.Script}\n"
+                + "[CM_GROUPS]\ng, filesystem:d1, filesystem:d2, service:db\n[CM_OPTIONS]\n"
+                + "filesystem:d1, probe=script\nfilesystem:d2, probe=script\n",
             "node_groups = g\n",
             "node_backup_groups = n1:g\n"
         );
@@ -306,8 +312,10 @@ public sealed class SiteStories : IDisposable
         const string checks = "services_check = 1\nfilesystems_check = 1\napplications_check = 1\n";
         var nodes = new[] { checks + first, checks + second, "witness = 1\n" }.Select(
             (lines, i) =>
-                $"[CM_NODE]\nnodename = n{i + 1}\nhostname = n{i + 1}\nkeep_alive_ip = {_cluster.Address(i + 1)}\n{lines}"
+                $"[CM_NODE]\nnodename = n{i + 1}\nhostname = n{i + 1}\nkeep_alive_ip = {_cluster.Address(i + 1)}\n"
+                    + $"{lines}"
         );
-        return $"[CM_SERVER]\nudpport = {port}\ntcpport = {port}\nhttp_port = 0\n{_cluster.Timing.Lines}\ninitdead = 20\n{rows}{string.Concat(nodes)}";
+        return $"[CM_SERVER]\nudpport = {port}\ntcpport = {port}\nhttp_port = 0\n{_cluster.Timing.Lines}\ninitdead = 20\n"
+            + $"{rows}{string.Concat(nodes)}";
     }
 }

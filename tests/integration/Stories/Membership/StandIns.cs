@@ -2,7 +2,8 @@ using Drcm.Integration.Tests.Node.Host.Scripts;
 
 namespace Drcm.Integration.Tests.Stories.Membership;
 
-/// <summary>Services and file systems that consist of a file for each name and host, as systemd and the kernel have one of each.</summary>
+/// <summary>Services and file systems that consist of a file for each name and host, as systemd and the kernel have one
+/// of each.</summary>
 internal sealed class StandIns : IDisposable
 {
     private readonly TemporaryDirectory _files = new();

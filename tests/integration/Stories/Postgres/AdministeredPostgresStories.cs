@@ -10,7 +10,8 @@ namespace Drcm.Integration.Tests.Stories.Postgres;
 [Calm]
 public sealed class AdministeredPostgresStories
 {
-    /// <summary>A stand-in for systemd. It notes each call, reads the state of the host from a file, and starts PostgreSQL with an option of its unit.</summary>
+    /// <summary>A stand-in for systemd. It notes each call, reads the state of the host from a file, and starts
+    /// PostgreSQL with an option of its unit.</summary>
     private const string Systemd = """
         mkdir -p /run/systemd/system
         echo running >/run/state
@@ -157,7 +158,8 @@ public sealed class AdministeredPostgresStories
         );
     }
 
-    /// <summary>The steps of docs/postgresql-by-hand.md. The other nodes have newer rows than the data that count from now on.</summary>
+    /// <summary>The steps of docs/postgresql-by-hand.md. The other nodes have newer rows than the data that count from
+    /// now on.</summary>
     /// <param name="replace">Puts the data in place, from the backup or from a dump of the same time.</param>
     [Full]
     [Theory]
@@ -165,7 +167,8 @@ public sealed class AdministeredPostgresStories
         "mv $PGDATA.backup $PGDATA; rm -f $PGDATA/{standby.signal,drcm.conf}; owner pg_ctl start -l $PGDATA.log"
     )]
     [InlineData(
-        "owner initdb -A peer; owner cp $PGDATA.old/{postgresql,pg_hba}.conf $PGDATA; owner pg_ctl start -l $PGDATA.log; owner psql -X postgres <$PGDATA.sql"
+        "owner initdb -A peer; owner cp $PGDATA.old/{postgresql,pg_hba}.conf $PGDATA; "
+            + "owner pg_ctl start -l $PGDATA.log; owner psql -X postgres <$PGDATA.sql"
     )]
     public async Task Init_AgainAfterARestoreOrAMajorUpgrade_OtherNodesCopyTheDataAndKeepTheirs(string replace)
     {

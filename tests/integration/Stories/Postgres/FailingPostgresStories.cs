@@ -112,7 +112,8 @@ public sealed class FailingPostgresStories
         await using var bench = await shop[1]
             .Host.StartAsync(
                 ShopCluster.Words(
-                    $"exec {CopiedDatabase.AsOwner} pgbench -b select-only@9 -b simple-update -c {Math.Min(8 * cores, 80)} -j {cores} -T 3600 postgres"
+                    $"exec {CopiedDatabase.AsOwner} pgbench -b select-only@9 -b simple-update -c "
+                        + $"{Math.Min(8 * cores, 80)} -j {cores} -T 3600 postgres"
                 ),
                 Test
             );
@@ -151,7 +152,8 @@ public sealed class FailingPostgresStories
         await using var shop = await ShopCluster.StartAsync(ClusterTiming.Story);
         await shop.BeginAsync();
         await shop.UntilRowAsync();
-        // Of two replicas with the same WAL, the first is chosen, and the second is complete. So nothing may write any more.
+        // Of two replicas with the same WAL, the first is chosen, and the second is complete. So nothing may write any
+        // more.
         await shop.Writer.EndAsync();
         await ShopCluster.RunAsync(
             shop[1],
@@ -206,8 +208,8 @@ public sealed class FailingPostgresStories
         );
     }
 
-    /// <summary>A replica that hangs from now on is the clock: when the status says so, <c>hang_timeout</c> has passed on the primary, too. The
-    /// other replica could take over all the time.</summary>
+    /// <summary>A replica that hangs from now on is the clock: when the status says so, <c>hang_timeout</c> has passed
+    /// on the primary, too. The other replica could take over all the time.</summary>
     private static async Task StaysLongerThanAHangAsync(ShopCluster shop)
     {
         await ShopCluster.RunAsync(shop[3], "signal STOP");

@@ -7,7 +7,8 @@ namespace Drcm.Integration.Tests.Stories.Postgres;
 [Timed]
 public sealed class OldHostPostgresStories
 {
-    /// <summary>The data are behind a link, in a folder of root with a quote, and have the settings of a restore.</summary>
+    /// <summary>The data are behind a link, in a folder of root with a quote, and have the settings of a
+    /// restore.</summary>
     private const string Past = """
         owner pg_ctl stop
         real="$PGHOST/disk/bob's data"

@@ -11,7 +11,8 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Stories.Postgres;
 
-/// <summary>Three hosts with the replicated database <c>shop</c>, and a client that writes to it. node1 has the data at first.</summary>
+/// <summary>Three hosts with the replicated database <c>shop</c>, and a client that writes to it. node1 has the data at
+/// first.</summary>
 internal sealed class ShopCluster : IAsyncDisposable
 {
     public const string Data = CopiedDatabase.Data;
@@ -47,7 +48,8 @@ internal sealed class ShopCluster : IAsyncDisposable
 
     /// <summary>All nodes are up, and the database has not begun.</summary>
     /// <param name="options">For the row of the database in <c>[CM_OPTIONS]</c>.</param>
-    /// <param name="site">Shell text that each host runs before its daemon starts, while its PostgreSQL runs without drcm.</param>
+    /// <param name="site">Shell text that each host runs before its daemon starts, while its PostgreSQL runs without
+    /// drcm.</param>
     /// <param name="program">The drcmd of all hosts; null: that of this release.</param>
     /// <param name="cluster">For the row of the database.</param>
     public static async Task<ShopCluster> StartAsync(
@@ -208,7 +210,8 @@ internal sealed class ShopCluster : IAsyncDisposable
             Enumerable
                 .Range(1, ClusterConfiguration.Nodes)
                 .Select(n =>
-                    $"[CM_NODE]\nnodename = node{n}\nhostname = node{n}\nkeep_alive_ip = 10.88.0.{10 + n}\n{(n == 1 ? home : backup)}\n"
+                    $"[CM_NODE]\nnodename = node{n}\nhostname = node{n}\nkeep_alive_ip = 10.88.0.{10 + n}\n"
+                        + $"{(n == 1 ? home : backup)}\n"
                 )
         );
 }

@@ -54,7 +54,8 @@ public sealed class CrontabGuardTests
         .NonEmptyListOf()
         .Select(p => "x" + string.Concat(p.Take(60)));
 
-    /// <summary>With a guard before it, cron runs the same command at the same time, as the same user and with the same input.</summary>
+    /// <summary>With a guard before it, cron runs the same command at the same time, as the same user and with the same
+    /// input.</summary>
     [FsCheck.Xunit.Property(MaxTest = 500)]
     public FsCheck.Property Wrap_AnyJob_IsTheSameToCronAndShell() =>
         Prop.ForAll(
@@ -84,7 +85,8 @@ public sealed class CrontabGuardTests
     public void Wrap_EverythingElse_StaysAsItIs()
     {
         const string head =
-            "# a comment % with 'quotes'\n\nMAILTO=ops@example.com\nSHELL = \"/bin/bash\"\n  CRON_TZ='Europe/Berlin'\nPATH=/bin:/usr/bin\n\"ODD NAME\"=x\n";
+            "# a comment % with 'quotes'\n\nMAILTO=ops@example.com\nSHELL = \"/bin/bash\"\n  CRON_TZ='Europe/Berlin'\n"
+                + "PATH=/bin:/usr/bin\n\"ODD NAME\"=x\n";
 
         var (text, faults) = CrontabGuard.Wrap(
             head + "5 * * * * www /opt/it's % in\n#last\n",

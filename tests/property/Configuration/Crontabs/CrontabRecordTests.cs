@@ -12,7 +12,8 @@ using Xunit;
 
 namespace Drcm.Property.Tests.Configuration.Crontabs;
 
-/// <summary>Missed and interrupted runs are logged once for each token, even if they are reported several times.</summary>
+/// <summary>Missed and interrupted runs are logged once for each token, even if they are reported several
+/// times.</summary>
 public sealed class CrontabRecordTests
 {
     private const string Text = """
@@ -73,7 +74,8 @@ public sealed class CrontabRecordTests
         Assert.Equal(Noon, _state.Crontabs[Jobs].ReleasedAt);
     }
 
-    /// <summary>The stop comes after the minute has begun, and before cron starts its jobs. Earlier releases would not read the event.</summary>
+    /// <summary>The stop comes after the minute has begun, and before cron starts its jobs. Earlier releases would not
+    /// read the event.</summary>
     [Theory]
     [InlineData(FeatureLevel.Fourth, -60)]
     [InlineData(FeatureLevel.Third, 0)]

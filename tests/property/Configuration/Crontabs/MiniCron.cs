@@ -1,6 +1,7 @@
 namespace Drcm.Property.Tests.Configuration.Crontabs;
 
-/// <summary>What Vixie's cron does with one line. Written from its do_command.c and entry.c, independently of the code under test.</summary>
+/// <summary>What Vixie's cron does with one line. Written from its do_command.c and entry.c, independently of the code
+/// under test.</summary>
 internal static class MiniCron
 {
     /// <param name="Times">The part of the line before the user.</param>

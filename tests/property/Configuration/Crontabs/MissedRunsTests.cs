@@ -15,7 +15,8 @@ public sealed class MissedRunsTests
         3,
         "1, 2"
     )]
-    // A run that is due in the minute of the installation counts as missed. A run that was due before the owner released the crontab does not, because the owner started it.
+    // A run that is due in the minute of the installation counts as missed. A run that was due before the owner
+    // released the crontab does not, because the owner started it.
     [InlineData("0 7 * * * r a\n", "2026-11-24 06:59:59", "2026-11-24 07:00:00", 1, "1")]
     [InlineData("0 7 * * * r a\n", "2026-11-24 07:00:00.1", "2026-11-24 07:00:00", 0, "")]
     [InlineData("0 7 * * * r a\n", "2026-11-24 07:00:00", "2026-11-24 07:00:00", 1, "1")]
@@ -76,7 +77,8 @@ public sealed class MissedRunsTests
                 .Count
         );
 
-    /// <summary>The missed runs of two adjacent periods are those of the whole period: none counts twice, and none is left out.</summary>
+    /// <summary>The missed runs of two adjacent periods are those of the whole period: none counts twice, and none is
+    /// left out.</summary>
     [FsCheck.Xunit.Property(MaxTest = 100)]
     public void Of_NeighbouringStretches_AddUp(NonNegativeInt a, NonNegativeInt b, NonNegativeInt seconds)
     {

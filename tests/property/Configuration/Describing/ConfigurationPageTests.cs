@@ -8,7 +8,8 @@ using Xunit;
 
 namespace Drcm.Property.Tests.Configuration.Describing;
 
-/// <summary>docs/configuration.md and docs/configuration-resources.md are generated from the tables of keys. <c>DRCM_REWRITE=1</c> writes them.</summary>
+/// <summary>docs/configuration.md and docs/configuration-resources.md are generated from the tables of keys.
+/// <c>DRCM_REWRITE=1</c> writes them.</summary>
 public sealed partial class ConfigurationPageTests
 {
     private const string Counts =
@@ -118,7 +119,8 @@ public sealed partial class ConfigurationPageTests
     private static partial Regex PageName();
 
     private static string Row(KindLayout kind) =>
-        $"| `[{kind.Section}]` {string.Join(", ", kind.Fields)} | {Cell(kind.Remark)} | `{kind.HomeKey}`, `{kind.BackupKey}` |";
+        $"| `[{kind.Section}]` {string.Join(", ", kind.Fields)} | {Cell(kind.Remark)} | `{kind.HomeKey}`, "
+            + $"`{kind.BackupKey}` |";
 
     /// <summary>The rows that the template has in a section, also those that are commented out.</summary>
     private static IEnumerable<string> ExampleRows(string section) =>
@@ -170,7 +172,8 @@ public sealed partial class ConfigurationPageTests
             page.Append($"\nAccepted, but ignored: {Names(table.Reserved)}.\n");
         if (table.Rows.Any(k => k.IsOriginal))
             page.Append(
-                $"\nNot in the DataReel Cluster Manager: {Names(table.Rows.Where(k => !k.IsOriginal).Select(k => k.Name))}.\n"
+                "\nNot in the DataReel Cluster Manager: "
+                    + $"{Names(table.Rows.Where(k => !k.IsOriginal).Select(k => k.Name))}.\n"
             );
     }
 

@@ -22,7 +22,8 @@ public sealed class DefinitionChangesTests
     [InlineData(
         "lease_ms = 900\nstop_budget_ms = 400",
         "lease_ms = 1000\nstop_budget_ms = 400",
-        "~ timing: dead after 1500 ms -> 1500 ms, lease 900 ms -> 1000 ms; the new ones count when every node that is up has read of them"
+        "~ timing: dead after 1500 ms -> 1500 ms, lease 900 ms -> 1000 ms; the new ones count when every node that is "
+            + "up has read of them"
     )]
     public void Between_OneSettingOfTheServer_IsTheOnlyChange(string before, string after, string expected) =>
         Assert.Equal([expected], DefinitionChanges.Between(Read(before), Read(after)));

@@ -71,7 +71,8 @@ public sealed partial class SiteExampleTests
         Assert.All(scripts, s => Assert.True(File.Exists(Path.Combine(InterfaceList.Root, "etc", "resources", s)), s));
     }
 
-    /// <summary>What <c>drcm simulate --each</c> prints, with one sentence for nodes whose loss does the same.</summary>
+    /// <summary>What <c>drcm simulate --each</c> prints, with one sentence for nodes whose loss does the
+    /// same.</summary>
     private static string LossOfEachNode(ClusterDefinition definition)
     {
         var losses = Losses

@@ -17,7 +17,8 @@ public sealed class AgentMetadataTests
         FenceReach.Storage
     )]
     [InlineData("<action name='on' automatic='1'/><action name='off'/><action name='list'/>", FenceReach.Storage)]
-    // An older agent for switch ports, without the attribute "automatic". Only agents that leave the host running offer "on" without "reboot".
+    // An older agent for switch ports, without the attribute "automatic". Only agents that leave the host running offer
+    // "on" without "reboot".
     [InlineData("<action name='on'/><action name='off'/>", FenceReach.Storage)]
     // An agent that waits for a message of the crashed kernel, and one for a serial cable at the reset button.
     [InlineData("<action name='off'/><action name='monitor'/>", FenceReach.Power)]
@@ -65,7 +66,8 @@ public sealed class AgentMetadataTests
         Assert.NotEmpty(read.Remedy);
     }
 
-    /// <summary>The first release asked no agent for metadata, so a site's own programs without metadata must still work.</summary>
+    /// <summary>The first release asked no agent for metadata, so a site's own programs without metadata must still
+    /// work.</summary>
     [Fact]
     public void Read_ProgramWithoutMetadata_SwitchesOffAsBefore()
     {
@@ -89,7 +91,8 @@ public sealed class AgentMetadataTests
     [Theory]
     // An agent without these parameters has the limit that every agent had in the first release.
     [InlineData("", "", 60, 20)]
-    // With power_timeout, an agent asks for the state that many times. Each time takes up to 4 × 3 s, and a pause of 1 s.
+    // With power_timeout, an agent asks for the state that many times. Each time takes up to 4 × 3 s, and a pause of 1
+    // s.
     [InlineData("power_timeout=20", "", 300, 20)]
     [InlineData("power_timeout=20 login_timeout=10", "", 305, 25)]
     [InlineData("power_timeout=150", "power_timeout=30", 440, 20)]

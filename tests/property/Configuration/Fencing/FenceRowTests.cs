@@ -5,25 +5,29 @@ using Xunit;
 
 namespace Drcm.Property.Tests.Configuration.Fencing;
 
-/// <summary>Administrators copy the <c>fence</c> lines of the docs, the examples and the template, and learn only after a crash that an agent does not
-/// know a parameter.</summary>
+/// <summary>Administrators copy the <c>fence</c> lines of the docs, the examples and the template, and learn only after
+/// a crash that an agent does not know a parameter.</summary>
 public sealed partial class FenceRowTests
 {
-    /// <summary>Parameters that the metadata of ClusterLabs' agents (4.17) declares, without deprecated names and those for debugging. Those with an
-    /// exclamation mark are required.</summary>
+    /// <summary>Parameters that the metadata of ClusterLabs' agents (4.17) declares, without deprecated names and those
+    /// for debugging. Those with an exclamation mark are required.</summary>
     private static readonly ImmutableSortedDictionary<string, string> Parameters = new Dictionary<string, string>
     {
         ["fence_aws"] = "plug! region access_key secret_key filter skip_race_check skip_os_shutdown",
         ["fence_azure_arm"] =
-            "plug! username password password_script resourceGroup tenantId subscriptionId network_fencing msi cloud metadata_endpoint",
+            "plug! username password password_script resourceGroup tenantId subscriptionId network_fencing msi cloud "
+                + "metadata_endpoint",
         ["fence_gce"] =
-            "plug! zone project method baremetalsolution apitimeout retries retrysleep serviceaccount plugzonemap proxyhost proxyport earlyexit warntimeout errortimeout",
+            "plug! zone project method baremetalsolution apitimeout retries retrysleep serviceaccount plugzonemap "
+                + "proxyhost proxyport earlyexit warntimeout errortimeout",
         ["fence_ipmilan"] =
             "ip username password password_script lanplus privlvl auth cipher hexadecimal_kg ipport method plug target",
         ["fence_openstack"] =
-            "plug username password password_script auth_url project_name user_domain_name project_domain_name cloud openrc uuid cacert ssl_insecure apitimeout auth_plugin",
+            "plug username password password_script auth_url project_name user_domain_name project_domain_name cloud "
+                + "openrc uuid cacert ssl_insecure apitimeout auth_plugin",
         ["fence_pve"] =
-            "ip! plug! username! vmtype password password_script pve_node pve_node_auto ipport ssl ssl_insecure ssl_secure method",
+            "ip! plug! username! vmtype password password_script pve_node pve_node_auto ipport ssl ssl_insecure "
+                + "ssl_secure method",
         ["fence_redfish"] =
             "ip username! password password_script plug ipport redfish_uri systems_uri ssl ssl_insecure ssl_secure",
         ["fence_virsh"] =
@@ -34,7 +38,8 @@ public sealed partial class FenceRowTests
         ["fence_xvm"] = "plug! key_file multicast_address ip_family ipport auth hash retrans use_uuid timeout",
     }.ToImmutableSortedDictionary(StringComparer.Ordinal);
 
-    /// <summary>Parameters that ClusterLabs' library gives each of its agents. <c>fence_xvm</c> is a program of its own.</summary>
+    /// <summary>Parameters that ClusterLabs' library gives each of its agents. <c>fence_xvm</c> is a program of its
+    /// own.</summary>
     private static readonly string[] OfTheLibrary =
     [
         "login_timeout",

@@ -31,12 +31,14 @@ public sealed class DrbdCheckTests
         "n3"
     )]
     [InlineData(
-        "net protocol=c; net after-sb-0pri=discard-zero-changes; net after-sb-1pri=consensus; net after-sb-2pri=disconnect; "
+        "net protocol=c; net after-sb-0pri=discard-zero-changes; net after-sb-1pri=consensus; "
+            + "net after-sb-2pri=disconnect; "
             + Asks,
         ""
     )]
     [InlineData(
-        "net after-sb-0pri=discard-least-changes; net after-sb-1pri=discard-secondary; net after-sb-2pri=violently-as0p; "
+        "net after-sb-0pri=discard-least-changes; net after-sb-1pri=discard-secondary; "
+            + "net after-sb-2pri=violently-as0p; "
             + Asks,
         "net { after-sb-0pri disconnect; }|net { after-sb-1pri disconnect; }|net { after-sb-2pri disconnect; }"
     )]
@@ -53,7 +55,8 @@ public sealed class DrbdCheckTests
             h.WithText("/proc/drbd", "version: 8.4.11 (api:1/proto:86-101)")
         );
         Assert.Equal(
-            "write into resource r0 in /etc/drbd.d/r0.res: disk { fencing resource-and-stonith; }; then drbdadm adjust r0",
+            "write into resource r0 in /etc/drbd.d/r0.res: disk { fencing resource-and-stonith; }; "
+                + "then drbdadm adjust r0",
             Assert.Single(found).Remedy
         );
     }
@@ -78,7 +81,8 @@ public sealed class DrbdCheckTests
         var found = Check(Resource(Asks, ["n1", "n2"]), out _, host =>
         {
             host.DiskInKernel =
-                $"resource r0 {{\n net {{\n {net}\n }}\n _this_host {{\n volume 0 {{\n device\t\t\tminor 0;\n {volume}\n }}\n }}\n}}\n";
+                $"resource r0 {{\n net {{\n {net}\n }}\n _this_host {{\n volume 0 {{\n device\t\t\tminor 0;\n"
+                    + $" {volume}\n }}\n }}\n}}\n";
             return host;
         });
 
@@ -141,13 +145,15 @@ public sealed class DrbdCheckTests
     {
         var found = Assert.Single(
             Check(
-                "modinfo: ERROR: Module drbd not found.\ndrbd.d/r1.res:3: Parse error: ';' expected,\n\tbut got 'net' (TK 262)\n",
+                "modinfo: ERROR: Module drbd not found.\ndrbd.d/r1.res:3: Parse error: ';' expected,\n"
+                    + "\tbut got 'net' (TK 262)\n",
                 out _
             )
         );
         Assert.Equal(
             (
-                "drbdadm cannot read its files, so DRBD cannot call the handler of r0: drbd.d/r1.res:3: Parse error: ';' expected, but got 'net' (TK 262)",
+                "drbdadm cannot read its files, so DRBD cannot call the handler of r0: drbd.d/r1.res:3: Parse error: "
+                    + "';' expected, but got 'net' (TK 262)",
                 false
             ),
             (found.What, found.IsWatched)
@@ -161,7 +167,8 @@ public sealed class DrbdCheckTests
     public void IsGuarded_OnlyWithHandlerAndProtocolC(string options, bool isGuarded) =>
         Assert.Equal(isGuarded, DrbdFile.Read(Resource(options, ["n1", "n2"]))!.IsGuarded);
 
-    /// <summary>If their only network fails, a pair cannot tell a dead host from a cut cable, and writes wait.</summary>
+    /// <summary>If their only network fails, a pair cannot tell a dead host from a cut cable, and writes
+    /// wait.</summary>
     [Fact]
     public void Check_TwoNodesWithoutAWitness_AsksForASecondNetworkOnEach()
     {
@@ -227,7 +234,8 @@ public sealed class DrbdCheckTests
     }
 
     private static string Resource(string options, string[] hosts) =>
-        $"<config><resource name=\"r0\" conf-file-line=\"/etc/drbd.d/r0.res:1\">{string.Concat(hosts.Select(h => $"<host name=\"{h}\"/>"))}"
+        "<config><resource name=\"r0\" conf-file-line=\"/etc/drbd.d/r0.res:1\">"
+            + $"{string.Concat(hosts.Select(h => $"<host name=\"{h}\"/>"))}"
         + string.Concat(
             options
                 .Split("; ", StringSplitOptions.RemoveEmptyEntries)

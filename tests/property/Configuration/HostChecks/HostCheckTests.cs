@@ -126,7 +126,8 @@ public sealed class HostCheckTests
         host.HasNftables = false;
         AssertFinds(
             Severity.Warning,
-            "libnftables.so.1 is missing: if drcmd and its guard are frozen together, this node keeps its floating addresses for longer than D",
+            "libnftables.so.1 is missing: if drcmd and its guard are frozen together, this node keeps its floating "
+                + "addresses for longer than D",
             host
         );
     }
@@ -143,7 +144,8 @@ public sealed class HostCheckTests
         host.Addresses = [new HostAddress("eth0", "10.0.0.1", 24), new HostAddress("eth0", "10.0.0.100", 32)];
         AssertFinds(
             Severity.Warning,
-            "this host has 10.0.0.100/32 on eth0, where drcm removes it, because only the owner of ip:web may have it there",
+            "this host has 10.0.0.100/32 on eth0, where drcm removes it, because only the owner of ip:web "
+                + "may have it there",
             host
         );
     }
@@ -223,7 +225,8 @@ public sealed class HostCheckTests
                 .With("/etc/drcm/.auth/authkey", 0b110_000_000, AuthKeyRules.KeyLength, isReadable: false)
         );
 
-    /// <summary>The documentation of the original gives users of its utilities read access to the key, so that is only a warning.</summary>
+    /// <summary>The documentation of the original gives users of its utilities read access to the key, so that is only
+    /// a warning.</summary>
     [Theory]
     [InlineData(
         0b110_100_000,
@@ -247,7 +250,8 @@ public sealed class HostCheckTests
                 .WithDirectory("/etc/drcm/.auth", 0b111_101_000)
         );
 
-    /// <summary>A cluster whose key can be read by others, as the original documents, still starts. If others can replace the key, the cluster does not start.</summary>
+    /// <summary>A cluster whose key can be read by others, as the original documents, still starts. If others can
+    /// replace the key, the cluster does not start.</summary>
     [Property]
     public void Check_AnyModeOfAKey_RefusedIfAndOnlyIfOthersMayWrite(ushort bits)
     {

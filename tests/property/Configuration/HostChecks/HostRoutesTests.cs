@@ -31,8 +31,10 @@ public sealed class HostRoutesTests
 
         Assert.Equal(
             [
-                "n1 has keep-alives by eth1 alone, and the arbitrator is reached by eth0: when eth1 is cut, nothing can be moved until it is back",
-                "n2 has keep-alives by eth1 alone, and the arbitrator is reached by eth0: when eth1 is cut, nothing can be moved until it is back",
+                "n1 has keep-alives by eth1 alone, and the arbitrator is reached by eth0: when eth1 is cut, "
+                    + "nothing can be moved until it is back",
+                "n2 has keep-alives by eth1 alone, and the arbitrator is reached by eth0: when eth1 is cut, "
+                    + "nothing can be moved until it is back",
             ],
             Arbitrators.Check(definition, host).Select(d => d.What)
         );

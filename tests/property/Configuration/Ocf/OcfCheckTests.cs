@@ -22,7 +22,8 @@ public sealed class OcfCheckTests
         var found = Assert.Single(Check(Good, FakeHost.Complete()));
 
         Assert.Equal(
-            "error: the OCF agent ocf:heartbeat:pgsql of service:db is not installed; the package resource-agents has it: install it on every node",
+            "error: the OCF agent ocf:heartbeat:pgsql of service:db is not installed; the package resource-agents has "
+                + "it: install it on every node",
             Words(found)
         );
     }
@@ -34,11 +35,13 @@ public sealed class OcfCheckTests
     )]
     [InlineData(
         "ocf:heartbeat:pgsql pgdata=/srv/db prot=1",
-        "error: ocf:heartbeat:pgsql has no parameter prot; did you mean port?; drcm agents show ocf:heartbeat:pgsql describes them"
+        "error: ocf:heartbeat:pgsql has no parameter prot; did you mean port?; "
+            + "drcm agents show ocf:heartbeat:pgsql describes them"
     )]
     [InlineData(
         "ocf:heartbeat:pgsql",
-        "error: ocf:heartbeat:pgsql of service:db needs the parameter pgdata (data directory); add pgdata=VALUE behind ocf:heartbeat:pgsql"
+        "error: ocf:heartbeat:pgsql of service:db needs the parameter pgdata (data directory); "
+            + "add pgdata=VALUE behind ocf:heartbeat:pgsql"
     )]
     [InlineData("ocf:heartbeat:pgsql pgdata=/srv/db trace_ra=1 OCF_CHECK_LEVEL=10", "")]
     public void Check_Row_IsComparedWithTheMetadata(string script, string expected) =>
@@ -72,13 +75,15 @@ public sealed class OcfCheckTests
         );
 
         Assert.StartsWith(
-            "error: ocf:heartbeat:galera does its work only when one of several instances is promoted, which drcm does not do",
+            "error: ocf:heartbeat:galera does its work only when one of several instances is promoted, "
+                + "which drcm does not do",
             Words(Assert.Single(Check("ocf:heartbeat:galera", host))),
             StringComparison.Ordinal
         );
     }
 
-    /// <summary>All nodes calculate takeovers with the stop timeout in cm.cfg, so a longer one that the agent advises has to be set there.</summary>
+    /// <summary>All nodes calculate takeovers with the stop timeout in cm.cfg, so a longer one that the agent advises
+    /// has to be set there.</summary>
     [Theory]
     [InlineData("self_fence = sysrq", "", "service:db, stop_timeout=120")]
     [InlineData("self_fence = sysrq", "service:db, stop_timeout=5", "")]

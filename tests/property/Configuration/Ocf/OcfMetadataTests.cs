@@ -5,7 +5,8 @@ namespace Drcm.Property.Tests.Configuration.Ocf;
 
 public sealed class OcfMetadataTests
 {
-    /// <summary>Real agents print a DTD that cannot be downloaded, and warnings before and after the metadata.</summary>
+    /// <summary>Real agents print a DTD that cannot be downloaded, and warnings before and after the
+    /// metadata.</summary>
     public const string Database = """
         warning: no such locale
         <?xml version="1.0"?>

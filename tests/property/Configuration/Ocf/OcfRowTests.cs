@@ -84,7 +84,8 @@ public sealed class OcfRowTests
         Assert.Contains("OCF_RESKEY_CRM_meta_interval=0", service.ScriptFor(ScriptAction.Status)!.Environment);
     }
 
-    /// <summary>Timeouts that no option sets are left out of the log, so that each node asks its own agent for them.</summary>
+    /// <summary>Timeouts that no option sets are left out of the log, so that each node asks its own agent for
+    /// them.</summary>
     [Fact]
     public void Stored_RowsWithAgents_AreReadBackWithTheirTimeouts()
     {
@@ -114,8 +115,10 @@ public sealed class OcfRowTests
     private static ClusterDefinition Rows(string options = "") =>
         Sample.Good(
             Sample.Text(
-                addresses: "a, 10.0.0.7, 255.255.255.0, eth0:1, ocf:heartbeat:IPaddr2 arp_count=1\nb, 10.0.0.8, 32, 'eth0|eth1', ocf::heartbeat:IPaddr2",
-                filesystems: "disk, /dev/sdb1, /srv/db, \"ocf:heartbeat:Filesystem fstype=xfs options=noatime,ro\"\nother, UUID=1234, /srv/other, ocf:heartbeat:Filesystem device=-U1234 fstype=ext4",
+                addresses: "a, 10.0.0.7, 255.255.255.0, eth0:1, ocf:heartbeat:IPaddr2 arp_count=1\n"
+                    + "b, 10.0.0.8, 32, 'eth0|eth1', ocf::heartbeat:IPaddr2",
+                filesystems: "disk, /dev/sdb1, /srv/db, \"ocf:heartbeat:Filesystem fstype=xfs options=noatime,ro\"\n"
+                    + "other, UUID=1234, /srv/other, ocf:heartbeat:Filesystem device=-U1234 fstype=ext4",
                 crontabs: "jobs, /etc/drcm/crontabs/apps, /srv/cron.d, ocf:heartbeat:symlink",
                 services: "db, db, ocf:heartbeat:pgsql pgdata='/srv/db/my data' OCF_CHECK_LEVEL=10",
                 options: options,
@@ -123,7 +126,8 @@ public sealed class OcfRowTests
                 rest: Sample.Node(
                     "c",
                     3,
-                    "node_floating_ip_addrs = a, b\nnode_filesystems = disk, other\nnode_crontabs = jobs\nnode_services = db"
+                    "node_floating_ip_addrs = a, b\nnode_filesystems = disk, other\nnode_crontabs = jobs\n"
+                        + "node_services = db"
                 )
             )
         );

@@ -10,7 +10,8 @@ using Xunit;
 
 namespace Drcm.Property.Tests.Configuration.Stored;
 
-/// <summary>A stored configuration is read back completely, and means the same as in release 370a1c6, which read it as a cm.cfg.</summary>
+/// <summary>A stored configuration is read back completely, and means the same as in release 370a1c6, which read it as
+/// a cm.cfg.</summary>
 public sealed class StoredTextTests
 {
     private const string Everything = """
@@ -76,7 +77,8 @@ public sealed class StoredTextTests
         AssertAsRead(definition);
     }
 
-    /// <summary>However odd the operator's file was, the configuration that the cluster committed keeps its meaning.</summary>
+    /// <summary>However odd the operator's file was, the configuration that the cluster committed keeps its
+    /// meaning.</summary>
     [FsCheck.Xunit.Property(MaxTest = 100)]
     public void Read_CommittedFromAMutatedFile_IsWhatTheFormerReaderMadeOfIt(int seed)
     {

@@ -10,8 +10,8 @@ namespace Drcm.Property.Tests.Decisions.Scenarios;
 /// <summary>DRBD resources in the story files.</summary>
 internal static class DiskVerb
 {
-    /// <summary><c>drbd r0 on n1 UpToDate StandAlone 36 [Primary]</c>: what DRBD says on n1. The number is what differs between the copies, in KiB. Without a role, the
-    /// owner is primary.</summary>
+    /// <summary><c>drbd r0 on n1 UpToDate StandAlone 36 [Primary]</c>: what DRBD says on n1. The number is what differs
+    /// between the copies, in KiB. Without a role, the owner is primary.</summary>
     public static void Set(StoryRun run, string[] words) =>
         run.Cluster.Host(run.Node(words[2])).Disks[words[0]] = new DiskReport(words[0], words[3], words[4])
         {
@@ -27,7 +27,8 @@ internal static class DiskVerb
 
     /// <summary><c>look r0 on n1 Primary UpToDate Connected Diskless [frozen|guarded]</c>: n1 finds its role, its copy,
     /// the connection and the other copy like this, and tells the
-    /// leader. In place of its copy, <c>busy</c> is an answer without a disk. After the node, <c>down</c> or <c>silent</c> may stand alone.</summary>
+    /// leader. In place of its copy, <c>busy</c> is an answer without a disk. After the node, <c>down</c> or
+    /// <c>silent</c> may stand alone.</summary>
     public static void Look(StoryRun run, string[] words)
     {
         var (disk, node, state) = (words[0], run.Node(words[2]), run.Cluster.State);

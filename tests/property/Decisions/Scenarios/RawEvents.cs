@@ -3,7 +3,8 @@ using Drcm.StateMachine.Events;
 
 namespace Drcm.Property.Tests.Decisions.Scenarios;
 
-/// <summary><c>event …</c>: an entry that a confused or malicious leader might append. Apply must be able to handle it.</summary>
+/// <summary><c>event …</c>: an entry that a confused or malicious leader might append. Apply must be able to handle
+/// it.</summary>
 internal static class RawEvents
 {
     public static void Append(StoryRun run, string[] words)

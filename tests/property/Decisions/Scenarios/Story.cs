@@ -2,8 +2,8 @@ using System.Runtime.CompilerServices;
 
 namespace Drcm.Property.Tests.Decisions.Scenarios;
 
-/// <summary>One story file. It starts with a comment that explains why the story matters. Blocks follow, with an empty line between them: input lines, a line of dashes, and
-/// the results.</summary>
+/// <summary>One story file. It starts with a comment that explains why the story matters. Blocks follow, with an empty
+/// line between them: input lines, a line of dashes, and the results.</summary>
 internal sealed record Story(string Comment, IReadOnlyList<IReadOnlyList<string>> Inputs)
 {
     private const string Dashes = "----";

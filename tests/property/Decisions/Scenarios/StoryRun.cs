@@ -9,7 +9,8 @@ using Xunit;
 
 namespace Drcm.Property.Tests.Decisions.Scenarios;
 
-/// <summary>Plays a story and writes down what happened: events with reasons, refusals, and the slots and nodes that changed.</summary>
+/// <summary>Plays a story and writes down what happened: events with reasons, refusals, and the slots and nodes that
+/// changed.</summary>
 internal sealed class StoryRun
 {
     private readonly StringBuilder _out = new();
@@ -106,7 +107,8 @@ internal sealed class StoryRun
         return CanonicalText.Render(definition);
     }
 
-    /// <summary>The start of the cluster is the same in most stories, and one story shows it. So the first block of a story may hide its results.</summary>
+    /// <summary>The start of the cluster is the same in most stories, and one story shows it. So the first block of a
+    /// story may hide its results.</summary>
     private static bool SetsTheStage(string line) => line.StartsWith("quietly ", StringComparison.Ordinal);
 
     private string Block()

@@ -163,7 +163,8 @@ internal static class Verbs
             action(run.Cluster.Host(run.Node(name)));
     }
 
-    /// <summary><c>edit three-without-db on n1 n2</c>: these nodes now have that file, and their daemons restart.</summary>
+    /// <summary><c>edit three-without-db on n1 n2</c>: these nodes now have that file, and their daemons
+    /// restart.</summary>
     private static void Edit(StoryRun run, string[] words) => Each(run, words[2..], host =>
         {
             host.Edited = new EditedFile(
@@ -220,14 +221,16 @@ internal static class Verbs
         run.IsQuiet = false;
     }
 
-    /// <summary><c>alone n2 [by operator:ann]</c>: the node begins a generation, confirmed by the arbitrator or by an operator.</summary>
+    /// <summary><c>alone n2 [by operator:ann]</c>: the node begins a generation, confirmed by the arbitrator or by an
+    /// operator.</summary>
     private static void Alone(StoryRun run, string[] words)
     {
         run.Cluster.Pair = run.Cluster.Pair! with { ConfirmedBy = string.Join(' ', words.Skip(2)) };
         run.Cluster.GoAlone(run.Node(words[0]));
     }
 
-    /// <summary><c>original n3 [by n1 n2]</c>: the nodes that get answers of the DataReel Cluster Manager from the host of n3; none: that host is silent.</summary>
+    /// <summary><c>original n3 [by n1 n2]</c>: the nodes that get answers of the DataReel Cluster Manager from the host
+    /// of n3; none: that host is silent.</summary>
     private static void Original(StoryRun run, string[] words)
     {
         var node = new NodeId(words[0]);

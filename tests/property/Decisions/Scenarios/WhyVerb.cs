@@ -4,8 +4,9 @@ using Drcm.StateMachine.Views.History;
 
 namespace Drcm.Property.Tests.Decisions.Scenarios;
 
-/// <summary><c>why NAME [then]</c>: the output of <c>drcm why</c>, without times. With <c>then</c>, it is about a moment in the past, for which only the log has
-/// facts. <c>why NAME briefly</c> is the output without <c>--verbose</c>.</summary>
+/// <summary><c>why NAME [then]</c>: the output of <c>drcm why</c>, without times. With <c>then</c>, it is about a
+/// moment in the past, for which only the log has facts. <c>why NAME briefly</c> is the output without
+/// <c>--verbose</c>.</summary>
 internal static class WhyVerb
 {
     public static void Run(StoryRun run, string name, bool isPast, bool isVerbose)

@@ -94,7 +94,8 @@ public sealed class GuardCoreTests
         );
     }
 
-    /// <summary>Entry 0 is a file system, and entry 1 its user. A program that has no file open would otherwise write into the empty mount point.</summary>
+    /// <summary>Entry 0 is a file system, and entry 1 its user. A program that has no file open would otherwise write
+    /// into the empty mount point.</summary>
     [Theory]
     [InlineData(3, 3)]
     [InlineData(30, 7.5)]
@@ -144,7 +145,8 @@ public sealed class GuardCoreTests
         Assert.True(host.Core.HoldsNothing);
     }
 
-    /// <summary>A voter that had not expired the node renewed its lease, so no other node has received its resources.</summary>
+    /// <summary>A voter that had not expired the node renewed its lease, so no other node has received its
+    /// resources.</summary>
     [Fact]
     public void Limit_PassedThenLeasedAgain_IsFedAgain()
     {
@@ -192,8 +194,8 @@ public sealed class GuardCoreTests
     public static TheoryData<string> Rules() =>
         ["daemon first", "starts", "releases", "looks after", "until gone", "waits"];
 
-    /// <summary>The daemon and a start die slowly, and a release fails twice. With all rules, everything is released. If any rule is off, something is left, or it was released
-    /// too early.</summary>
+    /// <summary>The daemon and a start die slowly, and a release fails twice. With all rules, everything is released.
+    /// If any rule is off, something is left, or it was released too early.</summary>
     [Theory]
     [MemberData(nameof(Rules))]
     public void Rule_Off_IsNoticed(string rule)

@@ -3,7 +3,8 @@ using Drcm.StateMachine.Leases.Guarding;
 
 namespace Drcm.Property.Tests.Leases.Guarding;
 
-/// <summary>A simulated host with one resource for each entry. Its daemon and a start action may start the resources again until they die.</summary>
+/// <summary>A simulated host with one resource for each entry. Its daemon and a start action may start the resources
+/// again until they die.</summary>
 internal sealed class GuardedHost(int entries, GuardRules rules) : IGuardEffects
 {
     private readonly GuardCore _core = new(entries);
@@ -87,7 +88,8 @@ internal sealed class GuardedHost(int entries, GuardRules rules) : IGuardEffects
 
     public void EndHost(int entry) => Ends.Add(Looks[^1]);
 
-    /// <summary>Between two steps of the guard, every living process starts whatever it can, also just before it is killed.</summary>
+    /// <summary>Between two steps of the guard, every living process starts whatever it can, also just before it is
+    /// killed.</summary>
     private void Acquire()
     {
         if (Acquires && (IsDaemonAlive || AreStartsAlive))

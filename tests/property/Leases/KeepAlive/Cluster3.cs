@@ -12,7 +12,8 @@ using Drcm.StateMachine.State;
 
 namespace Drcm.Property.Tests.Leases.KeepAlive;
 
-/// <summary>Three voters, one floating address at home on n1; D = 240 ms, L = 175 ms, S = 50 ms, a keep-alive every 20 ms.</summary>
+/// <summary>Three voters, one floating address at home on n1; D = 240 ms, L = 175 ms, S = 50 ms, a keep-alive every 20
+/// ms.</summary>
 internal static class Cluster3
 {
     public static readonly NodeId N1 = new("n1");
@@ -73,7 +74,8 @@ internal static class Cluster3
     public static EventBatch Batch(IEnumerable<ClusterEvent> events) =>
         new(default, "node:n1", [.. events.Select(Because)]);
 
-    /// <summary>Log entry 1 configures the cluster. Entry 2 starts all nodes as incarnation 1 and marks them as up.</summary>
+    /// <summary>Log entry 1 configures the cluster. Entry 2 starts all nodes as incarnation 1 and marks them as
+    /// up.</summary>
     public static ClusterState AllUp { get; } =
         Apply(
             Apply(ClusterState.Empty, new ClusterConfigured(CanonicalText.Render(Definition))),

@@ -6,13 +6,15 @@ using Xunit;
 
 namespace Drcm.Property.Tests.Leases.KeepAlive;
 
-/// <summary>Rules of a node that asks for a lease. Each test runs the same schedule with and without the rule, and must fail without it.</summary>
+/// <summary>Rules of a node that asks for a lease. Each test runs the same schedule with and without the rule, and must
+/// fail without it.</summary>
 public sealed class LeaseRuleTests
 {
     private static readonly TimeSpan Interval = Cluster3.Definition.Timing.KeepAliveInterval;
     private static readonly TimeSpan Lease = Cluster3.Definition.Timing.Lease;
 
-    /// <summary>O1. n1 reaches nobody and has only its own vote. Without the rule, the acknowledgement of one voter is enough for a lease.</summary>
+    /// <summary>O1. n1 reaches nobody and has only its own vote. Without the rule, the acknowledgement of one voter is
+    /// enough for a lease.</summary>
     [Theory]
     [InlineData(true, false)]
     [InlineData(false, true)]
@@ -36,7 +38,8 @@ public sealed class LeaseRuleTests
         Assert.False(bench.Core.HoldsLease(sentAt + Lease));
     }
 
-    /// <summary>O1. The acknowledgement arrives late. The voter has counted D since it sent it, so the lease counts from the send time of the keep-alive.</summary>
+    /// <summary>O1. The acknowledgement arrives late. The voter has counted D since it sent it, so the lease counts
+    /// from the send time of the keep-alive.</summary>
     [Theory]
     [InlineData(true, false)]
     [InlineData(false, true)]
@@ -49,7 +52,8 @@ public sealed class LeaseRuleTests
         Assert.Equal(held, bench.Core.HoldsLease(bench.Now));
     }
 
-    /// <summary>O8. A host whose clock was stopped wakes with a lease that looks valid. If no acknowledgement confirms the lease, the first refusal ends it.</summary>
+    /// <summary>O8. A host whose clock was stopped wakes with a lease that looks valid. If no acknowledgement confirms
+    /// the lease, the first refusal ends it.</summary>
     [Theory]
     [InlineData(true, false)]
     [InlineData(false, true)]
@@ -121,7 +125,8 @@ public sealed class LeaseRuleTests
         Assert.True(bench.Core.HoldsLease(bench.Now));
     }
 
-    /// <summary>A node that was cut off alone has expired all others, and returns. The others keep what they own, although it refuses them.</summary>
+    /// <summary>A node that was cut off alone has expired all others, and returns. The others keep what they own,
+    /// although it refuses them.</summary>
     [Fact]
     public void Lease_OneVoterRefusesWhileTheOthersAcknowledge_NeverEnds()
     {
@@ -233,7 +238,8 @@ public sealed class LeaseRuleTests
         return bench;
     }
 
-    /// <summary>O12: a host was copied with its spool. The daemon of the copy appears as a new boot. The old daemon continues to send, and is refused.</summary>
+    /// <summary>O12: a host was copied with its spool. The daemon of the copy appears as a new boot. The old daemon
+    /// continues to send, and is refused.</summary>
     [Fact]
     public void KeepAlive_OfTheOldBootLongAfterTheNewOne_IsRefusedAndReportedOnce()
     {

@@ -6,7 +6,8 @@ using Xunit;
 
 namespace Drcm.Property.Tests.Leases.KeepAlive;
 
-/// <summary>Random schedules over real lease cores. Every tick is checked for safety. Then all faults end, and the resource must run again.</summary>
+/// <summary>Random schedules over real lease cores. Every tick is checked for safety. Then all faults end, and the
+/// resource must run again.</summary>
 public sealed class LeaseWorldTests(ITestOutputHelper output)
 {
     private const int FaultyTicks = 500;
@@ -24,7 +25,8 @@ public sealed class LeaseWorldTests(ITestOutputHelper output)
 
     private const int SeedsPerVariant = 400;
 
-    /// <summary>A broken protocol and the first seed to try. If a violation is rare, this seed is known to cause it, to save time.</summary>
+    /// <summary>A broken protocol and the first seed to try. If a violation is rare, this seed is known to cause it, to
+    /// save time.</summary>
     public static TheoryData<string, ulong> Variants =>
         new()
         {
@@ -74,8 +76,9 @@ public sealed class LeaseWorldTests(ITestOutputHelper output)
         Assert.Fail($"{variant}: not found with seeds {first} to {first + SeedsPerVariant - 1}");
     }
 
-    /// <summary>O6. Voter n2 loses n3, the owner, and reports it. Then the daemon of n2 or n3 restarts, n2 receives messages of n3 again, and the leader n1 receives none of
-    /// n2. When n1 loses n3 as well, it counts n2's promise, whether n2 has kept it or not.</summary>
+    /// <summary>O6. Voter n2 loses n3, the owner, and reports it. Then the daemon of n2 or n3 restarts, n2 receives
+    /// messages of n3 again, and the leader n1 receives none of n2. When n1 loses n3 as well, it counts n2's promise,
+    /// whether n2 has kept it or not.</summary>
     [Theory]
     [InlineData("n2", true, false)]
     [InlineData("n2", false, true)]

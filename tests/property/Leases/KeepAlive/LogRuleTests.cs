@@ -10,12 +10,12 @@ using Xunit;
 
 namespace Drcm.Property.Tests.Leases.KeepAlive;
 
-/// <summary>Rules for entries of the log, on the real Apply and Decide, with the reports that the leader's core receives. To switch a rule off, the test passes on data that
-/// the rule would have kept from them.</summary>
+/// <summary>Rules for entries of the log, on the real Apply and Decide, with the reports that the leader's core
+/// receives. To switch a rule off, the test passes on data that the rule would have kept from them.</summary>
 public sealed class LogRuleTests
 {
-    /// <summary>O2. n2 expired n3 in round 2. That suspicion is closed, and n2 acknowledges n3 again. But the leader n1 still has only n2's old report when it loses n3
-    /// itself.</summary>
+    /// <summary>O2. n2 expired n3 in round 2. That suspicion is closed, and n2 acknowledges n3 again. But the leader n1
+    /// still has only n2's old report when it loses n3 itself.</summary>
     [Theory]
     [InlineData(true, NodeStatus.Up)]
     [InlineData(false, NodeStatus.Down)]
@@ -42,7 +42,8 @@ public sealed class LogRuleTests
         Assert.Equal(status, state.Nodes[Cluster3.N1].Status);
     }
 
-    /// <summary>O5. n2 has not read yet that it was declared dead, so it may still act on what it owned before.</summary>
+    /// <summary>O5. n2 has not read yet that it was declared dead, so it may still act on what it owned
+    /// before.</summary>
     [Theory]
     [InlineData(true, NodeStatus.Down)]
     [InlineData(false, NodeStatus.Up)]
@@ -71,7 +72,8 @@ public sealed class LogRuleTests
         Assert.Equal(status, Decided(bench).Nodes[Cluster3.N2].Status);
     }
 
-    /// <summary>O9, O10. The report is about an earlier run of n1, or about an earlier assignment. The resource that runs now is not stopped.</summary>
+    /// <summary>O9, O10. The report is about an earlier run of n1, or about an earlier assignment. The resource that
+    /// runs now is not stopped.</summary>
     [Theory]
     [InlineData(3, 2, SlotPhase.Started)]
     [InlineData(4, 1, SlotPhase.Started)]

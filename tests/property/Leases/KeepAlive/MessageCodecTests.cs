@@ -28,7 +28,8 @@ public sealed class MessageCodecTests
         }
     }
 
-    /// <summary>Nodes of two releases exchange messages, so a field that only the later release knows is left out while it is empty.</summary>
+    /// <summary>Nodes of two releases exchange messages, so a field that only the later release knows is left out while
+    /// it is empty.</summary>
     [Fact]
     public void Encode_AMessageWithoutLaterFields_GivesTheBytesOfEarlierReleases()
     {
@@ -185,7 +186,8 @@ public sealed class MessageCodecTests
         Assert.Equal(RejectReason.BadSignature, reason);
     }
 
-    /// <summary>A node that was absent when the key was rotated can read the refusal. A sender that has neither key gets no answer.</summary>
+    /// <summary>A node that was absent when the key was rotated can read the refusal. A sender that has neither key
+    /// gets no answer.</summary>
     [Fact]
     public void EncodeAnswer_ToAQuestionOfAnOlderKey_IsSignedWithThatOne()
     {
@@ -249,14 +251,18 @@ public sealed class MessageCodecTests
         message switch
         {
             KeepAliveMessage k =>
-                $"{k with { Report = k.Report with { Slots = [], Expiries = [], Mounts = [], Originals = [] } }} {Story(k.Report)}",
+                $"{k with { Report = k.Report with { Slots = [], Expiries = [], Mounts = [], Originals = [] } }} "
+                    + $"{Story(k.Report)}",
             AnswerMessage a =>
-                $"{a with { Expiries = [], Report = null }} {string.Join(',', a.Expiries)} {(a.Report is { } report ? Story(report) : "")}",
+                $"{a with { Expiries = [], Report = null }} {string.Join(',', a.Expiries)} "
+                    + $"{(a.Report is { } report ? Story(report) : "")}",
             _ => "",
         };
 
     private static string Story(NodeReport report) =>
-        $"{report with { Slots = [], Expiries = [], Mounts = [], Originals = [] }} {string.Join(',', report.Slots)}|{string.Join(',', report.Expiries)}|{string.Join(',', report.Mounts)}|{string.Join(',', report.Originals)}|"
+        $"{report with { Slots = [], Expiries = [], Mounts = [], Originals = [] }} "
+            + $"{string.Join(',', report.Slots)}|{string.Join(',', report.Expiries)}|{string.Join(',', report.Mounts)}"
+            + $"|{string.Join(',', report.Originals)}|"
         + string.Join(',', report.Databases.Select(d => $"{d} {string.Join(' ', d.Flushed)}"))
         + string.Join(',', report.Disks);
 

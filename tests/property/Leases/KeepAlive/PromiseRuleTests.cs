@@ -11,7 +11,8 @@ public sealed class PromiseRuleTests
 {
     private static readonly NodeId N1 = Cluster3.N1;
 
-    /// <summary>O5. The voter dies before the newest epoch of n1 is on its disk, and returns with an old projection. n1 still sends its old epoch.</summary>
+    /// <summary>O5. The voter dies before the newest epoch of n1 is on its disk, and returns with an old projection. n1
+    /// still sends its old epoch.</summary>
     [Theory]
     [InlineData(true, AnswerKind.RefusedEpoch)]
     [InlineData(false, AnswerKind.Acknowledged)]
@@ -47,7 +48,8 @@ public sealed class PromiseRuleTests
         Assert.Null(bench.File.Promises[N1].ExpiredInRound);
     }
 
-    /// <summary>O6. node.down does not end the promise. Otherwise a lagging voter could acknowledge a node that a later round declares dead.</summary>
+    /// <summary>O6. node.down does not end the promise. Otherwise a lagging voter could acknowledge a node that a later
+    /// round declares dead.</summary>
     [Theory]
     [InlineData(true, true)]
     [InlineData(false, false)]
@@ -58,7 +60,8 @@ public sealed class PromiseRuleTests
         Assert.Equal(stays, bench.File.Promises[N1].ExpiredInRound is not null);
     }
 
-    /// <summary>O6. The voter reports the expiry, dies before the flush, returns and acknowledges the node. The leader would count a promise that nobody keeps.</summary>
+    /// <summary>O6. The voter reports the expiry, dies before the flush, returns and acknowledges the node. The leader
+    /// would count a promise that nobody keeps.</summary>
     [Theory]
     [InlineData(true, false)]
     [InlineData(false, true)]
@@ -111,7 +114,8 @@ public sealed class PromiseRuleTests
         Assert.Equal(answer, restarted.Hear(restarted.KeepAlive(N1)));
     }
 
-    /// <summary>O6. A promise survives a restart of the expired node, because it is about the node, not about one run of it.</summary>
+    /// <summary>O6. A promise survives a restart of the expired node, because it is about the node, not about one run
+    /// of it.</summary>
     [Theory]
     [InlineData(true, AnswerKind.RefusedExpired)]
     [InlineData(false, AnswerKind.Acknowledged)]

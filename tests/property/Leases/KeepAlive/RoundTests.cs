@@ -9,8 +9,9 @@ using Xunit;
 
 namespace Drcm.Property.Tests.Leases.KeepAlive;
 
-/// <summary>How often a node sends keep-alives to each other node, with n3 as a witness. With the times of <see cref="Cluster3"/>, a node gets one at every second
-/// interval and the witness at every fourth, as long as all answer.</summary>
+/// <summary>How often a node sends keep-alives to each other node, with n3 as a witness. With the times of
+/// <see cref="Cluster3"/>, a node gets one at every second interval and the witness at every fourth, as long as all
+/// answer.</summary>
 public sealed class RoundTests
 {
     private static readonly TimeSpan Interval = Cluster3.Definition.Timing.KeepAliveInterval;
@@ -23,7 +24,8 @@ public sealed class RoundTests
         Assert.InRange(toWitness, 4, 6);
     }
 
-    /// <summary>A lost keep-alive is repeated one interval later, so that it costs no more of the lease than it would if each interval had one.</summary>
+    /// <summary>A lost keep-alive is repeated one interval later, so that it costs no more of the lease than it would
+    /// if each interval had one.</summary>
     [Fact]
     public void Tick_AnAnswerIsMissing_TheNextKeepAliveComesAfterOneInterval()
     {
@@ -68,8 +70,8 @@ public sealed class RoundTests
         Assert.Equal([Cluster3.N2, Cluster3.N3], bench.Sent.OfType<KeepAliveMessage>().Select(m => m.To));
     }
 
-    /// <summary>The keep-alive makes the other node answer with its own next one, so both nodes send at about the same moment. Otherwise they would wake the witness at two
-    /// different moments.</summary>
+    /// <summary>The keep-alive makes the other node answer with its own next one, so both nodes send at about the same
+    /// moment. Otherwise they would wake the witness at two different moments.</summary>
     [Fact]
     public void Receive_AWitnessHearsOneNodeAlone_SendsToTheOtherOneAMomentLater()
     {
@@ -82,7 +84,8 @@ public sealed class RoundTests
         Assert.Equal([Cluster3.N2], bench.Sent.OfType<KeepAliveMessage>().Select(m => m.To));
     }
 
-    /// <summary>The witness's answers contain the same report as its keep-alives, and need no answer themselves.</summary>
+    /// <summary>The witness's answers contain the same report as its keep-alives, and need no answer
+    /// themselves.</summary>
     [Fact]
     public void Receive_AWitnessHearsBothInEachRound_SendsNothingButAnswers()
     {
@@ -154,7 +157,8 @@ public sealed class RoundTests
         return bench;
     }
 
-    /// <summary>In a large cluster, a witness sends keep-alives only to voters and the leader, even if it receives one from a former leader.</summary>
+    /// <summary>In a large cluster, a witness sends keep-alives only to voters and the leader, even if it receives one
+    /// from a former leader.</summary>
     [Fact]
     public void Receive_FromANodeThatLedOnce_IsAnsweredAndSentNothingMore()
     {
@@ -213,7 +217,8 @@ public sealed class RoundTests
         }
     }
 
-    /// <returns>Number of keep-alives to two other nodes in twenty intervals. A few intervals before that are not counted.</returns>
+    /// <returns>Number of keep-alives to two other nodes in twenty intervals. A few intervals before that are not
+    /// counted.</returns>
     private static (int First, int Second) Sent(
         NodeId self,
         NodeId first,

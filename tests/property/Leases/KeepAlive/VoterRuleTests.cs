@@ -8,7 +8,8 @@ using Xunit;
 
 namespace Drcm.Property.Tests.Leases.KeepAlive;
 
-/// <summary>The voter's rules: what n2 may acknowledge to n1. Each test runs with and without the rule, and must fail without it.</summary>
+/// <summary>The voter's rules: what n2 may acknowledge to n1. Each test runs with and without the rule, and must fail
+/// without it.</summary>
 public sealed class VoterRuleTests
 {
     private static readonly NodeId N1 = Cluster3.N1;
@@ -45,7 +46,8 @@ public sealed class VoterRuleTests
         );
     }
 
-    /// <summary>O23. n1 was reinstalled with an older release. It gets no lease, and other nodes may take over after D.</summary>
+    /// <summary>O23. n1 was reinstalled with an older release. It gets no lease, and other nodes may take over after
+    /// D.</summary>
     [Fact]
     public void Voter_NodeDoesNotKnowTheFeatures_RefusesAndExpiresIt()
     {
@@ -63,7 +65,8 @@ public sealed class VoterRuleTests
         }
     }
 
-    /// <summary>Keep-alives of n1 arrive, but n1 receives none. Its lease ends, so the others should expire it as quickly as a silent node.</summary>
+    /// <summary>Keep-alives of n1 arrive, but n1 receives none. Its lease ends, so the others should expire it as
+    /// quickly as a silent node.</summary>
     [Fact]
     public void Voter_NodeSaysThatItDoesNotHearIt_WithholdsAndExpiresItByTheLastAcknowledgement()
     {
@@ -82,7 +85,8 @@ public sealed class VoterRuleTests
         Assert.False(Assert.Single(Reported(bench, N1)).IsHeard, "the suspicion would be closed and start again");
     }
 
-    /// <summary>A node reports that it receives nothing only after it has listened for D/2. If it did so earlier, it would lose acknowledgements for no reason.</summary>
+    /// <summary>A node reports that it receives nothing only after it has listened for D/2. If it did so earlier, it
+    /// would lose acknowledgements for no reason.</summary>
     [Fact]
     public void Node_SilentPeer_IsToldAfterHalfOfDAndNotBeforeNorAfterAnOwnPause()
     {
@@ -108,7 +112,8 @@ public sealed class VoterRuleTests
         Assert.Contains(new Expiry(N1, new LogIndex(2), true), Reported(bench, N1));
     }
 
-    /// <summary>O2. An old report arrives after a newer one. It says that n3 has expired n1, but that suspicion is over.</summary>
+    /// <summary>O2. An old report arrives after a newer one. It says that n3 has expired n1, but that suspicion is
+    /// over.</summary>
     [Theory]
     [InlineData(true, 0)]
     [InlineData(false, 1)]
@@ -120,7 +125,8 @@ public sealed class VoterRuleTests
         Assert.Equal(expiries, Reported(bench, N1, by: Cluster3.N3).Count);
     }
 
-    /// <summary>O4. n1 has not read its newest node.up, so it does not know that its old slots were given away.</summary>
+    /// <summary>O4. n1 has not read its newest node.up, so it does not know that its old slots were given
+    /// away.</summary>
     [Theory]
     [InlineData(true, AnswerKind.RefusedEpoch)]
     [InlineData(false, AnswerKind.Acknowledged)]
@@ -130,7 +136,8 @@ public sealed class VoterRuleTests
         Assert.Equal(answer, bench.Hear(bench.KeepAlive(N1, epoch: 1)));
     }
 
-    /// <summary>O4. A voter that has read of the death refuses the node, even if the voter has not expired the node itself.</summary>
+    /// <summary>O4. A voter that has read of the death refuses the node, even if the voter has not expired the node
+    /// itself.</summary>
     [Theory]
     [InlineData(true, AnswerKind.RefusedDown)]
     [InlineData(false, AnswerKind.Acknowledged)]
@@ -152,7 +159,8 @@ public sealed class VoterRuleTests
         Assert.Equal(AnswerKind.Acknowledged, bench.Answers.Single().Kind);
     }
 
-    /// <summary>O4. A recorded keep-alive is replayed to the voter's next run. The acknowledgement would count as a vote for a node that may be gone.</summary>
+    /// <summary>O4. A recorded keep-alive is replayed to the voter's next run. The acknowledgement would count as a
+    /// vote for a node that may be gone.</summary>
     [Theory]
     [InlineData(true, AnswerKind.Introduced)]
     [InlineData(false, AnswerKind.Acknowledged)]
@@ -162,7 +170,8 @@ public sealed class VoterRuleTests
         Assert.Equal(answer, bench.Hear(bench.KeepAlive(N1, echo: 1)));
     }
 
-    /// <summary>O4. Without the rule, a voter takes a dead node for alive because the same datagram arrives again and again.</summary>
+    /// <summary>O4. Without the rule, a voter takes a dead node for alive because the same datagram arrives again and
+    /// again.</summary>
     [Theory]
     [InlineData(true, 1)]
     [InlineData(false, 0)]
@@ -174,7 +183,8 @@ public sealed class VoterRuleTests
         Assert.Equal(expiries, Reported(bench, N1).Count);
     }
 
-    /// <summary>O7. n1 receives no log entries, but its keep-alives arrive. Without the rule, n1 keeps its lease forever.</summary>
+    /// <summary>O7. n1 receives no log entries, but its keep-alives arrive. Without the rule, n1 keeps its lease
+    /// forever.</summary>
     [Theory]
     [InlineData(true, 1)]
     [InlineData(false, 0)]
@@ -187,7 +197,8 @@ public sealed class VoterRuleTests
         Assert.All(reported, e => Assert.False(e.IsHeard));
     }
 
-    /// <summary>O7. The voter acknowledged n1 a moment ago, so the lease of n1 still runs. Without the rule, the voter expires n1 too soon.</summary>
+    /// <summary>O7. The voter acknowledged n1 a moment ago, so the lease of n1 still runs. Without the rule, the voter
+    /// expires n1 too soon.</summary>
     [Theory]
     [InlineData(true, 0)]
     [InlineData(false, 1)]
@@ -247,7 +258,8 @@ public sealed class VoterRuleTests
         Assert.Empty(Reported(bench, N1));
     }
 
-    /// <summary>O14. n1 has left the configuration and still owns the address. It keeps its lease until it has stopped the address in order.</summary>
+    /// <summary>O14. n1 has left the configuration and still owns the address. It keeps its lease until it has stopped
+    /// the address in order.</summary>
     [Theory]
     [InlineData(true, AnswerKind.Acknowledged)]
     [InlineData(false, null)]

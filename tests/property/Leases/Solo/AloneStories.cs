@@ -8,7 +8,8 @@ using Xunit;
 
 namespace Drcm.Property.Tests.Leases.Solo;
 
-/// <summary>One node of a pair on its own, and what brings its resources back if the router does not return. The real cores run under virtual time.</summary>
+/// <summary>One node of a pair on its own, and what brings its resources back if the router does not return. The real
+/// cores run under virtual time.</summary>
 public sealed class AloneStories
 {
     private static readonly NodeId N1 = new("n1");
@@ -16,7 +17,8 @@ public sealed class AloneStories
     private static readonly TimeSpan Soon = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan Long = TimeSpan.FromHours(1);
 
-    /// <summary>T4. The confirmation also counts for a survivor that already continues alone, even after a restart of its daemon.</summary>
+    /// <summary>T4. The confirmation also counts for a survivor that already continues alone, even after a restart of
+    /// its daemon.</summary>
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
@@ -84,7 +86,8 @@ public sealed class AloneStories
         );
     }
 
-    /// <summary>T4. Without an arbitrator, the success of the fence agent allows the takeover, and also frees slots that need proof.</summary>
+    /// <summary>T4. Without an arbitrator, the success of the fence agent allows the takeover, and also frees slots
+    /// that need proof.</summary>
     [Fact]
     public void NobodyArbitrates_OtherNodeDead_FencedAndTakenOver()
     {
@@ -131,7 +134,8 @@ public sealed class AloneStories
         Assert.True(RunsAll(world, world.Hosts[N1]) && !world.Hosts[N2].IsOn, world.Story);
     }
 
-    /// <summary>A fenced host that boots answers pings long before its daemon runs. The survivor must not release its resources because of that.</summary>
+    /// <summary>A fenced host that boots answers pings long before its daemon runs. The survivor must not release its
+    /// resources because of that.</summary>
     [Fact]
     public void NobodyArbitrates_FencedNodeBoots_SurvivorKeepsEverythingAndFencesNobody()
     {
@@ -149,8 +153,8 @@ public sealed class AloneStories
         Assert.Equal([N2], world.Fenced);
     }
 
-    /// <summary>The agent reports success while the host still answers. It is not called again at once, to spare the management card and the limit of attempts per
-    /// hour.</summary>
+    /// <summary>The agent reports success while the host still answers. It is not called again at once, to spare the
+    /// management card and the limit of attempts per hour.</summary>
     [Fact]
     public void NobodyArbitrates_AgentErrs_IsAskedAgainAfterAPause()
     {
@@ -162,7 +166,8 @@ public sealed class AloneStories
         Assert.True(world.RunUntil(() => world.Fenced.Count > 1, Soon), world.Story);
     }
 
-    /// <summary>The success of the agent was about the earlier boot. It does not free resources that the other node has received since then.</summary>
+    /// <summary>The success of the agent was about the earlier boot. It does not free resources that the other node has
+    /// received since then.</summary>
     [Fact]
     public void NobodyArbitrates_FencedNodeIsBackAndCutAgain_IsFencedAnew()
     {
@@ -183,8 +188,8 @@ public sealed class AloneStories
         Assert.Equal([N2, N2], world.Fenced);
     }
 
-    /// <summary>A message of the fenced run arrives, so the success that the agent reported was wrong. It no longer counts, even if the node was reachable only for a
-    /// moment.</summary>
+    /// <summary>A message of the fenced run arrives, so the success that the agent reported was wrong. It no longer
+    /// counts, even if the node was reachable only for a moment.</summary>
     [Fact]
     public void NobodyArbitrates_FencedRunIsHeardAfterAll_IsFencedAnew()
     {

@@ -29,7 +29,8 @@ public sealed class ConflictTests
         Assert.False(Apply(told.State, 2, conflict).Events[0].IsEffective);
     }
 
-    /// <summary>Only a generation with the same number began in parallel, and only a smaller generation has lost.</summary>
+    /// <summary>Only a generation with the same number began in parallel, and only a smaller generation has
+    /// lost.</summary>
     [Theory]
     [InlineData("n1", 2)]
     [InlineData("n3", 1)]
@@ -38,7 +39,8 @@ public sealed class ConflictTests
             Apply(Alone, 1, new QuorumConflict(new NodeId(node), number, new Incarnation(9))).Events[0].IsEffective
         );
 
-    /// <summary>n2 was alone in generation 3, which continued generation 2 of n1, and has accepted two losses since.</summary>
+    /// <summary>n2 was alone in generation 3, which continued generation 2 of n1, and has accepted two losses
+    /// since.</summary>
     [Theory]
     [InlineData("n1", 2, false)]
     [InlineData("n1", 3, true)]

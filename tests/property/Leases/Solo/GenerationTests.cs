@@ -85,7 +85,8 @@ public sealed class GenerationTests
         );
     }
 
-    /// <summary>The other node had no resources, so it joined at once and restarted before it sent another message.</summary>
+    /// <summary>The other node had no resources, so it joined at once and restarted before it sent another
+    /// message.</summary>
     [Fact]
     public void Follows_FromAHistoryBegunApart_IsAConflict()
     {
@@ -120,7 +121,8 @@ public sealed class GenerationTests
         Assert.NotEqual(AnswerKind.Acknowledged, bench.Hear(bench.KeepAlive(Cluster3.N3)));
     }
 
-    /// <summary>A node that steps down confirms this only when it holds nothing any more. The core in this test has not reported yet what it holds.</summary>
+    /// <summary>A node that steps down confirms this only when it holds nothing any more. The core in this test has not
+    /// reported yet what it holds.</summary>
     [Theory]
     [InlineData(true, null)]
     [InlineData(false, AnswerKind.Follows)]

@@ -4,8 +4,8 @@ using Xunit;
 
 namespace Drcm.Property.Tests.Leases.Solo;
 
-/// <summary>Rule 8 of docs/internals/postgres.md: a node of a pair knows whether the other one may have continued alone earlier. The real cores run under
-/// virtual time.</summary>
+/// <summary>Rule 8 of docs/internals/postgres.md: a node of a pair knows whether the other one may have continued alone
+/// earlier. The real cores run under virtual time.</summary>
 public sealed class PeerWatchTests
 {
     private static readonly NodeId N1 = new("n1");
@@ -40,7 +40,8 @@ public sealed class PeerWatchTests
         Assert.False(HasWatched(world, N2), world.Story);
     }
 
-    /// <summary>A restarted daemon does not know what the other node has done meanwhile, even if that is switched off now.</summary>
+    /// <summary>A restarted daemon does not know what the other node has done meanwhile, even if that is switched off
+    /// now.</summary>
     [Fact]
     public void DaemonRestarts_OtherNodeIsConfirmedAsOff_HasNotWatched()
     {

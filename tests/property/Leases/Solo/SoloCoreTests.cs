@@ -5,8 +5,8 @@ using Xunit;
 
 namespace Drcm.Property.Tests.Leases.Solo;
 
-/// <summary>A row is an unbroken series of good samples. Each test runs the same schedule with and without a rule (T1 to T4): with the rule the row ends, without it the row
-/// becomes full.</summary>
+/// <summary>A row is an unbroken series of good samples. Each test runs the same schedule with and without a rule (T1
+/// to T4): with the rule the row ends, without it the row becomes full.</summary>
 public sealed class SoloCoreTests
 {
     private static readonly TimeSpan D = Cluster3.D;
@@ -58,7 +58,8 @@ public sealed class SoloCoreTests
         Assert.Equal(isFull, core.Row >= D);
     }
 
-    /// <summary>T2. A sample renews a valid lease from the time at which the sample was sent. It does not renew a lease that has ended.</summary>
+    /// <summary>T2. A sample renews a valid lease from the time at which the sample was sent. It does not renew a lease
+    /// that has ended.</summary>
     [Theory]
     [InlineData(true, false)]
     [InlineData(false, true)]
@@ -70,7 +71,8 @@ public sealed class SoloCoreTests
         Assert.False(core.HasTaken);
     }
 
-    /// <summary>T4. The daemon is dead, and its guard has confirmed that. The kernel of that host still answers, and the arbitrator does not.</summary>
+    /// <summary>T4. The daemon is dead, and its guard has confirmed that. The kernel of that host still answers, and
+    /// the arbitrator does not.</summary>
     [Fact]
     public void Row_ReleasedByItsGuard_CountsThoughTheKernelAnswers()
     {
@@ -82,7 +84,8 @@ public sealed class SoloCoreTests
         Assert.InRange(core.Row, D, D * 1.2);
     }
 
-    /// <summary>T4. A message after the guard's confirmation shows that another daemon has been started there.</summary>
+    /// <summary>T4. A message after the guard's confirmation shows that another daemon has been started
+    /// there.</summary>
     [Theory]
     [InlineData(true, false)]
     [InlineData(false, true)]
@@ -116,7 +119,8 @@ public sealed class SoloCoreTests
         Assert.True(core.HasTaken);
     }
 
-    /// <summary>T4. An operator's confirmation replaces the arbitrator until a message from the other node arrives.</summary>
+    /// <summary>T4. An operator's confirmation replaces the arbitrator until a message from the other node
+    /// arrives.</summary>
     [Theory]
     [InlineData(true, false)]
     [InlineData(false, true)]
@@ -131,8 +135,8 @@ public sealed class SoloCoreTests
         Assert.Equal(isFull, core.Row >= D);
     }
 
-    /// <summary>T4. Without an arbitrator, a fenced node may boot, answer and join while the survivor continues. If the fenced incarnation itself sends a message, the fencing
-    /// had failed.</summary>
+    /// <summary>T4. Without an arbitrator, a fenced node may boot, answer and join while the survivor continues. If the
+    /// fenced incarnation itself sends a message, the fencing had failed.</summary>
     [Theory]
     [InlineData(true, true, true)]
     [InlineData(true, false, false)]
@@ -149,7 +153,8 @@ public sealed class SoloCoreTests
         Assert.Equal(isKept, core.End > _now);
     }
 
-    /// <summary>T4. If the other node answers before the takeover, it is not switched off, so the confirmation no longer counts.</summary>
+    /// <summary>T4. If the other node answers before the takeover, it is not switched off, so the confirmation no
+    /// longer counts.</summary>
     [Fact]
     public void Confirmed_PeerAnswersBeforeTaking_CountsNoMore()
     {

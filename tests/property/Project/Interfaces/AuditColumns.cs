@@ -4,7 +4,8 @@ using Microsoft.Data.Sqlite;
 
 namespace Drcm.Property.Tests.Project.Interfaces;
 
-/// <summary>Tables and views of audit.db with their columns, except for those that docs/internals/audit-tables.md reserves for the daemon. Also the headings of each CSV report.</summary>
+/// <summary>Tables and views of audit.db with their columns, except for those that docs/internals/audit-tables.md
+/// reserves for the daemon. Also the headings of each CSV report.</summary>
 internal static class AuditColumns
 {
     private const string Columns = """

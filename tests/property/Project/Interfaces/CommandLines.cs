@@ -11,10 +11,12 @@ using Drcm.StateMachine.Views.Protocol;
 
 namespace Drcm.Property.Tests.Project.Interfaces;
 
-/// <summary>Everything that can be typed: commands, options in all spellings, and how many values a command takes.</summary>
+/// <summary>Everything that can be typed: commands, options in all spellings, and how many values a command
+/// takes.</summary>
 internal static class CommandLines
 {
-    /// <summary>For a command that accepts any number of values, the list has this many more than the minimum.</summary>
+    /// <summary>For a command that accepts any number of values, the list has this many more than the
+    /// minimum.</summary>
     private const int MoreValues = 2;
 
     /// <summary>Commands of <c>drcm</c>. Hidden ones are included, because scripts and crontabs call them.</summary>
@@ -37,7 +39,8 @@ internal static class CommandLines
     /// <summary>Options of <c>drcm_server</c>, the command line of the original.</summary>
     public static IEnumerable<string> OfServer() => Options("drcm_server", words => ServerArguments.Parse(words));
 
-    /// <summary>Client commands of <c>drcm_server</c>. There is no configuration, so none of them gets as far as asking a node.</summary>
+    /// <summary>Client commands of <c>drcm_server</c>. There is no configuration, so none of them gets as far as asking
+    /// a node.</summary>
     public static async Task<List<string>> OfServerClientAsync()
     {
         var commands = new List<string>();
@@ -75,7 +78,8 @@ internal static class CommandLines
         foreach (var option in command.Options)
         {
             foreach (var spelling in CommandTree.Spellings(option))
-                yield return $"{path} {spelling}{(option.Arity.MaximumNumberOfValues == 0 || CommandTree.ValueName(option) is null ? "" : " VALUE")}";
+                yield return $"{path} {spelling}"
+                    + $"{(option.Arity.MaximumNumberOfValues == 0 || CommandTree.ValueName(option) is null ? "" : " VALUE")}";
         }
         foreach (var sub in command.Subcommands)
         {

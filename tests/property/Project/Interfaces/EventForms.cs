@@ -4,7 +4,8 @@ using MessagePack;
 
 namespace Drcm.Property.Tests.Project.Interfaces;
 
-/// <summary>Stored events: the name of each, and the position and type of its fields, as the codec writes them.</summary>
+/// <summary>Stored events: the name of each, and the position and type of its fields, as the codec writes
+/// them.</summary>
 internal static class EventForms
 {
     public static IEnumerable<string> All() => EventSamples.All.Concat(EventSamples.Grown.Values).SelectMany(Of);

@@ -5,7 +5,8 @@ using Microsoft.Extensions.Primitives;
 
 namespace Drcm.Property.Tests.Project.Interfaces;
 
-/// <summary>The routes of the HTTP port, and the parameters that each route reads. The handler is called directly, without a server.</summary>
+/// <summary>The routes of the HTTP port, and the parameters that each route reads. The handler is called directly,
+/// without a server.</summary>
 internal static class HttpQuestions
 {
     public static async Task<List<string>> AllAsync()
@@ -33,7 +34,8 @@ internal static class HttpQuestions
         return found;
     }
 
-    /// <summary>A query without parameters, except for <c>follow=0</c>, so that no stream stays open. Records the names that the handler looks for.</summary>
+    /// <summary>A query without parameters, except for <c>follow=0</c>, so that no stream stays open. Records the names
+    /// that the handler looks for.</summary>
     private sealed class Parameters : IQueryCollection
     {
         public SortedSet<string> Names { get; } = new(StringComparer.Ordinal);

@@ -3,7 +3,8 @@ using Xunit;
 
 namespace Drcm.Property.Tests.Project.Interfaces;
 
-/// <summary>Names that scripts, monitoring, stored data and older nodes use: <c>testdata/interfaces/NAME.txt</c>, one entry a line. A list grows and never shrinks.</summary>
+/// <summary>Names that scripts, monitoring, stored data and older nodes use: <c>testdata/interfaces/NAME.txt</c>, one
+/// entry a line. A list grows and never shrinks.</summary>
 internal static class InterfaceList
 {
     public static string Root { get; } = Path.GetFullPath(Path.Combine(Here(), "../../../.."));
@@ -40,14 +41,16 @@ internal static class InterfaceList
             return (
                 lines,
                 $"{name}.txt promises what this release no longer has:{Listed(gone)}\n"
-                    + "Somebody's script, monitoring or older node uses it. Bring it back: a replaced name stays as an alias of the new one. DRCM_REWRITE=1 does not remove entries."
+                    + "Somebody's script, monitoring or older node uses it. Bring it back: a replaced name stays as an "
+                    + "alias of the new one. DRCM_REWRITE=1 does not remove entries."
             );
         }
         return (
             lines,
             added.Length == 0 || rewrites
                 ? null
-                : $"{name}.txt lacks what is new:{Listed(added)}\nA name is a promise for good. If it is the right one, DRCM_REWRITE=1 adds it."
+                : $"{name}.txt lacks what is new:{Listed(added)}\nA name is a promise for good. "
+                    + "If it is the right one, DRCM_REWRITE=1 adds it."
         );
     }
 

@@ -9,7 +9,8 @@ using Xunit;
 
 namespace Drcm.Property.Tests.Project.Interfaces;
 
-/// <summary>No name that users, scripts, monitoring or older nodes rely on may disappear. Each list comes from the program itself.</summary>
+/// <summary>No name that users, scripts, monitoring or older nodes rely on may disappear. Each list comes from the
+/// program itself.</summary>
 public sealed class InterfaceTests
 {
     [Fact]

@@ -28,10 +28,12 @@ using Drcm.StateMachine.Views.Status;
 
 namespace Drcm.Property.Tests.Project.Interfaces;
 
-/// <summary>Every field of every JSON text: its path and its type. For a field with a closed set of words, also each word.</summary>
+/// <summary>Every field of every JSON text: its path and its type. For a field with a closed set of words, also each
+/// word.</summary>
 internal static class JsonFields
 {
-    /// <summary>Where each JSON text is used. A test fails if a command of <c>drcm</c> with <c>--json</c> is missing here, or a serialised type.</summary>
+    /// <summary>Where each JSON text is used. A test fails if a command of <c>drcm</c> with <c>--json</c> is missing
+    /// here, or a serialised type.</summary>
     public static (string Where, JsonTypeInfo Form)[] Forms { get; } =
     [
         ("drcm agents list", AgentsJson.Default.AgentList),

@@ -22,7 +22,8 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Drcm.Property.Tests.Project.Interfaces;
 
-/// <summary>Names and labels that a scrape of <c>/metrics</c> shows, with the values of labels that have a closed set. Also the rules of ops/prometheus.</summary>
+/// <summary>Names and labels that a scrape of <c>/metrics</c> shows, with the values of labels that have a closed set.
+/// Also the rules of ops/prometheus.</summary>
 internal static partial class MetricNames
 {
     /// <summary>Labels whose values are numbers, or names from a cluster.</summary>

@@ -10,7 +10,8 @@ using Drcm.StateMachine;
 
 namespace Drcm.Property.Tests.Project.Interfaces;
 
-/// <summary>Every text constant in the compiled programs. Hand-written parsers of command lines and paths cannot list what they accept, so tests try all these words.</summary>
+/// <summary>Every text constant in the compiled programs. Hand-written parsers of command lines and paths cannot list
+/// what they accept, so tests try all these words.</summary>
 internal static class ProgramWords
 {
     private static readonly ImmutableArray<string> All =

@@ -2,8 +2,8 @@ using System.Text.RegularExpressions;
 
 namespace Drcm.Property.Tests.Project.Interfaces;
 
-/// <summary>The scripts in etc/: their paths, how many arguments they take, actions and options, functions for other scripts, exit codes, and variables that may be set for
-/// them.</summary>
+/// <summary>The scripts in etc/: their paths, how many arguments they take, actions and options, functions for other
+/// scripts, exit codes, and variables that may be set for them.</summary>
 internal static partial class ShellNames
 {
     private static string Etc { get; } = Path.Combine(InterfaceList.Root, "etc");

@@ -4,8 +4,9 @@ using Xunit;
 
 namespace Drcm.Property.Tests.Project.Tidy;
 
-/// <summary>A file descriptor that a class keeps must be owned by a SafeHandle (<c>Drcm.Node.Native.Descriptor</c>). If it were kept as a number and closed twice, the second
-/// close could close a file that somebody else has opened since.</summary>
+/// <summary>A file descriptor that a class keeps must be owned by a SafeHandle (<c>Drcm.Node.Native.Descriptor</c>). If
+/// it were kept as a number and closed twice, the second close could close a file that somebody else has opened
+/// since.</summary>
 public sealed partial class DescriptorTests
 {
     private static readonly string Source = Path.GetFullPath(Path.Combine(Here(), "../../../../src"));
@@ -14,7 +15,8 @@ public sealed partial class DescriptorTests
     public void Close_InAllSources_IsImportedOnce() =>
         Assert.Equal(["Posix.cs"], Matches(ImportPattern()).Select(m => m.File));
 
-    /// <summary>By the naming rules, a field begins with an underscore and a property with a capital letter. So a lower-case letter means a local variable.</summary>
+    /// <summary>By the naming rules, a field begins with an underscore and a property with a capital letter. So a
+    /// lower-case letter means a local variable.</summary>
     [Fact]
     public void Close_OfANumber_IsOfALocalVariable()
     {

@@ -6,7 +6,8 @@ using Xunit;
 
 namespace Drcm.Property.Tests.Project.Tidy;
 
-/// <summary>The docs name only links, commands, options and keys that exist, and each page is short enough to read.</summary>
+/// <summary>The docs name only links, commands, options and keys that exist, and each page is short enough to
+/// read.</summary>
 public sealed partial class DocsTests
 {
     private static readonly string Root = Path.GetFullPath(Path.Combine(Here(), "../../../.."));
@@ -31,7 +32,8 @@ public sealed partial class DocsTests
         "wal_log_hints",
     ];
 
-    /// <summary>Words that look like keys of cm.cfg: a placeholder, a column, and settings of the kernel and of PostgreSQL.</summary>
+    /// <summary>Words that look like keys of cm.cfg: a placeholder, a column, and settings of the kernel and of
+    /// PostgreSQL.</summary>
     private static readonly string[] NoKeys =
     [
         "key",
@@ -236,7 +238,8 @@ public sealed partial class DocsTests
     [GeneratedRegex(@"`(\./)?drcm (?<words>[a-z][^`]*)`", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1000)]
     private static partial Regex InlineCall();
 
-    /// <summary>Matches what is not part of the command: quoted text, comments, and everything after a pipe or a redirection.</summary>
+    /// <summary>Matches what is not part of the command: quoted text, comments, and everything after a pipe or a
+    /// redirection.</summary>
     [GeneratedRegex(
         """(?<=")[^"]*(?=")| +(#|\||>|&&).*$""",
         RegexOptions.ExplicitCapture,

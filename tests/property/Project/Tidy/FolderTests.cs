@@ -193,7 +193,8 @@ public sealed partial class FolderTests
             );
         }
 
-        /// <summary>True if this file can name a type of <paramref name="other"/>, written after <paramref name="prefix"/>.</summary>
+        /// <summary>True if this file can name a type of <paramref name="other"/>, written after
+        /// <paramref name="prefix"/>.</summary>
         public bool Sees(SourceFile other, string prefix) =>
             prefix.Length > 0
                 ? other.Namespace.EndsWith($".{prefix}", StringComparison.Ordinal)

@@ -3,8 +3,8 @@ using Xunit;
 
 namespace Drcm.Property.Tests.Project.Tidy;
 
-/// <summary>Grafana reads all files of its provisioning directory together. It does not start if two data sources are marked as the default one. If two have the same name, one
-/// replaces the other.</summary>
+/// <summary>Grafana reads all files of its provisioning directory together. It does not start if two data sources are
+/// marked as the default one. If two have the same name, one replaces the other.</summary>
 public sealed class GrafanaFilesTests
 {
     private static readonly string Provisioning = Path.GetFullPath(

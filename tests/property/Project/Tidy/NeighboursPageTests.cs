@@ -8,8 +8,8 @@ using Xunit;
 
 namespace Drcm.Property.Tests.Project.Tidy;
 
-/// <summary>docs/internals/neighbours.md describes what drcm expects of other programs. Its table of limits must have the same rows as the table in this test, with the values of the
-/// code.</summary>
+/// <summary>docs/internals/neighbours.md describes what drcm expects of other programs. Its table of limits must have
+/// the same rows as the table in this test, with the values of the code.</summary>
 public sealed class NeighboursPageTests
 {
     private static readonly string Root = Path.GetFullPath(Path.Combine(Here(), "../../../.."));

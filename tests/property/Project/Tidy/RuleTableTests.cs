@@ -5,8 +5,8 @@ using Xunit;
 
 namespace Drcm.Property.Tests.Project.Tidy;
 
-/// <summary>docs/internals/correctness.md names, for each rule of the ownership protocol, what fails without it. Every test and broken variant that it names exists, and no broken
-/// variant is left out.</summary>
+/// <summary>docs/internals/correctness.md names, for each rule of the ownership protocol, what fails without it. Every
+/// test and broken variant that it names exists, and no broken variant is left out.</summary>
 public sealed partial class RuleTableTests
 {
     /// <summary>Begins the rows about the rules of docs/internals/postgres.md.</summary>

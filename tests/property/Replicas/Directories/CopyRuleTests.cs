@@ -4,7 +4,8 @@ using Xunit;
 
 namespace Drcm.Property.Tests.Replicas.Directories;
 
-/// <summary>Owners change, and pushes succeed or fail. No push may overwrite a copy that has writes of an owner which the source has never received.</summary>
+/// <summary>Owners change, and pushes succeed or fail. No push may overwrite a copy that has writes of an owner which
+/// the source has never received.</summary>
 public sealed class CopyRuleTests
 {
     private const int Seeds = 400;
@@ -21,7 +22,8 @@ public sealed class CopyRuleTests
     [Fact]
     public void Everything_Accepted_LosesWrites() => Assert.NotNull(FirstLoss((_, _, _, _) => null));
 
-    /// <summary>A newer token alone is not enough, because two nodes may both have continued from the same earlier copy.</summary>
+    /// <summary>A newer token alone is not enough, because two nodes may both have continued from the same earlier
+    /// copy.</summary>
     [Fact]
     public void NewerTokenWins_AcceptedOverAForkOfThePast_LosesWrites() =>
         Assert.NotNull(FirstLoss((_, source, _, target) => target.Newest <= source.Newest ? null : "older"));
@@ -65,7 +67,8 @@ public sealed class CopyRuleTests
     [InlineData("0")]
     public void Parse_NoLineage_IsRefused(string text) => Assert.Null(CopyLineage.Parse(text));
 
-    /// <summary>Compares the marks with a simple model: for each node, the set of tokens whose writes it has received.</summary>
+    /// <summary>Compares the marks with a simple model: for each node, the set of tokens whose writes it has
+    /// received.</summary>
     private static string? FirstLoss(Rule rule)
     {
         for (ulong seed = 1; seed <= Seeds; seed++)

@@ -81,7 +81,8 @@ public sealed class DirectionTests
             OfPair(State((Web, SlotPhase.Started, B, 7), (Apps, SlotPhase.Started, B, 9)))
         );
 
-    /// <summary>During an orderly move, the direction is still that of the owner until the resource is stopped.</summary>
+    /// <summary>During an orderly move, the direction is still that of the owner until the resource is
+    /// stopped.</summary>
     [Fact]
     public void OfPair_RevokedAndNotStoppedYet_StillItsOwner() =>
         Assert.Equal(

@@ -12,7 +12,8 @@ namespace Drcm.Property.Tests.Replicas.Directories;
 public sealed class RsyncTests
 {
     private const string Row =
-        "www, ip:web, /srv/www/, mirror, every=60, timeout=90, handover=0, bandwidth=500, user=sync, key=/root/.ssh/id, port=2222, mounted=yes";
+        "www, ip:web, /srv/www/, mirror, every=60, timeout=90, handover=0, bandwidth=500, user=sync, "
+            + "key=/root/.ssh/id, port=2222, mounted=yes";
 
     [Fact]
     public void Read_Row_EveryValueOfIt()
@@ -135,7 +136,8 @@ public sealed class RsyncTests
         Assert.Equal(
             new RsyncOutput(2, 1, 4711),
             RsyncOutput.Read(
-                "\nNumber of files: 5 (reg: 3, dir: 2)\nNumber of deleted files: 1 (reg: 1)\nNumber of regular files transferred: 2\nTotal transferred file size: 4711 bytes\n"
+                "\nNumber of files: 5 (reg: 3, dir: 2)\nNumber of deleted files: 1 (reg: 1)\n"
+                    + "Number of regular files transferred: 2\nTotal transferred file size: 4711 bytes\n"
             )
         );
 

@@ -3,7 +3,8 @@ using Xunit;
 
 namespace Drcm.Property.Tests.Replicas.Drbd;
 
-/// <summary>Some seeds of whole clusters with a DRBD resource. <c>tests/simulation -- cluster --disks</c> tries many.</summary>
+/// <summary>Some seeds of whole clusters with a DRBD resource. <c>tests/simulation -- cluster --disks</c> tries
+/// many.</summary>
 public sealed class DiskClusterTests
 {
     /// <summary>A pair, a recovery, and two other clusters.</summary>

@@ -3,7 +3,8 @@ using Xunit;
 
 namespace Drcm.Property.Tests.Replicas.Postgres;
 
-/// <summary>Some seeds of whole clusters with a replicated database. <c>tests/simulation -- cluster --databases</c> tries many.</summary>
+/// <summary>Some seeds of whole clusters with a replicated database. <c>tests/simulation -- cluster --databases</c>
+/// tries many.</summary>
 public sealed class DatabaseClusterTests
 {
     /// <summary>A pair, a recovery, and two other clusters.</summary>

@@ -3,7 +3,8 @@ using Xunit;
 
 namespace Drcm.Property.Tests.Replicas.Postgres;
 
-/// <summary>Some seeds of the simulation of replicated databases. <c>tests/simulation -- databases</c> tries many.</summary>
+/// <summary>Some seeds of the simulation of replicated databases. <c>tests/simulation -- databases</c> tries
+/// many.</summary>
 public sealed class DatabaseSimulationTests
 {
     private const ulong Seeds = 200;

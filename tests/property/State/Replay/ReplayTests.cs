@@ -8,14 +8,15 @@ using Xunit;
 
 namespace Drcm.Property.Tests.State.Replay;
 
-/// <summary>A daemon may start to read at any entry, so each sample is replayed from each of its entries. The samples and their digests come from an earlier release
-/// (<c>testdata/replay/README.md</c>).</summary>
+/// <summary>A daemon may start to read at any entry, so each sample is replayed from each of its entries. The samples
+/// and their digests come from an earlier release (<c>testdata/replay/README.md</c>).</summary>
 public sealed class ReplayTests
 {
     /// <summary>The newest event that the release of the samples knew.</summary>
     private const string NewestEvent = "alert.silenced";
 
-    /// <summary>Logs of simulated clusters in <c>testdata/replay</c>, and of real ones in <c>tests/stored</c>.</summary>
+    /// <summary>Logs of simulated clusters in <c>testdata/replay</c>, and of real ones in
+    /// <c>tests/stored</c>.</summary>
     public static TheoryData<string> Samples => [.. SampleStories.All.Keys, .. StoredSample.All];
 
     [Theory]
@@ -36,7 +37,8 @@ public sealed class ReplayTests
         }
     }
 
-    /// <summary>Each node starts with the promises and the run table that it had at the end of the log. The last node tried is not in the cluster.</summary>
+    /// <summary>Each node starts with the promises and the run table that it had at the end of the log. The last node
+    /// tried is not in the cluster.</summary>
     [Theory]
     [MemberData(nameof(Samples))]
     public void Restart_AtEachEntryAsEachNode_EndsInTheSameState(string sample)

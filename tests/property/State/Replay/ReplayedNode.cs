@@ -12,8 +12,8 @@ using Xunit;
 
 namespace Drcm.Property.Tests.State.Replay;
 
-/// <summary>One run of a daemon that reads a log. Every write and every script ends at once. If the disk is empty, the node finds every resource running and cannot stop any,
-/// so that the next run has something to adopt.</summary>
+/// <summary>One run of a daemon that reads a log. Every write and every script ends at once. If the disk is empty, the
+/// node finds every resource running and cannot stop any, so that the next run has something to adopt.</summary>
 internal sealed class ReplayedNode : INodeEffects
 {
     /// <summary>Later than any incarnation in a sample.</summary>

@@ -10,8 +10,8 @@ namespace Drcm.Property.Tests.State.Replay;
 /// <param name="Digest">Digest of the state after the entry, as computed by the release that wrote the file.</param>
 internal sealed record SampleEntry(LogIndex Index, string Digest, EventBatch Batch);
 
-/// <summary>A log in a file of <c>testdata/replay</c>. Each line has an index, the digest of the state there, and the stored entry in base64. The log of a generation begins
-/// with a snapshot instead of an entry.</summary>
+/// <summary>A log in a file of <c>testdata/replay</c>. Each line has an index, the digest of the state there, and the
+/// stored entry in base64. The log of a generation begins with a snapshot instead of an entry.</summary>
 internal sealed record SampleLog(ClusterState Begin, ImmutableArray<SampleEntry> Entries)
 {
     private const string SnapshotMark = "snapshot";
@@ -54,7 +54,8 @@ internal sealed record SampleLog(ClusterState Begin, ImmutableArray<SampleEntry>
         );
     }
 
-    /// <summary>The newest log of a node that a release has stored (<c>tests/stored</c>), with digests that the present release computes.</summary>
+    /// <summary>The newest log of a node that a release has stored (<c>tests/stored</c>), with digests that the present
+    /// release computes.</summary>
     public static SampleLog OfStored(string name)
     {
         var directory = Directory.CreateTempSubdirectory("drcm-replay-").FullName;

@@ -23,7 +23,8 @@ internal static class SampleStories
     public static SortedDictionary<string, Func<SampleLog>> All { get; } =
         new(StringComparer.Ordinal) { ["members.log"] = Members, ["pair.log"] = Pair };
 
-    /// <summary>Four nodes: takeovers, failures, a node that leaves and returns, a lost spool, changed timing, a new key, and all events that only report something.</summary>
+    /// <summary>Four nodes: takeovers, failures, a node that leaves and returns, a lost spool, changed timing, a new
+    /// key, and all events that only report something.</summary>
     private static SampleLog Members()
     {
         var world = new World(
@@ -105,7 +106,8 @@ internal static class SampleStories
         return Of(world.Log);
     }
 
-    /// <summary>Two nodes without a witness: one continues alone and the other returns. The log begins with the state of the generation.</summary>
+    /// <summary>Two nodes without a witness: one continues alone and the other returns. The log begins with the state
+    /// of the generation.</summary>
     private static SampleLog Pair()
     {
         var world = new World(3, WorldCluster.WithArbitrator(WorldCluster.Of(2)), WorldRules.All);

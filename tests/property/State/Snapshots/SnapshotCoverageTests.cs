@@ -8,7 +8,8 @@ using Xunit;
 
 namespace Drcm.Property.Tests.State.Snapshots;
 
-/// <summary>Every property of the state is part of a snapshot and is restored from it (O13): each property is changed, and the bytes must change with it.</summary>
+/// <summary>Every property of the state is part of a snapshot and is restored from it (O13): each property is changed,
+/// and the bytes must change with it.</summary>
 public sealed class SnapshotCoverageTests
 {
     /// <summary>Properties that are computed from others.</summary>

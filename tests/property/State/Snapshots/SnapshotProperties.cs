@@ -4,7 +4,8 @@ using Xunit;
 
 namespace Drcm.Property.Tests.State.Snapshots;
 
-/// <summary>O13: a node that starts from a snapshot has the same state as a node that has read every entry, at the snapshot and at each later entry.</summary>
+/// <summary>O13: a node that starts from a snapshot has the same state as a node that has read every entry, at the
+/// snapshot and at each later entry.</summary>
 public sealed class SnapshotProperties
 {
     private const int SeedsMax = 400;
@@ -26,7 +27,8 @@ public sealed class SnapshotProperties
         );
     }
 
-    /// <summary>Replays the history a second time. At entries that the seed selects, the replay takes a snapshot and continues from it.</summary>
+    /// <summary>Replays the history a second time. At entries that the seed selects, the replay takes a snapshot and
+    /// continues from it.</summary>
     private static string? FirstDifference(History history, int seed, Func<ClusterState, ClusterState> forget)
     {
         var random = new SplitMix64((ulong)(uint)seed);
@@ -51,7 +53,8 @@ public sealed class SnapshotProperties
             if (random.Below(8) != 0)
                 continue;
             restored = StateSnapshot.Decode(StateSnapshot.Encode(forget(restored)));
-            // An entry that the snapshot already includes is applied again, as when a reader starts one entry too early.
+            // An entry that the snapshot already includes is applied again, as when a reader starts one entry too
+            // early.
             var again = Transition.Apply(restored, index, batch);
             if (again.Events.Any(e => e.IsEffective))
                 return $"{index}: took effect again behind its own snapshot";

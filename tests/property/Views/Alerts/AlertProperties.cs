@@ -19,7 +19,8 @@ public sealed class AlertProperties
     public void NothingIsLost_WhenSendersRestart(byte[] steps) =>
         Assert.Null(Missed(RunWithRestarts(steps, AlertMistake.None)));
 
-    /// <summary>If n3 goes down again after the first incident is over, the alerts of the new incident are numbered from 1 again.</summary>
+    /// <summary>If n3 goes down again after the first incident is over, the alerts of the new incident are numbered
+    /// from 1 again.</summary>
     [Fact]
     public void NothingIsLost_DownAgainAfterItWasOver() =>
         Assert.Null(Missed(RunWithRestarts([9, 0, 162, 6, 14, 6], AlertMistake.None)));
@@ -82,13 +83,15 @@ public sealed class AlertProperties
         }
     }
 
-    /// <summary>Finds an alert that was sent twice. An incident that began at another time is a different one.</summary>
+    /// <summary>Finds an alert that was sent twice. An incident that began at another time is a different
+    /// one.</summary>
     private static string? Objection(AlertWorld world)
     {
         var twice = world.Told.GroupBy(t => t).FirstOrDefault(t => t.Count() > 1);
         return twice is null
             ? null
-            : $"{twice.Key.Row} was told {twice.Count()} times that {twice.Key.Key}, since {twice.Key.Since:T}, is {twice.Key.Step}";
+            : $"{twice.Key.Row} was told {twice.Count()} times that {twice.Key.Key}, since {twice.Key.Since:T}, "
+                + $"is {twice.Key.Step}";
     }
 
     /// <summary>At the end n3 is down, so that must be the last alert of each recipient.</summary>

@@ -302,7 +302,8 @@ public sealed class AlertScheduleTests
         );
     }
 
-    /// <summary>The alert is sent at once. The incident lasts an hour, although the two nodes are one cluster again within seconds.</summary>
+    /// <summary>The alert is sent at once. The incident lasts an hour, although the two nodes are one cluster again
+    /// within seconds.</summary>
     [Fact]
     public void BothHadGoneOnAlone_ToldAtOnceAndForAnHour()
     {

@@ -27,7 +27,8 @@ internal enum AlertMistake
     TakesRaisedForTold,
 }
 
-/// <summary>A simulated log, nodes with a leader, and recipients of alerts. Every node sees the newest state. Proposals, messages and delivery reports may get lost.</summary>
+/// <summary>A simulated log, nodes with a leader, and recipients of alerts. Every node sees the newest state.
+/// Proposals, messages and delivery reports may get lost.</summary>
 internal sealed class AlertWorld
 {
     public const string Text = """

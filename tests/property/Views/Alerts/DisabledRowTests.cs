@@ -51,7 +51,8 @@ public sealed class DisabledRowTests
 
         Assert.Equal((true, "it answered 410 Gone"), (line.IsDisabled, line.Failure));
         Assert.Equal(
-            $"n1 could not send an alert to {Row}: it answered 410 Gone; its alerts are disabled; 'drcm alerts test {Row}' enables them",
+            $"n1 could not send an alert to {Row}: it answered 410 Gone; its alerts are disabled; "
+                + $"'drcm alerts test {Row}' enables them",
             Assert
                 .Single(
                     Decider
@@ -99,7 +100,8 @@ public sealed class DisabledRowTests
         Assert.Equal(isDisabled, AlertState.Of(_world.State).IsDisabled(Row));
     }
 
-    /// <summary>Older nodes would continue to send to a disabled recipient, so only this one alert is given up.</summary>
+    /// <summary>Older nodes would continue to send to a disabled recipient, so only this one alert is given
+    /// up.</summary>
     [Fact]
     public void Disabled_InAClusterWithOlderNodes_IsGivenUpAlone()
     {

@@ -8,7 +8,8 @@ using Xunit;
 
 namespace Drcm.Property.Tests.Views.Alerts;
 
-/// <summary>If the leader's wall clock is wrong by years, an alert may be sent once too often, but none is lost.</summary>
+/// <summary>If the leader's wall clock is wrong by years, an alert may be sent once too often, but none is
+/// lost.</summary>
 public sealed class JumpingClockTests
 {
     private static readonly NodeId N1 = new("n1");
@@ -16,7 +17,8 @@ public sealed class JumpingClockTests
 
     private readonly AlertWorld _world = new();
 
-    /// <summary>The alert was raised while the clock was ten years ahead. After the clock is corrected, the next message must not wait for ten years.</summary>
+    /// <summary>The alert was raised while the clock was ten years ahead. After the clock is corrected, the next
+    /// message must not wait for ten years.</summary>
     [Fact]
     public void Repeat_RaisedByAClockAhead_ComesAgain()
     {

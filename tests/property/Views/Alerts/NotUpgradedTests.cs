@@ -8,7 +8,8 @@ using Xunit;
 
 namespace Drcm.Property.Tests.Views.Alerts;
 
-/// <summary>A host that still runs the DataReel Cluster Manager is one incident. The resources that wait for this host are no incidents of their own.</summary>
+/// <summary>A host that still runs the DataReel Cluster Manager is one incident. The resources that wait for this host
+/// are no incidents of their own.</summary>
 public sealed class NotUpgradedTests
 {
     private static readonly NodeId N3 = new("n3");
@@ -30,7 +31,8 @@ public sealed class NotUpgradedTests
         var told = Assert.Single(incidents, i => i.Kind == IncidentKind.NotUpgraded);
         Assert.Equal("n3 still runs the DataReel Cluster Manager", told.What);
         Assert.Equal(
-            "It may run ip:web1, service:web, cron:jobs, application:db: no other node starts them, even if n3 is silent.",
+            "It may run ip:web1, service:web, cron:jobs, application:db: no other node starts them, "
+                + "even if n3 is silent.",
             told.Why
         );
         Assert.Contains("drcm node confirm-down n3", AlertHelp.Of(told.Kind, told.Subject).Type);

@@ -24,7 +24,8 @@ internal sealed record NodeRow(NodeId Node, LogIndex Began, NodeStatus Status, S
     public LogIndex? Until { get; init; }
 }
 
-/// <summary>The tables in memory. It is an error here to open an interval that is open, or to close one that is not.</summary>
+/// <summary>The tables in memory. It is an error here to open an interval that is open, or to close one that is
+/// not.</summary>
 internal sealed class AuditTables : IAuditRows
 {
     public List<EventLine> Events { get; } = [];

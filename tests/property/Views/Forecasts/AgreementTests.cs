@@ -35,7 +35,8 @@ public sealed class AgreementTests
                 Assert.True(result.IsSettled, $"seed {seed}: {command} does not come to rest");
                 Assert.True(
                     Owners(bench.Cluster.State) == Owners(forecast.State),
-                    $"seed {seed}, {command}:\nforecast {Owners(forecast.State)}\nhappened {Owners(bench.Cluster.State)}"
+                    $"seed {seed}, {command}:\nforecast {Owners(forecast.State)}\n"
+                        + $"happened {Owners(bench.Cluster.State)}"
                 );
                 var (said, happened) = (Steps(result), Steps(before, bench.Cluster.Log.Skip(known)));
                 Assert.True(said == happened, $"seed {seed}, {command}:\nforecast {said}\nhappened {happened}");

@@ -10,7 +10,8 @@ using Xunit;
 
 namespace Drcm.Property.Tests.Views.Forecasts;
 
-/// <summary>A DRBD resource moves as soon as its owner counts as dead, but only to a copy that has every write.</summary>
+/// <summary>A DRBD resource moves as soon as its owner counts as dead, but only to a copy that has every
+/// write.</summary>
 public sealed class ForecastDiskTests
 {
     private const string Pair = """

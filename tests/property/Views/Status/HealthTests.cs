@@ -266,7 +266,8 @@ public sealed partial class HealthTests
         Assert.Equal(HealthLevel.Critical, health.Level);
         Assert.Equal(
             [
-                "1 resource not running, but tried again on its node: filesystem:d@n1; correct what drcm why filesystem:d@n1 shows.",
+                "1 resource not running, but tried again on its node: filesystem:d@n1; "
+                    + "correct what drcm why filesystem:d@n1 shows.",
                 "1 resource not running, because filesystem:d has to run first: service:db@n1.",
             ],
             health.Sentences.Take(2)
@@ -325,14 +326,16 @@ public sealed partial class HealthTests
         SlotPhase.Assigned,
         "DEGRADED",
         "stopped by hand",
-        "Stopped by hand during maintenance: application:shop@n1; drcm starts what is still stopped when the maintenance ends."
+        "Stopped by hand during maintenance: application:shop@n1; drcm starts what is still stopped when the "
+            + "maintenance ends."
     )]
     [InlineData(
         HaltCause.Ended,
         SlotPhase.Started,
         "HEALTHY",
         "ended",
-        "Ended, and not started again: application:shop@n1 (it has ended); drcm resource restart application:shop@n1 starts it again."
+        "Ended, and not started again: application:shop@n1 (it has ended); "
+            + "drcm resource restart application:shop@n1 starts it again."
     )]
     [InlineData(
         HaltCause.Failed,
@@ -463,7 +466,8 @@ public sealed partial class HealthTests
         };
 
         Assert.Equal(
-            "The cluster was recovered without n2: keep the old hosts off the network until their spool is erased (/var/spool/drcm); then they join as new nodes. n2 is back with the old spool, and refused.",
+            "The cluster was recovered without n2: keep the old hosts off the network until their spool is erased "
+                + "(/var/spool/drcm); then they join as new nodes. n2 is back with the old spool, and refused.",
             Assert.Single(Health.Of(lost).Sentences)
         );
     }
@@ -497,7 +501,8 @@ public sealed partial class HealthTests
         Assert.Equal(HealthLevel.Good, health.Level);
         Assert.Equal(2, health.Sentences.Count);
         Assert.Equal(
-            "n1 does not guard its crontabs, so cron also starts their jobs without a lease: cron_guard = 0; remove it.",
+            "n1 does not guard its crontabs, so cron also starts their jobs without a lease: "
+                + "cron_guard = 0; remove it.",
             health.Sentences[1]
         );
     }
@@ -525,7 +530,8 @@ public sealed partial class HealthTests
         Assert.Equal(HealthLevel.Critical, health.Level);
         Assert.Equal(
             [
-                $"n2 could not be fenced since {TimeText.Short(Good.At - TimeSpan.FromMinutes(2), Good.At)}: 3 attempts failed, the last one: \"the agent fence_ipmilan is missing on n1\"; "
+                $"n2 could not be fenced since {TimeText.Short(Good.At - TimeSpan.FromMinutes(2), Good.At)}: "
+                    + "3 attempts failed, the last one: \"the agent fence_ipmilan is missing on n1\"; "
                     + "correct that, or switch n2 off by hand and confirm it: drcm node confirm-down n2.",
                 "On n1, the fence agent fence_ipmilan of n2 is missing; install it on every node, or correct its name.",
             ],
@@ -550,7 +556,8 @@ public sealed partial class HealthTests
         "n1",
         SlotPhase.Started,
         HealthLevel.Critical,
-        "filesystem:disk is mounted twice, which destroys it: n1 has it by drcm, n2 on /mnt without; on n2: umount /mnt at once, then check the file system."
+        "filesystem:disk is mounted twice, which destroys it: n1 has it by drcm, n2 on /mnt without; on n2: "
+            + "umount /mnt at once, then check the file system."
     )]
     public void Of_DiskMountedByHand_NamesNodeMountPointAndCommandOnce(
         string? owner,
@@ -638,11 +645,13 @@ public sealed partial class HealthTests
     [Theory]
     [InlineData(
         true,
-        "n2 still runs the DataReel Cluster Manager, and may run ip:web@n1: no other node starts it; upgrade n2 to drcm, or stop that program there and then run drcm node confirm-down n2."
+        "n2 still runs the DataReel Cluster Manager, and may run ip:web@n1: no other node starts it; "
+            + "upgrade n2 to drcm, or stop that program there and then run drcm node confirm-down n2."
     )]
     [InlineData(
         false,
-        "n2 still runs the DataReel Cluster Manager, and may run ip:web@n1: no other node starts it; upgrade n2 to drcm."
+        "n2 still runs the DataReel Cluster Manager, and may run ip:web@n1: no other node starts it; "
+            + "upgrade n2 to drcm."
     )]
     public void Of_HostWithTheOriginal_IsToldInPlaceOfADownNodeAndAStoppedResource(bool hasQuorum, string sentence)
     {
@@ -713,7 +722,8 @@ public sealed partial class HealthTests
         Assert.Matches(@"\bOWNER\b[^$]*\bstandby2\b", output.ToString());
     }
 
-    /// <summary>The node works without these privileges, so it stays healthy. Privileges with the same effect share one sentence.</summary>
+    /// <summary>The node works without these privileges, so it stays healthy. Privileges with the same effect share one
+    /// sentence.</summary>
     [Fact]
     public void Of_HostRefusesPrivileges_SaysWhatThatMeansAndStaysHealthy()
     {

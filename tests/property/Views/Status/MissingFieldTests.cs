@@ -11,7 +11,8 @@ namespace Drcm.Property.Tests.Views.Status;
 /// <summary>An earlier release leaves out the fields that it does not know.</summary>
 public sealed class MissingFieldTests
 {
-    /// <summary>Arrays outside of constructors. The compiler cannot require them, so every answer may lack them.</summary>
+    /// <summary>Arrays outside of constructors. The compiler cannot require them, so every answer may lack
+    /// them.</summary>
     private static IEnumerable<PropertyInfo> LaterArrays =>
         typeof(ControlJson)
             .Assembly.GetTypes()

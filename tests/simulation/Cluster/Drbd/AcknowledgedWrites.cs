@@ -5,16 +5,16 @@ using Drcm.StateMachine.Events;
 
 namespace Drcm.Simulation.Cluster.Drbd;
 
-/// <summary>What the writing program remembers. Every copy that is mounted later must have these writes, unless the log has announced their loss, or the window of
-/// docs/internals/drbd.md is still open.</summary>
+/// <summary>What the writing program remembers. Every copy that is mounted later must have these writes, unless the log
+/// has announced their loss, or the window of docs/internals/drbd.md is still open.</summary>
 internal sealed class AcknowledgedWrites(World world)
 {
-    /// <summary>A daemon that can report for this long has closed the window: one look, a second one if its report about an earlier entry was still under way, and
-    /// the commit.</summary>
+    /// <summary>A daemon that can report for this long has closed the window: one look, a second one if its report
+    /// about an earlier entry was still under way, and the commit.</summary>
     private static readonly TimeSpan WindowMax = WorldDiskDaemon.PollInterval * 3;
 
-    /// <summary>Copies that miss writes without DRBD's handler, and that the log does not protect yet. Each has the time since which the daemon of the writing host
-    /// can report that.</summary>
+    /// <summary>Copies that miss writes without DRBD's handler, and that the log does not protect yet. Each has the
+    /// time since which the daemon of the writing host can report that.</summary>
     private readonly Dictionary<NodeId, (WorldVolume Writer, TimeSpan Since)> _windows = [];
 
     /// <summary>How many writes a copy lacked when their loss was accepted.</summary>
@@ -33,7 +33,8 @@ internal sealed class AcknowledgedWrites(World world)
     /// <summary>Mounts that have lost writes in the window.</summary>
     public int LossesInWindow { get; private set; }
 
-    /// <summary>See <see cref="WorldVolume.IsThawedByMistake"/>. The newer copy keeps its writes, and DRBD reports a split brain when its disk is back.</summary>
+    /// <summary>See <see cref="WorldVolume.IsThawedByMistake"/>. The newer copy keeps its writes, and DRBD reports a
+    /// split brain when its disk is back.</summary>
     public bool HasThawedByMistake { get; private set; }
 
     public void Vouch(ReportDisk report) => _vouched.Add((report.Node, report.At));

@@ -22,10 +22,12 @@ internal static class DiskCluster
     public static ClusterDefinition Of(int nodes, string selfFence = "off")
     {
         var text = new StringBuilder(
-            $"[CM_SERVER]\nudpport = 53897\ntcpport = 53897\ninitdead = 3\nself_fence = {selfFence}\nkeep_alive_interval_ms = 250\ndead_node_count = 6\n"
+            $"[CM_SERVER]\nudpport = 53897\ntcpport = 53897\ninitdead = 3\nself_fence = {selfFence}\n"
+                + "keep_alive_interval_ms = 250\ndead_node_count = 6\n"
         );
         text.Append(
-            $"[CM_FILESYSTEMS]\ndata, drbd:{Disk}, /srv/data, /x/nfs.sh --type ext4\n[CM_IPADDRS]\nshare, 10.0.0.101, 24, eth0, /x/ip.sh\n"
+            $"[CM_FILESYSTEMS]\ndata, drbd:{Disk}, /srv/data, /x/nfs.sh --type ext4\n[CM_IPADDRS]\n"
+                + "share, 10.0.0.101, 24, eth0, /x/ip.sh\n"
         );
         text.Append("[CM_GROUPS]\nfiles, filesystem:data, ip:share\n[CM_OPTIONS]\nfilesystem:data, stop_timeout=1\n");
         for (var n = 1; n <= nodes; n++)

@@ -6,7 +6,8 @@ using Drcm.StateMachine.State;
 
 namespace Drcm.Simulation.Cluster.Drbd;
 
-/// <summary>An operator who follows docs/drbd.md: resets a host with frozen writes, ends a split brain, and accepts a loss when only that helps.</summary>
+/// <summary>An operator who follows docs/drbd.md: resets a host with frozen writes, ends a split brain, and accepts a
+/// loss when only that helps.</summary>
 internal sealed class DiskOperator(World world, WorldDrbd drbd)
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
@@ -19,8 +20,8 @@ internal sealed class DiskOperator(World world, WorldDrbd drbd)
     /// <summary>What the operator still waits for; null: both copies get every write.</summary>
     public string? Awaited { get; private set; } = "a look at the disk";
 
-    /// <summary>The other host is off, and the log calls this copy outdated. In a pair, a host that returns could continue its own history, so it has to be lost for
-    /// good, which no story of a pair has.</summary>
+    /// <summary>The other host is off, and the log calls this copy outdated. In a pair, a host that returns could
+    /// continue its own history, so it has to be lost for good, which no story of a pair has.</summary>
     public void AcceptLoss(WorldHost host)
     {
         if (world.IsPair || drbd.Of(host.Id) is not { Peer.Host.IsOn: false } copy || host.Log.Leader is not { } leader)
@@ -32,7 +33,8 @@ internal sealed class DiskOperator(World world, WorldDrbd drbd)
             copy.Kernel.Mark = "";
     }
 
-    /// <summary>Gives up the copy that is not in use, after a reset of its host if that is still primary. Then both connect.</summary>
+    /// <summary>Gives up the copy that is not in use, after a reset of its host if that is still primary. Then both
+    /// connect.</summary>
     public void Reconnect()
     {
         if (
@@ -83,5 +85,6 @@ internal sealed class DiskOperator(World world, WorldDrbd drbd)
     }
 
     private static string Describe(WorldVolume copy) =>
-        $"{copy.Host.Id} is {(copy.Seen is { } seen ? $"{seen.Role}, {seen.Disk}, {seen.Peers[0].Connection}" : "down")}";
+        $"{copy.Host.Id} is "
+            + $"{(copy.Seen is { } seen ? $"{seen.Role}, {seen.Disk}, {seen.Peers[0].Connection}" : "down")}";
 }

@@ -3,7 +3,8 @@ using Drcm.StateMachine;
 
 namespace Drcm.Simulation.Cluster.Drbd;
 
-/// <summary>Random stories of clusters with a DRBD resource: those of <see cref="DatabaseStories"/>, with faults of the disks among their steps.</summary>
+/// <summary>Random stories of clusters with a DRBD resource: those of <see cref="DatabaseStories"/>, with faults of the
+/// disks among their steps.</summary>
 internal static class DiskStories
 {
     private static readonly (string Verb, int Weight)[] Weights =
@@ -65,7 +66,8 @@ internal static class DiskStories
         return Step(0, Weights.First(v => (at -= v.Weight) < 0).Verb, 1 + random.Below(2), 1 + random.Below(8000));
     }
 
-    /// <summary>One copy misses writes, the host of the other copy loses power, and the old copy is back before it. Single faults rarely do that.</summary>
+    /// <summary>One copy misses writes, the host of the other copy loses power, and the old copy is back before it.
+    /// Single faults rarely do that.</summary>
     private static List<FaultStep> OldCopyFirst(SplitMix64 random)
     {
         var (old, missed) = (1 + random.Below(2), random.Between(200, 5000));

@@ -2,7 +2,8 @@ using Drcm.StateMachine.Commands;
 
 namespace Drcm.Simulation.Cluster.Drbd;
 
-/// <summary>Clusters that follow an earlier version of one rule of docs/internals/drbd.md. Each of these has lost writes.</summary>
+/// <summary>Clusters that follow an earlier version of one rule of docs/internals/drbd.md. Each of these has lost
+/// writes.</summary>
 internal static class OldDiskRules
 {
     /// <summary>The log learns of an old copy only through DRBD's handler.</summary>

@@ -8,8 +8,8 @@ using Drcm.StateMachine.State;
 
 namespace Drcm.Simulation.Cluster.Drbd;
 
-/// <summary>The daemon's part of a DRBD resource, as <c>DiskMonitor</c> and <c>FencePeerHandler</c> have it. The real <see cref="DiskWatch"/> decides what it
-/// reports.</summary>
+/// <summary>The daemon's part of a DRBD resource, as <c>DiskMonitor</c> and <c>FencePeerHandler</c> have it. The real
+/// <see cref="DiskWatch"/> decides what it reports.</summary>
 internal sealed class WorldDiskDaemon(World world, WorldVolume volume)
 {
     public static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
@@ -100,7 +100,8 @@ internal sealed class WorldDiskDaemon(World world, WorldVolume volume)
             Look(state, slot, isDue);
     }
 
-    /// <summary>Every second daemon of a host hears no events, so that the periodic look is tried alone as well.</summary>
+    /// <summary>Every second daemon of a host hears no events, so that the periodic look is tried alone as
+    /// well.</summary>
     private bool HasEvent()
     {
         if (_life % 2 == 0)

@@ -5,8 +5,8 @@ using Drcm.StateMachine.Reconciliation;
 
 namespace Drcm.Simulation.Cluster.Drbd;
 
-/// <summary>The DRBD resource of a <see cref="World"/>: its copies on the first two hosts, the link between them, and a program that writes wherever it is
-/// mounted.</summary>
+/// <summary>The DRBD resource of a <see cref="World"/>: its copies on the first two hosts, the link between them, and a
+/// program that writes wherever it is mounted.</summary>
 internal sealed class WorldDrbd
 {
     /// <summary>Time between two steps of the kernels, and between two writes.</summary>

@@ -5,7 +5,8 @@ using Drcm.StateMachine.Replicas.Drbd;
 
 namespace Drcm.Simulation.Cluster.Drbd;
 
-/// <summary>One host's copy of the DRBD resource under virtual time: when its kernel acts, its faults, and what <c>nfs.sh</c> does with it.</summary>
+/// <summary>One host's copy of the DRBD resource under virtual time: when its kernel acts, its faults, and what
+/// <c>nfs.sh</c> does with it.</summary>
 internal sealed class WorldVolume
 {
     /// <summary>A start or a stop that waits for DRBD fails after this time.</summary>
@@ -36,11 +37,12 @@ internal sealed class WorldVolume
 
     public WorldVolume Peer => _drbd.Copies[_drbd.Copies[0] == this ? 1 : 0];
 
-    /// <summary>The handler has let the host write alone. After an orderly stop of the peer, DRBD writes alone without asking the handler.</summary>
+    /// <summary>The handler has let the host write alone. After an orderly stop of the peer, DRBD writes alone without
+    /// asking the handler.</summary>
     public bool HasAsked { get; private set; }
 
-    /// <summary>The host was replaced while its writes were frozen, and DRBD has let them continue, because it could not compare the copies: the newer one has no
-    /// disk now.</summary>
+    /// <summary>The host was replaced while its writes were frozen, and DRBD has let them continue, because it could
+    /// not compare the copies: the newer one has no disk now.</summary>
     public bool IsThawedByMistake => _thawedAt == Kernel.Connection;
 
     /// <summary>DRBD runs its handler: for frozen writes, or before it becomes primary without its peer.</summary>

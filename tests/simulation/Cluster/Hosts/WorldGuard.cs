@@ -5,7 +5,8 @@ using Drcm.StateMachine.Reconciliation;
 
 namespace Drcm.Simulation.Cluster.Hosts;
 
-/// <summary>The guard of a host: the real core on a simulated kernel. It reads what the daemon wrote into their shared memory, which survives both processes.</summary>
+/// <summary>The guard of a host: the real core on a simulated kernel. It reads what the daemon wrote into their shared
+/// memory, which survives both processes.</summary>
 internal sealed partial class WorldGuard(World world, WorldHost host) : IGuardEffects
 {
     private const int EntriesMax = 64;
@@ -23,7 +24,8 @@ internal sealed partial class WorldGuard(World world, WorldHost host) : IGuardEf
 
     private SelfFence SelfFence => ReleaseRules.SelfFenceOf(world.Definition, host.Id);
 
-    /// <summary>The watchdog was not fed in time, and resets the host. Its time stands still while the whole host is frozen.</summary>
+    /// <summary>The watchdog was not fed in time, and resets the host. Its time stands still while the whole host is
+    /// frozen.</summary>
     public bool IsHungry => _fedAt is { } at && world.Now - at >= ReleaseRules.WatchdogTimeout;
 
     public void WakeWatchdog()
@@ -81,7 +83,8 @@ internal sealed partial class WorldGuard(World world, WorldHost host) : IGuardEf
         _restartAt = TimeSpan.Zero;
     }
 
-    /// <summary>Loads the table of everything that runs or may run here. The daemon writes the table before it starts anything.</summary>
+    /// <summary>Loads the table of everything that runs or may run here. The daemon writes the table before it starts
+    /// anything.</summary>
     public void Load(RunTable table)
     {
         _table =
@@ -122,7 +125,8 @@ internal sealed partial class WorldGuard(World world, WorldHost host) : IGuardEf
             );
     }
 
-    /// <summary>Sysrq ends the host at once. A watchdog is no longer fed, and resets the host after its timeout.</summary>
+    /// <summary>Sysrq ends the host at once. A watchdog is no longer fed, and resets the host after its
+    /// timeout.</summary>
     void IGuardEffects.EndHost(int entry)
     {
         if (SelfFence == SelfFence.Sysrq)

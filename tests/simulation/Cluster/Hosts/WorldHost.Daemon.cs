@@ -112,7 +112,8 @@ internal sealed partial class WorldHost
 
     private void End()
     {
-        // The daemon may have compacted its own log up to an entry that it had applied, and beyond the previous compaction.
+        // The daemon may have compacted its own log up to an entry that it had applied, and beyond the previous
+        // compaction.
         if (_world.SnapshotRandom.Below(100) < _world.Snapshots && Applied > _compactedAt)
             _compactedAt += 1 + _world.SnapshotRandom.Below(Applied - _compactedAt);
         if ((_world.IsPair || _world.LosesMajority) && Applied > OnDisk)
@@ -196,7 +197,8 @@ internal sealed partial class WorldHost
             _world.Fail($"{Id} restored another state than the log had at {state.Version}");
     }
 
-    /// <summary>O21: crontab files survive a reboot, but the right to run their jobs does not. So the files are removed before anything else is done.</summary>
+    /// <summary>O21: crontab files survive a reboot, but the right to run their jobs does not. So the files are removed
+    /// before anything else is done.</summary>
     private void SweepCrontabs()
     {
         if (_sweptBoot == _boot)

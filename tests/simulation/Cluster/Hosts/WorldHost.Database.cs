@@ -9,7 +9,8 @@ using Drcm.StateMachine.State.Rules;
 
 namespace Drcm.Simulation.Cluster.Hosts;
 
-/// <content>The daemon's part of a replicated database, as <c>LocalReplicas</c> and <c>PrimaryWork</c> have it.</content>
+/// <content>The daemon's part of a replicated database, as <c>LocalReplicas</c> and <c>PrimaryWork</c> have
+/// it.</content>
 internal sealed partial class WorldHost
 {
     /// <summary>Actions on the role of the primary. They run inside the daemon.</summary>
@@ -21,7 +22,8 @@ internal sealed partial class WorldHost
     /// <summary>Null: the daemon drives no copy.</summary>
     public WorldReplica? Copy { get; private set; }
 
-    /// <summary>The state after the entries that this host has. The hosts that a recovery leaves behind may have had newer ones.</summary>
+    /// <summary>The state after the entries that this host has. The hosts that a recovery leaves behind may have had
+    /// newer ones.</summary>
     public ClusterState StateOnDisk =>
         Math.Max(Applied, OnDisk) is > 0 and var count ? Log.StateAt(count) : Log.Base ?? Log.State;
 

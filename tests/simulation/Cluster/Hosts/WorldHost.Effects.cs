@@ -93,8 +93,8 @@ internal sealed partial class WorldHost
         KillRoleAction(actionId);
     }
 
-    /// <summary>Members start in order and stop in reverse. Exceptions: members that have ended by themselves, and addresses and crontabs, which are released at once.
-    /// An address starts while its database is promoted.</summary>
+    /// <summary>Members start in order and stop in reverse. Exceptions: members that have ended by themselves, and
+    /// addresses and crontabs, which are released at once. An address starts while its database is promoted.</summary>
     private void CheckGroupOrder(ActionRequest request, GroupDefinition group)
     {
         var (id, here) = (request.Resource.Id, Machine.Present.Values.Select(r => r.Id).ToHashSet());
@@ -120,7 +120,8 @@ internal sealed partial class WorldHost
             _world.Fail($"{Id} stops {id} of {group.Name}, and {later} still runs");
     }
 
-    /// <summary>O17: no action that may acquire a resource begins while the guard's order says that there is none, or after the deadline of that order.</summary>
+    /// <summary>O17: no action that may acquire a resource begins while the guard's order says that there is none, or
+    /// after the deadline of that order.</summary>
     private void CheckOrder(ActionRequest request)
     {
         if (!_isGuarded)
@@ -132,7 +133,8 @@ internal sealed partial class WorldHost
             _world.Fail($"{Id} begins {request.Kind} of {request.Resource.Id} before it has told anybody of the lease");
     }
 
-    /// <summary>Checks a start independently of the node's core: the slot was assigned to this node under that token, and the node holds a lease.</summary>
+    /// <summary>Checks a start independently of the node's core: the slot was assigned to this node under that token,
+    /// and the node holds a lease.</summary>
     private void CheckStart(ActionRequest request)
     {
         if (_stopped.Contains((request.Slot, request.Token)))

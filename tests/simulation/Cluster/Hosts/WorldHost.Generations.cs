@@ -92,7 +92,8 @@ internal sealed partial class WorldHost
         _stopped.Clear();
     }
 
-    /// <summary>The process ends while a new generation is being stored: either all of it is on disk, or nothing.</summary>
+    /// <summary>The process ends while a new generation is being stored: either all of it is on disk, or
+    /// nothing.</summary>
     private void InterruptGeneration()
     {
         _samples.Clear();
@@ -105,7 +106,8 @@ internal sealed partial class WorldHost
             Begin(beginning.Promises, beginning.First);
     }
 
-    /// <summary>T5: the daemon restarts with an empty log and without promises. Resources on this host keep running.</summary>
+    /// <summary>T5: the daemon restarts with an empty log and without promises. Resources on this host keep
+    /// running.</summary>
     private void TakeOver(PromiseTable promises)
     {
         _world.Say($"{Id} takes over generation {promises.Generation}");
@@ -116,7 +118,8 @@ internal sealed partial class WorldHost
         _restartAt = _world.Now + RestartDelay();
     }
 
-    /// <summary>A later generation begins with a state. Nodes other than its owner get that state from its members.</summary>
+    /// <summary>A later generation begins with a state. Nodes other than its owner get that state from its
+    /// members.</summary>
     private bool ReadBase()
     {
         if (_hasBase || Log.Base is not { } first)

@@ -15,12 +15,14 @@ internal sealed partial class WorldHost
     private bool _isGuarded = true;
     private int _sweptBoot = 1;
 
-    /// <summary>Until this world time, resources that have no gate in the kernel may outlast the lease on this host.</summary>
+    /// <summary>Until this world time, resources that have no gate in the kernel may outlast the lease on this
+    /// host.</summary>
     private TimeSpan _unguardedUntil;
 
     private TimeSpan _misledUntil;
 
-    /// <summary>A node of a pair whose clock had stopped continues while the router answers, until a message from the other node arrives.</summary>
+    /// <summary>A node of a pair whose clock had stopped continues while the router answers, until a message from the
+    /// other node arrives.</summary>
     private bool _isMisledByRouter;
     private bool _wasFrozen;
 
@@ -36,7 +38,8 @@ internal sealed partial class WorldHost
     /// <summary>For stories: the guard is missing, and the daemon knows.</summary>
     public bool HasNoGuard { get; set; }
 
-    /// <summary>Whether the resource works as seen from outside: an address answers, a job of the crontab could start, a program runs.</summary>
+    /// <summary>Whether the resource works as seen from outside: an address answers, a job of the crontab could start,
+    /// a program runs.</summary>
     public bool IsActive(ResourceDefinition row)
     {
         if (!IsOn || IsFrozen || !Runs(row))
@@ -101,7 +104,8 @@ internal sealed partial class WorldHost
         );
     }
 
-    /// <summary>O17: a timer in the kernel kills the daemon at the deadline. A stopped process cannot delay it.</summary>
+    /// <summary>O17: a timer in the kernel kills the daemon at the deadline. A stopped process cannot delay
+    /// it.</summary>
     private void KeepDeadline()
     {
         if (
@@ -122,7 +126,8 @@ internal sealed partial class WorldHost
     {
         _wasFrozen = true;
         _unguardedUntil = _frozenUntil + StopBudget;
-        // Refusals end the lease. If they do not arrive, the lease continues for the time that was left when the clock stopped.
+        // Refusals end the lease. If they do not arrive, the lease continues for the time that was left when the clock
+        // stopped.
         if (!clockStops)
             return;
         _misledUntil = _frozenUntil + (_world.InForce.Timing.Lease * ClockError) + StopBudget;
@@ -148,7 +153,8 @@ internal sealed partial class WorldHost
         _world.Say($"{Id} host wakes");
     }
 
-    /// <summary>If the guard is out of action as well, nothing releases resources without a gate. The stop budget begins when a guard or a daemon works again.</summary>
+    /// <summary>If the guard is out of action as well, nothing releases resources without a gate. The stop budget
+    /// begins when a guard or a daemon works again.</summary>
     private void NoteUnguarded()
     {
         if (_guard.IsOutOfAction)

@@ -10,10 +10,12 @@ internal sealed partial class WorldHost
 {
     private TimeSpan? _linkBackAt;
 
-    /// <summary>The cable was pulled at some time: no resource returns to this host before the cable has worked for a while.</summary>
+    /// <summary>The cable was pulled at some time: no resource returns to this host before the cable has worked for a
+    /// while.</summary>
     public bool HasLostLink { get; private set; }
 
-    /// <summary>The host reports that it should not run the resource: clients could not reach it lately, or a former copy still runs.</summary>
+    /// <summary>The host reports that it should not run the resource: clients could not reach it lately, or a former
+    /// copy still runs.</summary>
     public bool IsHinderedFrom(ResourceId resource) =>
         (resource.Kind == ResourceKind.Ip && (HasLostLink || HasAiled))
         || (

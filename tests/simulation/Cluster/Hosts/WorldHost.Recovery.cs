@@ -4,7 +4,8 @@ using Drcm.StateMachine.State;
 
 namespace Drcm.Simulation.Cluster.Hosts;
 
-/// <content>A host that is lost for good. The cluster is recovered without it, and it returns with its old spool and old key (docs/internals/adr/0011-recovery.md).</content>
+/// <content>A host that is lost for good. The cluster is recovered without it, and it returns with its old spool and
+/// old key (docs/internals/adr/0011-recovery.md).</content>
 internal sealed partial class WorldHost
 {
     private readonly HashSet<int> _oldKeys = [];
@@ -18,7 +19,8 @@ internal sealed partial class WorldHost
 
     public void Recover(RecoveryOrder order) => Tell(core => core.Recover(Clock, 2, order));
 
-    /// <summary>Replaces the auth key of a host that takes part. Hosts that a recovery left behind keep the former key.</summary>
+    /// <summary>Replaces the auth key of a host that takes part. Hosts that a recovery left behind keep the former
+    /// key.</summary>
     public void TakeKey(int key)
     {
         if (Projection?.Recovery is not null)
@@ -45,7 +47,8 @@ internal sealed partial class WorldHost
         _world.Say($"{Id} returns with the spool that it had");
     }
 
-    /// <summary>Empties the host's spool and installs the files of the present cluster: a new host with the old name.</summary>
+    /// <summary>Empties the host's spool and installs the files of the present cluster: a new host with the old
+    /// name.</summary>
     public void Erase()
     {
         Return();

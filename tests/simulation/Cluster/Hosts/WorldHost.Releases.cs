@@ -52,7 +52,8 @@ internal sealed partial class WorldHost
         KillDaemon(InstallTime);
     }
 
-    /// <summary>A release that cannot read the log ends. This may only happen if it was installed after the new features were enabled.</summary>
+    /// <summary>A release that cannot read the log ends. This may only happen if it was installed after the new
+    /// features were enabled.</summary>
     private bool IsTooOldFor(EventBatch batch)
     {
         foreach (var happened in batch.Events)
@@ -72,7 +73,8 @@ internal sealed partial class WorldHost
         var wasIntroduced = before.Nodes.TryGetValue(Id, out var self) && self.Incarnation.Value == Life;
         if (!_isDowngraded || wasIntroduced)
             _world.Fail(
-                $"{Id} knows features up to level {_runningLevel}, and was not waited for: the log has those of level {level}"
+                $"{Id} knows features up to level {_runningLevel}, and was not waited for: "
+                    + $"the log has those of level {level}"
             );
         KillDaemon(InstallTime * 2);
         return true;

@@ -9,7 +9,8 @@ using Drcm.StateMachine.State;
 
 namespace Drcm.Simulation.Cluster.Hosts;
 
-/// <summary>One host of the <see cref="World"/>: a clock, a disk, a boot, a kernel with what runs on it, a guard, and perhaps a daemon.</summary>
+/// <summary>One host of the <see cref="World"/>: a clock, a disk, a boot, a kernel with what runs on it, a guard, and
+/// perhaps a daemon.</summary>
 internal sealed partial class WorldHost : INodeEffects
 {
     private readonly World _world;
@@ -104,7 +105,8 @@ internal sealed partial class WorldHost : INodeEffects
     /// <summary>A resource may have become active on this host since the last check.</summary>
     public bool IsTouched { get; set; }
 
-    /// <summary>Whether anything runs that was started under this nickname, even if the nickname now names another thing.</summary>
+    /// <summary>Whether anything runs that was started under this nickname, even if the nickname now names another
+    /// thing.</summary>
     public bool Runs(ResourceId resource) => Machine.Present.Values.Any(r => r.Id == resource);
 
     public bool Runs(ResourceDefinition row) =>
@@ -135,7 +137,8 @@ internal sealed partial class WorldHost : INodeEffects
         _isLeaving = false;
         _daemonFrozenUntil = TimeSpan.Zero;
         SweepCrontabs();
-        // This daemon has not begun to acquire anything. The existing order is from an earlier daemon, and its deadline may have passed.
+        // This daemon has not begun to acquire anything. The existing order is from an earlier daemon, and its deadline
+        // may have passed.
         TakeOrder(Order with { IsAcknowledged = true });
         Begin();
         _world.Say($"{Id} daemon starts, incarnation {Life}");
@@ -278,7 +281,8 @@ internal sealed partial class WorldHost : INodeEffects
 
     public void LeadershipChanged(bool isLeading) => Tell(core => core.LeadershipChanged(Clock, isLeading));
 
-    /// <summary>In a large cluster, a leader that does not vote gets keep-alives only from nodes that know it.</summary>
+    /// <summary>In a large cluster, a leader that does not vote gets keep-alives only from nodes that know
+    /// it.</summary>
     private void HearOfLeader()
     {
         if (_world.Hosts.Count > LeaseView.FullMeshNodesMax && Log.IsConnected(this))

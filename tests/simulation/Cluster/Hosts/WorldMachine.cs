@@ -4,14 +4,16 @@ using Drcm.StateMachine.Reconciliation;
 
 namespace Drcm.Simulation.Cluster.Hosts;
 
-/// <summary>A host without its daemon: addresses, crontabs and processes of resources, and the scripts that work on them. Scripts continue when the daemon ends.</summary>
+/// <summary>A host without its daemon: addresses, crontabs and processes of resources, and the scripts that work on
+/// them. Scripts continue when the daemon ends.</summary>
 internal sealed class WorldMachine(World world, WorldHost host)
 {
     private readonly List<WorldScript> _scripts = [];
     private readonly List<Affliction> _troubles = [];
     private readonly SortedSet<ResourceId> _vanished = [];
 
-    /// <summary>What runs on this host, by its identity (<see cref="ThingOf"/>), with the row that started it. The nickname may belong to another resource now.</summary>
+    /// <summary>What runs on this host, by its identity (<see cref="ThingOf"/>), with the row that started it. The
+    /// nickname may belong to another resource now.</summary>
     private readonly SortedDictionary<string, ResourceDefinition> _present = new(StringComparer.Ordinal);
 
     /// <param name="Works">The action reports a failure, but does its work.</param>
@@ -174,8 +176,8 @@ internal sealed class WorldMachine(World world, WorldHost host)
         }
     }
 
-    /// <summary>Handles the unfinished scripts of an earlier daemon as the real daemon does: a stop may end, and so may a monitor before another monitor. All others are
-    /// killed.</summary>
+    /// <summary>Handles the unfinished scripts of an earlier daemon as the real daemon does: a stop may end, and so may
+    /// a monitor before another monitor. All others are killed.</summary>
     /// <returns>The script that the next action waits for; null: there is none.</returns>
     private WorldScript? EndUnfinished(ActionRequest next)
     {

@@ -3,9 +3,9 @@ using Drcm.StateMachine.Configuration.Model;
 
 namespace Drcm.Simulation.Cluster.Hosts;
 
-/// <summary>The DataReel Cluster Manager on a host. It starts the resources whose home is this host, and takes over those that it backs up from hosts that no longer
-/// run this program. It knows nothing of drcmd.
-/// In this model, such hosts never run a resource twice among themselves: the behaviour of the real program is not tested here.</summary>
+/// <summary>The DataReel Cluster Manager on a host. It starts the resources whose home is this host, and takes over
+/// those that it backs up from hosts that no longer run this program. It knows nothing of drcmd. In this model, such
+/// hosts never run a resource twice among themselves: the behaviour of the real program is not tested here.</summary>
 internal sealed class WorldOriginal(World world, WorldHost host)
 {
     private static readonly TimeSpan TakesOverAfter = TimeSpan.FromSeconds(2);

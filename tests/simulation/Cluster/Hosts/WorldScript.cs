@@ -28,6 +28,7 @@ internal sealed class WorldScript(ActionRequest request, long life)
     /// <summary>The script does its work, whatever result it reports.</summary>
     public bool Works { get; init; }
 
-    /// <summary>The daemon handles addresses and crontabs in its own process, so such an action stops and ends with the daemon.</summary>
+    /// <summary>The daemon handles addresses and crontabs in its own process, so such an action stops and ends with the
+    /// daemon.</summary>
     public bool IsInProcess => Life > 0 && (Request.Resource.Id.Kind is ResourceKind.Ip or ResourceKind.Cron);
 }

@@ -4,10 +4,12 @@ using Drcm.StateMachine.State;
 
 namespace Drcm.Simulation.Cluster.Postgres;
 
-/// <summary>What clients remember. Every later primary must have these rows, unless the log has announced their loss.</summary>
+/// <summary>What clients remember. Every later primary must have these rows, unless the log has announced their
+/// loss.</summary>
 internal sealed class AcknowledgedRows(World world)
 {
-    /// <summary>Promotions that followed a <c>database.loss_accepted</c>, and whose loss clients have not seen yet.</summary>
+    /// <summary>Promotions that followed a <c>database.loss_accepted</c>, and whose loss clients have not seen
+    /// yet.</summary>
     private readonly HashSet<Promotion> _announced = [];
     private string _rows = "";
 
@@ -22,7 +24,8 @@ internal sealed class AcknowledgedRows(World world)
     /// <summary>Promotions that have lost rows, as announced.</summary>
     public int Losses { get; private set; }
 
-    /// <summary>A node that was given up has acknowledged rows, and no log has named it since; null: none has.</summary>
+    /// <summary>A node that was given up has acknowledged rows, and no log has named it since; null: none
+    /// has.</summary>
     public NodeId? Unnamed { get; private set; }
 
     /// <summary>One entry of a log has led from one state to the other.</summary>
@@ -51,7 +54,8 @@ internal sealed class AcknowledgedRows(World world)
                 Losses++;
             else
                 world.Fail(
-                    $"{primary} becomes primary without {Missing(wal)} acknowledged rows, and the log has announced no loss"
+                    $"{primary} becomes primary without {Missing(wal)} acknowledged rows, and the log has "
+                        + "announced no loss"
                 );
         }
         _rows = wal;
@@ -72,7 +76,8 @@ internal sealed class AcknowledgedRows(World world)
         (Count, NewestAt, _rows) = (Count + rows.Length - _rows.AsSpan().CommonPrefixLength(rows), world.Now, rows);
     }
 
-    /// <summary>One of a pair was declared lost for good, and runs again. It continues alone until it hears of the other node.</summary>
+    /// <summary>One of a pair was declared lost for good, and runs again. It continues alone until it hears of the
+    /// other node.</summary>
     private bool IsGivenUp(NodeId primary) =>
         world.IsPair
         && world.Database!.Operator.Lost == primary

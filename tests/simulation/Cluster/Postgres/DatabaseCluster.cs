@@ -5,7 +5,8 @@ using Drcm.StateMachine.State;
 
 namespace Drcm.Simulation.Cluster.Postgres;
 
-/// <summary>Clusters with one group of a replicated database and its address, and changes of their configuration.</summary>
+/// <summary>Clusters with one group of a replicated database and its address, and changes of their
+/// configuration.</summary>
 internal static class DatabaseCluster
 {
     public static ResourceId Id { get; } = new(ResourceKind.Postgres, "shop");
@@ -17,10 +18,12 @@ internal static class DatabaseCluster
     public static ClusterDefinition Of(int nodes, bool hasWitness, string options = "sync=available")
     {
         var text = new StringBuilder(
-            "[CM_SERVER]\nudpport = 53897\ntcpport = 53897\ninitdead = 3\nself_fence = watchdog\nkeep_alive_interval_ms = 250\ndead_node_count = 6\n"
+            "[CM_SERVER]\nudpport = 53897\ntcpport = 53897\ninitdead = 3\nself_fence = watchdog\n"
+                + "keep_alive_interval_ms = 250\ndead_node_count = 6\n"
         );
         text.Append(
-            "[CM_POSTGRES]\nshop, 17/main\n[CM_IPADDRS]\nfront, 10.0.0.100, 24, eth0, /x/ip.sh\n[CM_GROUPS]\nshop, postgres:shop, ip:front\n"
+            "[CM_POSTGRES]\nshop, 17/main\n[CM_IPADDRS]\nfront, 10.0.0.100, 24, eth0, /x/ip.sh\n[CM_GROUPS]\n"
+                + "shop, postgres:shop, ip:front\n"
         );
         text.Append($"[CM_OPTIONS]\npostgres:shop, {options}\n");
         for (var n = 1; n <= nodes; n++)
@@ -55,7 +58,8 @@ internal static class DatabaseCluster
         return definition with { Resources = definition.Resources.Replace(row, changed) };
     }
 
-    /// <summary>The node stays in the cluster without a copy. If it was the home of the group, the next node becomes that. Two copies always remain.</summary>
+    /// <summary>The node stays in the cluster without a copy. If it was the home of the group, the next node becomes
+    /// that. Two copies always remain.</summary>
     public static ClusterDefinition Unlisted(ClusterDefinition definition, NodeId node)
     {
         var rest = definition

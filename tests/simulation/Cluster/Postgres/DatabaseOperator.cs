@@ -10,7 +10,8 @@ using Drcm.StateMachine.State;
 
 namespace Drcm.Simulation.Cluster.Postgres;
 
-/// <summary>An operator who works on the database by hand. After the faults, the operator undoes all changes, reads the status, and accepts a loss if it advises that.</summary>
+/// <summary>An operator who works on the database by hand. After the faults, the operator undoes all changes, reads the
+/// status, and accepts a loss if it advises that.</summary>
 internal sealed class DatabaseOperator(World world, WorldDatabase database)
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
@@ -30,7 +31,8 @@ internal sealed class DatabaseOperator(World world, WorldDatabase database)
     /// <summary>The host that the operator has last declared lost for good.</summary>
     public NodeId? Lost { get; private set; }
 
-    /// <summary>What the operator still waits for; null: the database serves, or the status says why it cannot.</summary>
+    /// <summary>What the operator still waits for; null: the database serves, or the status says why it
+    /// cannot.</summary>
     public string? Awaited { get; private set; } = "a look at the status";
 
     /// <summary>The database has no primary for good, and the status says so.</summary>
@@ -53,7 +55,8 @@ internal sealed class DatabaseOperator(World world, WorldDatabase database)
     public void Restore(WorldHost host) =>
         HasDestroyed |= host.IsOn && !host.IsFrozen && database.Of(host.Id).Restore();
 
-    /// <summary>As the manual demands, the operator has seen that the last primary is off. In a pair, that is the other host.</summary>
+    /// <summary>As the manual demands, the operator has seen that the last primary is off. In a pair, that is the other
+    /// host.</summary>
     public void AcceptLoss(WorldHost host)
     {
         if (host.Log.Leader is not { } leader || DatabaseCluster.RecordIn(host.Log.State) is not { } record)
@@ -139,6 +142,7 @@ internal sealed class DatabaseOperator(World world, WorldDatabase database)
 
     private string Describe(NodeId node) =>
         world.Hosts[node].Copy is { Report: { } report } copy
-            ? $"{report.Copy} is {report.Role} at {report.End}{(report.IsStray ? ", stray" : "")}{(copy.Problem.Length > 0 ? $" ({copy.Problem})" : "")}"
+            ? $"{report.Copy} is {report.Role} at {report.End}{(report.IsStray ? ", stray" : "")}"
+                + $"{(copy.Problem.Length > 0 ? $" ({copy.Problem})" : "")}"
             : $"{node} has no copy";
 }

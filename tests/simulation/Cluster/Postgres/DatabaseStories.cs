@@ -34,7 +34,8 @@ internal static class DatabaseStories
     /// <summary>These verbs change rows of other kinds, or remove the database.</summary>
     private static readonly string[] OfOtherRows = ["apply", "edit", "change-row"];
 
-    /// <summary>Without a wish in the options, a quarter of the seeds are pairs, and another quarter lose their majority.</summary>
+    /// <summary>Without a wish in the options, a quarter of the seeds are pairs, and another quarter lose their
+    /// majority.</summary>
     public static ClusterStory Of(ulong seed, ClusterOptions options)
     {
         var isFree = options is { IsPair: false, IsRecovered: false };
@@ -84,7 +85,8 @@ internal static class DatabaseStories
             };
     }
 
-    /// <summary>One node is cut off, and the other loses power before that ends. Single faults rarely let both continue alone.</summary>
+    /// <summary>One node is cut off, and the other loses power before that ends. Single faults rarely let both continue
+    /// alone.</summary>
     private static FaultStep[] AloneInTurn(SplitMix64 random, NodeId[] names)
     {
         var (first, cut) = (random.Below(2), random.Between(4000, 7000));
@@ -105,7 +107,8 @@ internal static class DatabaseStories
     /// <summary>Mostly enough for the faults before it to end.</summary>
     private static TimeSpan Calm(SplitMix64 random) => TimeSpan.FromMilliseconds(random.Between(3000, 8000));
 
-    /// <summary>In half of the stories, the host that survives is off before, so that its log and its copy are old.</summary>
+    /// <summary>In half of the stories, the host that survives is off before, so that its log and its copy are
+    /// old.</summary>
     private static List<FaultStep> Recovery(SplitMix64 random, NodeId[] names)
     {
         var steps = LostMajority.Steps(random, names);

@@ -5,13 +5,15 @@ using Drcm.StateMachine.Events;
 
 namespace Drcm.Simulation.Cluster.Postgres;
 
-/// <summary>Clusters that follow an earlier version of one rule of docs/internals/postgres.md. Each of these has lost rows on real hosts.</summary>
+/// <summary>Clusters that follow an earlier version of one rule of docs/internals/postgres.md. Each of these has lost
+/// rows on real hosts.</summary>
 internal static class OldDatabaseRules
 {
     /// <summary>Without rule 9, the timeline of a replica that somebody has promoted wins the next takeover.</summary>
     public static WorldRules AnyTimelineCounts { get; } = WorldRules.All with { ChecksOrigin = false };
 
-    /// <summary>Without the doubt of rule 8, a node that continues alone keeps an S that the other node has given up.</summary>
+    /// <summary>Without the doubt of rule 8, a node that continues alone keeps an S that the other node has given
+    /// up.</summary>
     public static WorldRules AloneWithoutDoubt { get; } =
         WorldRules.All with
         {
@@ -35,7 +37,8 @@ internal static class OldDatabaseRules
             },
         };
 
-    /// <summary>A lost host that returns after a recovery may still have a primary, or get one from its old log.</summary>
+    /// <summary>A lost host that returns after a recovery may still have a primary, or get one from its old
+    /// log.</summary>
     public static WorldRules DiscardedHostServes { get; } =
         WorldRules.All with
         {
@@ -43,7 +46,8 @@ internal static class OldDatabaseRules
             DecidesNothingAfterSteppingDown = false,
         };
 
-    /// <summary>A node that continues alone keeps its generation after an accepted loss, so the history of the other node may count.</summary>
+    /// <summary>A node that continues alone keeps its generation after an accepted loss, so the history of the other
+    /// node may count.</summary>
     public static WorldRules LossKeepsGeneration { get; } = WorldRules.All with { RenewsGenerationAfterLoss = false };
 
     /// <summary>A node that has learned of a newer history still accepts a loss, and promotes its copy.</summary>

@@ -4,14 +4,16 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.Simulation.Cluster.Postgres;
 
-/// <summary>What a host has of the database without its daemon: the server, the files that show how it has run, and the memory in the spool.</summary>
+/// <summary>What a host has of the database without its daemon: the server, the files that show how it has run, and the
+/// memory in the spool.</summary>
 internal sealed class WorldData
 {
     private readonly World _world;
     private readonly WorldDatabase _database;
     private int _names;
 
-    /// <summary>The order of the promotion that the server is carrying out; null: an operator has asked for it.</summary>
+    /// <summary>The order of the promotion that the server is carrying out; null: an operator has asked for
+    /// it.</summary>
     private Promote? _promotion;
     private (WorldData Source, string Name)? _connection;
 
@@ -42,7 +44,8 @@ internal sealed class WorldData
     /// <summary>The data directory has drcm.conf.</summary>
     public bool HasSettings { get; set; }
 
-    /// <summary>The data directory has standby.signal. Each promotion removes it, and only drcmd puts it back.</summary>
+    /// <summary>The data directory has standby.signal. Each promotion removes it, and only drcmd puts it
+    /// back.</summary>
     public bool HasSignal { get; set; }
 
     /// <summary>pg_control shows that the server last ran as a replica.</summary>

@@ -5,8 +5,8 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.Simulation.Cluster.Postgres;
 
-/// <summary>The replicated database of a <see cref="World"/>: its data on each host, and its clients. They write to every server that is a primary, with or without the
-/// floating address.</summary>
+/// <summary>The replicated database of a <see cref="World"/>: its data on each host, and its clients. They write to
+/// every server that is a primary, with or without the floating address.</summary>
 internal sealed class WorldDatabase
 {
     /// <summary>About ten rows a second.</summary>

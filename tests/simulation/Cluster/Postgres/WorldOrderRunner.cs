@@ -3,7 +3,8 @@ using Drcm.StateMachine.Replicas.Databases;
 
 namespace Drcm.Simulation.Cluster.Postgres;
 
-/// <summary>Carries out one order at a time, as <c>OrderRunner</c> of the daemon does. Each step returns why the order is not done; empty: nothing hinders it.</summary>
+/// <summary>Carries out one order at a time, as <c>OrderRunner</c> of the daemon does. Each step returns why the order
+/// is not done; empty: nothing hinders it.</summary>
 internal sealed class WorldOrderRunner(World world, WorldDatabase database, WorldData data)
 {
     private const string Unreachable = "the primary cannot be reached";
@@ -59,7 +60,8 @@ internal sealed class WorldOrderRunner(World world, WorldDatabase database, Worl
                 _ => "",
             };
 
-    /// <summary>Is never done, because somebody may start the server. Unlike in the daemon, the replicas may stop before the primary.</summary>
+    /// <summary>Is never done, because somebody may start the server. Unlike in the daemon, the replicas may stop
+    /// before the primary.</summary>
     private string KeepStopped()
     {
         if (!IsMaintained && data.IsRunning)

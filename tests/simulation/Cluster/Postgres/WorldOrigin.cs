@@ -3,7 +3,8 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.Simulation.Cluster.Postgres;
 
-/// <summary>Rule 9, as <c>HistoryCheck</c> of the daemon checks it: whether the data belong to the history of the log.</summary>
+/// <summary>Rule 9, as <c>HistoryCheck</c> of the daemon checks it: whether the data belong to the history of the
+/// log.</summary>
 internal sealed class WorldOrigin(World world, WorldData data, Timelines timelines)
 {
     public bool LacksSignal => world.Rules.ChecksOrigin && data.HasSettings && !data.HasSignal;

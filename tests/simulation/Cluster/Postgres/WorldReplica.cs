@@ -5,7 +5,8 @@ using Drcm.StateMachine.Replicas.Databases;
 
 namespace Drcm.Simulation.Cluster.Postgres;
 
-/// <summary>The copy of a node during one run of its daemon: takes the newest order and reports, as <c>LocalReplica</c> and <c>PostgresDriver</c> do.</summary>
+/// <summary>The copy of a node during one run of its daemon: takes the newest order and reports, as <c>LocalReplica</c>
+/// and <c>PostgresDriver</c> do.</summary>
 internal sealed class WorldReplica(World world, WorldDatabase database, WorldData data)
 {
     /// <summary>Only a problem that lasts this long is reported.</summary>
@@ -22,7 +23,8 @@ internal sealed class WorldReplica(World world, WorldDatabase database, WorldDat
     /// <summary>Why the copy does not do what the log orders; empty: no problem has lasted.</summary>
     public string Problem { get; private set; } = "";
 
-    /// <summary>The log has another history, so the next order is carried out even if it looks like the last one.</summary>
+    /// <summary>The log has another history, so the next order is carried out even if it looks like the last
+    /// one.</summary>
     public bool IsAnotherHistory { get; set; }
 
     /// <summary>The node has started the role of the primary as a resource, and has not stopped it.</summary>

@@ -33,7 +33,8 @@ internal static partial class CommandCheck
     private static string Tcp(string host, string port) =>
         host.Contains(':', StringComparison.Ordinal) ? $"tcp [{host}]:{port}" : $"tcp {host}:{port}";
 
-    /// <summary>Null: it is a pattern, or a path. A path means one program of that name, such as one of several java.</summary>
+    /// <summary>Null: it is a pattern, or a path. A path means one program of that name, such as one of several
+    /// java.</summary>
     private static string? Process(string name) =>
         name.All(c => char.IsAsciiLetterOrDigit(c) || "._-".Contains(c, StringComparison.Ordinal))
             ? $"process {name}"

@@ -1,6 +1,7 @@
 namespace Drcm.Cli.Migration.Import.Common;
 
-/// <summary>Names and addresses of an /etc/hosts. The first address of a name is used, and loopback addresses are ignored.</summary>
+/// <summary>Names and addresses of an /etc/hosts. The first address of a name is used, and loopback addresses are
+/// ignored.</summary>
 internal static class HostsFile
 {
     public static IReadOnlyDictionary<string, string> Read(string text)

@@ -1,6 +1,7 @@
 namespace Drcm.Cli.Migration.Import.Common;
 
-/// <summary>A cluster read from the files of another cluster manager, to be written as a cm.cfg. Also collects the settings that have no place there.</summary>
+/// <summary>A cluster read from the files of another cluster manager, to be written as a cm.cfg. Also collects the
+/// settings that have no place there.</summary>
 internal sealed class ImportedCluster
 {
     private readonly List<string> _left = [];

@@ -6,7 +6,8 @@ internal static class SourceFile
     /// <summary>Most bytes of a file that is read. Such files are written by hand, so they are small.</summary>
     private const int BytesMax = 4 * 1024 * 1024;
 
-    /// <summary>The text of a file, without terminal codes. No-break spaces, which come with text from a web page, count as blanks.</summary>
+    /// <summary>The text of a file, without terminal codes. No-break spaces, which come with text from a web page,
+    /// count as blanks.</summary>
     /// <exception cref="ControlException">The file cannot be read, or is too large.</exception>
     public static string Read(string path)
     {

@@ -1,6 +1,7 @@
 namespace Drcm.Cli.Migration.Import.Common;
 
-/// <summary>Limits for files of nested settings. Each setting gets its whole path, so a small file could otherwise take much memory.</summary>
+/// <summary>Limits for files of nested settings. Each setting gets its whole path, so a small file could otherwise take
+/// much memory.</summary>
 internal static class SourceLimits
 {
     /// <summary>Most levels. Patroni and drbd-reactor use fewer than ten.</summary>

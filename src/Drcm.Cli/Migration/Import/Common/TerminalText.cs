@@ -6,7 +6,8 @@ namespace Drcm.Cli.Migration.Import.Common;
 internal static partial class TerminalText
 {
     /// <summary>The text without the codes that leave its characters as they are: colours, titles, modes.</summary>
-    /// <exception cref="FormatException">A line has another code. It may hide or move characters, so the line cannot be trusted.</exception>
+    /// <exception cref="FormatException">A line has another code. It may hide or move characters, so the line cannot be
+    /// trusted.</exception>
     public static string Plain(string text)
     {
         var plain = Harmless().Replace(text, "");
@@ -28,7 +29,8 @@ internal static partial class TerminalText
     )]
     private static partial Regex Harmless();
 
-    /// <summary>Control characters except blanks, and colour codes whose escape character was lost or made visible: <c>[1m</c>, <c>^[[1m</c>, <c>ESC[1m</c>.</summary>
+    /// <summary>Control characters except blanks, and colour codes whose escape character was lost or made visible:
+    /// <c>[1m</c>, <c>^[[1m</c>, <c>ESC[1m</c>.</summary>
     [GeneratedRegex(
         @"(\^\[|ESC)?\[[0-9]{1,3}(;[0-9]{1,3})*m|[\x00-\x08\x0E-\x1F\x7F\x9B]",
         RegexOptions.ExplicitCapture,

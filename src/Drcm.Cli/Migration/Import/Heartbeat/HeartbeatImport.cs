@@ -33,7 +33,8 @@ internal sealed class HeartbeatImport
         if (import._directives.IsEmpty)
             cluster.Leave(
                 $"ha.cf: it is empty; heartbeat's default deadtime of {Text(DefaultDeadTime)} s is "
-                    + "assumed, and no nodes but those of haresources; correct [CM_SERVER], and add a [CM_NODE] for each other node"
+                    + "assumed, and no nodes but those of haresources; correct [CM_SERVER], and add a [CM_NODE] "
+                    + "for each other node"
             );
         import.Timing();
         import.Failback();
@@ -44,11 +45,13 @@ internal sealed class HeartbeatImport
         new HeartbeatResources(cluster, isFenced).Add(groups);
         if (authkeys.Length > 0)
             cluster.Leave(
-                "authkeys: heartbeat's secret is not used; make one of 2048 random bytes with drcm auth init, and copy /etc/drcm/.auth to every node"
+                "authkeys: heartbeat's secret is not used; make one of 2048 random bytes with drcm auth init, "
+                    + "and copy /etc/drcm/.auth to every node"
             );
         if (groups.IsEmpty)
             cluster.Leave(
-                "haresources: there is none, or nothing in it; the resources are Pacemaker's then: drcm import pacemaker reads them"
+                "haresources: there is none, or nothing in it; the resources are Pacemaker's then: "
+                    + "drcm import pacemaker reads them"
             );
         return cluster;
     }

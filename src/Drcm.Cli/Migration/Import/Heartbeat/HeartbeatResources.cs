@@ -9,7 +9,8 @@ internal sealed class HeartbeatResources(ImportedCluster cluster, bool isFenced)
     private const string Scripts = "/etc/drcm/resources";
     private const string Devices = "/dev/drbd";
 
-    /// <summary>The DRBD resource of the line that is read, if it has one with its file system; empty: it has not.</summary>
+    /// <summary>The DRBD resource of the line that is read, if it has one with its file system; empty: it has
+    /// not.</summary>
     private string _drbd = "";
 
     public void Add(ImmutableArray<(string Node, ImmutableArray<string> Resources)> groups)
@@ -38,7 +39,8 @@ internal sealed class HeartbeatResources(ImportedCluster cluster, bool isFenced)
         if (services.Length > 0)
             cluster.Leave(
                 $"{string.Join(", ", services.Select(s => s.Name))}: may run on both sides of a cut "
-                    + "network, as with heartbeat; write exclusive=yes into [CM_OPTIONS] for what must not (docs/fencing.md)"
+                    + "network, as with heartbeat; write exclusive=yes into [CM_OPTIONS] for what must not "
+                    + "(docs/fencing.md)"
             );
     }
 
@@ -92,12 +94,14 @@ internal sealed class HeartbeatResources(ImportedCluster cluster, bool isFenced)
                 break;
             case "drbdupper" or "LinuxSCSI" or "LVM" or "Raid1" or "ServeRAID" or "ICP":
                 cluster.Leave(
-                    $"{resource} on {home}: no script comes for it; write one that takes SOURCE TARGET mount|unmount|watch, for a row of [CM_FILESYSTEMS] with exclusive=yes"
+                    $"{resource} on {home}: no script comes for it; write one that takes SOURCE TARGET "
+                        + "mount|unmount|watch, for a row of [CM_FILESYSTEMS] with exclusive=yes"
                 );
                 break;
             case "MailTo":
                 cluster.Leave(
-                    $"{resource} on {home}: mail is sent for the whole cluster, by [CM_ALERTS] or /etc/drcm/utils/watch_cluster.sh"
+                    $"{resource} on {home}: mail is sent for the whole cluster, by [CM_ALERTS] or "
+                        + "/etc/drcm/utils/watch_cluster.sh"
                 );
                 break;
             case "Crontab":
@@ -118,7 +122,8 @@ internal sealed class HeartbeatResources(ImportedCluster cluster, bool isFenced)
             or "ids":
                 cluster.Leave(
                     parts[0] == "SendArp"
-                        ? $"{resource} on {home}: not needed, a floating address is announced to its neighbours as it comes"
+                        ? $"{resource} on {home}: not needed, a floating address is announced to its "
+                            + "neighbours as it comes"
                         : $"{resource} on {home}: has no counterpart"
                 );
                 break;
@@ -196,7 +201,8 @@ internal sealed class HeartbeatResources(ImportedCluster cluster, bool isFenced)
         if (!isRemote && !isDrbd)
         {
             cluster.Leave(
-                $"Filesystem {source} on {target}: a disk must never be mounted twice, so it is exclusive; after a crash it moves only with self_fence or fence configured (docs/fencing.md)"
+                $"Filesystem {source} on {target}: a disk must never be mounted twice, so it is exclusive; "
+                    + "after a crash it moves only with self_fence or fence configured (docs/fencing.md)"
             );
         }
         cluster.Carry($"Filesystem {target} on {home}, as filesystem:{name}");
@@ -230,7 +236,8 @@ internal sealed class HeartbeatResources(ImportedCluster cluster, bool isFenced)
         );
         if (parts.Length > 1)
             cluster.Leave(
-                $"{resource} on {home}: its arguments are not carried over; service.sh starts {parts[0]} as the system does"
+                $"{resource} on {home}: its arguments are not carried over; service.sh starts {parts[0]} "
+                    + "as the system does"
             );
         cluster.Carry($"{parts[0]} on {home}, as service:{name}");
     }

@@ -57,7 +57,8 @@ internal sealed class HeartbeatRest(ImportedCluster cluster)
                 {
                     // Its arguments may contain passwords, so they are not printed.
                     "stonith" or "stonith_host" =>
-                        $"{line.Name}: write fence = AGENT, key=value… into the [CM_NODE] of each node (docs/fencing.md)",
+                        $"{line.Name}: write fence = AGENT, key=value… into the [CM_NODE] of each node "
+                            + "(docs/fencing.md)",
                     "crm" or "pacemaker" => "crm is on: resources are Pacemaker's then, and haresources is not in use; "
                         + "drcm import pacemaker reads them",
                     "watchdog" => $"{line.Text}: write self_fence = watchdog and watchdog = {line.Value} into "

@@ -92,7 +92,8 @@ internal static class KeepalivedFile
         return entries.ToImmutable();
     }
 
-    /// <summary>Splits the text so that each brace is at the end of a line or alone, wherever the file has it.</summary>
+    /// <summary>Splits the text so that each brace is at the end of a line or alone, wherever the file has
+    /// it.</summary>
     private static IEnumerable<(ImmutableArray<string> Words, int Line)> Lines(string text)
     {
         var number = 0;

@@ -2,7 +2,8 @@ using Drcm.Cli.Migration.Import.Common;
 
 namespace Drcm.Cli.Migration.Import.Keepalived;
 
-/// <summary>Converts the keepalived.conf of each node to one cluster: the VRRP addresses, and the scripts that run when a node gets or loses them.</summary>
+/// <summary>Converts the keepalived.conf of each node to one cluster: the VRRP addresses, and the scripts that run when
+/// a node gets or loses them.</summary>
 internal sealed class KeepalivedImport
 {
     private const string Script = "/etc/drcm/resources/ipv4addr.sh";
@@ -66,18 +67,21 @@ internal sealed class KeepalivedImport
             _cluster.Nodes.Add(new ImportedNode(name.Split('.')[0], name, address));
             if (!InstancesOf(entries).Any())
                 _cluster.Leave(
-                    $"{name}: its file has no vrrp_instance, so that it is only a backup or has nothing; check that it is the right file"
+                    $"{name}: its file has no vrrp_instance, so that it is only a backup or has nothing; "
+                        + "check that it is the right file"
                 );
             if (address is null)
                 _cluster.Leave(
-                    $"keep_alive_ip of {name}: neither its unicast_src_ip nor the hosts file tells; write its address into its [CM_NODE]"
+                    $"keep_alive_ip of {name}: neither its unicast_src_ip nor the hosts file tells; "
+                        + "write its address into its [CM_NODE]"
                 );
         }
         if (_files.Length == 1)
             _cluster.Leave("one file is one node: give those of the other nodes as well, each as NODENAME=FILE");
         if (_files.Length == 2)
             _cluster.Leave(
-                "two nodes: VRRP lets both hold an address while they do not hear each other; read docs/two-nodes.md, and best add a third machine with witness = 1"
+                "two nodes: VRRP lets both hold an address while they do not hear each other; read docs/two-nodes.md, "
+                    + "and best add a third machine with witness = 1"
             );
         _cluster.Server.Add(
             "# A node is given up after 15 x 100 ms = 1.5 s of silence; VRRP takes three times advert_int and a little."
@@ -88,7 +92,8 @@ internal sealed class KeepalivedImport
             Peers(instance);
     }
 
-    /// <summary>The node's own address in its file. Multicast addresses are ignored, because they belong to no host.</summary>
+    /// <summary>The node's own address in its file. Multicast addresses are ignored, because they belong to no
+    /// host.</summary>
     private static string? AddressOf(ImmutableArray<KeepalivedEntry> entries) =>
         InstancesOf(entries)
             .Select(i => Bare((i.Find("unicast_src_ip") ?? i.Find("mcast_src_ip"))?.Value))
@@ -180,7 +185,8 @@ internal sealed class KeepalivedImport
                 Settle(entry);
             if (!backups.SequenceEqual(_cluster.Nodes.Select(n => n.Name).Where(backups.Contains)))
                 _cluster.Leave(
-                    $"vrrp_instance {router.Name}: backups take over in the order of the file, not by priority; order the [CM_NODE] sections so"
+                    $"vrrp_instance {router.Name}: backups take over in the order of the file, not by priority; "
+                        + "order the [CM_NODE] sections so"
                 );
         }
         if (owner.Name == SyncGroup)

@@ -46,7 +46,8 @@ internal sealed record KeepalivedInstance(ImmutableArray<(string Node, Keepalive
         : First.Find("preempt_delay") is { } delay ? [$"failback=delay={delay.Value}"]
         : [];
 
-    /// <summary>Instances belong together if they have the same name, or the same router ID and a common address, because names may differ between hosts.</summary>
+    /// <summary>Instances belong together if they have the same name, or the same router ID and a common address,
+    /// because names may differ between hosts.</summary>
     public static ImmutableArray<KeepalivedInstance> Of(IEnumerable<(string Node, KeepalivedEntry Entry)> instances)
     {
         var routers = new List<List<(string Node, KeepalivedEntry Entry)>>();
@@ -81,7 +82,8 @@ internal sealed record KeepalivedInstance(ImmutableArray<(string Node, Keepalive
             ? priority
             : 100;
 
-    /// <summary>Two equal link-local addresses differ if each has its own interface. The interface of the instance does not count, because it may differ between hosts.</summary>
+    /// <summary>Two equal link-local addresses differ if each has its own interface. The interface of the instance does
+    /// not count, because it may differ between hosts.</summary>
     private static IEnumerable<(string Address, string? Own, string? Device)> AddressesOf(KeepalivedEntry instance) =>
         instance
             .Block.Where(e => AddressBlocks.Contains(e.Name))

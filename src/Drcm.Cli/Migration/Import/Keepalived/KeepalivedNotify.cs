@@ -2,8 +2,8 @@ using Drcm.Cli.Migration.Import.Common;
 
 namespace Drcm.Cli.Migration.Import.Keepalived;
 
-/// <summary>Converts the scripts that keepalived runs when an instance or a sync group becomes master, and when it stops being master. They become the start and the stop of an
-/// application.</summary>
+/// <summary>Converts the scripts that keepalived runs when an instance or a sync group becomes master, and when it
+/// stops being master. They become the start and the stop of an application.</summary>
 internal sealed class KeepalivedNotify(ImportedCluster cluster, KeepalivedUser user)
 {
     /// <param name="owner">A <c>vrrp_instance</c> or a <c>vrrp_sync_group</c>.</param>

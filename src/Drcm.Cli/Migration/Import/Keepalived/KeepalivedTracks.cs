@@ -133,7 +133,8 @@ internal sealed class KeepalivedTracks(ImportedCluster cluster, ImmutableArray<I
                 entry.Done();
             var lines = tracked.Definitions.SelectMany(d => d.Entry.Block).Select(e => e.Text).Distinct();
             cluster.Leave(
-                $"{what} ({string.Join("; ", lines.Select(Secrets.Shown))}): no check asks the same; write a program that does "
+                $"{what} ({string.Join("; ", lines.Select(Secrets.Shown))}): no check asks the same; "
+                    + "write a program that does "
                     + "into [CM_CHECKS] (docs/checks.md)"
             );
             return null;
@@ -141,7 +142,8 @@ internal sealed class KeepalivedTracks(ImportedCluster cluster, ImmutableArray<I
         string[] ways = [.. checks.OfType<ImportedCheck>().Select(c => c.Target).Distinct()];
         if (ways.Length > 1)
             cluster.Leave(
-                $"{what}: the files differ ({string.Join("; ", ways.Select(Secrets.Shown))}), and a check is the same on every "
+                $"{what}: the files differ ({string.Join("; ", ways.Select(Secrets.Shown))}), and a check is "
+                    + "the same on every "
                     + $"node: {Secrets.Shown(check.Target)}"
             );
         if (

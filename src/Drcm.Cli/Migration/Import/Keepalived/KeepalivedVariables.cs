@@ -2,7 +2,8 @@ using System.Text.RegularExpressions;
 
 namespace Drcm.Cli.Migration.Import.Keepalived;
 
-/// <summary>Prepares a file as keepalived does before it reads the blocks: handles lines that apply to one host only, and variables (<c>$NAME=text</c>).</summary>
+/// <summary>Prepares a file as keepalived does before it reads the blocks: handles lines that apply to one host only,
+/// and variables (<c>$NAME=text</c>).</summary>
 internal static partial class KeepalivedVariables
 {
     /// <summary>A definition may contain other variables, so they are replaced several times.</summary>

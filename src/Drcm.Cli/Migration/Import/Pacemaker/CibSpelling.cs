@@ -1,6 +1,7 @@
 namespace Drcm.Cli.Migration.Import.Pacemaker;
 
-/// <summary>Pacemaker reads switches, scores and roles in any case, and a switch in several words. The import compares with one spelling of each.</summary>
+/// <summary>Pacemaker reads switches, scores and roles in any case, and a switch in several words. The import compares
+/// with one spelling of each.</summary>
 internal static class CibSpelling
 {
     private static readonly string[] Switches =

@@ -2,8 +2,9 @@ using Drcm.Cli.Migration.Import.Common;
 
 namespace Drcm.Cli.Migration.Import.Pacemaker;
 
-/// <summary>Replaces promotable clones of <c>ocf:linbit:drbd</c> in a configuration, because drcm makes a host primary when it mounts the file system: that gets
-/// the source <c>drbd:NAME</c>, and whatever runs with the master runs with the file system.</summary>
+/// <summary>Replaces promotable clones of <c>ocf:linbit:drbd</c> in a configuration, because drcm makes a host primary
+/// when it mounts the file system: that gets the source <c>drbd:NAME</c>, and whatever runs with the master runs with
+/// the file system.</summary>
 internal sealed class PacemakerDisks
 {
     private const string Parameters = "instance_attributes";
@@ -47,10 +48,12 @@ internal sealed class PacemakerDisks
         foreach (var disk in _disks)
         {
             cluster.Carry(
-                $"ocf:linbit:drbd {disk.Primitive.Id} as the source {disk.Source} of {disk.Filesystem.Id}: drcm makes its host primary"
+                $"ocf:linbit:drbd {disk.Primitive.Id} as the source {disk.Source} of {disk.Filesystem.Id}: "
+                    + "drcm makes its host primary"
             );
             cluster.Leave(
-                $"{disk.Source}: start DRBD at boot (systemctl enable drbd), and let its fence-peer handler ask drcm; drcm config check on each host has the lines (docs/drbd.md)"
+                $"{disk.Source}: start DRBD at boot (systemctl enable drbd), and let its fence-peer handler ask drcm; "
+                    + "drcm config check on each host has the lines (docs/drbd.md)"
             );
         }
     }
@@ -200,7 +203,8 @@ internal sealed class PacemakerDisks
                     : !a.Name.EndsWith("action", StringComparison.Ordinal) || PlainActions.Contains(a.Value)
             );
 
-    /// <param name="isThere">The constraint names the unit of the file system already, so the clone is only left out.</param>
+    /// <param name="isThere">The constraint names the unit of the file system already, so the clone is only left
+    /// out.</param>
     private static CibElement? Rename(CibElement element, Disk disk, bool isThere)
     {
         if (element.Name == "resource_ref")

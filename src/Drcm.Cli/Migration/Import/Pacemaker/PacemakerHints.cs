@@ -95,21 +95,26 @@ internal static class PacemakerHints
         clone switch
         {
             _ when clone.All("primitive").Any(p => p["type"] is "ping" or "pingd") =>
-                ": link_check in [CM_SERVER] asks such machines, and moves addresses with their groups (docs/addresses.md)",
+                ": link_check in [CM_SERVER] asks such machines, and moves addresses with their groups "
+                    + "(docs/addresses.md)",
             { Name: "clone" } when clone.Peek(PacemakerDefaults.Meta, "promotable") is null or "false" =>
-                ": drcm runs only services and network file systems on several nodes, if they need nothing of Pacemaker "
+                ": drcm runs only services and network file systems on several nodes, if they need "
+                    + "nothing of Pacemaker "
                     + "(docs/checks.md)",
             _ when clone.All("primitive").FirstOrDefault(p => p["type"] == "drbd") is { } drbd =>
                 $": write drbd:{PacemakerResources.Peek(drbd, "drbd_resource")} as the source of its file system, "
                     + "and drcm promotes it "
                     + "(docs/drbd.md)",
             _ when clone.All("primitive").Any(p => p["type"] is "pgsql" or "pgsqlms") =>
-                ": write a row into [CM_POSTGRES] instead, and run drcm postgres init on the primary: its replicas stay (docs/postgresql.md)",
+                ": write a row into [CM_POSTGRES] instead, and run drcm postgres init on the primary: "
+                    + "its replicas stay (docs/postgresql.md)",
             _ when clone.All("primitive").Any(p => p["type"] == "galera") =>
-                ": let systemd start it on every node, and a check move the address to one where it works (docs/checks.md)",
+                ": let systemd start it on every node, and a check move the address to one where it "
+                    + "works (docs/checks.md)",
             { Name: "bundle" } => ": write the unit of systemd that runs the container into [CM_SERVICES]",
             _ =>
-                ": drcm promotes only PostgreSQL and DRBD; run it on one node at a time, with its data on a DRBD resource (docs/drbd.md)",
+                ": drcm promotes only PostgreSQL and DRBD; run it on one node at a time, with its data on a DRBD "
+                    + "resource (docs/drbd.md)",
         };
 
     private static string Primitive(CibElement primitive) =>
@@ -117,7 +122,8 @@ internal static class PacemakerHints
         {
             _ when primitive["template"].Length > 0 => Incomplete,
             _ when primitive["class"] == "stonith" =>
-                ": write fence = AGENT, key=value into the [CM_NODE] of each host that it switches off (docs/fencing.md)",
+                ": write fence = AGENT, key=value into the [CM_NODE] of each host that it switches off "
+                    + "(docs/fencing.md)",
             _ when primitive["type"] == "remote" => ": the host can be a node of its own, if it runs drcm",
             _ when primitive["provider"] == "pacemaker" => ": the agent needs Pacemaker",
             _ => None,

@@ -47,7 +47,8 @@ internal sealed class PacemakerImport
             _cluster.Nodes.Add(new ImportedNode(hostname.Split('.')[0], hostname, address));
             if (address is null)
                 _cluster.Leave(
-                    $"keep_alive_ip of {hostname}: the hosts file does not have it; it is the ring0_addr of corosync.conf"
+                    $"keep_alive_ip of {hostname}: the hosts file does not have it; "
+                        + "it is the ring0_addr of corosync.conf"
                 );
         }
         if (_cluster.Nodes.Count == 2)

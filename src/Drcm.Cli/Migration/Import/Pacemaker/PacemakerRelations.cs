@@ -42,8 +42,9 @@ internal sealed class PacemakerRelations
         KeepOffDisks();
     }
 
-    /// <summary>drcm assumes that a service without <c>with</c> uses the file systems of its nodes. That is wrong for one
-    /// that starts before a file system, such as a volume group, and two of them would wait for each other.</summary>
+    /// <summary>drcm assumes that a service without <c>with</c> uses the file systems of its nodes. That is wrong for
+    /// one that starts before a file system, such as a volume group, and two of them would wait for each
+    /// other.</summary>
     private void KeepOffDisks()
     {
         var alone = _cluster.Resources.Where(r => !_cluster.Groups.Exists(g => g.Members.Contains(r.Id))).ToArray();

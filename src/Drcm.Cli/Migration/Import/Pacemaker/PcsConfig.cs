@@ -206,8 +206,9 @@ internal static partial class PcsConfig
     private static CibElement Value((string Name, string Value) pair) =>
         Element(CibElement.Pair, [("name", pair.Name), ("value", pair.Value)]);
 
-    /// <summary><c>ip=192.0.2.1 options="a b"</c>. pcs quotes a value only if it contains a blank or an equals sign; other quotes belong to the value.
-    /// Early releases do not escape quotes inside, so a value ends at the quote before the next setting.</summary>
+    /// <summary><c>ip=192.0.2.1 options="a b"</c>. pcs quotes a value only if it contains a blank or an equals sign;
+    /// other quotes belong to the value. Early releases do not escape quotes inside, so a value ends at the quote
+    /// before the next setting.</summary>
     internal static IEnumerable<(string Name, string Value)> Pairs(string text) =>
         Pair().Matches(text).Select(m => (m.Groups["name"].Value, Unquoted(m.Groups["value"].Value)));
 
@@ -230,7 +231,8 @@ internal static partial class PcsConfig
     private static partial Regex ResourceLine();
 
     [GeneratedRegex(
-        @"(?<=^|\s)(?<name>[^\s=(]+)=(?<value>""(\\""|[^""])*""(?=\s+[^\s=""]+=|\s+\(|\s*$)|"".*?""(?=\s+[^\s=""]+=|\s+\(|\s*$)|""[^""]*""(?=\s)|'[^']*'(?=\s|$)|\S*)",
+        @"(?<=^|\s)(?<name>[^\s=(]+)=(?<value>""(\\""|[^""])*""(?=\s+[^\s=""]+=|\s+\(|\s*$)|"".*?""(?=\s+[^\s=""]+=|"
+            + @"\s+\(|\s*$)|""[^""]*""(?=\s)|'[^']*'(?=\s|$)|\S*)",
         RegexOptions.ExplicitCapture,
         matchTimeoutMilliseconds: 1000
     )]

@@ -3,7 +3,8 @@ using Drcm.Cli.Migration.Import.Common;
 
 namespace Drcm.Cli.Migration.Import.Patroni;
 
-/// <summary>The settings in the file of one node, by their paths. It remembers which of them the import has used. <see cref="ReplicaRest"/> lists all others.</summary>
+/// <summary>The settings in the file of one node, by their paths. It remembers which of them the import has used.
+/// <see cref="ReplicaRest"/> lists all others.</summary>
 internal sealed partial class ManagerSettings(IReadOnlyDictionary<string, string> values)
 {
     private readonly HashSet<string> _used = [];
@@ -48,7 +49,8 @@ internal sealed partial class ManagerSettings(IReadOnlyDictionary<string, string
         return number;
     }
 
-    /// <summary>Reads the files of repmgr (<c>key = 'value'</c>, also without the equals sign) and of pg_auto_failover (the same in sections).</summary>
+    /// <summary>Reads the files of repmgr (<c>key = 'value'</c>, also without the equals sign) and of pg_auto_failover
+    /// (the same in sections).</summary>
     /// <exception cref="FormatException">A line is no setting, or a limit is exceeded.</exception>
     public static IReadOnlyDictionary<string, string> OfLines(string text)
     {

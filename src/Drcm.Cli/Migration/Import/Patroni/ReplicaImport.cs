@@ -3,7 +3,8 @@ using Drcm.Cli.Migration.Import.Common;
 
 namespace Drcm.Cli.Migration.Import.Patroni;
 
-/// <summary>Converts the files of a manager of PostgreSQL with streaming replicas. The replicas stay: drcm copies no data again.</summary>
+/// <summary>Converts the files of a manager of PostgreSQL with streaming replicas. The replicas stay: drcm copies no
+/// data again.</summary>
 internal sealed partial class ReplicaImport(ReplicaManager manager, string hosts)
 {
     private const string Database = "db";
@@ -79,21 +80,26 @@ internal sealed partial class ReplicaImport(ReplicaManager manager, string hosts
         string[] data = [.. nodes.Select(n => clusters[n]).Distinct()];
         if (data.Length > 1)
             _cluster.Leave(
-                $"data directories: they differ ({string.Join(", ", data)}), and drcm needs the same on every node; move those that are not {data[0]}"
+                $"data directories: they differ ({string.Join(", ", data)}), and drcm needs the same on every node; "
+                    + $"move those that are not {data[0]}"
             );
         _cluster.Carry(
-            $"PostgreSQL {data[0]} on {string.Join(", ", nodes)}: {nodes[0]} is the preferred primary; change node_postgres if another one is"
+            $"PostgreSQL {data[0]} on {string.Join(", ", nodes)}: {nodes[0]} is the preferred primary; "
+                + "change node_postgres if another one is"
         );
         var row = new ImportedResource(ResourceKind.Postgres, Database, [data[0]], nodes[0], [.. nodes[1..]]);
         _cluster.Resources.Add(row with { Options = roles.Options(nodes.Length - 1) });
         _cluster.Leave(
-            $"an address for clients: add one to [CM_IPADDRS], and both to [CM_GROUPS]: {Database}, postgres:{Database}, ip:{Database}. "
-                + "A connection string with all hosts continues to work, and so does a proxy that asks PostgreSQL itself"
+            "an address for clients: add one to [CM_IPADDRS], and both to [CM_GROUPS]: "
+                + $"{Database}, postgres:{Database}, ip:{Database}. "
+                + "A connection string with all hosts continues to work, and so does a proxy that asks "
+                + "PostgreSQL itself"
         );
         return data[0];
     }
 
-    /// <summary><c>VERSION/NAME</c> if PostgreSQL has its settings where Debian puts them, otherwise the data directory.</summary>
+    /// <summary><c>VERSION/NAME</c> if PostgreSQL has its settings where Debian puts them, otherwise the data
+    /// directory.</summary>
     private string ClusterOf(ManagerSettings settings)
     {
         var data = settings.Peek(manager.Data)!.TrimEnd('/');
@@ -106,7 +112,8 @@ internal sealed partial class ReplicaImport(ReplicaManager manager, string hosts
         )
         {
             _cluster.Leave(
-                $"config_directory is not set, so the settings are assumed to be in /etc/postgresql/{assumed}. If SHOW config_file names {data}, write that into [CM_POSTGRES]"
+                $"config_directory is not set, so the settings are assumed to be in /etc/postgresql/{assumed}. "
+                    + $"If SHOW config_file names {data}, write that into [CM_POSTGRES]"
             );
             return assumed;
         }
@@ -115,7 +122,8 @@ internal sealed partial class ReplicaImport(ReplicaManager manager, string hosts
         if (DebianCluster(directory, "/etc/postgresql") is { } cluster)
             return cluster;
         _cluster.Leave(
-            $"the settings of PostgreSQL are in {directory}, and drcm reads them in {data}; copy them there in step 2, before PostgreSQL starts again"
+            $"the settings of PostgreSQL are in {directory}, and drcm reads them in {data}; copy them there in step 2, "
+                + "before PostgreSQL starts again"
         );
         return data;
     }
@@ -124,7 +132,8 @@ internal sealed partial class ReplicaImport(ReplicaManager manager, string hosts
     {
         var ttl = settings.Max(s => s.Number("bootstrap.dcs.ttl"));
         _cluster.Carry(
-            $"timing: a lost primary is replaced after 1.5 s of silence{(ttl is null ? "" : $", not after a ttl of {ttl} s")}"
+            "timing: a lost primary is replaced after 1.5 s of "
+                + $"silence{(ttl is null ? "" : $", not after a ttl of {ttl} s")}"
         );
         if (_cluster.Nodes.Count == 2)
             _cluster.Leave("two nodes: add a small third machine with witness = 1 (docs/two-nodes.md)");
@@ -135,38 +144,47 @@ internal sealed partial class ReplicaImport(ReplicaManager manager, string hosts
     {
         if (manager == ReplicaManager.Patroni)
             _cluster.Leave(
-                "bootstrap.dcs counted only at the first start. If patronictl show-config prints other values, write them there and import again"
+                "bootstrap.dcs counted only at the first start. If patronictl show-config prints other values, "
+                    + "write them there and import again"
             );
         else if (manager == ReplicaManager.AutoFailover)
             _cluster.Leave(
-                "only the monitor knows priorities and what commits wait for; compare pg_autoctl get formation settings with the result. drcm may promote every backup node"
+                "only the monitor knows priorities and what commits wait for; compare pg_autoctl get formation "
+                    + "settings with the result. drcm may promote every backup node"
             );
         else
             _cluster.Leave(
-                "a witness of repmgr has a file like the others: leave its file out, and add a [CM_NODE] with witness = 1"
+                "a witness of repmgr has a file like the others: leave its file out, "
+                    + "and add a [CM_NODE] with witness = 1"
             );
         if (manager != ReplicaManager.Repmgr)
             return;
         if (settings.Where(s => s.Take("failover") != "automatic").Select(s => s.Node).ToArray() is [_, ..] manual)
             _cluster.Leave(
-                $"failover is not automatic on {string.Join(" and ", manual)}, and drcm replaces a lost primary by itself, except after drcm maintenance on"
+                $"failover is not automatic on {string.Join(" and ", manual)}, and drcm replaces a lost primary by "
+                    + "itself, except after drcm maintenance on"
             );
     }
 
     private void AddSteps(string start)
     {
         _cluster.Leave(
-            "step 1: copy cm.cfg and .auth to every node, and run systemctl enable --now drcm there. drcm does not touch PostgreSQL before step 3"
+            "step 1: copy cm.cfg and .auth to every node, and run systemctl enable --now drcm there. "
+                + "drcm does not touch PostgreSQL before step 3"
         );
         _cluster.Leave(
-            $"step 2: take PostgreSQL out of the hands of {manager.Name}: {manager.LetGo.Replace("{start}", start, StringComparison.Ordinal)}"
+            $"step 2: take PostgreSQL out of the hands of {manager.Name}: "
+                + $"{manager.LetGo.Replace("{start}", start, StringComparison.Ordinal)}"
         );
         _cluster.Leave(
-            $"step 3: on the primary, drcm postgres init {Database}. PostgreSQL restarts there once; the replicas follow without copying the data again"
+            $"step 3: on the primary, drcm postgres init {Database}. PostgreSQL restarts there once; "
+                + "the replicas follow without copying the data again"
         );
         _cluster.Leave(
-            $"step 4: on each node, remove what {manager.Name} leaves: its replication slots keep WAL until the disk is full: "
-                + $"SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots WHERE NOT active AND slot_name {Slots()}"
+            $"step 4: on each node, remove what {manager.Name} leaves: its replication slots keep WAL until "
+                + "the disk is full: "
+                + "SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots WHERE NOT active AND "
+                + $"slot_name {Slots()}"
         );
     }
 

@@ -1,12 +1,14 @@
 namespace Drcm.Cli.Migration.Import.Patroni;
 
-/// <summary>A manager of PostgreSQL with streaming replicas: where its files have what drcm needs, and how it lets go of a running server.</summary>
+/// <summary>A manager of PostgreSQL with streaming replicas: where its files have what drcm needs, and how it lets go
+/// of a running server.</summary>
 /// <param name="Name">As in its documentation.</param>
 /// <param name="Read">Reads one file.</param>
 /// <param name="Node">Paths of the node's name, the first that is there counts.</param>
 /// <param name="Address">Paths of a setting that contains the node's address.</param>
 /// <param name="Data">Path of the data directory.</param>
-/// <param name="LetGo">Commands after which the primary runs without the manager, with {start} for the command that starts PostgreSQL.</param>
+/// <param name="LetGo">Commands after which the primary runs without the manager, with {start} for the command that
+/// starts PostgreSQL.</param>
 /// <param name="Slots">Pattern of the names of its replication slots; null: they are named after the nodes.</param>
 internal sealed record ReplicaManager(
     string Name,
@@ -25,7 +27,8 @@ internal sealed record ReplicaManager(
             ["name"],
             ["postgresql.connect_address", "restapi.connect_address"],
             "postgresql.data_dir",
-            "patronictl pause --wait; then on each node, replicas first: systemctl disable --now patroni (Debian: patroni@VERSION-NAME), "
+            "patronictl pause --wait; then on each node, replicas first: systemctl disable --now patroni (Debian: "
+                + "patroni@VERSION-NAME), "
                 + "then stop PostgreSQL and start it again: {start}"
         );
 
@@ -47,7 +50,8 @@ internal sealed record ReplicaManager(
             ["pg_autoctl.name", "pg_autoctl.hostname"],
             ["pg_autoctl.hostname"],
             "postgresql.pgdata",
-            "on each node, replicas first: systemctl disable --now pgautofailover. That also stops PostgreSQL, so start it again on the primary: {start}",
+            "on each node, replicas first: systemctl disable --now pgautofailover. That also stops PostgreSQL, "
+                + "so start it again on the primary: {start}",
             "pgautofailover_standby_%"
         );
 }

@@ -2,7 +2,8 @@ using Drcm.Cli.Migration.Import.Common;
 
 namespace Drcm.Cli.Migration.Import.Patroni;
 
-/// <summary>Lists every setting of a manager of PostgreSQL that the import has not used. Values may be passwords, so only those of commands are shown.</summary>
+/// <summary>Lists every setting of a manager of PostgreSQL that the import has not used. Values may be passwords, so
+/// only those of commands are shown.</summary>
 internal static class ReplicaRest
 {
     private const string Commands =

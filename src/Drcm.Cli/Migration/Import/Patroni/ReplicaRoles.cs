@@ -22,7 +22,8 @@ internal sealed class ReplicaRoles(ReplicaManager manager, ImportedCluster clust
         cluster.Nodes.AddRange(sorted);
         if (ranked.DistinctBy(n => n.Priority).Skip(1).Any())
             cluster.Carry(
-                $"priorities as the order of the nodes: {string.Join(", ", ranked.Select(n => $"{n.Node} ({n.Priority})"))}"
+                "priorities as the order of the nodes: "
+                    + $"{string.Join(", ", ranked.Select(n => $"{n.Node} ({n.Priority})"))}"
             );
         var hasCandidate = Array.Exists(ranked, n => n.Never is null);
         foreach (var (node, _, never) in ranked.Where(n => n.Never is not null))
@@ -67,19 +68,22 @@ internal sealed class ReplicaRoles(ReplicaManager manager, ImportedCluster clust
         var copies = Math.Min(wanted, Math.Max(1, standbys));
         if (copies < wanted)
             cluster.Leave(
-                $"synchronous_node_count is {wanted}, and the database has fewer replicas; add nodes, then write sync_copies={wanted} into [CM_OPTIONS]"
+                $"synchronous_node_count is {wanted}, and the database has fewer replicas; "
+                    + $"add nodes, then write sync_copies={wanted} into [CM_OPTIONS]"
             );
         var options = ImmutableArray<string>.Empty;
         if (IsOn("synchronous_mode_strict"))
             options = options.Add("sync=always");
         if (standbys == 0 && !options.IsEmpty)
             cluster.Leave(
-                "synchronous_mode_strict is on, and no replica may take over: every commit would wait; give the database a backup node, or remove sync=always"
+                "synchronous_mode_strict is on, and no replica may take over: every commit would wait; "
+                    + "give the database a backup node, or remove sync=always"
             );
         if (copies > 1)
             options = options.Add($"sync_copies={copies}");
         cluster.Carry(
-            $"commits: they wait for {(copies > 1 ? $"{copies} replicas" : "one replica")}{(options.Contains("sync=always") ? ", also if too few are left" : "")}"
+            $"commits: they wait for {(copies > 1 ? $"{copies} replicas" : "one replica")}"
+                + $"{(options.Contains("sync=always") ? ", also if too few are left" : "")}"
         );
         return options;
     }
@@ -91,7 +95,8 @@ internal sealed class ReplicaRoles(ReplicaManager manager, ImportedCluster clust
         {
             if (keys.Contains("standby_cluster"))
                 throw new FormatException(
-                    $"{node} has standby_cluster: it follows a primary elsewhere, and drcm would promote it to a second one. Only the cluster of the primary can be imported"
+                    $"{node} has standby_cluster: it follows a primary elsewhere, and drcm would promote it to a "
+                        + "second one. Only the cluster of the primary can be imported"
                 );
         }
         if (
@@ -99,7 +104,8 @@ internal sealed class ReplicaRoles(ReplicaManager manager, ImportedCluster clust
             is [var one, var other, ..]
         )
             throw new FormatException(
-                $"{one.Node} and {other.Node} differ in scope, so they are of two databases. Import the files of one scope at a time"
+                $"{one.Node} and {other.Node} differ in scope, so they are of two databases. "
+                    + "Import the files of one scope at a time"
             );
         if (Array.Find(nodes, n => n.Take("pg_autoctl.role") == "monitor") is { } monitor)
             throw new FormatException(

@@ -4,8 +4,9 @@ using YamlDotNet.Core.Events;
 
 namespace Drcm.Cli.Migration.Import.Patroni;
 
-/// <summary>Turns the events of YamlDotNet's parser into paths and values, such as <c>postgresql.data_dir</c>. An element of a list has its number as
-/// its key. YamlDotNet's deserializer is not used, because it needs reflection.</summary>
+/// <summary>Turns the events of YamlDotNet's parser into paths and values, such as <c>postgresql.data_dir</c>. An
+/// element of a list has its number as its key. YamlDotNet's deserializer is not used, because it needs
+/// reflection.</summary>
 internal sealed class YamlText
 {
     private const string Merge = "<<";
@@ -19,7 +20,8 @@ internal sealed class YamlText
     private YamlText(string text) => _parser = new Parser(new StringReader(text));
 
     /// <summary>Keys without a value are left out.</summary>
-    /// <exception cref="FormatException">The text is not valid, or exceeds a limit. The message has the line.</exception>
+    /// <exception cref="FormatException">The text is not valid, or exceeds a limit. The message has the
+    /// line.</exception>
     public static IReadOnlyDictionary<string, string> Read(string text)
     {
         var reader = new YamlText(text);
@@ -71,7 +73,8 @@ internal sealed class YamlText
         return node;
     }
 
-    /// <summary><c>&lt;&lt;: *base</c> adds the keys that a mapping lacks. In a list of aliases, the first one counts.</summary>
+    /// <summary><c>&lt;&lt;: *base</c> adds the keys that a mapping lacks. In a list of aliases, the first one
+    /// counts.</summary>
     private void Inherit(Node node, Node merged)
     {
         Node[] sources = merged.Below.ContainsKey("0") ? [.. merged.Below.Values] : [merged];

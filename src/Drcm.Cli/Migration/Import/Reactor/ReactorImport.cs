@@ -5,7 +5,8 @@ using Drcm.StateMachine.Configuration.HostChecks.Drbd;
 
 namespace Drcm.Cli.Migration.Import.Reactor;
 
-/// <summary>Converts the promoters of drbd-reactor. They name the same agents and units as a group of Pacemaker, so they are read as one.</summary>
+/// <summary>Converts the promoters of drbd-reactor. They name the same agents and units as a group of Pacemaker, so
+/// they are read as one.</summary>
 /// <param name="find">Returns a DRBD resource; null: not known.</param>
 /// <param name="readUnit">Returns the file of a unit of systemd; null: not known.</param>
 internal sealed class ReactorImport(Func<string, DrbdFile?> find, Func<string, string?> readUnit)
@@ -39,7 +40,8 @@ internal sealed class ReactorImport(Func<string, DrbdFile?> find, Func<string, s
 
     /// <param name="promoters">Text of each file.</param>
     /// <param name="hosts">Text of /etc/hosts.</param>
-    /// <exception cref="FormatException">A file is not valid, has no promoter, or the hosts of a resource are not known.</exception>
+    /// <exception cref="FormatException">A file is not valid, has no promoter, or the hosts of a resource are not
+    /// known.</exception>
     public ImportedCluster Of(ImmutableArray<string> promoters, string hosts)
     {
         // The texts become attributes of XML, and then lines of cm.cfg.
@@ -86,7 +88,8 @@ internal sealed class ReactorImport(Func<string, DrbdFile?> find, Func<string, s
         foreach (var left in _left)
             cluster.Leave(Secrets.Shown(left));
         cluster.Leave(
-            "drbd-reactor: before drcm starts, run on every host: systemctl disable --now drbd-reactor; systemctl enable drbd"
+            "drbd-reactor: before drcm starts, run on every host: systemctl disable --now drbd-reactor; "
+                + "systemctl enable drbd"
         );
         return cluster;
     }
@@ -102,7 +105,8 @@ internal sealed class ReactorImport(Func<string, DrbdFile?> find, Func<string, s
         if (settings.GetValueOrDefault("runner", []) is ["shell"])
         {
             _left.Add(
-                $"{name}: runner = shell: write its scripts into [CM_APPLICATIONS], and {source} into [CM_FILESYSTEMS]: {string.Join("; ", start)}"
+                $"{name}: runner = shell: write its scripts into [CM_APPLICATIONS], and {source} into "
+                    + $"[CM_FILESYSTEMS]: {string.Join("; ", start)}"
             );
             return;
         }
@@ -132,7 +136,8 @@ internal sealed class ReactorImport(Func<string, DrbdFile?> find, Func<string, s
         volumes.Explain(before);
         _resources.Add(group);
         _left.Add(
-            $"{source}: let its fence-peer handler ask drcm, or keep quorum majority with three hosts; drcm config check on each host has the lines (docs/drbd.md)"
+            $"{source}: let its fence-peer handler ask drcm, or keep quorum majority with three hosts; "
+                + "drcm config check on each host has the lines (docs/drbd.md)"
         );
         foreach (
             var (key, values) in settings.Where(s =>
@@ -142,7 +147,8 @@ internal sealed class ReactorImport(Func<string, DrbdFile?> find, Func<string, s
         {
             _left.Add(
                 key == "on-drbd-demote-failure"
-                    ? $"{name}: {key} = {string.Join(", ", values)}: set self_fence in [CM_SERVER] to reset a host that cannot stop it (docs/fencing.md)"
+                    ? $"{name}: {key} = {string.Join(", ", values)}: set self_fence in [CM_SERVER] to reset a host "
+                        + "that cannot stop it (docs/fencing.md)"
                     : $"{name}: {key} = {string.Join(", ", values)} has no counterpart"
             );
         }
@@ -153,7 +159,8 @@ internal sealed class ReactorImport(Func<string, DrbdFile?> find, Func<string, s
         string[] hosts = [.. shown?.Hosts ?? preferred];
         if (hosts.Length == 0)
             throw new FormatException(
-                $"the hosts of {name} are not known; run this on one of them, or add a file with the output of drbdadm dump-xml {name}"
+                $"the hosts of {name} are not known; run this on one of them, or add a file with the output of "
+                    + $"drbdadm dump-xml {name}"
             );
         _hosts.UnionWith(hosts);
         _hostsOf[name] = hosts;

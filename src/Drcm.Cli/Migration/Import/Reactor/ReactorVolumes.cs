@@ -2,7 +2,8 @@ using Drcm.StateMachine.Configuration.HostChecks.Drbd;
 
 namespace Drcm.Cli.Migration.Import.Reactor;
 
-/// <summary>Finds the file system of a promoter that gets the source <c>drbd:NAME</c>. drcm mounts the first volume for that source, and makes the host primary then.</summary>
+/// <summary>Finds the file system of a promoter that gets the source <c>drbd:NAME</c>. drcm mounts the first volume for
+/// that source, and makes the host primary then.</summary>
 /// <param name="shown">Null: the DRBD resource is not known.</param>
 /// <param name="left">Receives what a person has to do.</param>
 internal sealed class ReactorVolumes(string name, DrbdFile? shown, List<string> left)
@@ -31,14 +32,17 @@ internal sealed class ReactorVolumes(string name, DrbdFile? shown, List<string> 
         if (!IsFound)
         {
             left.Add(
-                $"{name}: nothing makes the host primary, because drcm does that only when it mounts the first volume as {source}. Put such a file system first into the group, "
-                    + $"or a service of your own that runs drbdadm primary {name} and drbdadm secondary {name}. Such a service needs fencing (docs/fencing.md)"
+                $"{name}: nothing makes the host primary, because drcm does that only when it mounts the first volume "
+                    + $"as {source}. Put such a file system first into the group, "
+                    + $"or a service of your own that runs drbdadm primary {name} and drbdadm secondary {name}. "
+                    + "Such a service needs fencing (docs/fencing.md)"
             );
         }
         else if (before.Count > 0)
         {
             left.Add(
-                $"{name}: the host is not yet primary at the start of {string.Join(", ", before)}. If that needs DRBD, write the file system of {source} first in [CM_GROUPS]"
+                $"{name}: the host is not yet primary at the start of {string.Join(", ", before)}. If that needs DRBD, "
+                    + $"write the file system of {source} first in [CM_GROUPS]"
             );
         }
     }

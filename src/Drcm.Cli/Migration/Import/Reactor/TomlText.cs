@@ -4,7 +4,8 @@ using Tomlyn.Parsing;
 
 namespace Drcm.Cli.Migration.Import.Reactor;
 
-/// <summary>Turns the events of Tomlyn's parser into keys with their tables. Tomlyn's serializer is not used, because it needs reflection.</summary>
+/// <summary>Turns the events of Tomlyn's parser into keys with their tables. Tomlyn's serializer is not used, because
+/// it needs reflection.</summary>
 internal sealed class TomlText
 {
     private readonly ImmutableArray<(string, string, ImmutableArray<string>)>.Builder _found =
@@ -15,7 +16,8 @@ internal sealed class TomlText
     private TomlText() { }
 
     /// <summary>Each key with its table, as <c>promoter.resources.r0</c>, and its values.</summary>
-    /// <exception cref="FormatException">The text is not valid, or exceeds a limit. The message has the line.</exception>
+    /// <exception cref="FormatException">The text is not valid, or exceeds a limit. The message has the
+    /// line.</exception>
     public static ImmutableArray<(string Table, string Key, ImmutableArray<string> Values)> Read(string text)
     {
         var reader = new TomlText();

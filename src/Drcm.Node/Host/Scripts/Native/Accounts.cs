@@ -2,7 +2,8 @@ using System.Runtime.InteropServices;
 
 namespace Drcm.Node.Host.Scripts.Native;
 
-/// <summary>Finds accounts through the system's name service, so that users of a directory service are found too.</summary>
+/// <summary>Finds accounts through the system's name service, so that users of a directory service are found
+/// too.</summary>
 internal static unsafe partial class Accounts
 {
     private const int BufferBytes = 64 * 1024;

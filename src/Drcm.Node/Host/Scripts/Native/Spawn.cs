@@ -3,8 +3,9 @@ using Drcm.Node.Host.Native;
 
 namespace Drcm.Node.Host.Scripts.Native;
 
-/// <summary>Starts processes with posix_spawn, because <see cref="System.Diagnostics.Process"/> cannot set these: a new session before the first instruction, one file description
-/// for both stdout and stderr, and an exact environment.</summary>
+/// <summary>Starts processes with posix_spawn, because <see cref="System.Diagnostics.Process"/> cannot set these: a new
+/// session before the first instruction, one file description for both stdout and stderr, and an exact
+/// environment.</summary>
 internal static unsafe class Spawn
 {
     private const int ReadOnly = 0;

@@ -14,7 +14,8 @@ internal sealed class DatabaseException(string message, Exception? inner = null)
     /// <summary>The server has neither answered nor refused.</summary>
     public bool IsTimeout => InnerException is TimeoutException or { InnerException: TimeoutException };
 
-    /// <summary>The host lacks the locale of the database. All other errors of that function have a code of their own.</summary>
+    /// <summary>The host lacks the locale of the database. All other errors of that function have a code of their
+    /// own.</summary>
     public bool IsOfLocale =>
         InnerException
             is Npgsql.PostgresException
@@ -23,7 +24,8 @@ internal sealed class DatabaseException(string message, Exception? inner = null)
                 SqlState: Npgsql.PostgresErrorCodes.InternalError
             };
 
-    /// <summary>A file that the server needs is gone, such as its shared memory after <c>RemoveIPC</c> of systemd. Only a start makes it again.</summary>
+    /// <summary>A file that the server needs is gone, such as its shared memory after <c>RemoveIPC</c> of systemd. Only
+    /// a start makes it again.</summary>
     public bool IsOfLostFile =>
         InnerException
             is Npgsql.PostgresException

@@ -18,8 +18,10 @@ internal sealed class DatabasePrograms(DatabaseFiles files)
 
     /// <param name="heard">Receives the output while the program runs.</param>
     /// <param name="environment">Secrets, because every user of the host can see the arguments.</param>
-    /// <param name="ofOwner">Variables that the owner of the data has chosen, as <c>NAME=VALUE</c>. They override all others.</param>
-    /// <exception cref="DatabaseException">The program failed. The message has its first error, or its last line.</exception>
+    /// <param name="ofOwner">Variables that the owner of the data has chosen, as <c>NAME=VALUE</c>. They override all
+    /// others.</param>
+    /// <exception cref="DatabaseException">The program failed. The message has its first error, or its last
+    /// line.</exception>
     /// <exception cref="OperationCanceledException">Cancelled. The program has been ended.</exception>
     /// <returns>Its output.</returns>
     public async Task<string> RunAsync(
@@ -32,7 +34,8 @@ internal sealed class DatabasePrograms(DatabaseFiles files)
         ImmutableArray<string> ofOwner = default
     )
     {
-        // setpriv begins as root, and must not see LD_PRELOAD. So they travel under other names, and a shell of the owner sets them.
+        // setpriv begins as root, and must not see LD_PRELOAD. So they travel under other names, and a shell of the
+        // owner sets them.
         string[] carriers = ofOwner.IsDefault ? [] : [.. ofOwner.Select((_, i) => $"DRCM_CARRIED_{i}")];
         string[] shell =
             carriers.Length == 0
@@ -41,7 +44,8 @@ internal sealed class DatabasePrograms(DatabaseFiles files)
                 [
                     "/bin/sh",
                     "-c",
-                    $"export {string.Join(' ', carriers.Select(c => $"\"${c}\""))}; unset {string.Join(' ', carriers)}; exec \"$@\"",
+                    $"export {string.Join(' ', carriers.Select(c => $"\"${c}\""))}; "
+                        + $"unset {string.Join(' ', carriers)}; exec \"$@\"",
                     "sh",
                 ];
         environment = [.. environment.IsDefault ? [] : environment, .. carriers.Select((c, i) => $"{c}={ofOwner[i]}")];
@@ -123,7 +127,8 @@ internal sealed class DatabasePrograms(DatabaseFiles files)
     }
 
     /// <summary>Reads a setting without a running server.</summary>
-    /// <param name="reader">The owner of the data; null: it is not known yet, so the owner of the file reads it.</param>
+    /// <param name="reader">The owner of the data; null: it is not known yet, so the owner of the file reads
+    /// it.</param>
     public static async Task<string> ReadSettingAsync(
         string programs,
         string settings,

@@ -101,8 +101,8 @@ internal sealed class DatabaseSearch(string debian = DatabaseSearch.Debian)
         return new DatabaseFiles(FileFacts.RealPath(data), settings, ProgramsOf(major), major, owner, log);
     }
 
-    /// <summary>The version for a data directory that is still empty: the one in its path, as in the packages of PostgreSQL, or the newest
-    /// one that is installed.</summary>
+    /// <summary>The version for a data directory that is still empty: the one in its path, as in the packages of
+    /// PostgreSQL, or the newest one that is installed.</summary>
     /// <exception cref="DatabaseException">PostgreSQL is not installed.</exception>
     public static async Task<int> VersionForAsync(string directory, CancellationToken cancellationToken)
     {

@@ -78,7 +78,8 @@ internal sealed class DatabaseSession : ISqlSession
     /// <returns>The columns of each row as text.</returns>
     /// <param name="values">For <c>$1</c> and so on: texts.</param>
     /// <exception cref="DatabaseException">The server refused the statement, or the session is lost.</exception>
-    /// <exception cref="OperationCanceledException">The statement goes on. Cancelling it would wait for a server that may hang.</exception>
+    /// <exception cref="OperationCanceledException">The statement goes on. Cancelling it would wait for a server that
+    /// may hang.</exception>
     public async Task<List<string?[]>> AskAsync(
         string statement,
         CancellationToken cancellationToken,

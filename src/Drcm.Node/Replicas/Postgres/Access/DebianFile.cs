@@ -2,7 +2,8 @@ using System.Text.RegularExpressions;
 
 namespace Drcm.Node.Replicas.Postgres.Access;
 
-/// <summary>A file that <c>pg_ctlcluster</c> reads beside <c>postgresql.conf</c>, with the syntax of <c>read_conf_file</c> in PgCommon.pm.</summary>
+/// <summary>A file that <c>pg_ctlcluster</c> reads beside <c>postgresql.conf</c>, with the syntax of
+/// <c>read_conf_file</c> in PgCommon.pm.</summary>
 internal sealed partial class DebianFile
 {
     /// <summary>Has the file for clusters that lack it.</summary>
@@ -77,7 +78,8 @@ internal sealed partial class DebianFile
         };
 
     [GeneratedRegex(
-        @"^\s*(?<name>[a-zA-Z0-9_.-]+)\s*(=|\s)\s*('(?<value>([^']|''|(?<=\\)')*)'|(?<value>-?[a-zA-Z0-9][a-zA-Z0-9._:/+-]*))\s*(#.*)?$",
+        @"^\s*(?<name>[a-zA-Z0-9_.-]+)\s*(=|\s)\s*('(?<value>([^']|''|(?<=\\)')*)'|"
+            + @"(?<value>-?[a-zA-Z0-9][a-zA-Z0-9._:/+-]*))\s*(#.*)?$",
         RegexOptions.ExplicitCapture,
         matchTimeoutMilliseconds: 10_000
     )]

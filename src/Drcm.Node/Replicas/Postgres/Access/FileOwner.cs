@@ -4,8 +4,8 @@ using Drcm.Node.Host.Scripts.Native;
 
 namespace Drcm.Node.Replicas.Postgres.Access;
 
-/// <summary>The account that owns a database. It can put a link in the place of any of its files, so drcm reads and writes them with the rights
-/// of that account, and not as root.</summary>
+/// <summary>The account that owns a database. It can put a link in the place of any of its files, so drcm reads and
+/// writes them with the rights of that account, and not as root.</summary>
 internal static partial class FileOwner
 {
     /// <exception cref="DatabaseException">The file or the account does not exist.</exception>
@@ -49,7 +49,8 @@ internal static partial class FileOwner
             return true;
         });
 
-    /// <summary>Stores a file. As with PostgreSQL's own, the group may read it if it may read the directory: backups may rely on that.</summary>
+    /// <summary>Stores a file. As with PostgreSQL's own, the group may read it if it may read the directory: backups
+    /// may rely on that.</summary>
     /// <exception cref="IOException">Not stored; the former content is still in place.</exception>
     public static void Store(this Account owner, string path, byte[] content) =>
         owner.Do(() =>

@@ -1,7 +1,7 @@
 namespace Drcm.Node.Replicas.Postgres.Access;
 
-/// <summary>In maintenance, a node leaves its server and its files to the administrator. A server that drcm has started goes on following the
-/// log, because commits and takeovers of the other nodes wait for it.</summary>
+/// <summary>In maintenance, a node leaves its server and its files to the administrator. A server that drcm has started
+/// goes on following the log, because commits and takeovers of the other nodes wait for it.</summary>
 internal sealed class MaintenanceHold
 {
     private volatile bool _isOn;

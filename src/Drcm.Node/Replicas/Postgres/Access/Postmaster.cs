@@ -5,7 +5,8 @@ namespace Drcm.Node.Replicas.Postgres.Access;
 
 /// <summary>The main process of a running server, as <c>postmaster.pid</c> describes it.</summary>
 /// <param name="Socket">Directory of its socket; empty: it has none.</param>
-/// <param name="IsPrimary">It has ended its recovery. Read without a session, which a server that hangs does not accept.</param>
+/// <param name="IsPrimary">It has ended its recovery. Read without a session, which a server that hangs does not
+/// accept.</param>
 internal sealed record Postmaster(int Id, int Port, string Socket, bool IsPrimary)
 {
     private const int StateLine = 7;
@@ -33,7 +34,8 @@ internal sealed record Postmaster(int Id, int Port, string Socket, bool IsPrimar
 
     public string SocketFile => $"{Socket}/.s.PGSQL.{Port}";
 
-    /// <summary>Somebody has removed the socket, and only a start makes it again. Open sessions do not notice that.</summary>
+    /// <summary>Somebody has removed the socket, and only a start makes it again. Open sessions do not notice
+    /// that.</summary>
     public bool LacksSocket(DatabaseFiles files) =>
         IsReady && Socket.StartsWith('/') && !files.Owner.Read(() => File.Exists(SocketFile));
 
@@ -61,8 +63,8 @@ internal sealed record Postmaster(int Id, int Port, string Socket, bool IsPrimar
     private static string SocketOf(DatabaseFiles files, string folder) =>
         folder is [not ('/' or '@'), ..] ? Path.Combine(files.Data, folder) : folder;
 
-    /// <summary>Whether drcm has started the server. Otherwise it does not read drcm's settings, and acknowledges commits on its
-    /// own.</summary>
+    /// <summary>Whether drcm has started the server. Otherwise it does not read drcm's settings, and acknowledges
+    /// commits on its own.</summary>
     public bool IsOwn(DatabaseFiles files) =>
         BestEffort
             .Read(() => File.ReadAllText($"/proc/{Id}/cmdline"), "")
@@ -102,7 +104,8 @@ internal sealed record Postmaster(int Id, int Port, string Socket, bool IsPrimar
             _ = Posix.Kill(id, Posix.SigTerm);
     }
 
-    /// <summary>After three failures, the archiver would sleep for a minute. PostgreSQL 13 shows it in no view.</summary>
+    /// <summary>After three failures, the archiver would sleep for a minute. PostgreSQL 13 shows it in no
+    /// view.</summary>
     public static void WakeArchiver(DatabaseFiles files)
     {
         foreach (var id in Named(files, "archiver"))
@@ -120,7 +123,8 @@ internal sealed record Postmaster(int Id, int Port, string Socket, bool IsPrimar
         BestEffort.Read(() => File.ReadAllText($"/proc/{id}/cmdline"), "").TrimEnd('\0', ' ');
 
     /// <summary>After a crash, the file may name a process of another program. Each process of PostgreSQL works in the
-    /// data directory, by whatever path. The name comes first, because the directory of another program may be on a server that hangs.</summary>
+    /// data directory, by whatever path. The name comes first, because the directory of another program may be on a
+    /// server that hangs.</summary>
     private static bool IsAtWork(int id, string data) =>
         BestEffort.Read(() => File.ReadAllText($"/proc/{id}/comm").Trim(), "") is "postgres" or "postmaster"
         && FileFacts.Of($"/proc/{id}/cwd")?.IsSameAs(FileFacts.Of(data)) == true;

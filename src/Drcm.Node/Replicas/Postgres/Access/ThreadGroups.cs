@@ -5,12 +5,14 @@ using Drcm.Node.Host.Scripts.Native;
 
 namespace Drcm.Node.Replicas.Postgres.Access;
 
-/// <summary>Gives the calling thread the groups of an account, until it is disposed. Without root, it changes nothing.</summary>
+/// <summary>Gives the calling thread the groups of an account, until it is disposed. Without root, it changes
+/// nothing.</summary>
 internal sealed unsafe partial class ThreadGroups : IDisposable
 {
     private const int GroupsMax = 1024;
 
-    /// <summary>A directory service may be slow, and a takeover cannot wait for it. New groups count after a restart of the daemon.</summary>
+    /// <summary>A directory service may be slow, and a takeover cannot wait for it. New groups count after a restart of
+    /// the daemon.</summary>
     private static readonly ConcurrentDictionary<Account, uint[]> Known = [];
 
     private readonly uint[]? _former;

@@ -84,8 +84,8 @@ internal sealed partial class BaseBackup(ReplicaContext context)
         }
     }
 
-    /// <summary>Puts the new data in place. The server must be stopped. Until the former data are recorded at the end, nothing deletes
-    /// them.</summary>
+    /// <summary>Puts the new data in place. The server must be stopped. Until the former data are recorded at the end,
+    /// nothing deletes them.</summary>
     /// <exception cref="IOException">Not all is done; the copy counts as damaged.</exception>
     public async Task UseAsync((string Data, string? Wal) copied, FormerData former)
     {
@@ -150,7 +150,8 @@ internal sealed partial class BaseBackup(ReplicaContext context)
         var free = new DriveInfo(place).AvailableFreeSpace;
         return free >= bytes + SpareBytes
             ? null
-            : $"{place} has {DatabaseFindings.Size(free)} free, and a copy of {what} needs {DatabaseFindings.Size(bytes + SpareBytes)}; make room there";
+            : $"{place} has {DatabaseFindings.Size(free)} free, and a copy of {what} needs "
+                + $"{DatabaseFindings.Size(bytes + SpareBytes)}; make room there";
     }
 
     private static void Hear(string text, Action<double> progress)

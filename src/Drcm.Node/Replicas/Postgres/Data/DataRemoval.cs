@@ -1,6 +1,7 @@
 namespace Drcm.Node.Replicas.Postgres.Data;
 
-/// <summary>Removing a data directory can take minutes. The next order does not wait for that, because it may be a takeover.</summary>
+/// <summary>Removing a data directory can take minutes. The next order does not wait for that, because it may be a
+/// takeover.</summary>
 internal sealed class DataRemoval
 {
     /// <summary>Completes when the newest removal has ended, also if it has failed.</summary>

@@ -4,8 +4,8 @@ using Drcm.Node.Replicas.Postgres.Access;
 
 namespace Drcm.Node.Replicas.Postgres.Data;
 
-/// <summary>A node without data gets an empty cluster, so that it has the files of its distribution. The first copy replaces its
-/// data, and its settings if they are in the data directory.</summary>
+/// <summary>A node without data gets an empty cluster, so that it has the files of its distribution. The first copy
+/// replaces its data, and its settings if they are in the data directory.</summary>
 /// <param name="Cluster">As the row of cm.cfg has it.</param>
 /// <param name="Version">Major version of PostgreSQL.</param>
 /// <param name="Data">Its data directory; empty: Debian chooses one.</param>

@@ -3,8 +3,9 @@ using Drcm.Node.Replicas.Postgres.Access;
 
 namespace Drcm.Node.Replicas.Postgres.Data;
 
-/// <summary>The administrator's files in the data directory: settings, certificates, logs, and all else that is not PostgreSQL's. <c>pg_rewind</c>
-/// and <c>pg_basebackup</c> replace them by those of the other node. On Debian, most are elsewhere.</summary>
+/// <summary>The administrator's files in the data directory: settings, certificates, logs, and all else that is not
+/// PostgreSQL's. <c>pg_rewind</c> and <c>pg_basebackup</c> replace them by those of the other node. On Debian, most are
+/// elsewhere.</summary>
 internal sealed class LocalSettings(DatabaseFiles files, OwnFolders folders)
 {
     private const string Ending = "drcm-settings";
@@ -19,7 +20,8 @@ internal sealed class LocalSettings(DatabaseFiles files, OwnFolders folders)
 
     private string OfFormat3 => SiblingFolders.Of(files, "settings");
 
-    /// <summary>Format 3 saved them as root, in a folder of the owner. An administrator's folder of that name looks different.</summary>
+    /// <summary>Format 3 saved them as root, in a folder of the owner. An administrator's folder of that name looks
+    /// different.</summary>
     private bool IsInterruptedAtFormat3 =>
         FileFacts.Of(OfFormat3, followsLink: false)?.User == files.Owner.User
         && BestEffort.Read(
@@ -29,8 +31,8 @@ internal sealed class LocalSettings(DatabaseFiles files, OwnFolders folders)
             false
         );
 
-    /// <summary>Puts them into a folder beside the data. Small ones are copied, so that data which are kept can be started. Files of an interrupted
-    /// replacement stay there.</summary>
+    /// <summary>Puts them into a folder beside the data. Small ones are copied, so that data which are kept can be
+    /// started. Files of an interrupted replacement stay there.</summary>
     /// <returns>Paths of those that can neither be moved nor copied, such as a folder of another account.</returns>
     /// <exception cref="IOException">Not all are stored.</exception>
     public string[] Save()

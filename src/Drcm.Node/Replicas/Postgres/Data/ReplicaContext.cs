@@ -90,7 +90,8 @@ internal sealed record ReplicaContext(
     /// <summary>What the nodes report about their copies.</summary>
     public Func<Task<ReplicaReport[]>> ReplicaReports { get; init; } = () => Task.FromResult<ReplicaReport[]>([]);
 
-    /// <summary>The log has withdrawn the database, or would do so if this node gave up (<see cref="DatabaseState.MayBeWithdrawn"/>).</summary>
+    /// <summary>The log has withdrawn the database, or would do so if this node gave up
+    /// (<see cref="DatabaseState.MayBeWithdrawn"/>).</summary>
     public Func<bool> MayGiveUp { get; init; } = () => false;
 
     /// <summary>How long the first start as a primary may keep failing.</summary>

@@ -14,10 +14,12 @@ internal sealed record StoredReplica(string Name, LogIndex Used, WalEnd Known, s
     /// <summary>In the place of <see cref="Loss"/>.</summary>
     public const string Stray = "stray";
 
-    /// <summary>drcm has asked the server to become a primary, and has not put <c>standby.signal</c> back since.</summary>
+    /// <summary>drcm has asked the server to become a primary, and has not put <c>standby.signal</c> back
+    /// since.</summary>
     public bool IsPromoting { get; init; }
 
-    /// <summary>Somebody has run the data as a primary, so rows that only this copy has may have been acknowledged.</summary>
+    /// <summary>Somebody has run the data as a primary, so rows that only this copy has may have been
+    /// acknowledged.</summary>
     public bool HasRunByHand { get; init; }
 
     /// <summary>The data belong to the history that counts since rows were given up.</summary>
@@ -54,8 +56,8 @@ internal sealed class ReplicaStateFile(string path, NodeId node)
         }
     }
 
-    /// <summary>Why the node does not copy all data into a directory without its copy; null: it may. The disk may just not be mounted, and then a copy
-    /// would fill another one.</summary>
+    /// <summary>Why the node does not copy all data into a directory without its copy; null: it may. The disk may just
+    /// not be mounted, and then a copy would fill another one.</summary>
     /// <param name="state">What the directory is like, as in "is empty".</param>
     public string? WhyMissing(string data, string state) =>
         File.Exists(path) && Stored.Known != default
@@ -108,7 +110,8 @@ internal sealed class ReplicaStateFile(string path, NodeId node)
                 : NewCopy()
         );
 
-    /// <summary>PostgreSQL changes other characters in a name, and then commits wait for a replica that never connects.</summary>
+    /// <summary>PostgreSQL changes other characters in a name, and then commits wait for a replica that never
+    /// connects.</summary>
     /// <exception cref="IOException">Not stored: the former memory counts.</exception>
     public void TakePlainName() =>
         Change(memory => ReplicaName.IsPlain(memory.Name) ? memory : memory with { Name = NewCopy().Name });

@@ -4,8 +4,8 @@ using Drcm.StateMachine;
 
 namespace Drcm.Node.Replicas.Postgres.Data;
 
-/// <summary>A file beside the data, from the end of <c>pg_rewind</c> until the server accepts a session. Until then the copy needs
-/// WAL from the primary of that promotion, and cannot say how much it has.</summary>
+/// <summary>A file beside the data, from the end of <c>pg_rewind</c> until the server accepts a session. Until then the
+/// copy needs WAL from the primary of that promotion, and cannot say how much it has.</summary>
 internal sealed class RewindMark(DatabaseFiles files)
 {
     private readonly string _path = SiblingFolders.Of(files, "rewound");

@@ -33,7 +33,8 @@ internal sealed record SharedSettings(ImmutableArray<string> Settings, Immutable
             '\n',
             (string[])
                 [
-                    $"# Written by drcm. Changes here are lost: make yours in [{PostgresSections.Settings.Name}] of cm.cfg",
+                    $"# Written by drcm. Changes here are lost: make yours in [{PostgresSections.Settings.Name}] of "
+                        + "cm.cfg",
                     .. Settings.Select(PostgresSections.ForServer),
                     $"{DigestName} = '{Digest}'",
                     $"{AccessCountName} = {Access.Length}",

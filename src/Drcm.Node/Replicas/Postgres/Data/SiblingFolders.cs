@@ -12,7 +12,8 @@ internal static partial class SiblingFolders
     private const int CurrentDirectory = -100;
     private const uint Exchange = 2;
 
-    /// <summary>Overlay file systems cannot rename directories of a lower layer, and some others cannot exchange two.</summary>
+    /// <summary>Overlay file systems cannot rename directories of a lower layer, and some others cannot exchange
+    /// two.</summary>
     private static readonly int[] NotExchanged = [18, 22, 38];
 
     private static readonly TimeSpan MoveTimeout = TimeSpan.FromHours(24);
@@ -59,7 +60,8 @@ internal static partial class SiblingFolders
 
     /// <summary>Exchanges two folders of the account. At each moment, one of them has the name of the first.</summary>
     /// <exception cref="IOException">Both are as before.</exception>
-    /// <exception cref="DatabaseException">The file system cannot exchange them, and the first could not be moved.</exception>
+    /// <exception cref="DatabaseException">The file system cannot exchange them, and the first could not be
+    /// moved.</exception>
     public static async Task SwapAsync(Account owner, string place, string other)
     {
         var error = 0;

@@ -4,7 +4,8 @@ using Drcm.Node.Resources.Mounts;
 
 namespace Drcm.Node.Replicas.Postgres.Data;
 
-/// <summary>What the administrator has in the data directory, and whether the owner of the data can move or copy it.</summary>
+/// <summary>What the administrator has in the data directory, and whether the owner of the data can move or copy
+/// it.</summary>
 internal sealed class UserFiles(DatabaseFiles files)
 {
     /// <summary>A folder in the data directory, while files are put back.</summary>
@@ -80,12 +81,15 @@ internal sealed class UserFiles(DatabaseFiles files)
         {
             var all = All;
             if (all.SelectMany(e => MountEntry.Within(e.FullName)).FirstOrDefault() is { } point)
-                return $"{point} is a mount point, which a rewind would empty; mount the disk outside of the data directory";
+                return $"{point} is a mount point, which a rewind would empty; mount the disk outside of "
+                    + "the data directory";
             if (all.FirstOrDefault(e => e is DirectoryInfo { LinkTarget: not null }) is { } link)
-                return $"{link.FullName} is a link to a folder, which a rewind would fill from the primary; remove it, and use the path of that folder";
+                return $"{link.FullName} is a link to a folder, which a rewind would fill from the primary; "
+                    + "remove it, and use the path of that folder";
             var isCopied = MountEntry.Within(files.Data).Contains(files.Data, StringComparer.Ordinal);
             if (all.FirstOrDefault(e => isCopied ? !CanCopy(e) : !CanMove(e)) is { } entry)
-                return $"{entry.FullName} cannot be saved before a rewind; move it out of the data directory, or give all of it to {files.Owner.Name}";
+                return $"{entry.FullName} cannot be saved before a rewind; move it out of the data directory, "
+                    + $"or give all of it to {files.Owner.Name}";
             return isCopied ? BaseBackup.WhyNoRoom(files, all.Sum(BytesOf), "your files in the data directory") : null;
         });
 

@@ -15,7 +15,8 @@ internal sealed partial record WalDisk(DatabaseFiles Files, string Place)
     /// <summary>The account can let the link lead anywhere.</summary>
     public bool IsOwned => FileFacts.Of(Place)?.User == Files.Owner.User;
 
-    /// <summary>A folder on that disk, with a name of its own. It has to be inside if the disk is mounted at <see cref="Place"/>.</summary>
+    /// <summary>A folder on that disk, with a name of its own. It has to be inside if the disk is mounted at
+    /// <see cref="Place"/>.</summary>
     /// <exception cref="DatabaseException">The link leads to a folder of somebody else.</exception>
     public string Beside(string ending) =>
         !IsOwned ? throw new DatabaseException($"{Files.Wal} is a link, and {RootWork.NotOwned(Place, Files.Owner)}")
@@ -38,7 +39,8 @@ internal sealed partial record WalDisk(DatabaseFiles Files, string Place)
             ),
         };
 
-    /// <summary>After the data directories are exchanged: the new WAL takes the place of the former, which the former data keep.</summary>
+    /// <summary>After the data directories are exchanged: the new WAL takes the place of the former, which the former
+    /// data keep.</summary>
     /// <param name="copied">Folder with the new WAL.</param>
     /// <param name="former">The former data directory.</param>
     /// <returns>Where the former WAL is now.</returns>
@@ -69,7 +71,8 @@ internal sealed partial record WalDisk(DatabaseFiles Files, string Place)
     private static bool IsOfPostgres(string path) => OwnName().IsMatch(Path.GetFileName(path));
 
     [GeneratedRegex(
-        @"^([0-9A-F]{24}(\.partial|\.[0-9A-F]{8}\.backup)?|[0-9A-F]{8}\.history|archive_status|summaries|xlogtemp\.\d+|RECOVERYXLOG|RECOVERYHISTORY)$",
+        @"^([0-9A-F]{24}(\.partial|\.[0-9A-F]{8}\.backup)?|[0-9A-F]{8}\.history|archive_status|summaries|xlogtemp\.\d+|"
+            + @"RECOVERYXLOG|RECOVERYHISTORY)$",
         RegexOptions.ExplicitCapture,
         matchTimeoutMilliseconds: 1000
     )]

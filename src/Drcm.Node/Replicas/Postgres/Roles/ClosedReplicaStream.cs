@@ -6,7 +6,8 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.Node.Replicas.Postgres.Roles;
 
-/// <summary>Asks the primary what a <see cref="ClosedReplica"/> receives. It has to count as a replica: the commit that would open it may wait for one.</summary>
+/// <summary>Asks the primary what a <see cref="ClosedReplica"/> receives. It has to count as a replica: the commit that
+/// would open it may wait for one.</summary>
 internal sealed class ClosedReplicaStream(ReplicaContext context, OwnServer own, WorkState state)
 {
     private const string Question = """
@@ -14,7 +15,8 @@ internal sealed class ClosedReplicaStream(ReplicaContext context, OwnServer own,
         from pg_stat_replication where application_name = $1 and replay_lsn is not null order by backend_start desc limit 1
         """;
 
-    /// <summary>A rewound or new copy is whole when it has replayed what the primary had at some time afterwards.</summary>
+    /// <summary>A rewound or new copy is whole when it has replayed what the primary had at some time
+    /// afterwards.</summary>
     private long? _wholeAt;
 
     private WalEnd? _received;
@@ -41,7 +43,8 @@ internal sealed class ClosedReplicaStream(ReplicaContext context, OwnServer own,
             _received = new WalEnd(Convert.ToInt32(timeline, 16), WalText.Position(flushed) ?? 0);
         }
         state.WaitsFor(
-            "PostgreSQL receives WAL, and accepts no session yet; a transaction with over 64 subtransactions on the primary delays that until it ends"
+            "PostgreSQL receives WAL, and accepts no session yet; a transaction with over 64 subtransactions on the "
+                + "primary delays that until it ends"
         );
         return null;
     }

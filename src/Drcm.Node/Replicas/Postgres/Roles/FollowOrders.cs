@@ -87,8 +87,9 @@ internal sealed class FollowOrders(
         }
     }
 
-    /// <summary>A new copy does not help if the cause is a setting or a disk that is not mounted. So the administrator asks for it, by removing the file
-    /// of the copy from the spool. Data that have left the history are replaced in any case.</summary>
+    /// <summary>A new copy does not help if the cause is a setting or a disk that is not mounted. So the administrator
+    /// asks for it, by removing the file of the copy from the spool. Data that have left the history are replaced in
+    /// any case.</summary>
     /// <returns>The end of the WAL; null: the server did not start or refuses drcm, and needs a base backup.</returns>
     private async Task<WalEnd?> DetachAsync(Follow order, CancellationToken cancellationToken)
     {
@@ -257,13 +258,15 @@ internal sealed class FollowOrders(
 
     private ReplicaRejoin Return() => new(context, own.Server, hold, state.Copies) { Removal = removal.Ended };
 
-    /// <summary>An operator has given up rows that this copy may have, or it has left the history. It counts for nothing, and is replaced.</summary>
+    /// <summary>An operator has given up rows that this copy may have, or it has left the history. It counts for
+    /// nothing, and is replaced.</summary>
     private bool IsGivenUp(ReplicaOrder order) =>
         context.Memory.Stored is var memory
         && !memory.Follows(order.Loss)
         && !(memory.IsStray && memory.Name == order.Chosen);
 
-    /// <summary>Returns when the copy receives WAL from the primary. Address and password of the primary may have changed.</summary>
+    /// <summary>Returns when the copy receives WAL from the primary. Address and password of the primary may have
+    /// changed.</summary>
     public async Task StreamAsync(Follow order, CancellationToken cancellationToken)
     {
         while (true)
@@ -305,9 +308,9 @@ internal sealed class FollowOrders(
             || (own.Rewound.IsSet && await own.Closed.IsClosedAsync(cancellationToken))
         )
             throw new DatabaseException(OwnServer.Incomplete);
-        // A server that starts now would take processor and disk from the next primary, if both hosts are virtual ones on the same machine.
-        // This copy is asked for only if that one fails.
-        // The entry that begins the takeover repeats the order, and must not end the pause.
+        // A server that starts now would take processor and disk from the next primary, if both hosts are virtual ones
+        // on the same machine. This copy is asked for only if that one fails. The entry that begins the takeover
+        // repeats the order, and must not end the pause.
         if (state.Pause is { } pause && pause.Time - context.Time.GetElapsedTime(pause.Since) is { Ticks: > 0 } rest)
             await Task.Delay(rest, context.Time, cancellationToken);
         var end = await ReachSilenceOrRestartAsync(order, cancellationToken);

@@ -5,8 +5,9 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.Node.Replicas.Postgres.Roles;
 
-/// <summary>Finds out whether the data of a copy belong to the history of the log (rule 9). Timeline numbers do not tell: somebody may have promoted
-/// a standby, or started it as a primary, and then the next promotion of the log takes the same number.</summary>
+/// <summary>Finds out whether the data of a copy belong to the history of the log (rule 9). Timeline numbers do not
+/// tell: somebody may have promoted a standby, or started it as a primary, and then the next promotion of the log takes
+/// the same number.</summary>
 internal sealed class HistoryCheck(ReplicaContext context, MaintenanceHold hold)
 {
     private const string OfPrimary = """
@@ -15,7 +16,8 @@ internal sealed class HistoryCheck(ReplicaContext context, MaintenanceHold hold)
         from pg_control_system()
         """;
 
-    /// <summary>Since the start of the daemon and of the server, the data were compared with the primary, or copied from it.</summary>
+    /// <summary>Since the start of the daemon and of the server, the data were compared with the primary, or copied
+    /// from it.</summary>
     public bool IsCompared { get; set; }
 
     /// <summary>The data have run as a primary. Only drcm puts the file back, which each promotion removes.</summary>
@@ -74,7 +76,8 @@ internal sealed class HistoryCheck(ReplicaContext context, MaintenanceHold hold)
         );
     }
 
-    /// <summary>Asks the primary, once after each start of the daemon or of the server, because the data may have changed meanwhile.</summary>
+    /// <summary>Asks the primary, once after each start of the daemon or of the server, because the data may have
+    /// changed meanwhile.</summary>
     /// <returns>Null: that is done.</returns>
     /// <exception cref="IOException">The result is not stored.</exception>
     public async Task<string?> WhyNotComparedAsync(
@@ -91,7 +94,8 @@ internal sealed class HistoryCheck(ReplicaContext context, MaintenanceHold hold)
         }
         catch (DatabaseException e)
         {
-            // Clients may have taken all sessions because their commits wait for this replica. It needs none of these to receive WAL.
+            // Clients may have taken all sessions because their commits wait for this replica. It needs none of these
+            // to receive WAL.
             if (!e.IsFull || IsFromBefore(order, end))
                 return e.Message;
         }
@@ -140,7 +144,8 @@ internal sealed class HistoryCheck(ReplicaContext context, MaintenanceHold hold)
         }
         else if (!context.Memory.Stored.IsStray && IsFromBefore(order, end))
         {
-            // The log does not know where the database began on this timeline. That may have been a backup from before the end of this copy.
+            // The log does not know where the database began on this timeline. That may have been a backup from before
+            // the end of this copy.
             if (other.Where(f => f.Timeline == end.Timeline).ToArray() is not [var fork])
                 throw new DatabaseException("it is not promoted yet");
             if (fork < end)
@@ -178,7 +183,8 @@ internal sealed class HistoryCheck(ReplicaContext context, MaintenanceHold hold)
     private string Archived(int timeline) =>
         timeline > context.Memory.Stored.Known.Timeline
         && new ArchiveQueue(context.Files).HasArchived(new WalEnd(timeline, 0))
-            ? $", and has archived its timeline {timeline} (remove these files from the WAL archive, and take a new backup)"
+            ? $", and has archived its timeline {timeline} (remove these files from the WAL archive, "
+                + "and take a new backup)"
             : "";
 
     private int[] ParentsOf(int timeline) => TimelineFile.Parents(TimelineFile.ForksOf(context.Files, timeline));
@@ -190,7 +196,8 @@ internal sealed class HistoryCheck(ReplicaContext context, MaintenanceHold hold)
         context.Memory.MarkStray();
         context.SetAside(why);
         context.Notice(
-            $"{context.Database}: the copy of this node {why}. It counts for nothing, and is replaced; its data will be kept"
+            $"{context.Database}: the copy of this node {why}. It counts for nothing, and is replaced; "
+                + "its data will be kept"
         );
     }
 }

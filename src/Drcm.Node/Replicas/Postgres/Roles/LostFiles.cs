@@ -4,11 +4,12 @@ using Drcm.Node.Replicas.Postgres.Data;
 
 namespace Drcm.Node.Replicas.Postgres.Roles;
 
-/// <summary>Notices that somebody has removed a file which new sessions need, and which only a start makes again: the socket, or the shared memory
-/// (<c>RemoveIPC</c> of systemd). Open sessions go on, also those of drcm.</summary>
+/// <summary>Notices that somebody has removed a file which new sessions need, and which only a start makes again: the
+/// socket, or the shared memory (<c>RemoveIPC</c> of systemd). Open sessions go on, also those of drcm.</summary>
 internal sealed partial class LostFiles(ReplicaContext context, MaintenanceHold hold, OwnServer own)
 {
-    /// <summary>Stops a server that refuses new sessions. A replica then starts again, and a takeover follows the stop of a primary.</summary>
+    /// <summary>Stops a server that refuses new sessions. A replica then starts again, and a takeover follows the stop
+    /// of a primary.</summary>
     /// <param name="mayLackSocket">The clients of a primary still come by TCP.</param>
     /// <returns>Whether the server was stopped.</returns>
     public async Task<bool> StopsServerAsync(bool mayLackSocket, CancellationToken cancellationToken)
@@ -32,7 +33,8 @@ internal sealed partial class LostFiles(ReplicaContext context, MaintenanceHold 
     private string? OfSocket(Postmaster server) =>
         server.LacksSocket(context.Files) ? $"{server.SocketFile} is gone" : null;
 
-    /// <summary>Whether sessions need the memory depends on the version. So a login decides, which is not worth a line in the server's log otherwise.</summary>
+    /// <summary>Whether sessions need the memory depends on the version. So a login decides, which is not worth a line
+    /// in the server's log otherwise.</summary>
     private async Task<string?> OfMemoryAsync(Postmaster server, CancellationToken cancellationToken)
     {
         if (!server.IsReady || !HasRemovedMemory(server))

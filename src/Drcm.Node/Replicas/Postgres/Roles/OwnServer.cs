@@ -40,7 +40,8 @@ internal sealed class OwnServer(ReplicaContext context, LocalSession local, Main
         await Server.StopAtOnceAsync();
     }
 
-    /// <summary>The log counts on drcm's settings, above all on the list of a primary. So <c>ALTER SYSTEM</c> overrides them only in maintenance.</summary>
+    /// <summary>The log counts on drcm's settings, above all on the list of a primary. So <c>ALTER SYSTEM</c> overrides
+    /// them only in maintenance.</summary>
     /// <exception cref="IOException">The disk refuses.</exception>
     public void EndOverrides()
     {
@@ -128,7 +129,8 @@ internal sealed class OwnServer(ReplicaContext context, LocalSession local, Main
         return end;
     }
 
-    /// <summary>A replica that would not replay all its WAL, or that cannot be asked whether it still receives some.</summary>
+    /// <summary>A replica that would not replay all its WAL, or that cannot be asked whether it still receives
+    /// some.</summary>
     private async Task<bool> NeedsRestartAsync(CancellationToken cancellationToken)
     {
         if (await Closed.IsClosedAsync(cancellationToken))

@@ -119,7 +119,8 @@ internal sealed class PrimaryOrders(
         );
         if (!proof.IsCompleted)
             state.WaitsFor(
-                "commits may wait: PostgreSQL has not taken its new list of replicas; see whether its checkpointer hangs on the disk"
+                "commits may wait: PostgreSQL has not taken its new list of replicas; see whether its checkpointer "
+                    + "hangs on the disk"
             );
         var since = await proof;
         state.ClearOrderProblems();
@@ -137,7 +138,8 @@ internal sealed class PrimaryOrders(
             await session.AskAsync("checkpoint", cancellationToken);
     }
 
-    /// <summary>If the server refuses drcm, it still gets the list. Otherwise commits would wait for a replica that is gone.</summary>
+    /// <summary>If the server refuses drcm, it still gets the list. Otherwise commits would wait for a replica that is
+    /// gone.</summary>
     private async Task<DatabaseSession> SessionOrUnprovenListAsync(Serve order, CancellationToken cancellationToken)
     {
         try

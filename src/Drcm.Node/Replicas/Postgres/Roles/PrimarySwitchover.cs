@@ -5,7 +5,8 @@ using Drcm.Node.Replicas.Postgres.Server;
 
 namespace Drcm.Node.Replicas.Postgres.Roles;
 
-/// <summary>Prepares a primary to be stopped, so that a replica has all its WAL and writes pause only for a moment.</summary>
+/// <summary>Prepares a primary to be stopped, so that a replica has all its WAL and writes pause only for a
+/// moment.</summary>
 /// <param name="session">On the primary.</param>
 /// <param name="server">Main process of the primary, which starts the sessions of clients.</param>
 /// <param name="to">Name of the replica's copy.</param>
@@ -20,7 +21,8 @@ internal sealed class PrimarySwitchover(DatabaseSession session, int server, str
     /// <summary>The sessions of clients have ended in vain, so they get some time before the next try.</summary>
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(10);
 
-    /// <summary>The stop would end the archive's command in the middle of a file. An archive that lags does not hold up the move.</summary>
+    /// <summary>The stop would end the archive's command in the middle of a file. An archive that lags does not hold up
+    /// the move.</summary>
     private static readonly TimeSpan ArchiveTimeout = TimeSpan.FromSeconds(2);
 
     private static readonly TimeSpan NearInterval = TimeSpan.FromMilliseconds(20);
@@ -33,20 +35,23 @@ internal sealed class PrimarySwitchover(DatabaseSession session, int server, str
         """;
 
     private const string IsArchiving =
-        "select 1 from pg_ls_archive_statusdir() where name like '%.ready' and current_setting('archive_mode') <> 'off' limit 1";
+        "select 1 from pg_ls_archive_statusdir() where name like '%.ready' and current_setting('archive_mode') <> "
+            + "'off' limit 1";
 
     private const string HasAll = """
         select 1 from pg_stat_replication
         where application_name = $1 and state = 'streaming' and flush_lsn >= pg_current_wal_insert_lsn()
         """;
 
-    /// <summary>A commit that waits for replicas is left to them: ended, it would show a row that may be lost.</summary>
+    /// <summary>A commit that waits for replicas is left to them: ended, it would show a row that may be
+    /// lost.</summary>
     private const string End = """
         select count(pg_terminate_backend(pid)) from pg_stat_activity
         where backend_type in ('client backend', 'autovacuum worker') and application_name <> $1 and wait_event is distinct from 'SyncRep'
         """;
 
-    /// <summary>PostgreSQL sends only flushed WAL, and flushes the last words of ended sessions up to 0.2 s later.</summary>
+    /// <summary>PostgreSQL sends only flushed WAL, and flushes the last words of ended sessions up to 0.2 s
+    /// later.</summary>
     private const string Flush =
         "select set_config('synchronous_commit', 'local', true), pg_logical_emit_message(true, 'drcm', '')";
 
@@ -99,7 +104,8 @@ internal sealed class PrimarySwitchover(DatabaseSession session, int server, str
     {
         var begun = Time.GetTimestamp();
         var (isDone, hasAll) = (false, false);
-        // A client that comes back at once could write a row that only another replica has. Then that one would have to take over.
+        // A client that comes back at once could write a row that only another replica has. Then that one would have to
+        // take over.
         _ = Posix.Kill(server, DatabaseServer.Halt);
         try
         {

@@ -1,6 +1,7 @@
 namespace Drcm.Node.Replicas.Postgres.Roles;
 
-/// <summary>Keeps the reason of a failed promotion for the status. Another copy continues within seconds, and this one may look well as a replica.</summary>
+/// <summary>Keeps the reason of a failed promotion for the status. Another copy continues within seconds, and this one
+/// may look well as a replica.</summary>
 internal sealed class PromotionFailure(TimeProvider time)
 {
     /// <summary>Planned moves avoid the node for the same time.</summary>

@@ -26,8 +26,8 @@ internal sealed class ReplicaDetach(DatabaseFiles files)
 
     /// <returns>The end of the flushed WAL, replayed or not. No more WAL is received until the settings name a
     /// primary.</returns>
-    /// <exception cref="DatabaseException">The server does not answer, uses other settings, or somebody has promoted it. It may
-    /// be repeated.</exception>
+    /// <exception cref="DatabaseException">The server does not answer, uses other settings, or somebody has promoted
+    /// it. It may be repeated.</exception>
     /// <exception cref="IOException">The WAL cannot be read.</exception>
     /// <exception cref="OperationCanceledException">A receiver may still run.</exception>
     public async Task<WalEnd> ReachAsync(
@@ -59,7 +59,8 @@ internal sealed class ReplicaDetach(DatabaseFiles files)
         }
     }
 
-    /// <summary>Backups may have taken all of <c>max_wal_senders</c>. The files have all WAL that a receiver has flushed at its end.</summary>
+    /// <summary>Backups may have taken all of <c>max_wal_senders</c>. The files have all WAL that a receiver has
+    /// flushed at its end.</summary>
     private async Task<(WalEnd End, bool IsFromFiles)> EndAsync(Postmaster server, CancellationToken cancellationToken)
     {
         try

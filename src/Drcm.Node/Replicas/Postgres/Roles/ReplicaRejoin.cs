@@ -18,20 +18,22 @@ internal sealed class ReplicaRejoin(
 {
     private readonly BaseBackup _backup = new(context);
 
-    /// <summary>Completes when data that was replaced earlier is removed. The next base backup needs its room and its folder.</summary>
+    /// <summary>Completes when data that was replaced earlier is removed. The next base backup needs its room and its
+    /// folder.</summary>
     public Task Removal { get; init; } = Task.CompletedTask;
 
     /// <summary>An interrupted pg_rewind has left data that does not start.</summary>
     public bool IsDamaged => server.Running is null && new LocalSettings(context.Files, context.Folders).AreSaved;
 
-    /// <summary>The data is not from drcm: an empty cluster, another database, or a replica that somebody has set up.</summary>
+    /// <summary>The data is not from drcm: an empty cluster, another database, or a replica that somebody has set
+    /// up.</summary>
     public bool IsForeign => !File.Exists(context.Files.OwnSettings);
 
     /// <summary>The data is new. It starts only with the primary.</summary>
     public bool IsNew => server.Running is null && File.Exists(context.Files.BackupLabel);
 
-    /// <summary>Whether the data is a replica of that server, so that it need not be copied. A clone of another host has the same
-    /// identifier, but was a primary.</summary>
+    /// <summary>Whether the data is a replica of that server, so that it need not be copied. A clone of another host
+    /// has the same identifier, but was a primary.</summary>
     /// <exception cref="DatabaseException">The primary does not answer.</exception>
     public async Task<bool> IsReplicaOfAsync(PrimaryAddress primary, CancellationToken cancellationToken) =>
         ControlFile.Of(context.Files) is { IsReplica: true } control

@@ -22,7 +22,8 @@ internal sealed class ReplicaStream(ReplicaContext context, DatabaseSettings set
         where backend_type = 'startup' and wait_event in ('RecoveryWalStream', 'RecoveryRetrieveRetryInterval')
         """;
 
-    /// <summary>The segments between the position and the end of the WAL that no timeline has. An older one may still wait for the archive.</summary>
+    /// <summary>The segments between the position and the end of the WAL that no timeline has. An older one may still
+    /// wait for the archive.</summary>
     private const string IsGone = """
         with segment as (select pg_size_bytes(current_setting('wal_segment_size')) as size)
         select generate_series(div($1::pg_lsn - '0/0', size), div(pg_current_wal_lsn() - '0/1', size)) from segment
@@ -31,7 +32,8 @@ internal sealed class ReplicaStream(ReplicaContext context, DatabaseSettings set
         from segment, pg_ls_dir('pg_wal', true, false) f where f ~ '^[0-9A-F]{24}$' limit 1
         """;
 
-    /// <summary>The setting with which the server would archive after a promotion. With the mode <c>always</c>, a replica archives on purpose.</summary>
+    /// <summary>The setting with which the server would archive after a promotion. With the mode <c>always</c>, a
+    /// replica archives on purpose.</summary>
     private const string Archiver = """
         select name from pg_settings where name in ('archive_command', 'archive_library') and setting <> ''
           and sourcefile not like '%/postgresql.auto.conf' and current_setting('archive_mode') = 'on'
@@ -39,8 +41,8 @@ internal sealed class ReplicaStream(ReplicaContext context, DatabaseSettings set
 
     private string Slot => ReplicaSlots.Of(context.Memory.Stored.Name);
 
-    /// <summary>Starts the server as a replica of that primary. A rewound copy accepts no session before it has received WAL, so
-    /// it needs its slot during the start.</summary>
+    /// <summary>Starts the server as a replica of that primary. A rewound copy accepts no session before it has
+    /// received WAL, so it needs its slot during the start.</summary>
     /// <exception cref="DatabaseException">It did not start.</exception>
     public async Task StartAsync(PrimaryAddress primary, DatabaseServer server, CancellationToken cancellationToken)
     {
@@ -61,7 +63,8 @@ internal sealed class ReplicaStream(ReplicaContext context, DatabaseSettings set
         server.Reload();
     }
 
-    /// <summary>Waits until the replica accepts sessions, see <see cref="ClosedReplica"/>. Meanwhile, the primary tells what it receives.</summary>
+    /// <summary>Waits until the replica accepts sessions, see <see cref="ClosedReplica"/>. Meanwhile, the primary tells
+    /// what it receives.</summary>
     /// <returns>False: the primary has removed WAL that the copy needs.</returns>
     /// <exception cref="DatabaseException">The local server has ended, or is shutting down.</exception>
     public async Task<bool> OpenAsync(
@@ -129,7 +132,8 @@ internal sealed class ReplicaStream(ReplicaContext context, DatabaseSettings set
         }
     }
 
-    /// <summary>A replica that somebody promotes would put its timeline into the archive, and restores follow the newest one.</summary>
+    /// <summary>A replica that somebody promotes would put its timeline into the archive, and restores follow the
+    /// newest one.</summary>
     /// <exception cref="DatabaseException">The local server does not answer.</exception>
     public async Task KeepFromArchiveAsync(
         PrimaryAddress primary,
@@ -166,7 +170,8 @@ internal sealed class ReplicaStream(ReplicaContext context, DatabaseSettings set
         }
         catch (Exception e) when (e is DatabaseException or OperationCanceledException)
         {
-            // It is repeated until the replica receives, and says why it does not. The next step notices a cancellation.
+            // It is repeated until the replica receives, and says why it does not. The next step notices a
+            // cancellation.
         }
     }
 
@@ -189,7 +194,8 @@ internal sealed class ReplicaStream(ReplicaContext context, DatabaseSettings set
             if (await session.OneAsync(IsGone, cancellationToken, WalText.Of(position)) is not null)
                 return true;
             tell(
-                $"{primary.Host} accepts this node, but PostgreSQL receives no WAL from it; see {ServerLog.PathOf(context.Files)}"
+                $"{primary.Host} accepts this node, but PostgreSQL receives no WAL from it; "
+                    + $"see {ServerLog.PathOf(context.Files)}"
             );
         }
         catch (DatabaseException e)

@@ -97,7 +97,8 @@ internal sealed record ServerFacts(
             };
     }
 
-    /// <returns>For each connection of a replica: its name, the end of the WAL on its disk, and whether it has caught up.</returns>
+    /// <returns>For each connection of a replica: its name, the end of the WAL on its disk, and whether it has caught
+    /// up.</returns>
     /// <exception cref="DatabaseException">The server does not answer.</exception>
     public static async Task<(string Copy, long Flushed, bool IsStreaming, bool IsAwaited)[]> ReplicasAsync(
         DatabaseSession session,

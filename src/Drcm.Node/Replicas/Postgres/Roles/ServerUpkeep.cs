@@ -9,7 +9,8 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.Node.Replicas.Postgres.Roles;
 
-/// <summary>Looks after a copy that has carried out its order: others may change settings, roles, files and keys.</summary>
+/// <summary>Looks after a copy that has carried out its order: others may change settings, roles, files and
+/// keys.</summary>
 internal sealed class ServerUpkeep(ReplicaContext context, MaintenanceHold hold)
 {
     /// <summary>Each comparison is a session on the primary.</summary>

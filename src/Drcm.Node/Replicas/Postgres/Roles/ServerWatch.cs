@@ -10,14 +10,16 @@ namespace Drcm.Node.Replicas.Postgres.Roles;
 /// <param name="Flushed">Copies of the list that have all WAL since it is in force.</param>
 internal sealed record ServerAnswer(ServerFacts Facts, ImmutableArray<string> Flushed);
 
-/// <summary>Looks at the running server for reports, and notices when it hangs: it answers no query or no new session, or writes no WAL.
-/// An error is an answer.</summary>
+/// <summary>Looks at the running server for reports, and notices when it hangs: it answers no query or no new session,
+/// or writes no WAL. An error is an answer.</summary>
 internal sealed class ServerWatch(ReplicaContext context) : IAsyncDisposable
 {
-    /// <summary>A longer wait is unusual even for a busy server. One look counts for this time at most, so it takes two.</summary>
+    /// <summary>A longer wait is unusual even for a busy server. One look counts for this time at most, so it takes
+    /// two.</summary>
     public static readonly TimeSpan LateAfter = TimeSpan.FromSeconds(2);
 
-    /// <summary>A server counts as late for this long after its answer, so that the status does not change with each look.</summary>
+    /// <summary>A server counts as late for this long after its answer, so that the status does not change with each
+    /// look.</summary>
     public static readonly TimeSpan LateFor = TimeSpan.FromSeconds(5);
 
     /// <summary>No report waits longer for the server. The question stays open.</summary>
@@ -26,7 +28,8 @@ internal sealed class ServerWatch(ReplicaContext context) : IAsyncDisposable
     /// <summary>Each knock is a line in the server's log with <c>log_connections</c>.</summary>
     private static readonly TimeSpan KnockInterval = TimeSpan.FromSeconds(2);
 
-    /// <summary>The first message of a client that asks for TLS. A new process answers it, and no login follows.</summary>
+    /// <summary>The first message of a client that asks for TLS. A new process answers it, and no login
+    /// follows.</summary>
     private static readonly byte[] Knock = [0, 0, 0, 8, 4, 210, 22, 47];
 
     private readonly LocalSession _session = new(context.Files);

@@ -80,7 +80,8 @@ internal sealed class SettingsRollout(ReplicaContext context, MaintenanceHold ho
         await SeeAsync(session, cancellationToken);
         Fault =
             memory.Refused is { } lasting
-                ? $"it keeps its former settings; correct cm.cfg, or the host and run drcm postgres reload: {lasting.Why}"
+                ? "it keeps its former settings; correct cm.cfg, or the host and run drcm postgres reload: "
+                    + $"{lasting.Why}"
             : wanted != memory.Accepted && order is Serve && !others.Any(IsReplica) && !hold.IsOn
                 ? "no replica can try the settings of cm.cfg; drcm postgres reload tries them on the primary"
             : null;

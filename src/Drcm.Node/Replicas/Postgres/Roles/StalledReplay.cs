@@ -8,7 +8,8 @@ namespace Drcm.Node.Replicas.Postgres.Roles;
 /// <summary>Notices a replica that receives WAL and replays none. It still answers and confirms commits.</summary>
 internal sealed class StalledReplay(ReplicaContext context)
 {
-    /// <summary>A takeover ends the queries for which the replay waits. A pause is the matter of <see cref="ReplayHolds"/>.</summary>
+    /// <summary>A takeover ends the queries for which the replay waits. A pause is the matter of
+    /// <see cref="ReplayHolds"/>.</summary>
     private const string Question = $"""
         select pg_last_wal_replay_lsn(), pg_last_wal_receive_lsn() from pg_stat_activity
         where backend_type = 'startup' and pg_last_wal_receive_lsn() > pg_last_wal_replay_lsn() and ({ReplicaPromotion.WaitsForQuery}) is not true

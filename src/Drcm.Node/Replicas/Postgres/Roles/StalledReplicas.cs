@@ -3,7 +3,8 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.Node.Replicas.Postgres.Roles;
 
-/// <summary>Finds the replicas that leave WAL of the primary unconfirmed. One whose receiver or disk hangs takes itself for streaming.</summary>
+/// <summary>Finds the replicas that leave WAL of the primary unconfirmed. One whose receiver or disk hangs takes itself
+/// for streaming.</summary>
 internal sealed class StalledReplicas
 {
     /// <summary>By then, a receiver that has lost its connection no longer takes itself for streaming.</summary>

@@ -5,8 +5,9 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.Node.Replicas.Postgres.Server;
 
-/// <summary>A replica that has replayed all its WAL, and accepts no session before it gets more. That happens after a rewind, and while the WAL since
-/// its last checkpoint has an open transaction with over 64 subtransactions. drcm then has to do without sessions.</summary>
+/// <summary>A replica that has replayed all its WAL, and accepts no session before it gets more. That happens after a
+/// rewind, and while the WAL since its last checkpoint has an open transaction with over 64 subtransactions. drcm then
+/// has to do without sessions.</summary>
 internal sealed class ClosedReplica(DatabaseFiles files)
 {
     /// <summary>Replay sleeps only when it waits for WAL. If the guess is wrong, the work is only slower.</summary>
@@ -38,7 +39,8 @@ internal sealed class ClosedReplica(DatabaseFiles files)
     public Task<WalEnd> EndAsync(CancellationToken cancellationToken) =>
         Task.Run(() => WalReader.EndOf(files, cancellationToken), cancellationToken);
 
-    /// <summary>From where on it needs WAL. The label of a rewind stays until the server has read its first record.</summary>
+    /// <summary>From where on it needs WAL. The label of a rewind stays until the server has read its first
+    /// record.</summary>
     /// <exception cref="IOException">The WAL cannot be read.</exception>
     public async Task<long> NeededAsync(CancellationToken cancellationToken) =>
         files.Owner.TextOf(files.BackupLabel) is var label

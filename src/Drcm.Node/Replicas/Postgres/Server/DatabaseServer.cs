@@ -26,7 +26,8 @@ internal sealed class DatabaseServer(DatabaseFiles files, Action<string>? notice
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(5);
 
-    /// <summary>The main process keeps the daemon's protection from the out-of-memory killer, and sessions give it up.</summary>
+    /// <summary>The main process keeps the daemon's protection from the out-of-memory killer, and sessions give it
+    /// up.</summary>
     private const string OutOfMemory = "PG_OOM_ADJUST_FILE=/proc/self/oom_score_adj";
 
     private readonly DatabasePrograms _programs = new(files);
@@ -42,8 +43,8 @@ internal sealed class DatabaseServer(DatabaseFiles files, Action<string>? notice
 
     public Postmaster? Running => Postmaster.Of(files);
 
-    /// <summary>Starts the server as a replica, and waits until it accepts sessions or is a <see cref="ClosedReplica"/>.
-    /// <see cref="DatabaseSettings.Write"/> comes first.</summary>
+    /// <summary>Starts the server as a replica, and waits until it accepts sessions or is a
+    /// <see cref="ClosedReplica"/>. <see cref="DatabaseSettings.Write"/> comes first.</summary>
     /// <exception cref="DatabaseException">It did not start. The message has the reason from its log.</exception>
     public Task StartAsync(CancellationToken cancellationToken) => StartAsync([], cancellationToken);
 
@@ -95,7 +96,8 @@ internal sealed class DatabaseServer(DatabaseFiles files, Action<string>? notice
         }
         if (raised.Length > 0)
             notice?.Invoke(
-                $"PostgreSQL runs with {string.Join(", ", raised)}, because a replica needs the values that its primary had"
+                $"PostgreSQL runs with {string.Join(", ", raised)}, because a replica needs the values "
+                    + "that its primary had"
             );
     }
 

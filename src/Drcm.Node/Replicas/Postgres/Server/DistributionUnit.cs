@@ -46,7 +46,8 @@ internal static class DistributionUnit
         {
             _ = await DatabasePrograms.RunHereAsync(["systemctl", "mask", "--", unit], Timeout, cancellationToken);
             context.Notice(
-                $"{context.Database}: only drcm starts PostgreSQL from now on, so {unit} is masked; 'systemctl unmask {unit}' undoes that"
+                $"{context.Database}: only drcm starts PostgreSQL from now on, so {unit} is masked; "
+                    + $"'systemctl unmask {unit}' undoes that"
             );
         }
         catch (DatabaseException e)

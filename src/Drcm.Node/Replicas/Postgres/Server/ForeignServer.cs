@@ -4,8 +4,8 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.Node.Replicas.Postgres.Server;
 
-/// <summary>A server that somebody else has started: the distribution at boot, or an administrator. It does not read drcm's settings, so
-/// drcm stops it and starts it again.</summary>
+/// <summary>A server that somebody else has started: the distribution at boot, or an administrator. It does not read
+/// drcm's settings, so drcm stops it and starts it again.</summary>
 internal sealed class ForeignServer(ReplicaContext context, DatabaseServer server, MaintenanceHold hold)
 {
     /// <exception cref="OperationCanceledException">It may still run.</exception>

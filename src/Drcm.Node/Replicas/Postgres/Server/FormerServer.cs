@@ -5,8 +5,8 @@ using Drcm.Node.Replicas.Postgres.Settings;
 
 namespace Drcm.Node.Replicas.Postgres.Server;
 
-/// <summary>How PostgreSQL ran on this node before <c>drcm postgres init</c>. The spool has that until the copy first serves, follows or is replaced,
-/// so that all can be put back if the log withdraws the database.</summary>
+/// <summary>How PostgreSQL ran on this node before <c>drcm postgres init</c>. The spool has that until the copy first
+/// serves, follows or is replaced, so that all can be put back if the log withdraws the database.</summary>
 internal sealed class FormerServer(ReplicaContext context)
 {
     private const string Standby = "standby";
@@ -89,7 +89,8 @@ internal sealed class FormerServer(ReplicaContext context)
         catch (DatabaseException e)
         {
             context.Notice(
-                $"{context.Database}: the database has not begun, and its files are as before, but PostgreSQL does not start without drcm either: {e.Message}"
+                $"{context.Database}: the database has not begun, and its files are as before, but PostgreSQL does not "
+                    + $"start without drcm either: {e.Message}"
             );
         }
     }

@@ -3,8 +3,8 @@ using Drcm.Node.Replicas.Postgres.Data;
 
 namespace Drcm.Node.Replicas.Postgres.Server;
 
-/// <summary>Ends a server that hangs without an error while the cluster waits for it. In a takeover, it then starts again and reports. On the way to the
-/// first primary, the log can withdraw the database.</summary>
+/// <summary>Ends a server that hangs without an error while the cluster waits for it. In a takeover, it then starts
+/// again and reports. On the way to the first primary, the log can withdraw the database.</summary>
 internal sealed class HangWatch(ReplicaContext context, MaintenanceHold hold)
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);

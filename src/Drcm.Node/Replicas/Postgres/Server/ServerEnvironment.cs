@@ -2,7 +2,8 @@ using Drcm.Node.Replicas.Postgres.Access;
 
 namespace Drcm.Node.Replicas.Postgres.Server;
 
-/// <summary>The variables that the site gives its server in Debian's file <c>environment</c>, such as credentials for <c>archive_command</c>.</summary>
+/// <summary>The variables that the site gives its server in Debian's file <c>environment</c>, such as credentials for
+/// <c>archive_command</c>.</summary>
 internal sealed class ServerEnvironment(DatabaseFiles files)
 {
     /// <summary>What drcm or pg_ctl set, and what shells and systemd set for each program.</summary>
@@ -54,7 +55,8 @@ internal sealed class ServerEnvironment(DatabaseFiles files)
             ? null
             : $"PostgreSQL starts without {string.Join(", ", _file.InvalidLines)}; write NAME = 'value' there";
 
-    /// <summary>What the running server has and the next one will lack, each as a sentence. Values may be secret, and are left out.</summary>
+    /// <summary>What the running server has and the next one will lack, each as a sentence. Values may be secret, and
+    /// are left out.</summary>
     public IEnumerable<string> Ending(Postmaster server)
     {
         var names = BestEffort
@@ -83,7 +85,8 @@ internal sealed class ServerEnvironment(DatabaseFiles files)
             .Select(w => w.StartsWith("--", StringComparison.Ordinal) ? w.Split('=')[0] : string.Concat(w.Take(2)))
             .ToArray();
         if (options.Length > 0)
-            yield return $"pg_ctl_options ({string.Join(", ", options)}) in {control.Place} has no effect from then on, because drcm starts PostgreSQL";
+            yield return $"pg_ctl_options ({string.Join(", ", options)}) in {control.Place} has no effect from then on, "
+                + "because drcm starts PostgreSQL";
     }
 
     /// <summary>drcm names the data itself, and the shell that pg_ctl uses takes only such names.</summary>

@@ -5,7 +5,8 @@ using Drcm.Node.Replicas.Postgres.Access;
 
 namespace Drcm.Node.Replicas.Postgres.Server;
 
-/// <summary>What the unit of the distribution makes before it starts PostgreSQL. <c>/run</c> is empty after a boot.</summary>
+/// <summary>What the unit of the distribution makes before it starts PostgreSQL. <c>/run</c> is empty after a
+/// boot.</summary>
 internal sealed class ServerFolders(DatabaseFiles files)
 {
     /// <summary>From this version on, statistics are in memory.</summary>
@@ -13,7 +14,8 @@ internal sealed class ServerFolders(DatabaseFiles files)
 
     private const UnixFileMode ForAll = (UnixFileMode)0b111_101_101;
 
-    /// <summary>Makes the log if it is missing. The owner of the data may be unable to, as beside <c>/srv/pgdata</c>.</summary>
+    /// <summary>Makes the log if it is missing. The owner of the data may be unable to, as beside
+    /// <c>/srv/pgdata</c>.</summary>
     /// <exception cref="IOException">It cannot be made.</exception>
     public void MakeLog()
     {
@@ -41,8 +43,8 @@ internal sealed class ServerFolders(DatabaseFiles files)
             ? $"let {files.Owner.Name} write to {files.Log}: until then, PostgreSQL does not start again"
             : null;
 
-    /// <summary>Makes the missing folders of sockets and statistics. The owner chooses their paths, so root makes them only directly in
-    /// <c>/run</c>.</summary>
+    /// <summary>Makes the missing folders of sockets and statistics. The owner chooses their paths, so root makes them
+    /// only directly in <c>/run</c>.</summary>
     /// <returns>Whether one was made.</returns>
     public async Task<bool> MakeAsync(CancellationToken cancellationToken)
     {

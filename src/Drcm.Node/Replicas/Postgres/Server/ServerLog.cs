@@ -2,8 +2,8 @@ using Drcm.Node.Replicas.Postgres.Access;
 
 namespace Drcm.Node.Replicas.Postgres.Server;
 
-/// <summary>Where a server writes its messages: into the file that it gets at the start, and later into that of its log collector, which Red Hat
-/// turns on.</summary>
+/// <summary>Where a server writes its messages: into the file that it gets at the start, and later into that of its log
+/// collector, which Red Hat turns on.</summary>
 internal sealed class ServerLog
 {
     private const string Collected = "stderr ";

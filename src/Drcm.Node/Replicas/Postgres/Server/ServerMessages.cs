@@ -10,7 +10,8 @@ internal static partial class ServerMessages
     private const string Ends =
         "FATAL[ET]?|PANI[CK]O?|ВАЖНО|ПАНИКА|ФАТАЛЬНО|ПАНІКА|치명적오류|손상|致命错误|比致命错误还过分的错误|ფატალური|პანიკა";
 
-    /// <returns>The newest message that has ended a process, with its details and its hint; null: there is none.</returns>
+    /// <returns>The newest message that has ended a process, with its details and its hint; null: there is
+    /// none.</returns>
     public static string? Reason(string[] lines)
     {
         var last = Array.FindLastIndex(lines, l => Fatal().IsMatch(l) && !Early().IsMatch(l));
@@ -29,7 +30,8 @@ internal static partial class ServerMessages
             ? $"TLS: {After(OfServer(), lines[(next - 1)..])}"
             : null;
 
-    /// <summary>What the server says about itself. The errors of clients quote their data, and logged statements quote it from their first text on.</summary>
+    /// <summary>What the server says about itself. The errors of clients quote their data, and logged statements quote
+    /// it from their first text on.</summary>
     public static IEnumerable<string> WithoutData(string[] lines) =>
         lines
             .Where(l => !l.StartsWith('\t') && OfServer().IsMatch(l))
@@ -70,14 +72,16 @@ internal static partial class ServerMessages
 
     /// <summary>The answer to clients that connect during the start.</summary>
     [GeneratedRegex(
-        "the database system is|das Datenbanksystem |el sistema de base|le système de base|il (sistema di )?database (è|si|non)|databassystemet "
+        "the database system is|das Datenbanksystem |el sistema de base|le système de base|il (sistema di )?database "
+            + "(è|si|non)|databassystemet "
             + "|система (БД|баз)|データベースシステムは|데이터베이스 시스템[이은]|数据库系统(在|停止|启动)|მონაცემთა ბაზის სისტემ(ა|ის გაშვება)",
         RegexOptions.ExplicitCapture,
         matchTimeoutMilliseconds: 10_000
     )]
     private static partial Regex Early();
 
-    /// <summary>What follows the quoted name of a setting that may have a secret. A reload logs each new value.</summary>
+    /// <summary>What follows the quoted name of a setting that may have a secret. A reload logs each new
+    /// value.</summary>
     [GeneratedRegex(
         @"(?<=[""«»“]\s?[\w.]*(pass|secret|token|key|conninfo|\w\.\w)[\w.]*\s?[""«»”])\s.*[""«»“”].*",
         RegexOptions.ExplicitCapture,

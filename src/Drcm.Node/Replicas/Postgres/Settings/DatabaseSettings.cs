@@ -28,8 +28,8 @@ internal sealed class DatabaseSettings(
 
     /// <summary>Stores the settings. PostgreSQL uses them after its next start or <see cref="ReloadAsync"/>.</summary>
     /// <param name="primary">Connection to the server to follow; empty: no WAL is received.</param>
-    /// <param name="list">Copies that commits wait for. That of a replica is <see cref="SyncList.Closed"/>: if somebody promotes it by hand, it
-    /// acknowledges nothing (rule 1).</param>
+    /// <param name="list">Copies that commits wait for. That of a replica is <see cref="SyncList.Closed"/>: if somebody
+    /// promotes it by hand, it acknowledges nothing (rule 1).</param>
     /// <param name="slot">Slot to receive through; empty: none.</param>
     /// <exception cref="IOException">Not stored, or not flushed.</exception>
     public void Write(string primary, SyncList list, string slot = "") =>
@@ -145,7 +145,8 @@ internal sealed class DatabaseSettings(
         RandomAccess.FlushToDisk(file);
     }
 
-    /// <summary>What comes before the administrator's file is only a default. Slots keep no more WAL than is kept without them.</summary>
+    /// <summary>What comes before the administrator's file is only a default. Slots keep no more WAL than is kept
+    /// without them.</summary>
     private string TextOf(SyncList list, string names, string primary = "", string slot = "") =>
         $"""
             # Written by drcm. Changes here are lost: make yours in {files.Settings}

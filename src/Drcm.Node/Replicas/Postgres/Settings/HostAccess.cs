@@ -6,8 +6,8 @@ using Drcm.Node.Replicas.Postgres.Data;
 
 namespace Drcm.Node.Replicas.Postgres.Settings;
 
-/// <summary>Who may log in: drcm's own file in the data directory, which PostgreSQL reads as its <c>hba_file</c>. The lines for drcm come
-/// first, then those of cm.cfg and of the administrator's file, which stays as it is.</summary>
+/// <summary>Who may log in: drcm's own file in the data directory, which PostgreSQL reads as its <c>hba_file</c>. The
+/// lines for drcm come first, then those of cm.cfg and of the administrator's file, which stays as it is.</summary>
 internal sealed partial class HostAccess(DatabaseFiles files)
 {
     /// <summary>From this version on, the file can include the administrator's.</summary>

@@ -3,13 +3,15 @@ using Drcm.Node.Replicas.Postgres.Access;
 
 namespace Drcm.Node.Replicas.Postgres.Settings;
 
-/// <summary>The role with which other nodes copy the data and receive WAL. It is in the data, so each primary has it.</summary>
+/// <summary>The role with which other nodes copy the data and receive WAL. It is in the data, so each primary has
+/// it.</summary>
 internal static class NodeRole
 {
     private const int Rounds = 4096;
     private const int SaltBytes = 16;
 
-    /// <summary><c>pg_rewind</c> needs the functions for files, and <see cref="ReplicaComparison"/> the rules.</summary>
+    /// <summary><c>pg_rewind</c> needs the functions for files, and <see cref="ReplicaComparison"/> the
+    /// rules.</summary>
     private const string IsRight = """
         select 1 from pg_authid where rolname = 'drcm' and rolpassword = $1 and rolcanlogin and rolreplication
           and coalesce(rolvaliduntil, 'infinity') = 'infinity' and rolconnlimit = -1
@@ -43,7 +45,8 @@ internal static class NodeRole
     public static async Task<string?> WhyNotFreeAsync(DatabaseSession session, CancellationToken cancellationToken) =>
         await session.OneAsync(IsForeign, cancellationToken) is null
             ? null
-            : "the database has a role drcm of its own, and the nodes would replace its password and get its rights; first run ALTER ROLE drcm RENAME TO another name";
+            : "the database has a role drcm of its own, and the nodes would replace its password and get its rights; "
+                + "first run ALTER ROLE drcm RENAME TO another name";
 
     /// <summary>Creates or corrects the role on a primary.</summary>
     /// <exception cref="DatabaseException">The server refuses.</exception>
@@ -57,8 +60,8 @@ internal static class NodeRole
             );
     }
 
-    /// <summary>What PostgreSQL stores in place of the password (RFC 5802). So the password is in no log, and can be compared. The salt
-    /// follows from the password, which nobody can guess.</summary>
+    /// <summary>What PostgreSQL stores in place of the password (RFC 5802). So the password is in no log, and can be
+    /// compared. The salt follows from the password, which nobody can guess.</summary>
     internal static string VerifierOf(string password)
     {
         var secret = Encoding.UTF8.GetBytes(password);

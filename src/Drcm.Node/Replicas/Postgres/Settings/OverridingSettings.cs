@@ -3,8 +3,9 @@ using Drcm.StateMachine.Configuration.Model;
 
 namespace Drcm.Node.Replicas.Postgres.Settings;
 
-/// <summary>Settings that only drcm may decide, in <c>postgresql.auto.conf</c>. PostgreSQL reads that file last, so they would override drcm's.
-/// <c>ALTER SYSTEM</c> writes it, and so do <c>pg_basebackup -R</c> and other managers of replicas.</summary>
+/// <summary>Settings that only drcm may decide, in <c>postgresql.auto.conf</c>. PostgreSQL reads that file last, so
+/// they would override drcm's. <c>ALTER SYSTEM</c> writes it, and so do <c>pg_basebackup -R</c> and other managers of
+/// replicas.</summary>
 internal static class OverridingSettings
 {
     private const string FileName = "postgresql.auto.conf";

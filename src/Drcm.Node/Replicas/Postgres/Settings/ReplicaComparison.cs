@@ -3,7 +3,8 @@ using Drcm.Node.Replicas.Postgres.Data;
 
 namespace Drcm.Node.Replicas.Postgres.Settings;
 
-/// <summary>Finds what clients of the primary would miss on a replica after a takeover. None of it is in the WAL.</summary>
+/// <summary>Finds what clients of the primary would miss on a replica after a takeover. None of it is in the
+/// WAL.</summary>
 internal sealed class ReplicaComparison(ReplicaContext context)
 {
     /// <summary>Each needs a session.</summary>
@@ -60,13 +61,15 @@ internal sealed class ReplicaComparison(ReplicaContext context)
             && await other.OneAsync(Archives, cancellationToken) is var wanted
             && mode != wanted
         )
-            return $"archive_mode is {mode} there, and {wanted} on the primary; give all nodes the same settings for the archive";
+            return $"archive_mode is {mode} there, and {wanted} on the primary; "
+                + "give all nodes the same settings for the archive";
         var (there, here) = (await LinesAsync(other, cancellationToken), await LinesAsync(own, cancellationToken));
         string[] lacking = [.. there.Except(here, StringComparer.Ordinal)];
         // The status can be read without a login.
         if (lacking.Length > 0 && !lacking.SequenceEqual(_lacking))
             context.Notice(
-                $"{context.Database}: {context.Files.Access} lacks these lines of the primary: {string.Join("; ", lacking)}"
+                $"{context.Database}: {context.Files.Access} lacks these lines of the primary: "
+                    + $"{string.Join("; ", lacking)}"
             );
         _lacking = lacking;
         if (lacking.Length > 0)
@@ -118,7 +121,9 @@ internal sealed class ReplicaComparison(ReplicaContext context)
             {
                 // Other errors are about drcm's login there.
                 if (e.IsOfLocale)
-                    return $"it cannot open the database {row[0]}; install the locale {string.Join(" and ", row[1..].Distinct())}, then run drcm postgres restart {context.Database}";
+                    return $"it cannot open the database {row[0]}; "
+                        + $"install the locale {string.Join(" and ", row[1..].Distinct())}, then run drcm postgres "
+                        + $"restart {context.Database}";
             }
         }
         return null;

@@ -3,21 +3,24 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.Node.Replicas.Postgres.Settings;
 
-/// <summary>Replication slots on a primary. A slot has one connection at a time, so that its copy counts once (rule 7). Nobody needs the
-/// WAL that it keeps.</summary>
+/// <summary>Replication slots on a primary. A slot has one connection at a time, so that its copy counts once (rule 7).
+/// Nobody needs the WAL that it keeps.</summary>
 internal sealed class ReplicaSlots
 {
     private const string Prefix = "drcm_";
 
-    /// <summary>Of the part of a copy's name that no other copy has. Names of slots allow fewer characters than those of nodes.</summary>
+    /// <summary>Of the part of a copy's name that no other copy has. Names of slots allow fewer characters than those
+    /// of nodes.</summary>
     private const int IdChars = 8;
 
-    /// <summary>PostgreSQL notices the end of a host after a minute, and until then refuses the next connection.</summary>
+    /// <summary>PostgreSQL notices the end of a host after a minute, and until then refuses the next
+    /// connection.</summary>
     private const string Free =
         "select pg_terminate_backend(active_pid) from pg_replication_slots where slot_name = $1 and active";
 
     private const string RemoveLost =
-        "select pg_drop_replication_slot(slot_name) from pg_replication_slots where slot_name = $1 and wal_status = 'lost'";
+        "select pg_drop_replication_slot(slot_name) from pg_replication_slots where slot_name = $1 and "
+            + "wal_status = 'lost'";
 
     private const string Create = """
         select pg_create_physical_replication_slot($1) where not exists (select from pg_replication_slots where slot_name = $1)
@@ -54,8 +57,8 @@ internal sealed class ReplicaSlots
             _ = await session.AskAsync(statement, cancellationToken, slot);
     }
 
-    /// <summary>Removes the slots of copies that have left the list. A replica makes its slot just before it connects, so only one that
-    /// was unused the last time, too, is removed.</summary>
+    /// <summary>Removes the slots of copies that have left the list. A replica makes its slot just before it connects,
+    /// so only one that was unused the last time, too, is removed.</summary>
     /// <param name="session">On this primary.</param>
     /// <exception cref="DatabaseException">The server refuses; it may be repeated.</exception>
     public async Task RemoveUnusedAsync(DatabaseSession session, SyncList list, CancellationToken cancellationToken)
@@ -67,7 +70,8 @@ internal sealed class ReplicaSlots
         _unused = unused;
     }
 
-    /// <summary>Removes all of them while the server is stopped, as <c>pg_rewind</c> and <c>pg_basebackup</c> do.</summary>
+    /// <summary>Removes all of them while the server is stopped, as <c>pg_rewind</c> and <c>pg_basebackup</c>
+    /// do.</summary>
     /// <exception cref="IOException">Not all are removed.</exception>
     public static void RemoveAll(DatabaseFiles files)
     {

@@ -2,8 +2,9 @@ using Drcm.Node.Replicas.Postgres.Access;
 
 namespace Drcm.Node.Replicas.Postgres.Settings;
 
-/// <summary>The five settings for which a replica needs at least the values that its primary had. With a lower one it does not start, or pauses
-/// its replay and cannot be promoted. PostgreSQL notes the needed values in <c>pg_control</c> before that.</summary>
+/// <summary>The five settings for which a replica needs at least the values that its primary had. With a lower one it
+/// does not start, or pauses its replay and cannot be promoted. PostgreSQL notes the needed values in <c>pg_control</c>
+/// before that.</summary>
 internal sealed class ServerLimits(DatabaseFiles files)
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);

@@ -3,7 +3,8 @@ using Drcm.Node.Replicas.Postgres.Access;
 
 namespace Drcm.Node.Replicas.Postgres.Settings;
 
-/// <summary>Settings by others that keep a server from its work under drcm, each as a sentence with its place and a remedy.</summary>
+/// <summary>Settings by others that keep a server from its work under drcm, each as a sentence with its place and a
+/// remedy.</summary>
 internal static class SettingFaults
 {
     private const string LosesRows = "a takeover loses rows";

@@ -2,8 +2,8 @@ using Drcm.Node.Replicas.Postgres.Access;
 
 namespace Drcm.Node.Replicas.Postgres.Settings;
 
-/// <summary>Replication slots that nobody uses any more, such as those of a former manager. Each keeps all WAL from then on, until the disk is
-/// full.</summary>
+/// <summary>Replication slots that nobody uses any more, such as those of a former manager. Each keeps all WAL from
+/// then on, until the disk is full.</summary>
 internal static class UnusedSlots
 {
     /// <summary>A slot is reported when it keeps more WAL than PostgreSQL does by itself.</summary>

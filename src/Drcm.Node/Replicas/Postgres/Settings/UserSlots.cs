@@ -96,7 +96,8 @@ internal sealed class UserSlots(ReplicaContext context)
                 Lacking =
                     lacking.Length == 0
                         ? null
-                        : $"it has no usable copy of the replication slot {ReplicaSettings.ListOf(lacking)}; a logical one is "
+                        : $"it has no usable copy of the replication slot {ReplicaSettings.ListOf(lacking)}; "
+                            + "a logical one is "
                             + "copied when its consumer reads on";
             },
             cancellationToken

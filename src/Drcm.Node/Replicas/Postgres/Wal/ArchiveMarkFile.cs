@@ -4,7 +4,8 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.Node.Replicas.Postgres.Wal;
 
-/// <summary>Keeps the newest <see cref="ArchiveMark"/> in the spool. One that is lost or damaged only leads to the advice to take a backup.</summary>
+/// <summary>Keeps the newest <see cref="ArchiveMark"/> in the spool. One that is lost or damaged only leads to the
+/// advice to take a backup.</summary>
 internal sealed class ArchiveMarkFile(string path)
 {
     private volatile ArchiveMark? _mark = Parse(BestEffort.Read(() => File.ReadAllText(path), ""));

@@ -4,7 +4,8 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.Node.Replicas.Postgres.Wal;
 
-/// <summary>PostgreSQL's queue for the WAL archive: <c>NAME.ready</c> in <c>archive_status</c> for each file that waits, and <c>NAME.done</c> afterwards.</summary>
+/// <summary>PostgreSQL's queue for the WAL archive: <c>NAME.ready</c> in <c>archive_status</c> for each file that
+/// waits, and <c>NAME.done</c> afterwards.</summary>
 internal sealed class ArchiveQueue(DatabaseFiles files)
 {
     private const string Ready = ".ready";
@@ -31,7 +32,8 @@ internal sealed class ArchiveQueue(DatabaseFiles files)
     public int LastHistory(int timeline) =>
         Waiting().Where(f => f.Position == 0).Select(f => f.Timeline - 1).Append(timeline).Min();
 
-    /// <summary>The complete files from one on, in order. The segment in which a timeline was left belongs to the next one.</summary>
+    /// <summary>The complete files from one on, in order. The segment in which a timeline was left belongs to the next
+    /// one.</summary>
     /// <param name="forks">Where each timeline was left.</param>
     public IEnumerable<WalEnd> From(WalEnd first, ImmutableArray<WalEnd> forks)
     {
@@ -76,7 +78,8 @@ internal sealed class ArchiveQueue(DatabaseFiles files)
 
     public void Remove(string name) => _ = Rename(name, Ready, Done);
 
-    /// <summary>Also removes partial segments and the files of backups, which begin with the name of a segment.</summary>
+    /// <summary>Also removes partial segments and the files of backups, which begin with the name of a
+    /// segment.</summary>
     /// <returns>False: none has waited.</returns>
     public bool RemoveArchived(ArchiveMark mark)
     {
@@ -90,7 +93,8 @@ internal sealed class ArchiveQueue(DatabaseFiles files)
         return names.Length > 0;
     }
 
-    /// <summary>Whether a backup that began on this timeline or later has ended, and is archived. Copies for other nodes are none.</summary>
+    /// <summary>Whether a backup that began on this timeline or later has ended, and is archived. Copies for other
+    /// nodes are none.</summary>
     public bool HasBackupSince(int timeline) =>
         Names($".backup{Done}")
             .Any(name =>

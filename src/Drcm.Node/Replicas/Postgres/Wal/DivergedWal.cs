@@ -14,7 +14,8 @@ internal sealed class DivergedWal(ReplicaContext context)
     private const int TimelineChars = 8;
     private const int NameChars = 24;
 
-    /// <summary>Copies the segments of this timeline from the fork to the end into a folder beside the data. Later ones are recycled, and have old WAL.</summary>
+    /// <summary>Copies the segments of this timeline from the fork to the end into a folder beside the data. Later ones
+    /// are recycled, and have old WAL.</summary>
     /// <param name="evidence">A clause: the primary has every acknowledged commit.</param>
     /// <exception cref="IOException">Not stored.</exception>
     public void Save(WalEnd fork, WalEnd end, string evidence)

@@ -4,8 +4,8 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.Node.Replicas.Postgres.Wal;
 
-/// <summary>Compares the newest WAL of a copy with that of the primary. Timeline and position do not tell whether it is the same: a replica that somebody
-/// starts as a primary writes other records at the same positions.</summary>
+/// <summary>Compares the newest WAL of a copy with that of the primary. Timeline and position do not tell whether it is
+/// the same: a replica that somebody starts as a primary writes other records at the same positions.</summary>
 internal static class SharedWal
 {
     /// <summary>After a promotion, the segment may be there under the next timeline, or as a partial one.</summary>
@@ -17,7 +17,8 @@ internal static class SharedWal
 
     private const int TimelineDigits = 8;
 
-    /// <summary>Whether the primary has the same bytes in the last segment of the copy, up to its end. False also if one of them lacks that segment.</summary>
+    /// <summary>Whether the primary has the same bytes in the last segment of the copy, up to its end. False also if
+    /// one of them lacks that segment.</summary>
     /// <exception cref="DatabaseException">The primary does not answer.</exception>
     /// <exception cref="IOException">The own WAL cannot be read.</exception>
     public static async Task<bool> HasAsync(

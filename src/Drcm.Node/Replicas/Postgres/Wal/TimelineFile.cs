@@ -3,8 +3,8 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.Node.Replicas.Postgres.Wal;
 
-/// <summary>Reads PostgreSQL's files with the history of a timeline: a line for each timeline before it, with the position where that one was
-/// left.</summary>
+/// <summary>Reads PostgreSQL's files with the history of a timeline: a line for each timeline before it, with the
+/// position where that one was left.</summary>
 internal static class TimelineFile
 {
     private const string Ending = ".history";
@@ -21,8 +21,8 @@ internal static class TimelineFile
             )
         );
 
-    /// <summary>The timelines from which a promotion can have begun this one; 0: none is known. After an interrupted promotion, PostgreSQL also
-    /// lists that timeline, which has no WAL.</summary>
+    /// <summary>The timelines from which a promotion can have begun this one; 0: none is known. After an interrupted
+    /// promotion, PostgreSQL also lists that timeline, which has no WAL.</summary>
     public static int[] Parents(ImmutableArray<WalEnd> forks) =>
         forks.IsEmpty ? [0] : [.. forks.Where(f => f.Position >= forks[^1].Position).Select(f => f.Timeline)];
 

@@ -4,18 +4,19 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.Node.Replicas.Postgres.Wal;
 
-/// <summary>Has each primary archive the WAL that the one before it has left. PostgreSQL takes all that a replica receives for archived, and a former
-/// primary archives nothing more (docs/internals/postgres.md).</summary>
+/// <summary>Has each primary archive the WAL that the one before it has left. PostgreSQL takes all that a replica
+/// receives for archived, and a former primary archives nothing more (docs/internals/postgres.md).</summary>
 internal sealed class WalArchive(ReplicaContext context)
 {
-    /// <summary>A primary that is cut off may archive this many files after its last mark: 1 GB with segments of the usual size.</summary>
+    /// <summary>A primary that is cut off may archive this many files after its last mark: 1 GB with segments of the
+    /// usual size.</summary>
     private const int UnsureMax = 64;
 
     /// <summary>So many files wait for a moment in any busy database.</summary>
     private const int UsualFiles = 4;
 
-    /// <summary>Gives the file that the archive has refused last since the start of the server, unless it has taken one afterwards. No row: drcm has
-    /// nothing to do with the archive.</summary>
+    /// <summary>Gives the file that the archive has refused last since the start of the server, unless it has taken one
+    /// afterwards. No row: drcm has nothing to do with the archive.</summary>
     private const string Question = """
         select case when last_failed_time > greatest(last_archived_time, pg_postmaster_start_time()) then last_failed_wal end,
           pg_size_bytes(current_setting('wal_keep_size'))
@@ -40,7 +41,8 @@ internal sealed class WalArchive(ReplicaContext context)
     /// <summary>A primary: why backups are at risk, with the remedy; null: they are not.</summary>
     public string? Problem { get; private set; }
 
-    /// <summary>See <see cref="ReplicaReport.IsArchiveBehind"/>. The other half of <c>wal_keep_size</c> is for the WAL until a move is done.</summary>
+    /// <summary>See <see cref="ReplicaReport.IsArchiveBehind"/>. The other half of <c>wal_keep_size</c> is for the WAL
+    /// until a move is done.</summary>
     public bool IsBehind { get; private set; }
 
     /// <summary>A primary finds out <see cref="IsBehind"/>, and changes nothing.</summary>
@@ -65,7 +67,8 @@ internal sealed class WalArchive(ReplicaContext context)
         _ = _queue.RemoveArchived(mark);
     }
 
-    /// <summary>Queues the files that may not be archived, so that the first checkpoint leaves them. If the disk refuses, that is repeated later.</summary>
+    /// <summary>Queues the files that may not be archived, so that the first checkpoint leaves them. If the disk
+    /// refuses, that is repeated later.</summary>
     /// <param name="session">Null: the server accepts none yet, so the files are queued later.</param>
     /// <exception cref="DatabaseException">The server does not answer, or the promotion has failed.</exception>
     public async Task PromoteAsync(Promote order, DatabaseSession? session, Func<Task> promote)
@@ -135,7 +138,8 @@ internal sealed class WalArchive(ReplicaContext context)
         Problem = ProblemOf(Mark!, refused);
     }
 
-    /// <summary>After a primary has stopped, and before it starts as a replica: its last mark. Only the file in its hands then is unsure.</summary>
+    /// <summary>After a primary has stopped, and before it starts as a replica: its last mark. Only the file in its
+    /// hands then is unsure.</summary>
     public void NoteStop()
     {
         if (
@@ -164,7 +168,8 @@ internal sealed class WalArchive(ReplicaContext context)
         _queue.Add(Left(order, mark));
     }
 
-    /// <summary>Stores the first mark of this primary. Until its promotion, PostgreSQL has removed old files even if they were queued.</summary>
+    /// <summary>Stores the first mark of this primary. Until its promotion, PostgreSQL has removed old files even if
+    /// they were queued.</summary>
     private void Inherit(ReplicaOrder order, ArchiveMark? former)
     {
         var (own, timeline) = (order.History[^1], TimelineFile.Newest(context.Files));
@@ -187,7 +192,8 @@ internal sealed class WalArchive(ReplicaContext context)
             var lacking = Left(order, former).Where(f => !present.Contains(f)).DefaultIfEmpty().Max();
             if (lacking != default)
                 context.Notice(
-                    $"{context.Database}: the former primary had not archived all WAL up to {_queue.Segments.NameOf(lacking)}, and this node no longer has it; take a new backup"
+                    $"{context.Database}: the former primary had not archived all WAL up to "
+                        + $"{_queue.Segments.NameOf(lacking)}, and this node no longer has it; take a new backup"
                 );
             // A primary in between may have left no mark.
             var doubtful = Left(order, former)
@@ -215,8 +221,8 @@ internal sealed class WalArchive(ReplicaContext context)
             .OrderBy(f => f.Position > 0);
     }
 
-    /// <summary>Many commands refuse a file that the archive has. PostgreSQL would never stop trying it, and archive nothing after it. Nobody knows whether
-    /// the archive has all of it, so it is kept.</summary>
+    /// <summary>Many commands refuse a file that the archive has. PostgreSQL would never stop trying it, and archive
+    /// nothing after it. Nobody knows whether the archive has all of it, so it is kept.</summary>
     private void PassOver(string refused, int timeline)
     {
         const string reason = "the archive has refused this WAL, and may not have all of it";

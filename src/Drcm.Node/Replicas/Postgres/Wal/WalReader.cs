@@ -7,8 +7,9 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Drcm.Node.Replicas.Postgres.Wal;
 
-/// <summary>Finds the end of the WAL in the files of a copy, where PostgreSQL's replay ends: after the last record that is whole. It is for a server that
-/// cannot be asked (<see cref="ClosedReplica"/>). <c>pg_waldump</c> does not print that position, and reads only one timeline.</summary>
+/// <summary>Finds the end of the WAL in the files of a copy, where PostgreSQL's replay ends: after the last record that
+/// is whole. It is for a server that cannot be asked (<see cref="ClosedReplica"/>). <c>pg_waldump</c> does not print
+/// that position, and reads only one timeline.</summary>
 internal sealed class WalReader : IDisposable
 {
     private const int PageBytes = 8192;
@@ -157,7 +158,8 @@ internal sealed class WalReader : IDisposable
         return true;
     }
 
-    /// <returns>False: the page is not there. A segment that is used again still has the pages of its former position.</returns>
+    /// <returns>False: the page is not there. A segment that is used again still has the pages of its former
+    /// position.</returns>
     private bool Load()
     {
         var (page, segment) = (_at / PageBytes * PageBytes, _at / _segments.Bytes * _segments.Bytes);

@@ -3,12 +3,14 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.Node.Replicas.Postgres.Wal;
 
-/// <summary>Size and names of the files in <c>pg_wal</c>. A file stands for its timeline and its first position. That of a history file is 0.</summary>
+/// <summary>Size and names of the files in <c>pg_wal</c>. A file stands for its timeline and its first position. That
+/// of a history file is 0.</summary>
 internal sealed class WalSegments(DatabaseFiles files)
 {
     private const string History = ".history";
 
-    /// <summary>A segment has three such numbers in its name: timeline, upper half of the position, and number within the lower half.</summary>
+    /// <summary>A segment has three such numbers in its name: timeline, upper half of the position, and number within
+    /// the lower half.</summary>
     private const int Digits = 8;
 
     private long _bytes;

@@ -3,8 +3,8 @@ using Drcm.StateMachine;
 
 namespace Drcm.Node.Resources.Crontabs.Native;
 
-/// <summary>Turns this process into the job, so that it is what cron would have started: arguments and environment byte for byte, stdin untouched,
-/// signals and limits as they were before the runtime began.</summary>
+/// <summary>Turns this process into the job, so that it is what cron would have started: arguments and environment byte
+/// for byte, stdin untouched, signals and limits as they were before the runtime began.</summary>
 internal static unsafe partial class JobProcess
 {
     private const int SigPipe = 13;
@@ -33,11 +33,13 @@ internal static unsafe partial class JobProcess
                 shell = otherwise;
             byte** arguments = stackalloc byte*[] { shell, option, command, null };
             _ = Execute(shell, arguments);
-            return $"{Marshal.PtrToStringUTF8((nint)shell)} cannot be started: {Marshal.GetPInvokeErrorMessage(Marshal.GetLastPInvokeError())}; correct SHELL in the crontab";
+            return $"{Marshal.PtrToStringUTF8((nint)shell)} cannot be started: "
+                + $"{Marshal.GetPInvokeErrorMessage(Marshal.GetLastPInvokeError())}; correct SHELL in the crontab";
         }
     }
 
-    /// <summary>The last argument, byte for byte. The runtime provides arguments only as UTF-8, which the command need not be.</summary>
+    /// <summary>The last argument, byte for byte. The runtime provides arguments only as UTF-8, which the command need
+    /// not be.</summary>
     private static byte[] LastArgument()
     {
         var line = File.ReadAllBytes("/proc/self/cmdline");
@@ -45,8 +47,8 @@ internal static unsafe partial class JobProcess
         return line[start..];
     }
 
-    /// <summary>The .NET runtime raises the soft limit of open files to the hard limit. Jobs get the soft limit of the parent process, which is
-    /// unchanged.</summary>
+    /// <summary>The .NET runtime raises the soft limit of open files to the hard limit. Jobs get the soft limit of the
+    /// parent process, which is unchanged.</summary>
     private static void RestoreOpenFiles()
     {
         const int softColumn = 3;
@@ -67,7 +69,8 @@ internal static unsafe partial class JobProcess
         _ = SetLimit(OpenFiles, &limit);
     }
 
-    /// <summary>Deletes the runtime's diagnostic socket and pipes, which would otherwise remain after each run.</summary>
+    /// <summary>Deletes the runtime's diagnostic socket and pipes, which would otherwise remain after each
+    /// run.</summary>
     private static void RemoveTraces()
     {
         string[] names = [$"dotnet-diagnostic-{Environment.ProcessId}-*", $"clr-debug-pipe-{Environment.ProcessId}-*"];

@@ -1,6 +1,7 @@
 namespace Drcm.StateMachine.Configuration.HostChecks.Drbd;
 
-/// <summary>Compares the DRBD resources of a host with what drcm needs of them. Each finding has the line to write.</summary>
+/// <summary>Compares the DRBD resources of a host with what drcm needs of them. Each finding has the line to
+/// write.</summary>
 internal static class DrbdCheck
 {
     private const string Version = "/proc/drbd";
@@ -81,7 +82,8 @@ internal static class DrbdCheck
             {
                 yield return Diagnostic.Warning(
                     sources.Of(node.Id, "keep_alive_ip"),
-                    $"{node.Id} has one keep_alive_ip: if that network fails, writes to {name} wait until one node continues alone",
+                    $"{node.Id} has one keep_alive_ip: if that network fails, writes to {name} wait until one "
+                        + "node continues alone",
                     "add an address on another network, for example that of DRBD; or add a witness"
                 );
             }
@@ -103,7 +105,8 @@ internal static class DrbdCheck
         {
             if (file.Option($"net {rule}") is { } value && !keeping.Contains(value, StringComparer.Ordinal))
                 yield return (
-                    $"{name} has {rule} {value}: after a split brain, DRBD may discard the copy with the acknowledged writes",
+                    $"{name} has {rule} {value}: after a split brain, DRBD may discard the copy with the "
+                        + "acknowledged writes",
                     In($"net {{ {rule} disconnect; }}")
                 );
         }
@@ -124,7 +127,8 @@ internal static class DrbdCheck
                 );
             else if (!file.HasQuorum)
                 yield return (
-                    $"the quorum of {name} is no majority of its {file.Hosts.Length} hosts, so two of them may write alone",
+                    $"the quorum of {name} is no majority of its {file.Hosts.Length} hosts, "
+                        + "so two of them may write alone",
                     In("options { quorum majority; }")
                 );
             else if (file.Option("options quorum") == "all" || file.Option("options quorum") == $"{file.Hosts.Length}")
@@ -145,7 +149,8 @@ internal static class DrbdCheck
             && file.Option("net fencing") != "resource-and-stonith"
         )
             yield return (
-                $"a primary of {name} writes on without its peer: a takeover may lose these writes, and waits for fencing",
+                $"a primary of {name} writes on without its peer: a takeover may lose these writes, "
+                    + "and waits for fencing",
                 In($"{(isNine ? "net" : "disk")} {{ fencing resource-and-stonith; }}")
             );
         if (!file.FencePeer.Contains(DrbdFile.Handler, StringComparison.Ordinal))
@@ -159,7 +164,8 @@ internal static class DrbdCheck
     {
         if (file.IsGuarded && DrbdKernelOptions.Guard(file, host.Show("drbdsetup", "show", file.Name)) == false)
             yield return (
-                $"DRBD runs {file.Name} with other options than its file has: a takeover may lose writes, and waits for fencing",
+                $"DRBD runs {file.Name} with other options than its file has: a takeover may lose writes, "
+                    + "and waits for fencing",
                 $"drbdadm adjust {file.Name}"
             );
         if (file.AsksDrcm && ScriptWords.First(file.FencePeer) is ['/', ..] program && host.Stat(program) is null)

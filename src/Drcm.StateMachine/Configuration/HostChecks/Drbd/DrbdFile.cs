@@ -3,7 +3,8 @@ using System.Xml.Linq;
 
 namespace Drcm.StateMachine.Configuration.HostChecks.Drbd;
 
-/// <summary>A DRBD resource as <c>drbdadm -d dump-xml</c> prints it. Without <c>-d</c>, the options of <c>common { }</c> would be missing.</summary>
+/// <summary>A DRBD resource as <c>drbdadm -d dump-xml</c> prints it. Without <c>-d</c>, the options of <c>common {
+/// }</c> would be missing.</summary>
 /// <param name="File">Its file, with the line of the resource.</param>
 /// <param name="Hosts">Names of the hosts that have a copy, or vote without one.</param>
 public sealed record DrbdFile(string Name, string File, ImmutableArray<string> Hosts)
@@ -38,7 +39,8 @@ public sealed record DrbdFile(string Name, string File, ImmutableArray<string> H
     /// <summary>Hosts that only vote.</summary>
     public ImmutableArray<string> Diskless { get; private init; } = [];
 
-    /// <summary>DRBD freezes the writes of a primary that has lost its peer, until drcm has the loss in its log.</summary>
+    /// <summary>DRBD freezes the writes of a primary that has lost its peer, until drcm has the loss in its
+    /// log.</summary>
     public bool AsksDrcm =>
         (Option("disk fencing") ?? Option("net fencing")) == "resource-and-stonith"
         && FencePeer.Contains(Handler, StringComparison.Ordinal);
@@ -52,7 +54,8 @@ public sealed record DrbdFile(string Name, string File, ImmutableArray<string> H
             || (int.TryParse(quorum, CultureInfo.InvariantCulture, out var votes) && 2 * votes > Hosts.Length)
         );
 
-    /// <summary>The protocol as a capital. Only with C, the default, has the peer stored a write when it is acknowledged.</summary>
+    /// <summary>The protocol as a capital. Only with C, the default, has the peer stored a write when it is
+    /// acknowledged.</summary>
     public string Protocol => (Option("net protocol") ?? "C").ToUpperInvariant();
 
     /// <summary>DRBD would let a second host write beside an owner that is only believed dead.</summary>
@@ -64,7 +67,8 @@ public sealed record DrbdFile(string Name, string File, ImmutableArray<string> H
     /// <summary>The command in <c>fence-peer</c>; empty: there is none.</summary>
     public string FencePeer => Option("handlers fence-peer") ?? "";
 
-    /// <summary>Value of an option by its section and name, for example <c>net protocol</c>; null: the resource does not set it.</summary>
+    /// <summary>Value of an option by its section and name, for example <c>net protocol</c>; null: the resource does
+    /// not set it.</summary>
     public string? Option(string name) => _options.GetValueOrDefault(name);
 
     /// <summary>The resource as <c>drbdadm</c> prints it, followed by its errors; empty without that program.</summary>
@@ -92,7 +96,8 @@ public sealed record DrbdFile(string Name, string File, ImmutableArray<string> H
         }
     }
 
-    /// <summary>The first fault that <c>drbdadm</c> has found in its files, with file and line; null: it names none.</summary>
+    /// <summary>The first fault that <c>drbdadm</c> has found in its files, with file and line; null: it names
+    /// none.</summary>
     public static string? FaultIn(string output)
     {
         ArgumentNullException.ThrowIfNull(output);
@@ -108,7 +113,8 @@ public sealed record DrbdFile(string Name, string File, ImmutableArray<string> H
     public static IEnumerable<DrbdFile> ReadAll(string output) =>
         (output ?? "").Split(End).Select(part => Read(part + End)).OfType<DrbdFile>();
 
-    /// <summary>Whether two names are those of one host. DRBD wants what <c>uname -n</c> prints, with or without its domain.</summary>
+    /// <summary>Whether two names are those of one host. DRBD wants what <c>uname -n</c> prints, with or without its
+    /// domain.</summary>
     public static bool AreSameHost(string one, string other) =>
         ShortName(one).Equals(ShortName(other), StringComparison.OrdinalIgnoreCase);
 

@@ -1,12 +1,14 @@
 namespace Drcm.StateMachine.Configuration.HostChecks.Drbd;
 
-/// <summary>The options with which the kernel runs a DRBD resource. They differ from its file until <c>drbdadm adjust</c>.</summary>
+/// <summary>The options with which the kernel runs a DRBD resource. They differ from its file until <c>drbdadm
+/// adjust</c>.</summary>
 public static class DrbdKernelOptions
 {
     /// <summary>Whether the kernel has the options that make <paramref name="file"/> guarded.</summary>
     /// <param name="file">Null: the files cannot be read. Then only a missing option is certain.</param>
     /// <param name="shown">Output of <c>drbdsetup show</c>, which leaves out the defaults.</param>
-    /// <returns>Null: it cannot tell, because the resource is not up or has no disk. DRBD 8.4 keeps <c>fencing</c> with the disk.</returns>
+    /// <returns>Null: it cannot tell, because the resource is not up or has no disk. DRBD 8.4 keeps <c>fencing</c> with
+    /// the disk.</returns>
     public static bool? Guard(DrbdFile? file, string shown)
     {
         ArgumentNullException.ThrowIfNull(shown);

@@ -23,7 +23,8 @@ public sealed record DrbdSetup(
 
     private const int FirstPort = 7789;
 
-    /// <summary>How long <c>drbd.service</c> waits for the peer at boot. Without a limit, a host that boots alone never ends its boot.</summary>
+    /// <summary>How long <c>drbd.service</c> waits for the peer at boot. Without a limit, a host that boots alone never
+    /// ends its boot.</summary>
     private const int BootSeconds = 10;
 
     /// <summary>The first version with <c>fencing</c> in <c>net</c>, and with a number for each host.</summary>
@@ -75,7 +76,8 @@ public sealed record DrbdSetup(
         var address = host.Address.Contains(':', StringComparison.Ordinal) ? $"ipv6 [{host.Address}]" : host.Address;
         return string.Create(
             CultureInfo.InvariantCulture,
-            $"    on {host.Hostname} {{ disk {host.Disk}; address {address}:{Port};{(Version < Nine ? "" : $" node-id {number};")} }}"
+            $"    on {host.Hostname} {{ disk {host.Disk}; "
+                + $"address {address}:{Port};{(Version < Nine ? "" : $" node-id {number};")} }}"
         );
     }
 }

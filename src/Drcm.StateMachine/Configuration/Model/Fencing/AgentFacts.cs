@@ -1,6 +1,7 @@
 namespace Drcm.StateMachine.Configuration.Model.Fencing;
 
-/// <summary>What is known of a fence agent from its metadata. For an agent without metadata, only the convention applies.</summary>
+/// <summary>What is known of a fence agent from its metadata. For an agent without metadata, only the convention
+/// applies.</summary>
 /// <param name="Reach">What a successful <c>off</c> takes from a node.</param>
 /// <param name="Actions">The actions that the metadata names; if empty, the agent is assumed to know all.</param>
 /// <param name="Defaults">Default values of its parameters, by name with underscores.</param>
@@ -10,7 +11,8 @@ public sealed record AgentFacts(
     ImmutableSortedDictionary<string, string> Defaults
 )
 {
-    /// <summary>Longest time that any agent gets for <c>off</c> or <c>reboot</c>: an agent that hangs delays the fencing of every other node.</summary>
+    /// <summary>Longest time that any agent gets for <c>off</c> or <c>reboot</c>: an agent that hangs delays the
+    /// fencing of every other node.</summary>
     public static TimeSpan ActionMax { get; } = TimeSpan.FromMinutes(30);
 
     /// <summary>Longest time that any agent gets for <c>status</c> or <c>monitor</c>.</summary>
@@ -22,7 +24,8 @@ public sealed record AgentFacts(
     /// <summary>Time until an interpreter has loaded its modules.</summary>
     private static readonly TimeSpan StartTime = TimeSpan.FromSeconds(3);
 
-    /// <summary>ClusterLabs' agents that leave a host running. The list is needed when an agent cannot print its metadata.</summary>
+    /// <summary>ClusterLabs' agents that leave a host running. The list is needed when an agent cannot print its
+    /// metadata.</summary>
     private static readonly ImmutableSortedSet<string> KnownForStorage = ImmutableSortedSet.Create(
         StringComparer.Ordinal,
         "fence_brocade",
@@ -33,8 +36,8 @@ public sealed record AgentFacts(
         "fence_scsi"
     );
 
-    /// <summary>Agents whose success stops no resource, whatever actions they name: they move OpenStack's instances, change firewall rules, or only look
-    /// whether the host answers.</summary>
+    /// <summary>Agents whose success stops no resource, whatever actions they name: they move OpenStack's instances,
+    /// change firewall rules, or only look whether the host answers.</summary>
     private static readonly ImmutableSortedSet<string> KnownForNothing = ImmutableSortedSet.Create(
         StringComparer.Ordinal,
         "fence_aws_vpc_net",
@@ -63,13 +66,15 @@ public sealed record AgentFacts(
             : declared;
     }
 
-    /// <summary>The agent itself waits until the device reports the new state. ClusterLabs' library gives each such agent a <c>power_timeout</c>.</summary>
+    /// <summary>The agent itself waits until the device reports the new state. ClusterLabs' library gives each such
+    /// agent a <c>power_timeout</c>.</summary>
     public bool VerifiesItself => Defaults.ContainsKey("power_timeout");
 
     public bool Knows(string action) => Actions.IsEmpty || Actions.Contains(action);
 
-    /// <summary>Time limit for <c>off</c> or <c>reboot</c>: the longest time that the agent itself waits, according to the node's options or the agent's
-    /// defaults. So the agent can end with a message of its own. At most <see cref="ActionMax"/>.</summary>
+    /// <summary>Time limit for <c>off</c> or <c>reboot</c>: the longest time that the agent itself waits, according to
+    /// the node's options or the agent's defaults. So the agent can end with a message of its own. At most
+    /// <see cref="ActionMax"/>.</summary>
     public TimeSpan ActionLimit(FenceDefinition fence)
     {
         // The agent has no timeouts, or waits for the device without a limit.

@@ -3,7 +3,8 @@ using System.Xml;
 namespace Drcm.StateMachine.Configuration.Model.Fencing;
 
 /// <summary>Result of asking a fence agent for its metadata (<c>AGENT -o metadata</c>).</summary>
-/// <param name="Facts">Null if the agent cannot be used, because it is unknown whether the host still runs after its <c>off</c>.</param>
+/// <param name="Facts">Null if the agent cannot be used, because it is unknown whether the host still runs after its
+/// <c>off</c>.</param>
 /// <param name="Problem">What is wrong with the agent, for example <c>is not installed</c>; null if nothing is.</param>
 /// <param name="Remedy">An instruction; empty without a problem.</param>
 public sealed record AgentMetadata(AgentFacts? Facts, string? Problem, string Remedy)
@@ -14,12 +15,14 @@ public sealed record AgentMetadata(AgentFacts? Facts, string? Problem, string Re
     public static AgentMetadata NotExecutable(string agent) =>
         new(null, "is not executable", $"chmod 755 {ShellWords.Quoted(agent)}");
 
-    /// <summary>An agent answers within this time, or counts as broken. Interpreters that load the modules of a cloud provider take 2 to 3 s.</summary>
+    /// <summary>An agent answers within this time, or counts as broken. Interpreters that load the modules of a cloud
+    /// provider take 2 to 3 s.</summary>
     public static TimeSpan Timeout { get; } = TimeSpan.FromSeconds(10);
 
     public static ImmutableArray<string> Arguments { get; } = ["-o", "metadata"];
 
-    /// <summary>The same action on stdin, for a program that reads its action only there. Without an action, it might fence.</summary>
+    /// <summary>The same action on stdin, for a program that reads its action only there. Without an action, it might
+    /// fence.</summary>
     public const string Input = "action=metadata\n";
 
     private const string Root = "resource-agent";

@@ -5,7 +5,8 @@ namespace Drcm.StateMachine.Configuration.Model.Fencing;
 /// <param name="What">One clause that names node and agent.</param>
 public sealed record FenceFinding(Severity Severity, string What, string Remedy);
 
-/// <summary>How one host would fence a node: its <c>fence</c> line together with the agent that is installed on that host.</summary>
+/// <summary>How one host would fence a node: its <c>fence</c> line together with the agent that is installed on that
+/// host.</summary>
 public sealed record FenceMeans(NodeId Node, FenceDefinition Fence, AgentMetadata Agent)
 {
     /// <summary>True if a success proves that nothing runs on the node any more.</summary>
@@ -68,8 +69,10 @@ public sealed record FenceMeans(NodeId Node, FenceDefinition Fence, AgentMetadat
         {
             yield return new(
                 Severity.Warning,
-                $"{Name} cuts off its storage and leaves its host running: after a crash {string.Join(", ", held)} still waits for its reboot",
-                "choose an agent that switches the host off, or write with=filesystem:NAME in [CM_OPTIONS] for each resource that cannot run without that file system"
+                $"{Name} cuts off its storage and leaves its host running: after a crash {string.Join(", ", held)} "
+                    + "still waits for its reboot",
+                "choose an agent that switches the host off, or write with=filesystem:NAME in [CM_OPTIONS] for each "
+                    + "resource that cannot run without that file system"
             );
         }
     }
@@ -96,7 +99,8 @@ public enum FenceReach
     /// <summary>Everything: the host is off, or was reset.</summary>
     Power,
 
-    /// <summary>Only its shared storage (fabric fencing). The host still runs, with its addresses and programs.</summary>
+    /// <summary>Only its shared storage (fabric fencing). The host still runs, with its addresses and
+    /// programs.</summary>
     Storage,
 
     /// <summary>Nothing that a resource needs: the agent serves another purpose.</summary>

@@ -2,12 +2,13 @@ using Drcm.StateMachine.Configuration.Model.Uses;
 
 namespace Drcm.StateMachine.Configuration.Model.Fencing;
 
-/// <summary>Finds the resources that another node may start when their owner was cut off from its shared storage, but its host still runs.</summary>
+/// <summary>Finds the resources that another node may start when their owner was cut off from its shared storage, but
+/// its host still runs.</summary>
 public static class StorageCut
 {
-    /// <summary>Exclusive file systems on that storage, and the resources that name one of them in <c>with</c>. Other users are only guessed. That is
-    /// enough for a start order, but here a wrong guess would make a resource run on two nodes. Addresses are never released, because the host still
-    /// answers for them.</summary>
+    /// <summary>Exclusive file systems on that storage, and the resources that name one of them in <c>with</c>. Other
+    /// users are only guessed. That is enough for a start order, but here a wrong guess would make a resource run on
+    /// two nodes. Addresses are never released, because the host still answers for them.</summary>
     public static ImmutableSortedSet<ResourceId> Releases(ClusterDefinition definition, FenceDefinition fence)
     {
         var mounts = definition
@@ -27,8 +28,8 @@ public static class StorageCut
             .Resources.Where(r => r.Id.Kind != ResourceKind.Ip && FilesystemUses.Named(r).Any(mounts.Contains))
             .Select(r => r.Id);
 
-    /// <summary>Exclusive file systems on DRBD resources, and the resources that name one of them in <c>with</c>: a takeover of these needs no
-    /// fencing.</summary>
+    /// <summary>Exclusive file systems on DRBD resources, and the resources that name one of them in <c>with</c>: a
+    /// takeover of these needs no fencing.</summary>
     public static ImmutableSortedSet<ResourceId> Replicated(ClusterDefinition definition)
     {
         var mounts = definition
@@ -39,8 +40,8 @@ public static class StorageCut
         return [.. mounts, .. UsersOf(definition, mounts)];
     }
 
-    /// <summary>True if the source is a block device that may be among the agent's <c>devices</c>. Logical volumes, multipath devices and labels do not
-    /// name their disk, so they count as being on it.</summary>
+    /// <summary>True if the source is a block device that may be among the agent's <c>devices</c>. Logical volumes,
+    /// multipath devices and labels do not name their disk, so they count as being on it.</summary>
     private static bool IsOn(FenceDefinition fence, string source)
     {
         source = DiskTag.Of(source)?.Path ?? source;
@@ -54,7 +55,8 @@ public static class StorageCut
             || Array.Exists(listed, d => IsPartOf(d, source));
     }
 
-    /// <summary>True if the source is the disk or a partition of it, such as <c>/dev/sdb1</c>, <c>/dev/nvme0n1p1</c> or <c>...-part1</c>.</summary>
+    /// <summary>True if the source is the disk or a partition of it, such as <c>/dev/sdb1</c>, <c>/dev/nvme0n1p1</c> or
+    /// <c>...-part1</c>.</summary>
     private static bool IsPartOf(string disk, string source)
     {
         if (!source.StartsWith(disk, StringComparison.Ordinal))

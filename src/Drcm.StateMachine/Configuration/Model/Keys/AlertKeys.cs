@@ -1,6 +1,7 @@
 namespace Drcm.StateMachine.Configuration.Model.Keys;
 
-/// <summary>The keys that may follow the channel in a row of <c>[CM_ALERTS]</c>, in the order of the canonical text.</summary>
+/// <summary>The keys that may follow the channel in a row of <c>[CM_ALERTS]</c>, in the order of the canonical
+/// text.</summary>
 internal static class AlertKeys
 {
     /// <summary>The value of this key is checked against the names in the file.</summary>
@@ -33,7 +34,8 @@ internal static class AlertKeys
             Get = r => r.To,
             Set = (r, value) => r with { To = value },
             Meaning =
-                "mail, text: the recipients. A text message goes to the gateway of a mobile carrier, as number@gateway.",
+                "mail, text: the recipients. A text message goes to the gateway of a mobile carrier, "
+                    + "as number@gateway.",
             Example = "to=ops@example.com root@example.com",
             Change = KeyChange.AtOnce,
         },

@@ -1,6 +1,7 @@
 namespace Drcm.StateMachine.Configuration.Model.Keys;
 
-/// <summary>The keys that may follow the columns of a row of <c>[CM_CHECKS]</c>, in the order of the canonical text.</summary>
+/// <summary>The keys that may follow the columns of a row of <c>[CM_CHECKS]</c>, in the order of the canonical
+/// text.</summary>
 internal static class CheckKeys
 {
     private const int CountMax = 100;
@@ -61,7 +62,8 @@ internal static class CheckKeys
                 values.Bag.Error(
                     values.PositionOf(key),
                     $"{key} is {DurationText.Seconds(interval)}, out of range",
-                    $"write a number of seconds from {DurationText.Seconds(IntervalMin)} to {DurationText.Seconds(IntervalMax)}"
+                    $"write a number of seconds from {DurationText.Seconds(IntervalMin)} to "
+                        + $"{DurationText.Seconds(IntervalMax)}"
                 );
                 return otherwise;
             },

@@ -1,7 +1,7 @@
 namespace Drcm.StateMachine.Configuration.Model.Keys;
 
-/// <summary>The keys of <c>[CM_SERVER]</c> that all nodes agree on, in the order of the canonical text. Some defaults depend on the values of earlier
-/// keys.</summary>
+/// <summary>The keys of <c>[CM_SERVER]</c> that all nodes agree on, in the order of the canonical text. Some defaults
+/// depend on the values of earlier keys.</summary>
 internal static class ClusterKeys
 {
     public const string LinkCheck = "link_check";
@@ -62,7 +62,8 @@ internal static class ClusterKeys
             new(d => TimingRules.DefaultLease(d.Timing.DeadAfter), "two thirds of the time after which a node is dead"),
             d => d.Timing.Lease,
             (d, value) => d with { Timing = d.Timing with { Lease = value } },
-            "How long an owner may act without a new acknowledgement from a majority (docs/timing.md). drcm config check prints the whole time budget.",
+            "How long an owner may act without a new acknowledgement from a majority (docs/timing.md). "
+                + "drcm config check prints the whole time budget.",
             "lease_ms = 1000"
         ),
         Key(
@@ -142,7 +143,9 @@ internal static class ClusterKeys
                         ArbitrationAddresses = [.. addresses],
                     },
             Meaning =
-                "Two nodes without a witness: addresses outside of the cluster, such as the router. When the nodes lose contact, a node may continue alone only if one of these addresses answers. none: it may continue alone only after it has fenced the other node.",
+                "Two nodes without a witness: addresses outside of the cluster, such as the router. "
+                    + "When the nodes lose contact, a node may continue alone only if one of these addresses answers. "
+                    + "none: it may continue alone only after it has fenced the other node.",
             Example = "arbitration_ip = 192.168.10.1",
             Change = KeyChange.AtOnce,
             IsList = true,

@@ -22,7 +22,8 @@ public enum KeyChange
     WithoutEffect,
 }
 
-/// <summary>One key of cm.cfg with its description. The manual pages, the template and the checks are generated from these.</summary>
+/// <summary>One key of cm.cfg with its description. The manual pages, the template and the checks are generated from
+/// these.</summary>
 public abstract class ConfigKey(string name)
 {
     public string Name { get; } = name;

@@ -27,7 +27,8 @@ public sealed class KeyTable
         new("CM_OPTIONS", "kind:nickname, key=value, ...", OptionKeys.All, "prefer")
         {
             RemedyForReserved =
-                "remove it: the order of backups does this, and of the nodes that list a resource as a backup the first one in this file comes first",
+                "remove it: the order of backups does this, and of the nodes that list a resource as a backup the "
+                    + "first one in this file comes first",
         };
 
     /// <summary>The rows of this section have no keys.</summary>
@@ -35,7 +36,8 @@ public sealed class KeyTable
         new(GroupDefinition.Section, GroupDefinition.Form, [])
         {
             Remark =
-                "One node runs all members and moves them together. They start in this order, each when the one before it runs, and stop in reverse.",
+                "One node runs all members and moves them together. They start in this order, each when the one before "
+                    + "it runs, and stop in reverse.",
         };
 
     public static KeyTable Replication { get; } =
@@ -84,7 +86,8 @@ public sealed class KeyTable
     /// <summary>Other spellings that occur in existing files, and the key that each means.</summary>
     public ImmutableSortedDictionary<string, string> Spellings { get; }
 
-    /// <summary>The key that a word means, in any of its spellings and any letter case; null if there is none.</summary>
+    /// <summary>The key that a word means, in any of its spellings and any letter case; null if there is
+    /// none.</summary>
     public ConfigKey? Find(string word) => _keys.GetValueOrDefault(word);
 
     public string RemedyForUnknown(string key)

@@ -1,6 +1,7 @@
 namespace Drcm.StateMachine.Configuration.Model.Keys;
 
-/// <returns>The value that was read; <paramref name="otherwise"/> for an absent key, and after a finding for a bad value.</returns>
+/// <returns>The value that was read; <paramref name="otherwise"/> for an absent key, and after a finding for a bad
+/// value.</returns>
 internal delegate T ReadValue<T>(KeyValues values, string key, T otherwise, bool isFatal);
 
 /// <summary>How the values of a key are read, written and described.</summary>

@@ -1,7 +1,7 @@
 namespace Drcm.StateMachine.Configuration.Model.Keys;
 
-/// <summary>The <c>key = value</c> pairs of one section or options row, by canonical spelling. If a key occurs more than once, the last value
-/// counts.</summary>
+/// <summary>The <c>key = value</c> pairs of one section or options row, by canonical spelling. If a key occurs more
+/// than once, the last value counts.</summary>
 internal sealed class KeyValues(KeyTable table, CmToken owner, DiagnosticBag bag)
 {
     private readonly SortedDictionary<string, (CmToken Value, CmLine Line)> _pairs = new(StringComparer.Ordinal);
@@ -33,7 +33,8 @@ internal sealed class KeyValues(KeyTable table, CmToken owner, DiagnosticBag bag
             bag.Error(
                 token.At,
                 $"{Diagnostic.Shown(token.Text)} is not key=value",
-                $"write key=value, {example}; if it has a comma, in double quotes, and a double quote in it twice: \"key=a,b\""
+                $"write key=value, {example}; if it has a comma, in double quotes, and a double quote in it twice: "
+                    + "\"key=a,b\""
             );
     }
 

@@ -1,6 +1,7 @@
 namespace Drcm.StateMachine.Configuration.Model.Keys;
 
-/// <summary>The keys of <c>[CM_SERVER]</c> that each node reads for itself when <c>drcmd</c> starts. They are not in the log.</summary>
+/// <summary>The keys of <c>[CM_SERVER]</c> that each node reads for itself when <c>drcmd</c> starts. They are not in
+/// the log.</summary>
 internal static class LocalKeys
 {
     private const int LevelMax = 5;
@@ -105,7 +106,8 @@ internal static class LocalKeys
             500_000_000,
             l => l.MaxAuditSize,
             (l, value) => l with { MaxAuditSize = value },
-            "Size of the audit history above which its oldest events are deleted. The default holds about a million events."
+            "Size of the audit history above which its oldest events are deleted. "
+                + "The default holds about a million events."
         ),
         Key(
             "enable_logging",
@@ -182,7 +184,8 @@ internal static class LocalKeys
             true,
             l => l.GuardsCrontabs,
             (l, value) => l with { GuardsCrontabs = value },
-            "1: each line of an installed crontab checks the lease of its node before it runs; 0: lines are installed as they are."
+            "1: each line of an installed crontab checks the lease of its node before it runs; 0: "
+                + "lines are installed as they are."
         ),
         Key(
             "announce_interval",

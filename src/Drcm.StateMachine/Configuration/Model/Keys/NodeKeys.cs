@@ -55,7 +55,8 @@ internal static class NodeKeys
             "0",
             n => n.IsWitness,
             (n, value) => n with { IsWitness = value },
-            "1: the node votes, and runs no resources. With a small third machine as a witness, two nodes still have a majority when one of them is lost.",
+            "1: the node votes, and runs no resources. With a small third machine as a witness, two nodes still have a "
+                + "majority when one of them is lost.",
             "witness = 0"
         ),
         Flag(
@@ -199,7 +200,8 @@ internal static class NodeKeys
                     : "",
         };
 
-    /// <summary>The lists of groups. The stored text has the members of the groups in the other lists instead.</summary>
+    /// <summary>The lists of groups. The stored text has the members of the groups in the other lists
+    /// instead.</summary>
     private static IEnumerable<ConfigKey<NodeDefinition>> GroupLists() =>
         [
             new DescribedKey<NodeDefinition>(Groups, FeatureLevel.Second)
@@ -209,7 +211,8 @@ internal static class NodeKeys
                 Stored = null,
                 IsList = true,
                 Meaning =
-                    $"Groups of [{GroupDefinition.Section}] whose home is this node. Do not list their members anywhere else.",
+                    $"Groups of [{GroupDefinition.Section}] whose home is this node. "
+                        + "Do not list their members anywhere else.",
                 Example = $"{Groups} = pg",
                 Change = KeyChange.AtOnce,
             },

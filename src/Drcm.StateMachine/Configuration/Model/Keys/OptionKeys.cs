@@ -1,6 +1,7 @@
 namespace Drcm.StateMachine.Configuration.Model.Keys;
 
-/// <summary>The options that a row of <c>[CM_OPTIONS]</c> may set for a resource, in the order of the canonical text.</summary>
+/// <summary>The options that a row of <c>[CM_OPTIONS]</c> may set for a resource, in the order of the canonical
+/// text.</summary>
 internal static class OptionKeys
 {
     private const int ThresholdMax = 1000;
@@ -136,7 +137,9 @@ internal static class OptionKeys
             ForeignPolicy.Report,
             r => r.Foreign,
             (r, value) => r with { Foreign = value },
-            "What drcm does when somebody starts a second copy of an exclusive service or application on another node. report: reports it. stop: also stops the copy. ignore: does not look, because the copy is meant to run there.",
+            "What drcm does when somebody starts a second copy of an exclusive service or application on another node. "
+                + "report: reports it. stop: also stops the copy. ignore: does not look, because the copy is "
+                + "meant to run there.",
             "service:web, foreign=stop",
             level: FeatureLevel.Second,
             leftOut: "report",
@@ -161,7 +164,8 @@ internal static class OptionKeys
             RestartPolicy.No,
             r => r is ApplicationDefinition application ? application.Restart : RestartPolicy.No,
             (r, value) => r is ApplicationDefinition application ? application with { Restart = value } : r,
-            "What drcm does when an application without ensure_script ends by itself (docs/scripts.md). no: shows it in the status. "
+            "What drcm does when an application without ensure_script ends by itself (docs/scripts.md). no: "
+                + "shows it in the status. "
                 + "on-failure: starts it again after an error. always: starts it again.",
             "application:shop, restart=on-failure",
             level: FeatureLevel.Third,
@@ -281,7 +285,8 @@ internal static class OptionKeys
                 || WithoutEffect(
                     options,
                     "foreign",
-                    $"foreign has no effect on {resource.Id} without status_program, the command that says whether it runs",
+                    $"foreign has no effect on {resource.Id} without status_program, the command that "
+                        + "says whether it runs",
                     "add status_program, or remove foreign"
                 ),
             _ => WithoutEffect(

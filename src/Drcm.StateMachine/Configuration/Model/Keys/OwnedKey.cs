@@ -3,8 +3,8 @@ using Drcm.StateMachine.Configuration.Stored;
 namespace Drcm.StateMachine.Configuration.Model.Keys;
 
 /// <summary>A key whose value belongs to a <typeparamref name="TOwner"/>.</summary>
-/// <param name="level">The first feature level whose releases know the key. <see cref="FeatureTable"/> keeps the key out of the log of clusters below
-/// that level.</param>
+/// <param name="level">The first feature level whose releases know the key. <see cref="FeatureTable"/> keeps the key
+/// out of the log of clusters below that level.</param>
 internal abstract class ConfigKey<TOwner>(string name, int level) : ConfigKey(name)
 {
     public int Level { get; } = level;

@@ -1,6 +1,7 @@
 namespace Drcm.StateMachine.Configuration.Model.Keys;
 
-/// <summary>The keys that may follow the columns of a row of <c>[CM_REPLICATION]</c>, in the order of the canonical text.</summary>
+/// <summary>The keys that may follow the columns of a row of <c>[CM_REPLICATION]</c>, in the order of the canonical
+/// text.</summary>
 internal static class ReplicationKeys
 {
     private const int BandwidthMax = 10_000_000;

@@ -15,7 +15,8 @@ internal static class ServerTypes
                     return true;
                 server.Bag.Warn(
                     server.PositionOf(key),
-                    "cron_guard is off: cron begins jobs on a node that has lost its lease for as long as the crontab cannot be removed there, and missed runs are not reported",
+                    "cron_guard is off: cron begins jobs on a node that has lost its lease for as long as the crontab "
+                        + "cannot be removed there, and missed runs are not reported",
                     "remove it, unless no shell of a crontab quotes as sh does"
                 );
                 return false;

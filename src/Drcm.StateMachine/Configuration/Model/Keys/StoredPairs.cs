@@ -2,8 +2,8 @@ using System.Numerics;
 
 namespace Drcm.StateMachine.Configuration.Model.Keys;
 
-/// <summary>The keys of a section or of a row. The reader takes each key that it knows. <see cref="End"/> refuses the others, because only a later
-/// release can have written them.</summary>
+/// <summary>The keys of a section or of a row. The reader takes each key that it knows. <see cref="End"/> refuses the
+/// others, because only a later release can have written them.</summary>
 internal sealed class StoredPairs(StoredLine at)
 {
     private readonly Dictionary<string, (string Text, StoredLine Line)> _pairs = new(StringComparer.Ordinal);

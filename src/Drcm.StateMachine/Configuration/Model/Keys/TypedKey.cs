@@ -66,7 +66,8 @@ internal sealed class ConfigKey<TOwner, T>(string name, int level) : ConfigKey<T
 }
 
 /// <summary>The value of an absent key.</summary>
-/// <param name="Words">Describes a default that depends on the owner, for people; null if the default is the same for all.</param>
+/// <param name="Words">Describes a default that depends on the owner, for people; null if the default is the same for
+/// all.</param>
 internal readonly record struct KeyDefault<TOwner, T>(Func<TOwner, T> Of, string? Words)
 {
     public static implicit operator KeyDefault<TOwner, T>(T value) => new(_ => value, null);

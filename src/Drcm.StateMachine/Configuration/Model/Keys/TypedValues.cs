@@ -1,7 +1,7 @@
 namespace Drcm.StateMachine.Configuration.Model.Keys;
 
-/// <summary>Reads values of a <see cref="KeyValues"/> as numbers, booleans, durations and policies. A bad value is reported and replaced by the default.
-/// With <c>fatal</c>, it also forbids to run.</summary>
+/// <summary>Reads values of a <see cref="KeyValues"/> as numbers, booleans, durations and policies. A bad value is
+/// reported and replaced by the default. With <c>fatal</c>, it also forbids to run.</summary>
 internal static class TypedValues
 {
     private const NumberStyles Integer = NumberStyles.AllowLeadingSign;
@@ -174,7 +174,8 @@ internal static class TypedValues
 
     private static string Range(long min, long max) => $"write a whole number from {min} to {max}";
 
-    /// <summary>Words of cm.cfg may be written in capitals. Names may not, because two of them can differ only in that.</summary>
+    /// <summary>Words of cm.cfg may be written in capitals. Names may not, because two of them can differ only in
+    /// that.</summary>
     public static bool IsOneOf(string word, params ReadOnlySpan<string> words)
     {
         foreach (var candidate in words)

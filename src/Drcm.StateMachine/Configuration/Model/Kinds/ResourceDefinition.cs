@@ -2,8 +2,8 @@ using Drcm.StateMachine.Configuration.Model.Ocf;
 
 namespace Drcm.StateMachine.Configuration.Model;
 
-/// <summary>One row of a resource section together with its <c>[CM_OPTIONS]</c> row. The differences between the kinds are members here, which each kind
-/// implements.</summary>
+/// <summary>One row of a resource section together with its <c>[CM_OPTIONS]</c> row. The differences between the kinds
+/// are members here, which each kind implements.</summary>
 public abstract record ResourceDefinition
 {
     private protected ResourceDefinition() { }
@@ -19,7 +19,8 @@ public abstract record ResourceDefinition
 
     public TimeLimit MonitorTimeout { get; init; }
 
-    /// <summary>Number of failed starts or monitors on a node after which the slot moves to another node. Default 3.</summary>
+    /// <summary>Number of failed starts or monitors on a node after which the slot moves to another node. Default
+    /// 3.</summary>
     public int MigrationThreshold { get; init; }
 
     public FailbackPolicy Failback { get; init; }
@@ -28,8 +29,9 @@ public abstract record ResourceDefinition
     /// <param name="cluster">That of [CM_SERVER].</param>
     internal virtual FailbackPolicy FailbackBy(FailbackPolicy cluster) => cluster;
 
-    /// <summary><c>with</c>: file systems that the resource needs, as <c>filesystem:a filesystem:b</c>; <c>none</c> if it needs none. If empty, they are
-    /// derived from its row and its nodes (<see cref="Uses.FilesystemUses"/>).</summary>
+    /// <summary><c>with</c>: file systems that the resource needs, as <c>filesystem:a filesystem:b</c>; <c>none</c> if
+    /// it needs none. If empty, they are derived from its row and its nodes
+    /// (<see cref="Uses.FilesystemUses"/>).</summary>
     public string With { get; init; } = "";
 
     /// <summary>The checks that <c>with</c> names, as nicknames separated by blanks; empty if there are none.</summary>
@@ -38,23 +40,24 @@ public abstract record ResourceDefinition
     /// <summary>The value of <c>with</c>: <see cref="With"/>, then <see cref="Checks"/>.</summary>
     internal string Company => string.Join(' ', [.. Words(With), .. Words(Checks).Select(CheckDefinition.NameOf)]);
 
-    /// <summary><c>needs</c>: resources that have to run somewhere in the cluster before this one starts, written like <see cref="With"/>; empty if there
-    /// are none.</summary>
+    /// <summary><c>needs</c>: resources that have to run somewhere in the cluster before this one starts, written like
+    /// <see cref="With"/>; empty if there are none.</summary>
     public string Needs { get; init; } = "";
 
-    /// <summary><c>apart</c>: resources with which this one shares a node only if no other node can run it, written like <see cref="With"/>; empty if
-    /// there are none.</summary>
+    /// <summary><c>apart</c>: resources with which this one shares a node only if no other node can run it, written
+    /// like <see cref="With"/>; empty if there are none.</summary>
     public string Apart { get; init; } = "";
 
-    /// <summary>How an <c>ip</c> or <c>cron</c> resource is monitored. Other kinds use their script's <c>watch</c>.</summary>
+    /// <summary>How an <c>ip</c> or <c>cron</c> resource is monitored. Other kinds use their script's
+    /// <c>watch</c>.</summary>
     public ProbeKind Probe { get; init; }
 
-    /// <summary>What happens to a copy that was started without drcm. Only services and applications that answer <c>status</c> are checked for
-    /// copies.</summary>
+    /// <summary>What happens to a copy that was started without drcm. Only services and applications that answer
+    /// <c>status</c> are checked for copies.</summary>
     public ForeignPolicy Foreign { get; init; }
 
-    /// <summary>Identifies what the resource controls, whatever its nickname. If two resources had the same identity and one of them were exclusive, the
-    /// same thing would have two owners (O14).</summary>
+    /// <summary>Identifies what the resource controls, whatever its nickname. If two resources had the same identity
+    /// and one of them were exclusive, the same thing would have two owners (O14).</summary>
     public abstract string Identity { get; }
 
     /// <summary>The <see cref="Identity"/> as it is in the log of a cluster with that feature level.</summary>
@@ -69,14 +72,16 @@ public abstract record ResourceDefinition
     /// <summary>The description that <c>drcm status</c> shows beside the name.</summary>
     public abstract string Summary { get; }
 
-    /// <summary>The columns of its row in canonical text. Stored rows are decoded by position, so a column never moves.</summary>
+    /// <summary>The columns of its row in canonical text. Stored rows are decoded by position, so a column never
+    /// moves.</summary>
     internal abstract ImmutableArray<string> Columns { get; }
 
-    /// <summary>The columns that name paths or programs. A path below a mount point makes the resource a user of that file system.</summary>
+    /// <summary>The columns that name paths or programs. A path below a mount point makes the resource a user of that
+    /// file system.</summary>
     internal abstract ImmutableArray<string> Paths { get; }
 
-    /// <summary>True if an owner that holds the identity <paramref name="held"/> exclusively may run this row. An empty identity means that it holds
-    /// nothing exclusively.</summary>
+    /// <summary>True if an owner that holds the identity <paramref name="held"/> exclusively may run this row. An empty
+    /// identity means that it holds nothing exclusively.</summary>
     public bool IsCoveredBy(string held) => held.Length == 0 ? !IsExclusive : held == Identity || WasBefore(held);
 
     /// <summary>True if this is the resource's identity at an earlier feature level.</summary>
@@ -96,31 +101,37 @@ public abstract record ResourceDefinition
 
     private static string[] Words(string text) => text.Split(' ', StringSplitOptions.RemoveEmptyEntries);
 
-    /// <summary>The script and arguments for <paramref name="action"/>; null if this kind, or this row, has none.</summary>
+    /// <summary>The script and arguments for <paramref name="action"/>; null if this kind, or this row, has
+    /// none.</summary>
     public abstract ScriptLine? ScriptFor(ScriptAction action);
 
     /// <summary>True if a script reports whether the resource runs. Otherwise, only its processes show it.</summary>
     public bool AnswersStatus => ScriptFor(ScriptAction.Status) is not null;
 
-    /// <summary>The address that the guard itself removes from the interfaces of the host; empty if there is none.</summary>
+    /// <summary>The address that the guard itself removes from the interfaces of the host; empty if there is
+    /// none.</summary>
     public virtual string HeldAddress => "";
 
-    /// <summary>The interfaces from which the guard removes <see cref="HeldAddress"/>; empty for all interfaces.</summary>
+    /// <summary>The interfaces from which the guard removes <see cref="HeldAddress"/>; empty for all
+    /// interfaces.</summary>
     public virtual ImmutableArray<string> HeldOn => [];
 
     /// <summary>Files that the guard itself deletes.</summary>
     public virtual ImmutableArray<string> HeldFiles => [];
 
-    /// <summary>True if a changed row of the same kind describes another resource, so that the running one has to be stopped first.</summary>
+    /// <summary>True if a changed row of the same kind describes another resource, so that the running one has to be
+    /// stopped first.</summary>
     public abstract bool IsAnotherThan(ResourceDefinition row);
 
-    /// <summary>This row with those columns of <paramref name="row"/> that take effect at once, while the resource runs.</summary>
+    /// <summary>This row with those columns of <paramref name="row"/> that take effect at once, while the resource
+    /// runs.</summary>
     internal virtual ResourceDefinition Updated(ResourceDefinition row) => this;
 
     /// <summary>Checks the files that the resource needs on a host.</summary>
     internal abstract IEnumerable<Diagnostic> Check(SourceMap sources, IHostFacts host);
 
-    /// <summary>Lines on a host, outside of cm.cfg, that may name paths that the resource needs, each with the place where it was found.</summary>
+    /// <summary>Lines on a host, outside of cm.cfg, that may name paths that the resource needs, each with the place
+    /// where it was found.</summary>
     internal virtual IEnumerable<(string Text, string Why)> HostLines(IHostFacts host) => [];
 }
 
@@ -149,7 +160,8 @@ public abstract record ScriptedDefinition : ResourceDefinition
 
 public enum ProbeKind
 {
-    /// <summary>The daemon itself checks whether the address is on the interface, or the crontab is in its place.</summary>
+    /// <summary>The daemon itself checks whether the address is on the interface, or the crontab is in its
+    /// place.</summary>
     BuiltIn,
 
     /// <summary>The resource script is called with <c>status</c>: exit 0 active, 3 not active.</summary>
@@ -158,8 +170,8 @@ public enum ProbeKind
 
 /// <summary>How long an action on a resource may take.</summary>
 /// <param name="Time">The limit that all nodes assume.</param>
-/// <param name="IsOpen">True if no option sets the limit. Each node then uses the metadata of the OCF agent, or <paramref name="Time"/> if the metadata
-/// has no limit.</param>
+/// <param name="IsOpen">True if no option sets the limit. Each node then uses the metadata of the OCF agent, or
+/// <paramref name="Time"/> if the metadata has no limit.</param>
 public readonly record struct TimeLimit(TimeSpan Time, bool IsOpen = false)
 {
     public static implicit operator TimeLimit(TimeSpan time) => new(time);

@@ -1,6 +1,7 @@
 namespace Drcm.StateMachine;
 
-/// <summary>The kinds of resources. Nodes send each other the numbers, so a new kind has to be added at the end.</summary>
+/// <summary>The kinds of resources. Nodes send each other the numbers, so a new kind has to be added at the
+/// end.</summary>
 public enum ResourceKind
 {
     Ip,
@@ -45,7 +46,8 @@ public static class ResourceKinds
         return false;
     }
 
-    /// <summary>True if resources of this kind start before those of <paramref name="other"/> on the same node, and stop after them.</summary>
+    /// <summary>True if resources of this kind start before those of <paramref name="other"/> on the same node, and
+    /// stop after them.</summary>
     public static bool StartsBefore(this ResourceKind kind, ResourceKind other) =>
         KindLayout.Of(kind).StartOrder < KindLayout.Of(other).StartOrder;
 

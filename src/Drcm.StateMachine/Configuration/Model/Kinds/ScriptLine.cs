@@ -23,7 +23,8 @@ public enum ScriptAction
 }
 
 /// <summary>The program that is run for a resource (docs/scripts.md).</summary>
-/// <param name="Text">A script with arguments of its own, not yet split; with <see cref="RunAs"/> set, text for a shell.</param>
+/// <param name="Text">A script with arguments of its own, not yet split; with <see cref="RunAs"/> set, text for a
+/// shell.</param>
 /// <param name="Arguments">Further arguments, after those in the text.</param>
 public sealed record ScriptLine(string Text, params ImmutableArray<string> Arguments)
 {
@@ -45,7 +46,8 @@ public sealed record RunAs(string User, string Group);
 
 public static class ScriptActions
 {
-    /// <summary>The word that scripts receive: the name of the member in lower case, with a dash between its words.</summary>
+    /// <summary>The word that scripts receive: the name of the member in lower case, with a dash between its
+    /// words.</summary>
     public static string Word(this ScriptAction action) =>
         JsonNamingPolicy.KebabCaseLower.ConvertName(action.ToString());
 }

@@ -1,7 +1,8 @@
 namespace Drcm.StateMachine.Configuration.Model.Uses;
 
-/// <summary>Uses that no row shows: a service, an application or a crontab whose <c>with</c> names no file system is taken for a user of each exclusive file
-/// system with the same home and backups. <see cref="UseRule"/> limits this.</summary>
+/// <summary>Uses that no row shows: a service, an application or a crontab whose <c>with</c> names no file system is
+/// taken for a user of each exclusive file system with the same home and backups. <see cref="UseRule"/> limits
+/// this.</summary>
 internal static class AssumedUses
 {
     /// <param name="shown">The uses that rows show.</param>
@@ -16,8 +17,9 @@ internal static class AssumedUses
             : new RowOrder(definition, shown).Without(likely);
     }
 
-    /// <summary>A resource that could never start, because it counts as a user of a file system that starts after it. Null: there is none. cm.cfg is checked
-    /// under the newest rule, so this can only happen to a configuration that keeps an earlier one.</summary>
+    /// <summary>A resource that could never start, because it counts as a user of a file system that starts after it.
+    /// Null: there is none. cm.cfg is checked under the newest rule, so this can only happen to a configuration that
+    /// keeps an earlier one.</summary>
     public static ResourceId? Contradicted(ClusterDefinition definition)
     {
         if (definition.UseRule != UseRule.First)
@@ -92,8 +94,8 @@ internal sealed class RowOrder
         _usersOf = Relations.Reverse(shown);
     }
 
-    /// <summary>The uses without those of resources that <c>needs</c> already places after the file system, and of resources after which the file system itself
-    /// starts.</summary>
+    /// <summary>The uses without those of resources that <c>needs</c> already places after the file system, and of
+    /// resources after which the file system itself starts.</summary>
     /// <param name="likely">Uses that no row shows.</param>
     public ImmutableSortedDictionary<ResourceId, ImmutableArray<ResourceId>> Without(
         ImmutableSortedDictionary<ResourceId, ImmutableArray<ResourceId>> likely

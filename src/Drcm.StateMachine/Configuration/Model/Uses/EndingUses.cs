@@ -1,6 +1,7 @@
 namespace Drcm.StateMachine.Configuration.Model.Uses;
 
-/// <summary>Finds the uses that would end because a cluster gets a newer <see cref="UseRule"/>, and not because somebody has changed cm.cfg.</summary>
+/// <summary>Finds the uses that would end because a cluster gets a newer <see cref="UseRule"/>, and not because
+/// somebody has changed cm.cfg.</summary>
 public static class EndingUses
 {
     /// <param name="current">The configuration in force.</param>

@@ -1,8 +1,10 @@
 namespace Drcm.StateMachine.Configuration.Model.Uses;
 
-/// <summary>Finds the resources that use another one, mostly a file system. They start after it, stop before it, and run on the same node.</summary>
-/// <remarks>A resource uses everything that its <c>with</c> names. It also uses a file system if its row has a path below the mount point, or if the file
-/// system comes before it in its group. <see cref="AssumedUses"/> adds those that no row shows. <c>with = none</c> rules all of them out.</remarks>
+/// <summary>Finds the resources that use another one, mostly a file system. They start after it, stop before it, and
+/// run on the same node.</summary>
+/// <remarks>A resource uses everything that its <c>with</c> names. It also uses a file system if its row has a path
+/// below the mount point, or if the file system comes before it in its group. <see cref="AssumedUses"/> adds those that
+/// no row shows. <c>with = none</c> rules all of them out.</remarks>
 public static class FilesystemUses
 {
     /// <summary><c>with = none</c>.</summary>
@@ -47,7 +49,8 @@ public static class FilesystemUses
     public static ImmutableArray<ResourceId> Named(ResourceDefinition resource) =>
         resource.With == None ? [] : Relations.Named(resource.With);
 
-    /// <summary>Users that cm.cfg does not show as such: only their nodes are those of an exclusive file system.</summary>
+    /// <summary>Users that cm.cfg does not show as such: only their nodes are those of an exclusive file
+    /// system.</summary>
     public static ImmutableArray<ResourceId> Assumed(
         ClusterDefinition definition,
         ImmutableSortedDictionary<ResourceId, ImmutableArray<ResourceId>> uses

@@ -1,7 +1,7 @@
 namespace Drcm.StateMachine.Configuration.Model.Uses;
 
-/// <summary>Finds the resources that a slot uses and that do not move with it, because they run on several nodes at once or have another home. The slot runs
-/// where they run.</summary>
+/// <summary>Finds the resources that a slot uses and that do not move with it, because they run on several nodes at
+/// once or have another home. The slot runs where they run.</summary>
 internal static class Followed
 {
     /// <summary>Slots that follow nothing are left out.</summary>

@@ -1,8 +1,9 @@
 namespace Drcm.StateMachine.Configuration.Model.Uses;
 
 /// <summary>Finds options in the units of services and in the templates of crontabs.</summary>
-/// <remarks>All nodes must agree on the users of a file system, but units differ from host to host. So only cm.cfg counts: <c>drcm config apply</c> adds the
-/// rows that it finds to the file that it applies, where people can see and change them. <c>drcm config check</c> reports them.</remarks>
+/// <remarks>All nodes must agree on the users of a file system, but units differ from host to host. So only cm.cfg
+/// counts: <c>drcm config apply</c> adds the rows that it finds to the file that it applies, where people can see and
+/// change them. <c>drcm config check</c> reports them.</remarks>
 public static class HostUses
 {
     /// <summary>Properties of a unit that name what it needs, and what starts it.</summary>

@@ -1,6 +1,7 @@
 namespace Drcm.StateMachine.Configuration.Model.Uses;
 
-/// <summary>The rows that keep uses which would otherwise end with the next <c>drcm config apply</c>: <see cref="EndingUses"/>.</summary>
+/// <summary>The rows that keep uses which would otherwise end with the next <c>drcm config apply</c>:
+/// <see cref="EndingUses"/>.</summary>
 public static class KeptUses
 {
     /// <param name="ending">The file systems that each resource would no longer use.</param>
@@ -13,8 +14,9 @@ public static class KeptUses
         return [.. ending.Select(e => Row(topology, e.Key, e.Value))];
     }
 
-    /// <summary>Leaves out the resources for which such a row would be dangerous. A fence agent that only cuts a host off its storage proves that whatever names
-    /// a file system there in <c>with</c> is stopped, and this is only an assumption.</summary>
+    /// <summary>Leaves out the resources for which such a row would be dangerous. A fence agent that only cuts a host
+    /// off its storage proves that whatever names a file system there in <c>with</c> is stopped, and this is only an
+    /// assumption.</summary>
     /// <param name="endsHosts">True if every fence agent ends the host that it fences.</param>
     public static ImmutableSortedDictionary<ResourceId, ImmutableArray<ResourceId>> Safe(
         ClusterDefinition definition,
@@ -22,7 +24,8 @@ public static class KeptUses
         ImmutableSortedDictionary<ResourceId, ImmutableArray<ResourceId>> ending
     ) => endsHosts ? ending : ending.RemoveRange(definition.Resources.Where(r => r.IsExclusive).Select(r => r.Id));
 
-    /// <summary>A row replaces everything that is assumed of its resource, so it also names the other resources that this one uses.</summary>
+    /// <summary>A row replaces everything that is assumed of its resource, so it also names the other resources that
+    /// this one uses.</summary>
     private static FoundOption Row(Topology topology, ResourceId user, ImmutableArray<ResourceId> lost)
     {
         var group = topology.Groups.GetValueOrDefault(user);

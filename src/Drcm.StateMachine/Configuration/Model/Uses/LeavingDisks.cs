@@ -3,7 +3,8 @@ namespace Drcm.StateMachine.Configuration.Model.Uses;
 /// <summary>Compares two configurations for file systems that leave, and for what has used them.</summary>
 internal static class LeavingDisks
 {
-    /// <summary>The slot that continues a file system under another nickname: same source, mount point and home. Null: there is none.</summary>
+    /// <summary>The slot that continues a file system under another nickname: same source, mount point and home. Null:
+    /// there is none.</summary>
     public static SlotTopology? HeirOf(Topology from, Topology to, SlotId slot)
     {
         if (slot.Resource.Kind != ResourceKind.Filesystem || !from.Resources.TryGetValue(slot.Resource, out var row))
@@ -32,7 +33,8 @@ internal static class LeavingDisks
                 .Distinct(),
         ];
 
-    /// <summary>Slots that have used the file system, and that stay without using it any more. They have to stop before it is unmounted.</summary>
+    /// <summary>Slots that have used the file system, and that stay without using it any more. They have to stop before
+    /// it is unmounted.</summary>
     public static ImmutableArray<SlotId> UsersOf(Topology from, Topology to, SlotId slot)
     {
         if (slot.Resource.Kind != ResourceKind.Filesystem || !from.Resources.TryGetValue(slot.Resource, out var row))

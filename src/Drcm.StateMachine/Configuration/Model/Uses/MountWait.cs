@@ -1,7 +1,8 @@
 namespace Drcm.StateMachine.Configuration.Model.Uses;
 
-/// <summary>A resource that starts only when the file systems of its home node are mounted or have failed, although cm.cfg does not show that it uses one of
-/// them. Groups wait for nobody else, and nobody else waits for them.</summary>
+/// <summary>A resource that starts only when the file systems of its home node are mounted or have failed, although
+/// cm.cfg does not show that it uses one of them. Groups wait for nobody else, and nobody else waits for
+/// them.</summary>
 /// <param name="Used">The file systems that the resource does use. A <c>with</c> has to name them as well.</param>
 public sealed record MountWait(
     ResourceId Resource,
@@ -12,7 +13,8 @@ public sealed record MountWait(
     /// <summary>The row for <c>[CM_OPTIONS]</c>, in case the resource does use these file systems.</summary>
     public string Row => $"{Resource}, with={string.Join(' ', Used.Union(Filesystems).Order())}";
 
-    /// <summary>Sorted by name. Resources that have their own <c>with</c> are left out, because somebody has already decided about them.</summary>
+    /// <summary>Sorted by name. Resources that have their own <c>with</c> are left out, because somebody has already
+    /// decided about them.</summary>
     public static ImmutableArray<MountWait> Of(
         ClusterDefinition definition,
         ImmutableSortedDictionary<ResourceId, ImmutableArray<ResourceId>> uses

@@ -1,6 +1,7 @@
 namespace Drcm.StateMachine.Configuration.Model.Uses;
 
-/// <summary><c>needs</c> and <c>apart</c> of <c>[CM_OPTIONS]</c>: relations across all nodes. Only the leader uses them.</summary>
+/// <summary><c>needs</c> and <c>apart</c> of <c>[CM_OPTIONS]</c>: relations across all nodes. Only the leader uses
+/// them.</summary>
 internal static class Relations
 {
     private static readonly ImmutableSortedDictionary<ResourceId, ImmutableArray<ResourceId>> None =
@@ -18,8 +19,9 @@ internal static class Relations
                     .Where(id => id != default),
             ];
 
-    /// <summary>The resources that each resource needs somewhere in the cluster. They are named in its own row, and in the rows of all resources after
-    /// which it starts on its node, because it stops together with those. Resources after which it starts on its node anyway are left out.</summary>
+    /// <summary>The resources that each resource needs somewhere in the cluster. They are named in its own row, and in
+    /// the rows of all resources after which it starts on its node, because it stops together with those. Resources
+    /// after which it starts on its node anyway are left out.</summary>
     /// <param name="after"><see cref="Topology.After"/>.</param>
     public static ImmutableSortedDictionary<ResourceId, ImmutableArray<ResourceId>> Needs(
         ImmutableSortedDictionary<ResourceId, ResourceDefinition> resources,

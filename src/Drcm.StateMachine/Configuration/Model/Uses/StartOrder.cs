@@ -1,7 +1,7 @@
 namespace Drcm.StateMachine.Configuration.Model.Uses;
 
-/// <summary>The resources after which each resource starts, and before which it stops, on the node that runs both: those that it uses, and the members
-/// before it in its group.</summary>
+/// <summary>The resources after which each resource starts, and before which it stops, on the node that runs both:
+/// those that it uses, and the members before it in its group.</summary>
 public static class StartOrder
 {
     /// <summary>Sorted. Resources that start after nothing are left out.</summary>

@@ -1,6 +1,7 @@
 namespace Drcm.StateMachine.Configuration.Syntax.Crontabs;
 
-/// <summary>One of the five time fields: lists of numbers, names, ranges and steps, as crons that descend from Vixie's read them.</summary>
+/// <summary>One of the five time fields: lists of numbers, names, ranges and steps, as crons that descend from Vixie's
+/// read them.</summary>
 /// <param name="Bits">Bit n is set if the field contains the value n.</param>
 /// <param name="IsStar">True if the field begins with <c>*</c>.</param>
 internal readonly record struct CronField(ulong Bits, bool IsStar)

@@ -17,10 +17,12 @@ public sealed record CronJob
     /// <summary>The command, unchanged, up to the first <c>%</c> that is not escaped.</summary>
     public required string Command { get; init; }
 
-    /// <summary>The text from that <c>%</c> on, unchanged. It is the input of the command; empty if there is none.</summary>
+    /// <summary>The text from that <c>%</c> on, unchanged. It is the input of the command; empty if there is
+    /// none.</summary>
     public required string Input { get; init; }
 
-    /// <summary>The environment lines above this line, in order. If a name occurs more than once, its last value counts.</summary>
+    /// <summary>The environment lines above this line, in order. If a name occurs more than once, its last value
+    /// counts.</summary>
     public required ImmutableArray<KeyValuePair<string, string>> Environment { get; init; }
 
     /// <summary>The shell that runs the command.</summary>
@@ -38,8 +40,8 @@ public sealed record CrontabFault(int Line, string What, string Remedy)
     public string PlaceIn(string file) => Line == 0 ? file : $"{file}:{Line}";
 }
 
-/// <summary>Splits the command of a line as cron does when it runs it: <c>\%</c> is a percent sign, and the text after the first plain percent sign is
-/// the input of the command.</summary>
+/// <summary>Splits the command of a line as cron does when it runs it: <c>\%</c> is a percent sign, and the text after
+/// the first plain percent sign is the input of the command.</summary>
 public static class CronCommand
 {
     /// <summary>The command for the shell.</summary>
@@ -57,8 +59,8 @@ public static class CronCommand
         return text.ToString();
     }
 
-    /// <summary>The input of the command on stdin. Further percent signs become line ends, and the last line gets one as well. Empty if there is no
-    /// input.</summary>
+    /// <summary>The input of the command on stdin. Further percent signs become line ends, and the last line gets one
+    /// as well. Empty if there is no input.</summary>
     public static string Input(CronJob job)
     {
         var input = new StringBuilder(job.Input.Length + 1);

@@ -1,7 +1,7 @@
 namespace Drcm.StateMachine.Configuration.Syntax.Crontabs;
 
-/// <summary>What the cron of a host accepts. The common ones descend from Vixie's, and differ in details according to their sources (entry.c,
-/// database.c).</summary>
+/// <summary>What the cron of a host accepts. The common ones descend from Vixie's, and differ in details according to
+/// their sources (entry.c, database.c).</summary>
 public sealed record CronRules
 {
     /// <summary>An unknown cron. What any of the other crons accepts may be correct.</summary>

@@ -13,11 +13,12 @@ public sealed record CronSchedule
 
     private CronField Weekdays { get; init; }
 
-    /// <summary>False for <c>@reboot</c> and for random times (<c>0~59</c>), because nobody can determine later when such lines were due.</summary>
+    /// <summary>False for <c>@reboot</c> and for random times (<c>0~59</c>), because nobody can determine later when
+    /// such lines were due.</summary>
     public bool IsPredictable { get; private init; } = true;
 
-    /// <summary>True for a line that is bound to a time of day, not to an interval. If a clock change skips or repeats that time, cron runs the line
-    /// once.</summary>
+    /// <summary>True for a line that is bound to a time of day, not to an interval. If a clock change skips or repeats
+    /// that time, cron runs the line once.</summary>
     public bool IsFixed => !Minutes.IsStar && !Hours.IsStar;
 
     private static CronSchedule Unpredictable { get; } = new() { IsPredictable = false };
@@ -82,8 +83,8 @@ public sealed record CronSchedule
     private static string SundayLast(string days) =>
         days.Replace("-sun", "-7", StringComparison.OrdinalIgnoreCase).Replace("-0", "-7", StringComparison.Ordinal);
 
-    /// <summary>True if the line is due in this minute of the local clock. If neither day field begins with <c>*</c>, one matching day field is
-    /// enough.</summary>
+    /// <summary>True if the line is due in this minute of the local clock. If neither day field begins with <c>*</c>,
+    /// one matching day field is enough.</summary>
     public bool IsDueAt(DateTime local)
     {
         if (!IsPredictable || !Minutes.Has(local.Minute) || !Hours.Has(local.Hour) || !Months.Has(local.Month))

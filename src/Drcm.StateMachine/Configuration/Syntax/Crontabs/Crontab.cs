@@ -1,6 +1,7 @@
 namespace Drcm.StateMachine.Configuration.Syntax.Crontabs;
 
-/// <summary>A crontab as cron reads it. Texts have one character for each byte of the file (Latin-1), so that nothing is lost.</summary>
+/// <summary>A crontab as cron reads it. Texts have one character for each byte of the file (Latin-1), so that nothing
+/// is lost.</summary>
 /// <param name="Jobs">In the order of the file.</param>
 /// <param name="Faults">Lines that cron would refuse. Some crons then refuse the whole file.</param>
 public sealed record Crontab(ImmutableArray<CronJob> Jobs, ImmutableArray<CrontabFault> Faults)
@@ -156,7 +157,8 @@ public sealed record Crontab(ImmutableArray<CronJob> Jobs, ImmutableArray<Cronta
                 : "write minute, hour, day of month, month, day of week and command";
     }
 
-    /// <summary>Position of the first percent sign that is not escaped with a backslash. The command ends there, or at the end of the line.</summary>
+    /// <summary>Position of the first percent sign that is not escaped with a backslash. The command ends there, or at
+    /// the end of the line.</summary>
     private static int PercentSign(string line, int start)
     {
         for (var i = start; i < line.Length; i++)

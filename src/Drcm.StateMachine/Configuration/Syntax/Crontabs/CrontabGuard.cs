@@ -1,10 +1,11 @@
 namespace Drcm.StateMachine.Configuration.Syntax.Crontabs;
 
-/// <summary>Puts <c>drcmd cron-exec</c> before every command of a crontab (O21). For cron, nothing else changes: times, users, environment, <c>%</c> and
-/// the input of the commands stay the same.</summary>
+/// <summary>Puts <c>drcmd cron-exec</c> before every command of a crontab (O21). For cron, nothing else changes: times,
+/// users, environment, <c>%</c> and the input of the commands stay the same.</summary>
 public static class CrontabGuard
 {
-    /// <summary>Shells that read a word in single quotes as POSIX requires. The job's own shell is the first to read the line.</summary>
+    /// <summary>Shells that read a word in single quotes as POSIX requires. The job's own shell is the first to read
+    /// the line.</summary>
     private static readonly ImmutableSortedSet<string> PosixShells = ImmutableSortedSet.Create(
         StringComparer.Ordinal,
         "sh",
@@ -22,7 +23,8 @@ public static class CrontabGuard
         "busybox"
     );
 
-    /// <param name="guard">Program and arguments that check the lease and then run the single argument after <c>--</c> with the job's shell.</param>
+    /// <param name="guard">Program and arguments that check the lease and then run the single argument after <c>--</c>
+    /// with the job's shell.</param>
     /// <param name="rules">Rules of the host's cron; null for Debian's cron.</param>
     /// <returns>The text to install; empty if there are faults that forbid it.</returns>
     public static (string Text, ImmutableArray<CrontabFault> Faults) Wrap(
@@ -62,16 +64,19 @@ public static class CrontabGuard
             ? null
             : new CrontabFault(
                 job.Line,
-                $"the command has {command.Length} characters with its guard, and cron drops what is beyond {rules.LineCharsMax}",
+                $"the command has {command.Length} characters with its guard, and cron drops what is beyond "
+                    + $"{rules.LineCharsMax}",
                 "put it into a script"
             );
     }
 
-    /// <summary>Quotes a text as one word for a POSIX shell, whatever it contains. Cron still reads backslashes and percent signs as before: a quote
-    /// after a backslash is a plain character for cron, and each replacement ends outside of an escape.</summary>
+    /// <summary>Quotes a text as one word for a POSIX shell, whatever it contains. Cron still reads backslashes and
+    /// percent signs as before: a quote after a backslash is a plain character for cron, and each replacement ends
+    /// outside of an escape.</summary>
     private static string Quoted(string text) => "'" + text.Replace("'", "'\\''", StringComparison.Ordinal) + "'";
 
-    /// <summary>Quotes paths and names that drcm has chosen, but only if necessary. Percent signs are escaped for cron.</summary>
+    /// <summary>Quotes paths and names that drcm has chosen, but only if necessary. Percent signs are escaped for
+    /// cron.</summary>
     private static string Word(string text) =>
         text.All(c => char.IsAsciiLetterOrDigit(c) || "/._-:@=+,".Contains(c, StringComparison.Ordinal))
             ? text

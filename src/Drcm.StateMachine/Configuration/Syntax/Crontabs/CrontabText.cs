@@ -1,7 +1,7 @@
 namespace Drcm.StateMachine.Configuration.Syntax.Crontabs;
 
-/// <summary>Converts a crontab that was saved on another system to the form that cron needs: no byte order mark, no carriage returns, no UTF-16, and a
-/// line end after the last line.</summary>
+/// <summary>Converts a crontab that was saved on another system to the form that cron needs: no byte order mark, no
+/// carriage returns, no UTF-16, and a line end after the last line.</summary>
 public static class CrontabText
 {
     private const string Utf8Mark = "\u00EF\u00BB\u00BF";
@@ -38,8 +38,8 @@ public enum CrontabForm
 
 public static class CrontabForms
 {
-    /// <summary>Directories in which the crons of Debian, Red Hat and SUSE keep the crontabs of users. Files in every other directory have a user
-    /// field.</summary>
+    /// <summary>Directories in which the crons of Debian, Red Hat and SUSE keep the crontabs of users. Files in every
+    /// other directory have a user field.</summary>
     private static readonly string[] UserDirectories = ["/cron/crontabs", "/spool/cron", "/cron/tabs"];
 
     public static CrontabForm Of(string installLocation)

@@ -1,7 +1,7 @@
 namespace Drcm.StateMachine.Configuration.Syntax.Crontabs;
 
-/// <summary>A line <c>NAME = value</c> of a crontab; either side may be quoted. Crons that descend from Vixie's read a line that breaks these rules as a
-/// job, and cannot (load_env in their env.c).</summary>
+/// <summary>A line <c>NAME = value</c> of a crontab; either side may be quoted. Crons that descend from Vixie's read a
+/// line that breaks these rules as a job, and cannot (load_env in their env.c).</summary>
 internal static class EnvironmentLine
 {
     /// <summary>Blanks in the C library, without the line end.</summary>

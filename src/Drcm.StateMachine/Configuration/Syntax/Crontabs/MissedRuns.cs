@@ -10,7 +10,8 @@ public sealed record MissedRuns(int Count, ImmutableArray<int> Lines)
 
     private static readonly TimeSpan Minute = TimeSpan.FromMinutes(1);
 
-    /// <summary>Longest jump of the clock after which cron runs what it skipped. A longer jump is a correction of the clock.</summary>
+    /// <summary>Longest jump of the clock after which cron runs what it skipped. A longer jump is a correction of the
+    /// clock.</summary>
     private static readonly TimeSpan JumpMax = TimeSpan.FromHours(3);
 
     /// <param name="from">The period begins with the first full minute at or after this time.</param>
@@ -41,8 +42,8 @@ public sealed record MissedRuns(int Count, ImmutableArray<int> Lines)
         return new MissedRuns(runs.Values.Sum(), [.. runs.Keys]);
     }
 
-    /// <summary>If the clock jumps ahead, a fixed time that it skips is due right after the jump. If the clock goes back, a fixed time that was due is
-    /// not due again.</summary>
+    /// <summary>If the clock jumps ahead, a fixed time that it skips is due right after the jump. If the clock goes
+    /// back, a fixed time that was due is not due again.</summary>
     private static bool IsDue(
         CronSchedule schedule,
         DateTimeOffset minute,

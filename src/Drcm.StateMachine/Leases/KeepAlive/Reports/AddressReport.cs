@@ -2,7 +2,8 @@ using Drcm.StateMachine.Events;
 
 namespace Drcm.StateMachine.Leases.KeepAlive.Reports;
 
-/// <summary>Trouble that a node has noticed with a floating address. Reported until the trouble has been over for a while.</summary>
+/// <summary>Trouble that a node has noticed with a floating address. Reported until the trouble has been over for a
+/// while.</summary>
 /// <param name="Address">Nickname of the address in cm.cfg.</param>
 /// <param name="Detail">A clause with cause and remedy, at most <see cref="Limits.DetailCharsMax"/>.</param>
 public readonly record struct AddressReport(string Address, AddressTrouble Trouble, string Detail)

@@ -12,11 +12,13 @@ public enum CrontabNews
     CaughtUp,
 }
 
-/// <summary>What a node noticed about runs of a crontab, under the token that it holds or held. Reported until the log contains it.</summary>
+/// <summary>What a node noticed about runs of a crontab, under the token that it holds or held. Reported until the log
+/// contains it.</summary>
 /// <param name="FromSeconds">Start of the time in which runs were missed, as Unix time; 0: none.</param>
 /// <param name="UntilSeconds">End of that time; 0 except for <see cref="CrontabNews.Missed"/>.</param>
 /// <param name="Count">Number of runs; for <see cref="CrontabNews.Interrupted"/>, only those in progress.</param>
-/// <param name="Detail">The lines of the template, the processes, or the results of the runs; at most <see cref="Limits.DetailCharsMax"/>.</param>
+/// <param name="Detail">The lines of the template, the processes, or the results of the runs; at most
+/// <see cref="Limits.DetailCharsMax"/>.</param>
 public sealed record CrontabReport(
     SlotId Slot,
     LogIndex Token,

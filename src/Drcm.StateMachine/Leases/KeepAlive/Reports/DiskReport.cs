@@ -2,8 +2,10 @@ namespace Drcm.StateMachine.Leases.KeepAlive.Reports;
 
 /// <summary>What DRBD says about a node's copy of a resource. Only the newest report counts.</summary>
 /// <param name="Disk">Name of the DRBD resource.</param>
-/// <param name="State">State of the copy in the words of DRBD, for example <c>UpToDate</c> or <c>Inconsistent</c>.</param>
-/// <param name="Connection">State of the connection to the other copy in the words of DRBD, for example <c>Connected</c> or <c>StandAlone</c>.</param>
+/// <param name="State">State of the copy in the words of DRBD, for example <c>UpToDate</c> or
+/// <c>Inconsistent</c>.</param>
+/// <param name="Connection">State of the connection to the other copy in the words of DRBD, for example
+/// <c>Connected</c> or <c>StandAlone</c>.</param>
 public sealed record DiskReport(string Disk, string State, string Connection)
 {
     /// <summary>Most reports of one node.</summary>
@@ -25,10 +27,12 @@ public sealed record DiskReport(string Disk, string State, string Connection)
 
     internal bool IsConnected => Connection == "Connected";
 
-    /// <summary>DRBD does not try to connect any more: both copies have changed, or somebody has disconnected them.</summary>
+    /// <summary>DRBD does not try to connect any more: both copies have changed, or somebody has disconnected
+    /// them.</summary>
     public bool IsAlone => Connection == "StandAlone";
 
-    /// <summary>Per cent of the disk that is the same as on the other node, while DRBD copies the rest to this one; null: it does not.</summary>
+    /// <summary>Per cent of the disk that is the same as on the other node, while DRBD copies the rest to this one;
+    /// null: it does not.</summary>
     public int? Synchronised =>
         this is { State: "Inconsistent", Connection: "Connected", Size: > 0 }
             ? (int)(100 * (Size - Math.Min(OutOfSync, Size)) / Size)
@@ -37,7 +41,8 @@ public sealed record DiskReport(string Disk, string State, string Connection)
     /// <summary>The copy is consistent, is not connected, and has changes that the other one may lack.</summary>
     internal bool HasOwnChanges => this is { OutOfSync: > 0, Connection: not "Connected", State: not "Inconsistent" };
 
-    /// <summary>Why nobody may use a copy in this state, as its node reports it. The leader compares it with the reports of all releases, so its words never change.</summary>
+    /// <summary>Why nobody may use a copy in this state, as its node reports it. The leader compares it with the
+    /// reports of all releases, so its words never change.</summary>
     public static string FaultOf(string disk, string state) => $"the copy of {disk} is {state}";
 
     /// <summary>The fault of a copy that DRBD itself calls outdated.</summary>

@@ -1,7 +1,9 @@
 namespace Drcm.StateMachine.Leases.KeepAlive.Reports;
 
-/// <summary>An exclusive file system that a node has mounted without drcm: an administrator did it, or <c>/etc/fstab</c> at boot.</summary>
-/// <param name="Filesystem">Nickname of the file system in cm.cfg; empty: any that is not listed, because the report has no room for all.</param>
+/// <summary>An exclusive file system that a node has mounted without drcm: an administrator did it, or
+/// <c>/etc/fstab</c> at boot.</summary>
+/// <param name="Filesystem">Nickname of the file system in cm.cfg; empty: any that is not listed, because the report
+/// has no room for all.</param>
 /// <param name="Point">Where it is mounted; at most <see cref="PointCharsMax"/>.</param>
 public readonly record struct MountReport(string Filesystem, string Point)
 {

@@ -3,7 +3,8 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.StateMachine.Replicas.Databases.Takeovers;
 
-/// <summary>An operator accepts the loss of rows that only lost copies have, so that another copy can continue (rule 7).</summary>
+/// <summary>An operator accepts the loss of rows that only lost copies have, so that another copy can continue (rule
+/// 7).</summary>
 internal static class AcceptedLoss
 {
     /// <summary>Decides about the wish of an operator.</summary>
@@ -26,7 +27,8 @@ internal static class AcceptedLoss
             new ReasonedEvent(
                 new DatabaseLossAccepted(database.Name, database.Last.At, node, view.Of(node)!.Copy),
                 database.IsInDoubt
-                    ? $"an operator gave up rows of {database.FullName} that the other node may have acknowledged alone: {node} continues with its copy"
+                    ? $"an operator gave up rows of {database.FullName} that the other node may have acknowledged "
+                        + $"alone: {node} continues with its copy"
                     : $"an operator gave up rows of {database.FullName} that only {database.Last.Node} has: "
                         + $"{node} continues with its copy, which {Lacks(database, view, node)}"
             ),
@@ -34,7 +36,8 @@ internal static class AcceptedLoss
         );
     }
 
-    /// <summary>An operator who recovers the cluster without the last primary has given up its rows. The newest of the other copies continues.</summary>
+    /// <summary>An operator who recovers the cluster without the last primary has given up its rows. The newest of the
+    /// other copies continues.</summary>
     /// <returns>Null: that is not the case, or a node has not shown yet how much it has.</returns>
     public static ReasonedEvent? AfterRecovery(DatabaseState database, DatabaseView view)
     {
@@ -49,11 +52,13 @@ internal static class AcceptedLoss
             return null;
         return new ReasonedEvent(
             new DatabaseLossAccepted(database.Name, database.Last.At, best.Node, best.Report.Copy),
-            $"an operator recovered the cluster without {database.Last.Node}, so the rows of {database.FullName} that only {database.Last.Node} has are lost: {best.Node} continues with its copy"
+            $"an operator recovered the cluster without {database.Last.Node}, so the rows of {database.FullName} that "
+                + $"only {database.Last.Node} has are lost: {best.Node} continues with its copy"
         );
     }
 
-    /// <summary>The last primary continues after a recovery, although a lost node may have replaced it in entries that are lost too.</summary>
+    /// <summary>The last primary continues after a recovery, although a lost node may have replaced it in entries that
+    /// are lost too.</summary>
     /// <param name="lost">The lost nodes that had a copy.</param>
     /// <returns>Null: there are none, or <see cref="AfterRecovery"/> applies.</returns>
     public static ReasonedEvent? BesideLastPrimary(DatabaseState database, ImmutableArray<NodeId> lost)
@@ -63,7 +68,8 @@ internal static class AcceptedLoss
             return null;
         return new ReasonedEvent(
             new DatabaseLossAccepted(database.Name, last.At, last.Node, last.Copy),
-            $"an operator recovered the cluster without {Words.List(lost)}: {last.Node} continues with its copy of {database.FullName}; if a lost node was the primary after it, those rows are given up"
+            $"an operator recovered the cluster without {Words.List(lost)}: {last.Node} continues with its copy of "
+                + $"{database.FullName}; if a lost node was the primary after it, those rows are given up"
         );
     }
 
@@ -130,7 +136,8 @@ internal static class AcceptedLoss
             return $"{last.Node} is up, and has every acknowledged row of {name}: nothing has to be lost";
         // A node that is up with other data acknowledges nothing.
         if (!heardBy.IsEmpty && !view.Up.Contains(last.Node))
-            return $"{last.Node} is reachable from {Words.List(heardBy)}, and may still acknowledge rows of {name}: switch it off first";
+            return $"{last.Node} is reachable from {Words.List(heardBy)}, and may still acknowledge rows of {name}: "
+                + "switch it off first";
         return
             !DatabaseDecider.MayOtherContinue(database, view)
             && Succession.IsEnough(database, view.Copies.Where(view.IsUp))

@@ -3,7 +3,8 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.StateMachine.Replicas.Databases.Takeovers;
 
-/// <summary>Rule 2: commits wait for the replicas that receive and confirm the WAL of the primary, and for no others.</summary>
+/// <summary>Rule 2: commits wait for the replicas that receive and confirm the WAL of the primary, and for no
+/// others.</summary>
 internal static class ChooseList
 {
     public static ReasonedEvent? Next(DatabaseState database, DatabaseView view)
@@ -43,8 +44,8 @@ internal static class ChooseList
             )
             : null;
 
-    /// <summary>The replica receives, and has read of the promotion. An older timeline could be ahead of the primary, and would
-    /// confirm what it does not have.</summary>
+    /// <summary>The replica receives, and has read of the promotion. An older timeline could be ahead of the primary,
+    /// and would confirm what it does not have.</summary>
     private static bool IsReady(
         DatabaseState database,
         DatabaseView view,
@@ -57,8 +58,8 @@ internal static class ChooseList
         && copy.Report.Entry == database.Last.At
         && copy.Report.End.Timeline == primary.End.Timeline;
 
-    /// <summary>Members of the list that are not given up: their nodes are up, and they have lost the primary for a moment at
-    /// most.</summary>
+    /// <summary>Members of the list that are not given up: their nodes are up, and they have lost the primary for a
+    /// moment at most.</summary>
     private static IEnumerable<string> Awaited(DatabaseState database, DatabaseView view)
     {
         // A new leader does not know yet which node has which copy.

@@ -39,7 +39,8 @@ internal static class ChoosePrimary
     ) =>
         SetBack.Finding(database, view) is { } finding ? $"{finding}; "
         : database.Move is { } vain && vain.Node != chosen
-            ? $"{vain.Node} did not take over, because {SwitchoverTarget.WhyPassedOver(database, view, answers, vain)}: "
+            ? $"{vain.Node} did not take over, "
+                + $"because {SwitchoverTarget.WhyPassedOver(database, view, answers, vain)}: "
         : "";
 
     /// <summary>A sentence; null: no promotion is held back for an answer.</summary>

@@ -3,7 +3,8 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.StateMachine.Replicas.Databases.Takeovers;
 
-/// <summary>The leader's next decision about a database. Pure: it follows from the record and the newest reports.</summary>
+/// <summary>The leader's next decision about a database. Pure: it follows from the record and the newest
+/// reports.</summary>
 public static class DatabaseDecider
 {
     /// <returns>Null: nothing is to be decided now.</returns>
@@ -20,8 +21,8 @@ public static class DatabaseDecider
                 ?? ChooseList.Next(database, view);
     }
 
-    /// <summary>Rule 8: of two nodes without a witness, the lost node may have continued alone earlier. Without successors, only the
-    /// last primary can do that. An operator may know that it has not.</summary>
+    /// <summary>Rule 8: of two nodes without a witness, the lost node may have continued alone earlier. Without
+    /// successors, only the last primary can do that. An operator may know that it has not.</summary>
     internal static bool MayOtherContinue(DatabaseState database, DatabaseView view) =>
         view is { IsAlone: true, HasWatched: false }
         && !database.Successors.IsNobody

@@ -4,8 +4,10 @@ namespace Drcm.StateMachine.Replicas.Databases.Takeovers;
 
 /// <summary>A replicated database as a node sees it: for people, metrics and alerts.</summary>
 /// <param name="Nodes">The nodes of the database, in order of preference.</param>
-/// <param name="IsDecidable">True if the other voters could still decide after the last primary's host has failed.</param>
-/// <param name="WhyNoPrimary">Why no node serves it although one should, with what would help; null: one does, or is about to.</param>
+/// <param name="IsDecidable">True if the other voters could still decide after the last primary's host has
+/// failed.</param>
+/// <param name="WhyNoPrimary">Why no node serves it although one should, with what would help; null: one does, or is
+/// about to.</param>
 public sealed record DatabaseOutlook(
     SlotId Slot,
     DatabaseState? State,
@@ -21,7 +23,8 @@ public sealed record DatabaseOutlook(
     /// <summary>The copies that could replace the primary.</summary>
     public IEnumerable<ReportedReplica> Others => View.Copies.Where(c => c.Node != State?.Last.Node);
 
-    /// <summary>Nodes of which one takes over if the primary's host fails now, without losing an acknowledged row.</summary>
+    /// <summary>Nodes of which one takes over if the primary's host fails now, without losing an acknowledged
+    /// row.</summary>
     public IEnumerable<NodeId> Successors => Nodes.Where(n => WhyNotSuccessor(n) is null);
 
     /// <summary>Nodes that are up, and have not said in the present takeover where their WAL ends.</summary>
@@ -32,7 +35,8 @@ public sealed record DatabaseOutlook(
                 .Where(n => !(View.Of(n) is { IsSilent: true } report && report.Entry == state.TakeoverAt))
             : [];
 
-    /// <summary>Why no node would take over if the primary's host failed now; null: one would, or there is no primary.</summary>
+    /// <summary>Why no node would take over if the primary's host failed now; null: one would, or there is no
+    /// primary.</summary>
     public string? WhyNoSuccessor
     {
         get
@@ -44,7 +48,8 @@ public sealed record DatabaseOutlook(
         }
     }
 
-    /// <summary>Why the primary acknowledges no commit, until a replica returns; null: it does, or is about to.</summary>
+    /// <summary>Why the primary acknowledges no commit, until a replica returns; null: it does, or is about
+    /// to.</summary>
     public string? WhyCommitsWait
     {
         get
@@ -74,7 +79,8 @@ public sealed record DatabaseOutlook(
     /// <summary>A setting lets commits of some clients end before a replica has them.</summary>
     public bool HasAsyncCommits => Primary is { } primary && View.Of(primary)!.HasAsyncCommits;
 
-    /// <summary>WAL that the newest other copy lacks; null: there is none, or no primary. It is as old as the reports.</summary>
+    /// <summary>WAL that the newest other copy lacks; null: there is none, or no primary. It is as old as the
+    /// reports.</summary>
     public long? Missing =>
         Primary is null ? null : Others.Where(View.IsUp).Select(c => View.Behind(State!, c.Node)).Min();
 
@@ -82,7 +88,8 @@ public sealed record DatabaseOutlook(
     public long? BehindOf(NodeId node) =>
         State is { } state && node != state.Last.Node && View.Up.Contains(node) ? View.Behind(state, node) : null;
 
-    /// <summary>What speaks against this node if the primary's host fails now, as in "n2 is down"; null: nothing.</summary>
+    /// <summary>What speaks against this node if the primary's host fails now, as in "n2 is down"; null:
+    /// nothing.</summary>
     public string? WhyNotSuccessor(NodeId node)
     {
         if (State is null)
@@ -122,7 +129,8 @@ public sealed record DatabaseOutlook(
     /// <summary>The node has a replica that only an operator lets take over.</summary>
     public bool IsRemote(NodeId node) => View.Remote.Contains(node) && node != State?.Last.Node;
 
-    /// <summary>What the newest reports show against a copy, as in "n2 answers late", even if it could take over; null: nothing.</summary>
+    /// <summary>What the newest reports show against a copy, as in "n2 answers late", even if it could take over; null:
+    /// nothing.</summary>
     public string? FaultOf(NodeId node)
     {
         if (Primary is not { } primary || !View.Up.Contains(node) || View.Of(node) is not { } report)

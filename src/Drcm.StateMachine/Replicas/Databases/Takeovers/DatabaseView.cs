@@ -5,14 +5,15 @@ namespace Drcm.StateMachine.Replicas.Databases.Takeovers;
 /// <summary>What the leader knows about one database, apart from its record in the log.</summary>
 public sealed record DatabaseView
 {
-    /// <summary>The newest report of each node that the database is configured for, in order of preference: the home node, then its
-    /// backups. A node that the leader has not heard is missing.</summary>
+    /// <summary>The newest report of each node that the database is configured for, in order of preference: the home
+    /// node, then its backups. A node that the leader has not heard is missing.</summary>
     public ImmutableArray<ReportedReplica> Copies { get; init; } = [];
 
     /// <summary>Nodes of the database that are up according to the log.</summary>
     public ImmutableSortedSet<NodeId> Up { get; init; } = ImmutableSortedSet<NodeId>.Empty;
 
-    /// <summary>Nodes that are about to stop their copy: the host shuts down, or cm.cfg no longer lists it. No commit should wait for them.</summary>
+    /// <summary>Nodes that are about to stop their copy: the host shuts down, or cm.cfg no longer lists it. No commit
+    /// should wait for them.</summary>
     public ImmutableSortedSet<NodeId> Parting { get; init; } = ImmutableSortedSet<NodeId>.Empty;
 
     /// <summary>Nodes for which no commit waits, and which take over only if an operator chooses them.</summary>
@@ -24,8 +25,8 @@ public sealed record DatabaseView
     /// <summary>How many replicas have to flush a commit.</summary>
     public int Needed { get; init; } = 1;
 
-    /// <summary>Commits wait if there are fewer replicas (<c>sync=always</c>). Otherwise the primary continues with those that are
-    /// left.</summary>
+    /// <summary>Commits wait if there are fewer replicas (<c>sync=always</c>). Otherwise the primary continues with
+    /// those that are left.</summary>
     public bool IsAlways { get; init; }
 
     /// <summary>The database is in maintenance: no takeover begins.</summary>
@@ -34,11 +35,12 @@ public sealed record DatabaseView
     /// <summary>Of two nodes without a witness, the leader continues alone (T1 to T6).</summary>
     public bool IsAlone { get; init; }
 
-    /// <summary>The leader has watched its peer without a gap since both last voted (rule 8). A restart, a pause, and half
-    /// of D without an answer from the arbitrator are gaps.</summary>
+    /// <summary>The leader has watched its peer without a gap since both last voted (rule 8). A restart, a pause, and
+    /// half of D without an answer from the arbitrator are gaps.</summary>
     public bool HasWatched { get; init; }
 
-    /// <summary>Nodes of the database without which an operator has recovered the cluster, and that have not returned.</summary>
+    /// <summary>Nodes of the database without which an operator has recovered the cluster, and that have not
+    /// returned.</summary>
     public ImmutableSortedSet<NodeId> Lost { get; init; } = ImmutableSortedSet<NodeId>.Empty;
 
     /// <summary>The nodes that the recovery has kept are up again.</summary>
@@ -47,7 +49,8 @@ public sealed record DatabaseView
     /// <summary>How long the takeover has lasted, as far as this leader has seen.</summary>
     public TimeSpan TakeoverFor { get; init; }
 
-    /// <summary>The list of these copies. Without slots, two of them could be one (<see cref="ReplicaName.HasSlot"/>).</summary>
+    /// <summary>The list of these copies. Without slots, two of them could be one
+    /// (<see cref="ReplicaName.HasSlot"/>).</summary>
     public SyncList ListOf(IEnumerable<string> copies)
     {
         var all = copies.ToArray();
@@ -56,7 +59,8 @@ public sealed record DatabaseView
 
     public ReplicaReport? Of(NodeId node) => Copies.FirstOrDefault(c => c.Node == node)?.Report;
 
-    /// <summary>WAL of the last primary that the copy of a node lacks; null: it is unknown. It is as old as the reports.</summary>
+    /// <summary>WAL of the last primary that the copy of a node lacks; null: it is unknown. It is as old as the
+    /// reports.</summary>
     public long? Behind(DatabaseState database, NodeId node) =>
         Of(database.Last.Node) is { } last
         && last.Copy == database.Last.Copy
@@ -96,7 +100,8 @@ public sealed record DatabaseView
         && copy.Report.Copy != database.Last.Copy
         && !database.Successors.Copies.Contains(copy.Report.Copy);
 
-    /// <summary>The report of the last primary if it serves clients and has read of its promotion; null: it does not.</summary>
+    /// <summary>The report of the last primary if it serves clients and has read of its promotion; null: it does
+    /// not.</summary>
     public ReplicaReport? Serving(DatabaseState database)
     {
         var last = database.Last;

@@ -3,7 +3,8 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.StateMachine.Replicas.Databases.Takeovers;
 
-/// <summary>Rule 3: S becomes the list when the primary has proved that its members have all acknowledged rows.</summary>
+/// <summary>Rule 3: S becomes the list when the primary has proved that its members have all acknowledged
+/// rows.</summary>
 internal static class SecureSuccessors
 {
     public static ReasonedEvent? Next(DatabaseState database, DatabaseView view)

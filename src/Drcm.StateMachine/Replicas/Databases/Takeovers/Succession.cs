@@ -5,8 +5,8 @@ namespace Drcm.StateMachine.Replicas.Databases.Takeovers;
 /// <summary>Rule 5: who may be promoted, so that it has every acknowledged row.</summary>
 internal static class Succession
 {
-    /// <summary>Whether these copies include one that has every acknowledged row: the last primary, or so many members of S that one
-    /// of them has confirmed each row.</summary>
+    /// <summary>Whether these copies include one that has every acknowledged row: the last primary, or so many members
+    /// of S that one of them has confirmed each row.</summary>
     public static bool IsEnough(DatabaseState database, IEnumerable<ReportedReplica> copies)
     {
         var all = database.Successors.Members;

@@ -2,11 +2,12 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.StateMachine.Replicas.Databases.Takeovers;
 
-/// <summary>Which replica can take over from a primary that works, without losing a row and almost without a pause.</summary>
+/// <summary>Which replica can take over from a primary that works, without losing a row and almost without a
+/// pause.</summary>
 internal static class SwitchoverSuccessor
 {
-    /// <summary>A replica that has more to replay is not about to catch up, and a promotion would first do that. The primary waits until
-    /// much less is left.</summary>
+    /// <summary>A replica that has more to replay is not about to catch up, and a promotion would first do that. The
+    /// primary waits until much less is left.</summary>
     public const long UnreplayedMax = 64 << 20;
 
     /// <summary>A clause for an operator; null: the node can take over.</summary>

@@ -2,12 +2,13 @@ using Drcm.StateMachine.Events.Databases;
 
 namespace Drcm.StateMachine.Replicas.Databases.Takeovers;
 
-/// <summary>Whether the takeover of a planned move still waits for its target. Waiting only delays a promotion; rule 5 decides who may
-/// get it.</summary>
+/// <summary>Whether the takeover of a planned move still waits for its target. Waiting only delays a promotion; rule 5
+/// decides who may get it.</summary>
 internal static class SwitchoverTarget
 {
-    /// <summary>How long a target that is well may take to answer. It usually needs less than 0.1 s, but seconds on a busy host. Writes
-    /// pause meanwhile, and a move that is given up has interrupted the clients for nothing.</summary>
+    /// <summary>How long a target that is well may take to answer. It usually needs less than 0.1 s, but seconds on a
+    /// busy host. Writes pause meanwhile, and a move that is given up has interrupted the clients for
+    /// nothing.</summary>
     public static readonly TimeSpan AnswerTime = TimeSpan.FromSeconds(5);
 
     /// <summary>The timeout after a start of the database. The last primary may still be writing its data, and then
@@ -18,7 +19,8 @@ internal static class SwitchoverTarget
     public static TimeSpan Timeout(DatabaseState database) =>
         database.Move?.Node == database.Last.Node ? StartTimeout : AnswerTime;
 
-    /// <summary>Nodes whose answers may still let the target take over: the target, or the replicas that rule 5 needs besides it.</summary>
+    /// <summary>Nodes whose answers may still let the target take over: the target, or the replicas that rule 5 needs
+    /// besides it.</summary>
     /// <param name="answers">Reports of this takeover, which do not allow its promotion.</param>
     public static NodeId[] Awaited(
         DatabaseState database,
@@ -64,7 +66,8 @@ internal static class SwitchoverTarget
     }
 
     /// <summary>A clause about the target; null: it is well, or a new leader has no report from it yet.</summary>
-    /// <remarks>A server that is reported as down may only be stalled, and one that has ended is started again. Both get their time.</remarks>
+    /// <remarks>A server that is reported as down may only be stalled, and one that has ended is started again. Both
+    /// get their time.</remarks>
     private static string? WhyUnfit(DatabaseView view, Switchover move) =>
         view.Of(move.Node) switch
         {

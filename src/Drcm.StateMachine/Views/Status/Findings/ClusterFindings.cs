@@ -76,7 +76,8 @@ internal static class ClusterFindings
                     + (
                         back.IsEmpty
                             ? ""
-                            : $". {Names(back)} {(back.Length == 1 ? "is" : "are")} back with the old spool, and refused"
+                            : $". {Names(back)} {(back.Length == 1 ? "is" : "are")} back with the old "
+                                + "spool, and refused"
                     )
             );
         }
@@ -88,7 +89,8 @@ internal static class ClusterFindings
             status.Cluster.HasQuorum && !status.IsRemoved ? Degraded : Critical,
             "removed",
             [status.Cluster.Node],
-            $"The configuration in force does not name this node, {status.Cluster.Node}: it runs nothing and has no say",
+            $"The configuration in force does not name this node, {status.Cluster.Node}: "
+                + "it runs nothing and has no say",
             "Run systemctl disable --now drcm here, or add the node with drcm config apply on a node of the cluster"
         );
 
@@ -224,7 +226,8 @@ internal static class ClusterFindings
             Critical,
             "no-quorum",
             [],
-            $"No quorum: {status.Cluster.Node} receives keep-alives from a majority of the voters, but reaches no leader: "
+            $"No quorum: {status.Cluster.Node} receives keep-alives from a majority of the voters, "
+                + "but reaches no leader: "
                 + Names([.. status.Nodes.Select(node => node.Doubt).OfType<string>()])
                 + OwnServers.Of(status),
             "check these nodes, and the network to them"
@@ -250,7 +253,8 @@ internal static class ClusterFindings
             lost,
             pair.ConflictAt,
             $"{pair.Owner} and {lost} both continued alone",
-            $"Until {lost} released, both may have owned the same resources. The history of {pair.Owner} counts; the log "
+            $"Until {lost} released, both may have owned the same resources. The history of {pair.Owner} counts; "
+                + "the log "
                 + $"of {lost} is set aside there"
         )
         {

@@ -14,7 +14,8 @@ public static class DatabaseFindings
         {
             { Primary: null } => "",
             { IsUncertain: true } =>
-                $"It is not known whether a node can take over {line.Database} from {line.Primary}: {line.WhyNoSuccessor}.",
+                $"It is not known whether a node can take over {line.Database} from {line.Primary}: "
+                    + $"{line.WhyNoSuccessor}.",
             { WhyNoSuccessor: { } why } =>
                 $"If {line.Primary} fails now, no node takes over {line.Database}: {why}{Lacks(line)}.",
             { WhyHeld: { } why } => $"If {line.Primary} fails now, no node takes over {line.Database}: {why}.",

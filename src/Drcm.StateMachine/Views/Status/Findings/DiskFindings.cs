@@ -95,7 +95,8 @@ internal static class DiskFindings
                     "outdated-copy",
                     [copy.Node, line.Slot],
                     $"{copy.Node} cannot take over {line.Disk}: {copy.WhyNot}",
-                    $"DRBD copies the writes as soon as it connects; drbdadm status {line.Disk} on both hosts shows whether it does"
+                    $"DRBD copies the writes as soon as it connects; drbdadm status {line.Disk} on both hosts "
+                        + "shows whether it does"
                 );
             }
         }
@@ -158,7 +159,8 @@ internal static class DiskFindings
         line is { Owner: null, SplitBrain: null }
         && line.Copies.All(c => c is { WhyNot: null, Connection: not (null or DrbdPeer.Connected) });
 
-    /// <summary>A mount without drcm has a finding of its own. So has a primary that may not take over, such as one with frozen writes.</summary>
+    /// <summary>A mount without drcm has a finding of its own. So has a primary that may not take over, such as one
+    /// with frozen writes.</summary>
     private static bool IsPrimaryByHand(ClusterStatus status, DiskLine line, DiskCopyLine copy) =>
         copy.IsPrimary
         && (copy.WhyNot is null || copy.IsUncertain)

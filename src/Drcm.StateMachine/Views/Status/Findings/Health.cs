@@ -8,7 +8,8 @@ public enum HealthLevel
 {
     Good,
 
-    /// <summary>All resources run, but the cluster cannot tolerate as many failures as it should, or something is moving right now.</summary>
+    /// <summary>All resources run, but the cluster cannot tolerate as many failures as it should, or something is
+    /// moving right now.</summary>
     Degraded,
 
     /// <summary>A resource runs nowhere, or nothing could be moved.</summary>

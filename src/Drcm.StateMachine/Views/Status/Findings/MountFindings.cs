@@ -42,7 +42,8 @@ internal static class MountFindings
                 ),
                 _ => Unknown(
                     $"{mount.Filesystem} is mounted twice, on {owner} and {mount.Node}",
-                    $"{mount.Filesystem} is mounted twice, which destroys it: {owner} has it by drcm, {mount.Node} {place} without",
+                    $"{mount.Filesystem} is mounted twice, which destroys it: {owner} has it by drcm, "
+                        + $"{mount.Node} {place} without",
                     $"{Remedy(mount)} at once, then check the file system"
                 ),
             };

@@ -43,7 +43,8 @@ internal static class NodeFindings
                 Degraded,
                 "too-old",
                 [node.Name],
-                $"{node.Name} runs drcm {node.Version}, which does not know features that the cluster uses, and is refused",
+                $"{node.Name} runs drcm {node.Version}, which does not know features that the cluster "
+                    + "uses, and is refused",
                 "upgrade drcm there"
             )
             {
@@ -63,7 +64,8 @@ internal static class NodeFindings
         }
     }
 
-    /// <summary>The remedy for nodes that are down. The log has no shutdown of a node that an operator has put on standby.</summary>
+    /// <summary>The remedy for nodes that are down. The log has no shutdown of a node that an operator has put on
+    /// standby.</summary>
     private static string HowToStart(StandbyKind standby, int nodes) =>
         standby switch
         {
@@ -138,7 +140,8 @@ internal static class NodeFindings
                 "file-differs",
                 differing,
                 $"The cm.cfg of {Names(differing)} differs from the configuration in force",
-                "'drcm config diff' there shows how. 'drcm config apply FILE' brings it into force, 'drcm config restore' undoes the edit"
+                "'drcm config diff' there shows how. 'drcm config apply FILE' brings it into force, 'drcm config "
+                    + "restore' undoes the edit"
             );
         }
 

@@ -173,7 +173,8 @@ internal static class SlotFindings
                 "left-running",
                 [.. left],
                 $"left running on {left.Key}, where drcm was stopped",
-                $"No other node starts {It([.. left])}, even if {left.Key} fails: start drcm there, or switch {left.Key} "
+                $"No other node starts {It([.. left])}, even if {left.Key} fails: start drcm there, "
+                    + $"or switch {left.Key} "
                     + $"off and run drcm node confirm-down {Quoted(left.Key)}"
             ) with
             {
@@ -235,7 +236,8 @@ internal static class SlotFindings
     private static HealthLevel LevelOf(ClusterStatus status, ImmutableArray<string> slots) =>
         status.Slots.Any(s => !s.IsRetired && slots.Contains(s.Slot, StringComparer.Ordinal)) ? Critical : Degraded;
 
-    /// <summary>The resource that has to run first is not about to start: it has failed, or is not on that node.</summary>
+    /// <summary>The resource that has to run first is not about to start: it has failed, or is not on that
+    /// node.</summary>
     private static bool IsHeldUp(ClusterStatus status, SlotLine slot) =>
         slot.WaitsFor is { } first
         && !status.Slots.Any(other =>

@@ -30,7 +30,8 @@ internal static class WishFindings
                 HealthLevel.Degraded,
                 "maintenance",
                 [part.Subject],
-                $"{part.Subject} is in maintenance{Details(status, part)}: drcm does not start, stop or move its resources",
+                $"{part.Subject} is in maintenance{Details(status, part)}: drcm does not start, "
+                    + "stop or move its resources",
                 $"drcm maintenance off {ShellWords.Quoted(part.Subject)} ends that"
             );
         }
@@ -71,8 +72,10 @@ internal static class WishFindings
                 HealthLevel.Good,
                 "stopped",
                 stopped,
-                $"{Count(stopped.Length, "resource")} stopped by an operator: {Detailed(status, WishKind.Stop, stopped)}",
-                $"drcm resource start {ShellWords.Quoted(first)} starts {(stopped.Length == 1 ? "it" : "the first one")}"
+                $"{Count(stopped.Length, "resource")} stopped by an operator: "
+                    + $"{Detailed(status, WishKind.Stop, stopped)}",
+                $"drcm resource start {ShellWords.Quoted(first)} starts "
+                    + $"{(stopped.Length == 1 ? "it" : "the first one")}"
             );
         }
         foreach (var silence in status.Wishes.Where(wish => wish.Kind == WishKind.Silence))

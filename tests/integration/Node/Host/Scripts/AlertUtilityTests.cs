@@ -44,7 +44,8 @@ public sealed class AlertUtilityTests : IDisposable
         _shell.Write(List, "export EMAILlist=\"root,name@example.com\"\nexport TEXTlist=\"555@example.com\"\n");
         Assert.True((await _shell.RunAsync(Test)).Succeeded);
         Assert.Equal(
-            "mail -s [!ACTION!] Cluster Alert Test Message root name@example.com\nmail -s [!ACTION!] Cluster Alert Test Message 555@example.com\n",
+            "mail -s [!ACTION!] Cluster Alert Test Message root name@example.com\n"
+                + "mail -s [!ACTION!] Cluster Alert Test Message 555@example.com\n",
             _shell.Calls
         );
     }
@@ -259,12 +260,14 @@ public sealed class AlertUtilityTests : IDisposable
             _shell.Calls.Split('\n').Count(l => l == "mail -s [!ACTION!] CM Alert Message From NFS-CLUSTER1 root")
         );
         Assert.Equal(
-            "call the office\n\n  Node status: Cluster has 1 node DOWN\n  Cluster status: DOWN nodes FAILEDOVER resources\n",
+            "call the office\n\n  Node status: Cluster has 1 node DOWN\n  Cluster status: "
+                + "DOWN nodes FAILEDOVER resources\n",
             _shell.Read("mails")
         );
     }
 
-    /// <summary>An upgrade keeps an edited <c>send_alert.sh</c>. The original's file defines only the function.</summary>
+    /// <summary>An upgrade keeps an edited <c>send_alert.sh</c>. The original's file defines only the
+    /// function.</summary>
     [Fact]
     public async Task WatchCluster_SendAlertOfOld_TellsByIt()
     {

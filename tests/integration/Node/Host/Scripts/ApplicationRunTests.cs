@@ -43,8 +43,8 @@ public sealed class ApplicationRunTests
         Assert.Equal($"{TestRun.Home}\na\nb\n", result.Output);
     }
 
-    /// <summary>A program as in the documentation, with a home directory, several commands of which one fails, and a condition. It works for each action, and its files
-    /// belong to the user and the group.</summary>
+    /// <summary>A program as in the documentation, with a home directory, several commands of which one fails, and a
+    /// condition. It works for each action, and its files belong to the user and the group.</summary>
     [Calm]
     [Theory]
     [InlineData("start")]

@@ -2,7 +2,8 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Node.Host.Scripts;
 
-/// <summary>The utilities that show in which direction files are replicated, and <c>cm_stat</c>, with a stand-in for <c>drcm_server</c>.</summary>
+/// <summary>The utilities that show in which direction files are replicated, and <c>cm_stat</c>, with a stand-in for
+/// <c>drcm_server</c>.</summary>
 public sealed class FileSystemUtilityTests : IDisposable
 {
     private const string Info = "my_cluster_conf/my_cluster_info.sh";
@@ -43,7 +44,8 @@ public sealed class FileSystemUtilityTests : IDisposable
         Assert.Equal(exitCode, result.ExitCode);
     }
 
-    /// <summary>A node that cannot ask the majority must never assume that it is the source of the replication.</summary>
+    /// <summary>A node that cannot ask the majority must never assume that it is the source of the
+    /// replication.</summary>
     [Theory]
     [InlineData("ERROR - no quorum\n", 3)]
     [InlineData("", 0)]

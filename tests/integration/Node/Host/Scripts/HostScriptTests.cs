@@ -59,7 +59,8 @@ public sealed class HostScriptTests
         var host = network.Hosts[0];
         await ShellAsync(
             host,
-            "ip link add veth8 type veth peer name veth9; ip addr add 10.88.0.100/24 dev veth8; ip addr add 10.88.0.100/32 dev lo"
+            "ip link add veth8 type veth peer name veth9; ip addr add 10.88.0.100/24 dev veth8; "
+                + "ip addr add 10.88.0.100/32 dev lo"
         );
         var result = await ResourceScripts.RunAsync(
             host,

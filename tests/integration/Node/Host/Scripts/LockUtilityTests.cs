@@ -50,14 +50,16 @@ public sealed class LockUtilityTests : IDisposable
     public async Task LockFileCheck_MinutePassesAfterEachLookAtTheHolder_StillRunning(string check)
     {
         const string slow =
-            "ps() { command ps \"$@\"; touch $dir/later; }; date() { local at=now; [ ! -e $dir/later ] || at='1 minute'; command date -d \"$at\" \"$@\"; }; ";
+            "ps() { command ps \"$@\"; touch $dir/later; }; date() { local at=now; [ ! -e $dir/later ] || at='1 "
+                + "minute'; command date -d \"$at\" \"$@\"; }; ";
         var result = await _shell.RunAsync(Holder + slow + "(" + check + "; echo got it); kill -0 $held");
         Assert.True(result.Succeeded);
         Assert.Contains("is still running", result.Output, StringComparison.Ordinal);
         Assert.DoesNotContain("got it", result.Output, StringComparison.Ordinal);
     }
 
-    /// <summary>A lock of a process that has ended, one that contains no number, and one whose number now belongs to another process.</summary>
+    /// <summary>A lock of a process that has ended, one that contains no number, and one whose number now belongs to
+    /// another process.</summary>
     [Theory]
     [InlineData("echo -n 999999999 >$dir/lock; ")]
     [InlineData("echo -n nonsense >$dir/lock; ")]
@@ -67,7 +69,8 @@ public sealed class LockUtilityTests : IDisposable
         var result = await _shell.RunAsync(
             before
                 + Use
-                + "LockFileCheck 600; CreateLockFile; [ $(cat $dir/lock) = $$ ] && echo got it; [ -z \"${held-}\" ] || kill -0 $held"
+                + "LockFileCheck 600; CreateLockFile; [ $(cat $dir/lock) = $$ ] && echo got it; "
+                + "[ -z \"${held-}\" ] || kill -0 $held"
         );
         Assert.True(result.Succeeded, result.Output);
         Assert.Contains("got it", result.Output, StringComparison.Ordinal);
@@ -77,18 +80,21 @@ public sealed class LockUtilityTests : IDisposable
     public async Task LockFileCheck_HolderHangsWithChildren_AllOfThemAreEnded()
     {
         const string hung =
-            "bash -c 'trap \"\" TERM; (trap \"\" TERM; sleep 600; :) & echo $! >$dir/child; sleep 600; :' & held=$!; until [ -s $dir/child ]; do :; done; echo -n $held >$dir/lock; ";
+            "bash -c 'trap \"\" TERM; (trap \"\" TERM; sleep 600; :) & echo $! >$dir/child; sleep 600; :' & held=$!; "
+                + "until [ -s $dir/child ]; do :; done; echo -n $held >$dir/lock; ";
         var result = await _shell.RunAsync(
             hung
                 + Use
-                + "lock_grace_tenths=2; written=$(($(date +%s) - 1)); lock_written() { echo $written; }; LockFileCheck 0; CreateLockFile; "
+                + "lock_grace_tenths=2; written=$(($(date +%s) - 1)); lock_written() { echo $written; }; "
+                + "LockFileCheck 0; CreateLockFile; "
                 + "for p in $held $(cat $dir/child); do ! ps -o stat= -p $p | grep -qv Z || echo lives; done"
         );
         Assert.True(result.Succeeded, result.Output);
         Assert.DoesNotContain("lives", result.Output, StringComparison.Ordinal);
     }
 
-    /// <summary>Two processes have found no lock, or the same old one. Only one of them gets the lock. With a plain write to the file, both would.</summary>
+    /// <summary>Two processes have found no lock, or the same old one. Only one of them gets the lock. With a plain
+    /// write to the file, both would.</summary>
     [Theory]
     [InlineData("", 1)]
     [InlineData("lock_create() { echo -n $1 >$LOCKfile; };", 2)]
@@ -97,7 +103,8 @@ public sealed class LockUtilityTests : IDisposable
         var result = await _shell.RunAsync(
             Use
                 + mistake
-                + "LockFileCheck; bash -c \"$(declare -f); $mistake LOCKfile=$dir/lock; CreateLockFile && echo got it\"; (CreateLockFile && echo got it)"
+                + "LockFileCheck; bash -c \"$(declare -f); $mistake LOCKfile=$dir/lock; CreateLockFile && echo got "
+                + "it\"; (CreateLockFile && echo got it)"
         );
         Assert.Equal(expected, result.Output.Split('\n').Count(l => l == "got it"));
     }

@@ -7,7 +7,8 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Node.Host.Scripts;
 
-/// <summary>Applications of a user with a profile. All tests use the same home directory, so nothing else runs at the same time.</summary>
+/// <summary>Applications of a user with a profile. All tests use the same home directory, so nothing else runs at the
+/// same time.</summary>
 [Collection(Alone.Name)]
 public sealed class LoginShellTests : IDisposable
 {
@@ -24,7 +25,8 @@ public sealed class LoginShellTests : IDisposable
         _bench.Dispose();
     }
 
-    /// <summary>Each shell has the environment, functions, variables that are not exported, umask and limits of the profile. The profile itself runs only at the start.</summary>
+    /// <summary>Each shell has the environment, functions, variables that are not exported, umask and limits of the
+    /// profile. The profile itself runs only at the start.</summary>
     [Fact]
     public async Task Profile_RunsAtEachStart_AndEveryLaterShellHasWhatItLeft()
     {
@@ -63,7 +65,8 @@ public sealed class LoginShellTests : IDisposable
         Assert.Equal(2, Runs);
     }
 
-    /// <summary>The first application reads the profile at once. Those that start meanwhile wait for one more reading, because the profile may have changed since.</summary>
+    /// <summary>The first application reads the profile at once. Those that start meanwhile wait for one more reading,
+    /// because the profile may have changed since.</summary>
     [Fact]
     public async Task Profile_ManyApplicationsStartTogether_IsNotReadForEach()
     {
@@ -94,7 +97,8 @@ public sealed class LoginShellTests : IDisposable
     private void WriteProfile(string word, string last = "") =>
         File.WriteAllText(
             _profile,
-            $"echo run >>{_bench.Directory["runs"]}\necho welcome\nexport WORD='{word} ä'\nlist='a  b'\nsay() {{ echo \"$WORD $*\"; }}\numask 027\nulimit -n 200\n{last}\n"
+            $"echo run >>{_bench.Directory["runs"]}\necho welcome\nexport WORD='{word} ä'\nlist='a  b'\n"
+                + $"say() {{ echo \"$WORD $*\"; }}\numask 027\nulimit -n 200\n{last}\n"
         );
 
     private async Task RunAsync(ApplicationDefinition application, params ActionKind[] kinds)

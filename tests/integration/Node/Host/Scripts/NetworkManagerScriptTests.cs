@@ -2,7 +2,8 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Node.Host.Scripts;
 
-/// <summary>The scripts for NetworkManager and network-scripts. Stand-ins for <c>nmcli</c> and <c>ifup</c> apply their profile to the interface.</summary>
+/// <summary>The scripts for NetworkManager and network-scripts. Stand-ins for <c>nmcli</c> and <c>ifup</c> apply their
+/// profile to the interface.</summary>
 [Calm]
 public sealed class NetworkManagerScriptTests(ScriptHost host) : IClassFixture<ScriptHost>
 {
@@ -12,8 +13,8 @@ public sealed class NetworkManagerScriptTests(ScriptHost host) : IClassFixture<S
     private const string Address = "10.88.0.100";
     private const string Profile = "/etc/NetworkManager/system-connections/office.nmconnection";
 
-    /// <summary>One connection, "office" on eth0. If <c>/run/deaf</c> exists, nmcli reports success and does nothing. If <c>/run/stuck</c> exists, it
-    /// cannot remove an address from the profile.</summary>
+    /// <summary>One connection, "office" on eth0. If <c>/run/deaf</c> exists, nmcli reports success and does nothing.
+    /// If <c>/run/stuck</c> exists, it cannot remove an address from the profile.</summary>
     private const string StandIn = """
         profile=/run/profile
         touch $profile
@@ -74,7 +75,8 @@ public sealed class NetworkManagerScriptTests(ScriptHost host) : IClassFixture<S
     {
         await CleanAsync();
         await host.ShellAsync(
-            "ip addr add 10.88.0.150/24 brd + dev eth0; ip addr add 10.88.0.151/24 dev eth0 valid_lft 9000 preferred_lft 9000"
+            "ip addr add 10.88.0.150/24 brd + dev eth0; ip addr add 10.88.0.151/24 dev eth0 valid_lft 9000 "
+                + "preferred_lft 9000"
         );
         await host.MustAsync(Nmcli, Address, "24", "eth0", "start");
         await host.MustAsync(Nmcli, Address, "24", "eth0", "stop");
@@ -106,7 +108,8 @@ public sealed class NetworkManagerScriptTests(ScriptHost host) : IClassFixture<S
         Assert.Equal("", await host.HoldersAsync(Address));
     }
 
-    /// <summary>A profile that still has the address would bring it back. So the stop fails, although the address is no longer on the interface.</summary>
+    /// <summary>A profile that still has the address would bring it back. So the stop fails, although the address is no
+    /// longer on the interface.</summary>
     [Fact]
     public async Task Nmcli_ProfileThatCannotBeChanged_StopFails()
     {
@@ -191,7 +194,8 @@ public sealed class NetworkManagerScriptTests(ScriptHost host) : IClassFixture<S
         await CleanAsync();
         host.StandIn(
             "ifup",
-            "sed -n 's/^IPADDR[0-9]*=//p' /etc/sysconfig/network-scripts/ifcfg-$1 | while read -r a; do ip addr replace $a/24 dev $1; done"
+            "sed -n 's/^IPADDR[0-9]*=//p' /etc/sysconfig/network-scripts/ifcfg-$1 | while read -r a; "
+                + "do ip addr replace $a/24 dev $1; done"
         );
         await host.MustFailAsync(
             "no file /etc/sysconfig/network-scripts/ifcfg-",
@@ -230,11 +234,13 @@ public sealed class NetworkManagerScriptTests(ScriptHost host) : IClassFixture<S
     private async Task CleanAsync()
     {
         await host.ShellAsync(
-            "rm -rf /run/deaf /run/stuck /run/inactive /run/profile /run/calls /etc/drcm/my_cluster_conf; ip addr del 10.88.0.100/24 dev eth0 2>/dev/null || :"
+            "rm -rf /run/deaf /run/stuck /run/inactive /run/profile /run/calls /etc/drcm/my_cluster_conf; "
+                + "ip addr del 10.88.0.100/24 dev eth0 2>/dev/null || :"
         );
         host.StandIn("nmcli", StandIn);
         await host.ShellAsync(
-            $"mkdir -p /etc/drcm/my_cluster_conf {Path.GetDirectoryName(Profile)}; echo 'address1=10.88.0.11/24' >{Profile}; chmod 600 {Profile}"
+            $"mkdir -p /etc/drcm/my_cluster_conf {Path.GetDirectoryName(Profile)}; echo 'address1=10.88.0.11/24' "
+                + $">{Profile}; chmod 600 {Profile}"
         );
     }
 }

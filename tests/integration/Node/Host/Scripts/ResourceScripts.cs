@@ -10,7 +10,8 @@ internal static class ResourceScripts
 
     internal static string PathOf(string name) => Path.Combine(Directory, name);
 
-    /// <summary>Runs a script on a host. The result has the exit code and the output, so that a failed assertion shows both.</summary>
+    /// <summary>Runs a script on a host. The result has the exit code and the output, so that a failed assertion shows
+    /// both.</summary>
     internal static async Task<ToolResult> RunAsync(TestHost host, string name, params string[] arguments) =>
         await host.RunAsync([PathOf(name), .. arguments], TestContext.Current.CancellationToken);
 }

@@ -3,8 +3,9 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Node.Host.Scripts;
 
-/// <summary>Two hosts for all tests of a class; on the first, scripts find stand-ins for programs that this machine does not have. Each notes in
-/// <c>/run/calls</c> how it was called. A test restores the host, except for directories that the next test recreates.</summary>
+/// <summary>Two hosts for all tests of a class; on the first, scripts find stand-ins for programs that this machine
+/// does not have. Each notes in <c>/run/calls</c> how it was called. A test restores the host, except for directories
+/// that the next test recreates.</summary>
 public sealed class ScriptHost : IAsyncLifetime
 {
     private TestNetwork? _network;
@@ -72,7 +73,8 @@ public sealed class ScriptHost : IAsyncLifetime
         Assert.Equal(1, result.ExitCode);
     }
 
-    /// <summary>Runs a shell that finds stand-ins and scripts by their names, and returns its output. One shell for many steps is faster than one for each step.</summary>
+    /// <summary>Runs a shell that finds stand-ins and scripts by their names, and returns its output. One shell for
+    /// many steps is faster than one for each step.</summary>
     public Task<string> ScenarioAsync(string text) =>
         ShellAsync($"PATH={Programs}:{ResourceScripts.Directory}:/usr/sbin:/usr/bin:/sbin:/bin\n{text}");
 

@@ -129,7 +129,8 @@ public sealed class ScriptRunnerTests : IDisposable
         );
     }
 
-    /// <summary>The systemd unit exempts the daemon from the kernel's out-of-memory killer, but not the scripts that it starts.</summary>
+    /// <summary>The systemd unit exempts the daemon from the kernel's out-of-memory killer, but not the scripts that it
+    /// starts.</summary>
     [Fact]
     public async Task RunAsync_HeldScript_IsNotExemptAsTheDaemonIs()
     {
@@ -149,7 +150,8 @@ public sealed class ScriptRunnerTests : IDisposable
         }
     }
 
-    /// <summary>If the daemon dies before it lets the script begin, its end of the pipe closes, and the script ends.</summary>
+    /// <summary>If the daemon dies before it lets the script begin, its end of the pipe closes, and the script
+    /// ends.</summary>
     [Fact]
     public void RunAsync_AcquirerThatNobodyLetsGo_EndsWithoutHavingBegun()
     {
@@ -218,7 +220,8 @@ public sealed class ScriptRunnerTests : IDisposable
     public async Task RunAsync_ScriptThatHandlesTerm_EndsWithinTheGrace()
     {
         var call = OverWhenReady(
-            $"trap 'echo bye; exit 9' TERM; sleep 600 & until [ $(cat /proc/$!/comm) = sleep ]; do :; done; : >{Ready}; wait"
+            "trap 'echo bye; exit 9' TERM; sleep 600 & until [ $(cat /proc/$!/comm) = sleep ]; do :; "
+                + $"done; : >{Ready}; wait"
         );
         var result = await new ScriptRunner(new ScriptRunnerOptions { Grace = TimeSpan.FromSeconds(30) }).RunAsync(
             call,
@@ -254,9 +257,11 @@ public sealed class ScriptRunnerTests : IDisposable
     {
         ProcessGroup? group = null;
         var mark = _directory["mark"];
-        // The result has only the end of the output, so both write the same. The loop also ends with the folder of a test that has failed.
+        // The result has only the end of the output, so both write the same. The loop also ends with the folder of a
+        // test that has failed.
         var text =
-            $"(while [ -d {_directory.Root} ] && [ ! -e {mark} ]; do echo chatter; done; touch {mark}.seen) & echo chatter";
+            $"(while [ -d {_directory.Root} ] && [ ! -e {mark} ]; do echo chatter; done; "
+                + $"touch {mark}.seen) & echo chatter";
         var result = await _runner.RunAsync(Sample.Shell(text) with { OnStarted = g => group = g }, Test);
         Assert.True(result.Succeeded);
         Assert.Contains("chatter", result.Output, StringComparison.Ordinal);
@@ -266,15 +271,16 @@ public sealed class ScriptRunnerTests : IDisposable
         Assert.True(await ProcessGroups.KillAndWaitEmptyAsync(group!, TimeSpan.Zero, TimeSpan.FromSeconds(10), Test));
     }
 
-    /// <summary>The background program ends at the first write that fails, like many programs in C or Python. It writes more than a pipe can hold. This process must not be the
-    /// reader, because the daemon may have ended.</summary>
+    /// <summary>The background program ends at the first write that fails, like many programs in C or Python. It writes
+    /// more than a pipe can hold. This process must not be the reader, because the daemon may have ended.</summary>
     [Fact]
     public async Task RunAsync_BackgroundProgramWritesOn_NothingStopsItAndTheDaemonIsNotItsReader()
     {
         ProcessGroup? group = null;
         var (go, done) = (_directory["go"], _directory["done"]);
         var text =
-            $"(set -e; while [ ! -e {go} ]; do test -d {_directory.Root}; sleep 0.01; done; head -c 1000000 /dev/zero; echo $? >{done}.new; mv {done}.new {done}; exec sleep 600) &";
+            $"(set -e; while [ ! -e {go} ]; do test -d {_directory.Root}; sleep 0.01; done; head -c 1000000 /dev/zero; "
+                + $"echo $? >{done}.new; mv {done}.new {done}; exec sleep 600) &";
         await _runner.RunAsync(Sample.Shell(text) with { OnStarted = g => group = g }, Test);
         try
         {
@@ -342,7 +348,8 @@ public sealed class ScriptRunnerTests : IDisposable
     public async Task RunAsync_DyingOfASignal_ShellsExitCode() =>
         Assert.Equal(137, (await _runner.RunAsync(Sample.Shell("kill -9 $$"), Test)).ExitCode);
 
-    /// <summary>A call whose time is over as soon as the script is ready, however long that takes on a busy machine.</summary>
+    /// <summary>A call whose time is over as soon as the script is ready, however long that takes on a busy
+    /// machine.</summary>
     private ScriptCall OverWhenReady(string text, Action<ProcessGroup>? onStarted = null) =>
         Sample.Shell(text, TimeSpan.FromMilliseconds(1)) with
         {

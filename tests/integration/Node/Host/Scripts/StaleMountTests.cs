@@ -3,14 +3,16 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Node.Host.Scripts;
 
-/// <summary>File systems whose server never answers, simulated by a FUSE file system that answers no request. A process that accesses it hangs, and
-/// no signal ends it. The kernel of the tests has no NFS and no SMB: <c>mount.nfs</c> and <c>mount.cifs</c> are stand-ins that make bind mounts.</summary>
+/// <summary>File systems whose server never answers, simulated by a FUSE file system that answers no request. A process
+/// that accesses it hangs, and no signal ends it. The kernel of the tests has no NFS and no SMB: <c>mount.nfs</c> and
+/// <c>mount.cifs</c> are stand-ins that make bind mounts.</summary>
 [Calm]
 public sealed class StaleMountTests(ScriptHost host) : IClassFixture<ScriptHost>
 {
     private const string Target = "/run/data";
 
-    /// <summary>Answers only the first FUSE request (INIT, version 7.31), so that every access to the file system hangs.</summary>
+    /// <summary>Answers only the first FUSE request (INIT, version 7.31), so that every access to the file system
+    /// hangs.</summary>
     private const string Hang = """
         set -eu
         mkdir -p /run/data
@@ -32,8 +34,9 @@ public sealed class StaleMountTests(ScriptHost host) : IClassFixture<ScriptHost>
         await CleanAsync();
         await using var server = await HangAsync();
         Assert.Equal(3, (await host.RunAsync("nfs.sh", "server:/data", Target, "status")).ExitCode);
-        // The process that checks the mount was killed, but cannot end. It must not be in the script's process group, because the daemon waits for that group.
-        // On a busy machine, it still has to notice the signal before it waits in the kernel (D).
+        // The process that checks the mount was killed, but cannot end. It must not be in the script's process group,
+        // because the daemon waits for that group. On a busy machine, it still has to notice the signal before it waits
+        // in the kernel (D).
         Assert.Equal(
             "D leader\n",
             await host.ShellAsync(
@@ -82,7 +85,8 @@ public sealed class StaleMountTests(ScriptHost host) : IClassFixture<ScriptHost>
     {
         await CleanAsync();
         await host.ShellAsync(
-            "mkdir -m 700 /etc/drcm/.auth; echo 'export username=\"web\" password='\"'a,b'\"'; dir_mode=0775; uid=0' >/etc/drcm/.auth/10.88.0.1"
+            "mkdir -m 700 /etc/drcm/.auth; echo 'export username=\"web\" password='\"'a,b'\"'; dir_mode=0775; "
+                + "uid=0' >/etc/drcm/.auth/10.88.0.1"
         );
         await host.MustAsync("cifs.sh", "/10.88.0.1/users/web", Target, "mount");
         Assert.Equal(
@@ -114,7 +118,8 @@ public sealed class StaleMountTests(ScriptHost host) : IClassFixture<ScriptHost>
         return server;
     }
 
-    /// <summary>mount(8) looks for its helpers only in /sbin, so the host gets its own overlay over that directory.</summary>
+    /// <summary>mount(8) looks for its helpers only in /sbin, so the host gets its own overlay over that
+    /// directory.</summary>
     private async Task CleanAsync()
     {
         await host.ShellAsync(

@@ -3,8 +3,8 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Node.Host.Scripts;
 
-/// <summary><c>service.sh</c> on a host with systemd. A stand-in for <c>systemctl</c> knows the units <c>web</c>, <c>lost</c>, whose program is missing, and <c>sql</c>,
-/// which only stands for <c>sql@main</c>.</summary>
+/// <summary><c>service.sh</c> on a host with systemd. A stand-in for <c>systemctl</c> knows the units <c>web</c>,
+/// <c>lost</c>, whose program is missing, and <c>sql</c>, which only stands for <c>sql@main</c>.</summary>
 [Calm]
 public sealed class SystemdServiceTests(ScriptHost host) : IClassFixture<ScriptHost>
 {
@@ -72,7 +72,8 @@ public sealed class SystemdServiceTests(ScriptHost host) : IClassFixture<ScriptH
             """
         );
         Assert.Equal(
-            "status 3\nstart 0 start\nstart 0\nwatch 0\nstatus 0\nrestart 0 restart\nreload 0 reload\nstop 0 stop\nwatch 0 start\nstop 0 stop\nrestart 0 start\n",
+            "status 3\nstart 0 start\nstart 0\nwatch 0\nstatus 0\nrestart 0 restart\nreload 0 reload\nstop 0 stop\n"
+                + "watch 0 start\nstop 0 stop\nrestart 0 start\n",
             seen
         );
         await host.MustAsync("service.sh", "absent", "stop");
@@ -135,8 +136,8 @@ public sealed class SystemdServiceTests(ScriptHost host) : IClassFixture<ScriptH
         Assert.Equal("0\n3\n0 sql@main\n0\n0 sql@main\n", seen);
     }
 
-    /// <summary>systemd stops the parts of a unit after the unit itself, and waits only for the units that a command names. If the stop is interrupted, a unit that is
-    /// still ending does not count as stopped.</summary>
+    /// <summary>systemd stops the parts of a unit after the unit itself, and waits only for the units that a command
+    /// names. If the stop is interrupted, a unit that is still ending does not count as stopped.</summary>
     [Fact]
     public async Task Stop_UnitWithoutAProcess_WaitsForItsParts()
     {
@@ -157,7 +158,8 @@ public sealed class SystemdServiceTests(ScriptHost host) : IClassFixture<ScriptH
         Assert.Equal("0\n0 sql sql@main\n3\n0\n0 web\n3\n", seen);
     }
 
-    /// <summary>When the host shuts down, a stop of systemd already waits for drcm. An ordinary stop would wait with it.</summary>
+    /// <summary>When the host shuts down, a stop of systemd already waits for drcm. An ordinary stop would wait with
+    /// it.</summary>
     [Fact]
     public async Task Stop_HostShutsDown_DoesNotWaitForSystemd()
     {
@@ -229,7 +231,8 @@ public sealed class SystemdServiceTests(ScriptHost host) : IClassFixture<ScriptH
     {
         Assert.SkipUnless(ControlGroups.AreThere, "needs cgroup v2, and root");
         host.StandIn("systemctl", Systemctl);
-        // A daemon removes empty groups whose names begin with "drcm-" when it starts. The kernel refuses to remove a group for a moment after the end of its last process.
+        // A daemon removes empty groups whose names begin with "drcm-" when it starts. The kernel refuses to remove a
+        // group for a moment after the end of its last process.
         var seen = await host.ScenarioAsync(
             $$"""
             mkdir -p /run/systemd/system

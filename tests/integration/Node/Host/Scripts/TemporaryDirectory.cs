@@ -3,7 +3,8 @@ using Drcm.TestHosts;
 
 namespace Drcm.Integration.Tests.Node.Host.Scripts;
 
-/// <summary>A directory of one test. Its disposal waits for guards that still write there, because guards outlive their daemons.</summary>
+/// <summary>A directory of one test. Its disposal waits for guards that still write there, because guards outlive their
+/// daemons.</summary>
 internal sealed class TemporaryDirectory : IDisposable
 {
     public string Root { get; } = Directory.CreateTempSubdirectory("drcm-").FullName;

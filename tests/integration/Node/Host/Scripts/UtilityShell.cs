@@ -4,8 +4,8 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Node.Host.Scripts;
 
-/// <summary>A shell in which the utilities of this repository work on a directory of their own; programs they call are stand-ins that write down
-/// their arguments in <c>calls</c>.</summary>
+/// <summary>A shell in which the utilities of this repository work on a directory of their own; programs they call are
+/// stand-ins that write down their arguments in <c>calls</c>.</summary>
 internal sealed class UtilityShell : IDisposable
 {
     private readonly TemporaryDirectory _directory = new();
@@ -45,7 +45,8 @@ internal sealed class UtilityShell : IDisposable
         StandIn("drcm_server", $"case $2 in *cm_stat) cat '{_directory["report"]}'; exit {exitCode} ;; esac");
     }
 
-    /// <summary>Runs <paramref name="text"/>. The variable <c>utils</c> is the directory of the utilities. The text can begin with further variables.</summary>
+    /// <summary>Runs <paramref name="text"/>. The variable <c>utils</c> is the directory of the utilities. The text can
+    /// begin with further variables.</summary>
     public async Task<ScriptResult> RunAsync(string text)
     {
         var call = Sample.Shell("") with

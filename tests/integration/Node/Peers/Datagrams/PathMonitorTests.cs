@@ -36,7 +36,8 @@ public sealed class PathMonitorTests
         Assert.NotNull(book.HeardAgo(Other));
     }
 
-    /// <summary>The path monitor lets a message pass that arrives twice over one path. The core counts it, because somebody should look into it.</summary>
+    /// <summary>The path monitor lets a message pass that arrives twice over one path. The core counts it, because
+    /// somebody should look into it.</summary>
     [Fact]
     public void IsFirst_SameMessageTwiceOverOnePath_IsLeftToTheCore()
     {

@@ -15,7 +15,8 @@ public sealed class SecondPathTests
     private readonly SecondPath _ofB = new();
     private TimeSpan _now = TimeSpan.FromHours(1);
 
-    /// <summary>Both nodes use frames over TCP while no datagram arrives. Receiving a frame must not be a reason to send frames, or they would never stop.</summary>
+    /// <summary>Both nodes use frames over TCP while no datagram arrives. Receiving a frame must not be a reason to
+    /// send frames, or they would never stop.</summary>
     [Fact]
     public void Send_DatagramsArriveBothWays_EndsFrames()
     {

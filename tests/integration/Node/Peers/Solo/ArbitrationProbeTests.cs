@@ -57,7 +57,8 @@ public sealed class ArbitrationProbeTests
                 await peer.RunAsync(
                     [
                         "nft",
-                        "table inet deaf { chain in { type filter hook input priority 0; icmp type echo-request drop; icmpv6 type echo-request drop; }; }",
+                        "table inet deaf { chain in { type filter hook input priority 0; icmp type echo-request drop; "
+                            + "icmpv6 type echo-request drop; }; }",
                     ],
                     Test
                 )
@@ -73,7 +74,8 @@ public sealed class ArbitrationProbeTests
         Assert.Equal(default, Ask([], [], Short));
     }
 
-    /// <summary>Keep-alives use only a direct cable, which is unplugged. The router answers for every address to which it forwards.</summary>
+    /// <summary>Keep-alives use only a direct cable, which is unplugged. The router answers for every address to which
+    /// it forwards.</summary>
     [Fact]
     public async Task Ask_PeerKnownByAnAddressOfTheCable_AnswersOnTheWayToTheGateway()
     {
@@ -98,7 +100,8 @@ public sealed class ArbitrationProbeTests
 
         Assert.Equal(new SampleAnswer(true, true, true), Ask(Long));
 
-        // The peer now answers only for addresses of the interface that is asked. The floating address there still shows that the peer is alive, but proves nothing for later.
+        // The peer now answers only for addresses of the interface that is asked. The floating address there still
+        // shows that the peer is alive, but proves nothing for later.
         await peer.RunAsync(["sysctl", "-qw", "net.ipv4.conf.all.arp_ignore=1"], Test);
         Assert.Equal(new SampleAnswer(true, false, false), Ask(Short));
         await peer.RunAsync(["ip", "address", "add", $"{floating}/24", "dev", "eth0"], Test);

@@ -76,7 +76,8 @@ public sealed class EchoPacketTests
             );
         Assert.True(AnnouncementFrames.Answers(asked, Mac, own, Answer("0A58000B", "02000088000B")));
         Assert.True(AnnouncementFrames.Answers(asked, Mac, IPAddress.Any, Answer("00000000", "02000088000B")));
-        // None of these is a valid answer: one to an earlier sample, one to another host, an announcement, one about another address, and a truncated packet.
+        // None of these is a valid answer: one to an earlier sample, one to another host, an announcement, one about
+        // another address, and a truncated packet.
         Assert.False(AnnouncementFrames.Answers(asked, Mac, IPAddress.Any, Answer("0A58000B", "02000088000B")));
         Assert.False(AnnouncementFrames.Answers(asked, Mac, own, Answer("0A58000B", "02000088000C")));
         Assert.False(AnnouncementFrames.Answers(asked, Mac, own, Answer("0A58000B", "02000088000B", "0001")));

@@ -5,11 +5,13 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Node.Peers.Solo;
 
-/// <summary>Two nodes with <c>arbitration_ip = none</c>: each can switch the other host off, at a power switch that the test controls.</summary>
+/// <summary>Two nodes with <c>arbitration_ip = none</c>: each can switch the other host off, at a power switch that the
+/// test controls.</summary>
 [Timed]
 public sealed class FencedPairStories : IDisposable
 {
-    /// <summary>A fence agent for the simulated power switch. It fails if the plug is not off within half a minute.</summary>
+    /// <summary>A fence agent for the simulated power switch. It fails if the plug is not off within half a
+    /// minute.</summary>
     private const string Agent = """
         #!/bin/sh
         while read -r line; do
@@ -85,7 +87,8 @@ public sealed class FencedPairStories : IDisposable
         );
     }
 
-    /// <summary>If an agent only cut the other node off its storage, that node would keep its addresses. So the agent does not run, and every node reports why.</summary>
+    /// <summary>If an agent only cut the other node off its storage, that node would keep its addresses. So the agent
+    /// does not run, and every node reports why.</summary>
     [Fact]
     public async Task CutFromEachOther_AgentThatLeavesTheHostRunning_NobodyGoesOnAlone()
     {

@@ -72,7 +72,8 @@ public sealed class GenerationFileTests : IDisposable
         Assert.Contains("copies the log from the other nodes", refused.Message, StringComparison.Ordinal);
     }
 
-    /// <summary>If the process ends during the write, at whatever byte, the file is either the old one or the new one.</summary>
+    /// <summary>If the process ends during the write, at whatever byte, the file is either the old one or the new
+    /// one.</summary>
     [Fact]
     public void Write_CutShortAtEveryByte_TheFormerGenerationStands()
     {

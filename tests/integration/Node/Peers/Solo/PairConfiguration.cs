@@ -15,7 +15,8 @@ internal enum ThirdNode
     Worker,
 }
 
-/// <summary>Two nodes, each with an address and a crontab of its own and backing up the other. The client's host is the router, which is their arbitrator.</summary>
+/// <summary>Two nodes, each with an address and a crontab of its own and backing up the other. The client's host is the
+/// router, which is their arbitrator.</summary>
 internal static class PairConfiguration
 {
     public const string Router = "10.88.0.2";

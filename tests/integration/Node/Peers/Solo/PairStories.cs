@@ -9,7 +9,8 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Node.Peers.Solo;
 
-/// <summary>Two daemons on two hosts are the only voters. A third host can join them as a witness or as a worker.</summary>
+/// <summary>Two daemons on two hosts are the only voters. A third host can join them as a witness or as a
+/// worker.</summary>
 [Timed]
 public sealed class PairStories
 {
@@ -68,7 +69,8 @@ public sealed class PairStories
             Test
         );
         Assert.Equal(["node2"], observer.Changes.Last(c => c.Address.Equals(Front1)).Holders);
-        // The guard of the stopped daemon has reported that nothing is left on its host, although that host still answers.
+        // The guard of the stopped daemon has reported that nothing is left on its host, although that host still
+        // answers.
         await cluster.UntilAsync(
             cluster.Daemons[1],
             "node2 goes on alone",
@@ -111,7 +113,8 @@ public sealed class PairStories
         }
     }
 
-    /// <summary>The router first reaches one node, then only the other. So both continue alone, one after the other, and then meet.</summary>
+    /// <summary>The router first reaches one node, then only the other. So both continue alone, one after the other,
+    /// and then meet.</summary>
     [Fact]
     public async Task BothAloneInTurn_Meeting_OneHistoryCountsAndTheOtherIsKeptBesideIt()
     {
@@ -119,7 +122,8 @@ public sealed class PairStories
         var (first, second) = (cluster.Daemons[0], cluster.Daemons[1]);
         var number = (await cluster.StatusAsync(first, Test)).Cluster.Pair!.Generation + 1;
         using var observer = cluster.Observe();
-        // A router that forwards could deliver a delayed keep-alive, from which node1 would learn of the newer generation. Then node1 would not continue with its own.
+        // A router that forwards could deliver a delayed keep-alive, from which node1 would learn of the newer
+        // generation. Then node1 would not continue with its own.
         Assert.Equal(
             0,
             (await cluster.Network.Client.RunAsync(["sysctl", "-qw", "net.ipv4.ip_forward=0"], Test)).ExitCode
@@ -154,7 +158,8 @@ public sealed class PairStories
         Assert.Equal(0, observer.DoubleSamples);
     }
 
-    /// <summary>Both hosts were off. The last survivor continues by itself. The other node waits for it, or for an operator's confirmation that it is off.</summary>
+    /// <summary>Both hosts were off. The last survivor continues by itself. The other node waits for it, or for an
+    /// operator's confirmation that it is off.</summary>
     [Fact]
     public async Task BothOff_LastOneAliveGoesOnByItself_TheOtherOneByAnOperatorsWord()
     {
@@ -203,7 +208,8 @@ public sealed class PairStories
         return await cluster.ReadyAsync(async () =>
         {
             await UntilWellAsync(cluster);
-            // Silence counts only after the other node has answered on the way to the arbitrator (T1). A new daemon asks once in each D.
+            // Silence counts only after the other node has answered on the way to the arbitrator (T1). A new daemon
+            // asks once in each D.
             var well = cluster.Network.Now;
             await cluster.UntilAsync(
                 "both have asked",

@@ -19,7 +19,8 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Node.Replicas.Directories;
 
-/// <summary>Pushes by the lists of the old scripts, between two nodes without daemons: their direction, and the last push before a move.</summary>
+/// <summary>Pushes by the lists of the old scripts, between two nodes without daemons: their direction, and the last
+/// push before a move.</summary>
 public sealed class ListPushTests : IDisposable
 {
     private static readonly NodeId A = new("a");
@@ -108,7 +109,8 @@ public sealed class ListPushTests : IDisposable
         var refused = await AskAsync(ControlProtocol.SyncBegin, Request);
         Assert.False(refused.MayPush);
         Assert.Equal(
-            "b has changes from token 5 that a lacks; compare the two copies, then overwrite that one with SYNC_OVERWRITE=yes sync_testfs.sh",
+            "b has changes from token 5 that a lacks; compare the two copies, then overwrite that one with "
+                + "SYNC_OVERWRITE=yes sync_testfs.sh",
             refused.WhyNot
         );
 
@@ -117,7 +119,8 @@ public sealed class ListPushTests : IDisposable
         Assert.True((await AskAsync(ControlProtocol.SyncBegin, Request)).MayPush);
     }
 
-    /// <summary>An address and a crontab move back to their home node. Neither moves before both are stopped and the list has been pushed once.</summary>
+    /// <summary>An address and a crontab move back to their home node. Neither moves before both are stopped and the
+    /// list has been pushed once.</summary>
     [Fact]
     public async Task HandOver_AllOfAPairMoves_OnePushForWhichEverythingWaits()
     {

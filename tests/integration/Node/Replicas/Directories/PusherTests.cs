@@ -61,7 +61,8 @@ public sealed class PusherTests : IDisposable
 
         Assert.Equal(PushOutcome.Refused, result.Outcome);
         Assert.Equal(
-            $"the key {_directory["id"]} does not exist; create it with ssh-keygen, and add its public key to authorized_keys of backup on the other nodes",
+            $"the key {_directory["id"]} does not exist; create it with ssh-keygen, and add its public key to "
+                + "authorized_keys of backup on the other nodes",
             result.Detail
         );
     }

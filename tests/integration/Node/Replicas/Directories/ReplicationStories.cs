@@ -6,8 +6,9 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Node.Replicas.Directories;
 
-/// <summary>Real daemons with real rsync over real sshd. The owner pushes, its host is lost during a push, the new owner pushes back, and the resources return home. One
-/// replication is a row of cm.cfg, the other one a list of the scripts that cron runs.</summary>
+/// <summary>Real daemons with real rsync over real sshd. The owner pushes, its host is lost during a push, the new
+/// owner pushes back, and the resources return home. One replication is a row of cm.cfg, the other one a list of the
+/// scripts that cron runs.</summary>
 [Timed]
 public sealed class ReplicationStories
 {
@@ -88,7 +89,8 @@ public sealed class ReplicationStories
         // node1 loses its power in the middle of a push that takes many seconds.
         await SyncHost.ShellAsync(
             one,
-            $"head -c 60M /dev/urandom >{Directory}.large; mv {Directory}.large {Directory}/large; echo 3 >{Directory}/kept",
+            $"head -c 60M /dev/urandom >{Directory}.large; mv {Directory}.large {Directory}/large; "
+                + $"echo 3 >{Directory}/kept",
             Test
         );
         await UntilAsync(cluster, two, $"find {Directory} -path '*/.~tmp~/*' -o -name '.large.*' | head -1", text =>

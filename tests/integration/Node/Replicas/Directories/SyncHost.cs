@@ -4,7 +4,8 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Node.Replicas.Directories;
 
-/// <summary>A host with a real sshd. The cluster's key can log in there, and the other hosts know its host key. All files are in its private /etc.</summary>
+/// <summary>A host with a real sshd. The cluster's key can log in there, and the other hosts know its host key. All
+/// files are in its private /etc.</summary>
 internal static class SyncHost
 {
     public const string Key = "/etc/drcm/id_sync";
@@ -26,7 +27,8 @@ internal static class SyncHost
             cancellationToken
         );
 
-    /// <summary>Call it after each power-on. Shells of its sshd use the empty home directory (<see cref="TestRun.Home"/>).</summary>
+    /// <summary>Call it after each power-on. Shells of its sshd use the empty home directory
+    /// (<see cref="TestRun.Home"/>).</summary>
     public static async Task ReadyAsync(TestHost host, TestHost first, CancellationToken cancellationToken)
     {
         foreach (var name in new[] { "id_sync", "id_sync.pub", "id_host", "id_host.pub" })
@@ -55,11 +57,13 @@ internal static class SyncHost
         );
     }
 
-    /// <summary>Installs the scripts of this repository, and configures their ssh key. Call it after each power-on.</summary>
+    /// <summary>Installs the scripts of this repository, and configures their ssh key. Call it after each
+    /// power-on.</summary>
     public static Task InstallScriptsAsync(TestHost host, CancellationToken cancellationToken) =>
         ShellAsync(
             host,
-            $"cp -r {RepositoryScripts.Root}/etc/utils {RepositoryScripts.Root}/etc/file_system_sync /etc/drcm/; : >/etc/fstab; printf 'IdentityFile {Key}\n' >>/etc/ssh/ssh_config",
+            $"cp -r {RepositoryScripts.Root}/etc/utils {RepositoryScripts.Root}/etc/file_system_sync /etc/drcm/; : "
+                + $">/etc/fstab; printf 'IdentityFile {Key}\n' >>/etc/ssh/ssh_config",
             cancellationToken
         );
 

@@ -5,8 +5,8 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Node.Replicas.Directories;
 
-/// <summary>How a list of directories is read. A directory that is left out must never count as copied: the copy back would delete it. Stand-ins for <c>drcm</c> and
-/// <c>rsync</c> record their arguments.</summary>
+/// <summary>How a list of directories is read. A directory that is left out must never count as copied: the copy back
+/// would delete it. Stand-ins for <c>drcm</c> and <c>rsync</c> record their arguments.</summary>
 public sealed class SyncListTests : IDisposable
 {
     private const string List = "my_cluster_conf/testfs_sync_list.sh";
@@ -17,7 +17,9 @@ public sealed class SyncListTests : IDisposable
     {
         _shell.StandIn(
             "drcm",
-            "[ $2 != begin ] || printf 'side=primary\\nactive=primary\\nmay_push=yes\\ntoken=1\\npeer_lock=peer\\nown_lock=%s\\n' $dir/own"
+            "[ $2 != begin ] || printf "
+                + "'side=primary\\nactive=primary\\nmay_push=yes\\ntoken=1\\npeer_lock=peer\\nown_lock=%s\\n' "
+                + "$dir/own"
         );
         _shell.WriteProgram("bin/rsync", "echo \"copied ${*: -2:1}\" >>$dir/calls");
         foreach (var name in new[] { "ssh", "logger" })
@@ -56,7 +58,8 @@ public sealed class SyncListTests : IDisposable
     [Theory]
     [InlineData("RsyncMirror $A\nRsyncCopy $B")]
     [InlineData(
-        "for d in $A $B; do RsyncMirror $d; done | cat\n[ -d /nonexistent ] && RsyncMirror /nonexistent\nfound=$(grep nothing /dev/null)\n"
+        "for d in $A $B; do RsyncMirror $d; done | cat\n[ -d /nonexistent ] && RsyncMirror /nonexistent\n"
+            + "found=$(grep nothing /dev/null)\n"
     )]
     [InlineData("RsyncMirror $A &\nRsyncMirror $B\n")]
     public async Task SyncList_AnyGoodShell_CopiesEachDirectoryOnceAndIsComplete(string list)

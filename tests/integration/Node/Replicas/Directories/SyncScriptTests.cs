@@ -3,7 +3,8 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Node.Replicas.Directories;
 
-/// <summary>The scripts of <c>file_system_sync</c> with real rsync and sshd on two hosts. A stand-in for drcm gives the cluster's answers, and records its arguments.</summary>
+/// <summary>The scripts of <c>file_system_sync</c> with real rsync and sshd on two hosts. A stand-in for drcm gives the
+/// cluster's answers, and records its arguments.</summary>
 [Calm]
 public sealed class SyncScriptTests
 {
@@ -48,7 +49,8 @@ public sealed class SyncScriptTests
         await SayAsync(two, "backup", "primary", mayPush: false, "node1 owns it, and pushes it");
         var quiet = await RunAsync(two, "sync_testfs.sh", 0, $"{Conf}/testfs_sync_list.sh was not there");
         Assert.Contains(
-            "Checking to see if failback sync flag exists\nWe have no sync flag for testfs files\nNo file sync to primary cluster node will be performed\n",
+            "Checking to see if failback sync flag exists\nWe have no sync flag for testfs files\n"
+                + "No file sync to primary cluster node will be performed\n",
             quiet,
             StringComparison.Ordinal
         );
@@ -67,7 +69,8 @@ public sealed class SyncScriptTests
             StringComparison.Ordinal
         );
 
-        // The ssh key is missing: the message has the remedy, and is also in the system log, because cron discards the output.
+        // The ssh key is missing: the message has the remedy, and is also in the system log, because cron discards the
+        // output.
         await SyncHost.ShellAsync(one, $"mv {SyncHost.Key} {SyncHost.Key}.away", Test);
         await RunAsync(
             one,
@@ -82,7 +85,8 @@ public sealed class SyncScriptTests
             StringComparison.Ordinal
         );
 
-        // RsyncCopy keeps files that the source has deleted. SYNC_OVERWRITE of an operator is passed to both calls of drcm.
+        // RsyncCopy keeps files that the source has deleted. SYNC_OVERWRITE of an operator is passed to both calls of
+        // drcm.
         await WriteAsync(one, $"{Conf}/www_sync_list.sh", $"RsyncCopy {Files}\n");
         await SyncHost.ShellAsync(one, $"rm {Files}/b", Test);
         await RunAsync(one, "sync_www.sh", 0);
@@ -109,7 +113,8 @@ public sealed class SyncScriptTests
             StringComparison.Ordinal
         );
 
-        // The script refuses to push while another push to the host runs, if fstab would mount the directory, or if it is empty. It never reports such a push as complete.
+        // The script refuses to push while another push to the host runs, if fstab would mount the directory, or if it
+        // is empty. It never reports such a push as complete.
         await SyncHost.ShellAsync(one, "rm /etc/drcm/asked", Test);
         await using (await two.StartAsync(["flock", "--no-fork", "/run/peer.lock", "sleep", "infinity"], Test))
         {
@@ -180,7 +185,8 @@ public sealed class SyncScriptTests
         WriteAsync(
             host,
             "/etc/drcm/answer",
-            $"side={side}\nactive={active}\nmay_push={(mayPush ? "yes" : "no")}\nwhy_not={whyNot}\ntoken=7\npeer_lock=/run/peer.lock\nown_lock=/run/own.lock\n"
+            $"side={side}\nactive={active}\nmay_push={(mayPush ? "yes" : "no")}\nwhy_not={whyNot}\ntoken=7\n"
+                + "peer_lock=/run/peer.lock\nown_lock=/run/own.lock\n"
         );
 
     private static async Task<string> RunAsync(TestHost host, string script, int exitCode, params string[] said)

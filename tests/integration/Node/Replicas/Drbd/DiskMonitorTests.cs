@@ -109,7 +109,8 @@ public sealed class DiskMonitorTests : IDisposable
         Assert.Equal(1, asked);
     }
 
-    /// <summary>A pipe breaks only if no process can read it. Otherwise each killed daemon would leave a <c>drbdsetup</c> behind.</summary>
+    /// <summary>A pipe breaks only if no process can read it. Otherwise each killed daemon would leave a
+    /// <c>drbdsetup</c> behind.</summary>
     [Fact]
     public async Task Follow_ItsOutput_IsOpenForWritingOnly()
     {

@@ -4,7 +4,8 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Node.Replicas.Drbd;
 
-/// <summary>The script for file systems makes its host primary before it mounts a disk of DRBD, and secondary after the unmount.</summary>
+/// <summary>The script for file systems makes its host primary before it mounts a disk of DRBD, and secondary after the
+/// unmount.</summary>
 [Calm]
 public sealed class DrbdMountTests(ScriptHost scripts) : IClassFixture<ScriptHost>, IDisposable
 {
@@ -214,7 +215,8 @@ public sealed class DrbdMountTests(ScriptHost scripts) : IClassFixture<ScriptHos
                 "--mount",
                 "sh",
                 "-ec",
-                $"mount --rbind /proc /mnt; mount -t tmpfs none /proc; ln -s /mnt/self /proc/self; echo 'version: {version} (api:1)' >/proc/drbd; exec \"$@\"",
+                "mount --rbind /proc /mnt; mount -t tmpfs none /proc; ln -s /mnt/self /proc/self; echo 'version: "
+                    + $"{version} (api:1)' >/proc/drbd; exec \"$@\"",
                 "sh",
                 .. Words(action),
             ],

@@ -75,7 +75,9 @@ public sealed class DrbdStateTests
             CopyFault.Of(
                 "r0",
                 DrbdState.Read(
-                    $"exists resource name:r0 role:Primary suspended:{suspended}\nexists device name:r0 volume:0 disk:{first}\nexists device name:r0 volume:1 disk:{second}\nexists -"
+                    $"exists resource name:r0 role:Primary suspended:{suspended}\n"
+                        + $"exists device name:r0 volume:0 disk:{first}\nexists device name:r0 volume:1 disk:{second}\n"
+                        + "exists -"
                 ),
                 isOwner: true
             )

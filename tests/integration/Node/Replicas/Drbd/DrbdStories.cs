@@ -158,7 +158,8 @@ public sealed class DrbdStories : IDisposable
             .Text(ClusterTiming.Story)
             .Replace(
                 "[CM_FILESYSTEMS]\n",
-                "[CM_FILESYSTEMS]\ndisk1, drbd:r0, /var/disk1, /etc/drcm/resources/nfs.sh --type tmpfs --options size=64k\n",
+                "[CM_FILESYSTEMS]\ndisk1, drbd:r0, /var/disk1, /etc/drcm/resources/nfs.sh --type tmpfs "
+                    + "--options size=64k\n",
                 StringComparison.Ordinal
             )
             .Replace("node_filesystems = data1", "node_filesystems = data1, disk1", StringComparison.Ordinal);

@@ -57,11 +57,13 @@ public sealed class StandInTests
     /// <summary>Messages and exit codes of DRBD 8.4.11 (drbd-utils 9.22).</summary>
     [Theory]
     [InlineData(
-        "0: State change failed: (-1) Multiple primaries not allowed by config\nCommand 'drbdsetup-84 primary 0' terminated with exit code 11\n[exit 11]",
+        "0: State change failed: (-1) Multiple primaries not allowed by config\n"
+            + "Command 'drbdsetup-84 primary 0' terminated with exit code 11\n[exit 11]",
         "h2/role=Primary"
     )]
     [InlineData(
-        "0: State change failed: (-2) Need access to UpToDate data\nCommand 'drbdsetup-84 primary 0' terminated with exit code 17\n[exit 17]",
+        "0: State change failed: (-2) Need access to UpToDate data\nCommand 'drbdsetup-84 primary 0' terminated with "
+            + "exit code 17\n[exit 17]",
         "h1/disk=Outdated"
     )]
     [InlineData("[exit 0]", "h2/role=Primary", "cut=")]

@@ -9,8 +9,8 @@ public sealed class AcceptedLossTests
 {
     private const string Rows = "select string_agg(i::text, ' ' order by i) from t";
 
-    /// <summary>The last primary and its successor have each begun a timeline with the same number, so that pg_rewind would see no
-    /// difference.</summary>
+    /// <summary>The last primary and its successor have each begun a timeline with the same number, so that pg_rewind
+    /// would see no difference.</summary>
     /// <summary>These reports decide which copy loses the fewest rows.</summary>
     [Fact]
     public async Task Report_PrimaryIsLostBeforeARestartpoint_HasTheTimelineThatWasReceived()

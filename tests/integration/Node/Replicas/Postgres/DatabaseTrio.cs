@@ -109,7 +109,8 @@ internal sealed class DatabaseTrio : IAsyncDisposable
         };
     }
 
-    /// <summary>The row is removed, and the database begins again with the data of this node. All nodes are off.</summary>
+    /// <summary>The row is removed, and the database begins again with the data of this node. All nodes are
+    /// off.</summary>
     public void BeginAgain(NodeId node, int timeline)
     {
         foreach (var each in _nodes.Values)

@@ -15,7 +15,8 @@ public sealed class ListProofTests
     private const int Times = 20;
     private const string Insert = "insert into t values (1)";
 
-    /// <summary>Only the checkpointer makes commits wait. Before that, pg_stat_replication shows the new list already.</summary>
+    /// <summary>Only the checkpointer makes commits wait. Before that, pg_stat_replication shows the new list
+    /// already.</summary>
     [Fact]
     public async Task EnforceAsync_CheckpointerIsBusy_WaitsUntilCommitsWait()
     {
@@ -100,7 +101,8 @@ public sealed class ListProofTests
                 cancel.Token
             );
             await primary.UntilAsync(
-                "select count(*) > 0 from pg_stat_activity where query like '%pg_logical_emit_message%' and pid <> pg_backend_pid()",
+                "select count(*) > 0 from pg_stat_activity where query like '%pg_logical_emit_message%' and pid "
+                    + "<> pg_backend_pid()",
                 "t"
             );
             await cancel.CancelAsync();

@@ -69,8 +69,8 @@ public sealed class ReplicaDetachTests
         Assert.Null(await replica.AskAsync("select 1 from pg_stat_activity where backend_type = 'walreceiver'"));
     }
 
-    /// <summary>pg_stat_wal_receiver shows nothing while a receiver connects, but it may still succeed. The process that replays
-    /// WAL is frozen, so it cannot end the receiver.</summary>
+    /// <summary>pg_stat_wal_receiver shows nothing while a receiver connects, but it may still succeed. The process
+    /// that replays WAL is frozen, so it cannot end the receiver.</summary>
     [Fact]
     public async Task ReachAsync_ReceiverIsConnecting_EndsIt()
     {

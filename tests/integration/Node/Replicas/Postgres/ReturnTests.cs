@@ -226,7 +226,8 @@ public sealed class ReturnTests
         Assert.NotEqual(name, (await driver.UntilAsync(r => r.IsSilent)).Copy);
     }
 
-    /// <summary>fc604ebd has made such names. PostgreSQL changes them, so commits waited for a replica that never connected.</summary>
+    /// <summary>fc604ebd has made such names. PostgreSQL changes them, so commits waited for a replica that never
+    /// connected.</summary>
     [Fact]
     public async Task Follow_NameOfTheCopyHasAnUmlaut_ConnectsUnderOneThatPostgresKeeps()
     {

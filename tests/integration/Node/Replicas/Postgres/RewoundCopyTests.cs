@@ -16,7 +16,8 @@ public sealed class RewoundCopyTests
 
     private const string FreeAllSlots = "select count(pg_drop_replication_slot(slot_name)) from pg_replication_slots";
 
-    /// <summary>Without a commit, only full pages are flushed. So pg_rewind never finds the newest WAL in the files.</summary>
+    /// <summary>Without a commit, only full pages are flushed. So pg_rewind never finds the newest WAL in the
+    /// files.</summary>
     private const string Write = "select pg_logical_emit_message(false, 'test', repeat('x', 2000))";
 
     private static readonly NodeId Former = DatabaseTrio.Names[0];
@@ -115,7 +116,8 @@ public sealed class RewoundCopyTests
     {
         await DivergeAsync(trio);
         await trio[Primary].Database.AskAsync(TakeAllSlots);
-        // The first checkpoint flushes all WAL. On a busy host, the whole rewind could fit between it and the next write.
+        // The first checkpoint flushes all WAL. On a busy host, the whole rewind could fit between it and the next
+        // write.
         await trio[Primary].Database.AskAsync("checkpoint");
         await trio[Primary].Database.AskAsync(Write);
         trio.Boot(Former);

@@ -85,7 +85,8 @@ public sealed class SickPrimaryTests
         var commits = new[] { holder, client }
             .Select(session =>
                 session.AskAsync(
-                    "do $$ begin set commit_delay = 100000; set commit_siblings = 0; loop perform pg_logical_emit_message(true, 'test', ''); commit; end loop; end $$",
+                    "do $$ begin set commit_delay = 100000; set commit_siblings = 0; "
+                        + "loop perform pg_logical_emit_message(true, 'test', ''); commit; end loop; end $$",
                     Test
                 )
             )

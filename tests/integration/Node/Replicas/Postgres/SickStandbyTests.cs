@@ -10,7 +10,8 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Node.Replicas.Postgres;
 
-/// <summary>A takeover needs the answer of each replica that may have confirmed a row, also of one that looks well and is not.</summary>
+/// <summary>A takeover needs the answer of each replica that may have confirmed a row, also of one that looks well and
+/// is not.</summary>
 [Calm]
 public sealed class SickStandbyTests
 {

@@ -93,7 +93,8 @@ public sealed class SiteHabitsTests
         ];
         await database.StartPlainAsync();
         await database.AskAsync("set synchronous_commit = local; create table t as select 1 as i");
-        // A role's function would run as the superuser in drcm's sessions, and the server would never count as a primary.
+        // A role's function would run as the superuser in drcm's sessions, and the server would never count as a
+        // primary.
         await database.AskAsync(
             """
             set synchronous_commit = local; alter database postgres set search_path = public, pg_catalog;

@@ -57,7 +57,8 @@ public sealed class StalledReplicasTests
         Assert.Contains(Enumerable.Range(0, 100), _ => Look(SyncList.Nobody, null).Length == 0);
     }
 
-    /// <summary>WAL may have been written just before a look. A replica that is late again and again stays so.</summary>
+    /// <summary>WAL may have been written just before a look. A replica that is late again and again stays
+    /// so.</summary>
     [Fact]
     public void Late_LookEverySecond_NamesAStandbyThatHasWaitedOverTwoSeconds()
     {

@@ -19,8 +19,8 @@ public sealed class SwitchoverTests
     private const int Freeze = 19;
     private const int Continue = 18;
 
-    /// <summary>The primary moves under a writing client, several times. The former one follows at once, because the next one has
-    /// all its WAL.</summary>
+    /// <summary>The primary moves under a writing client, several times. The former one follows at once, because the
+    /// next one has all its WAL.</summary>
     [Fact]
     public async Task HandOver_UnderWrites_LeavesNothingBehind()
     {
@@ -141,8 +141,10 @@ public sealed class SwitchoverTests
         Assert.Equal(trio.State.Last.At, back.Entry);
         await trio.SecureAsync();
         TestContext.Current.SendDiagnosticMessage(
-            $"{old} to {next}: no row for {Ms(last, written)}; prepared {Ms(ordered, last)}, stopped {Ms(last, stopped)}, "
-                + $"reported {Ms(stopped, reported)}, first row {Ms(reported, written)}; returned after {Ms(written, returned)}"
+            $"{old} to {next}: no row for {Ms(last, written)}; prepared {Ms(ordered, last)}, "
+                + $"stopped {Ms(last, stopped)}, "
+                + $"reported {Ms(stopped, reported)}, first row {Ms(reported, written)}; "
+                + $"returned after {Ms(written, returned)}"
         );
     }
 

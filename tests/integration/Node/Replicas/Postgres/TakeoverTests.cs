@@ -52,7 +52,8 @@ public sealed class TakeoverTests
         var returned = Stopwatch.GetTimestamp();
         await trio.SecureAsync();
         TestContext.Current.SendDiagnosticMessage(
-            $"{old} to {next}: reported {Ms(begun, reported)}, promoted {Ms(reported, promoted)}, first row {Ms(begun, written)}, "
+            $"{old} to {next}: reported {Ms(begun, reported)}, promoted {Ms(reported, promoted)}, "
+                + $"first row {Ms(begun, written)}, "
                 + $"returned {Ms(booted, returned)}, secured {Ms(returned, Stopwatch.GetTimestamp())}"
         );
     }

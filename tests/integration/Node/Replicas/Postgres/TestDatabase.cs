@@ -14,7 +14,8 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Node.Replicas.Postgres;
 
-/// <summary>A real PostgreSQL server in a directory of its own, without a TCP port. All its processes end with the test.</summary>
+/// <summary>A real PostgreSQL server in a directory of its own, without a TCP port. All its processes end with the
+/// test.</summary>
 internal sealed class TestDatabase : IAsyncDisposable
 {
     private const int Port = 5432;
@@ -34,11 +35,12 @@ internal sealed class TestDatabase : IAsyncDisposable
 
     public PrimaryAddress Address => new(_directory.Root, Port, Files.Owner.Name, "");
 
-    /// <summary>Address of this machine that only this server uses, once <see cref="Listen"/> was called. A run has more servers than a byte has
-    /// values, so only those that need an address get one.</summary>
+    /// <summary>Address of this machine that only this server uses, once <see cref="Listen"/> was called. A run has
+    /// more servers than a byte has values, so only those that need an address get one.</summary>
     public string Host =>
         field ??=
-            $"127.{(Environment.ProcessId & 0x7f) + 100}.{Environment.ProcessId >> 7 & 0xff}.{Interlocked.Increment(ref _addresses) + 1}";
+            $"127.{(Environment.ProcessId & 0x7f) + 100}.{Environment.ProcessId >> 7 & 0xff}."
+                + $"{Interlocked.Increment(ref _addresses) + 1}";
 
     /// <summary>The server opens a port at its next start.</summary>
     public void Listen() => File.AppendAllText(Files.Settings, $"listen_addresses = '{Host}'\n");

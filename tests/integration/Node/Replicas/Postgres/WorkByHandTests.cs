@@ -145,7 +145,8 @@ public sealed class WorkByHandTests
         Assert.Single(trio[C].Database.Siblings(KeptData.Replaced));
     }
 
-    /// <summary>The log has promoted this copy, so it is not stray. A rewind would leave its newest rows only as WAL.</summary>
+    /// <summary>The log has promoted this copy, so it is not stray. A rewind would leave its newest rows only as
+    /// WAL.</summary>
     [Fact]
     public async Task Follow_LastPrimaryRanByHandAndTheDaemonRestarts_IsReplacedAndKept()
     {

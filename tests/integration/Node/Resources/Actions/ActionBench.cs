@@ -32,7 +32,8 @@ internal sealed class ActionBench : IDisposable
 
     private static CancellationToken Test => TestContext.Current.CancellationToken;
 
-    /// <summary>Simulates a kill and a restart of the daemon: its scripts continue, and no process waits for them.</summary>
+    /// <summary>Simulates a kill and a restart of the daemon: its scripts continue, and no process waits for
+    /// them.</summary>
     public void RestartDaemon()
     {
         Groups = new StartedGroups(Directory.Root, isSameBoot: true);
@@ -70,7 +71,8 @@ internal sealed class ActionBench : IDisposable
     {
         var script = Directory.Write(
             $"{name}.sh",
-            $"#!/bin/sh\ncase $2 in\nstart) {start} ;;\nstop) {stop} ;;\nwatch) {watch} ;;\nstatus) {status} ;;\nesac\n",
+            $"#!/bin/sh\ncase $2 in\nstart) {start} ;;\nstop) {stop} ;;\nwatch) {watch} ;;\n"
+                + $"status) {status} ;;\nesac\n",
             isProgram: true
         );
         return Sample.Service(name, script) with { Id = new ResourceId(ResourceKind.Service, name) };

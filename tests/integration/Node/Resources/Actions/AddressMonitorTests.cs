@@ -33,7 +33,8 @@ public sealed class AddressMonitorTests : IDisposable
         Assert.Equal(ActionOutcome.Succeeded, second.Outcome);
     }
 
-    /// <summary>A custom script may remove its address and add it again. The monitor fails only if the address is missing.</summary>
+    /// <summary>A custom script may remove its address and add it again. The monitor fails only if the address is
+    /// missing.</summary>
     [Fact]
     public async Task Monitor_RemovedAndBackOfACustomScript_Succeeds()
     {

@@ -3,10 +3,12 @@ using Drcm.Integration.Tests.Stories.Clusters;
 
 namespace Drcm.Integration.Tests.Node.Resources.Actions;
 
-/// <summary>A host with one resource for each of many OCF agents, as their administrators write them, and a script that shows what runs there without asking an agent.</summary>
+/// <summary>A host with one resource for each of many OCF agents, as their administrators write them, and a script that
+/// shows what runs there without asking an agent.</summary>
 internal static class AgentSite
 {
-    /// <summary>Programs without which some of the agents have nothing to manage, and the packages that have them.</summary>
+    /// <summary>Programs without which some of the agents have nothing to manage, and the packages that have
+    /// them.</summary>
     private static readonly (string Program, string Package)[] Needed =
     [
         ("/usr/lib/ocf/resource.d/heartbeat/Dummy", "resource-agents"),
@@ -51,7 +53,8 @@ internal static class AgentSite
         } | sort -u | tr '\n' ' '
         """;
 
-    /// <summary>Shell text that runs on the host before its daemon starts. It creates what an administrator would already have there.</summary>
+    /// <summary>Shell text that runs on the host before its daemon starts. It creates what an administrator would
+    /// already have there.</summary>
     public static string Prepare =>
         $$"""
             mkdir -p /var/ocf/disk /var/ocf/pg /var/ocf/mysql /etc/drcm/crontabs

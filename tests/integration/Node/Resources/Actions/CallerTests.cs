@@ -11,7 +11,8 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Node.Resources.Actions;
 
-/// <summary>The node loop starts every action. It must not do the work itself, because keep-alives and the lease would have to wait.</summary>
+/// <summary>The node loop starts every action. It must not do the work itself, because keep-alives and the lease would
+/// have to wait.</summary>
 public sealed class CallerTests : IDisposable
 {
     private readonly TemporaryDirectory _directory = new();

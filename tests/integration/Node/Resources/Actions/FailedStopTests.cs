@@ -6,7 +6,8 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Node.Resources.Actions;
 
-/// <summary>Stop commands that fail: some because nothing runs, as <c>pkill</c> does, others although something may still run.</summary>
+/// <summary>Stop commands that fail: some because nothing runs, as <c>pkill</c> does, others although something may
+/// still run.</summary>
 public sealed class FailedStopTests : IDisposable
 {
     private readonly ActionBench _bench = new();
@@ -26,7 +27,8 @@ public sealed class FailedStopTests : IDisposable
         Assert.Contains("none of its processes is left", stopped.Detail, StringComparison.Ordinal);
     }
 
-    /// <summary>The next daemon reads the process groups from the run directory, even if a monitor has failed in between.</summary>
+    /// <summary>The next daemon reads the process groups from the run directory, even if a monitor has failed in
+    /// between.</summary>
     [Fact]
     public async Task Stop_ByTheNextDaemon_KnowsWhereTheProgramLived()
     {
@@ -39,8 +41,10 @@ public sealed class FailedStopTests : IDisposable
         Assert.Equal(ActionOutcome.Succeeded, (await _bench.RunAsync(tick, ActionKind.Stop)).Outcome);
     }
 
-    /// <summary>Like <c>pg_ctl</c> after a crash: the program cannot start again, and the stop command finds nothing to stop. Another node may take over.</summary>
-    /// <param name="isRestarted">The daemon that had started it was killed in between, as on an overloaded host.</param>
+    /// <summary>Like <c>pg_ctl</c> after a crash: the program cannot start again, and the stop command finds nothing to
+    /// stop. Another node may take over.</summary>
+    /// <param name="isRestarted">The daemon that had started it was killed in between, as on an overloaded
+    /// host.</param>
     [Theory]
     [InlineData("sleep 600 &", false, false, ActionOutcome.Succeeded)]
     [InlineData("sleep 600 &", false, true, ActionOutcome.Succeeded)]
@@ -68,14 +72,16 @@ public sealed class FailedStopTests : IDisposable
         Assert.Equal(expected, (await _bench.RunAsync(tick, ActionKind.Stop)).Outcome);
     }
 
-    /// <summary>A program that makes itself a daemon leaves the process group of its start, but not its control group.</summary>
+    /// <summary>A program that makes itself a daemon leaves the process group of its start, but not its control
+    /// group.</summary>
     [Calm]
     [Fact]
     public async Task Stop_DaemonHasLeftItsProcessGroup_StoppedWhenItHasEnded()
     {
         Assert.SkipUnless(ControlGroups.AreThere, "needs root and cgroup v2");
         var tick = ActionBench.Application(
-            $"setsid sh -c 'echo $$ >{_bench.Directory["pid"]}; exec sleep 600' & until [ -s {_bench.Directory["pid"]} ]; do sleep 0.01; done",
+            $"setsid sh -c 'echo $$ >{_bench.Directory["pid"]}; exec sleep 600' & until [ -s {_bench.Directory["pid"]} "
+                + "]; do sleep 0.01; done",
             "exit 1"
         );
         Assert.Equal(ActionOutcome.Succeeded, (await _bench.RunAsync(tick, ActionKind.Start)).Outcome);
@@ -95,7 +101,8 @@ public sealed class FailedStopTests : IDisposable
         Assert.Equal(ActionOutcome.Succeeded, (await _bench.RunAsync(tick, ActionKind.Stop)).Outcome);
     }
 
-    /// <summary>Both commands are missing on this host. If the start has left a daemon before it noticed that, something runs.</summary>
+    /// <summary>Both commands are missing on this host. If the start has left a daemon before it noticed that,
+    /// something runs.</summary>
     [Calm]
     [Theory]
     [InlineData(false)]

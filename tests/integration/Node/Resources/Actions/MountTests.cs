@@ -15,8 +15,10 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Node.Resources.Actions;
 
-/// <summary>A real file system is never mounted over files in use, and does not count as unmounted while somebody writes to it.</summary>
-/// <remarks>No other test may run at the same time: a test that creates its own host copies the mounts that it finds.</remarks>
+/// <summary>A real file system is never mounted over files in use, and does not count as unmounted while somebody
+/// writes to it.</summary>
+/// <remarks>No other test may run at the same time: a test that creates its own host copies the mounts that it
+/// finds.</remarks>
 [Calm]
 [Collection(Alone.Name)]
 public sealed class MountTests : IDisposable
@@ -198,7 +200,8 @@ public sealed class MountTests : IDisposable
             await container.StandardOutput.ReadLineAsync(Test);
             Assert.Equal(
                 (
-                    $"{disk.Device} is still in use, but no mount of it is visible: end the container that has it mounted",
+                    $"{disk.Device} is still in use, but no mount of it is visible: "
+                        + "end the container that has it mounted",
                     ActionOutcome.Failed
                 ),
                 Short(await RunAsync(ActionKind.Stop, disk.Device))
@@ -216,7 +219,8 @@ public sealed class MountTests : IDisposable
     {
         var script = _directory.Write(
             "fs.sh",
-            "#!/bin/sh\nif [ $3 = mount ]; then exec mount $([ $1 != none ] || echo -t tmpfs) $1 $2; fi\n! mountpoint -q $2 || umount -l $2\n",
+            "#!/bin/sh\nif [ $3 = mount ]; then exec mount $([ $1 != none ] || echo -t tmpfs) $1 $2; fi\n"
+                + "! mountpoint -q $2 || umount -l $2\n",
             isProgram: true
         );
         return RunAsync(kind, Sample.Filesystem(source, Target, script) with { IsExclusive = true });

@@ -51,7 +51,8 @@ public sealed class ProcessEndTests : IDisposable
         await StopAsync(web);
     }
 
-    /// <summary>The end of a main process is reported, but not the end of a child such as a database connection, and not a stop by drcm.</summary>
+    /// <summary>The end of a main process is reported, but not the end of a child such as a database connection, and
+    /// not a stop by drcm.</summary>
     [Fact]
     public async Task ChildEndsOrServiceIsStopped_NothingIsTold()
     {
@@ -92,13 +93,15 @@ public sealed class ProcessEndTests : IDisposable
         Assert.Equal(web.Id, await _ended.Reader.ReadAsync(Test));
     }
 
-    /// <summary>Starts a service with one child. Both write their process ids to files. The parent creates another file when its child has ended.</summary>
+    /// <summary>Starts a service with one child. Both write their process ids to files. The parent creates another file
+    /// when its child has ended.</summary>
     private async Task<ServiceDefinition> StartAsync(string name, string prefix = "")
     {
         var file = _bench.Directory[name];
         var program = _bench.Directory.Write(
             $"{name}.program",
-            $"#!/bin/sh\nsleep 600 & echo $! >{file}.child\necho $$ >{file}.new; mv {file}.new {file}\nwait; touch {file}.alone; exec sleep 600\n",
+            $"#!/bin/sh\nsleep 600 & echo $! >{file}.child\necho $$ >{file}.new; mv {file}.new {file}\n"
+                + $"wait; touch {file}.alone; exec sleep 600\n",
             isProgram: true
         );
         var run = $"rm -f {file}; {prefix}{program} & while [ ! -e {file} ]; do sleep 0.01; done; exit 0";

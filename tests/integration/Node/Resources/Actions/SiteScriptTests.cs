@@ -6,7 +6,8 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Node.Resources.Actions;
 
-/// <summary>A site's own resource script. Its exit code is enough to report a start. After a stop, the daemon also checks that the resource is gone.</summary>
+/// <summary>A site's own resource script. Its exit code is enough to report a start. After a stop, the daemon also
+/// checks that the resource is gone.</summary>
 public sealed class SiteScriptTests : IDisposable
 {
     private readonly ActionBench _bench = new();
@@ -56,7 +57,8 @@ public sealed class SiteScriptTests : IDisposable
         Assert.Equal(ActionOutcome.Failed, await RunAsync(crontab, ActionKind.Stop));
     }
 
-    /// <summary>If the resource started before the mount, its data would end up in the directory below the mount point.</summary>
+    /// <summary>If the resource started before the mount, its data would end up in the directory below the mount
+    /// point.</summary>
     [Fact]
     public async Task Start_ItsFileSystemIsNotMountedYet_WaitsAndNamesIt()
     {

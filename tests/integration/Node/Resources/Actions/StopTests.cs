@@ -68,7 +68,8 @@ public sealed class StopTests : IDisposable
         Assert.True(ProcessGroups.IsEmpty(otherGroup));
     }
 
-    /// <summary>Many process groups that ignore SIGTERM are killed in parallel, so that the stop stays within its time limit.</summary>
+    /// <summary>Many process groups that ignore SIGTERM are killed in parallel, so that the stop stays within its time
+    /// limit.</summary>
     [Fact]
     public async Task Stop_ManyLeftoversThatIgnoreTerm_AllAreGone()
     {
@@ -83,7 +84,8 @@ public sealed class StopTests : IDisposable
         Assert.All(groups, g => Assert.True(ProcessGroups.IsEmpty(g)));
     }
 
-    /// <summary>The greatest allowed number of starts hang. One more start waits for its turn and can still be killed. Stops and starts of addresses do not wait.</summary>
+    /// <summary>The greatest allowed number of starts hang. One more start waits for its turn and can still be killed.
+    /// Stops and starts of addresses do not wait.</summary>
     [Fact]
     public async Task Start_AllTurnsTaken_WaitsAndIsKilledWhileStopsAndAddressesGoOn()
     {
@@ -153,7 +155,8 @@ public sealed class StopTests : IDisposable
         await Task.WhenAll(slow);
     }
 
-    /// <summary>At the end of a lease there is no time for the script's own timeout, nor for SIGTERM before SIGKILL.</summary>
+    /// <summary>At the end of a lease there is no time for the script's own timeout, nor for SIGTERM before
+    /// SIGKILL.</summary>
     [Fact]
     public async Task Stop_WithALimit_IsKilledAtItAndNotAtItsOwnTimeout()
     {

@@ -3,7 +3,8 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Node.Resources.Actions;
 
-/// <summary>The scripts of a killed daemon continue. The next daemon finds out which actions they belong to before it starts others for the same resources.</summary>
+/// <summary>The scripts of a killed daemon continue. The next daemon finds out which actions they belong to before it
+/// starts others for the same resources.</summary>
 public sealed class UnfinishedActionTests : IDisposable
 {
     /// <summary>Shell text that notes in a file if two runs overlap, and the end of each run.</summary>
@@ -22,7 +23,8 @@ public sealed class UnfinishedActionTests : IDisposable
         // The lock ends with the processes of the start, also if they had no time to tidy up.
         var service = _bench.Service(
             In(
-                "exec 9>here; flock -n 9 || echo twice >>log; : >began; while [ ! -e go ]; do sleep 0.01; done; echo done >>log"
+                "exec 9>here; flock -n 9 || echo twice >>log; : >began; while [ ! -e go ]; do sleep 0.01; "
+                    + "done; echo done >>log"
             ),
             "exit 0"
         );
@@ -72,7 +74,8 @@ public sealed class UnfinishedActionTests : IDisposable
         Assert.Equal("done\nstarted\n", await File.ReadAllTextAsync(_bench.Directory["log"], Test));
     }
 
-    /// <summary>No daemon waits for the result of the former start, so it is ended before the stop script looks for processes to stop.</summary>
+    /// <summary>No daemon waits for the result of the former start, so it is ended before the stop script looks for
+    /// processes to stop.</summary>
     [Fact]
     public async Task Stop_FormerStartIsAtWork_StartsNothingAfterTheStop()
     {

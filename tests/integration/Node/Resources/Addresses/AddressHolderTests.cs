@@ -169,8 +169,8 @@ public sealed class AddressHolderTests
         Assert.False(IsHere(host, ip.Address));
     }
 
-    /// <summary>With the gate, the address has no lifetime, so programs that watch addresses are not notified of each refresh. Without the gate, the kernel removes the
-    /// address at the end of its lifetime.</summary>
+    /// <summary>With the gate, the address has no lifetime, so programs that watch addresses are not notified of each
+    /// refresh. Without the gate, the kernel removes the address at the end of its lifetime.</summary>
     [Theory]
     [InlineData("10.88.0.100", "24")]
     [InlineData("fd88::100", "64")]
@@ -199,7 +199,8 @@ public sealed class AddressHolderTests
         bool Expires() => Assert.Single(host.Within(NetlinkAddresses.List), a => a.Scoped == held[0]).Expires;
     }
 
-    /// <summary>By the rule of the longest common prefix, the kernel would choose the floating address as the source.</summary>
+    /// <summary>By the rule of the longest common prefix, the kernel would choose the floating address as the
+    /// source.</summary>
     [Fact]
     public async Task Start_IpV6_TheHostConnectsFromItsOwnAddress()
     {
@@ -226,7 +227,8 @@ public sealed class AddressHolderTests
             [
                 "bash",
                 "-c",
-                $"for i in all eth0; do echo {promotes} > /proc/sys/net/ipv4/conf/$i/promote_secondaries; done; ip addr del 10.88.0.11/24 dev eth0",
+                $"for i in all eth0; do echo {promotes} > /proc/sys/net/ipv4/conf/$i/promote_secondaries; done; "
+                    + "ip addr del 10.88.0.11/24 dev eth0",
             ],
             Test
         );
@@ -245,8 +247,8 @@ public sealed class AddressHolderTests
         );
     }
 
-    /// <summary>The host has the same address on another interface, as real servers behind a load balancer do. Without the gate, a refresh
-    /// must not give that one a lifetime.</summary>
+    /// <summary>The host has the same address on another interface, as real servers behind a load balancer do. Without
+    /// the gate, a refresh must not give that one a lifetime.</summary>
     [Theory]
     [InlineData("10.88.0.100", "24", "32")]
     [InlineData("fd88::100", "64", "128")]
@@ -297,7 +299,8 @@ public sealed class AddressHolderTests
             [
                 "bash",
                 "-c",
-                "ip link set eth0 down; ip link set eth0 name lan0; ip link set lan0 up; ip addr add 10.88.0.100/24 dev lo",
+                "ip link set eth0 down; ip link set eth0 name lan0; ip link set lan0 up; "
+                    + "ip addr add 10.88.0.100/24 dev lo",
             ],
             Test
         );
@@ -335,7 +338,8 @@ public sealed class AddressHolderTests
             [
                 "bash",
                 "-c",
-                "ip link add veth8 type veth peer name veth9; ip link set veth8 up; ip link set veth9 up; ip addr add fe80::1/64 dev veth9 nodad",
+                "ip link add veth8 type veth peer name veth9; ip link set veth8 up; ip link set veth9 up; "
+                    + "ip addr add fe80::1/64 dev veth9 nodad",
             ],
             Test
         );
@@ -354,7 +358,8 @@ public sealed class AddressHolderTests
                 .Order();
     }
 
-    /// <summary>Linux removes a route with its source address, and all routes of an interface with its last address.</summary>
+    /// <summary>Linux removes a route with its source address, and all routes of an interface with its last
+    /// address.</summary>
     [Theory]
     [InlineData("10.99.0.0/16 via 10.88.0.1 dev eth0", "10.99.0.0/16 via 10.88.0.1 dev eth0 src 10.88.0.100", false)]
     [InlineData("", "10.99.0.0/16 via 10.88.0.1 dev eth0 src 10.88.0.100", true)]
@@ -385,8 +390,9 @@ public sealed class AddressHolderTests
             (await host.RunAsync(["ip", "route", "show", "10.99.0.0/16"], Test)).Output.Trim();
     }
 
-    /// <summary>Another program removes the address, and it is back at once, as after a refresh. The monitor reports this all the same, because it goes by the kernel's messages
-    /// and not by a later look. It does not report what the holder itself removes.</summary>
+    /// <summary>Another program removes the address, and it is back at once, as after a refresh. The monitor reports
+    /// this all the same, because it goes by the kernel's messages and not by a later look. It does not report what the
+    /// holder itself removes.</summary>
     [Theory]
     [InlineData("10.88.0.100", "24")]
     [InlineData("fd88::100", "64")]
@@ -413,7 +419,8 @@ public sealed class AddressHolderTests
             [
                 "bash",
                 "-c",
-                $"ip addr del {address}/{length} dev eth0; ip addr add {address}/{length} dev eth0 nodad valid_lft 300 preferred_lft 300",
+                $"ip addr del {address}/{length} dev eth0; ip addr add {address}/{length} dev eth0 nodad valid_lft 300 "
+                    + "preferred_lft 300",
             ],
             Test
         );
@@ -422,8 +429,8 @@ public sealed class AddressHolderTests
         Assert.Equal(("eth0", address), (Assert.Single(removed).Interface, removed.Take(Test).Address.ToString()));
     }
 
-    /// <summary>Waits until the monitor receives the kernel's messages. From then on it reports an address that another program removes. All removals of this method have been
-    /// reported when it returns.</summary>
+    /// <summary>Waits until the monitor receives the kernel's messages. From then on it reports an address that another
+    /// program removes. All removals of this method have been reported when it returns.</summary>
     private static async Task ListeningAsync(
         TestHost host,
         AddressMonitor monitor,

@@ -24,7 +24,8 @@ public sealed class NeighbourProbeTests
         Assert.Equal(TimeSpan.FromMilliseconds(pauseMs), probe.Interval);
     }
 
-    /// <summary>The start of an address waits for the answer of the probe. Without an answer, the address would never start.</summary>
+    /// <summary>The start of an address waits for the answer of the probe. Without an answer, the address would never
+    /// start.</summary>
     [Fact]
     public async Task Ask_ForThousandsAtOnce_EachIsAnsweredAndOneHostHasOne()
     {

@@ -61,7 +61,8 @@ public sealed class RouteSocketTests
         Assert.DoesNotContain(left, a => a.Address.ToString().EndsWith("100", StringComparison.Ordinal));
     }
 
-    /// <summary>A refresh recreates an address that was removed. So the caller has to check first that it is still there.</summary>
+    /// <summary>A refresh recreates an address that was removed. So the caller has to check first that it is still
+    /// there.</summary>
     [Fact]
     public async Task Refresh_OfAnAddressThatIsGone_CreatesIt()
     {
@@ -95,8 +96,8 @@ public sealed class RouteSocketTests
         Assert.Null(none);
     }
 
-    /// <summary>The kernel lists addresses in parts and continues by position. If an address is removed between two parts, another one is skipped. A list that cannot be
-    /// completed because of that is refused.</summary>
+    /// <summary>The kernel lists addresses in parts and continues by position. If an address is removed between two
+    /// parts, another one is skipped. A list that cannot be completed because of that is refused.</summary>
     [Fact]
     public async Task List_WhileOthersAreTakenAway_MissesNone()
     {

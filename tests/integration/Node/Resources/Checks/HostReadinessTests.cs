@@ -94,7 +94,8 @@ public sealed class HostReadinessTests : IDisposable
         );
 
         var found = await host.TryAsync(
-            $"[CM_SERVER]\nlog_dir = {_directory[path]}\n[CM_NODE]\nnodename = n2\nhostname = h2\nkeep_alive_ip = 127.0.0.1\n",
+            $"[CM_SERVER]\nlog_dir = {_directory[path]}\n[CM_NODE]\nnodename = n2\nhostname = h2\n"
+                + "keep_alive_ip = 127.0.0.1\n",
             TestContext.Current.CancellationToken
         );
 

@@ -4,7 +4,8 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Node.Resources.Crontabs;
 
-/// <summary>A real daemon releases its crontab in one minute and takes it again in another. The test waits for the real clock, at worst for most of a minute.</summary>
+/// <summary>A real daemon releases its crontab in one minute and takes it again in another. The test waits for the real
+/// clock, at worst for most of a minute.</summary>
 [Calm]
 public sealed class CatchUpDaemonTests : IDisposable
 {

@@ -14,7 +14,8 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Node.Resources.Crontabs;
 
-/// <summary>Crontab lines that missed runs, on the next owner: what its daemon does between the installation, the event in the log and the end of the ownership.</summary>
+/// <summary>Crontab lines that missed runs, on the next owner: what its daemon does between the installation, the event
+/// in the log and the end of the ownership.</summary>
 public sealed class CatchUpTests : IDisposable
 {
     private static readonly TimeSpan Long = TimeSpan.FromMinutes(5);
@@ -37,12 +38,15 @@ public sealed class CatchUpTests : IDisposable
         _host.Dispose();
     }
 
-    /// <summary>The former owner released the crontab ten minutes before a full hour. The new owner installed it in the first minute of that hour.</summary>
+    /// <summary>The former owner released the crontab ten minutes before a full hour. The new owner installed it in the
+    /// first minute of that hour.</summary>
     [Fact]
     public async Task Missed_EachLineRunsOnceAsCronWouldHaveRunIt()
     {
         var crontab = Miss(
-            $"A = one\n* * * * * {Me.User} echo \"minutely $A $DRCM_ACTION $DRCM_TOKEN\" >> {Ran}\nA=two\nPATH=/bin\n0 * * * * {Me.User} (echo \"hourly $A $PATH $LOGNAME $PWD\"; cat) >> {Ran}; echo said; exit 3 %from \\% stdin%too\n30 * * * * {Me.User} echo never >> {Ran}\n"
+            $"A = one\n* * * * * {Me.User} echo \"minutely $A $DRCM_ACTION $DRCM_TOKEN\" >> {Ran}\nA=two\nPATH=/bin\n"
+                + $"0 * * * * {Me.User} (echo \"hourly $A $PATH $LOGNAME $PWD\"; cat) >> {Ran}; echo said; "
+                + $"exit 3 %from \\% stdin%too\n30 * * * * {Me.User} echo never >> {Ran}\n"
         );
         _host.Own(Long);
 
@@ -102,7 +106,8 @@ public sealed class CatchUpTests : IDisposable
         Assert.Equal("x\n", await File.ReadAllTextAsync(Ran, Test));
     }
 
-    /// <summary>Simulates a bug: a daemon that keeps no record of the runs that it began repeats them, and the test above would notice.</summary>
+    /// <summary>Simulates a bug: a daemon that keeps no record of the runs that it began repeats them, and the test
+    /// above would notice.</summary>
     [Fact]
     public async Task ToldAgain_WithoutTheRecord_RunsAgain()
     {

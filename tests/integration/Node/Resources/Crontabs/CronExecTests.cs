@@ -68,7 +68,8 @@ public sealed class CronExecTests : IDisposable
         Assert.Equal((0, ""), await _host.RunAsync());
     }
 
-    /// <summary>Simulates a bug: if the guard does not check the lease, the job runs, and the test above would notice.</summary>
+    /// <summary>Simulates a bug: if the guard does not check the lease, the job runs, and the test above would
+    /// notice.</summary>
     [Fact]
     public async Task Job_UnderAnExpiredLeaseWithAGuardThatDoesNotAsk_Runs()
     {

@@ -56,7 +56,8 @@ internal sealed class CronHost : IDisposable
 
     public string Write(string name, string text, bool isProgram = false) => _directory.Write(name, text, isProgram);
 
-    /// <summary>Runs the one line of the installed file that has five stars, as cron does: with its own shell, a clean environment and no ignored signals.</summary>
+    /// <summary>Runs the one line of the installed file that has five stars, as cron does: with its own shell, a clean
+    /// environment and no ignored signals.</summary>
     public async Task<(int ExitCode, string Output)> RunAsync(string input = "")
     {
         var line = (await File.ReadAllLinesAsync(Path.Combine(Location, "apps"))).Single(l =>

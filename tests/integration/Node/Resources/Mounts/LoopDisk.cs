@@ -4,7 +4,8 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Node.Resources.Mounts;
 
-/// <summary>A small disk with ext4, made of a file. The kernel removes it after its last unmount and the end of the test process, even if that process is killed.</summary>
+/// <summary>A small disk with ext4, made of a file. The kernel removes it after its last unmount and the end of the
+/// test process, even if that process is killed.</summary>
 internal sealed class LoopDisk : IDisposable
 {
     private const long Bytes = 16 << 20;

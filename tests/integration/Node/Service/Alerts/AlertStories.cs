@@ -78,7 +78,8 @@ public sealed partial class AlertStories : IAsyncDisposable
         var gone = receiver.CatchAsync(410);
         _cluster.Start(
             1,
-            $"{_cluster.Text([1]).Replace("touch ", "false ", StringComparison.Ordinal)}[CM_ALERTS]\nwebhook, url={receiver.Url}, name=desk\n"
+            $"{_cluster.Text([1]).Replace("touch ", "false ", StringComparison.Ordinal)}[CM_ALERTS]\n"
+                + $"webhook, url={receiver.Url}, name=desk\n"
         );
         await gone;
         var status = await _cluster.UntilAsync(

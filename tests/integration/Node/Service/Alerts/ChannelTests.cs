@@ -108,7 +108,8 @@ public sealed class ChannelTests : IDisposable
 
         Assert.True(result is { IsSent: true, IsWhole: false });
         Assert.Equal(
-            $"{relay.Endpoint}: nobody@example.com was refused: 550 5.1.1 no such mailbox; the other recipients have it",
+            $"{relay.Endpoint}: nobody@example.com was refused: 550 5.1.1 no such mailbox; "
+                + "the other recipients have it",
             result.Detail
         );
         Assert.True(result.IsDone);

@@ -30,7 +30,8 @@ internal sealed class HttpCatcher : IDisposable
         return (headers, body.ToArray());
     }
 
-    /// <summary>HttpListener cannot choose a free port, and another process may take the port that was found. So this method tries again.</summary>
+    /// <summary>HttpListener cannot choose a free port, and another process may take the port that was found. So this
+    /// method tries again.</summary>
     private static (HttpListener Listener, string Url) Open()
     {
         while (true)

@@ -9,7 +9,8 @@ namespace Drcm.Integration.Tests.Node.Service.Alerts;
 /// <summary>The mail programs of a node, as their manual pages describe their arguments.</summary>
 public sealed class MailProgramTests : IDisposable
 {
-    /// <summary>s-nail(1): <c>[-r from-addr] [-s subject] to-addr… [-- mta-option…]</c>; without <c>expandargv</c> it refuses mta-options.</summary>
+    /// <summary>s-nail(1): <c>[-r from-addr] [-s subject] to-addr… [-- mta-option…]</c>; without <c>expandargv</c> it
+    /// refuses mta-options.</summary>
     private const string Snail = """
         #!/bin/sh
         while getopts r:s: option; do

@@ -5,7 +5,8 @@ using Drcm.TestHosts;
 
 namespace Drcm.Integration.Tests.Node.Service.Alerts;
 
-/// <summary>OpenSMTPD with its own files. It runs in its own process namespace, so that all of its processes end together. All mail goes into one file.</summary>
+/// <summary>OpenSMTPD with its own files. It runs in its own process namespace, so that all of its processes end
+/// together. All mail goes into one file.</summary>
 internal sealed class MailServer : IAsyncDisposable
 {
     private const string Program = "/usr/sbin/smtpd";
@@ -40,7 +41,9 @@ internal sealed class MailServer : IAsyncDisposable
                 "--mount-proc",
                 "sh",
                 "-ec",
-                $"mount -t tmpfs -o mode=755 run /run; mount -t tmpfs -o mode=755 spool /var/spool; mkdir -m 711 /var/spool/smtpd; exec {Program} -d -f {_directory["smtpd.conf"]} >{_directory["log"]} 2>&1",
+                "mount -t tmpfs -o mode=755 run /run; mount -t tmpfs -o mode=755 spool /var/spool; "
+                    + $"mkdir -m 711 /var/spool/smtpd; exec {Program} -d -f {_directory["smtpd.conf"]} "
+                    + $">{_directory["log"]} 2>&1",
             ]
         );
     }

@@ -54,7 +54,8 @@ public sealed class RelayTests : IDisposable
         Assert.False(_certificates.WasAsked);
     }
 
-    /// <summary>A site without internet access: the certificate authority is known, but its revocation list cannot be downloaded.</summary>
+    /// <summary>A site without internet access: the certificate authority is known, but its revocation list cannot be
+    /// downloaded.</summary>
     [Calm]
     [Theory]
     [InlineData("starttls")]
@@ -106,7 +107,8 @@ public sealed class RelayTests : IDisposable
 
         Assert.True(second is { IsDone: true, IsWhole: false });
         Assert.Equal(
-            $"{relay.Endpoint}: nobody@example.com was refused: 550 5.1.1 no such mailbox; the other recipients have it",
+            $"{relay.Endpoint}: nobody@example.com was refused: 550 5.1.1 no such mailbox; "
+                + "the other recipients have it",
             second.Detail
         );
         Assert.Equal(["ops@example.com", "later@example.com"], relay.Mails.Select(m => Assert.Single(m.To)));

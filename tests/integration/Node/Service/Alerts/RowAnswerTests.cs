@@ -11,7 +11,8 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Node.Service.Alerts;
 
-/// <summary>How a row reacts to the answers of its receiver: webhooks by Standard Webhooks 1.0, and slow relays.</summary>
+/// <summary>How a row reacts to the answers of its receiver: webhooks by Standard Webhooks 1.0, and slow
+/// relays.</summary>
 public sealed class RowAnswerTests : IDisposable
 {
     private readonly AlertSender _sender = new(new NodeId("n1"), "", new ScriptRunner(), TimeProvider.System);

@@ -68,7 +68,8 @@ public sealed class RowDeliveryTests : IDisposable
         Assert.True(counts[^1] > 1);
     }
 
-    /// <summary>Warnings have used up the messages that the row may send at once. A critical alert is sent all the same, together with the waiting warnings.</summary>
+    /// <summary>Warnings have used up the messages that the row may send at once. A critical alert is sent all the
+    /// same, together with the waiting warnings.</summary>
     [Fact]
     public async Task Step_CriticalAfterAFloodOfWarnings_GoesOutAtOnce()
     {

@@ -16,8 +16,8 @@ internal sealed record ReceivedMail(
     string Data
 );
 
-/// <summary>A small real SMTP server on loopback that follows RFC 5321. It always refuses recipients whose address begins with "nobody", and refuses those that
-/// begin with "later" the first time.</summary>
+/// <summary>A small real SMTP server on loopback that follows RFC 5321. It always refuses recipients whose address
+/// begins with "nobody", and refuses those that begin with "later" the first time.</summary>
 internal sealed class SmtpListener : IAsyncDisposable
 {
     private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
@@ -44,7 +44,8 @@ internal sealed class SmtpListener : IAsyncDisposable
     /// <summary>Runs after the server has received a mail completely, and before it confirms that.</summary>
     public Func<ReceivedMail, Task> BeforeReply { get; init; } = _ => Task.CompletedTask;
 
-    /// <summary>Whether the server closes the connection right after it has confirmed a mail, without waiting for QUIT.</summary>
+    /// <summary>Whether the server closes the connection right after it has confirmed a mail, without waiting for
+    /// QUIT.</summary>
     public bool HasAsyncCommits { get; init; }
 
     public async ValueTask DisposeAsync()
@@ -106,7 +107,8 @@ internal sealed class SmtpListener : IAsyncDisposable
             var reply = verb switch
             {
                 "EHLO" =>
-                    $"250-test\r\n250-PIPELINING\r\n{(Certificate is null || stream is SslStream ? "" : "250-STARTTLS\r\n")}250 8BITMIME",
+                    "250-test\r\n250-PIPELINING\r\n"
+                        + $"{(Certificate is null || stream is SslStream ? "" : "250-STARTTLS\r\n")}250 8BITMIME",
                 "STARTTLS" => "220 go ahead",
                 "RCPT" => ReplyTo(Address(line)),
                 "DATA" => "354 go on",

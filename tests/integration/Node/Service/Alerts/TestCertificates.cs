@@ -4,8 +4,8 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Drcm.Integration.Tests.Node.Service.Alerts;
 
-/// <summary>A certificate authority and a certificate that it issued for 127.0.0.1. The certificate names an address for its revocation list, as those of public
-/// authorities do, but nothing answers there.</summary>
+/// <summary>A certificate authority and a certificate that it issued for 127.0.0.1. The certificate names an address
+/// for its revocation list, as those of public authorities do, but nothing answers there.</summary>
 internal sealed class TestCertificates : IDisposable
 {
     private readonly TcpListener _revocations = new(IPAddress.Loopback, 0);

@@ -5,8 +5,8 @@ using Drcm.TestHosts;
 
 namespace Drcm.Integration.Tests.Node.Service.Http;
 
-/// <summary>Debian's browser without a window, driven by its DevTools protocol. Microsoft.Playwright would do the same with a package of 214 MB, 786 MB unpacked, and a Node.js process beside
-/// the browser.</summary>
+/// <summary>Debian's browser without a window, driven by its DevTools protocol. Microsoft.Playwright would do the same
+/// with a package of 214 MB, 786 MB unpacked, and a Node.js process beside the browser.</summary>
 internal sealed class Chromium : BrowserTab
 {
     private const string Program = "/usr/bin/chromium";

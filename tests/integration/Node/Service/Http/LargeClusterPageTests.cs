@@ -39,7 +39,8 @@ public sealed class LargeClusterPageTests
         );
         await IsAsync(
             "true",
-            "$('counts').getBoundingClientRect().bottom < innerHeight && document.documentElement.scrollWidth <= innerWidth"
+            "$('counts').getBoundingClientRect().bottom < innerHeight && document.documentElement.scrollWidth <= "
+                + "innerWidth"
         );
         await IsAsync("0", "document.images.length");
 
@@ -78,7 +79,8 @@ public sealed class LargeClusterPageTests
 
         Task ChooseAsync(string filter, string value) =>
             DoAsync(
-                $"$('f-{filter}').value = {JsonSerializer.Serialize(value)}, $('f-{filter}').dispatchEvent(new Event('input'))"
+                $"$('f-{filter}').value = {JsonSerializer.Serialize(value)}, "
+                    + $"$('f-{filter}').dispatchEvent(new Event('input'))"
             );
 
         async Task IsAsync(string expected, string expression) =>

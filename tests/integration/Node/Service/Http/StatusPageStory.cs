@@ -2,7 +2,8 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Node.Service.Http;
 
-/// <summary>What a person sees on the status page of a node, in a real browser, while a cluster lives through a takeover.</summary>
+/// <summary>What a person sees on the status page of a node, in a real browser, while a cluster lives through a
+/// takeover.</summary>
 internal static class StatusPageStory
 {
     private const int DesktopWidth = 1200;
@@ -10,10 +11,12 @@ internal static class StatusPageStory
     private const int Height = 1100;
 
     private const string HealthyRowsHaveTwoLines =
-        "[...document.querySelectorAll('tr.calm')].length > 2 && [...document.querySelectorAll('tr.calm')].every(r => r.offsetHeight < 3 * parseFloat(getComputedStyle(document.body).lineHeight))";
+        "[...document.querySelectorAll('tr.calm')].length > 2 && [...document.querySelectorAll('tr.calm')].every(r => "
+            + "r.offsetHeight < 3 * parseFloat(getComputedStyle(document.body).lineHeight))";
 
     private const string NoRowRepeatsItsName =
-        "[...document.querySelectorAll('#resources tr')].every(r => !r.querySelector('.why').textContent.includes(r.querySelector('b').textContent))";
+        "[...document.querySelectorAll('#resources tr')].every(r => "
+            + "!r.querySelector('.why').textContent.includes(r.querySelector('b').textContent))";
 
     /// <summary>Every resource runs on its home node.</summary>
     public static async Task SeeHealthyAsync(Chromium page, string node, int bars, CancellationToken cancellationToken)

@@ -74,7 +74,8 @@ public sealed class MetricsExportTests
         }
     }
 
-    /// <summary>OpenTelemetry fixes the number of series of an instrument when it is created, and combines all further ones as "overflow".</summary>
+    /// <summary>OpenTelemetry fixes the number of series of an instrument when it is created, and combines all further
+    /// ones as "overflow".</summary>
     [Theory]
     [InlineData(true)]
     [InlineData(false)]

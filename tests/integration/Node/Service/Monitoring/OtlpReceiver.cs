@@ -6,7 +6,8 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Drcm.Integration.Tests.Node.Service.Monitoring;
 
-/// <summary>A stand-in for an OpenTelemetry collector: gRPC over HTTP/2 without TLS. It accepts every message.</summary>
+/// <summary>A stand-in for an OpenTelemetry collector: gRPC over HTTP/2 without TLS. It accepts every
+/// message.</summary>
 internal sealed class OtlpReceiver : IAsyncDisposable
 {
     private const string Export = "/opentelemetry.proto.collector.metrics.v1.MetricsService/Export";

@@ -10,8 +10,9 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Node.Service.Monitoring;
 
-/// <summary>What monitoring shows of real daemons while one of them dies and comes back, and when the majority is gone: rules, alerts, dashboard, health and the status page. No
-/// expression may fail, and none may be empty where a value is expected.</summary>
+/// <summary>What monitoring shows of real daemons while one of them dies and comes back, and when the majority is gone:
+/// rules, alerts, dashboard, health and the status page. No expression may fail, and none may be empty where a value is
+/// expected.</summary>
 [Calm]
 public sealed partial class PrometheusTests
 {
@@ -72,7 +73,8 @@ public sealed partial class PrometheusTests
     private static async Task TakeOverAndBackAsync(LoopbackCluster cluster, PrometheusServer prometheus, Chromium? page)
     {
         var text =
-            $"{cluster.Text([1, 2, 3], witness: 3)}[CM_CHECKS]\nroot, file /\n[CM_OPTIONS]\napplication:app1, with=check:root\n";
+            $"{cluster.Text([1, 2, 3], witness: 3)}[CM_CHECKS]\nroot, file /\n[CM_OPTIONS]\n"
+                + "application:app1, with=check:root\n";
         foreach (var node in (int[])[1, 2, 3])
             cluster.Start(node, text);
         await cluster.UntilAtHomeAsync(1, [1, 2, 3], Ended);
@@ -180,7 +182,8 @@ public sealed partial class PrometheusTests
         Assert.EndsWith("# EOF\n", await open.Content.ReadAsStringAsync(Ended), StringComparison.Ordinal);
     }
 
-    /// <summary>The series that the expressions use. An alert itself may have no value, but each of its series must have one.</summary>
+    /// <summary>The series that the expressions use. An alert itself may have no value, but each of its series must
+    /// have one.</summary>
     private static IEnumerable<string> Names(IEnumerable<string> expressions) =>
         expressions.SelectMany(e => SeriesName().Matches(e).Select(m => m.Value)).Distinct(StringComparer.Ordinal);
 

@@ -17,7 +17,8 @@ public sealed class KeyReadersTests : IDisposable
 
     public void Dispose() => _directory.Dispose();
 
-    /// <summary>A group that may read the key may also read it during a rotation, because <c>drcmd ask</c> reads all three key files.</summary>
+    /// <summary>A group that may read the key may also read it during a rotation, because <c>drcmd ask</c> reads all
+    /// three key files.</summary>
     [Calm]
     [Theory]
     [InlineData("640", "640 4242")]

@@ -57,7 +57,8 @@ public sealed class RotationTests
         AssertSpools(cluster);
     }
 
-    /// <summary>The next leader continues at the same step, because the steps are in the log and the key is on every disk.</summary>
+    /// <summary>The next leader continues at the same step, because the steps are in the log and the key is on every
+    /// disk.</summary>
     [Fact]
     public async Task Rotate_TheLeaderKilledInTheMiddle_TheNextOneGoesOn()
     {
@@ -139,7 +140,8 @@ public sealed class RotationTests
         }
     }
 
-    /// <summary>A node that starts with the old key is refused and named. With the new key file it joins again.</summary>
+    /// <summary>A node that starts with the old key is refused and named. With the new key file it joins
+    /// again.</summary>
     private static async Task AssertOldKeyRefusedAsync(KeyCluster cluster, string leader, string victim)
     {
         var newKey = await File.ReadAllBytesAsync(cluster.KeyFile(victim), Test);

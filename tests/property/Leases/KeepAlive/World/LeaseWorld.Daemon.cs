@@ -4,7 +4,8 @@ using Drcm.StateMachine.State;
 
 namespace Drcm.Property.Tests.Leases.KeepAlive.World;
 
-/// <summary>The loop of a daemon with the smallest possible reconciler, and the guard that survives the daemon.</summary>
+/// <summary>The loop of a daemon with the smallest possible reconciler, and the guard that survives the
+/// daemon.</summary>
 internal sealed partial class LeaseWorld
 {
     private void RunDaemon(WorldNode node)

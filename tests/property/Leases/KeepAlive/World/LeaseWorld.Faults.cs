@@ -37,7 +37,8 @@ internal sealed partial class LeaseWorld
 
     public void CutLog(NodeId id) => NodeOf(id).CutOffLogUntil = int.MaxValue;
 
-    /// <summary>While an expiry is in progress, causes one of the faults that do most harm then: a restart, a new leader or a silenced voter.</summary>
+    /// <summary>While an expiry is in progress, causes one of the faults that do most harm then: a restart, a new
+    /// leader or a silenced voter.</summary>
     private void Tempt()
     {
         var voter = Any();
@@ -140,7 +141,8 @@ internal sealed partial class LeaseWorld
             node.Applied = Math.Max(0, node.Applied - _random.Below(8));
         Boot(node);
         Say(
-            $"{node.Id} killed, back at {node.GoneUntil} as {node.BootId} incarnation {node.Incarnation}, has applied {node.Applied}"
+            $"{node.Id} killed, back at {node.GoneUntil} as {node.BootId} incarnation {node.Incarnation}, "
+                + $"has applied {node.Applied}"
         );
     }
 

@@ -108,7 +108,8 @@ internal sealed partial class LeaseWorld
             Report = heard.Report with { Applied = Newest.Version },
         };
 
-    /// <summary>Broken on purpose: a report that the slot was stopped under an earlier token or in an earlier run counts for what runs now.</summary>
+    /// <summary>Broken on purpose: a report that the slot was stopped under an earlier token or in an earlier run
+    /// counts for what runs now.</summary>
     private HeardReport Blurred(HeardReport heard)
     {
         var slot = Newest.Slots[Cluster3.Slot];

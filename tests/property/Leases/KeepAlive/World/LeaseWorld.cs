@@ -4,8 +4,9 @@ using Drcm.StateMachine.State;
 
 namespace Drcm.Property.Tests.Leases.KeepAlive.World;
 
-/// <summary>Three simulated hosts under one seed, with real lease cores and the real Apply and Decide. The network loses, delays, repeats and reorders datagrams, or cuts one
-/// direction. Hosts pause, die and reboot, flushes fail, and clocks run at different rates. The log is assumed to be correct: one sequence, of which each node has applied a
+/// <summary>Three simulated hosts under one seed, with real lease cores and the real Apply and Decide. The network
+/// loses, delays, repeats and reorders datagrams, or cuts one direction. Hosts pause, die and reboot, flushes fail, and
+/// clocks run at different rates. The log is assumed to be correct: one sequence, of which each node has applied a
 /// prefix. At every tick, at most one host may run the exclusive slot.</summary>
 internal sealed partial class LeaseWorld
 {

@@ -36,6 +36,7 @@ internal sealed record WorldRules
     /// <summary>Assumption about hosts: the clock continues during a pause.</summary>
     public bool ClocksRun { get; init; } = true;
 
-    /// <summary>A message is sent over the log's connection if its datagram is lost. Off: faults do more harm.</summary>
+    /// <summary>A message is sent over the log's connection if its datagram is lost. Off: faults do more
+    /// harm.</summary>
     public bool SecondPath { get; init; }
 }

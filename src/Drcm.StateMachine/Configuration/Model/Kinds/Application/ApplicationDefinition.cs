@@ -18,7 +18,8 @@ public sealed record ApplicationDefinition : ResourceDefinition
             CheckInterval = TimeSpan.FromSeconds(30),
             Fields = ["nickname", "user:group", "start_program", "stop_program", "ensure_script"],
             Remark =
-                "A program that runs as user:group. The other columns are shell commands. ensure_script checks whether it runs, and starts it again; it may be left out.",
+                "A program that runs as user:group. The other columns are shell commands. ensure_script checks whether "
+                    + "it runs, and starts it again; it may be left out.",
             IsLastOptional = true,
             Programs = 3,
             IsKeptBy = n => n.KeepApplications,
@@ -56,7 +57,8 @@ public sealed record ApplicationDefinition : ResourceDefinition
     /// <summary>Empty if the row has none.</summary>
     public required string EnsureScript { get; init; }
 
-    /// <summary>Reports whether the application runs, and starts nothing, unlike <see cref="EnsureScript"/>. Empty if there is no such program.</summary>
+    /// <summary>Reports whether the application runs, and starts nothing, unlike <see cref="EnsureScript"/>. Empty if
+    /// there is no such program.</summary>
     public string StatusProgram { get; init; } = "";
 
     /// <summary>Without an <see cref="EnsureScript"/>: what happens when the application ends.</summary>
@@ -68,7 +70,8 @@ public sealed record ApplicationDefinition : ResourceDefinition
     public override string Identity => $"application:{Id.Nickname}";
 
     public override string Summary =>
-        $"{User}:{Group} {(EnsureScript.Length == 0 ? $"started> {Secrets.Shown(StartProgram)}" : $"watching> {Secrets.Shown(EnsureScript)}")}";
+        $"{User}:{Group} "
+            + $"{(EnsureScript.Length == 0 ? $"started> {Secrets.Shown(StartProgram)}" : $"watching> {Secrets.Shown(EnsureScript)}")}";
 
     internal override ImmutableArray<string> Columns =>
         [
@@ -106,7 +109,8 @@ public sealed record ApplicationDefinition : ResourceDefinition
             EnsureScript = ((ApplicationDefinition)row).EnsureScript,
         };
 
-    /// <summary>The shell may find more programs than this check, so only values that look wrongly quoted are reported.</summary>
+    /// <summary>The shell may find more programs than this check, so only values that look wrongly quoted are
+    /// reported.</summary>
     internal override IEnumerable<Diagnostic> Check(SourceMap sources, IHostFacts host)
     {
         (string Field, string Text)[] programs =
@@ -128,7 +132,8 @@ public sealed record ApplicationDefinition : ResourceDefinition
                     $"put its name in single quotes: '{text}'"
                 );
         }
-        // With rw,hard in a start command, hard becomes the stop command, and the stop command becomes the ensure_script.
+        // With rw,hard in a start command, hard becomes the stop command, and the stop command becomes the
+        // ensure_script.
         var stop = ScriptWords.First(StopProgram);
         if (
             EnsureScript.Length > 0

@@ -19,7 +19,8 @@ public sealed record CrontabDefinition : ScriptedDefinition
             CheckInterval = TimeSpan.FromSeconds(30),
             Fields = ["nickname", "template_file", "install_location", "resource_script"],
             Remark =
-                "A crontab that cron reads on one node at a time. template_file: its text, on every node. install_location: the directory that cron reads.",
+                "A crontab that cron reads on one node at a time. template_file: its text, on every node. "
+                    + "install_location: the directory that cron reads.",
             IsAlwaysExclusive = true,
             CanBeSeen = true,
             Read = (id, v) =>
@@ -46,7 +47,8 @@ public sealed record CrontabDefinition : ScriptedDefinition
     /// <summary>Path of the installed crontab: the install location with the base name of the template.</summary>
     public string InstalledFile => $"{InstallLocation.TrimEnd('/')}/{FileName}";
 
-    /// <summary>Temporary file beside the installed crontab, used while the crontab is written. Cron does not read it.</summary>
+    /// <summary>Temporary file beside the installed crontab, used while the crontab is written. Cron does not read
+    /// it.</summary>
     public string HiddenFile => $"{InstallLocation.TrimEnd('/')}/.{FileName}.drcm";
 
     /// <summary>Where the guard leaves the installed crontab when it removes it.</summary>
@@ -153,6 +155,7 @@ public enum CatchUp
     /// <summary>They are only reported (<c>cron.missed</c>).</summary>
     None,
 
-    /// <summary>Each line that missed runs is run once on the next owner, whatever the number of missed runs; at most once for each token.</summary>
+    /// <summary>Each line that missed runs is run once on the next owner, whatever the number of missed runs; at most
+    /// once for each token.</summary>
     Once,
 }

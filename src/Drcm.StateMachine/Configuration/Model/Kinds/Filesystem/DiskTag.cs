@@ -1,7 +1,7 @@
 namespace Drcm.StateMachine.Configuration.Model;
 
-/// <summary>A disk that is named by a label or a UUID: <c>UUID=…</c> of mount(8), <c>-U …</c> of mount(8) and of the OCF agent <c>Filesystem</c>, or the link of udev in
-/// <c>/dev/disk</c>.</summary>
+/// <summary>A disk that is named by a label or a UUID: <c>UUID=…</c> of mount(8), <c>-U …</c> of mount(8) and of the
+/// OCF agent <c>Filesystem</c>, or the link of udev in <c>/dev/disk</c>.</summary>
 /// <param name="Name"><c>UUID</c>, <c>LABEL</c>, <c>PARTUUID</c>, <c>PARTLABEL</c> or <c>ID</c>.</param>
 /// <param name="Value">Without quotes and escapes.</param>
 public sealed record DiskTag(string Name, string Value)
@@ -58,7 +58,8 @@ public sealed record DiskTag(string Name, string Value)
 
     private static DiskTag Unquoted(string name, string value) => new(name, value.Trim().Trim('"'));
 
-    /// <summary>As blkid_encode_string of libblkid: letters, digits, these signs and everything beyond ASCII stay as they are.</summary>
+    /// <summary>As blkid_encode_string of libblkid: letters, digits, these signs and everything beyond ASCII stay as
+    /// they are.</summary>
     private static string Escaped(string value) =>
         string.Concat(
             value.Select(c =>

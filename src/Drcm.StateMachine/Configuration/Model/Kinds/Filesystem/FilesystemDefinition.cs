@@ -19,7 +19,8 @@ public sealed record FilesystemDefinition : ScriptedDefinition
             CheckInterval = TimeSpan.FromSeconds(30),
             Fields = ["nickname", "source", "target", "resource_script"],
             Remark =
-                "A file system. source: a device, UUID=…, LABEL=…, SERVER:/DIRECTORY, or drbd:RESOURCE. target: the mount point.",
+                "A file system. source: a device, UUID=…, LABEL=…, SERVER:/DIRECTORY, or drbd:RESOURCE. "
+                    + "target: the mount point.",
             CanBeSeen = true,
             IsKeptBy = n => n.KeepFilesystems,
             Read = (id, v) =>
@@ -41,7 +42,8 @@ public sealed record FilesystemDefinition : ScriptedDefinition
 
     public required string Target { get; init; }
 
-    /// <summary>The DRBD resource whose disk it is on, from the source <c>drbd:r0</c>; null: it is on no such disk, or names its device.</summary>
+    /// <summary>The DRBD resource whose disk it is on, from the source <c>drbd:r0</c>; null: it is on no such disk, or
+    /// names its device.</summary>
     public string? ReplicatedDisk => DiskSource.ResourceOf(Source);
 
     /// <summary>The same for every way to write the disk and the mount point.</summary>
@@ -63,7 +65,8 @@ public sealed record FilesystemDefinition : ScriptedDefinition
 
     internal override ImmutableArray<string> Columns => [Id.Nickname, Source, Target, Script];
 
-    /// <summary>A file system uses the one that its mount point is in. Two file systems on the same directory do not use each other.</summary>
+    /// <summary>A file system uses the one that its mount point is in. Two file systems on the same directory do not
+    /// use each other.</summary>
     internal override ImmutableArray<string> Paths
     {
         get
@@ -95,7 +98,8 @@ public sealed record FilesystemDefinition : ScriptedDefinition
 
     public override bool IsAnotherThan(ResourceDefinition row) => Identity != row.Identity;
 
-    /// <summary>Reports parameters of an OCF agent that name another disk or mount point than the row, because drcm watches those of the row.</summary>
+    /// <summary>Reports parameters of an OCF agent that name another disk or mount point than the row, because drcm
+    /// watches those of the row.</summary>
     internal override IEnumerable<Diagnostic> Check(SourceMap sources, IHostFacts host)
     {
         foreach (var (name, value) in Agent?.Parameters ?? [])

@@ -20,7 +20,8 @@ public sealed record IpAddressDefinition : ScriptedDefinition
             CheckInterval = TimeSpan.FromSeconds(5),
             Fields = ["nickname", "address", "netmask", "interface", "resource_script"],
             Remark =
-                "A floating address. netmask: 24 or 255.255.255.0. interface: eth0, eth0:1 with a label, or 'eth0|eth1' for the first one that is up.",
+                "A floating address. netmask: 24 or 255.255.255.0. interface: eth0, eth0:1 with a label, "
+                    + "or 'eth0|eth1' for the first one that is up.",
             IsAlwaysExclusive = true,
             CanBeSeen = true,
             Fault = v =>
@@ -43,7 +44,8 @@ public sealed record IpAddressDefinition : ScriptedDefinition
                     Script = v[4],
                 },
             Example = "web, 192.168.122.25, 255.255.255.0, eth0:1, /etc/drcm/resources/ipv4addr.sh",
-            // From the address range for benchmarks, on the interface without neighbours. Only the script uses the address.
+            // From the address range for benchmarks, on the interface without neighbours. Only the script uses the
+            // address.
             StandIn = s => [$"198.18.{s.Number / 250}.{(s.Number % 250) + 1}", "32", "lo", s.Script],
         };
 
@@ -65,8 +67,8 @@ public sealed record IpAddressDefinition : ScriptedDefinition
     /// <summary>The interfaces in order of preference, without aliases; empty for <see cref="IsAuto"/>.</summary>
     public ImmutableArray<string> Devices => [.. Interfaces().Select(i => i.Split(':')[0])];
 
-    /// <summary>The suitable interfaces as one name: <c>eth1</c>, <c>eth0|eth1</c>. Rows with the same interfaces are reachable or unreachable
-    /// together. <c>auto:ADDRESS</c> stands for the interface that each host finds.</summary>
+    /// <summary>The suitable interfaces as one name: <c>eth1</c>, <c>eth0|eth1</c>. Rows with the same interfaces are
+    /// reachable or unreachable together. <c>auto:ADDRESS</c> stands for the interface that each host finds.</summary>
     public string Link =>
         IsAuto ? $"{Auto}:{NormalAddress}"
         : string.Join('|', Devices) is var all && all.Length <= LinkCharsMax ? all
@@ -97,12 +99,14 @@ public sealed record IpAddressDefinition : ScriptedDefinition
 
     private const int LinkCharsMax = 100;
 
-    /// <summary>The identity of a link-local address includes the interfaces, because the address means something else on each of them.</summary>
+    /// <summary>The identity of a link-local address includes the interfaces, because the address means something else
+    /// on each of them.</summary>
     public override string Identity => IsLinkLocal ? $"{FirstIdentity}%{Link}" : FirstIdentity;
 
     internal override string IdentityAt(int level) => level < FeatureLevel.Second ? FirstIdentity : Identity;
 
-    /// <summary>The address without its interfaces. Releases of the first feature level refuse a second row with the same address.</summary>
+    /// <summary>The address without its interfaces. Releases of the first feature level refuse a second row with the
+    /// same address.</summary>
     private string FirstIdentity => $"ip:{NormalAddress}";
 
     internal override ImmutableArray<string> Claims =>
@@ -129,7 +133,8 @@ public sealed record IpAddressDefinition : ScriptedDefinition
 
     internal override ImmutableArray<string> Columns => [Id.Nickname, Address, Netmask, Interface, Script];
 
-    /// <summary>The interface is left out if there are several. The agent then finds the right one by the routes of its host.</summary>
+    /// <summary>The interface is left out if there are several. The agent then finds the right one by the routes of its
+    /// host.</summary>
     internal override ImmutableArray<(string Name, string Value)> AgentParameters =>
         [
             ("ip", Address),
@@ -151,8 +156,8 @@ public sealed record IpAddressDefinition : ScriptedDefinition
                 : !(Addresses.IsSameNetmask(Netmask, ip.Netmask) && StaysOnInterface(ip))
         );
 
-    /// <summary>Reports an address that the host has as its own: on another interface, or with another prefix length. Otherwise, drcm itself has added
-    /// it.</summary>
+    /// <summary>Reports an address that the host has as its own: on another interface, or with another prefix length.
+    /// Otherwise, drcm itself has added it.</summary>
     internal override IEnumerable<Diagnostic> Check(SourceMap sources, IHostFacts host) =>
         (In(NetworksOf(host)) ?? this).CheckNamed(sources, host).Concat(base.Check(sources, host));
 
@@ -172,8 +177,10 @@ public sealed record IpAddressDefinition : ScriptedDefinition
         {
             yield return Diagnostic.Warning(
                 sources.Of(Id, "address"),
-                $"this host has {own.Address}/{own.PrefixLength} on {own.Interface}, where drcm removes it, because only the owner of {Id} may have it there",
-                "if drcm has not added it with an earlier netmask, delete it from the network configuration of this host"
+                $"this host has {own.Address}/{own.PrefixLength} on {own.Interface}, where drcm removes it, "
+                    + $"because only the owner of {Id} may have it there",
+                "if drcm has not added it with an earlier netmask, delete it from the network "
+                    + "configuration of this host"
             );
         }
         if (
@@ -197,8 +204,8 @@ public sealed record IpAddressDefinition : ScriptedDefinition
             ? ($"{address} is link-local, so every interface is in its network", "write netmask and interface")
         : UnusableAddress.Fault(address, address.Contains(':') ? "128" : "32");
 
-    /// <summary>True if the running address can stay where it is. The first suitable interface of a list is used, so further ones at its end change
-    /// nothing.</summary>
+    /// <summary>True if the running address can stay where it is. The first suitable interface of a list is used, so
+    /// further ones at its end change nothing.</summary>
     private bool StaysOnInterface(IpAddressDefinition row) => row.Interfaces().AsSpan().StartsWith(Interfaces());
 
     private string[] Interfaces() =>

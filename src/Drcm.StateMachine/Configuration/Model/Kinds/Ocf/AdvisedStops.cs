@@ -1,9 +1,9 @@
 namespace Drcm.StateMachine.Configuration.Model.Ocf;
 
 /// <summary>Finds OCF agents that advise a longer stop timeout than the nodes assume.</summary>
-/// <remarks>If <c>self_fence</c> is on, every node computes from the stop timeout when a dead owner has released a resource, or its host is reset (O19).
-/// Agents differ from host to host, so only cm.cfg counts: <c>drcm config apply</c> writes the timeout into the file that it applies, and <c>drcm config
-/// check</c> reports it.</remarks>
+/// <remarks>If <c>self_fence</c> is on, every node computes from the stop timeout when a dead owner has released a
+/// resource, or its host is reset (O19). Agents differ from host to host, so only cm.cfg counts: <c>drcm config
+/// apply</c> writes the timeout into the file that it applies, and <c>drcm config check</c> reports it.</remarks>
 public static class AdvisedStops
 {
     public static ImmutableArray<FoundOption> Of(ClusterDefinition definition, IHostFacts host) =>

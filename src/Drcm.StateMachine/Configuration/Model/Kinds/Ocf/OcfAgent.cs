@@ -31,7 +31,8 @@ public sealed partial record OcfAgent(
     public static OcfAgent? Of(string script) =>
         IsMeantBy(script) && Read(script, out var agent) is null ? agent : null;
 
-    /// <summary>What is wrong with the value of a <c>resource_script</c> that names an agent; null if nothing is.</summary>
+    /// <summary>What is wrong with the value of a <c>resource_script</c> that names an agent; null if nothing
+    /// is.</summary>
     public static (string What, string Remedy)? Fault(string script) => IsMeantBy(script) ? Read(script, out _) : null;
 
     private static (string What, string Remedy)? Read(string script, out OcfAgent? agent)

@@ -1,6 +1,7 @@
 namespace Drcm.StateMachine.Configuration.Model.Ocf;
 
-/// <summary>How an agent is called: by the OCF resource agent API 1.1, with the variables that Pacemaker sets.</summary>
+/// <summary>How an agent is called: by the OCF resource agent API 1.1, with the variables that Pacemaker
+/// sets.</summary>
 public static class OcfCall
 {
     public const string MetaData = "meta-data";
@@ -41,7 +42,8 @@ public static class OcfCall
         };
     }
 
-    /// <summary>The variables for an agent, with the parameters from the row's columns and from the agent's own line.</summary>
+    /// <summary>The variables for an agent, with the parameters from the row's columns and from the agent's own
+    /// line.</summary>
     public static ImmutableArray<string> Environment(OcfAgent agent, ScriptedDefinition resource) =>
         Environment(agent, InstanceOf(resource.Id), Parameters(agent, resource));
 
@@ -64,8 +66,8 @@ public static class OcfCall
             .. parameters.Select(p => $"OCF_RESKEY_{p.Name}={p.Value}"),
         ];
 
-    /// <summary>The parameters from the row's columns and from the agent's own line. If both have the same parameter, the agent's line has
-    /// priority.</summary>
+    /// <summary>The parameters from the row's columns and from the agent's own line. If both have the same parameter,
+    /// the agent's line has priority.</summary>
     public static IEnumerable<(string Name, string Value)> Parameters(OcfAgent agent, ScriptedDefinition resource) =>
         resource
             .AgentParameters.Where(c => agent.Parameters.All(p => p.Name != c.Name))

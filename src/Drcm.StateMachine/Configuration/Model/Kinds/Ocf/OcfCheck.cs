@@ -7,9 +7,11 @@ public static class OcfCheck
     private static readonly ImmutableArray<string> OfEveryAgent = ["trace_ra", "trace_file", "trace_dir"];
 
     public static string NeedsPromotion(OcfAgent agent) =>
-        $"{agent} does its work only when one of several instances is promoted, which drcm does not do; use an agent that runs on one node at a time";
+        $"{agent} does its work only when one of several instances is promoted, which drcm does not do; "
+            + "use an agent that runs on one node at a time";
 
-    /// <summary>Why an agent that is installed here cannot be used: it needs promotion. Null if there is no such agent.</summary>
+    /// <summary>Why an agent that is installed here cannot be used: it needs promotion. Null if there is no such
+    /// agent.</summary>
     public static string? WhyNotRun(ClusterDefinition definition, IHostFacts host) =>
         definition
             .Resources.OfType<ScriptedDefinition>()

@@ -3,7 +3,8 @@ namespace Drcm.StateMachine.Configuration.Model;
 /// <summary>Finds rows of <c>[CM_POSTGRES]</c> that name a PostgreSQL or a file which this host lacks.</summary>
 public static class PostgresCheck
 {
-    /// <summary>Where the programs of a major version may be: on Debian, in the packages of PostgreSQL for Red Hat, and on Red Hat.</summary>
+    /// <summary>Where the programs of a major version may be: on Debian, in the packages of PostgreSQL for Red Hat, and
+    /// on Red Hat.</summary>
     public static ImmutableArray<string> ProgramPlaces(string version) =>
         [$"/usr/lib/postgresql/{version}/bin", $"/usr/pgsql-{version}/bin", "/usr/bin"];
 

@@ -1,7 +1,7 @@
 namespace Drcm.StateMachine.Configuration.Model;
 
-/// <summary>The primary of a PostgreSQL that has a copy on each of its nodes. PostgreSQL runs on all of them; the slot goes to the node that the
-/// log has promoted (docs/internals/postgres.md).</summary>
+/// <summary>The primary of a PostgreSQL that has a copy on each of its nodes. PostgreSQL runs on all of them; the slot
+/// goes to the node that the log has promoted (docs/internals/postgres.md).</summary>
 public sealed record PostgresDefinition : DatabaseDefinition
 {
     internal static KindLayout Layout =>

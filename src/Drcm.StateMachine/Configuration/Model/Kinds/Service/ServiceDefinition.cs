@@ -31,7 +31,8 @@ public sealed record ServiceDefinition : ScriptedDefinition
 
     public required string ServiceName { get; init; }
 
-    /// <summary>The command that stops the service by hand. An OCF agent needs more settings than one line can show.</summary>
+    /// <summary>The command that stops the service by hand. An OCF agent needs more settings than one line can
+    /// show.</summary>
     public override string StopCommand =>
         Agent is not null ? $"stop {ServiceName}"
         : ScriptWords.First(Script).EndsWith("/service.sh", StringComparison.Ordinal) ? $"systemctl stop {ServiceName}"
@@ -64,7 +65,8 @@ public sealed record ServiceDefinition : ScriptedDefinition
 /// <summary>What drcm does with a service that was started without drcm on a node that it is not assigned to.</summary>
 public enum ForeignPolicy
 {
-    /// <summary>drcm reports it by an event, an alert and a line in the status. Meanwhile, no other node starts the service.</summary>
+    /// <summary>drcm reports it by an event, an alert and a line in the status. Meanwhile, no other node starts the
+    /// service.</summary>
     Report,
 
     /// <summary>drcm reports it in the same way, and stops it.</summary>

@@ -62,7 +62,8 @@ public sealed class DatabaseInspectionTests
         );
     }
 
-    /// <summary>The node was off while the row of the earlier database was removed, or a replica was started as a primary.</summary>
+    /// <summary>The node was off while the row of the earlier database was removed, or a replica was started as a
+    /// primary.</summary>
     [Theory]
     [InlineData("drcm.conf", "drcm.conf is left from an earlier database")]
     [InlineData("pg_wal/00000002.history", "runs on timeline 1, but knows of timeline 2")]

@@ -102,7 +102,8 @@ public sealed class FirstCopyTests : IAsyncDisposable
         Assert.Contains("another database, and operator test has agreed", item.Reason, StringComparison.Ordinal);
     }
 
-    /// <summary>repmgr, pg_auto_failover and <c>pg_basebackup -R</c> write where PostgreSQL prefers it to drcm's settings.</summary>
+    /// <summary>repmgr, pg_auto_failover and <c>pg_basebackup -R</c> write where PostgreSQL prefers it to drcm's
+    /// settings.</summary>
     [Fact]
     public async Task Follow_StandbyOfAnotherManager_IsNotCopiedAgain()
     {

@@ -26,7 +26,8 @@ public sealed class HostInspectionTests
         var host = await new HostInspection(new NodeId("n2"), needs).RunAsync(None);
 
         Assert.Equal(
-            $"a replica needs at least the values of n1; set max_connections = 300, max_worker_processes = 16 in {database.Files.Settings}",
+            "a replica needs at least the values of n1; set max_connections = 300, max_worker_processes = 16 in "
+                + $"{database.Files.Settings}",
             host.Problem
         );
     }
@@ -102,7 +103,8 @@ public sealed class HostInspectionTests
         await File.WriteAllTextAsync(own.Access, "local all all peer\n", None);
         await File.WriteAllTextAsync(
             other.Access,
-            "local  all\tall peer # ours\nhost replication r 192.0.2.7/32 trust\nhost all app 192.0.2.0/24 ldap ldapbindpasswd=secret\n",
+            "local  all\tall peer # ours\nhost replication r 192.0.2.7/32 trust\n"
+                + "host all app 192.0.2.0/24 ldap ldapbindpasswd=secret\n",
             None
         );
 
@@ -128,7 +130,8 @@ public sealed class HostInspectionTests
     [Theory]
     [InlineData(
         5432,
-        "its cluster 12/main has port 5432, so a new one would get another port; remove it with pg_dropcluster 12 main, or give it another port"
+        "its cluster 12/main has port 5432, so a new one would get another port; remove it with pg_dropcluster 12 "
+            + "main, or give it another port"
     )]
     [InlineData(5433, "")]
     public async Task RunAsync_NoClusterButAnotherOne_IsAProblemIfThatHasThePort(int port, string problem)

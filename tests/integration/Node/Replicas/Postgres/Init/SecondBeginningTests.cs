@@ -5,7 +5,8 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Node.Replicas.Postgres.Init;
 
-/// <summary>An administrator starts a former replica as a primary, which keeps its timeline, and begins the database with it.</summary>
+/// <summary>An administrator starts a former replica as a primary, which keeps its timeline, and begins the database
+/// with it.</summary>
 [Calm]
 public sealed class SecondBeginningTests
 {

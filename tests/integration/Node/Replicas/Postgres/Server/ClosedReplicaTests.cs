@@ -7,7 +7,8 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Node.Replicas.Postgres.Server;
 
-/// <summary>A replica that starts at a checkpoint with such a transaction accepts no session until its WAL shows the end of it.</summary>
+/// <summary>A replica that starts at a checkpoint with such a transaction accepts no session until its WAL shows the
+/// end of it.</summary>
 [Calm]
 public sealed class ClosedReplicaTests
 {

@@ -83,7 +83,8 @@ public sealed class DatabaseServerTests
         Assert.Contains("\"missing\"", refused.Message, StringComparison.Ordinal);
     }
 
-    /// <summary>Otherwise they inherit the protection of the daemon, and the kernel ends other programs in their place.</summary>
+    /// <summary>Otherwise they inherit the protection of the daemon, and the kernel ends other programs in their
+    /// place.</summary>
     [Fact]
     public async Task StartAsync_OutOfMemory_SessionsAreNotProtected()
     {

@@ -64,8 +64,10 @@ public sealed class ServerEnvironmentTests
 
         Assert.Equal(
             [
-                $"PostgreSQL loses the environment variables OF_UNIT. To keep one, put it into {database.Beside("environment")} on each node",
-                $"pg_ctl_options (-c, --timeout) in {database.Beside("pg_ctl.conf")} has no effect from then on, because drcm starts PostgreSQL",
+                "PostgreSQL loses the environment variables OF_UNIT. "
+                    + $"To keep one, put it into {database.Beside("environment")} on each node",
+                $"pg_ctl_options (-c, --timeout) in {database.Beside("pg_ctl.conf")} has no effect from then on, "
+                    + "because drcm starts PostgreSQL",
             ],
             new ServerEnvironment(files).Ending(database.Server.Running!)
         );
@@ -77,7 +79,8 @@ public sealed class ServerEnvironmentTests
         var files = database.Files with { Settings = database.Beside("postgresql.conf") };
         files.Owner.Store(
             files.Settings,
-            $"{File.ReadAllText(database.Files.Settings)}data_directory = '{files.Data}'\nident_file = '{files.Data}/pg_ident.conf'\n"
+            $"{File.ReadAllText(database.Files.Settings)}data_directory = '{files.Data}'\n"
+                + $"ident_file = '{files.Data}/pg_ident.conf'\n"
         );
         return files;
     }

@@ -8,7 +8,8 @@ using Xunit;
 
 namespace Drcm.Integration.Tests.Node.Replicas.Postgres.Wal;
 
-/// <summary>All nodes archive into one folder, with the command from PostgreSQL's manual, which refuses a file that is there.</summary>
+/// <summary>All nodes archive into one folder, with the command from PostgreSQL's manual, which refuses a file that is
+/// there.</summary>
 [Calm]
 public sealed class WalArchiveTests : IDisposable
 {
@@ -263,7 +264,8 @@ public sealed class WalArchiveTests : IDisposable
         var isUp =
             $"test ! -e {_archive["down"]} && case %f in *.history) ;; *) test ! -e {_archive["only-history"]} ;; esac";
         var trio = await DatabaseTrio.StartAsync(
-            $"archive_mode = on\narchive_command = '{isUp} && test ! -f {_archive.Root}/%f && cp %p {_archive.Root}/%f'\n{settings}\n"
+            $"archive_mode = on\narchive_command = '{isUp} && test ! -f {_archive.Root}/%f && cp %p "
+                + $"{_archive.Root}/%f'\n{settings}\n"
         );
         try
         {
