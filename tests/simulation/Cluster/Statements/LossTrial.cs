@@ -95,7 +95,7 @@ internal static class LossTrial
             if (isDown && (forecast.Owners.Count(o => o.Slot.Resource == id) > 1 || id.Kind.IsDatabase()))
                 continue;
             // A disk whose writes are frozen cannot be unmounted, but it serves nobody.
-            if (isDown && slot == DiskCluster.Slot && world.Drbd?.Copies.Any(c => c.Kernel.IsFrozen) == true)
+            if (isDown && slot == DiskCluster.Slot && world.Drbd?.Copies.Any(c => c.Kernel.IsBlocked) == true)
                 continue;
             var isTrue =
                 isDown || !status.Databases.IsEmpty
